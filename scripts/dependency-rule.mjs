@@ -25,6 +25,7 @@ export async function checkDependencies(root) {
     baseDir: root,
     ruleSet: config,
     validate: true,
+    skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,
     doNotFollow: { path: 'node_modules' },
     exclude: { path: '/node_modules/.*/node_modules/|^build/' },

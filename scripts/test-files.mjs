@@ -4,9 +4,13 @@ import { join } from 'node:path';
 import { ROOT } from './places.mjs';
 import { NEEDS } from './test-needs.mjs';
 
-/** @typedef {{path: string, suite: string, needs: string[], isLong: boolean, isPortable: boolean}} TestFile */
+/**
+ * @typedef {'fast' | 'integration' | 'long'} Cost
+ * @typedef {{needs: string[], cost: Cost, variantOf: string | null}} Declarations
+ * @typedef {Declarations & {path: string, suite: string, isPortable: boolean}} TestFile
+ */
 
-/** Suites with their own folder under `test/`, and what all their files need. Other folders contain unit tests. */
+/** Suites with their own folder under `test/`, and what all their files need. */
 const SUITE_NEEDS = { e2e: ['window'], shipping: ['window'], install: ['window', 'root'], platforms: ['root'] };
 
 /** Folders whose tests also run on macOS and Windows. Linux-only tests in them are guarded with `it.runIf`. */
@@ -17,17 +21,32 @@ export const PORTABLE = [
     .map((folder) => `engine/${folder}`),
 ];
 
+/** The only reasons to keep a file out of CI. */
+const LONG_REASON = /^ (?:versions|soak|variant of (?<original>\S+))$/;
+
 /**
- * Reads the `// @needs NAME, …` and `// @long` lines of a test file. Throws if a need is unknown.
+ * Reads the `// @needs NAME, …`, `// @integration` and `// @long REASON` lines of a test file. Throws if one is invalid.
  * @param {string} text
  * @param {string} path
+ * @returns {Declarations}
  */
 export function readDeclarations(text, path) {
   const needs = [...text.matchAll(/^\/\/ @needs (.*)$/gm)].flatMap(([, names]) => names.trim().split(/[,\s]+/));
   const unknown = needs.find((name) => !Object.hasOwn(NEEDS, name));
   if (unknown !== undefined)
     throw new Error(`${path} declares the unknown need "${unknown}". Add it to scripts/test-needs.mjs.`);
-  return { needs, isLong: /^\/\/ @long\b/m.test(text) };
+  const long = /^\/\/ @long\b(.*)$/m.exec(text);
+  if (long === null)
+    return { needs, cost: /^\/\/ @integration$/m.test(text) ? 'integration' : 'fast', variantOf: null };
+  const reason = LONG_REASON.exec(long[1]);
+  if (reason === null)
+    throw new Error(`${path} needs a reason after @long: "versions", "soak", or "variant of" a file that CI runs.`);
+  return { needs, cost: 'long', variantOf: reason.groups?.original ?? null };
+}
+
+function suiteOf(folder, needs) {
+  if (Object.hasOwn(SUITE_NEEDS, folder)) return folder;
+  return needs.includes('hosts') ? 'hosts' : 'unit';
 }
 
 /**
@@ -41,12 +60,13 @@ export function testFiles(root = ROOT) {
     .sort()
     .map((path) => {
       const folder = path.split('/')[1];
-      const { needs, isLong } = readDeclarations(readFileSync(join(root, path), 'utf8'), path);
+      const { needs, cost, variantOf } = readDeclarations(readFileSync(join(root, path), 'utf8'), path);
       return {
         path,
-        suite: Object.hasOwn(SUITE_NEEDS, folder) ? folder : 'unit',
+        suite: suiteOf(folder, needs),
         needs: [...new Set([...(SUITE_NEEDS[folder] ?? []), ...needs])],
-        isLong,
+        cost,
+        variantOf,
         isPortable: PORTABLE.some((portable) => path.startsWith(`test/${portable}/`)),
       };
     });

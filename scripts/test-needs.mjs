@@ -109,7 +109,9 @@ export function metNeeds(path = process.env.PATH ?? '') {
 
 /** Returns the Debian packages for the named needs, by default for all of them. */
 export function packagesFor(names = Object.keys(NEEDS)) {
-  // kubectl is often installed from another source, at the same path as the Debian package.
-  const wanted = names.filter((name) => name !== 'kubectl' || missingPrograms(NEEDS.kubectl).length > 0);
+  // These are often installed from their makers' packages, which conflict with Debian's.
+  const wanted = names.filter(
+    (name) => !['kubectl', 'docker'].includes(name) || missingPrograms(NEEDS[name]).length > 0,
+  );
   return [...new Set([BASE_TOOLS, ...wanted.map((name) => NEEDS[name])].flatMap(({ packages }) => packages))];
 }

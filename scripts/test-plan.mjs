@@ -10,11 +10,25 @@ import { NEEDS } from './test-needs.mjs';
 export const DEMO = 'test/e2e/demo.test.ts';
 
 /** @param {TestFile} file */
-export const isInFullRun = ({ suite, isLong }) => !isLong && ['unit', 'e2e', 'shipping'].includes(suite);
+export const isInFullRun = ({ suite, cost }) => cost !== 'long' && ['unit', 'hosts', 'e2e', 'shipping'].includes(suite);
 
 /** @param {TestFile} file */
-export const isBasic = (file) =>
-  file.path === DEMO || (isInFullRun(file) && file.needs.every((name) => NEEDS[name].isCommon));
+export const needsOnlyCommonTools = ({ needs }) => needs.every((name) => NEEDS[name].isCommon);
+
+/** @param {TestFile} file */
+export const isBasic = (file) => file.path === DEMO || (file.cost === 'fast' && needsOnlyCommonTools(file));
+
+/**
+ * Returns one share of the files, for parallel jobs. Neighbours cost about the same, so they go to different shares.
+ * @param {TestFile[]} files
+ * @param {string} shard Such as `2/4`.
+ * @returns {TestFile[] | null} Null if there is no such share.
+ */
+export function filesOfShard(files, shard) {
+  const [, number, count] = /^(\d+)\/(\d+)$/.exec(shard)?.map(Number) ?? [];
+  const exists = number >= 1 && number <= count;
+  return exists ? files.filter((_, index) => index % count === number - 1) : null;
+}
 
 /**
  * Returns the needs of a file that the machine does not meet.
@@ -53,12 +67,9 @@ export function describeUnmet(selected, machine) {
  */
 export function describeOthers(others) {
   const full = others.filter(isInFullRun);
-  const long = others.filter(({ isLong }) => isLong);
-  const needs = full.flatMap((file) =>
-    file.suite === 'shipping' ? ['the packaged app'] : file.needs.filter((name) => !NEEDS[name].isCommon),
-  );
+  const long = others.filter(({ cost }) => cost === 'long');
   return [
-    ...(full.length > 0 ? [`${countFiles(full)} for npm run test:all: ${tally(needs)}`] : []),
+    ...(full.length > 0 ? [`${countFiles(full)} for npm run test:all`] : []),
     ...(long.length > 0 ? [`${countFiles(long)} for npm run test:long`] : []),
   ];
 }

@@ -1,7 +1,7 @@
 // Runs the static checks and the Vitest suites, and returns their counts.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { ALL } from './build.mjs';
@@ -10,38 +10,59 @@ import { findNode } from './node.mjs';
 import { CACHE, MODULES, ROOT, say } from './places.mjs';
 import { watchForStalls } from './stalled.mjs';
 
-/** In seconds. The slowest file takes five minutes on two busy cores. */
-const STALLED = 600;
+const RESULTS = join(CACHE, 'results');
 
-/** Runs a tool with the toolchain's Node, which is also put first on its PATH. */
-async function runTool(args, { isUrgent = false, meanwhile = () => undefined } = {}) {
+/**
+ * Runs a tool with the toolchain's Node, which is also put first on its PATH.
+ * @param {string[]} command A file in node_modules, and its arguments.
+ * @param {{log?: string, isUrgent?: boolean, stalledAfter?: number}} options
+ * With `log`, the output goes to a file of that name, and is printed only if the tool fails.
+ */
+async function runTool([file, ...args], { log, isUrgent = false, stalledAfter }) {
   const node = findNode();
   const { NODE_OPTIONS: _, Path: _onWindows, ...env } = process.env;
-  const child = spawn(node, args, {
+  mkdirSync(RESULTS, { recursive: true });
+  const output = log === undefined ? 'inherit' : openSync(join(RESULTS, log), 'w');
+  const child = spawn(node, [join(MODULES, file), ...args], {
     cwd: ROOT,
-    stdio: ['ignore', 'inherit', 'inherit'],
+    stdio: ['ignore', output, output],
     env: { ...env, PATH: `${dirname(node)}${delimiter}${process.env.PATH}` },
   });
+  if (output !== 'inherit') closeSync(output);
   if (!isUrgent) setPriority(child.pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
   const ended = new AbortController();
-  void meanwhile(child.pid, ended.signal);
+  if (stalledAfter !== undefined)
+    void watchForStalls(child.pid, { limit: stalledAfter, tell: say, signal: ended.signal });
   const [status] = await once(child, 'exit');
   ended.abort();
+  if (status !== 0 && log !== undefined) process.stdout.write(readFileSync(join(RESULTS, log)));
   return status === 0;
 }
 
-/** Defines a check that counts as one test. Each command is `[file in node_modules, ...args]`. */
-const check =
-  (name, ...commands) =>
-  async () => {
-    const ended = await Promise.all(commands.map(([file, ...args]) => runTool([join(MODULES, file), ...args])));
-    const good = ended.every(Boolean);
-    say(`${name}: ${good ? 'passed' : 'FAILED'}`);
-    return { ...sum([]), ...(good ? { passed: 1 } : { failed: 1, failures: [name] }) };
-  };
+/** Runs a check or suite, and prints its outcome and time. */
+async function announced(name, work) {
+  say(`${name} …`);
+  const start = Date.now();
+  const counts = await work();
+  const seconds = Math.round((Date.now() - start) / 1000);
+  say(`${name}: ${counts.failed === 0 ? 'passed' : 'FAILED'} after ${seconds} s`);
+  return counts;
+}
+
+/** A check counts as one test. */
+async function runCheck(name, commands) {
+  const ended = await Promise.all(commands.map((command, index) => runTool(command, { log: `${name}-${index}.log` })));
+  const outcome = ended.every(Boolean) ? { passed: 1 } : { failed: 1, failures: [name] };
+  return { ...sum([]), ...outcome };
+}
+
+function check(name, ...commands) {
+  return () => announced(name, () => runCheck(name, commands));
+}
 
 export const CHECKS = {
-  types: check('types', ['typescript-native/bin/tsc', '-b']),
+  // Every further checker repeats much of the work, and the tests need the other cores.
+  types: check('types', ['typescript-native/bin/tsc', '-b', '--checkers', '1']),
   lint: check(
     'lint',
     ['oxfmt/bin/oxfmt', '--check', '.'],
@@ -50,46 +71,61 @@ export const CHECKS = {
   rule: check('dependency rule', ['../scripts/dependency-rule.mjs']),
 };
 
-/** `isRetried` suites run their failed files once more, because a window that shares two cores can time out. */
+/**
+ * @typedef {object} Suite
+ * @property {string} config
+ * @property {import('./build.mjs').Target[]} built
+ * @property {string[]} [flags] For Vitest.
+ * @property {number} [stalledAfter] The seconds after which a file counts as hung.
+ * @property {boolean} [waitsOften] Such suites run in turn, beside the others.
+ * @property {boolean} [isUrgent] Everything else runs at a lower priority.
+ * @property {boolean} [isRetried] Failed files run once more, because a window that shares two cores can time out.
+ */
+
+const WINDOWS = { built: ALL, waitsOften: true, isUrgent: true };
+const ENGINE = { config: 'test/vitest.config.ts', built: ['engine', 'shell'] };
+
+/** @type {Record<string, Suite>} */
 export const SUITES = {
-  unit: { config: 'test/vitest.config.ts', built: ['engine', 'shell'] },
-  e2e: { config: 'test/e2e/vitest.config.ts', built: ALL, hasWindows: true, isRetried: true },
-  shipping: { config: 'test/shipping/vitest.config.ts', built: ALL, hasWindows: true, isRetried: true },
-  install: { config: 'test/install/vitest.config.ts', built: ALL, hasWindows: true, takesLong: true },
-  platforms: { config: 'test/platforms/vitest.config.ts', built: ALL, takesLong: true },
+  unit: { ...ENGINE, stalledAfter: 900 },
+  // The first files build the roots and images, which some window tests use too.
+  hosts: { ...ENGINE, flags: ['--maxWorkers=2'], waitsOften: true, stalledAfter: 1800 },
+  e2e: { ...WINDOWS, config: 'test/e2e/vitest.config.ts', isRetried: true, stalledAfter: 900 },
+  shipping: { ...WINDOWS, config: 'test/shipping/vitest.config.ts', isRetried: true, stalledAfter: 600 },
+  install: { ...WINDOWS, config: 'test/install/vitest.config.ts' },
+  platforms: { config: 'test/platforms/vitest.config.ts', built: ALL },
 };
 
-const endStalls = (pid, signal) =>
-  process.env.BLACKSTART_LONG_TESTS === undefined && watchForStalls(pid, { limit: STALLED, tell: say, signal });
-
 /** Returns Vitest's report (null if none was written) and whether the run passed. */
-async function runVitest(name, { config, hasWindows, takesLong = false }, paths) {
-  const file = join(CACHE, 'results', `${name}.json`);
+async function runVitest(name, { config, flags = [], isUrgent, stalledAfter }, paths, { isBrief }) {
+  const file = join(RESULTS, `${name}.json`);
   rmSync(file, { force: true });
-  mkdirSync(dirname(file), { recursive: true });
-  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
-  const good = await runTool(
-    [join(MODULES, 'vitest', 'vitest.mjs'), 'run', '--config', config, ...reporters, ...paths],
-    {
-      isUrgent: hasWindows,
-      meanwhile: takesLong ? undefined : endStalls,
-    },
-  );
+  const reporters = [`--reporter=${isBrief ? 'minimal' : 'default'}`, '--reporter=json', `--outputFile.json=${file}`];
+  const good = await runTool(['vitest/vitest.mjs', 'run', '--config', config, ...flags, ...reporters, ...paths], {
+    log: isBrief ? `${name}.log` : undefined,
+    isUrgent,
+    stalledAfter: process.env.BLACKSTART_LONG_TESTS === undefined ? stalledAfter : undefined,
+  });
   return { report: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : null, good };
 }
 
-/**
- * Runs the given files of a suite, which must be built.
- * @param {keyof typeof SUITES} name
- * @param {string[]} paths
- */
-export async function runSuite(name, paths) {
+async function runWithRetry(name, paths, options) {
   const suite = SUITES[name];
-  const { report, good } = await runVitest(name, suite, paths);
+  const { report, good } = await runVitest(name, suite, paths, options);
   const durations = durationsOf(report);
   const failed = suite.isRetried ? failedFiles(report) : [];
   if (failed.length === 0) return { ...withFailures(readCounts(report, good), name, report), durations };
   say(`retrying the failed files (${failed.length}): ${failed.join(', ')}`);
-  const second = await runVitest(`${name}-again`, suite, failed);
+  const second = await runVitest(`${name}-again`, suite, failed, options);
   return { ...withFailures(countsWithSecond(report, second), name, second.report), durations };
+}
+
+/**
+ * Runs the given files of a suite, which must be built.
+ * @param {string} name
+ * @param {string[]} paths
+ * @param {{isBrief: boolean}} options
+ */
+export function runSuite(name, paths, options) {
+  return announced(`${name} tests`, () => runWithRetry(name, paths, options));
 }

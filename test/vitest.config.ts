@@ -13,7 +13,7 @@ export default defineConfig({
   plugins: bundledPrograms(),
   test: {
     server: { deps: { external: [/\/build\/engine\//] } },
-    include: testFiles().flatMap(({ suite, path }) => (suite === 'unit' ? [path] : [])),
+    include: testFiles().flatMap(({ suite, path }) => (suite === 'unit' || suite === 'hosts' ? [path] : [])),
     globalSetup: ['test/support/shared-servers.ts'],
     isolate: false,
     setupFiles: ['test/support/each-file.ts'],

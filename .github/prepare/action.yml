@@ -20,6 +20,10 @@ runs:
       uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none
+    - name: Load the bridge filter (the test clusters)
+      if: runner.os == 'Linux' && inputs.packages == 'all'
+      shell: bash
+      run: sudo modprobe br_netfilter
     - name: Install the system's packages
       if: runner.os == 'Linux'
       shell: bash
@@ -28,4 +32,4 @@ runs:
       run: |
         sudo apt-get update
         sudo install -D -m 644 /dev/null /etc/ssh/sshd_not_to_be_run # the tests start their own
-        node scripts/system-packages.mjs "$WHICH" | xargs sudo apt-get install -y --no-install-recommends
+        node scripts/system-packages.mjs "$WHICH" | xargs sudo apt-get install -y --no-install-recommends debian-archive-keyring

@@ -4,6 +4,9 @@ on:
     branches: [main]
     tags: ['v*']
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -14,7 +17,22 @@ defaults:
 
 jobs:
   test:
-    name: All tests (Linux)
+    name: npm test, without root
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/prepare
+        with:
+          packages: all
+      - run: npm test
+
+  integration:
+    name: Servers, hosts and windows (${{ matrix.shard }})
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1/4, 2/4, 3/4, 4/4]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -22,16 +40,31 @@ jobs:
       - uses: ./.github/prepare
         with:
           packages: all
-      - run: npm test
-      - run: sudo --preserve-env env "PATH=$PATH" npm test -- rest
+      - run: sudo --preserve-env env "PATH=$PATH" npm test -- rest --shard=${{ matrix.shard }}
         env:
           BLACKSTART_PICTURES: 1
       - uses: actions/upload-artifact@v4
         if: always()
         with:
-          name: screenshots
+          name: screenshots-${{ strategy.job-index }}
           path: screenshots
           if-no-files-found: ignore
+
+  long:
+    name: Version matrices, soak tests and variants (${{ matrix.shard }})
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1/8, 2/8, 3/8, 4/8, 5/8, 6/8, 7/8, 8/8]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/prepare
+        with:
+          packages: all
+      - run: sudo --preserve-env env "PATH=$PATH" npm test -- long --shard=${{ matrix.shard }}
 
   portable:
     name: Tests that need no Linux (${{ matrix.os }})
@@ -66,7 +99,6 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/prepare
-      - run: sudo apt-get install -y --no-install-recommends debian-archive-keyring
       - run: sudo --preserve-env env "PATH=$PATH" npm run test:install
 
   platforms:
@@ -78,7 +110,6 @@ jobs:
       - uses: ./.github/prepare
         with:
           packages: all
-      - run: sudo apt-get install -y --no-install-recommends debian-archive-keyring
       - run: sudo --preserve-env env "PATH=$PATH" npm run test:platforms
 
   package:
@@ -126,7 +157,7 @@ jobs:
 
   release:
     name: Attach the packages to the tag
-    needs: [test, portable, shipping, install, platforms, package]
+    needs: [test, integration, long, portable, shipping, install, platforms, package]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

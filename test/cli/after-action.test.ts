@@ -1,4 +1,3 @@
-// @long
 /** Tests the outputs of a tabletop exercise: the report, the result in every view, and the action items. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -11,7 +10,6 @@ import { Report } from '../../electron/contract/report.ts';
 import { YearReport } from '../../electron/contract/year.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
-import { isLongRun } from '../support/property-seed.ts';
 
 const inject = (id: string, at: string): string =>
   `\n\`\`\`yaml inject\n{ id: ${id}, at: '${at}', title: The ${id} arrives, expect: { action: Answer the ${id}, score: 10 } }\n\`\`\`\n`;
@@ -113,7 +111,7 @@ describe('the report of a tabletop', () => {
     expect((await good('report', 'complete', 'last', '--json')).json()).toMatchObject({ open: [] });
   });
 
-  it.runIf(isLongRun)('counts what page one has no room for, and keeps markup as text', async () => {
+  it('counts what page one has no room for, and keeps markup as text', async () => {
     const names = Array.from({ length: 20 }, (_, index) => `Person Number${index}`);
     const decisions = Array.from({ length: 40 }, (_, index) => ({ kind: 'decision', text: `<img> choice ${index}.` }));
     await hold({ participants: names.map((name) => ({ name, role: 'legal' })), notes: decisions });
@@ -125,7 +123,7 @@ describe('the report of a tabletop', () => {
     expect(rest).toMatch(/Decisions .*choice 39\./u);
   });
 
-  it.runIf(isLongRun)('is signed, shows added facts, and verifies in each format until it is changed', async () => {
+  it('is signed, shows added facts, and verifies in each format until it is changed', async () => {
     await good('people', 'enroll', 'Kim Lee', '--role', 'operator', ...PASSPHRASE);
     await hold();
     await good(
@@ -209,7 +207,7 @@ describe('a lesson with an owner', () => {
     expect((await pages())[0]).toContain('Print the phone list Nina Vogt by 2040-01-31 done');
   });
 
-  it.runIf(isLongRun)('is listed once when somebody enters it again', async () => {
+  it('is listed once when somebody enters it again', async () => {
     await hold();
     await good(
       'finding',

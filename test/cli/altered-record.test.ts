@@ -1,4 +1,3 @@
-// @long
 /**
  * Tampers with an audit log written by the CLI. Every kind of change must be detected and identified, both by
  * Blackstart and by the standalone Python verifier.

@@ -84,7 +84,7 @@ it('starts nothing, and says what is lacking, without the program or without res
   expect(await lacking.report()).toContain('Program no-such-shop on this laptop.');
 });
 
-it.runIf(isLongRun)('counts a change of the Compose file as a change of the signed runbook', async () => {
+it('counts a change of the Compose file as a change of the signed runbook', async () => {
   const cli = folderOfTest();
   const folder = writeShop(cli, { works: { http: 'http://shop.invalid/' }, application: { compose: 'compose.yaml' } }, [
     WORKS_STEP,
@@ -96,7 +96,7 @@ it.runIf(isLongRun)('counts a change of the Compose file as a change of the sign
   expect((await cli.run('runbook', 'show', 'whole', '--json')).json()).toHaveProperty('signature.state', 'altered');
 });
 
-it.runIf(isLongRun)('starts nothing where the laptop gives no network of its own', async () => {
+it('starts nothing where the laptop gives no network of its own', async () => {
   const cli = folderOfTest();
   const system = shop(cli, { http: 'http://shop.invalid/' });
   // The first unshare stub fails. The second reports success without isolating anything.
@@ -122,7 +122,7 @@ it.runIf(isLongRun)(
   },
 );
 
-it.runIf(isLongRun)('ends the application when Blackstart is killed', async () => {
+it('ends the application when Blackstart is killed', async () => {
   const cli = folderOfTest();
   const folder = writeShop(cli, shop(cli, { http: 'http://shop.invalid/', contains: 'never' }), STEPS);
   const child = spawn(BLACKSTART, [...REHEARSE, '--runbooks', folder, '--data-dir', cli.data], { stdio: 'ignore' });
@@ -136,36 +136,33 @@ it.runIf(isLongRun)('ends the application when Blackstart is killed', async () =
   expect(isUp()).toBe(false);
 });
 
-it.runIf(isLongRun)(
-  'starts a signed application at night, without people, and delivers that it does not work',
-  async () => {
-    const cli = folderOfTest();
-    const places = { here: 'laptop', page: { sqlite: join(cli.folder, 'live/page') } };
-    const system = { ...shop(cli, { http: 'http://shop.invalid/', contains: 'Teapot', within: '15s' }), places };
-    const dump = (text: string): string => cli.write('page.sql', `CREATE TABLE page AS SELECT '${text}'`);
-    const fill = { ...FILL, on: 'page', run: ['sqlite3', '{{place.page.path}}'], stdin: { file: dump('Teapot') } };
-    const steps = [
-      { id: 'look', kind: 'manual', confirm: 'I looked.' },
-      { ...fill, point_of_no_return: true },
-      ...STEPS.slice(2),
-    ];
-    const folder = writeShop(cli, { ...system, application: { ...system.application, nightly: true } }, steps);
-    const night = async (outcome: string): Promise<void> => {
-      const said = await cli.run('prove', '--all', '--json', '--prometheus', 'night.prom');
-      const item: unknown = expect.objectContaining({ check: 'works', outcome });
-      expect(said.json(), said.stdout).toHaveProperty('backups', expect.arrayContaining([item]));
-      expect(said.status).toBe(outcome === 'pass' ? 0 : 1);
-    };
-    await cli.run('runbook', 'add', folder, '--link', '--by', 'Kim');
-    await night('unknown');
-    await cli.run('runbook', 'add', folder, '--link', '--sign', '--by', 'Kim');
-    await night('pass');
-    dump('Kettle');
-    await night('fail');
-    expect(readFileSync(join(cli.folder, 'night.prom'), 'utf8')).toContain(
-      'backup_failed{runbook="whole",check="works",copy="newest"} 1',
-    );
-    expect((await cli.run('runs', '--json')).json()).toEqual({ runs: [] });
-    expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
-  },
-);
+it('starts a signed application at night, without people, and delivers that it does not work', async () => {
+  const cli = folderOfTest();
+  const places = { here: 'laptop', page: { sqlite: join(cli.folder, 'live/page') } };
+  const system = { ...shop(cli, { http: 'http://shop.invalid/', contains: 'Teapot', within: '15s' }), places };
+  const dump = (text: string): string => cli.write('page.sql', `CREATE TABLE page AS SELECT '${text}'`);
+  const fill = { ...FILL, on: 'page', run: ['sqlite3', '{{place.page.path}}'], stdin: { file: dump('Teapot') } };
+  const steps = [
+    { id: 'look', kind: 'manual', confirm: 'I looked.' },
+    { ...fill, point_of_no_return: true },
+    ...STEPS.slice(2),
+  ];
+  const folder = writeShop(cli, { ...system, application: { ...system.application, nightly: true } }, steps);
+  const night = async (outcome: string): Promise<void> => {
+    const said = await cli.run('prove', '--all', '--json', '--prometheus', 'night.prom');
+    const item: unknown = expect.objectContaining({ check: 'works', outcome });
+    expect(said.json(), said.stdout).toHaveProperty('backups', expect.arrayContaining([item]));
+    expect(said.status).toBe(outcome === 'pass' ? 0 : 1);
+  };
+  await cli.run('runbook', 'add', folder, '--link', '--by', 'Kim');
+  await night('unknown');
+  await cli.run('runbook', 'add', folder, '--link', '--sign', '--by', 'Kim');
+  await night('pass');
+  dump('Kettle');
+  await night('fail');
+  expect(readFileSync(join(cli.folder, 'night.prom'), 'utf8')).toContain(
+    'backup_failed{runbook="whole",check="works",copy="newest"} 1',
+  );
+  expect((await cli.run('runs', '--json')).json()).toEqual({ runs: [] });
+  expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+});

@@ -1,4 +1,3 @@
-// @long
 /**
  * Tests how approval signatures are verified in the audit log, a bundle, the bundle's script, an import and a report.
  */

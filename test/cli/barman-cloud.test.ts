@@ -1,5 +1,4 @@
 // @needs barman-cloud, ceph, postgres
-// @long
 /** Recovers what the barman-cloud tools wrote to a bucket with a private CA. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { CreateBucketCommand } from '@aws-sdk/client-s3';

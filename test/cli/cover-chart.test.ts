@@ -1,5 +1,4 @@
 // @needs conda
-// @long
 /** Tests `cover` with a real Helm. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -80,7 +80,7 @@ it.runIf(isLongRun)('restores Ampora from a pgBackRest repository', { timeout: 3
   expect(existsSync(calls)).toBe(false);
 });
 
-it.runIf(isLongRun)('asks in a terminal what to break', { timeout: 180_000 }, async () => {
+it('asks in a terminal what to break', { timeout: 180_000 }, async () => {
   const demo = spawnInTerminal(['demo', 'akko', '--data-dir', cli.data], { env, cwd: cli.folder, patienceMs: 90_000 });
   await demo.at('Type a number', '3');
   await demo.at('expired');

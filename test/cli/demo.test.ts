@@ -44,7 +44,7 @@ it.each(['demo', 'drill first'])('%s shows the card in a terminal, and creates n
   expect(existsSync(join(cli.data, 'first-drill'))).toBe(false);
 });
 
-it.runIf(isLongRun)('has one step that fails and is fixed by changing a parameter', { timeout: 240_000 }, async () => {
+it('has one step that fails and is fixed by changing a parameter', { timeout: 240_000 }, async () => {
   const demo = inTerminal(newFolder(), 'demo');
   await demo.at('Press Enter to start the demo', '');
   await demo.at('Type yes to confirm', 'yes');

@@ -1,5 +1,4 @@
 // @needs 7z, age, borg, cryptsetup, duplicity, gpg, postgres, restic, sqlite3, ssss, zip
-// @long
 /** Tests whether an escrowed key decrypts the latest backup, using backups created by the real tools. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -13,7 +12,6 @@ import { DAY_MS } from '../../electron/contract/wording.ts';
 import { findProgramPath } from '../../electron/engine/base/tool/find-program.ts';
 import { LAMPS_SQL, runIn } from '../engine/backup/conformance/sample.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 
@@ -126,7 +124,7 @@ describe('a key is tried on a place', { timeout: 600_000 }, () => {
   });
 });
 
-describe.runIf(isLongRun)('a key is tried', { timeout: 600_000 }, () => {
+describe('a key is tried', { timeout: 600_000 }, () => {
   const GPG = 'gpg --batch --pinentry-mode loopback --s2k-count 65536 -z 0 -c --passphrase-file';
 
   it('on every encryption of a file, small or large', async () => {

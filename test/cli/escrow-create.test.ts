@@ -1,5 +1,4 @@
 // @needs ssss
-// @long
 /** Tests creating a key escrow from the CLI, with flags and interactively, and then using its share sheets. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -154,7 +153,7 @@ describe('keys create', () => {
     expect((await keyOf(here)).state).toBeUndefined();
   });
 
-  it.runIf(isLongRun)(
+  it(
     'prints sheets of a restic repository, whose photos count everywhere, and splits again from them',
     LONG,
     async () => {
@@ -269,7 +268,7 @@ describe('keys create', () => {
     },
   );
 
-  it.runIf(isLongRun)('asks for everything at a terminal, and names the line with a typo', LONG, async () => {
+  it('asks for everything at a terminal, and names the line with a typo', LONG, async () => {
     const here = open();
     const password = 'lantern harbour tide';
     resticRepository(here.folder, password);

@@ -1,5 +1,4 @@
 // @needs age, ssss
-// @long
 /** Tests `blackstart escrow` with the other formats: SLIP-39 shares, horcrux shares and unsplit keys. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,5 +1,4 @@
 // @needs age, borg, cryptsetup, gfshare, gpg, ssss
-// @long
 /** Tests enrolling existing paper keys, both as the real tools print them and as users type them. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -86,7 +85,7 @@ describe('a whole key on paper', { timeout: LONG }, () => {
     expect(spellings.map(({ material }) => material.toString())).toContain(groups.join(' '));
   });
 
-  it.runIf(isLongRun)('is checked from its printout with the public key that the register kept', async () => {
+  it('is checked from its printout with the public key that the register kept', async () => {
     sh(PAPERKEY);
     for (const [key, given] of [
       ['file', 'secret.gpg'],
@@ -100,7 +99,7 @@ describe('a whole key on paper', { timeout: LONG }, () => {
     }
   });
 
-  it.runIf(isLongRun).each(['keyfile', 'repokey'])('is the paper key of a Borg repository with %s', async (mode) => {
+  it.each(['keyfile', 'repokey'])('is the paper key of a Borg repository with %s', async (mode) => {
     sh(`echo orders > orders; borg init -e ${mode} repo; borg create repo::monday orders
       borg key export --paper repo paper.txt; borg key export repo exported; tail -n +4 paper.txt > typed.txt
       BORG_NEW_PASSPHRASE=other borg key change-passphrase repo`); // Now only the paper key has the old passphrase.
@@ -147,7 +146,7 @@ describe('shares of gfsplit', { timeout: LONG }, () => {
     expect(read('made').equals(read('id'))).toBe(true);
   });
 
-  it.runIf(isLongRun)('are named under another scheme, agree under their own, and a changed one is found', async () => {
+  it('are named under another scheme, agree under their own, and a changed one is found', async () => {
     const other = await escrow('enroll --key g --scheme ssss --threshold 3 --from-dir s');
     expect(other.stderr.replace(/\s+/gu, ' ')).toContain('with the gfsplit scheme');
     const enrol = 'enroll --scheme gfsplit --threshold 3 --from-dir s --generated --json --key';
@@ -176,7 +175,7 @@ describe('exactly as many shares as the key needs', { timeout: LONG }, () => {
     expect(await status()).toContain('3 of 5 shares are verified');
   });
 
-  it.runIf(isLongRun)('are not verified by themselves, and are by a backup that they open', async () => {
+  it('are not verified by themselves, and are by a backup that they open', async () => {
     await escrow(`${ENROL} three`);
     expect((await escrow('verify --key k --shares three')).stdout).toContain('not verified');
     expect(await status()).toContain('The shares are not verified');
@@ -213,7 +212,7 @@ describe('exactly as many shares as the key needs', { timeout: LONG }, () => {
   });
 });
 
-describe.runIf(isLongRun)('enrolment at a terminal', { timeout: LONG }, () => {
+describe('enrolment at a terminal', { timeout: LONG }, () => {
   /**
    * Answers each prompt as it appears.
    * @returns the full terminal output

@@ -1,5 +1,4 @@
 // @needs age, gpg, ssss
-// @long
 /** Tests `blackstart escrow` with shares and keys created by the real tools. */
 import { execFileSync, spawn } from 'node:child_process';
 import { createCipheriv, createHash, randomBytes } from 'node:crypto';

@@ -1,5 +1,5 @@
 // @needs conda, root, sshd
-// @long
+// @long variant of test/cli/ssh-places.test.ts
 /** Goes from two backups to a live recovery on another host, using only the interactive prompts. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
@@ -10,7 +10,6 @@ import { RunDocument } from '../../electron/contract/run.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { GITEA_ADDRESS, GiteaHost } from '../support/gitea-host.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { CAN_RUN_SSHD, type JumpedHost, type SshHost, SshLab } from '../support/ssh-host.ts';
 import { tmpdir } from 'node:os';
 
@@ -51,7 +50,7 @@ async function answerQuestions(cli: CommandFolder, home: string, { jump, host }:
   expect(status, shown).toBe(0);
 }
 
-it.runIf(isLongRun && CAN_RUN_SSHD)(
+it.runIf(CAN_RUN_SSHD)(
   'brings a destroyed Gitea back live, also over a connection that is cut and with a changed host key',
   async () => {
     if (!existsSync(join(PREFIX, 'bin', 'gitea')))

@@ -1,5 +1,4 @@
 // @needs sqlite3
-// @long
 /** Uses real SQLite backups, a sendmail stub and a test webhook on loopback. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

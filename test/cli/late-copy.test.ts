@@ -6,7 +6,6 @@ import { z } from 'zod';
 import { LATE_COPY } from '../../electron/contract/copies.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
-import { isLongRun } from '../support/property-seed.ts';
 
 const Status = z.object({ run: z.object({ rpo: z.unknown() }) });
 const Home = z.object({ systems: z.array(z.object({ recoverable: z.string(), lost_s: z.number().nullable() })) });
@@ -53,7 +52,7 @@ it('shows a system as down after its incident is closed, until it is marked as u
   expect(await isDown()).toBe(false);
 });
 
-it.runIf(isLongRun)('repeats the restore by default when another backup is selected in the terminal', async () => {
+it('repeats the restore by default when another backup is selected in the terminal', async () => {
   const check = { id: 'check', kind: 'run', on: 'live', run: ['grep', '-q', 'day 1', 'day.txt'], budget: '1m' };
   const cli = await prepareDatedCopies({ replace: true }, [check]);
   const start = ['run', 'restore-files', '--mode', 'live', '--operator', KIM.name, '--outage-at', '1 h ago'];

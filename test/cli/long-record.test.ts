@@ -1,4 +1,3 @@
-// @long
 /**
  * Tests an audit log that is large enough to be indexed. Commands must give the same results with the index, without
  * it, and with an index corrupted by a power loss.

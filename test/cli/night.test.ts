@@ -1,5 +1,4 @@
 // @needs postgres
-// @long
 /** Tests a live recovery in the terminal that deviates from its runbook. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -1,5 +1,4 @@
 // @needs postgres
-// @long
 /** Recovers a lone base.tar.gz and a pgBackRest repository to the time before a DROP DATABASE. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';

@@ -1,5 +1,4 @@
 // @needs postgres
-// @long
 /** Tests that data is never passed off as recovered if its WAL was not replayed or its checks did not finish. */
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';

@@ -1,5 +1,4 @@
 // @needs ceph, postgres
-// @long
 /** Recovers pgBackRest, Barman and pg_basebackup backups to a point in time, from folders and from a bucket. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

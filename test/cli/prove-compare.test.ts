@@ -1,5 +1,4 @@
 // @needs sqlite3
-// @long
 /**
  * Tests that each verified backup is compared with the previous one by `prove`, by a runbook check and by the nightly
  * run.

@@ -1,5 +1,4 @@
 // @needs age, sqlite3, zip
-// @long
 /** Tests that a restore test covers the data inside an archive and the latest expected backup. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';

@@ -1,5 +1,4 @@
 // @needs 7z, bubblewrap, postgres, sqlite3, zip
-// @long
 import { execFileSync } from 'node:child_process';
 import { createCipheriv, randomBytes } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, utimesSync } from 'node:fs';
@@ -10,7 +9,6 @@ import { z } from 'zod';
 import { KeptRunbook } from '../../electron/contract/proposed-check.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
-import { isLongRun } from '../support/property-seed.ts';
 
 const DAY_MS = 86_400_000;
 const keptOf = ({ stdout }: { stdout: string }) =>
@@ -218,7 +216,7 @@ it('joins the backups of a folder under one name', async () => {
   });
 });
 
-it.runIf(isLongRun)('restores all databases of a server at once, beside a dump of one', async () => {
+it('restores all databases of a server at once, beside a dump of one', async () => {
   const cli = shop();
   const table = 'CREATE TABLE public.t (a text);\nCOPY public.t (a) FROM stdin;\nx\n\\.\n';
   const dump = (kind: string, sql: string): string =>

@@ -1,5 +1,4 @@
 // @needs sqlite3
-// @long
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

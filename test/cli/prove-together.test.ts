@@ -1,5 +1,4 @@
 // @needs sqlite3
-// @long
 /**
  * Tests that a system's rows, files and keys are checked against each other, within one backup and across the backups
  * in a folder.
@@ -11,7 +10,6 @@ import { z } from 'zod';
 import { BackupProof } from '../../electron/contract/prove.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { makeBench } from '../support/probe.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { proveIn } from '../support/prove.ts';
 import { filesWith } from '../support/secret-traces.ts';
 
@@ -84,7 +82,7 @@ describe('in one backup', () => {
     });
   });
 
-  it.runIf(isLongRun)('an older copy of the database may name files that were deleted since', async () => {
+  it('an older copy of the database may name files that were deleted since', async () => {
     shell(`cp app.db old.db; sqlite3 old.db "UPDATE notes SET deleted_at = NULL"; touch -d 2020-01-01 old.db
       tar -cf two.tar old.db app.db up`);
     expect((await prove('two.tar')).outcome).toBe('pass');
@@ -116,7 +114,7 @@ describe('across the backups of a folder', () => {
     expect((await prove('vault')).outcome).toBe('pass');
   });
 
-  it.runIf(isLongRun)('another copy of the whole system does not hide what one lacks', async () => {
+  it('another copy of the whole system does not hide what one lacks', async () => {
     shell('mkdir both; tar -cf both/live.tar app.db up/1 up/2 up/3; tar -cf both/test.tar app.db up');
     const { proofs } = await prove('both');
     expect(proofs.map(({ copy, outcome }) => `${copy.name} ${outcome}`).toSorted()).toEqual([

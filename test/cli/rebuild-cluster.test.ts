@@ -1,5 +1,4 @@
 // @needs hosts
-// @long
 /** Rebuilds a Helm release with a subchart, a claim and PostgreSQL as a StatefulSet on an empty cluster. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

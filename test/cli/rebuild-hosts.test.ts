@@ -1,5 +1,4 @@
 // @needs hosts
-// @long
 /** Rebuilds a Compose project on empty hosts, from a snapshot of a real one. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,5 +1,4 @@
 // @needs hosts, postgres, mariadb
-// @long
 /** Rehearses and rebuilds services of real systemd hosts. */
 import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';

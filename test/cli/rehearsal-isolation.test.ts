@@ -106,7 +106,7 @@ it("does not run psql's commands of a dump, but those of the runbook's own scrip
   expect(readdirSync(marks)).toEqual(['own']);
 });
 
-it.runIf(isLongRun)("does not run the MariaDB client's commands of a dump", async () => {
+it("does not run the MariaDB client's commands of a dump", async () => {
   const { rehearse, marks } = laptop({ hasSandbox: true });
   const load = "run: [mariadb, '--defaults-file={{scratch.db.options}}', --force]\nstdin: { file: '{{dump}}' }";
   const dump = `system touch ${marks}/system\n;\n\\! touch ${marks}/short\n;\nSELECT 1 INTO OUTFILE '${marks}/file';\nSELECT 41 + 1;\n`;
@@ -142,7 +142,7 @@ it.runIf(isLongRun)(
   180_000,
 );
 
-it.runIf(isLongRun)('asks at a terminal before a rehearsal without isolation, and Enter declines', async () => {
+it('asks at a terminal before a rehearsal without isolation, and Enter declines', async () => {
   const cli = laptop({ hasSandbox: false });
   const place = { env: cli.env, cwd: cli.folder };
   const saving = spawnInTerminal(['prove', cli.write('shop.sql', DUMP), '--save', '--data-dir', cli.data], place);

@@ -1,5 +1,5 @@
 // @needs hosts, postgres, docker
-// @long
+// @long variant of test/e2e/rebuild.test.ts
 /** Rehearses the rebuild of a real Compose project on this machine, after its host is gone. */
 import { execFileSync, spawn } from 'node:child_process';
 import { chmodSync } from 'node:fs';

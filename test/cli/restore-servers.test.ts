@@ -98,7 +98,7 @@ describe('PostgreSQL', () => {
     expect(notes).toContainEqual(expect.stringContaining('Owners and privileges were not restored'));
   });
 
-  it.runIf(isLongRun)('is left as it was when it refuses a part', async () => {
+  it('is left as it was when it refuses a part', async () => {
     await ask('postgres', 'CREATE DATABASE typed');
     await ask('typed', "CREATE TYPE mood AS ENUM ('other')");
     const result = await restore('shop.dump', '--to', address('typed'), '--only', 'orders');
@@ -107,7 +107,7 @@ describe('PostgreSQL', () => {
   });
 });
 
-describe.runIf(isLongRun)('MariaDB', () => {
+describe('MariaDB', () => {
   let source: MariaDbSource;
   const address = (name: string, user = 'kim'): string => `mysql://${user}@/${name}?socket=${source.socket}`;
 

@@ -1,4 +1,3 @@
-// @long
 /** Tests the `restore` step with a folder and an SQLite file as targets, and the checks derived from `backups`. */
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { isLongRun } from '../support/property-seed.ts';
@@ -81,7 +80,7 @@ describe('a folder', () => {
     },
   );
 
-  it.runIf(isRoot && isLongRun)('comes back from restic when it is lost, for the owner of the place', async () => {
+  it.runIf(isRoot)('comes back from restic when it is lost, for the owner of the place', async () => {
     sh(
       `chown -hR 1234 old; chown 0 old/uploads/hard; export RESTIC_PASSWORD='${KEY}'; restic -q -r backups init; restic -q --no-cache -r backups backup "$PWD/old/uploads"`,
     );
@@ -92,7 +91,7 @@ describe('a folder', () => {
     await restore('rehearsal');
   });
 
-  it.runIf(mayMount && isLongRun)('may be a mount point', async () => {
+  it.runIf(mayMount)('may be a mount point', async () => {
     sh('tar -C old/uploads -cf backups/up-1.tar .');
     const disk = mountSmallDisk();
     try {
@@ -134,7 +133,7 @@ describe('a folder', () => {
     expect(sh('ls -d live* || true')).toBe('');
   });
 
-  it.runIf(isLongRun)('comes from the second place when the first has nothing, or is marked as down', async () => {
+  it('comes from the second place when the first has nothing, or is marked as down', async () => {
     sh('tar -C old -cf second.tar uploads');
     write({ or_at: bench.at('second.tar'), needs_alive: ['nas'] }, { folder: '/srv/uploads' });
     const source = async (...more: string[]) =>
@@ -190,28 +189,23 @@ describe('the check of a backup', () => {
     });
   });
 
-  it.runIf(isLongRun)(
-    'fails for a file that is missing, a copy that is older than the RPO, and a wrong key',
-    async () => {
-      sh(
-        `tar -cz old | openssl enc -aes-256-cbc -pbkdf2 -k '${KEY}' > backups/etc.tgz.enc; touch -d '3 hours ago' backups/*`,
-      );
-      const judge = async (backup: object, system: object = {}) => {
-        write({ key: 'key', ...backup }, place, {}, system);
-        const { outcome = '', summary = '' } = (await bench.check('backup-files')) ?? {};
-        return `${outcome}: ${summary}`;
-      };
-      expect(await judge({ holds: ['.env'], max_age: '1d' }, { targets: { rpo: '1h' } })).toMatch(/^pass/u);
-      expect(await judge({ holds: ['.env', 'app.ini'] })).toMatch(/^fail.* Not found in the backup: app\.ini/u);
-      expect(await judge({}, { targets: { rpo: '1h' } })).toMatch(/^fail.* old/u);
-      expect(await judge({}, { secrets: { key: { sources: [{ env: 'PASS' }] } } })).toMatch(
-        /^fail.* does not decrypt/u,
-      );
-      expect(await judge({}, { secrets: { key: { sources: [{ env: 'ABSENT' }] } } })).toMatch(
-        /^unknown.* not available/u,
-      );
-    },
-  );
+  it('fails for a file that is missing, a copy that is older than the RPO, and a wrong key', async () => {
+    sh(
+      `tar -cz old | openssl enc -aes-256-cbc -pbkdf2 -k '${KEY}' > backups/etc.tgz.enc; touch -d '3 hours ago' backups/*`,
+    );
+    const judge = async (backup: object, system: object = {}) => {
+      write({ key: 'key', ...backup }, place, {}, system);
+      const { outcome = '', summary = '' } = (await bench.check('backup-files')) ?? {};
+      return `${outcome}: ${summary}`;
+    };
+    expect(await judge({ holds: ['.env'], max_age: '1d' }, { targets: { rpo: '1h' } })).toMatch(/^pass/u);
+    expect(await judge({ holds: ['.env', 'app.ini'] })).toMatch(/^fail.* Not found in the backup: app\.ini/u);
+    expect(await judge({}, { targets: { rpo: '1h' } })).toMatch(/^fail.* old/u);
+    expect(await judge({}, { secrets: { key: { sources: [{ env: 'PASS' }] } } })).toMatch(/^fail.* does not decrypt/u);
+    expect(await judge({}, { secrets: { key: { sources: [{ env: 'ABSENT' }] } } })).toMatch(
+      /^unknown.* not available/u,
+    );
+  });
 
   it('does not guess among several backups', async () => {
     sh('tar -cf backups/etc-2026-03-01.tar old/.env; tar -cf backups/up-2026-03-01.tar old/uploads');

@@ -1,5 +1,4 @@
 // @needs mariadb, postgres
-// @long
 /** Tests the `restore` step against real PostgreSQL and MariaDB servers. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -145,32 +144,26 @@ describe('PostgreSQL', () => {
     expect(run.rpo.newest_at).toBe(NEWEST);
   });
 
-  it.runIf(isLongRun)(
-    'leaves the database alone when the copy is cut off, and takes an older one when asked',
-    async () => {
-      await ask('postgres', 'CREATE DATABASE cut');
-      save('shop-2026-03-01.sql.gz', gzipSync(dump('plain')));
-      save('shop-2026-03-03.sql.gz', gzipSync(dump('plain').subarray(0, dump('plain').indexOf(ROW) + 40)));
-      shellIn(
-        bench.cli,
-        'touch -d 2026-03-01T12:00Z backups/*01.sql.gz; touch -d 2026-03-03T12:00Z backups/*03.sql.gz',
-      );
-      write('cut', {}, { step: { before: '{{before}}' }, system: { values: { before: '' } } });
-      const failed = await bench.run('live');
-      expect(failed.events('step.result')).toMatchObject([{ ok: false, fault: { kind: 'cut-off' } }]);
-      expect(failed.events('step.row-intent')).toHaveLength(1);
-      expect([await namesLike('cut'), await bench.check('backup-database')]).toMatchObject([
-        ['cut'],
-        { outcome: 'fail' },
-      ]);
-      await bench.cli.run('abort', 'last', '--reason', 'a test', '--by', 'Kim');
-      const older = await bench.run('live', '--param', 'before=2026-03-02T00:00:00Z');
-      expect(older.events('backup.restored'), older.why).toMatchObject([{ copy: 'shop-2026-03-01.sql.gz' }]);
-      expect(await ask('cut', 'SELECT count(*) FROM orders', 'app')).toBe('30');
-    },
-  );
+  it('leaves the database alone when the copy is cut off, and takes an older one when asked', async () => {
+    await ask('postgres', 'CREATE DATABASE cut');
+    save('shop-2026-03-01.sql.gz', gzipSync(dump('plain')));
+    save('shop-2026-03-03.sql.gz', gzipSync(dump('plain').subarray(0, dump('plain').indexOf(ROW) + 40)));
+    shellIn(bench.cli, 'touch -d 2026-03-01T12:00Z backups/*01.sql.gz; touch -d 2026-03-03T12:00Z backups/*03.sql.gz');
+    write('cut', {}, { step: { before: '{{before}}' }, system: { values: { before: '' } } });
+    const failed = await bench.run('live');
+    expect(failed.events('step.result')).toMatchObject([{ ok: false, fault: { kind: 'cut-off' } }]);
+    expect(failed.events('step.row-intent')).toHaveLength(1);
+    expect([await namesLike('cut'), await bench.check('backup-database')]).toMatchObject([
+      ['cut'],
+      { outcome: 'fail' },
+    ]);
+    await bench.cli.run('abort', 'last', '--reason', 'a test', '--by', 'Kim');
+    const older = await bench.run('live', '--param', 'before=2026-03-02T00:00:00Z');
+    expect(older.events('backup.restored'), older.why).toMatchObject([{ copy: 'shop-2026-03-01.sql.gz' }]);
+    expect(await ask('cut', 'SELECT count(*) FROM orders', 'app')).toBe('30');
+  });
 
-  it.runIf(isLongRun)('removes only its own database after a load that failed, and quotes no row', async () => {
+  it('removes only its own database after a load that failed, and quotes no row', async () => {
     await ask('postgres', "CREATE DATABASE again TEMPLATE template0 ENCODING 'LATIN1' LOCALE 'C'");
     save('shop-1.sql', dump('plain').toString().replace(ROW, `${ROW} 🕯`));
     write('again', {});
@@ -185,7 +178,7 @@ describe('PostgreSQL', () => {
     expect(await namesLike('again')).toEqual(['again', expect.stringMatching(/^again_before_/u)]);
   });
 
-  it.runIf(isLongRun)('keeps what was written after a swap when the step is tried again', async () => {
+  it('keeps what was written after a swap when the step is tried again', async () => {
     await ask('postgres', 'CREATE DATABASE twice');
     save('shop-1.dump', dump('archive'));
     write('twice', {}, { step: { verify: [{ file: bench.at('allowed'), exists: true }] } });
@@ -271,7 +264,7 @@ describe('PostgreSQL', () => {
   });
 });
 
-describe.runIf(isLongRun)('MariaDB', () => {
+describe('MariaDB', () => {
   let source: MariaDbSource;
   let dump: Buffer;
 

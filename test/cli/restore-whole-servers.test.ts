@@ -1,5 +1,4 @@
 // @needs conda, mariadb, postgres, root, sshd
-// @long
 /** Tests `prove --save` and a live run with server-wide backups: all-database dumps, physical backups and MongoDB. */
 import { execFileSync, spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -17,7 +16,6 @@ import { DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';
 import { startMariaDbSource } from '../support/mariadb.ts';
 import { startSource } from '../support/postgres.ts';
 import { makeBench } from '../support/probe.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { RestoreBench } from '../support/restore-step.ts';
 import { shellIn } from '../support/restore.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
@@ -51,7 +49,7 @@ function shop(env: Record<string, string> = {}) {
   };
 }
 
-describe.runIf(isLongRun)('a saved runbook', { timeout: 240_000 }, () => {
+describe('a saved runbook', { timeout: 240_000 }, () => {
   it('restores pg_dumpall with its roles into an empty server, and only there', async () => {
     const [cli, bench] = [shop(), makeBench()];
     const { server } = await startSource(
@@ -121,7 +119,7 @@ describe.runIf(isLongRun)('a saved runbook', { timeout: 240_000 }, () => {
 });
 
 describe('MongoDB', () => {
-  it.runIf(isLongRun)(
+  it(
     'gets an archive or a folder, and keeps collections that have documents',
     async () => {
       const PATH = await installPrograms('mongodb=8.3', 'mongo-tools=100.13');

@@ -1,4 +1,3 @@
-// @long
 /** Tests scenario-based tabletop exercises through both the CLI and the window's API. */
 import { existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';

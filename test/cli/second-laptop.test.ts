@@ -334,7 +334,7 @@ it.runIf(isLongRun)(
   },
 );
 
-it.runIf(isLongRun && mayMount)('keeps the earlier kit if the new one does not fit on the drive', async () => {
+it.runIf(mayMount)('keeps the earlier kit if the new one does not fit on the drive', async () => {
   const [one, disk] = [freshLaptop(), mountSmallDisk('64m')];
   onTestFinished(() => disk.unmount());
   const kit = join(disk.path, 'kit');
@@ -346,7 +346,7 @@ it.runIf(isLongRun && mayMount)('keeps the earlier kit if the new one does not f
   expect(await one.run('kit', 'verify', kit)).toMatchObject({ status: 0 });
 });
 
-it.runIf(isLongRun)('asks for the sheets during setup, until they open the kit', { timeout: SLOW }, async () => {
+it('asks for the sheets during setup, until they open the kit', { timeout: SLOW }, async () => {
   const second = freshLaptop();
   const person = spawnInTerminal(['kit', 'setup', ...trust(), '--data-dir', second.data, ...UNLOCK], {
     env: { PATH: process.env['PATH'] ?? '', HOME: second.folder, ...OPERATOR_ENV },

@@ -1,4 +1,3 @@
-// @long
 /**
  * Tests the CLI commands and exit codes for signing reports, matching printed checkpoints and importing runs from
  * another laptop.

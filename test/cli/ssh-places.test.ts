@@ -197,39 +197,36 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
     expect((await kim.end()).status).toBe(0);
   });
 
-  it.runIf(isLongRun)(
-    'asks for both keys behind a jump host, survives a cut cable, and notices a rebuilt host',
-    async () => {
-      const { jump, host, setLink } = await lab.behindJumpHost();
-      lab.configure(`IdentityFile ${lab.identity}`, 'ServerAliveInterval 2', 'StrictHostKeyChecking accept-new');
-      const script = 'echo once >>~/copies; until [ -e ~/go ]; do sleep 0.1; done';
-      const server = { ssh: `root@${host.address}`, via: `root@${jump.address}:${jump.port}` };
-      write(server, [{ id: 'work', run: ['sh', '-c', script], on_fail: { retry: 1 } }]);
-      const reasonOf = ({ run }: { run: RunDocument }) => `${run.steps[0]?.state}: ${run.steps[0]?.reason}`;
-      await enrolKim();
-      const first = await start();
-      const { id } = first.run;
-      expect(reasonOf(first)).toContain(`waiting: The host key for ${jump.name} is new: ${jump.fingerprint()}`);
-      expect(reasonOf(await resume(id, keysOf(jump)))).toContain(`${host.name} is new: ${host.fingerprint()}`);
+  it('asks for both keys behind a jump host, survives a cut cable, and notices a rebuilt host', async () => {
+    const { jump, host, setLink } = await lab.behindJumpHost();
+    lab.configure(`IdentityFile ${lab.identity}`, 'ServerAliveInterval 2', 'StrictHostKeyChecking accept-new');
+    const script = 'echo once >>~/copies; until [ -e ~/go ]; do sleep 0.1; done';
+    const server = { ssh: `root@${host.address}`, via: `root@${jump.address}:${jump.port}` };
+    write(server, [{ id: 'work', run: ['sh', '-c', script], on_fail: { retry: 1 } }]);
+    const reasonOf = ({ run }: { run: RunDocument }) => `${run.steps[0]?.state}: ${run.steps[0]?.reason}`;
+    await enrolKim();
+    const first = await start();
+    const { id } = first.run;
+    expect(reasonOf(first)).toContain(`waiting: The host key for ${jump.name} is new: ${jump.fingerprint()}`);
+    expect(reasonOf(await resume(id, keysOf(jump)))).toContain(`${host.name} is new: ${host.fingerprint()}`);
 
-      const running = resume(id, keysOf(host));
-      await vi.waitUntil(() => existsSync(join(host.home, 'copies')), 60_000);
-      setLink('down');
-      expect(reasonOf(await running)).toContain('unknown: The connection to root@192.0.2.2 was lost');
-      setLink('up');
-      const again = { failures: { work: [{ do: 'retry', reason: 'It is back', by: 'Kim' }] } };
-      expect(reasonOf(await resume(id, again))).toContain('failed: An earlier attempt of this step is still running');
-      expect(readFileSync(join(host.home, 'copies'), 'utf8')).toBe('once\n');
-      writeFileSync(join(host.home, 'go'), '');
+    const running = resume(id, keysOf(host));
+    await vi.waitUntil(() => existsSync(join(host.home, 'copies')), 60_000);
+    setLink('down');
+    expect(reasonOf(await running)).toContain('unknown: The connection to root@192.0.2.2 was lost');
+    setLink('up');
+    const again = { failures: { work: [{ do: 'retry', reason: 'It is back', by: 'Kim' }] } };
+    expect(reasonOf(await resume(id, again))).toContain('failed: An earlier attempt of this step is still running');
+    expect(readFileSync(join(host.home, 'copies'), 'utf8')).toBe('once\n');
+    writeFileSync(join(host.home, 'go'), '');
 
-      const former = host.fingerprint();
-      await host.rebuild();
-      expect(reasonOf(await resume(id, again))).toMatch(
-        `has changed from ${former} to ${host.fingerprint()} (ssh-ed25519)`,
-      );
-      expect((await resume(id, keysOf(host))).run.state).toBe('succeeded');
-      await jump.rebuild();
-      expect(reasonOf(await start())).toContain(`waiting: The host key for ${jump.name} has changed`);
-    },
-  );
+    const former = host.fingerprint();
+    await host.rebuild();
+    expect(reasonOf(await resume(id, again))).toMatch(
+      `has changed from ${former} to ${host.fingerprint()} (ssh-ed25519)`,
+    );
+    expect((await resume(id, keysOf(host))).run.state).toBe('succeeded');
+    await jump.rebuild();
+    expect(reasonOf(await start())).toContain(`waiting: The host key for ${jump.name} has changed`);
+  });
 });

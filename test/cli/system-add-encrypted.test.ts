@@ -1,5 +1,4 @@
 // @needs age, gpg
-// @long
 /** Tests `system add` with backups that need a key. The source is a Compose file. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';

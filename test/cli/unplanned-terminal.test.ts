@@ -1,5 +1,4 @@
 // @needs postgres, root, sqlite3, sshd
-// @long
 /** Tests opening a terminal on a live run's target from the CLI, with a real shell, psql, sqlite3 and OpenSSH. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -54,7 +53,7 @@ async function open(typist: TerminalDriver, place: string): Promise<void> {
   await typist.at('Ctrl-]');
 }
 
-it.runIf(isLongRun)('gives psql, sqlite3 and a shell, and is unknown after a kill', { timeout: 240_000 }, async () => {
+it('gives psql, sqlite3 and a shell, and is unknown after a kill', { timeout: 240_000 }, async () => {
   const { server } = await startSource(makeBench(), 'SELECT 1');
   onTestFinished(() => server.stop());
   const { host, port, user } = server;

@@ -1,4 +1,3 @@
-// @long
 /** Adds, corrects, signs, reads and removes a user's runbook in a single window session. */
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

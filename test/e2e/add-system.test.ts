@@ -1,5 +1,4 @@
 // @needs hosts, postgres, docker
-// @long
 /** Adds a real Compose project in the window, from the first-launch page to its verdict. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';

@@ -1,5 +1,5 @@
 // @needs poppler
-// @long
+// @long variant of test/e2e/tabletop.test.ts
 /**
  * Tests the tabletop report in the real window: it is listed, a new facilitator can sign it, and its first page fits on
  * one sheet.
@@ -17,7 +17,6 @@ import { commandFolder } from '../support/command-folder.ts';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { isLongRun } from '../support/property-seed.ts';
 
 const pictures = join(ROOT, 'screenshots', 'after-action');
 const many = <T>(length: number, make: (number: number) => T): T[] =>
@@ -73,7 +72,7 @@ const LONGEST = {
   ]).flat(),
 };
 
-describe.runIf(isLongRun)('the report of a tabletop', { timeout: 600_000 }, () => {
+describe('the report of a tabletop', { timeout: 600_000 }, () => {
   const here = commandFolder();
   let opened: LaunchedConsole;
   let page: Page;

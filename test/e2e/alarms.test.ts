@@ -1,4 +1,3 @@
-// @long
 /**
  * Tests that ransomware alerts and systems that are still down stay at the top of the start page until the user clears
  * them.
@@ -14,10 +13,9 @@ import { commandFolder } from '../support/command-folder.ts';
 import { launchConsole } from '../support/electron.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 
-it.runIf(isLongRun)('shows both alarms, and clears them', { timeout: 240_000 }, async () => {
+it('shows both alarms, and clears them', { timeout: 240_000 }, async () => {
   const cli = commandFolder();
   onTestFinished(() => cli.remove());
   const shell = (script: string) => execFileSync('bash', ['-ec', script], { cwd: cli.folder });
@@ -76,35 +74,31 @@ it.runIf(isLongRun)('shows both alarms, and clears them', { timeout: 240_000 }, 
   expect(opened.complaints).toEqual([]);
 });
 
-it.runIf(isLongRun)(
-  'moves the health check in the start form when the host changes',
-  { timeout: 120_000 },
-  async () => {
-    const cli = commandFolder();
-    onTestFinished(() => cli.remove());
-    // No step logs in to the server, so the form opens no connection.
-    const system = { values: { host: 'old.invalid' }, places: { server: { ssh: 'root@{{host}}' } } };
-    const steps = [
-      { id: 'look', kind: 'manual', confirm: 'Is {{host}} up?', budget: '1m' },
-      { id: 'works', kind: 'check', check: 'works' },
-    ];
-    const works = { http: 'http://old.invalid:8003/health' };
-    const folder = writeSystem(join(cli.folder, 'shop'), { ...system, works }, { book: runbookText('book', steps) });
-    await cli.run('runbook', 'add', folder, '--link');
-    const opened = await launchConsole({ dataDir: cli.data });
-    onTestFinished(() => opened.close());
-    const { page } = opened;
-    await goTo(page, 'Systems');
-    await page.getByRole('button', { name: 'Shop', exact: true }).click();
-    await page.getByRole('button', { name: SYSTEM.recover }).click();
-    await page.locator('.startpage summary').click();
-    const [host, address] = [page.getByLabel(/^host/iu), page.getByLabel('Health check address')];
-    await host.fill('new.invalid');
-    await host.blur();
-    await expect.poll(() => address.inputValue()).toBe('http://new.invalid:8003/health');
-    await address.fill('http://old.invalid:8003/up');
-    await address.blur();
-    await page.getByText('the health check uses old.invalid').waitFor();
-    await takePictures(opened, join(ROOT, 'screenshots', 'alarms'), 'start');
-  },
-);
+it('moves the health check in the start form when the host changes', { timeout: 120_000 }, async () => {
+  const cli = commandFolder();
+  onTestFinished(() => cli.remove());
+  // No step logs in to the server, so the form opens no connection.
+  const system = { values: { host: 'old.invalid' }, places: { server: { ssh: 'root@{{host}}' } } };
+  const steps = [
+    { id: 'look', kind: 'manual', confirm: 'Is {{host}} up?', budget: '1m' },
+    { id: 'works', kind: 'check', check: 'works' },
+  ];
+  const works = { http: 'http://old.invalid:8003/health' };
+  const folder = writeSystem(join(cli.folder, 'shop'), { ...system, works }, { book: runbookText('book', steps) });
+  await cli.run('runbook', 'add', folder, '--link');
+  const opened = await launchConsole({ dataDir: cli.data });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  await goTo(page, 'Systems');
+  await page.getByRole('button', { name: 'Shop', exact: true }).click();
+  await page.getByRole('button', { name: SYSTEM.recover }).click();
+  await page.locator('.startpage summary').click();
+  const [host, address] = [page.getByLabel(/^host/iu), page.getByLabel('Health check address')];
+  await host.fill('new.invalid');
+  await host.blur();
+  await expect.poll(() => address.inputValue()).toBe('http://new.invalid:8003/health');
+  await address.fill('http://old.invalid:8003/up');
+  await address.blur();
+  await page.getByText('the health check uses old.invalid').waitFor();
+  await takePictures(opened, join(ROOT, 'screenshots', 'alarms'), 'start');
+});

@@ -1,4 +1,4 @@
-// @long
+// @long variant of test/e2e/live-run.test.ts
 /** Tests failure handling in the window: a corrupt backup, and an engine that is killed mid-run. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

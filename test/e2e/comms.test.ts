@@ -1,4 +1,3 @@
-// @long
 /**
  * Tests communication and handover in the real window by keyboard: contact cards, update cadence, drafts, files,
  * scannable phone numbers, the handover and the report.

@@ -1,5 +1,4 @@
 // @needs postgres
-// @long
 /** Tries an example in the window by keyboard, from the start page to the report. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

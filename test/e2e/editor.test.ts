@@ -1,4 +1,3 @@
-// @long
 /** Creates a runbook from five answers, edits it, and imports one from a page, all in the window. */
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

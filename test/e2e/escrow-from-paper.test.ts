@@ -1,5 +1,5 @@
 // @needs age, ssss
-// @long
+// @long variant of test/e2e/escrow.test.ts
 /**
  * Tests enrollment by typing in the real window: shares with a token, one of which is corrected, and a paperkey
  * printout.
@@ -13,7 +13,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ENROL_KEY, TYPE_ENTRY } from '../../renderer/src/screens/escrow/dialogs/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { filesWith, wholePage } from '../support/secret-traces.ts';
 
@@ -46,7 +45,7 @@ async function typeHidden(button: string | RegExp, text: string): Promise<void> 
   await page.keyboard.type(text);
 }
 
-describe.runIf(isLongRun)('a key that lies in a safe', { timeout: 600_000 }, () => {
+describe('a key that lies in a safe', { timeout: 600_000 }, () => {
   beforeAll(async () => {
     mkdirSync(pictures, { recursive: true });
     folder = mkdtempSync(join(tmpdir(), 'blackstart-paper-'));

@@ -1,5 +1,4 @@
 // @needs poppler, restic, ssss
-// @long
 /**
  * Tests creating a key escrow in the real window: printing, reading back by typing and from photos, finishing after a
  * restart, and splitting again.
@@ -34,14 +33,13 @@ import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../suppo
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { photograph, resticRepository, withTypo } from '../support/paper-sheets.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { filesWith, wholePage } from '../support/secret-traces.ts';
 
 const pictures = join(ROOT, 'screenshots', 'escrow-make');
 const PASSWORD = 'copper lantern harbour tide';
 const NAMES = ['Nina Vogt', 'Tomas Berg', 'Aylin Kaya', 'Jonas Reuter', 'Mira Sandoval'];
 
-describe.runIf(isLongRun)('making an escrow', { timeout: 600_000 }, () => {
+describe('making an escrow', { timeout: 600_000 }, () => {
   let folder: string;
   let repository: string;
   let opened: LaunchedConsole;

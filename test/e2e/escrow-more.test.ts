@@ -1,5 +1,5 @@
 // @needs ssss
-// @long
+// @long variant of test/e2e/escrow.test.ts
 /**
  * Tests key escrow in the real window by keyboard: a backup set, a single custodian with a photo, mnemonic shares, an
  * unsplit key, statements for the audit log, and the printed documents. `escrow.test.ts` covers the other ceremonies.

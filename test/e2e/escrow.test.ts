@@ -1,5 +1,4 @@
 // @needs ssss
-// @long
 /**
  * Tests key escrow in the real window by keyboard: enrollment, a 3-of-5 ceremony with one wrong share, signatures and
  * the audit log.

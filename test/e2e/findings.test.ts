@@ -1,4 +1,3 @@
-// @long
 /**
  * Tests the post-run flow in the real window by keyboard: the debrief, an action item that stays open until it is
  * retested, and audit log replication.

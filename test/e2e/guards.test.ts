@@ -1,4 +1,3 @@
-// @long
 /**
  * Tests setting, locking and unlocking the device key and credentials in the real window. No typed secret may be left
  * behind.

@@ -1,5 +1,4 @@
 // @needs sqlite3
-// @long
 /**
  * Tests that a secret entered for checks is reused across rounds and is discarded when the user or the window clears
  * it.

@@ -1,5 +1,4 @@
 // @needs root, sshd
-// @long
 /** Tests how the window handles a step on a host whose SSH key has changed. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,12 +8,11 @@ import { HOST_KEY } from '../../renderer/src/screens/run/questions/texts.ts';
 import { enterUntil, tabTo } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { CAN_RUN_SSHD, SshLab } from '../support/ssh-host.ts';
 import { startRun } from '../support/start-run.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 
-it.runIf(CAN_RUN_SSHD && isLongRun)(
+it.runIf(CAN_RUN_SSHD)(
   'shows both fingerprints, and goes on only when the new one is accepted',
   { timeout: 300_000 },
   async () => {

@@ -1,4 +1,3 @@
-// @long
 /** Works through incidents in the real window, then takes over a run from a failed laptop. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,3 @@
-// @long
 /** Tests a live recovery in the window by keyboard: every kind of prompt, a crash mid-run, and the final documents. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,3 @@
-// @long
 /** Kills the display mid-run. The window closes with it, but the run must survive. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,5 +1,4 @@
 // @needs postgres
-// @long
 /** Tests a live recovery in the window that deviates from its runbook, by keyboard. */
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -48,7 +48,7 @@ async function look(name: string): Promise<void> {
   await expectAccessible(page, name);
 }
 
-it.runIf(isLongRun)('asks for a fact, edits story and injects, and saves and opens the file', async () => {
+it('asks for a fact, edits story and injects, and saves and opens the file', async () => {
   await goTo(page, 'Exercises');
   await preview.waitFor();
   await look('exercises');

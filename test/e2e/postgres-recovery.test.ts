@@ -1,5 +1,5 @@
 // @needs conda, postgres
-// @long
+// @long variant of test/e2e/prove.test.ts
 /**
  * Takes a PostgreSQL 18 dump written with `>` from its restore test in the window to a live recovery into a database.
  */
@@ -19,14 +19,13 @@ import { launchConsole } from '../support/electron.ts';
 import { enrol, write } from '../support/fill-in.ts';
 import { goTo, goToProve } from '../support/go-to.ts';
 import { makeBench } from '../support/probe.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 
 const OPERATOR = { name: 'Test Operator', roles: 'operator', passphrase: 'amber buoys drift slowly' };
 
 describe('a dump of PostgreSQL 18 in the window', () => {
-  it.runIf(isLongRun)('is verified, and restored into a database', { retry: 0, timeout: DOWNLOAD_MS }, async () => {
+  it('is verified, and restored into a database', { retry: 0, timeout: DOWNLOAD_MS }, async () => {
     const place = await folderWithServer('postgres@18');
     onTestFinished(place.remove);
     const bench = makeBench();

@@ -1,5 +1,4 @@
 // @needs sqlite3
-// @long
 /** Takes a folder of encrypted SQLite backups from drag-and-drop on Home to a runbook, a test report and a schedule. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 // @needs hosts, postgres
-// @long
+// @long variant of test/e2e/start-screen.test.ts
 /** Recovers three systems after two poisoned nights, on an empty server: in the terminal, and in the window. */
 import { once } from 'node:events';
 import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';

@@ -1,5 +1,4 @@
 // @needs hosts, postgres, docker
-// @long
 /** Rehearses the rebuild of a real Compose project in the window, and then rebuilds it on an empty host. */
 import { once } from 'node:events';
 import { join } from 'node:path';

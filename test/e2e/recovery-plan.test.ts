@@ -1,5 +1,4 @@
 // @needs ssss, poppler
-// @long
 /** Prints the recovery plan to PDF, on the command line without a display and in the window. */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';

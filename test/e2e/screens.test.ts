@@ -1,4 +1,3 @@
-// @long
 /**
  * Visits every screen in the real window: screenshots at both sizes and in both themes, axe checks, and disruptive key
  * presses and window closes.

@@ -1,5 +1,4 @@
 // @needs poppler, ssss
-// @long
 /** One window prints key shares and creates a kit. A second one imports it and opens it with three sheets. */
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdirSync } from 'node:fs';

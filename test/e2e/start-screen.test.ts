@@ -1,4 +1,3 @@
-// @long
 /** Goes from a ransomware alarm to the first command of three local systems, in the real window. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 // @needs sqlite3
-// @long
+// @long variant of test/e2e/system.test.ts
 /** Tests a system's page after several nightly runs, where the latest backup has lost most of its rows. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -7,25 +7,20 @@ import { ROOT } from '../../scripts/places.mjs';
 import { launchConsole } from '../support/electron.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { addTill, proveNights } from '../support/till.ts';
 
-it.runIf(isLongRun)(
-  'draws the rows of each night’s own copy, and says them in words',
-  { timeout: 240_000 },
-  async () => {
-    const cli = await addTill();
-    await proveNights(cli, [4700, 4750, 4800, 4821, 386]);
-    const opened = await launchConsole({ dataDir: cli.data });
-    onTestFinished(() => opened.close());
-    const { page } = opened;
-    await goTo(page, 'Systems');
-    await page.getByRole('button', { name: 'Till', exact: true }).click();
-    await page.getByRole('img', { name: /^Rows.*: 4,700; .*: 4,750; .*: 4,800; .*: 4,821; .*: 386$/u }).waitFor();
-    await page.getByText('Down 92 %').waitFor();
-    await page.getByRole('img', { name: /^4 verified, 0 suspect, 1 failed/u }).waitFor();
-    await takePictures(opened, join(ROOT, 'screenshots', 'system'), 'nights');
-    await expectAccessible(page, 'nights');
-    expect(opened.complaints).toEqual([]);
-  },
-);
+it('draws the rows of each night’s own copy, and says them in words', { timeout: 240_000 }, async () => {
+  const cli = await addTill();
+  await proveNights(cli, [4700, 4750, 4800, 4821, 386]);
+  const opened = await launchConsole({ dataDir: cli.data });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  await goTo(page, 'Systems');
+  await page.getByRole('button', { name: 'Till', exact: true }).click();
+  await page.getByRole('img', { name: /^Rows.*: 4,700; .*: 4,750; .*: 4,800; .*: 4,821; .*: 386$/u }).waitFor();
+  await page.getByText('Down 92 %').waitFor();
+  await page.getByRole('img', { name: /^4 verified, 0 suspect, 1 failed/u }).waitFor();
+  await takePictures(opened, join(ROOT, 'screenshots', 'system'), 'nights');
+  await expectAccessible(page, 'nights');
+  expect(opened.complaints).toEqual([]);
+});

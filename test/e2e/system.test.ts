@@ -17,7 +17,6 @@ import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { write } from '../support/fill-in.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { isLongRun } from '../support/property-seed.ts';
 
 const RUNBOOK = `---
 blackstart: 1
@@ -116,7 +115,7 @@ it('changes a target and signs again; the start page has it, and leads to the re
   expect(opened.complaints).toEqual([]);
 });
 
-it.runIf(isLongRun)('proves the backup, refuses a wrong target, and changes a place and a contact', async () => {
+it('proves the backup, refuses a wrong target, and changes a place and a contact', async () => {
   await openWiki();
   const nights = page.getByRole('region', { name: NIGHTS.label }).getByRole('img');
   await expect.poll(() => nights.getAttribute('aria-label')).toMatch(/^0 verified/u);

@@ -1,4 +1,4 @@
-// @long
+// @long variant of test/e2e/tabletop.test.ts
 /** Plays the built-in scenarios on the facilitator's screen and the projector, from the briefing to the debrief. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,11 +15,10 @@ import { more } from '../support/fill-in.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, resizeWindow, setTheme } from '../support/look.ts';
 import { expectNothingCut } from '../support/projector.ts';
-import { isLongRun } from '../support/property-seed.ts';
 
 const pictures = join(ROOT, 'screenshots', 'tabletop-hold');
 
-describe.runIf(isLongRun)('a ready scenario', { timeout: 400_000 }, () => {
+describe('a ready scenario', { timeout: 400_000 }, () => {
   let dataDir: string;
   let opened: LaunchedConsole;
   let page: Page;

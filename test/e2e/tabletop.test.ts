@@ -1,4 +1,3 @@
-// @long
 /**
  * Runs a full tabletop exercise in the real app by keyboard: two windows, three injects, responses, an absence, the end
  * and the report.

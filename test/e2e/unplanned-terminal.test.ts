@@ -1,4 +1,3 @@
-// @long
 /** Tests the operator's ad-hoc terminal in the window, with a real shell. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +9,6 @@ import { enterUntil, pressUntil, primaryLabel } from '../support/drive-console.t
 import { launchConsole } from '../support/electron.ts';
 import { write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { TEXTS } from '../support/texts.ts';
@@ -18,7 +16,7 @@ import { TEXTS } from '../support/texts.ts';
 const PASSPHRASE = 'kim opens a terminal';
 const pictures = join(ROOT, 'screenshots', 'terminal');
 
-it.runIf(isLongRun)('takes all keys and pasted text, and stays open behind the run', { timeout: 400_000 }, async () => {
+it('takes all keys and pasted text, and stays open behind the run', { timeout: 400_000 }, async () => {
   mkdirSync(pictures, { recursive: true });
   const cli = commandFolder({ PASSPHRASE });
   onTestFinished(() => cli.remove());

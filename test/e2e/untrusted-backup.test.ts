@@ -1,4 +1,3 @@
-// @long
 /** Tests the window when bubblewrap does not work, and when the window is killed during a run. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -13,48 +12,43 @@ import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
 import { goToProve } from '../support/go-to.ts';
 import { takePictures } from '../support/look.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 
 const DUMP =
   '--\n-- PostgreSQL database dump\n--\n\nCREATE TABLE public.t (id integer);\nINSERT INTO public.t VALUES (1);\n\n--\n-- PostgreSQL database dump complete\n--\n\n';
 
-it.runIf(isLongRun)(
-  'rehearses without isolation only after a person has agreed',
-  { retry: 0, timeout: 180_000 },
-  async () => {
-    const { folder, data, write, remove } = commandFolder();
-    onTestFinished(remove);
-    writeFileSync(join(folder, 'bwrap'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
-    const opened = await launchConsole({ dataDir: data, env: { PATH: [folder, process.env['PATH']].join(delimiter) } });
-    onTestFinished(() => opened.close());
-    const { page } = opened;
-    const button = (name: string) => page.getByRole('button', { name });
-    const look = (name: string) => takePictures(opened, join(ROOT, 'screenshots', 'isolation'), name);
-    await goToProve(page);
-    await page.getByPlaceholder(CHOOSE.example).fill(write('shop.sql', DUMP));
-    await button(CHOOSE.open).click();
-    await button(CHOSEN.start).click();
-    await page.getByRole('heading', { name: KEEP.checks }).waitFor({ timeout: 60_000 });
-    await enterUntil(page, () => page.getByRole('heading', { name: KEEP.title }).isVisible());
-    await page.getByLabel(KEEP.folder, { exact: true }).fill(join(folder, 'own'));
-    const rehearse = page.getByLabel(KEEP.rehearseWithoutIsolation);
-    expect(await rehearse.isChecked()).toBe(false);
-    await rehearse.check();
-    await look('keep');
-    await button(KEEP.submit).click();
-    await page.getByText(NOT_ISOLATED.rehearsal).waitFor({ timeout: 90_000 });
-    await look('kept');
+it('rehearses without isolation only after a person has agreed', { retry: 0, timeout: 180_000 }, async () => {
+  const { folder, data, write, remove } = commandFolder();
+  onTestFinished(remove);
+  writeFileSync(join(folder, 'bwrap'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+  const opened = await launchConsole({ dataDir: data, env: { PATH: [folder, process.env['PATH']].join(delimiter) } });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  const button = (name: string) => page.getByRole('button', { name });
+  const look = (name: string) => takePictures(opened, join(ROOT, 'screenshots', 'isolation'), name);
+  await goToProve(page);
+  await page.getByPlaceholder(CHOOSE.example).fill(write('shop.sql', DUMP));
+  await button(CHOOSE.open).click();
+  await button(CHOSEN.start).click();
+  await page.getByRole('heading', { name: KEEP.checks }).waitFor({ timeout: 60_000 });
+  await enterUntil(page, () => page.getByRole('heading', { name: KEEP.title }).isVisible());
+  await page.getByLabel(KEEP.folder, { exact: true }).fill(join(folder, 'own'));
+  const rehearse = page.getByLabel(KEEP.rehearseWithoutIsolation);
+  expect(await rehearse.isChecked()).toBe(false);
+  await rehearse.check();
+  await look('keep');
+  await button(KEEP.submit).click();
+  await page.getByText(NOT_ISOLATED.rehearsal).waitFor({ timeout: 90_000 });
+  await look('kept');
 
-    await answerStart(page, { runbook: 'shop-restore', mode: 'rehearsal' });
-    await page.getByText(MISSING.isolation).waitFor();
-    await look('start');
-    await page.getByLabel(WARNINGS.withoutIsolation).check();
-    await page.getByText(MISSING.isolation).waitFor({ state: 'detached' });
-  },
-);
+  await answerStart(page, { runbook: 'shop-restore', mode: 'rehearsal' });
+  await page.getByText(MISSING.isolation).waitFor();
+  await look('start');
+  await page.getByLabel(WARNINGS.withoutIsolation).check();
+  await page.getByText(MISSING.isolation).waitFor({ state: 'detached' });
+});
 
-it.runIf(isLongRun)('ends the running program when the window is killed', { retry: 0, timeout: 120_000 }, async () => {
+it('ends the running program when the window is killed', { retry: 0, timeout: 120_000 }, async () => {
   const { folder, data, remove } = commandFolder();
   onTestFinished(remove);
   const pidFile = join(folder, 'pid');

@@ -1,4 +1,4 @@
-// @long
+// @long variant of test/e2e/start-screen.test.ts
 /** Starts a live recovery of a user-defined system from the start page, in a time zone other than UTC. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

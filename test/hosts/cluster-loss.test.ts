@@ -1,5 +1,4 @@
 // @needs hosts, postgres
-// @long
 /** Adds a namespace without YAML, destroys everything except its backups, and rebuilds it on an empty cluster. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';

@@ -1,5 +1,4 @@
 // @needs hosts, postgres, docker
-// @long
 /** Changes production as people do. Each change must be caught before the outage, or survived. The tests run in order. */
 import { cpSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';

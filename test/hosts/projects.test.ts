@@ -1,5 +1,4 @@
 // @needs hosts
-// @long
 /** Verifies the test hosts and projects themselves, so that a failure in another test points at Blackstart. */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,6 +14,7 @@ import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
 import { installWordPress, WORDPRESS } from '../support/hosts/projects/wordpress.ts';
 import { startRegistry } from '../support/hosts/registry.ts';
 import { retried, runProgram } from '../support/hosts/shell.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 let lab: HostLab;
 beforeEach(async () => void (lab = await startHostLab()));
@@ -62,7 +62,7 @@ describe('a host', { timeout: FIRST_START_MS }, () => {
   });
 });
 
-describe('the images', { timeout: FIRST_START_MS }, () => {
+describe.runIf(isLongRun)('the images', { timeout: FIRST_START_MS }, () => {
   it('include a PostgreSQL without extensions, which initializes only an empty volume', async () => {
     const host = await lab.startHost({ engine: 'docker' });
     await loadImage(host, 'postgres-without-contrib', 'postgres:bare');
@@ -91,7 +91,8 @@ describe('the images', { timeout: FIRST_START_MS }, () => {
   });
 });
 
-describe('the projects', { timeout: FIRST_START_MS }, () => {
+// In a normal run, the tests that rebuild these projects show that they work.
+describe.runIf(isLongRun)('the projects', { timeout: FIRST_START_MS }, () => {
   it.each<HostOptions>([{ engine: 'docker' }, { engine: 'podman' }, { engine: 'podman', debian: 13 }])(
     'shop works and sends mail on %o',
     async (options) => {

@@ -1,5 +1,4 @@
 // @needs hosts, postgres
-// @long
 /** Rehearses a namespace on sandbox clusters. */
 import { expect, it, onTestFinished } from 'vitest';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';

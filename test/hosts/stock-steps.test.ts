@@ -1,5 +1,4 @@
 // @needs hosts, postgres, mariadb, age, restic, ssss, skopeo
-// @long
 /** Types the commands of the recovery plan into bash, after the old site and the laptop are gone. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
@@ -24,6 +23,7 @@ import { ssssShares } from '../support/shares.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
 import { flatSteps, followSteps, stepsIn, writeStepFiles } from '../support/stock-steps.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const OPTIONS = { timeout: FIRST_START_MS };
 const BACKUP_PASSPHRASE = "the backup's passphrase";
@@ -78,7 +78,9 @@ function backUpWithRestic(folder: string, repository: string, { database, files 
     execFileSync('restic', ['--no-cache', ...args], { env });
 }
 
-it.each(['docker', 'podman'] as const)('rebuilds the shop from restic with %s', OPTIONS, async (engine) => {
+const ENGINES = isLongRun ? (['docker', 'podman'] as const) : (['docker'] as const);
+
+it.each(ENGINES)('rebuilds the shop from restic with %s', OPTIONS, async (engine) => {
   const lab = await start();
   const laptop = await openLaptop(lab, 'shop');
   const old = await lab.startHost({ engine });
@@ -127,7 +129,7 @@ it.each(['docker', 'podman'] as const)('rebuilds the shop from restic with %s', 
   await expect.poll(() => shop.logInAndOpenAttachment(empty.address).catch(String)).toBe(ATTACHMENT);
 });
 
-it.each([
+it.runIf(isLongRun).each([
   { name: 'blog', install: installWordPress },
   { name: 'gitea', install: installGitea },
 ])('rebuilds $name on another Docker version', OPTIONS, async ({ name, install }) => {

@@ -1,5 +1,4 @@
 // @needs hosts, postgres, mariadb, docker
-// @long
 /** Adds real applications without YAML, destroys their host and registry, and rebuilds them on an empty host. */
 import { expect, it, onTestFinished } from 'vitest';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';

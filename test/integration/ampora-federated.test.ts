@@ -1,5 +1,5 @@
 // @needs postgres
-// @long
+// @long variant of test/integration/ampora-rehearsal.test.ts
 /**
  * Rehearses the loss of a region whose peers take over. Runs the built-in runbook through the CLI against a peer that
  * is a real database behind the health endpoints. Actions in Ampora's own UI (the fleet, the handover, an agent's

@@ -1,5 +1,4 @@
 // @needs postgres
-// @long
 /**
  * Runs Ampora's rehearsal end to end through the CLI, with the built-in runbook, a real PostgreSQL whose primary is
  * lost, and a real pgBackRest repository.

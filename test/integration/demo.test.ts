@@ -1,4 +1,3 @@
-// @long
 /** Runs the demo through the CLI from an empty data folder to a report, and tests it with corrupted demo files. */
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 // @needs conda, postgres
-// @long
+// @long variant of test/cli/application.test.ts
 /** Tests that a rehearsal starts a real Gitea from conda-forge on its restored PostgreSQL database and files. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -17,7 +17,6 @@ import {
 import type { CommandFolder } from '../support/command-folder.ts';
 import { startSource } from '../support/postgres.ts';
 import { makeBench } from '../support/probe.ts';
-import { isLongRun } from '../support/property-seed.ts';
 
 const PREFIX = join(tmpdir(), 'bs-test-gitea');
 const GITEA = join(PREFIX, 'bin', 'gitea');
@@ -66,51 +65,47 @@ async function backUpGitea(cli: CommandFolder): Promise<void> {
   writeFileSync(join(cli.folder, 'gitea.dump'), dump(['--format=custom']));
 }
 
-it.runIf(isLongRun)(
-  'serves a file of a restored repository, and fails with an emptied database',
-  { timeout: 900_000 },
-  async () => {
-    if (!existsSync(GITEA)) execFileSync('micromamba', ['create', '-y', '-p', PREFIX, '-c', 'conda-forge', 'gitea']);
-    const cli = folderOfTest({ PATH: `${process.env['PATH'] ?? ''}:${PREFIX}/bin` });
-    await backUpGitea(cli);
-    const live = await listenOnHost();
-    const system = {
-      values: { site: cli.folder },
-      places: {
-        server: { ssh: 'root@git.invalid' },
-        db: { postgres: 'gitea', owner: 'gitea', on: 'server' },
-        files: { folder: '/var/lib/gitea', owner: 'git', on: 'server' },
-      },
-      works: {
-        http: `https://127.0.0.1:${live.port}/kim/notes/raw/branch/main/README.md`,
-        contains: 'Teapot',
-        within: '30s',
-      },
-      application: { run: ['gitea', 'web', '--work-path', '/var/lib/gitea'], port: 3000 },
-    };
-    const steps: object[] = [
-      { id: 'stop', kind: 'stop', what: 'gitea', on: 'server' },
-      { id: 'role', kind: 'run', on: 'db', run: ['psql', '--dbname=postgres', '--command=CREATE ROLE gitea'] },
-      {
-        id: 'database',
-        kind: 'run',
-        on: 'db',
-        run: ['pg_restore', '--create', '--dbname=postgres', '{{site}}/gitea.dump'],
-      },
-      {
-        id: 'files',
-        kind: 'run',
-        run: ['tar', '-xf', '{{site}}/files.tar.gz', '--one-top-level={{place.files.path}}'],
-      },
-      { id: 'start', kind: 'start', what: 'gitea', on: 'server' },
-      WORKS_STEP,
-    ];
-    const good = await rehearse(cli, system, steps);
-    expect(good.states, good.why).toMatchObject({ start: 'succeeded', works: 'succeeded' });
-    const empty = { id: 'empty', kind: 'sql', on: 'db', query: 'TRUNCATE repository, "user"' };
-    const emptied = await rehearse(cli, system, steps.toSpliced(4, 0, empty));
-    expect(emptied.states, emptied.why).toMatchObject({ start: 'succeeded', works: 'failed' });
-    expect(live.connections).toBe(0);
-    expect(processesNaming('/var/lib/gitea')).toEqual([]);
-  },
-);
+it('serves a file of a restored repository, and fails with an emptied database', { timeout: 900_000 }, async () => {
+  if (!existsSync(GITEA)) execFileSync('micromamba', ['create', '-y', '-p', PREFIX, '-c', 'conda-forge', 'gitea']);
+  const cli = folderOfTest({ PATH: `${process.env['PATH'] ?? ''}:${PREFIX}/bin` });
+  await backUpGitea(cli);
+  const live = await listenOnHost();
+  const system = {
+    values: { site: cli.folder },
+    places: {
+      server: { ssh: 'root@git.invalid' },
+      db: { postgres: 'gitea', owner: 'gitea', on: 'server' },
+      files: { folder: '/var/lib/gitea', owner: 'git', on: 'server' },
+    },
+    works: {
+      http: `https://127.0.0.1:${live.port}/kim/notes/raw/branch/main/README.md`,
+      contains: 'Teapot',
+      within: '30s',
+    },
+    application: { run: ['gitea', 'web', '--work-path', '/var/lib/gitea'], port: 3000 },
+  };
+  const steps: object[] = [
+    { id: 'stop', kind: 'stop', what: 'gitea', on: 'server' },
+    { id: 'role', kind: 'run', on: 'db', run: ['psql', '--dbname=postgres', '--command=CREATE ROLE gitea'] },
+    {
+      id: 'database',
+      kind: 'run',
+      on: 'db',
+      run: ['pg_restore', '--create', '--dbname=postgres', '{{site}}/gitea.dump'],
+    },
+    {
+      id: 'files',
+      kind: 'run',
+      run: ['tar', '-xf', '{{site}}/files.tar.gz', '--one-top-level={{place.files.path}}'],
+    },
+    { id: 'start', kind: 'start', what: 'gitea', on: 'server' },
+    WORKS_STEP,
+  ];
+  const good = await rehearse(cli, system, steps);
+  expect(good.states, good.why).toMatchObject({ start: 'succeeded', works: 'succeeded' });
+  const empty = { id: 'empty', kind: 'sql', on: 'db', query: 'TRUNCATE repository, "user"' };
+  const emptied = await rehearse(cli, system, steps.toSpliced(4, 0, empty));
+  expect(emptied.states, emptied.why).toMatchObject({ start: 'succeeded', works: 'failed' });
+  expect(live.connections).toBe(0);
+  expect(processesNaming('/var/lib/gitea')).toEqual([]);
+});

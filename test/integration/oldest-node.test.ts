@@ -1,5 +1,5 @@
 // @needs npm-registry, strace
-// @long
+// @long versions
 /**
  * Tests an npm installation without a bundled Node, as on macOS, Windows and arm64, on the oldest supported Node
  * version.

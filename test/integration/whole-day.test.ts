@@ -1,5 +1,5 @@
 // @needs root, ssss
-// @long
+// @long soak
 /** Simulates an eight-hour recovery with the real engine and real programs. Only the waiting is skipped. */
 import { hash } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';

@@ -1,5 +1,5 @@
 // @needs mariadb
-// @long
+// @long variant of test/cli/application.test.ts
 /**
  * Tests that a rehearsal starts a real WordPress from its Compose file and Podman's image, on its restored MariaDB database
  * and files.
@@ -20,7 +20,6 @@ import {
 import { buildWordPressImage, IMAGE } from '../support/application/wordpress-image.ts';
 import type { CommandFolder } from '../support/command-folder.ts';
 import { startMariaDbSource } from '../support/mariadb.ts';
-import { isLongRun } from '../support/property-seed.ts';
 import { BLACKSTART } from './command-line.ts';
 
 const INSTALL = `<?php
@@ -101,7 +100,7 @@ const STEPS: object[] = [
   WORKS_STEP,
 ];
 
-it.runIf(isLongRun)(
+it(
   'serves the restored site in isolation, fails on an emptied database, and leaves nothing',
   { timeout: 1_200_000 },
   async () => {

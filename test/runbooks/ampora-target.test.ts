@@ -1,5 +1,4 @@
 // @needs kubectl
-// @long
 /**
  * Tests the steps that keep Ampora's runbook from touching production. Each runs on its own in a live run, with real
  * curl, kubectl and pg_isready.

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -36,11 +36,23 @@ describe('areas', () => {
 
 describe('declarations', () => {
   it('are read from comment lines', () => {
-    expect(readDeclarations('// @needs postgres, root\r\n// @long\r\nimport x;', 'a.test.ts')).toEqual({
+    expect(
+      readDeclarations('// @needs postgres, root\r\n// @long variant of test/b.test.ts\r\nimport x;', 'a.test.ts'),
+    ).toEqual({
       needs: ['postgres', 'root'],
-      isLong: true,
+      cost: 'long',
+      variantOf: 'test/b.test.ts',
     });
-    expect(readDeclarations("const text = '// @needs postgres';", 'a.test.ts')).toEqual({ needs: [], isLong: false });
+    expect(readDeclarations("const text = '// @needs postgres';", 'a.test.ts')).toEqual({
+      needs: [],
+      cost: 'fast',
+      variantOf: null,
+    });
+    expect(readDeclarations('// @integration\r\n', 'a.test.ts').cost).toBe('integration');
+  });
+
+  it.each(['// @long', '// @long because it is slow'])('reject %s', (line) => {
+    expect(() => readDeclarations(line, 'a.test.ts')).toThrow(/a\.test\.ts needs a reason/u);
   });
 
   it('reject an unknown need, and name the file', () => {
@@ -68,6 +80,14 @@ describe('npm test', () => {
       expect(plain.filter((path) => path.startsWith(`test/${area}/`)).length, area).toBeGreaterThan(4);
   });
 
+  it('has tests of every layer of the engine', () => {
+    const layers = readdirSync(join(ROOT, 'electron/engine'), { withFileTypes: true }).filter((entry) =>
+      entry.isDirectory(),
+    );
+    const untested = layers.filter(({ name }) => !basic.some(({ path }) => path.startsWith(`test/engine/${name}/`)));
+    expect(untested).toEqual([]);
+  });
+
   it('includes the demo, and no other test that needs a window, a server or root', () => {
     const heavy = basic.filter(({ needs }) => needs.some((name) => NEEDS[name]?.isCommon !== true));
     expect(pathsOf(heavy)).toEqual([DEMO]);
@@ -79,7 +99,7 @@ describe('npm test', () => {
   });
 
   it('names what it leaves out', () => {
-    const file = { path: 'test/a.test.ts', suite: 'unit', needs: [], isLong: false, isPortable: true };
+    const file = { ...readDeclarations('', ''), path: 'test/a.test.ts', suite: 'unit', isPortable: true };
     const machine = { met: new Set(['jq']), isLinux: true };
     const selected = [
       { ...file, needs: ['jq'] },
@@ -92,8 +112,8 @@ describe('npm test', () => {
     expect(
       describeOthers([
         { ...file, needs: ['postgres', 'jq'] },
-        { ...file, isLong: true },
+        { ...file, cost: 'long' },
       ]),
-    ).toEqual(['1 file for npm run test:all: postgres (1)', '1 file for npm run test:long']);
+    ).toEqual(['1 file for npm run test:all', '1 file for npm run test:long']);
   });
 });

@@ -1,5 +1,4 @@
 // @needs mariadb, postgres, sqlite3
-// @long
 /** The layouts here are synthetic. Gitea's is modelled on a 1.25.5 dump, and the others on vendor documentation. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -9,7 +8,6 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { APPLICATIONS } from '../../../electron/engine/backup/applications/applications.ts';
 import { makeBench } from '../../support/probe.ts';
-import { isLongRun } from '../../support/property-seed.ts';
 import { type FileProof, proveAs } from '../../support/prove-file.ts';
 
 type Files = Record<string, string | Buffer | undefined>;
@@ -156,7 +154,7 @@ describe('a missing part fails', () => {
 });
 
 describe('rows against files, by the layout', () => {
-  it.runIf(isLongRun).each([
+  it.each([
     [
       'Vaultwarden',
       "CREATE TABLE ciphers(a); CREATE TABLE attachments(id, cipher_uuid); INSERT INTO attachments VALUES ('a1', 'c1')",

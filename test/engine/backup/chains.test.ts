@@ -1,5 +1,4 @@
 // @needs git-lfs
-// @long
 /** Tests that a backup includes its dependencies: earlier archives, earlier bundles and Git LFS objects. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandFolder } from '../../support/command-folder.ts';

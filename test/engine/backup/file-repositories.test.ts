@@ -1,5 +1,4 @@
 // @needs borg, sqlite3
-// @long
 /** Tests for Borg, Duplicity, git and plain folders that the conformance suite does not cover. */
 import {
   appendFileSync,
@@ -16,7 +15,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandFolder, type CommandFolder, errorOf } from '../../support/command-folder.ts';
 import { proveIn, rowsOf } from '../../support/prove.ts';
 import { commitDocuments, ITEMS, LAMPS_SQL, PASSPHRASE, runIn, writeDocuments } from './conformance/sample.ts';
-import { isLongRun } from '../../support/property-seed.ts';
 
 const RIGHT = ['--passphrase-env', 'RIGHT'];
 let here: CommandFolder;
@@ -51,7 +49,7 @@ describe('Borg', () => {
     expect(rowsOf(proof)).toMatchObject({ lamps: ITEMS, srv: ITEMS });
   });
 
-  it.runIf(isLongRun)('inside an archive is opened with the key of the backup, and stays closed without', async () => {
+  it('inside an archive is opened with the key of the backup, and stays closed without', async () => {
     runIn(here.folder, ['tar', '-cf', 'offsite.tar', 'borg', 'app/srv']);
     const closed = (await proveIn(here, 'offsite.tar')).proof;
     expect(closed.tree?.parts).toMatchObject([{ name: 'borg', outcome: 'unknown' }]);
@@ -60,12 +58,12 @@ describe('Borg', () => {
     expect([proof.outcome, rowsOf(proof)['lamps']], proof.summary).toEqual(['pass', ITEMS]);
   });
 
-  it.runIf(isLongRun)('asks for its passphrase, and says when it is wrong', async () => {
+  it('asks for its passphrase, and says when it is wrong', async () => {
     expect((await here.run('prove', 'borg')).status).toBe(5);
     expect((await here.run('prove', 'borg', '--passphrase-env', 'WRONG')).status).toBe(1);
   });
 
-  it.runIf(isLongRun)('opens with a key that is kept outside', async () => {
+  it('opens with a key that is kept outside', async () => {
     borg('init', '-e', 'keyfile', at('keyed'));
     borg('create', `${at('keyed')}::one`, 'srv');
     borg('key', 'export', at('keyed'), at('borg.key'));
@@ -73,20 +71,17 @@ describe('Borg', () => {
     expect((await proveIn(here, 'keyed', '--key-file', 'borg.key', ...RIGHT)).outcome).toBe('pass');
   });
 
-  it.runIf(isLongRun)(
-    'fails for an empty dump, and does not go back to an older archive when a segment is lost',
-    async () => {
-      writeFileSync(dump(), '');
-      borg('create', `${at('borg')}::web-2026-01-02`, '.');
-      expect((await proveIn(here, 'borg', ...RIGHT)).proof).toMatchObject({
-        outcome: 'fail',
-        evidence: { fault: 'empty' },
-      });
-      rmSync(at(`borg/data/0/${Math.max(...readdirSync(at('borg/data/0')).map(Number))}`));
-      const cut = await here.run('prove', 'borg', ...RIGHT, '--json');
-      expect([cut.status, errorOf(cut).message]).toEqual([1, expect.stringContaining('truncated')]);
-    },
-  );
+  it('fails for an empty dump, and does not go back to an older archive when a segment is lost', async () => {
+    writeFileSync(dump(), '');
+    borg('create', `${at('borg')}::web-2026-01-02`, '.');
+    expect((await proveIn(here, 'borg', ...RIGHT)).proof).toMatchObject({
+      outcome: 'fail',
+      evidence: { fault: 'empty' },
+    });
+    rmSync(at(`borg/data/0/${Math.max(...readdirSync(at('borg/data/0')).map(Number))}`));
+    const cut = await here.run('prove', 'borg', ...RIGHT, '--json');
+    expect([cut.status, errorOf(cut).message]).toEqual([1, expect.stringContaining('truncated')]);
+  });
 });
 
 describe('a Borg repository without a key, inside an archive', () => {
@@ -145,7 +140,7 @@ describe('a backup that has lost its main files, among the sound files of an arc
   });
 });
 
-describe.runIf(isLongRun)('an encrypted chain of Duplicity', () => {
+describe('an encrypted chain of Duplicity', () => {
   beforeAll(() => {
     const options = ['--volsize=1', '--gpg-options=--no-autostart --s2k-count=65536', '.', `file://${at('chain')}`];
     runIn(writeDocuments(at('site')), ['sh', '-c', 'head -c 2500000 /dev/urandom > large']);

@@ -1,5 +1,4 @@
 // @needs mariadb
-// @long
 import { execFileSync } from 'node:child_process';
 import {
   appendFileSync,

@@ -1,5 +1,4 @@
 // @needs mariadb, zstd
-// @long
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -20,7 +20,6 @@ import { clockAhead, clockAt, makeBench, type Bench } from '../../support/probe.
 import { proveOnce } from '../../support/prove.ts';
 import { TEXTS } from '../../support/texts.ts';
 import { tryEscrowedKey } from '../../support/try-escrowed-key.ts';
-import { isLongRun } from '../../support/property-seed.ts';
 
 const PORT = '5499';
 const PASSPHRASE = 'a passphrase for the repository';
@@ -155,7 +154,7 @@ describe('a pgBackRest repository', () => {
     });
   });
 
-  it.runIf(isLongRun)('tells whether an escrowed key opens it', async () => {
+  it('tells whether an escrowed key opens it', async () => {
     expect((await tryEscrowedKey(PASSPHRASE, [repository()])).at(-1)).toMatchObject({
       verdict: 'opens',
       name: expect.stringMatching(/F in repo, ampora$/u),
@@ -163,7 +162,7 @@ describe('a pgBackRest repository', () => {
     expect((await tryEscrowedKey('another passphrase', [repository()])).at(-1)?.verdict).toBe('refused');
   });
 
-  it.runIf(isLongRun)('is opened inside an archive', async () => {
+  it('is opened inside an archive', async () => {
     const archive = join(home, 'offsite.tar');
     run('tar', ['-cf', archive, 'repo']);
     const { proof } = await proveOnce({ KEY: PASSPHRASE }, archive, '--passphrase-env', 'KEY');

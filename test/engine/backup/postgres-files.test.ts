@@ -1,5 +1,4 @@
 // @needs age, gpg, postgres
-// @long
 import { execFileSync } from 'node:child_process';
 import {
   appendFileSync,

@@ -9,7 +9,6 @@ import { makeBench } from '../../support/probe.ts';
 import { proveOnce, rowsOf } from '../../support/prove.ts';
 import { backUpWithRestic, ITEMS, LAMPS_SQL, PASSPHRASE, runIn } from './conformance/sample.ts';
 import { tryEscrowedKey } from '../../support/try-escrowed-key.ts';
-import { isLongRun } from '../../support/property-seed.ts';
 
 const bench = makeBench();
 const at = (...names: string[]): string => join(bench.folder, ...names);
@@ -80,7 +79,7 @@ describe('a backup behind SFTP', () => {
   });
 });
 
-describe.runIf(isLongRun)('on a remote', () => {
+describe('on a remote', () => {
   it('an escrowed key is tried', async () => {
     const passphrase = 'seven grey herons';
     mkdirSync(at('nas/sealed'));

@@ -1,5 +1,4 @@
 // @needs ceph, mariadb, postgres, restic, sqlite3, zstd
-// @long
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,4 @@
 // @needs 7z, borg, restic, sqlite3
-// @long
 /**
  * Tests that a streamed restore test gives the same result as a full restore, without needing disk space for the files.
  */

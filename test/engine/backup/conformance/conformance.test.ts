@@ -129,7 +129,7 @@ function testSample(engine: string, sample: Sample): void {
     expect((await expectSound(made)).map(({ backup }) => backup.engine)).toEqual([engine]);
   });
 
-  it.runIf(isLongRun)('is restored into a folder, and nothing of a damaged one is', async () => {
+  it('is restored into a folder, and nothing of a damaged one is', async () => {
     const restore = (folder: string, to: string) =>
       here.run('restore', folder, '--to', to, '--json', '--passphrase-env', 'PASSPHRASE');
     const [before, to] = [fingerprint(made), newFolder()];

@@ -49,7 +49,7 @@ describe('an archive that our reader rejects', () => {
     expect(found.summary).toContain('pg_restore can restore the dump completely');
   });
 
-  it.runIf(isLongRun)('can then be restored into a database', async () => {
+  it('can then be restored into a database', async () => {
     const [place, tar] = [commandFolder(), source.dump(['-Ft'])];
     const path = write(tar.subarray(0, tar.lastIndexOf('PostgreSQL database dump complete')));
     const to = `postgres://postgres@/again?host=${source.server.host}`;
@@ -137,7 +137,7 @@ describe('a dump of one schema', () => {
     expect(await prove(withSql(`${INDEXED} ${trigger}`))).toMatchObject({ outcome: 'pass' });
   });
 
-  it.runIf(isLongRun)('is not verified if another trigger function is missing', async () => {
+  it('is not verified if another trigger function is missing', async () => {
     const trigger = 'CREATE TRIGGER t BEFORE UPDATE ON public.lamps FOR EACH ROW EXECUTE FUNCTION audit.note();';
     expect(await prove(withSql(trigger))).toMatchObject({ outcome: 'unknown', evidence: { reason: 'incomplete' } });
   });

@@ -1,5 +1,5 @@
 // @needs root
-// @long
+// @long versions
 /**
  * conda-forge has no MariaDB server, Borg or pgBackRest, so the Debian 13 versions create the backups in a clean root,
  * and Blackstart tests them there.
@@ -14,7 +14,6 @@ import { ensureBuilt } from '../../../../scripts/build.mjs';
 import { ROOT } from '../../../../scripts/places.mjs';
 import { ensureSystemPackages } from '../../../../scripts/system-packages.mjs';
 import { canMakeRoots, type CleanRoot, installWithApt, makeCleanRoot } from '../../../install/clean-root.ts';
-import { isLongRun } from '../../../support/property-seed.ts';
 import { rowsOf } from '../../../support/prove.ts';
 
 const MAKE_BACKUPS = String.raw`
@@ -41,7 +40,7 @@ const MAKE_BACKUPS = String.raw`
 
 const Answer = z.object({ proofs: z.tuple([BackupProof]) });
 
-describe.runIf(isLongRun && canMakeRoots)('the programs of Debian 13', () => {
+describe.runIf(canMakeRoots)('the programs of Debian 13', () => {
   let root: CleanRoot;
   const prove = (name: string): BackupProof => {
     const { stdout } = root.run(`/opt/node /opt/build/engine/blackstart.mjs prove ${name} --json --data-dir data`);

@@ -1,5 +1,4 @@
 // @needs keyring
-// @long
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import {
   hasKeyring,

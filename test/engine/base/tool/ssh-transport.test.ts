@@ -129,7 +129,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect(pidsWithEnv(mark)).toEqual([]);
   });
 
-  it.runIf(isLongRun)('kills a program that ignores the end of its time', async () => {
+  it('kills a program that ignores the end of its time', async () => {
     const mark = `STUBBORN=${lab.folder}`;
     const outcome = await run(['env', mark, 'sh', '-c', 'trap "" TERM; touch ~/deaf; sleep 600'], { timeoutMs: 3000 });
     expect([outcome.how, outcome.ssh, existsSync(inHome('deaf')), pidsWithEnv(mark)]).toEqual([

@@ -1,4 +1,3 @@
-// @long
 /** Runs the window's engine and real CLI commands concurrently on one data folder. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,7 +12,6 @@ import { openConsoleEngine, type ConsoleEngine } from '../../../../electron/engi
 import { BLACKSTART } from '../../../integration/command-line.ts';
 import { callEngine } from '../../../support/call-engine.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../../../support/command-folder.ts';
-import { isLongRun } from '../../../support/property-seed.ts';
 
 const WORDS = 'three wet gulls on a post';
 let cli: CommandFolder;
@@ -126,7 +124,7 @@ it('watches a run of a terminal without touching it, and may take it up when tha
   await call('run.resume', { run });
 });
 
-it.runIf(isLongRun)('lets a terminal do the demo that it has prepared', async () => {
+it('lets a terminal do the demo that it has prepared', async () => {
   await call('run.prepare', { id: 'first-drill', mode: 'rehearsal', params: {} });
   await good('drill', 'first');
   expect((await call('run.list', {})).runs).toMatchObject([{ state: 'succeeded' }]);
@@ -142,7 +140,7 @@ it('learns that the key was protected, and signs what a command left unsigned', 
   expect(await call('record.verify', {})).toMatchObject({ ok: true });
 });
 
-it.runIf(isLongRun)('asks for the passphrase of the credential file again when a command has changed it', async () => {
+it('asks for the passphrase of the credential file again when a command has changed it', async () => {
   await call('credentials.unlock', { passphrase: Buffer.from(WORDS) });
   const set = () => call('credentials.set', { name: 'till/code', value: Buffer.from('lantern-4711'), by: 'Mara Lind' });
   await set();

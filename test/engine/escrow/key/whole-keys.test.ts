@@ -1,5 +1,4 @@
 // @needs age, gpg, ssss
-// @long
 import { execFileSync } from 'node:child_process';
 import { createHmac, generateKeyPairSync, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

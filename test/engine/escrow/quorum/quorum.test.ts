@@ -1,5 +1,4 @@
 // @needs ssss
-// @long
 import { createHash, hkdfSync, randomBytes, scryptSync } from 'node:crypto';
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

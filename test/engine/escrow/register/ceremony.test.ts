@@ -1,4 +1,3 @@
-// @long
 /** Tests the window's key ceremony with a real register, shares, child processes and signatures. */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

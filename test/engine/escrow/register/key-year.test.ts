@@ -1,4 +1,3 @@
-// @long
 /** Follows a key through lost shares, departures and password changes, with real commands and backups. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,7 +13,6 @@ import { YearReport } from '../../../../electron/contract/year.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../../../support/command-folder.ts';
 import { vaultShares } from '../../../support/escrow-material.ts';
 import { ageBackup, typedPage } from '../../../support/paper-sheets.ts';
-import { isLongRun } from '../../../support/property-seed.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 
 const Status = EscrowView.omit({ ceremony: true }).extend({ paper_alone: PaperAlone });
@@ -101,7 +99,7 @@ async function enroll(folder: string, identity: string, ...more: string[]): Prom
 const markLost = (x: number | undefined, ...more: string[]) =>
   here.run('keys', 'mark-lost', '--key', 'k', '--share', String(x), '--reason', 'gone', '--json', ...more);
 
-it.runIf(isLongRun)('links a key to the system whose backup it decrypts, until it changes', LONG, async () => {
+it('links a key to the system whose backup it decrypts, until it changes', LONG, async () => {
   const [first, second, other] = [await generateIdentity(), await generateIdentity(), await generateIdentity()];
   await backUp('shop', first);
   await addSystem('shop');
@@ -137,7 +135,7 @@ async function keyGaps(...period: string[]): Promise<string[]> {
   return gaps.flatMap(({ kind, text }) => (kind === 'key' ? text : []));
 }
 
-it.runIf(isLongRun)('reports shares with an old password everywhere, until the key is rotated', LONG, async () => {
+it('reports shares with an old password everywhere, until the key is rotated', LONG, async () => {
   const [first, second] = [await generateIdentity(), await generateIdentity()];
   await backUp('shop', first);
   await addSystem('shop');

@@ -1,5 +1,4 @@
 // @needs age, strace
-// @long
 import { Encrypter } from 'age-encryption';
 import { spawnSync } from 'node:child_process';
 import {

@@ -1,4 +1,3 @@
-// @long
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,

@@ -1,4 +1,3 @@
-// @long
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {

@@ -1,5 +1,4 @@
 // @needs strace
-// @long
 /**
  * Simulates power loss by sending SIGKILL at each system call of an import in turn. Either the old or the new kit must
  * remain intact.

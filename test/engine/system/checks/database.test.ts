@@ -1,5 +1,4 @@
 // @needs postgres
-// @long
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -10,7 +10,6 @@ import { SnapshotChecks } from '../../../../electron/engine/system/checks/snapsh
 import { generateSnapshotKey } from '../../../../electron/engine/system/snapshot/key.ts';
 import { MANIFEST_FILE } from '../../../../electron/engine/system/snapshot/paths.ts';
 import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
-import { isLongRun } from '../../../support/property-seed.ts';
 import { filesWith, sealedSample } from '../../../support/secret-traces.ts';
 import { sampleFile, sampleReading } from '../../../support/snapshots.ts';
 
@@ -85,7 +84,7 @@ describe('the master key', () => {
     expect(shop.store.forBackup('shop', madeAt)[0]?.id).toBe(latest.id);
   });
 
-  it.runIf(isLongRun)('warns if only the latest of many rows have another key', async () => {
+  it('warns if only the latest of many rows have another key', async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
     backUp([...cardsFor(OLD, 1200), ...cardsFor(NEW, 2)]);
     expect(await shop.check('keys')).toMatchObject({
@@ -94,26 +93,23 @@ describe('the master key', () => {
     });
   });
 
-  it.runIf(isLongRun)(
-    'is not checked if no key has ever decrypted the values, because the cipher may be another one',
-    async () => {
-      await shop.snapshot(await withKey(OLD), hoursAgo(30));
-      backUp(cardsFor(NEW));
-      expect(await shop.check('keys')).toMatchObject({ outcome: 'unknown', evidence: { reason: 'no-proof' } });
-      const answer = {
-        kind: 'aead',
-        alg: 'aes-256-gcm',
-        encoding: 'base64url',
-        prefix: 'enc:v1:',
-        key: { kdf: 'sha256' },
-      };
-      define({ secret: 'APP_KEY', query: 'SELECT payment FROM orders', answer });
-      expect(shop.shown('keys').checked_at).toBeNull();
-      expect((await shop.check('keys')).outcome).toBe('fail');
-    },
-  );
+  it('is not checked if no key has ever decrypted the values, because the cipher may be another one', async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    backUp(cardsFor(NEW));
+    expect(await shop.check('keys')).toMatchObject({ outcome: 'unknown', evidence: { reason: 'no-proof' } });
+    const answer = {
+      kind: 'aead',
+      alg: 'aes-256-gcm',
+      encoding: 'base64url',
+      prefix: 'enc:v1:',
+      key: { kdf: 'sha256' },
+    };
+    define({ secret: 'APP_KEY', query: 'SELECT payment FROM orders', answer });
+    expect(shop.shown('keys').checked_at).toBeNull();
+    expect((await shop.check('keys')).outcome).toBe('fail');
+  });
 
-  it.runIf(isLongRun)("runs a person's command on the values of the query", async () => {
+  it("runs a person's command on the values of the query", async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
     const run = ['sh', '-c', 'grep -qxF "for $(cat "$0")" samples', '{{secret_file}}'];
     define({ secret: 'APP_KEY', query: 'SELECT payment FROM orders', answer: { kind: 'command', run } });
@@ -192,7 +188,7 @@ describe('the snapshot key', () => {
     expect((await whileKeyIs('locked')).outcome).toBe('unknown');
   });
 
-  it.runIf(isLongRun)('does not take a short secret, which has no hint, as unchanged', async () => {
+  it('does not take a short secret, which has no hint, as unchanged', async () => {
     await shop.snapshot(await withKey('short-one'), hoursAgo(30));
     backUp(cardsFor('short-one'));
     expect((await shop.check('keys')).outcome).toBe('pass');

@@ -1,5 +1,5 @@
 // @needs hosts, postgres, mariadb, docker
-// @long
+// @long variant of test/hosts/total-loss.test.ts
 /** Checks snapshots of real Compose projects against backups that their own programs made. */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

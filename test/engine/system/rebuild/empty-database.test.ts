@@ -1,5 +1,4 @@
 // @needs mariadb, postgres
-// @long
 import { expect, it, onTestFinished } from 'vitest';
 import { FIND_DATA } from '../../../../electron/engine/system/definition/rebuild/cluster-target.ts';
 import { startMariaDbSource } from '../../../support/mariadb.ts';

@@ -1,5 +1,4 @@
 // @needs hosts, docker
-// @long
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

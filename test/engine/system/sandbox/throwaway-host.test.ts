@@ -1,5 +1,4 @@
 // @needs hosts
-// @long
 /** Tests the throwaway host on real machines: as root and as an ordinary user, with Docker, Podman and systemd. */
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

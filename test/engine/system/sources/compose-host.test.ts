@@ -1,5 +1,4 @@
 // @needs hosts
-// @long
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { Deployment } from '../../../../electron/contract/snapshot.ts';

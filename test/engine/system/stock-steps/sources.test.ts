@@ -1,5 +1,4 @@
 // @needs age, aws, barman-cloud, ceph, conda, duplicity, gpg, postgres, rclone, restic, root, sshd
-// @long
 /** Tests a backup, packs a kit, and types the printed commands: for each kind of storage, and for whole servers. */
 import { execFileSync, spawn } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';

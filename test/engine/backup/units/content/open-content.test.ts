@@ -1,5 +1,4 @@
 // @needs lz4, zstd
-// @long
 import { execFileSync } from 'node:child_process';
 import { createWriteStream, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,3 @@
-// @long
 /** Tests one start for several systems, with real runs on this machine. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

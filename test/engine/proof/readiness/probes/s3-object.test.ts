@@ -1,5 +1,4 @@
 // @needs ceph
-// @long
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -1,4 +1,3 @@
-// @long
 /**
  * Tests taking over a run from a failed laptop using its evidence bundle, with two data folders, real bundles and real
  * programs.

@@ -1,5 +1,4 @@
 // @needs hosts
-// @long
 /** Reads the shop from a real cluster, as an administrator, with the read-only role and with the built-in role "view". */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,0 +1,77 @@
+/** Keeps every test file in a job, and the product's main journeys in every CI run. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { z } from 'zod';
+import { ROOT } from '../../scripts/places.mjs';
+import { testFiles } from '../../scripts/test-files.mjs';
+import { NEEDS } from '../../scripts/test-needs.mjs';
+import { filesOfShard } from '../../scripts/test-plan.mjs';
+import { STAGES } from '../../scripts/test-stages.mjs';
+
+const FILES = testFiles();
+const MACHINE = { met: new Set(Object.keys(NEEDS)), isLinux: true };
+const TEST_COMMAND = /npm (?:run )?test(?:(?: -- |:)(?<stage>\w+))?(?: --shard=(?<shard>\S+))?/gu;
+
+/** Returns the test files that the npm commands of a shell script run. */
+function filesRunBy(script: string): string[] {
+  const code = script.replaceAll(/^#.*/gmu, '');
+  return [...code.matchAll(TEST_COMMAND)].flatMap(({ groups }) => {
+    const stage = STAGES[groups?.['stage'] ?? 'basic'];
+    const share = filesOfShard(FILES, groups?.['shard'] ?? '1/1') ?? [];
+    return share.filter((file) => stage?.selects?.(file, MACHINE)).map(({ path }) => path);
+  });
+}
+
+describe('.ci/run', () => {
+  const paths = filesRunBy(readFileSync(join(ROOT, '.ci/run'), 'utf8'));
+
+  it.each([
+    ['a total loss', 'test/hosts/total-loss.test.ts'],
+    ['a cluster loss', 'test/hosts/cluster-loss.test.ts'],
+    ["the operator's journey", 'test/e2e/rebuild.test.ts'],
+    ["the facilitator's journey", 'test/e2e/tabletop.test.ts'],
+    ["the custodian's journey", 'test/e2e/escrow.test.ts'],
+  ])('runs %s', (_journey, path) => expect(paths).toContain(path));
+
+  it('runs the original of every variant that it leaves out', () => {
+    expect(FILES.filter(({ variantOf }) => variantOf !== null && !paths.includes(variantOf))).toEqual([]);
+  });
+
+  it('runs no file twice', () => expect(new Set(paths).size).toBe(paths.length));
+});
+
+describe('the GitHub workflow', () => {
+  const Job = z.object({
+    if: z.string().optional(),
+    needs: z.array(z.string()).default([]),
+    strategy: z.object({ matrix: z.object({ shard: z.array(z.string()).optional() }) }).optional(),
+    steps: z.array(z.object({ run: z.string().optional() })),
+  });
+  const Workflow = z.object({ on: z.looseObject({}), jobs: z.record(z.string(), Job) });
+  const { on, jobs } = Workflow.parse(parse(readFileSync(join(ROOT, '.github/workflows/ci.yml'), 'utf8')));
+
+  function filesOfJob({ strategy, steps }: z.infer<typeof Job>): string[] {
+    const script = steps.map(({ run }) => run).join('\n');
+    const shards = strategy?.matrix.shard ?? ['1/1'];
+    return shards.flatMap((shard) => filesRunBy(script.replaceAll('${{ matrix.shard }}', shard)));
+  }
+
+  function filesMissedBy(selected: z.infer<typeof Job>[]): string[] {
+    const run = new Set(selected.flatMap(filesOfJob));
+    return FILES.map(({ path }) => path).filter((path) => !run.has(path));
+  }
+
+  it('runs every test file nightly', () => {
+    expect(on).toHaveProperty('schedule');
+    expect(filesMissedBy(Object.values(jobs).filter((job) => job.if?.includes("'schedule'") ?? true))).toEqual([]);
+  });
+
+  it('runs every test file before a release', () => {
+    const required = jobs['release']?.needs.flatMap((name) => jobs[name] ?? []);
+    expect(filesMissedBy(required ?? [])).toEqual([]);
+  });
+});
+
+it.each(['0/4', '5/4', '2', 'a/b'])('%s is not a shard', (shard) => expect(filesOfShard(FILES, shard)).toBeNull());
