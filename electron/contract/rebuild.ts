@@ -91,7 +91,7 @@ export const RebuildFinding = z.object({
       'address',
       'content',
     ] as const),
-    ...(['permissions', 'version', 'apis', 'classes', 'registry', 'database'] as const),
+    ...(['permissions', 'admission', 'version', 'apis', 'classes', 'registry', 'database'] as const),
   ]),
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   text: z.string(),

@@ -4,7 +4,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
@@ -34,9 +34,11 @@ import { ATTACHMENT, openBrowser } from '../support/hosts/projects/project.ts';
 import { SHOP } from '../support/hosts/projects/shop.ts';
 import { type Registry, startRegistry } from '../support/hosts/registry.ts';
 import { runProgram } from '../support/hosts/shell.ts';
+import { sampleObject } from '../support/kubernetes-snapshots.ts';
 import { rebuildFiles } from '../support/rebuild-files.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../support/snapshots.ts';
+import { flatSteps, stepsIn } from '../support/stock-steps.ts';
 
 const ANYWAY = ['--incident-start', 'now', '--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
 const ANSWERS = { confirmations: { fence: {}, cutover: {} }, secrets: { snapshot_key: { env: 'KEY' } } };
@@ -69,6 +71,22 @@ metadata: { name: migrate, annotations: { helm.sh/hook: 'post-install,post-upgra
 spec: { template: { spec: $(pod Never 0) } }
 END
 sed -i '/library.postgres/a\          args: [postgres, -c, archive_mode=on, -c, archive_command=true]' templates/*`;
+
+const quotaOf = (hard: Record<string, string>) => sampleObject('v1', 'ResourceQuota', 'team', { spec: { hard } });
+
+/** A range for whole pods sets no defaults, so it refuses a pod without resources. */
+const LIMIT_RANGE = sampleObject('v1', 'LimitRange', 'team', {
+  spec: {
+    limits: [
+      {
+        type: 'Pod',
+        min: { memory: '80Mi' },
+        max: { cpu: '700m', memory: '200M' },
+        maxLimitRequestRatio: { cpu: '3' },
+      },
+    ],
+  },
+});
 
 describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
   let lab: HostLab;
@@ -103,6 +121,20 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
   const inShell = (line: string): Promise<string> =>
     runProgram(['env', '-i', ...Object.entries(env).map((pair) => pair.join('=')), 'sh', '-ec', line]);
 
+  async function limit(namespace: string, hard: Record<string, string>, ...others: object[]): Promise<void> {
+    const file = cli.write(
+      'limits.json',
+      JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [quotaOf(hard), ...others] }),
+    );
+    await inShell(`kubectl --context=dr --namespace=${namespace} apply --filename=${file}`);
+    await dr.kubectl([
+      'wait',
+      `--namespace=${namespace}`,
+      'quota/team',
+      `--for=jsonpath={.status.hard.pods}=${hard['pods']}`,
+    ]);
+  }
+
   function writeFiles(folder: string): void {
     const snapshot = new SnapshotStore(cli.data).latest('shop') ?? expect.fail('no snapshot');
     const at = (name: string) => ({ at: join(cli.folder, 'nas', `shop-${name}-*`) });
@@ -133,6 +165,22 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     await folder.close();
     const store = new SnapshotStore(cli.data);
     store.recordAccepted(system, store.latest(system)?.id ?? '');
+  }
+
+  async function expectPrintedPodToBeAdmitted(): Promise<void> {
+    const steps = stepsIn(books(), cli.data);
+    for (const { name, bytes } of await steps.files(SAMPLE_KEY))
+      if (name.startsWith('shop-restore/')) cli.write(basename(name), Buffer.from(bytes).toString());
+    const printed = steps.procedures.flatMap(flatSteps).flatMap(({ commands }) => commands);
+    const dryRun = printed.find((line) => line.endsWith('--dry-run=server')) ?? expect.fail('no dry run');
+    // Only a kit encrypts the files, so they are read as they are.
+    const line = `cd ${cli.folder}; . ./functions.sh; objects() { cat "$1.json.age"; }; ${dryRun} --output=jsonpath={..runAsUser}`;
+    await limit('shop', { pods: '9', 'limits.memory': '1Gi' });
+    expect(await inShell(line)).toBe('0');
+    await dr.kubectl(['label', 'namespace/shop', 'pod-security.kubernetes.io/enforce=restricted']);
+    await expect.poll(() => inShell(line)).toBe('1000');
+    await dr.kubectl(['label', 'namespace/shop', 'pod-security.kubernetes.io/enforce-']);
+    await inShop('delete', 'quota/team');
   }
 
   beforeAll(async () => {
@@ -183,6 +231,14 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
       is_occupied: true,
     });
     expect(await check({})).toMatchObject({ failed: ['registry'], is_occupied: true });
+    await dr.kubectl(['create', 'namespace', 'prepared']);
+    const prepared = { cluster_context: 'dr', cluster_namespace: 'prepared' };
+    await limit('prepared', { pods: '0' });
+    expect((await check(prepared)).failed).toContain('admission');
+    await limit('prepared', { pods: '5', 'limits.memory': '1Gi', 'requests.cpu': '1' }, LIMIT_RANGE);
+    expect((await check(prepared)).findings).toContainEqual(
+      expect.objectContaining({ about: 'admission', outcome: 'pass' }),
+    );
     await folder.close();
     expect(await dr.kubectl(['get', 'namespaces'])).not.toContain('shop');
   });
@@ -252,10 +308,23 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     // Its health check would request the shop by its public name.
     const text = readFileSync(join(books(), 'shop-restore.runbook.md'), 'utf8');
     cli.write('shop/shop-restore.runbook.md', text.slice(0, text.lastIndexOf('\n### ')));
-    expectSuccess(await carry(['recover', 'shop-restore', ...ANYWAY], { ...inPlace, confirmations: {}, secrets: {} }));
+    const answers = { ...inPlace, confirmations: {}, secrets: {} };
+    for (const name of ['web', 'notices']) {
+      await inShop('set', 'resources', `deployment/${name}`, '--limits=cpu=300m,memory=128Mi', '--requests=cpu=100m');
+      await inShop('rollout', 'status', `deployment/${name}`);
+    }
+    await limit('shop', { pods: '1', 'limits.memory': '256Mi' }, LIMIT_RANGE);
+    const overQuota = await carry(['recover', 'shop-restore', ...ANYWAY], answers);
+    expect(stepOf(overQuota, 'stop')?.reason).toContain('exceeded quota: team');
+    expect(await inShop('get', 'deployment/web', '--output=jsonpath={.spec.replicas}')).toBe('1');
+    // The application uses all of this quota, so the pod only fits after the stop.
+    await limit('shop', { pods: '3', 'limits.memory': '256Mi' });
+    expectSuccess(await carry(['resume', overQuota.id, '--retry'], answers));
+    await inShop('delete', 'quota/team', 'limitrange/team');
     expect(await inWeb('cat /app/uploads/invoice.txt')).toBe(ATTACHMENT);
     expect(await inShop('get', 'pods,jobs')).not.toMatch(/worker|reminders|blackstart/u);
     expect(lab.mail.messages).toHaveLength(mails);
+    await expectPrintedPodToBeAdmitted();
 
     expect(await inShop('get', 'ingress/shop', '--output=json')).toContain(
       'external-dns.alpha.kubernetes.io/controller',

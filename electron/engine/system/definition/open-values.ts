@@ -12,6 +12,7 @@ import type { Mode } from '../../../contract/vocabulary.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { deriveChecks, PLACE_CHECK_PREFIX } from './derived-checks.ts';
+import { addClaimDryRuns } from './rebuild/claim-dry-runs.ts';
 import { addressCapture, listOutsideDatabases } from './rebuild/outside-databases.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
@@ -191,6 +192,7 @@ export function withExposedParams(runbook: Runbook, only?: readonly string[]): R
     written === undefined ? step : { ...step, block: asBefore(compileStep(opener.step(written), scene), step.block) },
   );
   if (newHost !== undefined) dependOnRestorePoints(steps);
+  addClaimDryRuns(steps, runbook.steps);
   const exposed = {
     ...runbook,
     steps,

@@ -4,7 +4,7 @@ import { createTurns } from '../../base/platform/turns.ts';
 import { checkTarget, chooseSnapshot } from './check-tasks.ts';
 import { createAccounts, waitForDatabase } from './database-tasks.ts';
 import { handOver, moveSite } from './hand-over.ts';
-import { mountClaim } from './kubernetes/claim-pod.ts';
+import { dryRunClaimPod, mountClaim } from './kubernetes/claim-pod.ts';
 import { platformOf } from './platforms.ts';
 import type { RebuildTask, TaskContext, TaskResult } from './task.ts';
 
@@ -16,8 +16,9 @@ const COMMON: Readonly<Record<string, RebuildTask>> = {
   'database-accounts': createAccounts,
   'hand-over': handOver,
   'move-site': moveSite,
-  // A restore in place needs this too, and selects no snapshot.
+  // A restore in place needs these too, and selects no snapshot.
   'claim-pod': mountClaim,
+  'claim-pod-dry-run': dryRunClaimPod,
 };
 
 /**

@@ -162,7 +162,7 @@ export class ProgramSteps {
     const suspend = JSON.stringify({ spec: { suspend: step.kind === 'stop' } });
     const patches = cronJobs.map((name) => there('kubectl', 'patch', name, '-p', suspend));
     if (step.kind === 'stop') {
-      list.say('The first command shows the replica counts. Write them down.');
+      list.say('kubectl get shows the replica counts. Write them down.');
       list.run(there('kubectl', 'get', ...names), ...patches);
       list.run(...scaled.map((name) => there('kubectl', 'scale', name, '--replicas=0')));
       list.run(there('kubectl', 'get', 'pods')).expect('Repeat the last command until their pods are gone.');

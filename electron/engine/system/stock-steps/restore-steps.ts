@@ -17,7 +17,7 @@ import { planLoad } from '../definition/restore/plan-load.ts';
 import { NOTHING_REPLACED } from '../definition/restore/require-empty.ts';
 import { databaseKindOf, isDataFolder, toOnly } from '../plan/offer-parts.ts';
 import { levelOfName, type OpenLevel } from './backup-shape.ts';
-import { withClaimPod } from './cluster-objects.ts';
+import { withClaimPod } from './claim-pods.ts';
 import { loadDatabase, type Restore } from './load-database.ts';
 import { BackupOpener } from './open-backup.ts';
 import type { Procedure } from './procedure.ts';

@@ -7,6 +7,7 @@ import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { joinWithAnd, toSentence } from '../../../contract/wording.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { TargetError } from '../definition/places/place-kind.ts';
+import { dryRunClaimPods } from './claim-pods.ts';
 import { addHealthCheck, PRINT_STATUS } from './health-check.ts';
 import type { Procedure } from './procedure.ts';
 import { ProgramSteps, type SourceStep } from './program-steps.ts';
@@ -38,6 +39,7 @@ export function stepsOf(procedure: Procedure, step: Step): StockStep[] {
   try {
     const list = new StepList(title, { ...head, text: [...text] });
     if (written?.kind === 'rebuild') return rebuildSteps(procedure, list, step, written.do);
+    dryRunClaimPods(procedure, list, step);
     if (isRebuild && step.id === 'fence') list.say(...describeOldSite(procedure));
     if (isRebuild && block.when === 'snapshot_changed') addReview(procedure, list);
     else addWork(procedure, list, step);

@@ -90,6 +90,16 @@ describe.each(Object.entries(VARIANTS))('the plan for a cluster with a database 
   });
 });
 
+it('dry-runs the pod for a claim before a restore in place stops anything', () => {
+  const firstTaskOf = (runbook: Runbook) => actionsOf(stepOf(runbook, 'stop').block)[0]?.task;
+  expect(firstTaskOf(live(inside, 'restore'))).toMatchObject({
+    name: 'claim-pod-dry-run',
+    args: { claim: 'uploads', stopped: expect.stringContaining('deployment/web') },
+  });
+  const withoutClaims = restoresOf(inside).filter(({ backup }) => backup === 'database');
+  expect(firstTaskOf(live(inside, 'restore', withoutClaims))).toBeUndefined();
+});
+
 describe('a live rebuild on a cluster', () => {
   it('takes the new address once, and names it in every command', () => {
     const runbook = live(inside);

@@ -3,6 +3,7 @@ import { pluralize } from '../../../../contract/wording.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { pausedServices } from '../paused-workloads.ts';
 import type { RebuildTask, TaskContext, TaskResult } from '../task.ts';
+import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';
 import { quietDatabases } from './archiving.ts';
 import { Cluster } from './cluster.ts';
@@ -14,6 +15,7 @@ import { type Fields, fieldsAt, idOf, nameOf, podTemplateOf, statusesOf } from '
 import { prepareOperatorDatabases } from './operator-databases.ts';
 import { asStopped, heldSecrets, withoutAcme } from './paused.ts';
 import { inPhase, LOGIN_SECRET, type PlannedObject, planObjects, pullsWithLogin } from './planned-objects.ts';
+import { POD_SIZES, withResources } from './pod-resources.ts';
 import { podsOf, waitForPods, waitUntilGone } from './wait-for-pods.ts';
 
 const asResult = (problem: string | null): TaskResult => (problem === null ? {} : { problem });
@@ -102,6 +104,17 @@ export const applyStopped: RebuildTask = async (context) => {
   return problem === null ? { captures: { operator_instructions: instructions } } : { problem };
 };
 
+/** Leaves out the pods of an earlier attempt, because their resources cannot be changed. */
+async function sizeNewPods(context: TaskContext, objects: readonly Fields[]): Promise<Fields[]> {
+  if (objects.length === 0) return [];
+  const cluster = new Cluster(context);
+  const limits = await readLimits(cluster);
+  const existing = (await cluster.get(['pods'])).map(idOf);
+  return objects
+    .filter((one) => !existing.includes(idOf(one)))
+    .map((one) => (one['kind'] === 'Pod' ? withResources(one, POD_SIZES.database, limits) : one));
+}
+
 export const startDatabase: RebuildTask = async (context) => {
   const ids = (context.args['servers'] ?? '').split(' ');
   const servers = inPhase(await planQuietly(context), 'workload').filter(({ id }) => ids.includes(id));
@@ -115,7 +128,7 @@ export const startDatabase: RebuildTask = async (context) => {
   );
   const started = [...servers.map(({ id }) => id), ...pods.map(({ name }) => `pod/${name}`)];
   if (started.length === 0) return {};
-  await apply(context, [...contentsOf(servers), ...ofSandbox]);
+  await apply(context, [...contentsOf(servers), ...(await sizeNewPods(context, ofSandbox))]);
   return asResult((await waitForPods(context, started, 'running')).problem);
 };
 

@@ -24,8 +24,12 @@ export const NO_TOOL_IMAGE = {
   fix: 'Add an image such as busybox to snapshot.images in the system file, and refresh the snapshot.',
 };
 
-export const hasClaims = ({ places = {} }: Pick<SystemFile, 'places'>): boolean =>
-  Object.values(places).some((place) => typeof place === 'object' && 'volume' in place);
+export const listClaims = ({ places = {} }: Pick<SystemFile, 'places'>): string[] =>
+  Object.values(places).flatMap((place) =>
+    typeof place === 'object' && 'volume' in place ? (place.name ?? place.volume) : [],
+  );
+
+export const hasClaims = (system: Pick<SystemFile, 'places'>): boolean => listClaims(system).length > 0;
 
 export const findClaimImage = (store: SnapshotStore, snapshot: Snapshot): Promise<SnapshotImage | null> =>
   findToolImage(store.images, snapshot, CLAIM_PROGRAMS);

@@ -9,6 +9,7 @@ import { groupOf, readNamespace } from '../../snapshot/kubernetes-files.ts';
 import { parseHostMap } from '../addresses.ts';
 import { failed, orPassed, passed, warning } from '../findings.ts';
 import type { CheckRequest, SnapshotFiles, TargetReport } from '../platform.ts';
+import { checkAdmission } from './check-admission.ts';
 import { chooseClasses, claimSpecsOf, ingressClassOf } from './classes.ts';
 import { Cluster, findResource, namespaceOf } from './cluster.ts';
 import { findClaimImage, hasClaims, NO_TOOL_IMAGE } from './images.ts';
@@ -119,9 +120,12 @@ async function checkCluster(request: CheckRequest, files: SnapshotFiles) {
   const ofIngress = chooseClasses('ingress', needed.ingress, ingress, args['ingress_classes'] ?? '');
   const isTerminating = textAt(namespace?.[0], 'status', 'phase') === 'Terminating';
   const synced = runtime.gitops.filter(({ id }) => isLive && id === null).map(({ name }) => name);
+  const permissions = await checkPermissions(cluster, entries, resources, isLive && namespace?.length === 0);
+  const mayCreatePods = !isTerminating && permissions.every(({ outcome }) => outcome !== 'fail');
   const findings = [
     passed('login', 'Connected and authenticated.'),
-    ...(await checkPermissions(cluster, entries, resources, isLive && namespace?.length === 0)),
+    ...permissions,
+    ...(mayCreatePods ? await checkAdmission(cluster, request, objects) : []),
     judgeVersion(snapshot, textAt(parseJson(version.stdout), 'gitVersion') ?? ''),
     judgeNodes(snapshot, nodes),
     ...judgeApis(entries, resources, versions.stdout.split('\n')),

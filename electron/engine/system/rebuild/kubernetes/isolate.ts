@@ -8,6 +8,7 @@ import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { parseImageName } from '../../snapshot/image-name.ts';
 import { type RebuildTask, type TaskContext, waitUntil } from '../task.ts';
+import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';
 import { Cluster } from './cluster.ts';
 import { registryOf } from './images.ts';
@@ -86,7 +87,8 @@ export const isolateNamespace: RebuildTask = async (context) => {
 /** @throws EngineError `bad` if the pod gives no answer */
 async function runProbe(context: TaskContext, image: string, spec: Fields): Promise<boolean> {
   const name = `blackstart-probe-${randomBytes(3).toString('hex')}`;
-  await apply(context, [testPod(name, image, spec, ['sh', '-c', CONNECT])]);
+  const limits = await readLimits(new Cluster(context));
+  await apply(context, [testPod(name, image, spec, limits, ['sh', '-c', CONNECT])]);
   let pod: Fields = {};
   const exitCode = (): string | undefined => textAt(statusesOf(pod)[0], 'state', 'terminated', 'exitCode');
   await waitUntil(context, PROBE_SECONDS, async () => {

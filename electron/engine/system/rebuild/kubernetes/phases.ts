@@ -31,7 +31,7 @@ const WORKLOADS = [
   'Job',
   'Pod',
 ];
-/** A quota would refuse the temporary pods, and a webhook everything while its server is down. */
+/** A quota may lack room for the temporary pods, and a webhook refuses everything while its server is down. */
 const LAST =
   /^(?:Ingress|HorizontalPodAutoscaler|PodDisruptionBudget|ResourceQuota|APIService|\w+WebhookConfiguration)$/u;
 /** The pods of a restore may refer to these. */

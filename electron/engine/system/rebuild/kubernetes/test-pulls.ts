@@ -5,11 +5,13 @@
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { TEMPORARY_LABEL } from '../../definition/rebuild/cluster-access.ts';
 import { type RebuildTask, type TaskContext, waitUntil } from '../task.ts';
+import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';
 import { Cluster } from './cluster.ts';
 import { registryOf, samplesOf } from './images.ts';
 import { describePod, type Fields, nameOf, podSpecOf, recordsAt, RESTRICTED, statusesOf } from './objects.ts';
 import { inPhase, LOGIN_SECRET, planObjects } from './planned-objects.ts';
+import { type NamespaceLimits, POD_SIZES, withResources } from './pod-resources.ts';
 import { findLogin, ownTag, repositoryOf } from './registry.ts';
 
 const PULL_SECONDS = 600;
@@ -22,7 +24,13 @@ interface Attempt {
 }
 
 /** The default command does not exist, so nothing of the image runs. */
-export function testPod(name: string, image: string, spec: Fields, command = ['/blackstart-pull-test']): Fields {
+export function testPod(
+  name: string,
+  image: string,
+  spec: Fields,
+  limits: NamespaceLimits,
+  command = ['/blackstart-pull-test'],
+): Fields {
   const securityContext = { ...RESTRICTED, runAsUser: 65_534 };
   const container = {
     name: 'pull',
@@ -31,8 +39,10 @@ export function testPod(name: string, image: string, spec: Fields, command = ['/
     command,
     securityContext,
   };
-  return {
-    ...{ apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { [TEMPORARY_LABEL]: 'pull' } } },
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name, labels: { [TEMPORARY_LABEL]: 'pull' } },
     spec: {
       ...spec,
       containers: [container],
@@ -41,6 +51,7 @@ export function testPod(name: string, image: string, spec: Fields, command = ['/
       terminationGracePeriodSeconds: 1,
     },
   };
+  return withResources(pod, POD_SIZES.test, limits);
 }
 
 export function outcomeOf(pod: Fields | undefined): 'pulled' | 'failed' | 'pending' {
@@ -68,7 +79,8 @@ async function tryPulls(
 ): Promise<(string | null)[]> {
   const cluster = new Cluster(context);
   const names = attempts.map((_, index) => `blackstart-pull-${round}-${index + 1}`);
-  const pods = attempts.map(({ image }, index) => testPod(names[index] ?? '', image, spec));
+  const limits = await readLimits(cluster);
+  const pods = attempts.map(({ image }, index) => testPod(names[index] ?? '', image, spec, limits));
   await waitForServiceAccount(context);
   await apply(context, pods);
   let found: (Fields | undefined)[] = [];
