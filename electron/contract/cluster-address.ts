@@ -17,6 +17,13 @@ export function parseClusterAddress(text: string): { context: string; namespace:
 export const formatClusterAddress = (context: string, namespace: string): string =>
   `kubernetes://${context}/${namespace}`;
 
+/** Returns the part of a target that the other systems of its site share. A namespace belongs to one system. */
+export function withoutNamespace(target: string): string {
+  const { context = '', namespace = '' } = parseClusterAddress(target) ?? {};
+  if (namespace === '') return target;
+  return context.includes('/') ? formatClusterAddress(context, '') : `kubernetes://${context}`;
+}
+
 /** The names of the parameters that hold the address in a live rebuild. */
 export const ClusterParams = z.object({ context: z.string(), namespace: z.string(), kubeconfig: z.string() });
 export type ClusterParams = z.infer<typeof ClusterParams>;

@@ -25,6 +25,8 @@ export const SystemPlan = z.object({
   restore_point: Timestamp.nullable(),
   site: z.string().nullable(),
   target: z.string().nullable(),
+  /** The namespace of a rebuild on a cluster. A plan without it may have inherited another system's in `target`. */
+  namespace: z.string().optional(),
   params: z.record(z.string(), z.string()),
   assumed_up: z.array(z.string()),
   /** Services on the target that its rebuild stops or restarts, and that another system may have too. */

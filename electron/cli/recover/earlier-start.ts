@@ -1,37 +1,35 @@
 /** Lets a later start in the same incident keep what was decided: the new servers, the restore point and corrections. */
+import { withoutNamespace } from '../../contract/cluster-address.ts';
 import type { IncidentStart } from '../../contract/incident-start.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { siteKeyOf } from '../../engine/console/tasks/start-incident/select-systems.ts';
+import {
+  listClusterParams,
+  listLivePlans,
+  type MemberPlan,
+  withOwnNamespace,
+} from '../../engine/console/tasks/start-incident/cluster-plans.ts';
+import { type SelectedSystem, siteKeyOf } from '../../engine/console/tasks/start-incident/select-systems.ts';
+import { paramsOfTarget } from '../../engine/console/tasks/start-incident/target-params.ts';
 import { findIncident } from '../../engine/recovery/incident/incidents.ts';
 import { isRecovered, paramsOfNextAttempt } from '../../engine/recovery/incident/next-starts.ts';
-import { type IncidentRecord, type PlanRecord, readIncidents } from '../../engine/recovery/incident/read-incidents.ts';
+import { readIncidents } from '../../engine/recovery/incident/read-incidents.ts';
 import type { RunOptions } from '../run-options.ts';
 
-export interface EarlierStart {
-  incident: IncidentRecord;
-  system: string;
-  plan: PlanRecord;
+export interface EarlierStart extends MemberPlan {
   /** The plan's parameters, with the corrections of the last attempt. */
   params: Record<string, string>;
 }
 
-function listPlans({ journal }: DataFolder, named: string | undefined): Omit<EarlierStart, 'params'>[] {
+function listPlans({ journal }: DataFolder, named: string | undefined): MemberPlan[] {
   const incidents = named === undefined ? readIncidents(journal) : [findIncident(journal, named)];
-  return incidents
-    .filter(({ mode, closed }) => mode === 'live' && closed === null)
-    .flatMap((incident) =>
-      incident.members.flatMap(({ system, runbook }) => {
-        const plan = incident.plans.get(runbook.id);
-        return plan === undefined ? [] : [{ incident, system, plan }];
-      }),
-    );
+  return listLivePlans(incidents.filter(({ closed }) => closed === null));
 }
 
-/** Returns the new address of each old site that an open incident has replaced. */
+/** Returns the new host or cluster of each old site that an open incident has replaced. */
 export function findPlannedTargets(folder: DataFolder, named: string | undefined): Map<string, string> {
   return new Map(
     listPlans(folder, named).flatMap(({ system, plan: { site, target } }) =>
-      target === null ? [] : [[siteKeyOf({ site, system }), target] as const],
+      target === null ? [] : [[siteKeyOf({ site, system }), withoutNamespace(target)] as const],
     ),
   );
 }
@@ -52,25 +50,26 @@ export function findEarlierStart(
       (incident.is_joint === true || plan.target !== null) &&
       !isRecovered(incident, plan.runbook, states),
   );
-  return found && { ...found, params: paramsOfNextAttempt(found.incident, found.plan, states) };
+  if (found === undefined) return undefined;
+  const plan = withOwnNamespace(folder, found.plan);
+  return { ...found, plan, params: paramsOfNextAttempt(found.incident, plan, states) };
 }
 
-/**
- * Without this, the attempt would restore the latest backups. Options take precedence.
- * @param ofTarget The parameters that follow from the request's target.
- */
+/** Without this, the attempt would restore the latest backups. Options take precedence. */
 export function withEarlierStart(
   request: IncidentStart,
   { incident, system, plan, params }: EarlierStart,
   { to = [], restorePoint, time }: RunOptions,
-  ofTarget: readonly string[],
+  selected: readonly SelectedSystem[],
 ): IncidentStart {
+  const ofTarget = selected.flatMap((one) => Object.keys(paramsOfTarget(one)));
+  const ofCluster = selected.flatMap(({ runbook }) => listClusterParams(runbook));
   const keepsPoint = restorePoint === undefined && time === undefined;
   const kept = { ...request, restore_point: (keepsPoint ? plan.restore_point : null) ?? request.restore_point };
   if (to.length > 0) return kept;
   const corrections = Object.entries(params).filter(([name, value]) => plan.params[name] !== value);
   const hasMovedAgain = corrections.some(([name]) => ofTarget.includes(name));
-  const own = Object.entries(params).filter(([name]) => keepsPoint || ofTarget.includes(name));
+  const own = Object.entries(params).filter(([name]) => keepsPoint || [...ofTarget, ...ofCluster].includes(name));
   return {
     ...kept,
     // The attempt keeps the incident start, even if another time is given.

@@ -3,7 +3,6 @@ import { EngineError } from '../../contract/errors.ts';
 import { type IncidentStart, LATEST } from '../../contract/incident-start.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import { listChoices, selectSystems, siteKeyOf } from '../../engine/console/tasks/start-incident/select-systems.ts';
-import { paramsOfTarget } from '../../engine/console/tasks/start-incident/target-params.ts';
 import { refuseSimulatedInLiveRun } from '../../engine/record/outage/outage.ts';
 import { refuseStrayClusterOptions } from '../rebuild-options.ts';
 import { readRunParams, readStartFields, type RunOptions } from '../run-options.ts';
@@ -58,17 +57,13 @@ export async function readRequest(
   const request: IncidentStart = {
     ...readStartFields(options),
     is_attack: options.attack,
+    resets_clusters: to.length > 0,
     ...{ ...inPlace, targets, params: Object.fromEntries(params) },
     // Scripts rely on one system taking its latest backups, and stopping if those are not sound.
     restore_point: options.restorePoint ?? (isSeveral ? undefined : LATEST),
   };
   if (earlier === undefined) return request;
-  return withEarlierStart(
-    request,
-    earlier,
-    options,
-    selected.flatMap((one) => Object.keys(paramsOfTarget(one))),
-  );
+  return withEarlierStart(request, earlier, options, selected);
 }
 
 function keepTargets({ terminal }: Session, selected: readonly Sited[], planned: PlannedTargets): Values {

@@ -1,4 +1,5 @@
 /** Turns the selected runbooks and the choice of servers into the runbook and the target of each system. */
+import { withoutNamespace } from '../../../../electron/contract/cluster-address.ts';
 import type { IncidentOutlook } from '../../../../electron/contract/incident-start.ts';
 import type { IncidentMember, IncidentMode, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
@@ -62,7 +63,7 @@ export function inheritTargets(
     .flatMap(({ system, site, target }) => (target === undefined ? [] : [{ site: site ?? system, target }]));
   return {
     servers: Object.fromEntries(moved.map(({ site }) => [site, 'new'] as const)),
-    addresses: Object.fromEntries(moved.map(({ site, target }) => [site, target] as const)),
+    addresses: Object.fromEntries(moved.map(({ site, target }) => [site, withoutNamespace(target)] as const)),
   };
 }
 

@@ -100,6 +100,14 @@ describe('the runbook of each system', () => {
     ]);
   });
 
+  it.each([
+    ['kubernetes://dr/wiki', 'kubernetes://dr'],
+    ['kubernetes://team/dr/wiki', 'kubernetes://team/dr/'],
+  ])('keeps the cluster of %s, but not its namespace', (target, cluster) => {
+    const { addresses } = inheritTargets([{ members: [{ system: 'wiki', site: 'kubernetes://prod', target }] }]);
+    expect(addresses).toEqual({ 'kubernetes://prod': cluster });
+  });
+
   it('keeps the new server of the latest open incident', () => {
     const { servers, addresses } = inheritTargets([
       {

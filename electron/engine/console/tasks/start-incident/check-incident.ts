@@ -20,6 +20,7 @@ import { SnapshotCatalog } from '../../../system/snapshot/catalog.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { checkRebuildTarget } from '../test-places/check-rebuild-target.ts';
 import { asPlaceTest, testPlaces } from '../test-places/test-places.ts';
+import { namespaceOfRun } from './cluster-plans.ts';
 import { findConflicts, type Tenant } from './find-conflicts.ts';
 import { type PlannedSystem, planIncident } from './plan-incident.ts';
 import { siteKeyOf } from './select-systems.ts';
@@ -88,10 +89,11 @@ async function checkSystem(folder: DataFolder, planned: PlannedSystem, listings:
   }
 }
 
-function asTenant({ planned: { system, site, target }, snapshot, disks, rebuild }: Checked): Tenant[] {
+function asTenant({ planned: { system, site, target, runbook, params }, snapshot, disks, rebuild }: Checked): Tenant[] {
   const cluster = parseClusterAddress(target ?? '');
   const where = cluster === null ? (target === null ? site : siteOfHost(target)) : `kubernetes://${cluster.context}`;
-  const [namespace, addresses] = [cluster?.namespace || null, rebuild?.addresses ?? {}];
+  const namespace = namespaceOfRun(runbook, params) ?? null;
+  const addresses = rebuild?.addresses ?? {};
   return where === null ? [] : [{ system, site, target: where, snapshot, namespace, disks, addresses }];
 }
 

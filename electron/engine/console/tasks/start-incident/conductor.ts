@@ -29,6 +29,7 @@ import type { LiveRun } from '../../../recovery/run/manager/live-run.ts';
 import { authenticateOperator, type StartRequest } from '../../../recovery/run/manager/start.ts';
 import { decideCommand } from '../../../recovery/run/rules/decide-command.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { refuseForeignNamespace, withOwnNamespace } from './cluster-plans.ts';
 import { prepareHandover } from './hand-over-incident.ts';
 import { recordStart, type StartOptions } from './record-start.ts';
 import { SharedInputs } from './shared-inputs.ts';
@@ -116,7 +117,8 @@ export class IncidentConductor {
     const incident = requireOpenIncident(journal, id);
     await this.#starting.get(`${incident.id}/${runbook}`);
     const states = runs.incidentStates();
-    const plan = incident.plans.get(runbook);
+    const stored = incident.plans.get(runbook);
+    const plan = stored && withOwnNamespace(this.#folder, stored);
     if (plan === undefined || isRecovered(incident, runbook, states))
       throw new EngineError('refused', `${runbook} is not waiting to start in incident ${incident.id}.`, {
         hint: 'Start a recovery for its system instead.',
@@ -240,6 +242,7 @@ export class IncidentConductor {
     const { system = '' } = incident.members.find(({ runbook }) => runbook.id === plan.runbook) ?? {};
     const request = { ...toStartRequest(incident, plan), isContinuous: isContinuous === true && pace === 'step' };
     try {
+      refuseForeignNamespace(this.#folder, system, plan);
       const live = await this.#folder.exclusively(() => this.#folder.runs.start(request, pace, answersOf?.(system)));
       onRun?.(live);
       return null;

@@ -17,6 +17,7 @@ import type { IncidentRecord } from '../../../recovery/incident/read-incidents.t
 import { commonRestorePoint } from '../../../recovery/incident/view-conduct.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { readRestoreTimeline } from '../restore-timeline.ts';
+import { inheritClusterParams, refuseSharedNamespace } from './cluster-plans.ts';
 import { findIncidentToJoin } from './find-incident.ts';
 import { type SelectedSystem, selectSystems } from './select-systems.ts';
 import { paramsOfTarget } from './target-params.ts';
@@ -51,7 +52,7 @@ export async function planIncident(
   listings: CopyListings,
 ): Promise<IncidentPlan> {
   const now = folder.options.clock.now();
-  const selected = selectSystems(folder, request).map((one) => withTarget(one, request));
+  const selected = selectSystems(folder, request).map((one, _, all) => withTarget(folder, one, all, request));
   const typed = nullIfRefused(() => parseIncidentTime('--incident-start', request.outage_at, now)) ?? undefined;
   const joined = findIncidentToJoin(folder, request, selected, typed);
   const outage_at = joined?.outage_at ?? typed ?? iso(now);
@@ -105,8 +106,10 @@ async function readTimeline(
 }
 
 function withTarget(
+  folder: DataFolder,
   selected: SelectedSystem,
-  { mode, params: given }: IncidentRequest,
+  all: readonly SelectedSystem[],
+  { mode, params: given, resets_clusters: isReset }: IncidentRequest,
 ): SelectedSystem & { params: Values } {
   try {
     if (mode !== 'live' && selected.target !== null)
@@ -115,7 +118,9 @@ function withTarget(
       });
     const params = paramsOfTarget(selected);
     refuseOtherHost(selected, params, given?.[selected.system] ?? {});
-    return { ...selected, params };
+    refuseSharedNamespace(selected, all);
+    const inherited = isReset === true ? {} : inheritClusterParams(folder, selected);
+    return { ...selected, params: { ...inherited, ...params } };
   } catch (thrown) {
     if (!(thrown instanceof EngineError)) throw thrown;
     return { ...selected, params: {}, problem: selected.problem ?? thrown };

@@ -26,6 +26,7 @@ import { siteOfHost } from '../../../system/definition/site-of.ts';
 import { selectSnapshot } from '../../../system/rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../../system/snapshot/catalog.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
+import { namespaceOfRun } from './cluster-plans.ts';
 import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { listChoices, siteKeyOf } from './select-systems.ts';
@@ -243,6 +244,7 @@ function toSystemPlan(
     path: locator === front.id ? undefined : locator,
     earlier_runs: joined === undefined ? 0 : runsOfMember(joined, front.id, runs.incidentStates()).length,
     ...{ site, target, params, assumed_up, reviewed, what: readWhatHappened({ what }) },
+    namespace: mode === 'live' ? namespaceOfRun(runbook, params) : undefined,
     services: services.length === 0 ? undefined : services,
     ...reasons,
   };

@@ -1,0 +1,130 @@
+/** Plans the recovery of two namespaces of one lost cluster. No cluster is contacted. */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { SystemPlan } from '../../electron/contract/incident.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { type DataFolder, openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
+import { listLivePlans } from '../../electron/engine/console/tasks/start-incident/cluster-plans.ts';
+import { IncidentConductor } from '../../electron/engine/console/tasks/start-incident/conductor.ts';
+import { prepareIncident } from '../../electron/engine/console/tasks/start-incident/prepare-incident.ts';
+import { toEntry } from '../../electron/engine/recovery/incident/incidents.ts';
+import { readIncidents } from '../../electron/engine/recovery/incident/read-incidents.ts';
+import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
+import { sampleKubernetesReading } from '../support/kubernetes-snapshots.ts';
+import { rebuildFiles } from '../support/rebuild-files.ts';
+import { storeSnapshot } from '../support/snapshots.ts';
+
+const REGISTRY = 'registry.dr.invalid';
+const ANYWAY = ['--operator', 'Kim', '--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
+const PASSWORD = 'a long passphrase';
+/** Without kubectl and skopeo, each run stops at its first step. */
+const ENV = { PATH: '/nonexistent', PASSWORD };
+let cli: CommandFolder;
+let since: string;
+
+async function withFolder<T>(use: (folder: DataFolder) => T | Promise<T>): Promise<T> {
+  const runbookDirs = [join(cli.folder, 'books')];
+  const folder = openDataFolder({
+    dataDir: cli.data,
+    runbookDirs,
+    clock: systemClock(),
+    nodePath: process.execPath,
+    launcher: '',
+    env: ENV,
+  });
+  try {
+    return await use(folder);
+  } finally {
+    await folder.close();
+  }
+}
+
+const findPlan = ({ journal }: DataFolder, system: string) =>
+  listLivePlans(readIncidents(journal)).findLast((one) => one.system === system) ??
+  expect.fail(`no plan for ${system}`);
+const planOf = (system: string) => withFolder((folder) => findPlan(folder, system).plan);
+const recover = (...args: string[]) =>
+  cli.run('recover', ...args, ...ANYWAY, '--incident-start', since, '--runbooks', join(cli.folder, 'books'), '--json');
+
+async function startAndAbort(...args: string[]): Promise<void> {
+  const started = await recover(...args);
+  expect(started.stdout, started.stderr).not.toBe('');
+  await cli.run('abort', 'last', '--reason', 'A test', '--by', 'Kim');
+}
+
+beforeEach(async () => {
+  cli = commandFolder(ENV);
+  since = new Date(Date.now() - 60_000).toISOString();
+  await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSWORD');
+  for (const system of ['mail', 'wiki']) {
+    const reading = await sampleKubernetesReading({ runtime: { namespace: system } });
+    await storeSnapshot(cli.data, reading, { system });
+    const places = { cluster: { kubernetes: 'prod', namespace: system } };
+    const files = rebuildFiles(
+      reading.deployment,
+      { system, places, snapshot: { kubernetes: system, on: 'cluster' } },
+      [],
+    );
+    mkdirSync(join(cli.folder, 'books', system), { recursive: true });
+    for (const [name, text] of Object.entries(files)) cli.write(join('books', system, name), text);
+  }
+});
+afterEach(() => cli.remove());
+
+it('refuses one namespace as the target of all systems', async () => {
+  const refused = await recover('--all', '--to', 'kubernetes://dr/mail');
+  expect(errorOf(refused)).toMatchObject({ code: 'usage', message: expect.stringContaining('into one namespace') });
+});
+
+describe('after one system was sent to a new namespace', () => {
+  beforeEach(() => startAndAbort('mail', '--to', 'kubernetes://dr/mail-2', '--registry', REGISTRY));
+
+  it('gives another system the cluster and the registry, but not that namespace', async () => {
+    await startAndAbort('wiki');
+    expect(await planOf('wiki')).toMatchObject({
+      target: 'kubernetes://dr',
+      namespace: 'wiki',
+      params: { registry: REGISTRY },
+    });
+    await startAndAbort('mail');
+    expect(await planOf('mail')).toMatchObject({ namespace: 'mail-2', earlier_runs: 1 });
+    await startAndAbort('mail', '--to', 'kubernetes://dr');
+    expect((await planOf('mail')).namespace).toBe('mail');
+  });
+
+  it('keeps the namespaces apart in the window and with --all', async () => {
+    const targets = { 'kubernetes://prod': 'kubernetes://dr' };
+    const { systems } = await withFolder((folder) =>
+      prepareIncident(folder, { systems: ['mail', 'wiki'], mode: 'live', targets }),
+    );
+    const shown = systems.map(({ run }) => run?.questions.find(({ name }) => name === 'cluster_namespace')?.value);
+    expect(shown).toEqual(['mail-2', 'wiki']);
+    await startAndAbort('--all');
+    expect(await planOf('mail')).toMatchObject({ namespace: 'mail-2', earlier_runs: 1 });
+    expect((await planOf('wiki')).namespace).toBe('wiki');
+  });
+
+  it.each(['terminal', 'window'])(
+    'corrects, in the %s, a stored plan that has inherited the namespace',
+    async (host) => {
+      await startAndAbort('wiki', '--to', 'kubernetes://dr/mail-2');
+      await withFolder(async (folder) => {
+        const { incident, plan } = findPlan(folder, 'wiki');
+        const stored = { ...SystemPlan.parse(plan), namespace: undefined, earlier_runs: 1 };
+        folder.journal.append(
+          toEntry({ type: 'incident.planned', data: { ...stored, incident: incident.id, by: 'Kim' } }),
+        );
+        const conductor = new IncidentConductor(folder, { pace: 'auto' });
+        await conductor.resume({ id: incident.id, operator: 'Kim' });
+        expect(findPlan(folder, 'wiki').plan.failure?.code).toBe('refused');
+        if (host === 'window') await conductor.startSystem({ id: incident.id, runbook: plan.runbook });
+        await conductor.close();
+      });
+      if (host === 'terminal') await startAndAbort('wiki');
+      const corrected = await planOf('wiki');
+      expect(corrected).toMatchObject({ target: 'kubernetes://dr', failure: null });
+      expect(Object.values(corrected.params)).not.toContain('mail-2');
+    },
+  );
+});
