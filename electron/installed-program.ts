@@ -2,6 +2,7 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { app } from 'electron';
+import { quoteArgument } from './contract/quoting.ts';
 import { programRoot } from './engine-process.ts';
 import { fromResources } from './engine/base/platform/app-layout.ts';
 import { isCheckout } from './engine/base/platform/checkout.ts';
@@ -10,7 +11,8 @@ import { findProgramsDir } from './engine/base/platform/data-dir.ts';
 
 /** Returns the command that the user types to start the CLI. */
 export function commandLine(): string {
-  if (app.isPackaged) return join(process.resourcesPath, fromResources('commandLine', process.platform));
+  if (app.isPackaged)
+    return quoteArgument(join(process.resourcesPath, fromResources('commandLine', process.platform)), process.platform);
   return isCheckout(programRoot()) ? 'npm run -s blackstart --' : 'blackstart';
 }
 

@@ -3,7 +3,7 @@
  */
 import { accessSync, constants, existsSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
-import { shellWord } from '../contract/quoting.ts';
+import { quoteArgument } from '../contract/quoting.ts';
 import { findInstallation, kindOfInstallation } from '../engine/base/tool/installation.ts';
 import { attempt } from '../engine/base/platform/attempt.ts';
 import { replaceInvisible } from '../contract/escape-invisible.ts';
@@ -23,6 +23,8 @@ export function quoteForShell(text: string): string {
   return process.platform === 'win32' ? word : replaceInvisible(word, asShellBytes);
 }
 
+export const formatForShell = (argv: readonly string[]): string => argv.map(quoteForShell).join(' ');
+
 /** Escapes invisible characters and newlines in a command that is already single-quoted, so it stays on one line. */
 export function toPasteable(command: string): string {
   return process.platform === 'win32'
@@ -37,7 +39,7 @@ function asShellBytes(character: string): string {
 
 /** @param launcher path of the `blackstart` executable */
 export function formatOwnCommand({ env, cwd }: CallerContext, launcher: string, args: readonly string[]): string {
-  return toPasteable([...invocationArgs(env, cwd, launcher), ...args].map(quoteForShell).join(' '));
+  return toPasteable(formatForShell([...invocationArgs(env, cwd, launcher), ...args]));
 }
 
 /**
@@ -78,20 +80,4 @@ function isOnPath(name: string, env: CallerContext['env']): boolean {
   return (env['PATH'] ?? '')
     .split(delimiter)
     .some((folder) => folder !== '' && attempt(() => accessSync(join(folder, name), constants.X_OK)) !== null);
-}
-
-/** Quotes an argument for cmd.exe on Windows, and for a POSIX shell elsewhere. */
-export function quoteArgument(text: string, platform: NodeJS.Platform): string {
-  if (platform !== 'win32') return shellWord(text);
-  if (/^[\w+=:./\\-]+$/u.test(text)) return text;
-  // cmd.exe expands %NAME% even inside quotes, so percent signs are escaped outside them.
-  return text === '' ? '""' : text.replace(/%|[^%]+/gu, (part) => (part === '%' ? '^%' : inDoubleQuotes(part)));
-}
-
-/**
- * Windows programs only treat backslashes as escapes before a quote. Quotes are doubled to keep cmd.exe in its quoted
- * state.
- */
-function inDoubleQuotes(text: string): string {
-  return `"${text.replace(/\\+(?="|$)/gu, '$&$&').replaceAll('"', '""')}"`;
 }

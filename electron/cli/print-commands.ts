@@ -7,7 +7,7 @@ import { assertionsIn, ownPrograms } from '../contract/step.ts';
 import { fillForDisplay, showArgv } from '../engine/recovery/run/rules/template-variables.ts';
 import { resolveParams } from '../engine/runbooks/format/params.ts';
 import { rowsOf } from '../engine/runbooks/format/table-rows.ts';
-import { quoteForShell } from './own-command.ts';
+import { formatForShell } from './own-command.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Values that are only known at run time, such as captures, remain as placeholders in braces. */
@@ -17,8 +17,7 @@ export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: str
   const values = Object.fromEntries(questions.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])));
   const names = { values: { ...builtIns, ...values }, captures: new Set<string>() };
   const shown = (text: string): string => withoutQuotingMarks(fillForDisplay(text, names));
-  const command = (argv: readonly string[]): string =>
-    withoutUnsetSshOptions(showArgv(argv, names)).map(quoteForShell).join(' ');
+  const command = (argv: readonly string[]): string => formatForShell(withoutUnsetSshOptions(showArgv(argv, names)));
   // Preserve line breaks, so scripts can be pasted.
   const printScript = (text: string): void => terminal.line(...text.split('\n'));
   for (const [index, { title, block }] of runbook.steps.entries()) {

@@ -5,7 +5,7 @@ import type { RunDocument, RunStepDocument, RunView, StepStatus } from '../contr
 import { isLineStep, LINE_STATUS_LABELS, linesOfRun, type LineStatus, type RunLine } from '../contract/run/lines.ts';
 import { formatClock, formatDuration, formatUtcDateTime, formatUtcTime, SPELLED_OUT } from '../contract/wording.ts';
 import { judgeRun } from '../contract/run/outcome.ts';
-import { quoteForShell } from './own-command.ts';
+import { formatForShell } from './own-command.ts';
 import type { Colour, Terminal } from './terminal.ts';
 import { describeOutageCorrection } from '../contract/outage-correction.ts';
 import { describeResult, type ExerciseResult } from '../contract/tabletop/result.ts';
@@ -148,7 +148,7 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
   printIsolation(terminal, run);
   for (const { step, pids, command, stop } of run.left_running ?? []) {
     terminal.line(`Left running by step ${step}: ${command} (PID ${pids.join(', ')})`);
-    terminal.line('  To stop it, run:', ...`  ${stop.map(quoteForShell).join(' ')}`.split('\n'));
+    terminal.line('  To stop it, run:', ...`  ${formatForShell(stop)}`.split('\n'));
   }
   if (run.forecast_finish !== null) terminal.line(`Estimated completion: ${formatUtcDateTime(run.forecast_finish)}`);
 }

@@ -1,6 +1,7 @@
 /** Builds readable descriptions of assertions without evaluating them. */
 import type { Assertion, NumberAssertion, QueryAssertion, TextTest } from './assertion.ts';
 import type { z } from 'zod';
+import { shellCommand } from './quoting.ts';
 
 export type TextRule = z.infer<typeof TextTest>;
 export type NumberRule = z.infer<typeof NumberAssertion>['number'];
@@ -71,15 +72,9 @@ function describeFile(assertion: FileAssertion): string {
 
 function describeRun(assertion: RunAssertion): string {
   const expectations = assertion.expect === undefined ? [] : [assertion.expect].flat();
-  return [
-    `${formatCommand(assertion.run)} exits with 0`,
-    ...expectations.map((item) => describeExpectation(item)),
-  ].join(', and ');
-}
-
-/** Formats argv for display, quoting arguments that contain spaces or special characters. */
-export function formatCommand(argv: readonly string[]): string {
-  return argv.map((argument) => (/^[\w@%+=:,./-]+$/u.test(argument) ? argument : JSON.stringify(argument))).join(' ');
+  return [`${shellCommand(assertion.run)} exits with 0`, ...expectations.map((item) => describeExpectation(item))].join(
+    ', and ',
+  );
 }
 
 export function quote(text: string): string {

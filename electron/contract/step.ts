@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { Argv, Assertion, WaitUntil } from './assertion.ts';
 import { Probe } from './check.ts';
+import { shellCommand } from './quoting.ts';
 import { RebuildVerb, SnapshotTask } from './rebuild.ts';
 import { Duration, Id, Name } from './scalars.ts';
 import { StageRequest } from './stage-request.ts';
@@ -210,7 +211,7 @@ export function describeFallback(
   { manual, run, step = '' }: NonNullable<StepBlock['alternate']>,
   titleOf: (step: string) => string | undefined,
 ): string {
-  return manual ?? run?.join(' ') ?? titleOf(step) ?? step;
+  return manual ?? (run && shellCommand(run)) ?? titleOf(step) ?? step;
 }
 
 /** Returns the step's own commands, with templates unresolved. */

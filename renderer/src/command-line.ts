@@ -1,5 +1,6 @@
 /** Formats argv for display, with minimal quoting, highlighted secrets and parameters, and line wrapping. */
 import { escapeInvisible } from '../../electron/contract/escape-invisible.ts';
+import { shellWord, shellCommand, quoteValue } from '../../electron/contract/quoting.ts';
 import { withoutUnsetSshOptions } from '../../electron/contract/ssh-place.ts';
 
 export interface CommandPiece {
@@ -7,16 +8,19 @@ export interface CommandPiece {
   text: string;
 }
 
-const PLAIN = /^[\p{L}\p{N}_@%+=:,./{}‹›-]+$/u;
-/** A field of a Go template, as in `docker inspect --format={{.Id}}`, is literal text. */
-const PLACEHOLDER_PATTERN = /(‹secret [^›]*›|\{\{\s*secret_file:[^}]*\}\}|\{\{(?!(?:[^{}]*\s)?\.)[^{}]*\}\})/u;
+/**
+ * A placeholder is shown without quotes, so it must not contain shell syntax. A field of a Go template, as in
+ * `docker inspect --format={{.Id}}`, is literal text.
+ */
+const PLACEHOLDER_PATTERN =
+  /(‹secret [\w./-]+(?:, \d+ bytes)?›|\{\{ *(?:secret_file: *)?\w[\w./-]*(?:\|[a-z]+)* *\}\})/u;
 /** Number of characters that fit next to the step list in a 1280 px window. */
 const WIDTH = 74;
 
 function pieceOf(part: string): CommandPiece {
+  if (!PLACEHOLDER_PATTERN.test(part)) return { kind: 'text', text: escapeInvisible(part) };
   if (part.startsWith('‹secret ')) return { kind: 'secret', text: part.slice(8, -1).replace(/^[^,]*, /u, 'secret, ') };
-  const template = PLACEHOLDER_PATTERN.test(part) ? /^\{\{\s*(.*?)\s*\}\}$/u.exec(part)?.[1] : undefined;
-  if (template === undefined) return { kind: 'text', text: escapeInvisible(part) };
+  const template = part.slice(2, -2).trim();
   if (template.startsWith('secret_file:'))
     return { kind: 'secret', text: `file containing ${escapeInvisible(template.slice(12))}` };
   return { kind: 'param', text: escapeInvisible(template.replace(/\|.*/u, '')) };
@@ -28,12 +32,9 @@ export function argumentPieces(argument: string): CommandPiece[] {
   const literal = parts.filter((part) => !PLACEHOLDER_PATTERN.test(part)).join('');
   const pieces = parts.map(pieceOf);
   if (argument === '') return [{ kind: 'text', text: "''" }];
-  if (literal === '' || PLAIN.test(literal)) return pieces;
-  // SQL and remote commands contain single quotes of their own, so they are more readable in double quotes.
-  if (literal.includes(" '") && !/["$`\\!]/u.test(literal))
-    return [{ kind: 'text', text: '"' }, ...pieces, { kind: 'text', text: '"' }];
+  if (literal === '' || shellWord(literal) === literal) return pieces;
   const quoted = pieces.map((piece): CommandPiece =>
-    piece.kind === 'text' ? { ...piece, text: piece.text.replaceAll("'", "'\\''") } : piece,
+    piece.kind === 'text' ? { ...piece, text: quoteValue(piece.text, 'sh') } : piece,
   );
   return [{ kind: 'text', text: "'" }, ...quoted, { kind: 'text', text: "'" }];
 }
@@ -64,18 +65,8 @@ export function commandLines(argv: readonly string[]): CommandPiece[][] {
   return lines;
 }
 
-/** Quotes an argument for a shell. Secret placeholders are left for the user to replace. */
-function shellWord(argument: string): string {
-  const literal = argument
-    .split(PLACEHOLDER_PATTERN)
-    .filter((part) => !PLACEHOLDER_PATTERN.test(part))
-    .join('');
-  if (argument === '') return "''";
-  return literal === '' || PLAIN.test(literal) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
-}
-
 export function formatOneLine(argv: readonly string[]): string {
-  return escapeInvisible(withoutUnsetSshOptions(argv).map(shellWord).join(' '));
+  return escapeInvisible(shellCommand(withoutUnsetSshOptions(argv)));
 }
 
 /**

@@ -63,8 +63,11 @@ describe('times in words', () => {
 });
 
 describe('a command', () => {
-  it('stands between double quotes where it has quoted words of its own, unless a shell would read more into it', () => {
-    expect(text(['ssh', 'db', "ls 'a b'"])).toBe(`ssh db "ls 'a b'"`);
+  it('quotes braces, and names that only look like placeholders', () => {
+    for (const name of ['{a,b}', '{{$(id)}}', '‹secret `id`›']) {
+      expect(text(['ls', name])).toBe(`ls '${name}'`);
+      expect(formatShellScript([['ls', name]], {})).toBe(`ls '${name}'`);
+    }
     expect(text(['ssh', 'db', "ls '$a'"])).toBe(String.raw`ssh db 'ls '\''$a'\'''`);
   });
 
@@ -136,7 +139,7 @@ describe('a command to type on another machine', () => {
         PGHOST: 'db.example',
         PGPASSWORD: '‹secret pg, 9 bytes›',
       }),
-    ).toBe("PGHOST=db.example PGPASSWORD=‹secret pg, 9 bytes› psql -c \\\n    'SELECT '\\''a b'\\''' ''");
+    ).toBe("PGHOST=db.example PGPASSWORD='‹secret pg, 9 bytes›' psql -c \\\n    'SELECT '\\''a b'\\''' ''");
   });
 
   it('goes over lines where it is long, and keeps the stages of a pipe', () => {
@@ -158,6 +161,6 @@ it('shows a command that works when it is pasted: no unset SSH option, and Go te
   expect(formatShellScript([ssh], {})).toBe(text(ssh));
   expect(text(['ssh', '-p', '', '--', 'new'])).toBe("ssh -p '' -- new");
   expect(text(['docker', '--format={{.Id}}', '{{json .State}}', '{{image}}'])).toBe(
-    "docker --format={{.Id}} '{{json .State}}' [param image]",
+    "docker '--format={{.Id}}' '{{json .State}}' [param image]",
   );
 });

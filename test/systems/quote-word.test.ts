@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { quoteArgument } from '../../electron/cli/own-command.ts';
+import { quoteArgument } from '../../electron/contract/quoting.ts';
 
 const WORDS = [
   ['--data-dir=/a/b', '--data-dir=/a/b', '--data-dir=/a/b'],

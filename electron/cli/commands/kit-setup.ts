@@ -12,6 +12,7 @@ import { addCommand } from '../../engine/console/installation/first-install.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION, requireFolder, TRUST_OPTION } from '../option-values.ts';
+import { quoteForShell } from '../own-command.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
@@ -117,7 +118,9 @@ async function install(session: Session, by: string): Promise<{ program: Program
   const program = await changeProgram(session, by, (change) => updateProgram({ ...change, running: null }));
   const command = addCommand(program, homedir());
   const typed = (io.env['PATH'] ?? '').split(delimiter).includes(dirname(command)) ? 'blackstart' : command;
-  terminal.line(`Blackstart ${program.version} ran the demo successfully and is installed. To start it, run: ${typed}`);
+  terminal.line(
+    `Blackstart ${program.version} ran the demo successfully and is installed. To start it, run: ${quoteForShell(typed)}`,
+  );
   if (typed === command) terminal.line(`To run it by name, add ${dirname(command)} to your PATH.`);
   return { program, launcher: command };
 }

@@ -9,7 +9,7 @@ import { hasLauncher, isTimerActive, previewTimer, removeTimer } from '../../eng
 import { readTimer } from '../../engine/console/data-folder/read-timer.ts';
 import { readWebhook } from '../../engine/console/nightly/webhook.ts';
 import { CliCommand } from '../cli-command.ts';
-import { quoteForShell } from '../own-command.ts';
+import { formatForShell } from '../own-command.ts';
 import { withNightlyOptions } from '../prove/nightly-options.ts';
 import { isNightlyRunSuccessful, outcomeSign, printNightlyResult } from '../prove/print-night.ts';
 import type { Session } from '../session.ts';
@@ -75,7 +75,7 @@ async function setUp(session: Session, options: SetOptions): Promise<void> {
   );
   terminal.document({ timer: { system, job }, files: files.map((file) => file.path), warnings });
   terminal.line(`Scheduled this command to run daily at ${job.at} (${system}). Run it once now to test it:`);
-  terminal.line(`  ${formatCommand(job.argv)}`);
+  terminal.line(`  ${formatForShell(job.argv)}`);
   terminal.line(note);
   if (request.webhookFile !== undefined)
     terminal.line(
@@ -97,13 +97,11 @@ async function setUp(session: Session, options: SetOptions): Promise<void> {
   terminal.line(`To remove the schedule, run: ${session.command(['timer', 'remove'])}`);
 }
 
-const formatCommand = (argv: readonly string[]): string => argv.map(quoteForShell).join(' ');
-
 function printPlan({ terminal }: Session, { files, cronLine, enable, disable }: TimerPlan): void {
   terminal.document({ files, cron_line: cronLine, enable, disable });
   for (const { path, text } of files) terminal.line(`# ${path}`, ...text.split('\n'));
   if (cronLine !== null) terminal.line('# crontab entry', cronLine);
-  for (const argv of enable) terminal.line(formatCommand(argv));
+  for (const argv of enable) terminal.line(formatForShell(argv));
   terminal.progress('Nothing was changed.');
 }
 
@@ -115,7 +113,7 @@ async function showStatus({ terminal, folderOptions: host }: Session): Promise<E
   terminal.document({ timer, is_active: isActive, is_overdue: isOverdue, last });
   if (timer === null) terminal.line(`${NO_TIMER} To schedule one, run: blackstart timer set`);
   else if (isActive)
-    terminal.line(`Scheduled daily at ${timer.job.at} (${timer.system}): ${formatCommand(timer.job.argv)}`);
+    terminal.line(`Scheduled daily at ${timer.job.at} (${timer.system}): ${formatForShell(timer.job.argv)}`);
   else if (!hasLauncher(timer))
     terminal.line(
       `The scheduled job runs ${timer.job.argv[0] ?? ''}, which no longer exists. To recreate the schedule, run: blackstart timer set`,

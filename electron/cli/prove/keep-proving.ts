@@ -4,6 +4,7 @@ import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { NightlyResult } from '../../contract/nightly.ts';
+import { shellWord } from '../../contract/quoting.ts';
 import { formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { isPng } from '../../engine/record/witnesses/read-png.ts';
 import { readQrCode } from '../../engine/record/witnesses/read-paper.ts';
@@ -15,7 +16,6 @@ import { killedRunResult, withTimeLimit } from '../../engine/console/nightly/tim
 import { recordUnfinishedNight } from '../../engine/console/nightly/untested-nights.ts';
 import { attempt } from '../../engine/base/platform/attempt.ts';
 import { type CliCommand, givenFlags } from '../cli-command.ts';
-import { quoteArgument } from '../own-command.ts';
 import type { Session } from '../session.ts';
 import { withNightlyOptions } from './nightly-options.ts';
 import { openBackup, refuseSeveral, sourceOf, type SourceOptions } from './open-backup.ts';
@@ -235,7 +235,7 @@ export function printPick({ terminal }: Session, { proof, rows, earlier }: Audit
     `Seed "${used}" selects restore point ${draw?.position ?? 0} of ${among} (oldest first): ${proof.copy.name}`,
   );
   terminal.line(
-    `  To reproduce: echo $(( 0x$(printf %s ${quoteArgument(used, 'linux')} | ${process.platform === 'darwin' ? 'shasum -a 256' : 'sha256sum'} | cut -c1-12) % ${among} + 1 ))`,
+    `  To reproduce: echo $(( 0x$(printf %s ${shellWord(used)} | ${process.platform === 'darwin' ? 'shasum -a 256' : 'sha256sum'} | cut -c1-12) % ${among} + 1 ))`,
   );
   if (earlier.length > 0)
     terminal.line(

@@ -2,7 +2,7 @@
 import type { RunCommand, StepView } from '../../contract/run.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import type { Actor } from '../../engine/recovery/run/rules/decide-command.ts';
-import { quoteForShell } from '../own-command.ts';
+import { formatForShell } from '../own-command.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Questions } from './questions.ts';
 import { EngineError, toEnvelope } from '../../contract/errors.ts';
@@ -48,8 +48,7 @@ export function showCommands(
   const actions = actionsShown(step);
   for (const { name, commands } of step.rows?.filter(({ done }) => !done) ?? [{ ...step, name: '' }]) {
     if (actions.length > 0) comment(name);
-    if (commands.length > 0)
-      questions.print(indent(commands.map((argv) => argv.map(quoteForShell).join(' ')).join(' |\n  '), by));
+    if (commands.length > 0) questions.print(indent(commands.map(formatForShell).join(' |\n  '), by));
   }
 }
 

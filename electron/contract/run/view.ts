@@ -2,6 +2,7 @@
  * Builds the external views of a run: the stable JSON document for the command line and the richer view for the
  * renderer.
  */
+import { shellPipeline } from '../quoting.ts';
 import type { RunDocument, RunView } from '../run.ts';
 import { viewMovedHosts } from './moved-hosts.ts';
 import { SITE_HANDOVER, SiteHandover } from '../rebuild.ts';
@@ -200,10 +201,7 @@ function leftRunning({ order }: RunState): Pick<RunDocument, 'left_running'> {
           {
             step: plan.path,
             pids: [...service.pids],
-            command:
-              commands !== null && 'inline' in commands
-                ? commands.inline.map((argv) => argv.join(' ')).join(' | ')
-                : plan.title,
+            command: commands !== null && 'inline' in commands ? shellPipeline(commands.inline) : plan.title,
             stop: [...service.stop],
           },
         ],

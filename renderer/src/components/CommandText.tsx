@@ -29,13 +29,14 @@ export function CommandText({
     <div className="cmd" role="group" aria-label={label} translate="no">
       {commands.map((argv, stage) => (
         <div key={stage}>
-          <span className="p">{stage === 0 ? '$ ' : '| '}</span>
+          <span className="p">{stage === 0 ? '$ ' : '  '}</span>
           {commandLines(argv).map((line, index) => (
             <Fragment key={index}>
               {index > 0 && '\n'}
               <Pieces pieces={line} />
             </Fragment>
           ))}
+          {stage < commands.length - 1 && ' |'}
         </div>
       ))}
     </div>

@@ -1,4 +1,5 @@
 /** Where an AWS profile gets its credentials. They are not necessarily stored in the profile. */
+import { shellWord } from '../../../contract/quoting.ts';
 
 export type AwsKeyOrigin = 'pair' | 'sso' | 'console' | 'process' | 'web-identity' | 'role' | 'none';
 
@@ -19,9 +20,9 @@ export function awsKeyOrigin(values: Values): AwsKeyOrigin {
 export function awsLoginAdvice(origin: AwsKeyOrigin, profile: string, values: Values): string {
   switch (origin) {
     case 'sso':
-      return `Log in again with: aws sso login --profile ${profile}`;
+      return `Log in again with: aws sso login --profile ${shellWord(profile)}`;
     case 'console':
-      return `Log in again with: aws login --profile ${profile}`;
+      return `Log in again with: aws login --profile ${shellWord(profile)}`;
     case 'process':
       return `The profile gets its credentials from ${credentialProcessName(values)}: run that program manually to see what it needs, such as a login`;
     case 'web-identity':

@@ -1,15 +1,11 @@
 /** Evaluates a step's assertions. Exit code 0 alone does not show that a step worked. */
 import type { Assertion, AssertionResult, QueryAssertion } from '../../../contract/assertion.ts';
+import { shellCommand } from '../../../contract/quoting.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Redactor } from '../secrets/redactor.ts';
 import { plainText } from '../tool/terminal-text.ts';
 import type { CapturedText, ToolOutcome } from '../tool/tool.ts';
-import {
-  describeExpectation,
-  describeQuery,
-  formatCommand,
-  type RunAssertion,
-} from '../../../contract/describe-assertion.ts';
+import { describeExpectation, describeQuery, type RunAssertion } from '../../../contract/describe-assertion.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { parseStoredTime } from './stored-time.ts';
@@ -80,7 +76,7 @@ async function judgeRun(assertion: RunAssertion, context: AssertionContext): Pro
   const outcome = await context.run(assertion.run);
   if (!outcome.ok) return fails(`${outcome.reason ?? 'command failed'}${outputTail(outcome)}`);
   const own = { ...context, stdout: outcome.stdout, stderr: outcome.stderr };
-  let last = holds(`${formatCommand(assertion.run.slice(0, 1))} exited with code 0`);
+  let last = holds(`${shellCommand(assertion.run.slice(0, 1))} exited with code 0`);
   for (const item of assertion.expect === undefined ? [] : [assertion.expect].flat()) {
     last = await verdictOn(item, own);
     if (!last.ok) return last;

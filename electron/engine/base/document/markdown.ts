@@ -2,10 +2,10 @@
  * Renders reports and printouts as Markdown for a ticket or wiki. User input and tool output are escaped, so a cell
  * cannot break its table or inject markup.
  */
+import { shellPipeline } from '../../../contract/quoting.ts';
 import { NOT_RECORDED, type ReportBlock, type ReportCell, type ReportPart } from './block.ts';
 import { verdictText, type ReportSheet } from './sheet.ts';
 import { escapeInvisible } from '../../../contract/escape-invisible.ts';
-import { formatCommand } from '../../../contract/describe-assertion.ts';
 
 function plain(value: ReportCell): string {
   if (value === null) return NOT_RECORDED;
@@ -35,9 +35,9 @@ function blockLines(block: ReportBlock): string[] {
     case 'table':
       return block.rows.length === 0 ? [escapeMarkdown(block.none), ''] : table(block.head, block.rows);
     case 'command':
-      return fenced(block.stages.map(formatCommand).join('\n  | '));
+      return fenced(shellPipeline(block.stages, '\n  '));
     case 'code':
-      return fenced(block.text);
+      return fenced(block.text.replace(/[\t\r]/gu, ' '));
     case 'qr':
       return [escapeMarkdown(block.words), ''];
   }
@@ -47,7 +47,7 @@ function blockLines(block: ReportBlock): string[] {
 function fenced(text: string): string[] {
   const longest = Math.max(2, ...(text.match(/`+/gu) ?? []).map(({ length }) => length));
   const fence = '`'.repeat(longest + 1);
-  return [fence, escapeInvisible(text.replace(/[\t\r]/gu, ' ')), fence, ''];
+  return [fence, escapeInvisible(text), fence, ''];
 }
 
 export function sheetMarkdown({ title, sub, verdict, parts }: ReportSheet): string {

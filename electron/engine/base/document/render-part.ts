@@ -1,6 +1,7 @@
 /** Renders the parts of a report or printout as an HTML tree, so text is never interpreted as markup. */
 import type { Element, ElementContent } from 'hast';
 import { h } from 'hastscript';
+import { shellPipeline } from '../../../contract/quoting.ts';
 import { NOT_RECORDED, type ReportBlock, type ReportCell, type ReportPart, type StatusMark } from './block.ts';
 import { qrPicture } from './qr-picture.ts';
 
@@ -29,7 +30,7 @@ function blockOf(block: ReportBlock): Element {
         ? h('p.quiet', block.none)
         : renderTable(block.head, block.rows, block.steps === true ? 'log' : undefined, block.groups);
     case 'command':
-      return h('pre', block.stages.map((argv) => argv.map(quoted).join(' ')).join('\n  | '));
+      return h('pre', shellPipeline(block.stages, '\n  '));
     case 'code':
       return h('pre', { 'aria-label': block.label }, block.text);
     case 'qr':
@@ -73,10 +74,6 @@ function valueOf(value: ReportCell): ElementContent[] {
   if (value === null) return [h('span', { class: 'missing' }, NOT_RECORDED)];
   if (typeof value === 'object') return [renderStatus(value)];
   return [{ type: 'text', value: String(value) }];
-}
-
-function quoted(argument: string): string {
-  return /^[\w@%+=:,./{}‹›-]+$/u.test(argument) ? argument : JSON.stringify(argument);
 }
 
 export function renderPairs(rows: readonly (readonly [string, ReportCell])[]): Element {

@@ -2,6 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { shellWord } from '../../../contract/quoting.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { electronExecutable, fromResources } from '../../base/platform/app-layout.ts';
 import { findProgramsDir } from '../../base/platform/data-dir.ts';
@@ -65,7 +66,7 @@ export function findWindowProblem(place: WindowContext): string | null {
   const helper = join(dirname(program), 'chrome-sandbox');
   return canUseSandbox(helper)
     ? null
-    : `The window cannot start because this system restricts the Chromium sandbox. To fix this, run: sudo chown root "${helper}" && sudo chmod 4755 "${helper}"`;
+    : `The window cannot start because this system restricts the Chromium sandbox. To fix this, run: sudo chown root ${shellWord(helper)} && sudo chmod 4755 ${shellWord(helper)}`;
 }
 
 /** Chromium needs either user namespaces, which Ubuntu restricts, or a root-owned helper binary. */

@@ -5,6 +5,7 @@ import type { CheckBlock } from '../../../contract/check.ts';
 import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
 import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
+import { shellWord } from '../../../contract/quoting.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { fillCheck, valuesFor } from '../data-folder/run-readiness-checks.ts';
@@ -54,7 +55,7 @@ export function howToProvideSecret({ front }: Runbook, secret: string): string {
   const entry = sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
   return entry === undefined
     ? 'Save the secret in a file, and add that file to its sources in the system file or runbook.'
-    : `Pass the credential store passphrase to the schedule (--vault-passphrase-file). Then, to store the secret, run: blackstart credentials set ${entry} --in vault`;
+    : `Pass the credential store passphrase to the schedule (--vault-passphrase-file). Then, to store the secret, run: blackstart credentials set ${shellWord(entry)} --in vault`;
 }
 
 export function coversBackup(

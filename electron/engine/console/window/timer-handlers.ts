@@ -1,5 +1,5 @@
 /** IPC handlers for installing and removing the nightly schedule. */
-import { formatCommand } from '../../../contract/describe-assertion.ts';
+import { quoteArgument } from '../../../contract/quoting.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { hasLauncher, isTimerActive, previewTimer, removeTimer } from '../nightly/timer.ts';
 import { readTimer } from '../data-folder/read-timer.ts';
@@ -16,7 +16,7 @@ export function timerHandlers(host: DataFolderOptions) {
       return {
         system,
         at: job.at,
-        command: formatCommand([...job.argv]),
+        command: job.argv.map((word) => quoteArgument(word, process.platform)).join(' '),
         note: previewTimer(host, timer).note,
         warnings,
       };

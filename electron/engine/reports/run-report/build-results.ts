@@ -1,4 +1,5 @@
 /** Builds the report's results section: RTO, RPO and a one-sentence verdict. */
+import { shellCommand } from '../../../contract/quoting.ts';
 import type { Report } from '../../../contract/report.ts';
 import type { RunView, StepView } from '../../../contract/run.ts';
 import { pluralize, formatDuration } from '../../../contract/wording.ts';
@@ -67,7 +68,7 @@ function stillRunning({ left_running = [] }: RunView): string {
   return left_running
     .map(
       ({ step, pids, command, stop }) =>
-        ` Still running from step ${step}: ${command} (PID ${pids.join(', ')}). To stop it, run: ${stop.join(' ')}.`,
+        ` Still running from step ${step}: ${command} (PID ${pids.join(', ')}). To stop it, run: ${shellCommand(stop)}.`,
     )
     .join('');
 }

@@ -3,8 +3,8 @@
  * escaped.
  */
 import { stringify } from 'csv-stringify/sync';
+import { shellPipeline } from '../../../contract/quoting.ts';
 import type { Report, ReportStep } from '../../../contract/report.ts';
-import { formatCommand } from '../../../contract/describe-assertion.ts';
 import { escapeInvisible } from '../../../contract/escape-invisible.ts';
 
 const COLUMNS: Readonly<Record<string, (step: ReportStep) => string | number | null>> = {
@@ -34,7 +34,7 @@ const COLUMNS: Readonly<Record<string, (step: ReportStep) => string | number | n
         [program, version ?? 'version not recorded', ...(sha256 === null ? [] : [`sha256 ${sha256}`])].join(', '),
       )
       .join('; '),
-  command: (step) => (step.actions ?? [step]).map(({ commands }) => commands.map(formatCommand).join(' | ')).join('\n'),
+  command: (step) => (step.actions ?? [step]).map(({ commands }) => shellPipeline(commands)).join('\n'),
   exit_codes: (step) => step.exit_codes.join(' '),
   output_sha256: (step) => step.output?.sha256 ?? null,
   assertions: (step) =>

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import { shellWord } from '../../../contract/quoting.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -102,7 +103,7 @@ export function readDeployment(
   for (const system of systems) addSystem(inventory, system);
   if (sorted.objects.length > 0 && !inventory.snapshots.some(({ runtime }) => runtime.kind === 'kubernetes'))
     inventory.notes.add(
-      `A snapshot stores the Secrets, certificates and images of a namespace, and matches its data with the backups. To take one, run: blackstart system add ${systems[0]?.definition.system ?? 'NAME'} --from kubernetes://CONTEXT/${namespace ?? 'NAMESPACE'}`,
+      `A snapshot stores the Secrets, certificates and images of a namespace, and matches its data with the backups. To take one, run: blackstart system add ${systems[0]?.definition.system ?? 'NAME'} --from kubernetes://CONTEXT/${shellWord(namespace ?? 'NAMESPACE')}`,
     );
   if (inventory.assets.size === 0)
     throw new EngineError('refused', [...inventory.unread][0] ?? 'Nothing to back up was found in the given paths.', {

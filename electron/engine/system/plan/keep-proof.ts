@@ -4,7 +4,6 @@
  */
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { formatCommand } from '../../../contract/describe-assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
@@ -12,6 +11,7 @@ import type { BackupProof } from '../../../contract/prove.ts';
 import { actionsOf, type StepBlock } from '../../../contract/step.ts';
 import type { SystemAnswers } from '../../../contract/system-answers.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
+import { formatStockCommand } from '../../backup/stock/stock-command.ts';
 import { createFolderDurably, withDiskErrors } from '../../base/files/durable-file.ts';
 import { SAVED_CHECK } from '../definition/released-names.ts';
 import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
@@ -203,12 +203,9 @@ function describeKept(
 
 /** Returns one command per line. */
 function commandsOf(block: StepBlock): string {
-  const show = (word: string): string => (/[\s"']/u.test(word) ? formatCommand([word]) : word);
   const lines = [...(block.kind === 'run' ? [block] : []), ...actionsOf(block)].map(
-    ({ run = [], pipe = [run], stdin }) => {
-      const input = stdin !== undefined && 'file' in stdin ? ` < ${stdin.file}` : '';
-      return pipe.map((argv, index) => `${argv.map(show).join(' ')}${index === 0 ? input : ''}`).join(' | ');
-    },
+    ({ run = [], pipe = [run], stdin }) =>
+      formatStockCommand(stdin !== undefined && 'file' in stdin ? { pipe, stdin } : { pipe }),
   );
   return lines.filter((line) => line !== '').join('\n');
 }

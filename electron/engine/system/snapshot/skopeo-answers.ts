@@ -1,4 +1,5 @@
 /** Asks a registry for a digest with skopeo, and classifies its errors. */
+import { shellWord } from '../../../contract/quoting.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 
 export interface RegistryFault {
@@ -37,7 +38,7 @@ export function describeFault(
   const fixes: Partial<Record<RegistryFault['code'], string>> = {
     untrusted: `Copy the registry's CA certificate to ~/.config/containers/certs.d/${host}/ca.crt.`,
     'plain-http': `To allow plain HTTP, ${allowPlainHttp}.`,
-    denied: `Run: skopeo login ${host}`,
+    denied: `Run: skopeo login ${shellWord(host)}`,
   };
   return {
     text: `The registry ${host} could not be read (${cause}).`,

@@ -10,6 +10,7 @@ import {
 } from '../../../../electron/contract/add-system.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import { Prerequisite, PREREQUISITE_LABELS } from '../../../../electron/contract/prerequisites.ts';
+import { shellCommand } from '../../../../electron/contract/quoting.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
@@ -92,7 +93,7 @@ export function AddedPage({ view, added, row }: { view: AddView; added: AddedSys
           <div className="body stack s13">
             {steps.map(([text, args]) => (
               <p key={args.join(' ')} className="t2">
-                {text} <code className="t1">{['blackstart', ...args].join(' ')}</code>
+                {text} <code className="t1">{shellCommand(['blackstart', ...args])}</code>
               </p>
             ))}
           </div>

@@ -1,7 +1,7 @@
 /** UI strings for the recovery kit screen. */
 import type { KitKey, KitRowState, KitSummary, OpenedKit, PackedSystem } from '../../../../electron/contract/kit.ts';
 import { KIT_ROW_WORDS, KIT_SUMMARY } from '../../../../electron/contract/kit-wording.ts';
-import { shellWord } from '../../../../electron/contract/quoting.ts';
+import { shellCommand } from '../../../../electron/contract/quoting.ts';
 import { formatBytes, formatDuration, pluralize, systemName } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 
@@ -90,7 +90,7 @@ export const PACKED = {
   noProgram: 'not included, because this copy runs from a source checkout',
   passOn: 'Compare these words when you import the kit. Store them separately from the drive.',
   gaps: 'Not in the kit',
-  command: (args: readonly string[]) => ['blackstart', ...args.map(shellWord)].join(' '),
+  command: (args: readonly string[]) => shellCommand(['blackstart', ...args]),
 };
 
 export const TRUST = {

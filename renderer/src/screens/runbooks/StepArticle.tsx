@@ -9,7 +9,7 @@ import { Glyph } from '../../components/Glyph.tsx';
 import { Prose } from '../../components/Prose.tsx';
 import { Table } from '../../components/Table.tsx';
 import { approvalText, durationText, RUNBOOK, STEP } from './texts.ts';
-import { withoutQuotingMarks } from '../../../../electron/contract/quoting.ts';
+import { shellCommand, withoutQuotingMarks } from '../../../../electron/contract/quoting.ts';
 
 type Block = Step['block'];
 
@@ -96,7 +96,7 @@ function rowsOf(step: Step, runbook: Runbook): [string, string][] {
     [STEP.needsUp, block.needs_alive?.join(', ')],
     [STEP.whileDown, alternateOf(block, runbook)],
     [STEP.ifItFails, suspects.length === 0 ? null : suspects.join('; ')],
-    [STEP.wayBack, block.undo?.run.join(' ')],
+    [STEP.wayBack, block.undo && shellCommand(block.undo.run)],
     [STEP.inRehearsal, rehearsalOf(block)],
     [STEP.provenBy, block.proven_by],
   ];

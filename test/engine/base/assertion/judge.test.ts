@@ -224,7 +224,7 @@ describe('another program', () => {
     };
     expect(await judged(expectation, { out: 'not this' })).toMatchObject({
       ok: true,
-      expected: `sh -c "echo 41; echo warning >&2" exits with 0, and the numeric output ${TEXTS.numberAtLeast} 41, and the error output contains "warning"`,
+      expected: `sh -c 'echo 41; echo warning >&2' exits with 0, and the numeric output ${TEXTS.numberAtLeast} 41, and the error output contains "warning"`,
     });
     expect(await judged({ ...expectation, expect: { number: { min: 42 } } })).toMatchObject({
       ok: false,
@@ -296,7 +296,7 @@ describe('an expectation in words', () => {
       'the file x exists, has SHA-256 ab, is at least 1KiB in size, is at most 24h old',
     ],
     [{ file: 'x', exists: false }, 'the file x does not exist'],
-    [{ run: ['psql', '-c', 'SELECT 1'] }, 'psql -c "SELECT 1" exits with 0'],
+    [{ run: ['psql', '-c', 'SELECT 1'] }, "psql -c 'SELECT 1' exits with 0"],
   ])('%o', (assertion, words) => {
     expect(describeExpectation(Assertion.parse(assertion))).toBe(words);
   });

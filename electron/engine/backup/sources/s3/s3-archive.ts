@@ -2,6 +2,7 @@
  * Handles objects in archive storage classes. They must be retrieved first, which takes hours, and then stay readable
  * for some days.
  */
+import { shellWord } from '../../../../contract/quoting.ts';
 import type { ObjectHead, S3Store, StoredObject } from './s3-store.ts';
 
 /** Archive classes of AWS and S3-compatible stores. GLACIER_IR is excluded, because it can be read immediately. */
@@ -52,11 +53,8 @@ export function describeArchived(
   if (isComing)
     return `${name} cannot be restored yet: it is being retrieved from archive storage (${tier}), which takes hours. Try again later.`;
   const request = tier.endsWith('_ACCESS') ? '{}' : "'Days=7'";
-  return `${name} cannot be restored yet: it is in archive storage (${tier}), and retrieval takes hours. Request it with: aws s3api restore-object --bucket ${bucket} --key ${quoted(key)} --restore-request ${request}`;
+  return `${name} cannot be restored yet: it is in archive storage (${tier}), and retrieval takes hours. Request it with: aws s3api restore-object --bucket ${shellWord(bucket)} --key ${shellWord(key)} --restore-request ${request}`;
 }
-
-/** Quotes a shell argument. */
-const quoted = (word: string): string => (/^[\w./=-]+$/u.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 /**
  * Returns the first object that is not currently readable. A listing includes the storage class, but not the retrieval

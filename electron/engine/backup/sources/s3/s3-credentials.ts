@@ -8,6 +8,7 @@
  */
 import { join } from 'node:path';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
+import { shellText, quoteValue } from '../../../../contract/quoting.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
 import { isFile } from '../../../base/files/file-access.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
@@ -32,7 +33,7 @@ export interface S3Access {
 }
 
 /** A single quote inside single quotes, for a shell. */
-const QUOTE = "'\\''";
+const QUOTE = quoteValue("'", 'sh');
 
 type Env = Readonly<Record<string, string | undefined>>;
 type AsksStore = Pick<BackupContext, 'env' | 'credentialsEnv' | 'stored' | 'secrets' | 'resolve'>;
@@ -101,7 +102,7 @@ export function formatKitAccess(keys: KeyPair, { region, endpoint, addressing }:
     S3_ADDRESSING_STYLE: addressing,
   };
   return Object.entries(variables)
-    .flatMap(([name, value]) => (value == null ? [] : `${name}='${value.replaceAll("'", QUOTE)}'\n`))
+    .flatMap(([name, value]) => (value == null ? [] : `${name}=${shellText(value)}\n`))
     .join('');
 }
 

@@ -6,6 +6,7 @@ import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:cry
 import { basename } from 'node:path';
 import type { ProbeOf } from '../../../../contract/check.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import { formatDuration } from '../../../../contract/wording.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
@@ -99,7 +100,7 @@ function keyFault(leaf: X509Certificate, path: string): string | null {
     if (locked)
       throw new InconclusiveError(
         'locked',
-        `Key ${basename(path)} is passphrase-protected, so it was not checked. To check it, run: openssl pkey -in ${basename(path)} -check`,
+        `Key ${basename(path)} is passphrase-protected, so it was not checked. To check it, run: openssl pkey -in ${shellWord(basename(path))} -check`,
       );
     return `Key ${basename(path)} does not exist, is not readable or is not a private key.`;
   }

@@ -2,7 +2,7 @@
  * Validates the start of a run. For a live run, all problems are reported at once, so that the second attempt succeeds.
  */
 import { EngineError } from '../../../../contract/errors.ts';
-import { shellWord } from '../../../../contract/quoting.ts';
+import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import type { StartOutlook } from '../../../../contract/run-methods.ts';
 import type { Person } from '../../../../contract/record.ts';
@@ -135,7 +135,7 @@ function flagForCleanCopy(slot: CopySlot): string | null {
   const lastClean = findSuspicion(slot.suspicions ?? [], Infinity)?.last_clean_at;
   if (slot.chosen?.has_wal_archive === true && lastClean != null) return `--param ${RECOVERY_TIME}=${lastClean}`;
   const best = recommendCopy(slot);
-  return best === undefined || best.suspect !== undefined ? null : `--param ${slot.name}=${best.value}`;
+  return best === undefined || best.suspect !== undefined ? null : `--param ${slot.name}=${shellWord(best.value)}`;
 }
 
 function unprovenCopy(readiness: ReadinessState, offers: readonly CopySlot[]): EngineError | null {
@@ -146,7 +146,7 @@ function unprovenCopy(readiness: ReadinessState, offers: readonly CopySlot[]): E
       'waiting',
       `Backup ${slot.chosen.name} is not verified. The latest verified backup is ${better.name}.`,
       {
-        hint: `To use the verified backup, add --param ${slot.name}=${better.value}. To keep the current selection, add --proceed-not-ready REASON.`,
+        hint: `To use the verified backup, add --param ${slot.name}=${shellWord(better.value)}. To keep the current selection, add --proceed-not-ready REASON.`,
       },
     );
   }
@@ -156,7 +156,7 @@ function unprovenCopy(readiness: ReadinessState, offers: readonly CopySlot[]): E
 function notReady(readiness: ReadinessState, unchecked: StartOutlook['unchecked'], id: string): EngineError | null {
   if (isReadyToRun(readiness)) return null;
   const params = Object.entries(unchecked?.params ?? {}).flatMap(([name, value]) => ['--param', `${name}=${value}`]);
-  const command = ['blackstart', 'ready', id, ...params].map(shellWord).join(' ');
+  const command = shellCommand(['blackstart', 'ready', id, ...params]);
   return new EngineError('waiting', unchecked === undefined ? WHY_NOT_READY[readiness] : describeUnchecked(unchecked), {
     hint: `Run the checks with "${command}", then try again. To start anyway, add --proceed-not-ready REASON.`,
   });

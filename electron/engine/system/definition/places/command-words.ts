@@ -1,5 +1,5 @@
 /** Command wrappers shared by several target types. */
-import { quoteTemplate } from '../../../../contract/quoting.ts';
+import { quoteTemplate, shellCommand } from '../../../../contract/quoting.ts';
 import { programBaseName } from '../../../runbooks/format/commands.ts';
 import { secretFilesIn } from '../../../runbooks/format/template.ts';
 import { type PlacedCommand, TargetError } from './place-kind.ts';
@@ -78,9 +78,7 @@ export function asRoot(command: PlacedCommand): PlacedCommand {
 
 /** Quotes an argv for a POSIX shell, so the program receives exactly these arguments regardless of their values. */
 export function asShellLine(argv: readonly string[]): string {
-  const isPlain = (word: string, index: number): boolean =>
-    /^[\w@%+=:,./-]+$/u.test(word) && (index > 0 || !word.includes('='));
-  return argv.map((word, index) => (isPlain(word, index) ? word : `'${quoteTemplate(word, '|sh')}'`)).join(' ');
+  return shellCommand(argv, (word) => `'${quoteTemplate(word, '|sh')}'`);
 }
 
 export function refuseSecretFiles({ argv }: PlacedCommand, where: string): void {

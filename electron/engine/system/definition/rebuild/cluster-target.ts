@@ -8,10 +8,10 @@ import { listDatabases } from './database-actions.ts';
 import { ENDPOINT_CAPTURES, requestAction } from './health-actions.ts';
 import { addressCapture, hostParam, inspectServer, listOutsideDatabases, stateCapture } from './outside-databases.ts';
 import {
+  decryptCommand,
   type RebuildSite,
   type RebuildTarget,
   type SiteActions,
-  snapshotFolder,
   task,
   taskCaptures,
 } from './rebuild-target.ts';
@@ -84,7 +84,7 @@ export function clusterActions(site: RebuildSite): SiteActions {
 export function clusterTarget(site: RebuildSite): RebuildTarget {
   const { system, placer, host, there } = site;
   const args = clusterArgs(host);
-  const objects = `the objects in: age --decrypt --identity KEY ${snapshotFolder(site)}/files.tar.age`;
+  const objects = `the objects in: ${decryptCommand(site, 'files.tar.age')}`;
   const servers = site.databases.flatMap(({ name }) => restoredTargetOf(system, name)?.server ?? []).join(' ');
   const own = (name: string): Pick<StepAction, 'task'> => task(`cluster-${name}`, { ...args, servers });
   const apply = (title: string, name: string, byHand: string): StepAction => ({

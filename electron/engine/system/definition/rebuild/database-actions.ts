@@ -6,7 +6,7 @@ import { parentNameOf } from '../places/parent-name.ts';
 import type { ResolvedTargets } from '../resolved-targets.ts';
 import { PSQL } from '../restore/clients.ts';
 import { listOutsideDatabases } from './outside-databases.ts';
-import { type RebuildSite, snapshotFolder, task } from './rebuild-target.ts';
+import { decryptCommand, type RebuildSite, task } from './rebuild-target.ts';
 
 /** Returns the names of the PostgreSQL, MariaDB and MySQL targets on the host or cluster, or beside the cluster. */
 export function listDatabases(scene: ResolvedTargets, host: string): string[] {
@@ -75,7 +75,7 @@ export function databaseActions(site: RebuildSite, place: ResolvedPlace): Record
     accounts: {
       title: `Apply the accounts and grants on the server of ${name}`,
       run: site.placer.at(place, [...client, ...(isPostgres ? ['--file=-'] : [])], { readsInput: true }),
-      by_hand: `The input is the SQL under database_accounts in: age --decrypt --identity KEY ${snapshotFolder(site)}/values.json.age`,
+      by_hand: `The input is the SQL under database_accounts in: ${decryptCommand(site, 'values.json.age')}`,
       ...task('database-accounts', args),
     },
   };

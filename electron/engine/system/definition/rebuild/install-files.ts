@@ -1,7 +1,7 @@
 /** Installs a snapshot's folders and files on the host, with their numeric owners and modes. */
 import type { StepAction } from '../../../../contract/step.ts';
 import { script } from '../restore/load-target.ts';
-import { forEachInput, type RebuildSite, snapshotFolder, task } from './rebuild-target.ts';
+import { decryptCommand, forEachInput, type RebuildSite, task } from './rebuild-target.ts';
 
 /** An existing folder is left alone, because other software may own it. */
 const CREATE_FOLDER = [
@@ -25,7 +25,7 @@ export function installFiles(site: RebuildSite): StepAction[] {
     {
       title: 'Extract the configuration, secrets and certificates',
       run: site.there(EXTRACT, true),
-      by_hand: `The input is: age --decrypt --identity KEY ${snapshotFolder(site)}/files.tar.age. Then replace IP addresses of the old host in the extracted files.`,
+      by_hand: `The input is: ${decryptCommand(site, 'files.tar.age')}. Then replace IP addresses of the old host in the extracted files.`,
       ...task('files'),
     },
   ];

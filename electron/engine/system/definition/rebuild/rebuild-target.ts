@@ -6,6 +6,7 @@
 import type { Works } from '../../../../contract/application.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
+import { asShellLine } from '../places/command-words.ts';
 import type { ResolvedPlace } from '../places/place-kind.ts';
 import type { StepPlacer } from '../step-placer.ts';
 
@@ -63,3 +64,6 @@ export function forEachInput(count: number, lines: readonly string[]): string[] 
 /** Where an operator without Blackstart finds the files of the selected snapshot. */
 export const snapshotFolder = ({ system }: RebuildSite): string =>
   `{{data_dir}}/snapshots/systems/${system.system}/{{snapshot_id}}`;
+
+export const decryptCommand = (site: RebuildSite, file: string): string =>
+  asShellLine(['age', '--decrypt', '--identity', 'KEY', `${snapshotFolder(site)}/${file}`]);

@@ -107,7 +107,7 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
   const snapshot = get();
   const project = projectOf(snapshot);
   const start = (service: string, isArchiving: boolean): string =>
-    `cd ${shellWord(project.folder)} && ${composeProgram(project).join(' ')} ${composeOptions(snapshot, { isArchiving })} up --detach ${upOptions(project.engine)} ${service}`;
+    `cd ${shellWord(project.folder)} && ${composeProgram(project).join(' ')} ${composeOptions(snapshot, { isArchiving })} up --detach ${upOptions(project.engine)} ${shellWord(service)}`;
   const places = Object.entries(system.places ?? {});
   const archiving = places.flatMap(([name, place]) => {
     const parent = typeof place === 'object' && 'postgres' in place ? system.places?.[place.on ?? ''] : undefined;

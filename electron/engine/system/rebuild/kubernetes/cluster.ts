@@ -1,6 +1,6 @@
 /** Reads the target cluster. Whatever changes it runs as the command of an action instead, so that it is journaled. */
 import { EngineError } from '../../../../contract/errors.ts';
-import { shellWord } from '../../../../contract/quoting.ts';
+import { shellCommand } from '../../../../contract/quoting.ts';
 import type { KubernetesNamespace, Snapshot } from '../../../../contract/snapshot.ts';
 import {
   type ApiResource,
@@ -31,7 +31,7 @@ export class Cluster extends Kubectl {
     super({ env: kubeconfigs === '' ? env : { ...env, KUBECONFIG: kubeconfigs }, signal }, options);
     this.namespace = namespace;
     const file = kubeconfig === '' ? [] : [`--kubeconfig=${kubeconfig}`];
-    this.commandLine = ['kubectl', ...file, ...options].map(shellWord).join(' ');
+    this.commandLine = shellCommand(['kubectl', ...file, ...options]);
   }
 
   /**

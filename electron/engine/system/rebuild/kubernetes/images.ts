@@ -1,6 +1,7 @@
 /** Pushes the images of a snapshot, and names them for the new cluster. */
 import { join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import { imagesOf, type Snapshot, type SnapshotImage } from '../../../../contract/snapshot.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
@@ -76,7 +77,7 @@ export const pushImages: RebuildTask = async (context) => {
     const error = await push(context, registry, image, targets);
     if (error !== null)
       return {
-        problem: `${imageLabel(image)} could not be pushed. ${error} If the registry denies it, run: skopeo login ${registry.host}`,
+        problem: `${imageLabel(image)} could not be pushed. ${error} If the registry denies it, run: skopeo login ${shellWord(registry.host)}`,
       };
   }
   return {

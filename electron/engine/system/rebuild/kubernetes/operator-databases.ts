@@ -3,6 +3,7 @@
  * created, so it would come back empty, and it would write into the old backups.
  */
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import { asListItems } from '../../../../contract/run/confirm-statement.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { pluralize } from '../../../../contract/wording.ts';
@@ -71,7 +72,7 @@ const canVerifyData = ({ database_servers: servers }: Snapshot, id: string): boo
   servers.some((one) => one.id === id);
 
 const askForCount = ({ commandLine }: Cluster, id: string): string =>
-  `Blackstart cannot query ${id}. Count its restored records with its own client, then run: ${commandLine} annotate --overwrite ${id} ${RECORD_COUNT}=COUNT`;
+  `Blackstart cannot query ${id}. Count its restored records with its own client, then run: ${commandLine} annotate --overwrite ${shellWord(id)} ${RECORD_COUNT}=COUNT`;
 
 export function prepareOperatorDatabases(
   context: TaskContext,
@@ -98,7 +99,7 @@ export function prepareOperatorDatabases(
         ? `${id} had no object store. To recover it from another source, edit the bootstrap section of: ${printHeld(cluster, id, 'empty')}`
         : `To recover ${id} from its WAL archive${until}, run: ${applyHeld(cluster, id, 'recovery')}`,
       `Only if this runbook has a restore step for it, create it empty instead: ${applyHeld(cluster, id, 'empty')}`,
-      `Then run: ${cluster.commandLine} wait --for=condition=Ready --timeout=1h ${id}`,
+      `Then run: ${cluster.commandLine} wait --for=condition=Ready --timeout=1h ${shellWord(id)}`,
       ...(canVerifyData(context.snapshot(), id) ? [] : [askForCount(cluster, id)]),
     ];
     return { secret: heldSecret(id, { original: [content], ...versions }), lines };

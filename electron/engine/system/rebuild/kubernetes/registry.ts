@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { shellCommand } from '../../../../contract/quoting.ts';
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { attempt, parseJson } from '../../../base/platform/attempt.ts';
@@ -72,7 +73,8 @@ export async function checkRegistry(laptop: Laptop, text: string): Promise<Rebui
   const isDenied = fault?.code === 'denied';
   if (fault === null || (isDenied && (await askLocally(laptop, login)).problem === null))
     return passed('registry', `The registry ${host} accepts this laptop.`, address);
-  if (isDenied) return failed('registry', `The registry ${host} requires a valid login.`, `Run: ${login.join(' ')}`);
+  if (isDenied)
+    return failed('registry', `The registry ${host} requires a valid login.`, `Run: ${shellCommand(login)}`);
   const described = describeFault(host, fault, `set the registry to http://${address}`);
   return failed('registry', described.text, described.fix);
 }

@@ -1,6 +1,7 @@
 /** Creates the namespace of a rehearsal on a cluster that is not production, and removes it afterwards. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { ScratchSpec } from '../../../../contract/front-matter.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { startHeld } from '../../../base/tool/start-attached.ts';
 import { SnapshotCatalog } from '../../snapshot/catalog.ts';
@@ -72,7 +73,8 @@ export async function startSandboxNamespace(
       remover.release();
       await remover.ended;
       const left = [...(await cluster.get([id])).map(() => id), ...(await retainedVolumes(cluster))];
-      if (left.length > 0) throw new Error(`Data remains. Run: ${cluster.commandLine} delete ${left.join(' ')}`);
+      if (left.length > 0)
+        throw new Error(`Data remains. Run: ${cluster.commandLine} delete ${left.map(shellWord).join(' ')}`);
     },
   };
 }

@@ -2,6 +2,7 @@
  * Finds out under which names the nodes get the pushed images. The test uses a tag that only the new registry has, so
  * an old name only works through a mirror, and nothing is pulled from the internet.
  */
+import { shellWord } from '../../../../contract/quoting.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { TEMPORARY_LABEL } from '../../definition/rebuild/cluster-access.ts';
 import { type RebuildTask, type TaskContext, waitUntil } from '../task.ts';
@@ -134,7 +135,7 @@ export const testPulls: RebuildTask = async (context) => {
   }
   if (open.size > 0)
     return {
-      problem: `The cluster cannot pull from ${registry.host}. ${last} Make the nodes reach and trust the registry, then retry. If it requires a login, run: skopeo login ${registry.host}`,
+      problem: `The cluster cannot pull from ${registry.host}. ${last} Make the nodes reach and trust the registry, then retry. If it requires a login, run: skopeo login ${shellWord(registry.host)}`,
     };
   if (needsLogin) context.print(`The pods pull with this laptop's login, which is in the Secret ${LOGIN_SECRET}.`);
   return { captures: { renamed_registries: renamed.join(' '), pulls_with_login: String(needsLogin) } };

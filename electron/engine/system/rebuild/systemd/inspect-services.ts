@@ -1,5 +1,5 @@
 /** Checks that a target has systemd and the packages, and whether it already holds the services. */
-import { shellWord } from '../../../../contract/quoting.ts';
+import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import { STAND_INS } from '../../sandbox/stand-ins.ts';
@@ -137,7 +137,7 @@ function judgeServers({ snapshot, facts }: Inspected): RebuildFinding[] {
     const command =
       version === undefined
         ? `${setup} && systemctl start ${shellWord(id)}`
-        : `pg_createcluster --start ${version} ${cluster ?? ''}`;
+        : shellCommand(['pg_createcluster', '--start', version, cluster ?? '']);
     return failed('software', `The cluster of ${id} does not exist.`, `On the target, run: ${command}`);
   });
 }

@@ -97,7 +97,7 @@ const verifyRunning: RebuildTask = async (context) => {
     if (role !== 'database' && !started.includes(name))
       return ['inactive', 'failed'].includes(state) ? [] : [`${name} is running, although it is paused. Stop it.`];
     return wasRunning && state !== 'active'
-      ? [`${name} is ${state}. On the target, run: journalctl --unit=${name}`]
+      ? [`${name} is ${state}. On the target, run: journalctl --unit=${shellWord(name)}`]
       : [];
   });
   return problems.length === 0 ? {} : { problem: problems.join(' ') };

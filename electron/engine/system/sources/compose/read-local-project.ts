@@ -1,6 +1,7 @@
 /** Reads a Compose project from a copy of its files. The user's own environment plays no part. */
 import { basename, dirname, join, posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../../contract/wording.ts';
 import { parseEnvFile } from '../../../base/files/read-settings.ts';
@@ -84,8 +85,8 @@ function missingImage(
 ): SnapshotGap[] {
   if (image !== null) return [];
   const command = isBuilt(model.services.get(name) ?? [])
-    ? `${engine} compose build ${name}`
-    : `${engine} pull ${imageName}`;
+    ? `${engine} compose build ${shellWord(name)}`
+    : `${engine} pull ${shellWord(imageName)}`;
   return [
     gap(
       'images',

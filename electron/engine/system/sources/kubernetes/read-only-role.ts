@@ -1,7 +1,7 @@
 /** Writes the role with which scheduled refreshes read one namespace, and the commands that install it. */
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
-import { shellWord } from '../../../../contract/quoting.ts';
+import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import { type ClusterAccess, kubeconfigPath, ProductionCluster } from './kubectl.ts';
 import { requireNamespaceName } from './list-namespace.ts';
 import { READER } from './select-objects.ts';
@@ -61,8 +61,7 @@ export async function prepareReadOnlyRole(
   const { context, server } = await ProductionCluster.open({ ...access, identity: undefined }, signal);
   const own =
     access.place.kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfigPath(access, access.place.kubeconfig)}`];
-  const kubectl = (...args: string[]): string =>
-    ['kubectl', ...own, `--context=${context}`, ...args].map(shellWord).join(' ');
+  const kubectl = (...args: string[]): string => shellCommand(['kubectl', ...own, `--context=${context}`, ...args]);
   const identity =
     access.identity === undefined ? join(dataDir, 'kubeconfigs', system) : kubeconfigPath(access, access.identity);
   const template = JSON.stringify({

@@ -3,6 +3,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../../contract/errors.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import { Digest, type SnapshotGap, type SnapshotImage } from '../../../../contract/snapshot.ts';
 import { type TarFile, tarOfFiles } from '../../../backup/restore/write-tar.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
@@ -89,7 +90,7 @@ export async function resolveImages(
 }
 
 const describeUnavailable = (name: string, { registry, digest }: ImageName): string =>
-  `${registry} does not provide ${name}${digest === null ? '' : ` (${digest.slice(0, 19)})`} to this laptop. Push the image, or run: skopeo login ${registry}`;
+  `${registry} does not provide ${name}${digest === null ? '' : ` (${digest.slice(0, 19)})`} to this laptop. Push the image, or run: skopeo login ${shellWord(registry)}`;
 
 /** Returns null if the registry does not have the image or refuses it. */
 async function askDigest(access: RegistryAccess, image: ImageName, signal: AbortSignal): Promise<string | null> {
