@@ -1,5 +1,6 @@
 /** Formats and escapes arbitrary text for use in a runbook file. */
 import { Document, isScalar, visit } from 'yaml';
+import { escapeInvisible } from '../../../contract/escape-invisible.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { BlockType } from '../../../contract/runbook.ts';
 import { Id } from '../../../contract/scalars.ts';
@@ -53,13 +54,19 @@ export function escapeTemplate(text: string): string {
 }
 
 export function escapeMarkdown(text: string): string {
-  return text.replace(/[\\`*[\]<~#]|\b_|_\b/gu, '\\$&');
+  return text.replace(/[\\`*[\]<~#]|&(?=\w+;)|(?<![A-Za-z\d])_|_(?![A-Za-z\d])/gu, '\\$&');
 }
 
 /** Collapses the text to one line and truncates it at a word boundary. */
 export function shorten(text: string, most: number): string {
   const line = text.replace(/\s+/gu, ' ').trim();
   return line.length <= most ? line : `${line.slice(0, most).replace(/ \S*$/u, '')}…`;
+}
+
+/** Prepares a name for a step title, which is one line and a template. Markdown is escaped when a heading is written. */
+export function asTitle(name: string): string {
+  const characters = [...escapeInvisible(name.replace(/\s+/gu, ' ').trim())];
+  return escapeTemplate(characters.length > 100 ? `${characters.slice(0, 100).join('')}…` : characters.join(''));
 }
 
 export const asProse = (text: string): string =>

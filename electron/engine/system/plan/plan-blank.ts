@@ -3,14 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { NewRunbookAnswers } from '../../../contract/new-runbook.ts';
 import { findSecrets } from '../../runbooks/authoring/find-secrets.ts';
 import type { KnownBackup } from '../../runbooks/authoring/known-backup.ts';
-import {
-  type Author,
-  escapeMarkdown,
-  escapeTemplate,
-  formatBlock,
-  shorten,
-  toId,
-} from '../../runbooks/authoring/runbook-text.ts';
+import { type Author, escapeTemplate, formatBlock, shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { type PlannedStep, SystemPlan } from './system-plan.ts';
 
 const tidy = (answer: string): string => shorten(answer.replace(/[\p{Cc}\p{Cf}]/gu, ' '), 1000) || '…';
@@ -69,7 +62,7 @@ export function planBlank(answers: NewRunbookAnswers, author: Author, known: Kno
       budget: '15m',
     },
     {
-      title: escapeMarkdown(`Restore to ${onto}`),
+      title: `Restore to ${onto}`,
       id: 'restore',
       ...byHand(`I restored the latest backup from ${backup} to ${onto}.`),
       budget: '30m',
@@ -78,7 +71,7 @@ export function planBlank(answers: NewRunbookAnswers, author: Author, known: Kno
     '### Run the health check',
     formatBlock('step', { id: 'see-it-work', ...proof, budget: '5m', restores_service: true }),
     {
-      title: escapeMarkdown(`Notify ${tell}`),
+      title: `Notify ${tell}`,
       id: 'notify',
       kind: 'notify',
       audience: 'people',

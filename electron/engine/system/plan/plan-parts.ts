@@ -9,7 +9,7 @@ import { isFolder } from '../../base/files/file-access.ts';
 import { FILES } from '../../backup/contents/content.ts';
 import { backupName } from '../../backup/names/series.ts';
 import { FORMATS, repositoryOf } from '../../backup/formats/formats.ts';
-import { asProse, escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
+import { asProse, asTitle, escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
 import { backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
@@ -48,13 +48,18 @@ function budgetOf({ evidence }: BackupProof): string {
   return `${Math.max(5, Math.ceil((2 * expectedMs) / 60_000))}m`;
 }
 
-function nameOfPart({ only = '.', database, kind }: SystemPart, backup: string): string {
-  if (database !== undefined) return toId(database, backup);
+function nameOfPart(part: SystemPart, backup: string, format = toId): string {
+  const { only = '.', database, kind } = part;
+  if (database !== undefined) return format(database, backup);
   if (only === '.') return backup;
   if (kind !== 'folder') return 'database';
   if (/^etc\/|(?:^|\/)\.env/u.test(only)) return 'settings';
-  return toId(backupName(posix.basename(only.replace(/\/\*$/u, ''))), 'files');
+  return format(backupName(posix.basename(only.replace(/\/\*$/u, ''))), 'files');
 }
+
+/** Unlike an id, a title keeps every character of the name. */
+const titleOfPart = (part: SystemPart, backup: string): string =>
+  nameOfPart(part, backup, (name, fallback) => asTitle(name) || fallback);
 
 const START_SERVER = {
   id: 'start',
@@ -121,7 +126,7 @@ export function addChosenPart(plan: SystemPlan, backup: PlannedBackup, part: Cho
   const kept = part.keeps_others === true ? 'Any file with the same name' : 'Existing data';
   const replaces = part.kind !== 'mongodb';
   plan.addStep({
-    title: `Restore ${wanted}`,
+    title: `Restore ${titleOfPart(part, backup.name)}`,
     prose: `${asProse(part.title)}. ${replaces ? `${kept} is replaced, and the original is kept under a different name.` : neverReplaces(part)}${describePointInTime(backup.proof)}`,
     id: `restore-${wanted}`,
     kind: 'restore',
@@ -185,7 +190,7 @@ export function addWholeBackup(plan: SystemPlan, backup: PlannedBackup): void {
     const wanted = isAll ? backup.name : nameOfPart(part, backup.name);
     const place = plan.add('places', wanted, newPlace(plan, backup, part, wanted));
     const step = {
-      title: `Restore ${isAll ? 'all databases' : wanted}`,
+      title: `Restore ${isAll ? 'all databases' : titleOfPart(part, backup.name)}`,
       prose: `${neverReplaces(part, isAll)}${describePointInTime(proof)}`,
       id: 'restore',
       kind: 'restore',

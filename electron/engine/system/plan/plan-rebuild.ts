@@ -4,7 +4,7 @@ import type { SecretSpec } from '../../../contract/front-matter.ts';
 import type { ListedStep, StandardStep } from '../../../contract/listed-step.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import type { Place } from '../../../contract/system.ts';
-import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { asTitle, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { contains, holdsDatabaseFiles, isOn, serverOf } from '../definition/rebuild/data-of-place.ts';
 import { CONFIRM_DATA } from '../definition/rebuild/listed-steps.ts';
 import { RebuildPlaces } from './rebuild-places.ts';
@@ -85,7 +85,7 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
 }
 
 function titleOf({ kind, name }: DataItem): string {
-  return `Restore the ${kind} ${name.replace(/[^\w ./@-]/gu, '_').slice(0, 100)}`;
+  return `Restore the ${kind} ${asTitle(name)}`;
 }
 
 interface Preparation {

@@ -2,7 +2,13 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import { withEntries, withStepsAt, withTopField } from '../../runbooks/authoring/extend-text.ts';
-import { asProse, formatBlock, formatFrontMatter, formatYaml } from '../../runbooks/authoring/runbook-text.ts';
+import {
+  asProse,
+  escapeMarkdown,
+  formatBlock,
+  formatFrontMatter,
+  formatYaml,
+} from '../../runbooks/authoring/runbook-text.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { type ParsedRunbook, parseRunbook } from '../../runbooks/format/parse.ts';
 import { type PlannedRunbook, SECTIONS, type SystemPlan } from './system-plan.ts';
@@ -63,7 +69,7 @@ function formatBody(body: PlannedRunbook['body'], untried: Untried | null = null
     if (typeof step === 'string') return step;
     const { title, prose = '', id, kind, ...fields } = step;
     const mark = isUntried(step) ? `**Untested.** ${step === first ? asProse(untried?.why ?? '') : ''}` : '';
-    return [`### ${title}`, prose, mark.trim(), formatBlock('step', { id, kind, ...fields })];
+    return [`### ${escapeMarkdown(title)}`, prose, mark.trim(), formatBlock('step', { id, kind, ...fields })];
   });
   return paragraphs.filter((text) => text !== '').join('\n\n');
 }

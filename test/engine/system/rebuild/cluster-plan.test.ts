@@ -6,6 +6,7 @@ import { actionsOf } from '../../../../electron/contract/step.ts';
 import { lintDraft } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../../electron/engine/runbooks/format/rules/order-rules.ts';
+import { fillTemplate } from '../../../../electron/engine/runbooks/format/template.ts';
 import { runbookForMode } from '../../../../electron/engine/system/definition/for-mode.ts';
 import { dataItemOfPlace } from '../../../../electron/engine/system/definition/rebuild/data-of-place.ts';
 import { paramsOfAddress } from '../../../../electron/engine/system/definition/rebuild/host-params.ts';
@@ -89,6 +90,17 @@ describe.each(Object.entries(VARIANTS))('the plan for a cluster with a database 
     );
   });
 });
+
+it.each(['заказы (2026), 倉庫', '<i>a</i> *b* __c__ `d` [e](f) &amp; \\ #', "it's {{here}}: $x"])(
+  'keeps the name %s in step titles',
+  (name) => {
+    const data = inside.data.map((item) => (item.kind === 'database' ? { ...item, name } : item));
+    for (const verb of ['rebuild', 'restore']) {
+      const { title } = stepOf(live({ ...inside, data }, verb), 'restore-db');
+      expect(fillTemplate(title, {}, { in: 'text' })).toBe(`Restore the database ${name}`);
+    }
+  },
+);
 
 it('dry-runs the pod for a claim before a restore in place stops anything', () => {
   const firstTaskOf = (runbook: Runbook) => actionsOf(stepOf(runbook, 'stop').block)[0]?.task;
