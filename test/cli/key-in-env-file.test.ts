@@ -5,7 +5,7 @@ import { createCipheriv } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { parseEnvFile } from '../../electron/engine/base/files/read-settings.ts';
+import { parseEnvFile } from '../../electron/engine/base/files/env-file.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
 
 const KEY = '7c'.repeat(32);

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { fillScenario } from '../../../electron/contract/scenario/fill-scenario.ts';
-import { parseEnvFile } from '../../../electron/engine/base/files/read-settings.ts';
+import { parseEnvFile } from '../../../electron/engine/base/files/env-file.ts';
 import { readComposeServices } from '../../../electron/engine/system/sandbox/application/compose-services.ts';
 import { MissingPrerequisiteError } from '../../../electron/engine/system/sandbox/throwaway-host.ts';
 import { parseScenario } from '../../../electron/engine/recovery/tabletop/scenario/parse-scenario.ts';
@@ -107,7 +107,7 @@ services:
 
 describe('a .env', () => {
   it('gives back any value that stands in quotes', () => {
-    const values = fc.string({ unit: fc.constantFrom(...'an"\\$#= \né', '\nB=') });
+    const values = fc.string({ unit: fc.constantFrom(...'an"$#= \né', '\\\\', '\\n', '\nB=') });
     return fuzz(values, { rounds: 100 }, (value) => {
       const text = `A='${value}' # one\r\nexport C="${value.replace(/["\\$]/gu, '\\$&')}"\n`;
       expect(Object.fromEntries(parseEnvFile(Buffer.from(text)))).toEqual({ A: value, C: value });

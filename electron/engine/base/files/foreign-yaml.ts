@@ -72,7 +72,9 @@ function describeSyntaxError(text: string, { linePos }: YAMLError): string {
   return `line ${reported} is not valid YAML`;
 }
 
-export function parseDocuments(text: string): { documents: unknown[]; fault: string | null } {
+export function parseDocuments(source: string): { documents: unknown[]; fault: string | null } {
+  // In YAML a lone carriage return ends a line, but the library does not implement that.
+  const text = source.replace(/\r(?!\n)/gu, '\n');
   const parsed = attempt(() => parseAllDocuments(text, { merge: true, uniqueKeys: false, logLevel: 'silent' }));
   const errors = (parsed ?? []).flatMap((document) => document.errors);
   // The parser only throws on stack overflow.

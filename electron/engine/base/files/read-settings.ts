@@ -3,7 +3,6 @@
  * 'value'` (PowerShell), `set NAME=value` (Windows) and `name: value`. Lines that start with # or ; are ignored,
  * including commented-out settings.
  */
-import { toPlainUtf8 } from './typed-secret.ts';
 
 const SETTING = /^\s*(?:export\s+|set\s+|\$env:)?["']?([\p{L}\d_. -]+?)["']?\s*[=:]\s*(.*?)\s*[;,]?\s*$/iu;
 
@@ -22,28 +21,4 @@ export function parseSettings(text: string): Map<string, string> {
 function unquoted(value: string): string {
   const quoted = /^(["'])(.*?)\1(?:\s+#.*)?$/u.exec(value);
   return quoted?.[2] ?? value.replace(/\s+#.*$/u, '').trim();
-}
-
-const VARIABLE = /^[ \t]*(?:export[ \t]+)?([A-Za-z_]\w*)[ \t]*=[ \t]*(?:'([^']*)'|"((?:[^"\\]|\\.)*)"|(.*))/gmu;
-
-/**
- * Parses a `.env` file as Compose does and keeps the exact values. A secret may end in any character, and a quoted one
- * may span several lines.
- * @param expand Expands variables in the values that are not single-quoted. It gets the earlier variables, and an
- * escaped dollar sign as `$$`.
- */
-export function parseEnvFile(
-  bytes: Uint8Array,
-  expand?: (value: string, earlier: ReadonlyMap<string, string>) => string,
-): Map<string, string> {
-  const text = toPlainUtf8(bytes).toString('utf8').replaceAll('\r\n', '\n');
-  const escapes: Record<string, string> = { n: '\n', $: expand === undefined ? '$' : '$$' };
-  const variables = new Map<string, string>();
-  for (const [, name = '', single, double, bare = ''] of text.matchAll(VARIABLE)) {
-    const value =
-      double?.replace(/\\([n"\\$])/gu, (_, sign: string) => escapes[sign] ?? sign) ??
-      bare.replace(/[ \t]+#.*$/u, '').trim();
-    variables.set(name, single ?? expand?.(value, variables) ?? value);
-  }
-  return variables;
 }

@@ -7,7 +7,7 @@ import type { SecretSource } from '../../../contract/front-matter.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
-import { parseEnvFile } from '../../base/files/read-settings.ts';
+import { parseEnvFile } from '../../base/files/env-file.ts';
 
 export interface SecretSourceContext {
   /** The runbook's folder, which is the base for relative paths. */

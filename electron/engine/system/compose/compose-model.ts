@@ -106,11 +106,12 @@ export class ComposeModel {
     return /^(?:[~$]|[A-Z]:)/u.test(path) ? path : this.#reader.paths.resolve(this.#folderOf(from), path);
   }
 
-  envFilesOf(parts: readonly ComposePart[]): { path: string; isOptional: boolean }[] {
+  envFilesOf(parts: readonly ComposePart[]): { path: string; isOptional: boolean; isRaw: boolean }[] {
     return parts.flatMap((part) =>
       listAt(part.value, 'env_file').map((one) => ({
         path: this.path(part, textAt(one, 'path') ?? textAt(one) ?? ''),
         isOptional: textAt(one, 'required') === 'false',
+        isRaw: textAt(one, 'format') === 'raw',
       })),
     );
   }

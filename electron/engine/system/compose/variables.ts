@@ -2,7 +2,7 @@
 export const VARIABLE = /\$(?:\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)((?:[^{}]|\{[^{}]*\})*)\})/gu;
 
 /** Expands variables as Compose does. The result may contain secrets. */
-export function interpolate(text: string, values: ReadonlyMap<string, string>): string {
+export function interpolate(text: string, values: Pick<ReadonlyMap<string, string>, 'get'>): string {
   return text.replace(VARIABLE, (_whole, bare?: string, braced?: string, rest: string = '') => {
     const name = bare ?? braced;
     if (name === undefined) return '$';

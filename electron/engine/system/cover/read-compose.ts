@@ -1,6 +1,5 @@
 /** Collects the assets of one Compose project, following overrides, includes and extended services. */
 import { basename, dirname, join, resolve } from 'node:path';
-import { parseEnvFile } from '../../base/files/read-settings.ts';
 import {
   ComposeModel,
   type ComposeMount,
@@ -11,6 +10,7 @@ import {
   settingsOf,
 } from '../compose/compose-model.ts';
 import { entriesAt, textAt, tryReadDeploymentFile, valueAt } from '../../base/files/foreign-yaml.ts';
+import { readProjectVariables, readServiceVariables } from '../compose/env-files.ts';
 import { variablesIn } from '../compose/variables.ts';
 import { projectName } from '../definition/places/compose.ts';
 import type { Inventory } from './inventory.ts';
@@ -43,7 +43,7 @@ class ComposeProject {
     this.#folder = folder;
     this.#prefix = prefix;
     this.#envFile = join(folder, '.env');
-    this.#variables = readEnvFile(this.#envFile);
+    this.#variables = readProjectVariables(readBytes(this.#envFile));
     const name =
       this.#variables.get('COMPOSE_PROJECT_NAME') ??
       lastText(files, 'name') ??
@@ -151,11 +151,9 @@ class ComposeProject {
   }
 
   #readEnvironment(user: string, parts: readonly ComposePart[]): Map<string, string> {
-    const environment = new Map<string, string>();
-    for (const { path } of this.#model.envFilesOf(parts)) {
-      this.#inventory.addPath(path, user, { kind: 'env-file' });
-      for (const [key, text] of readEnvFile(path)) environment.set(key, text);
-    }
+    const files = this.#model.envFilesOf(parts).map((file) => ({ ...file, bytes: readBytes(file.path) }));
+    for (const { path } of files) this.#inventory.addPath(path, user, { kind: 'env-file' });
+    const environment = readServiceVariables(files, this.#variables);
     for (const [key, { file, text }] of settingsOf(parts, 'environment')) {
       const [whole] = /^\$(?:\w+|\{[^}]*\})$/u.test(text) ? variablesIn(text) : [];
       const value = this.#variables.get(whole?.name ?? '') ?? this.#expand(text);
@@ -203,6 +201,6 @@ class ComposeProject {
   }
 }
 
-function readEnvFile(path: string): Map<string, string> {
-  return parseEnvFile(Buffer.from(tryReadDeploymentFile(path) ?? ''));
+function readBytes(path: string): Buffer {
+  return Buffer.from(tryReadDeploymentFile(path) ?? '');
 }

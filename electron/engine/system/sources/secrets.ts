@@ -2,7 +2,8 @@
 import { posix } from 'node:path';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
-import { parseEnvFile, parseSettings } from '../../base/files/read-settings.ts';
+import { parseDotenv } from '../../base/files/env-file.ts';
+import { parseSettings } from '../../base/files/read-settings.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { isSecretVariable } from '../cover/recognise.ts';
 import type { PrivateValues } from '../snapshot/source.ts';
@@ -12,7 +13,7 @@ export interface SecretSources {
   /** The variables of each workload. */
   environments: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** Variables that are defined for the whole system, such as those in a project's `.env`. */
-  envFiles: readonly Pick<TextFile, 'path' | 'text'>[];
+  envFiles: readonly { path: string; variables: Iterable<readonly [string, string]> }[];
   /** Files that each hold one secret. */
   secretFiles: readonly (Pick<TextFile, 'path' | 'text'> & { name: string })[];
   /** Any other files. Only those with a known format are searched. */
@@ -33,8 +34,8 @@ export function findSecrets({ environments, envFiles, secretFiles, files }: Secr
   const add = (name: string, value: string, where: string): void => {
     if (!secrets.has(name)) secrets.set(name, { value, found_in: where });
   };
-  const defined = envFiles.flatMap(({ path, text }) =>
-    secretsAmong(parseEnvFile(Buffer.from(text))).map((secret) => ({ ...secret, path })),
+  const defined = envFiles.flatMap(({ path, variables }) =>
+    secretsAmong(variables).map((secret) => ({ ...secret, path })),
   );
   const used = Object.entries(environments).flatMap(([workload, variables]) =>
     secretsAmong(Object.entries(variables)).map((secret) => ({ ...secret, workload })),
@@ -78,7 +79,7 @@ function settingsIn(name: string, text: string): Iterable<readonly [string, stri
       single?.replace(/\\(['\\])/gu, '$1') ?? double ?? '',
     ]);
   if (/^(?:master|secret|encryption)[._-]key$/u.test(name)) return [['KEY', text.trim()]];
-  if (name.endsWith('.env')) return parseEnvFile(Buffer.from(text));
+  if (name.endsWith('.env')) return parseDotenv(text);
   // Runs of spaces are shortened first, because the parser is slow on them.
   return SETTINGS_FILE.test(name) ? parseSettings(lines.join('\n').replace(/[ \t]{9,}/gu, ' ')) : [];
 }

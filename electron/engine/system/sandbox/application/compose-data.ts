@@ -1,10 +1,10 @@
 /** Maps restored files into a Compose service. All other host paths are skipped. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { posix } from 'node:path';
-import { parseEnv } from 'node:util';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { isFile } from '../../../base/files/file-access.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
+import { readProjectVariables, readServiceVariables } from '../../compose/env-files.ts';
 import { interpolate } from '../../compose/variables.ts';
 import { pathInCopy, relativePathWithin } from './app-runtime.ts';
 import type { ComposeService } from './compose-services.ts';
@@ -75,21 +75,19 @@ function restoredAt(path: string | undefined, spec: IsolationSpec): { from: stri
  * @returns The contents of a file for `--env-file`.
  */
 export function environmentOf(service: ComposeService, spec: IsolationSpec, leaveOut: LeaveOut): string {
-  const read = (name: string): Record<string, string | undefined> | null => {
+  const read = (name: string): Uint8Array | null => {
     const file = restoredAt(hostPath(name, spec), spec).findLast(({ below }) => below === '')?.from;
-    return file !== undefined && isFile(file)
-      ? parseEnv(readNamedFile(file, SIZE_LIMITS.runbook).toString('utf8'))
-      : null;
+    return file !== undefined && isFile(file) ? readNamedFile(file, SIZE_LIMITS.runbook) : null;
   };
-  const variables = new Map<string, string>();
-  for (const [key, value = ''] of Object.entries({ ...read('.env'), ...spec.variables })) variables.set(key, value);
+  const given = new Map(Object.entries(spec.variables));
+  const variables = new Map([...readProjectVariables(read('.env') ?? new Uint8Array(), given), ...given]);
   const skip = (key: string): void => leaveOut(`variable ${key} (multi-line value or invalid name)`);
-  const all = new Map<string, string | undefined>();
-  for (const name of service.envFiles) {
-    const found = read(name);
-    if (found === null) leaveOut(`env_file ${name} (not found in the restored files)`);
-    for (const [key, value] of Object.entries(found ?? {})) all.set(key, value);
-  }
+  const files = service.envFiles.flatMap(({ path: name, isRaw }) => {
+    const bytes = read(name);
+    if (bytes === null) leaveOut(`env_file ${name} (not found in the restored files)`);
+    return bytes === null ? [] : { bytes, isRaw };
+  });
+  const all = new Map<string, string | undefined>(readServiceVariables(files, variables));
   for (const [key, { text, isInherited, isValid }] of service.environment)
     if (isValid) all.set(key, isInherited ? variables.get(key) : interpolate(text, variables));
     else skip(key);

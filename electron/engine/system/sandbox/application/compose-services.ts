@@ -106,7 +106,7 @@ function describeService(model: ComposeModel, name: string, parts: readonly Comp
     entrypoint: argumentsOf(parts, 'entrypoint')?.map(expand),
     command: argumentsOf(parts, 'command')?.map(expand),
     environment: [...settingsOf(parts, 'environment')],
-    envFiles: model.envFilesOf(parts).map(({ path }) => path),
+    envFiles: model.envFilesOf(parts),
     mounts: [...model.mountsOf(parts)].map(([target, mount]) => ({
       ...mount,
       target,

@@ -2,6 +2,7 @@
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { ComposeProject, Deployment, SnapshotGap, Workload } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../../contract/system.ts';
+import { parseEnvFile } from '../../../base/files/env-file.ts';
 import { entriesAt, listAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { dependenciesOf } from '../../compose/compose-model.ts';
 import { databaseNameIn } from '../../cover/recognise.ts';
@@ -16,7 +17,7 @@ import { findSecrets } from '../secrets.ts';
 import { addIncluded, searchData, textsOf } from '../text-files.ts';
 import { describeImage } from './inspect.ts';
 import { type RoledService, sortMounts } from './mounts.ts';
-import type { ProjectFiles } from './project-files.ts';
+import { bytesOf, type ProjectFiles } from './project-files.ts';
 import { volumeKeys } from './services.ts';
 import { findOutsideDatabases } from './unmounted-data.ts';
 
@@ -105,7 +106,10 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
   const serviceEnvFiles = [...files.model.services.values()].flatMap((parts) => files.model.envFilesOf(parts));
   const secrets = findSecrets({
     environments,
-    envFiles: [...serviceEnvFiles, ...files.variableFiles.map((path) => ({ path }))].map(withText),
+    envFiles: [...serviceEnvFiles.map(({ path }) => path), ...files.variableFiles].map((path) => ({
+      path,
+      variables: parseEnvFile(bytesOf(config, path)),
+    })),
     secretFiles: files.secretFiles.filter(({ path }) => config.get(path) !== null).map(withText),
     files: texts.filter(({ path }) => !files.envFiles.includes(path)),
   });

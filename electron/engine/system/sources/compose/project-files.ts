@@ -1,9 +1,9 @@
 /** Collects the files that define a Compose project, and parses them. */
 import { posix } from 'node:path';
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
-import { parseEnvFile } from '../../../base/files/read-settings.ts';
 import { ComposeModel, type ComposePart } from '../../compose/compose-model.ts';
 import { entriesAt, listAt, parseDocuments, textAt } from '../../../base/files/foreign-yaml.ts';
+import { readProjectVariables } from '../../compose/env-files.ts';
 import { interpolate } from '../../compose/variables.ts';
 import type { ConfigFiles } from '../config-files.ts';
 import { gap } from '../gaps.ts';
@@ -29,16 +29,7 @@ export interface ProjectFiles extends ProjectLocation {
 /** Each round reads the files that the previous one refers to. */
 const MOST_ROUNDS = 8;
 
-/** Expands as Compose does in an environment file, where the project's variables are visible too. */
-export function variablesOf(
-  config: ConfigFiles,
-  path: string,
-  given: ReadonlyMap<string, string>,
-): Map<string, string> {
-  const expand = (value: string, earlier: ReadonlyMap<string, string>): string =>
-    value.includes('$') ? interpolate(value, new Map([...given, ...earlier])) : value;
-  return parseEnvFile(config.get(path)?.content ?? new Uint8Array(), expand);
-}
+export const bytesOf = (config: ConfigFiles, path: string): Uint8Array => config.get(path)?.content ?? new Uint8Array();
 
 /** @param shell Variables that are known to have come from the shell. */
 export async function readProjectFiles(
@@ -56,7 +47,8 @@ export async function readProjectFiles(
     const variableFiles = [...included, ...main].filter((path) => config.get(path) !== null);
     const variables = new Map([['PWD', folder], ['COMPOSE_PROJECT_NAME', location.project], ...shell]);
     for (const path of variableFiles)
-      for (const [name, value] of variablesOf(config, path, variables)) if (name !== 'PWD') variables.set(name, value);
+      for (const [name, value] of readProjectVariables(bytesOf(config, path), variables))
+        if (name !== 'PWD') variables.set(name, value);
     const gaps: SnapshotGap[] = [];
     const want = (path: string, options = { isOptional: false }): void => {
       if (!path.startsWith('/'))

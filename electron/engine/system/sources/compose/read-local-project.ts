@@ -4,9 +4,9 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../../contract/wording.ts';
-import { parseEnvFile } from '../../../base/files/read-settings.ts';
 import { settingsOf } from '../../compose/compose-model.ts';
 import { readDeploymentFile, tryReadDeploymentFile } from '../../../base/files/foreign-yaml.ts';
+import { readProjectVariables } from '../../compose/env-files.ts';
 import { variablesIn } from '../../compose/variables.ts';
 import { withOverride } from '../../cover/read-deployment.ts';
 import { isSecretVariable } from '../../cover/recognise.ts';
@@ -38,7 +38,7 @@ export async function openLocalProject({ file, folder }: LocalCopy, settings: Co
   const hostFiles = localFiles({ here: dirname(file), there: folder, include: settings.include ?? [] });
   const config = new ConfigFiles(hostFiles);
   const settingsText = tryReadDeploymentFile(join(dirname(file), '.env')) ?? '';
-  const listed = (parseEnvFile(Buffer.from(settingsText)).get('COMPOSE_FILE') ?? '')
+  const listed = (readProjectVariables(Buffer.from(settingsText)).get('COMPOSE_FILE') ?? '')
     .split(':')
     .map((one) => posix.resolve(folder, one));
   const beside = [...new Set(withOverride(file))].map((one) => `${folder}/${basename(one)}`);

@@ -2,13 +2,14 @@
 import { posix } from 'node:path';
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { Workload } from '../../../../contract/snapshot.ts';
+import { readServiceVariables } from '../../compose/env-files.ts';
 import { hasGeneratedName } from '../../definition/places/anonymous-volumes.ts';
 import { type ComposePart, lastList, portsOf, settingsOf } from '../../compose/compose-model.ts';
 import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { databaseFamily, isJob, isProxy, servedDatabase } from '../../cover/recognise.ts';
 import type { ConfigFiles } from '../config-files.ts';
 import { type Container, type Image, isSameImageName } from './inspect.ts';
-import { type ProjectFiles, variablesOf } from './project-files.ts';
+import { bytesOf, type ProjectFiles } from './project-files.ts';
 
 /** `path` is where the content is on the host, if that is known. */
 export type ServiceMount = Workload['mounts'][number] & { path: string | null };
@@ -82,7 +83,10 @@ export function declaredService(files: ProjectFiles, config: ConfigFiles, name: 
     command,
     ownCommand: command,
     environment: new Map([
-      ...model.envFilesOf(parts).flatMap(({ path }) => [...variablesOf(config, path, variables)]),
+      ...readServiceVariables(
+        model.envFilesOf(parts).map(({ path, isRaw }) => ({ bytes: bytesOf(config, path), isRaw })),
+        variables,
+      ),
       ...[...settingsOf(parts, 'environment')].map(([key, { text }]) => [key, model.expand(text)] as const),
     ]),
   };

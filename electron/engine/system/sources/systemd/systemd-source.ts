@@ -3,8 +3,8 @@ import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DataItem, SnapshotGap, Workload } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../../contract/system.ts';
+import { parseDotenv } from '../../../base/files/env-file.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
-import { parseEnvFile } from '../../../base/files/read-settings.ts';
 import type { PrivateValues, Reading, SnapshotSource } from '../../snapshot/source.ts';
 import { findCertificates, type TextFile } from '../certificates.ts';
 import { sortGaps } from '../gaps.ts';
@@ -18,6 +18,7 @@ import { findCronJobs, parseOwners, readAccounts } from './accounts.ts';
 import { findPackages, listPackages } from './packages.ts';
 import { copyProgram, identifyProgram, type Program, programChanged, type ProgramRequest } from './programs.ts';
 import type { Service } from './read-service.ts';
+import { parseEnvironmentFile } from './read-service.ts';
 import { credentialsOf, environmentFilesOf, pathsIn, valuesOf } from './references.ts';
 import { extensionFilesOf, findExternalDatabases, readServer } from './servers.ts';
 import { ServiceWalk } from './service-walk.ts';
@@ -128,7 +129,7 @@ async function readServices(
   );
   const variables = [
     ...Object.values(values.workloads).flatMap(({ environment }) => Object.entries(environment)),
-    ...all.filter(({ path }) => path.endsWith('.env')).flatMap(({ text }) => [...parseEnvFile(Buffer.from(text))]),
+    ...all.filter(({ path }) => path.endsWith('.env')).flatMap(({ text }) => [...parseDotenv(text)]),
   ];
   const gaps: SnapshotGap[] = [
     ...services.flatMap((service) => gapsOfUnit(service, walk.environmentOf(service), names)),
@@ -235,10 +236,14 @@ function describeValues(
     const text = walk.config.text(file.path);
     return text === null ? [] : [{ ...file, text }];
   };
+  const ofUnits = services.flatMap(environmentFilesOf).flatMap(read);
   const dotEnv = files.filter(({ path }) => path.endsWith('/.env'));
   const secrets = findSecrets({
     environments: Object.fromEntries(Object.entries(workloads).map(([name, { environment }]) => [name, environment])),
-    envFiles: [...services.flatMap(environmentFilesOf).flatMap(read), ...dotEnv],
+    envFiles: [
+      ...ofUnits.map(({ path, text }) => ({ path, variables: Object.entries(parseEnvironmentFile(text)) })),
+      ...dotEnv.map(({ path, text }) => ({ path, variables: parseDotenv(text) })),
+    ],
     secretFiles: [...new Map(services.flatMap(credentialsOf).map((one) => [one.path, one])).values()].flatMap(read),
     files,
   });
