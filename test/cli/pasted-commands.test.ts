@@ -1,4 +1,6 @@
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 
@@ -31,8 +33,9 @@ afterAll(() => cli.remove());
 it.each(['md', 'html', 'csv'])(
   'a pipeline from the %s report passes the same arguments when it is pasted',
   async (format) => {
-    const { stdout } = await cli.run('report', 'last', '--format', format);
-    const [shown] = /printf '\[%s\]'.*?'\(\)'/su.exec(stdout) ?? expect.fail('no command');
+    const file = join(cli.folder, `report.${format}`);
+    await cli.run('report', 'last', '--format', format, '-o', file);
+    const [shown] = /printf '\[%s\]'.*?'\(\)'/su.exec(readFileSync(file, 'utf8')) ?? expect.fail('no command');
     const line = format === 'csv' ? shown.replaceAll('""', '"') : shown;
     expect(execFileSync('bash', ['-c', line], { cwd: cli.folder, encoding: 'utf8' })).toBe(
       NAMES.map((name) => `(${name})`).join(''),

@@ -47,10 +47,15 @@ const planOf = (system: string) => withFolder((folder) => findPlan(folder, syste
 const recover = (...args: string[]) =>
   cli.run('recover', ...args, ...ANYWAY, '--incident-start', since, '--runbooks', join(cli.folder, 'books'), '--json');
 
-async function startAndAbort(...args: string[]): Promise<void> {
+async function start(...args: string[]): Promise<void> {
   const started = await recover(...args);
   expect(started.stdout, started.stderr).not.toBe('');
-  await cli.run('abort', 'last', '--reason', 'A test', '--by', 'Kim');
+}
+
+async function startAndAbort(...args: string[]): Promise<void> {
+  await start(...args);
+  const open = await withFolder(({ runs }) => runs.incidentStates().filter(({ finished }) => finished === null));
+  for (const { id } of open) await cli.run('abort', id, '--reason', 'A test', '--by', 'Kim');
 }
 
 beforeEach(async () => {
@@ -78,7 +83,7 @@ it('refuses one namespace as the target of all systems', async () => {
 });
 
 describe('after one system was sent to a new namespace', () => {
-  beforeEach(() => startAndAbort('mail', '--to', 'kubernetes://dr/mail-2', '--registry', REGISTRY));
+  beforeEach(() => start('mail', '--to', 'kubernetes://dr/mail-2', '--registry', REGISTRY));
 
   it('gives another system the cluster and the registry, but not that namespace', async () => {
     await startAndAbort('wiki');
@@ -94,6 +99,7 @@ describe('after one system was sent to a new namespace', () => {
   });
 
   it('keeps the namespaces apart in the window and with --all', async () => {
+    await startAndAbort('wiki');
     const targets = { 'kubernetes://prod': 'kubernetes://dr' };
     const { systems } = await withFolder((folder) =>
       prepareIncident(folder, { systems: ['mail', 'wiki'], mode: 'live', targets }),

@@ -94,7 +94,9 @@ describe.each(Object.entries(VARIANTS))('the plan for a cluster with a database 
 it.each(['заказы (2026), 倉庫', '<i>a</i> *b* __c__ `d` [e](f) &amp; \\ #', "it's {{here}}: $x"])(
   'keeps the name %s in step titles',
   (name) => {
-    const data = inside.data.map((item) => (item.kind === 'database' ? { ...item, name } : item));
+    const data = inside.data.map((item) =>
+      item.kind === 'database' ? { ...item, name, id: `database:statefulset/db/${name}` } : item,
+    );
     for (const verb of ['rebuild', 'restore']) {
       const { title } = stepOf(live({ ...inside, data }, verb), 'restore-db');
       expect(fillTemplate(title, {}, { in: 'text' })).toBe(`Restore the database ${name}`);

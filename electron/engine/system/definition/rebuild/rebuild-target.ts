@@ -62,7 +62,7 @@ export function forEachInput(count: number, lines: readonly string[]): string[] 
 }
 
 /** Where an operator without Blackstart finds the files of the selected snapshot. */
-export const snapshotFolder = ({ system }: RebuildSite): string =>
+const snapshotFolder = ({ system }: RebuildSite): string =>
   `{{data_dir}}/snapshots/systems/${system.system}/{{snapshot_id}}`;
 
 export const decryptCommand = (site: RebuildSite, file: string): string =>
