@@ -1,6 +1,7 @@
 /** Pushes the images of a snapshot, and names them for the new cluster. */
 import { join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import { imagesOf, type Snapshot, type SnapshotImage } from '../../../../contract/snapshot.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
@@ -24,8 +25,12 @@ export const NO_TOOL_IMAGE = {
   fix: 'Add an image such as busybox to snapshot.images in the system file, and refresh the snapshot.',
 };
 
-export const hasClaims = ({ places = {} }: Pick<SystemFile, 'places'>): boolean =>
-  Object.values(places).some((place) => typeof place === 'object' && 'volume' in place);
+export const listClaims = ({ places = {} }: Pick<SystemFile, 'places'>): string[] =>
+  Object.values(places).flatMap((place) =>
+    typeof place === 'object' && 'volume' in place ? (place.name ?? place.volume) : [],
+  );
+
+export const hasClaims = (system: Pick<SystemFile, 'places'>): boolean => listClaims(system).length > 0;
 
 export const findClaimImage = (store: SnapshotStore, snapshot: Snapshot): Promise<SnapshotImage | null> =>
   findToolImage(store.images, snapshot, CLAIM_PROGRAMS);
@@ -72,7 +77,7 @@ export const pushImages: RebuildTask = async (context) => {
     const error = await push(context, registry, image, targets);
     if (error !== null)
       return {
-        problem: `${imageLabel(image)} could not be pushed. ${error} If the registry denies it, run: skopeo login ${registry.host}`,
+        problem: `${imageLabel(image)} could not be pushed. ${error} If the registry denies it, run: skopeo login ${shellWord(registry.host)}`,
       };
   }
   return {

@@ -1,11 +1,12 @@
 /** Reads a Compose project from a copy of its files. The user's own environment plays no part. */
 import { basename, dirname, join, posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../../contract/wording.ts';
-import { parseEnvFile } from '../../../base/files/read-settings.ts';
 import { settingsOf } from '../../compose/compose-model.ts';
 import { readDeploymentFile, tryReadDeploymentFile } from '../../../base/files/foreign-yaml.ts';
+import { readProjectVariables } from '../../compose/env-files.ts';
 import { variablesIn } from '../../compose/variables.ts';
 import { withOverride } from '../../cover/read-deployment.ts';
 import { isSecretVariable } from '../../cover/recognise.ts';
@@ -37,7 +38,7 @@ export async function openLocalProject({ file, folder }: LocalCopy, settings: Co
   const hostFiles = localFiles({ here: dirname(file), there: folder, include: settings.include ?? [] });
   const config = new ConfigFiles(hostFiles);
   const settingsText = tryReadDeploymentFile(join(dirname(file), '.env')) ?? '';
-  const listed = (parseEnvFile(Buffer.from(settingsText)).get('COMPOSE_FILE') ?? '')
+  const listed = (readProjectVariables(Buffer.from(settingsText)).get('COMPOSE_FILE') ?? '')
     .split(':')
     .map((one) => posix.resolve(folder, one));
   const beside = [...new Set(withOverride(file))].map((one) => `${folder}/${basename(one)}`);
@@ -84,8 +85,8 @@ function missingImage(
 ): SnapshotGap[] {
   if (image !== null) return [];
   const command = isBuilt(model.services.get(name) ?? [])
-    ? `${engine} compose build ${name}`
-    : `${engine} pull ${imageName}`;
+    ? `${engine} compose build ${shellWord(name)}`
+    : `${engine} pull ${shellWord(imageName)}`;
   return [
     gap(
       'images',
