@@ -1,8 +1,8 @@
 /** Finds the storage that a path is on. It never reads a network file system, because a dead server would block it. */
-import { lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
+import { lstatSync, opendirSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, parse, posix, resolve, sep } from 'node:path';
-import { attempt } from '../platform/attempt.ts';
+import { attempt, errorCode } from '../platform/attempt.ts';
 
 export interface Mount {
   point: string;
@@ -21,6 +21,7 @@ const INDIRECT_TYPES = /^(?:fuse(?:\..*)?|autofs|9p|virtiofs|vboxsf|ceph|afs|lus
 /** Matches //HOST/SHARE, \\HOST\SHARE and [USER@]HOST:PATH. */
 const SERVER = /^(?:[/\\]{2}([^/\\]+)|(?:[^@/]+@)?(\[[^\]]+\]|[^:/]+):)/u;
 const PARTITION = /^(\/dev\/(?:nvme\d+n\d+|mmcblk\d+|(?:sd|vd|xvd)[a-z]+))p?\d*$/u;
+const GLOB = /[*?[{]/u;
 const MOST_LINKS = 40;
 
 /** Parses /proc/self/mountinfo. */
@@ -55,14 +56,14 @@ function diskOf({ type, source, device }: Mount): string {
 
 /**
  * Follows symbolic links, and replaces each glob with its last match. It stops at a remote mount.
- * @returns Null if nothing is there. The empty mount point of an unmounted share is not a place on this laptop.
+ * @returns Null if a glob has no match.
  */
-function findRealPath(pattern: string, mounts: readonly Mount[], links = 0): string | null {
+function followPath(pattern: string, mounts: readonly Mount[], links = 0): string | null {
   const { root } = parse(pattern);
   const names = pattern.slice(root.length).split(sep).filter(Boolean);
   let path = root;
   for (const [index, name] of names.entries()) {
-    const entries = /[*?[{]/u.test(name) ? readdirSync(path).sort() : [name];
+    const entries = GLOB.test(name) ? readdirSync(path).sort() : [name];
     const match = entries.findLast((entry) => entry === name || posix.matchesGlob(entry, name));
     if (match === undefined) return null;
     path = join(path, match);
@@ -70,10 +71,58 @@ function findRealPath(pattern: string, mounts: readonly Mount[], links = 0): str
     if (isRemote(mountOf(path, mounts))) return join(path, ...rest);
     if (lstatSync(path).isSymbolicLink())
       return links < MOST_LINKS
-        ? findRealPath(resolve(dirname(path), readlinkSync(path), ...rest), mounts, links + 1)
+        ? followPath(resolve(dirname(path), readlinkSync(path), ...rest), mounts, links + 1)
         : null;
   }
-  return lstatSync(path).isDirectory() && readdirSync(path).length === 0 ? null : path;
+  return path;
+}
+
+function isEmptyFolder(path: string): boolean {
+  if (!lstatSync(path).isDirectory()) return false;
+  const folder = opendirSync(path);
+  try {
+    return folder.readSync() === null;
+  } finally {
+    folder.closeSync();
+  }
+}
+
+/** Returns null if nothing is there. The empty mount point of an unmounted share is not a place on this laptop. */
+function findRealPath(pattern: string, mounts: readonly Mount[]): string | null {
+  const path = followPath(pattern, mounts);
+  if (path === null || isRemote(mountOf(path, mounts))) return path;
+  return isEmptyFolder(path) ? null : path;
+}
+
+/** `empty` is also what the mount point of an unmounted drive or share looks like. */
+export interface Absence {
+  kind: 'missing' | 'empty' | 'no-match';
+  path: string;
+}
+
+/**
+ * Returns null if something may be at the path. Only the first glob is matched, and a remote mount is not read.
+ * @param pattern An absolute path, which may contain globs.
+ */
+export function findAbsence(pattern: string, mounts: readonly Mount[]): Absence | null {
+  if (pattern.startsWith('\\\\')) return null;
+  let path = parse(pattern).root;
+  try {
+    for (const name of pattern.slice(path.length).split(sep).filter(Boolean)) {
+      if (GLOB.test(name)) {
+        const matches = (entry: string): boolean => entry === name || posix.matchesGlob(entry, name);
+        return readdirSync(path).some(matches) ? null : { kind: 'no-match', path: pattern };
+      }
+      path = join(path, name);
+      const real = followPath(path, mounts);
+      if (real === null || isRemote(mountOf(real, mounts))) return null;
+      // A folder may allow access to its entries without allowing them to be listed.
+      if (attempt(() => isEmptyFolder(real)) === true) return { kind: 'empty', path };
+    }
+    return null;
+  } catch (thrown) {
+    return errorCode(thrown) === 'ENOENT' ? { kind: 'missing', path } : null;
+  }
 }
 
 function serverOf(address: string): Storage | null {

@@ -4,6 +4,7 @@ import type { PlanChange, PlanStatus } from '../../../contract/recovery-plan.ts'
 import { capitalize, DAY_MS, joinWithAnd } from '../../../contract/wording.ts';
 import type { PlanContent, PlannedSystem } from './plan-content.ts';
 import type { PlanDigests, PrintedPlan } from './printed-plan.ts';
+import { isUnlocated } from './plan-backups.ts';
 
 const VALID_DAYS = 365;
 
@@ -51,6 +52,24 @@ export function digestPlan({ systems, keys, kit, fingerprint }: PlanContent): Pl
   };
   const id = digest(all).toUpperCase();
   return { id: `${id.slice(0, 4)}-${id.slice(4, 8)}`, ...all };
+}
+
+/**
+ * The steps depend on whether a backup is on this laptop, which cannot be told while its folder is missing. The printed
+ * steps then stay current if they fit either answer.
+ */
+export function digestAsPrinted(printed: PlanDigests, read: (isMissingOnLaptop?: boolean) => PlanContent): PlanDigests {
+  const content = read();
+  const current = digestPlan(content);
+  const addresses = content.systems.flatMap(({ backups }) => backups).flatMap((backup) => backup.addresses);
+  if (current.id === printed.id || !addresses.some((one) => isUnlocated(one, content.laptop))) return current;
+  const fitting = [true, false]
+    .flatMap((answer) => digestPlan(read(answer)).systems)
+    .filter(({ system, digests }) =>
+      printed.systems.some((was) => was.system === system && was.digests['steps'] === digests['steps']),
+    );
+  const systems = current.systems.map((one) => fitting.find(({ system }) => system === one.system) ?? one);
+  return { ...current, systems };
 }
 
 function listChanges(printed: PlanDigests, current: PlanDigests): PlanChange[] {

@@ -1,9 +1,7 @@
 /** Finds where a system's backups are stored, in terms that still help without the laptop. */
-import type { Param } from '../../../contract/front-matter.ts';
-import type { Runbook } from '../../../contract/runbook.ts';
 import { findStorage, type Mount } from '../../base/files/mount-table.ts';
 import { checkIdOfBackup } from '../../system/definition/backups.ts';
-import { type FilledRunbook, fillRunbook } from '../../system/status/filled-runbook.ts';
+import { type FilledRunbook, isUrl } from '../../system/status/filled-runbook.ts';
 import { isInFolders, withoutCredentials } from './safe-text.ts';
 
 export interface BackupAddress {
@@ -20,19 +18,6 @@ export interface PlannedBackup {
   /** The name of the secret that decrypts it. */
   secret: string | null;
 }
-
-/** A parameter that selects the latest file stands for its pattern, so that a newer backup changes nothing. */
-export function fillLastingValues(runbook: Runbook, dataDir: string): FilledRunbook {
-  const params = Object.entries(runbook.front.params ?? {}).map(([name, param]): [string, Param] => [
-    name,
-    'glob' in param && param.glob !== undefined ? { type: 'string', default: param.glob } : param,
-  ]);
-  const front = { ...runbook.front, params: Object.fromEntries(params) };
-  return { ...fillRunbook({ ...runbook, front }, dataDir), runbook };
-}
-
-/** A single letter before the colon is a Windows drive. */
-const isUrl = (at: string): boolean => /^(?:[a-z][a-z\d]+:|[^@/:]+@[^/]+:)/iu.test(at);
 
 function addressOf({ fill, pathOf }: FilledRunbook, written: string, endpoint = '', region = ''): BackupAddress {
   const known = (text: string): string => (fill(text).includes('{{') ? '' : withoutCredentials(fill(text)));
@@ -66,14 +51,22 @@ export function listPlannedBackups(runbooks: readonly FilledRunbook[]): PlannedB
 export interface LaptopStorage {
   mounts: readonly Mount[];
   folders: readonly string[];
+  /** Replaces the guess for a path that is missing now. */
+  isMissingOnLaptop?: boolean | undefined;
 }
 
 /** A path that is missing now may be an unmounted share, unless it is in one of the laptop's own folders. */
-export function isOnLaptop({ at }: Pick<BackupAddress, 'at'>, { mounts, folders }: LaptopStorage): boolean {
+export function isOnLaptop(
+  { at }: Pick<BackupAddress, 'at'>,
+  { mounts, folders, isMissingOnLaptop }: LaptopStorage,
+): boolean {
   if (at === null || isUrl(at)) return false;
   const storage = findStorage(at, mounts);
-  return storage === null ? isInFolders(at, folders) : storage.kind === 'laptop';
+  return storage === null ? (isMissingOnLaptop ?? isInFolders(at, folders)) : storage.kind === 'laptop';
 }
+
+export const isUnlocated = ({ at }: BackupAddress, { mounts }: LaptopStorage): boolean =>
+  at !== null && !isUrl(at) && findStorage(at, mounts) === null;
 
 export function describeAddress(address: BackupAddress, laptop: LaptopStorage): string {
   const { at, endpoint, region } = address;

@@ -14,20 +14,14 @@ import { readWhereabouts } from '../../record/credentials/whereabouts.ts';
 import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { siteOfSystem } from '../../system/definition/site-of.ts';
-import type { FilledRunbook } from '../../system/status/filled-runbook.ts';
+import { type FilledRunbook, fillLastingValues } from '../../system/status/filled-runbook.ts';
 import { readEscrowedKeys } from '../../system/status/read-escrowed-keys.ts';
 import { listRecoveryNeeds, type Need } from '../../system/status/recovery-needs.ts';
 import type { StepSources } from '../../system/stock-steps/system-steps.ts';
 import { readSuspicions, type SuspicionSources } from '../data-folder/read-suspicions.ts';
 import { readDeviceVkey } from '../data-folder/trusted-keys.ts';
 import { type PrintedSteps, readPrintedSteps } from './cached-steps.ts';
-import {
-  fillLastingValues,
-  isOnLaptop,
-  type LaptopStorage,
-  listPlannedBackups,
-  type PlannedBackup,
-} from './plan-backups.ts';
+import { isOnLaptop, type LaptopStorage, listPlannedBackups, type PlannedBackup } from './plan-backups.ts';
 import { listPlannedAudiences, type PlannedAudience } from './plan-contacts.ts';
 import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
 import { type KitReference, readKitReference } from './plan-kit.ts';
@@ -153,7 +147,7 @@ function inRecoveryOrder(systems: readonly PlannedSystem[]): PlannedSystem[] {
 export const listPlannedRunbooks = ({ library }: Pick<PlanSources, 'library'>): Runbook[] =>
   ownRunbooksIn(library.list()).sort((a, b) => compareCodeUnits(a.front.id, b.front.id));
 
-export function readPlanContent(folder: PlanSources, now: number): PlanContent {
+export function readPlanContent(folder: PlanSources, now: number, isMissingOnLaptop?: boolean): PlanContent {
   const { dataDir, journal } = folder;
   const runbooks = listPlannedRunbooks(folder);
   const filled = runbooks.map((runbook) => fillLastingValues(runbook, dataDir));
@@ -165,7 +159,7 @@ export function readPlanContent(folder: PlanSources, now: number): PlanContent {
     keptOf: readWhereabouts(journal),
   });
   const suspicions = readSuspicions(folder);
-  const laptop = { mounts: readMountTable(), folders: listLaptopFolders(dataDir, runbooks) };
+  const laptop = { mounts: readMountTable(), folders: listLaptopFolders(dataDir, runbooks), isMissingOnLaptop };
   const isLost = (at: string): boolean => isAbsolute(at) && isOnLaptop({ at }, laptop);
   const systems = [...Map.groupBy(filled, ({ runbook }) => runbook.front.system)].map(([id, own]) =>
     planSystem(

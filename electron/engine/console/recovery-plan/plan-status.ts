@@ -9,9 +9,10 @@ export async function readPlanStatus(folder: PlanSources, now: number): Promise<
     const summary = 'The recovery plan has not been printed.';
     return { state: 'never-printed', printed_at: null, id: null, summary, changes: [] };
   }
-  const [{ readPlanContent }, { comparePlans, digestPlan }] = await Promise.all([
+  const [{ readPlanContent }, { comparePlans, digestAsPrinted }] = await Promise.all([
     import('./plan-content.ts'),
     import('./compare-plans.ts'),
   ]);
-  return comparePlans(printed, digestPlan(readPlanContent(folder, now)), now);
+  const current = digestAsPrinted(printed, (isMissingOnLaptop) => readPlanContent(folder, now, isMissingOnLaptop));
+  return comparePlans(printed, current, now);
 }

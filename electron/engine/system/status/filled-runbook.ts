@@ -4,6 +4,7 @@ import { dirname, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
+import type { Param } from '../../../contract/front-matter.ts';
 
 export interface FilledRunbook {
   runbook: Runbook;
@@ -23,3 +24,16 @@ export function fillRunbook(runbook: Runbook, dataDir: string): FilledRunbook {
     pathOf: (file) => (file.startsWith('~/') ? resolve(homedir(), file.slice(2)) : resolve(builtIns.runbook_dir, file)),
   };
 }
+
+/** A parameter that selects the latest file stands for its pattern, so that a newer backup changes nothing. */
+export function fillLastingValues(runbook: Runbook, dataDir: string): FilledRunbook {
+  const params = Object.entries(runbook.front.params ?? {}).map(([name, param]): [string, Param] => [
+    name,
+    'glob' in param && param.glob !== undefined ? { type: 'string', default: param.glob } : param,
+  ]);
+  const front = { ...runbook.front, params: Object.fromEntries(params) };
+  return { ...fillRunbook({ ...runbook, front }, dataDir), runbook };
+}
+
+/** A single letter before the colon is a Windows drive. */
+export const isUrl = (at: string): boolean => /^(?:[a-z][a-z\d]+:|[^@/:]+@[^/]+:)/iu.test(at);

@@ -22,6 +22,8 @@ export interface BackupTests {
         code: 'failed' | 'optional-failed' | 'unverified' | 'not-restored' | 'suspect' | 'after-attack';
       })
     | null;
+  /** The backups that are not at their location now. */
+  missing?: readonly PrerequisiteResult[];
   ransomware?: RansomwareAlarm;
   /** Why its current backups are suspect. */
   suspicion?: Suspicion;
@@ -65,6 +67,12 @@ export function judgeBackupTests(
     ...figures,
     problem: outdated.length > 0 ? judgeAfterAttack(problem, others) : withSuspicion(problem, suspicion),
   };
+}
+
+/** The age of a verified backup says nothing about the data loss once that backup is gone. */
+export function withMissingBackups(tests: BackupTests, missing: readonly PrerequisiteResult[]): BackupTests {
+  const isGone = missing.some(({ state }) => state === 'failed');
+  return isGone ? { ...tests, missing, lostSeconds: null, latest: '' } : { ...tests, missing };
 }
 
 function withSuspicion(problem: BackupTests['problem'], suspicion: Suspicion | undefined): BackupTests['problem'] {

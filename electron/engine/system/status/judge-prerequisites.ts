@@ -36,10 +36,10 @@ export function judgePrerequisites(facts: PrerequisiteFacts): Prerequisites {
 
 function judgeOne(prerequisite: Prerequisite, { checks, backups, notNeeded }: PrerequisiteFacts): PrerequisiteResult {
   const own = checks.filter((check) => prerequisiteOf(check) === prerequisite);
-  const { problem, ransomware, suspicion, latest } = backups;
+  const { problem, ransomware, suspicion, latest, missing = [] } = backups;
   const ofTests =
     prerequisite === 'backups' && problem !== null ? [{ state: problem.state, summary: problem.summary }] : [];
-  const ofChecks = own.map(judgeCheck);
+  const ofChecks = [...(prerequisite === 'backups' ? missing : []), ...own.map(judgeCheck)];
   // A check names the cause, so it comes first among equals. Only an alert about ransomware is more important.
   const isOfAttack = (ransomware ?? suspicion) !== undefined || problem?.code === 'after-attack';
   const found = isOfAttack ? [...ofTests, ...ofChecks] : [...ofChecks, ...ofTests];

@@ -9,11 +9,14 @@ import { readWhereabouts } from '../../record/credentials/whereabouts.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { SnapshotCatalog } from '../snapshot/catalog.ts';
 import { type EscrowedKey, hasEnoughShares } from './escrow-facts.ts';
-import { fillRunbook } from './filled-runbook.ts';
+import { fillRunbook, fillLastingValues } from './filled-runbook.ts';
 import { findSinglePoints } from './find-single-points.ts';
 import { type NightlyRehearsal, readMissedRehearsals, readNightlyRehearsals } from './rehearsals.ts';
 import type { KitStatus } from '../../../contract/kit.ts';
 import { readImportedKit, readSecretsInKits } from '../../console/data-folder/kit-status.ts';
+import { judgeMissingBackups } from './missing-backups.ts';
+import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
+import type { SystemBackup } from '../../recovery/copies/backup-series.ts';
 
 export interface SnapshotFacts {
   latest: string | null;
@@ -28,6 +31,7 @@ export interface LaptopFacts {
   nightlyRehearsals(system: string): NightlyRehearsal[];
   /** @param runbooks The runbooks of one system. */
   singlePoints(runbooks: readonly Runbook[]): SinglePoint[];
+  missingBackups(backups: readonly SystemBackup[], runbooks: readonly Runbook[]): PrerequisiteResult[];
   kitKey?: HomeView['setup']['kit_key'];
   /** The systems of an imported kit that has not been opened yet. */
   lockedSystems?: readonly string[];
@@ -72,6 +76,12 @@ export function readLaptopFacts(
       };
     },
     nightlyRehearsals: (system) => rehearsals.filter((one) => one.system === system),
+    missingBackups: (backups, runbooks) =>
+      judgeMissingBackups(
+        backups,
+        runbooks.map((runbook) => fillLastingValues(runbook, dataDir)),
+        known.mounts,
+      ),
     singlePoints: (runbooks) =>
       findSinglePoints(
         runbooks.map((runbook) => fillRunbook(runbook, dataDir)),

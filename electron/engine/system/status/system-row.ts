@@ -15,7 +15,7 @@ import type { ProofMark } from '../../recovery/copies/proof-marks.ts';
 import { listSystemBackups } from '../../recovery/copies/backup-series.ts';
 import type { Suspicions } from '../../recovery/copies/spread-suspicion.ts';
 import { findDowntime } from './downtime.ts';
-import { type BackupTests, judgeBackupTests } from './judge-backup-tests.ts';
+import { type BackupTests, judgeBackupTests, withMissingBackups } from './judge-backup-tests.ts';
 import { judgeSystem } from './judge-system.ts';
 import { sandboxOf } from '../plan/sandbox-target.ts';
 import type { LaptopFacts } from './read-laptop-facts.ts';
@@ -74,10 +74,12 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
   const measured = chooseRecoveryTime(runs, settings === undefined ? [] : attempts);
   const time = measured === null ? null : { ...measured, rto_s: objectives.rto_s };
   const down = findDowntime(system, incidents, now);
-  const backups = judgeBackupTests(listSystemBackups(runbooks, marks), objectives.rpo_s, down?.since ?? null, now, {
+  const series = listSystemBackups(runbooks, marks);
+  const tests = judgeBackupTests(series, objectives.rpo_s, down?.since ?? null, now, {
     system,
     suspicions: facts.suspicions?.get(system) ?? [],
   });
+  const backups = withMissingBackups(tests, facts.missingBackups(series, runbooks));
   const judged = judgeSystem({
     ...{ system, state, why, backups, attempts, down, now },
     checks: distinctChecks(reports),

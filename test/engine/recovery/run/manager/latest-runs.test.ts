@@ -38,6 +38,7 @@ describe('the latest runs', () => {
         snapshotOf: () => ({ latest: null, isBehind: false }),
         nightlyRehearsals: () => [],
         singlePoints: () => [],
+        missingBackups: () => [],
         runbooks,
         runs,
         drills: listDueDrills(runbooks, runs, NOW),
