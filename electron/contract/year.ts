@@ -9,7 +9,10 @@ export type TestKind = z.infer<typeof TestKind>;
 export const RecordedTest = z.object({
   kind: TestKind,
   system: z.string(),
-  /** The systems that a scenario covered, or that share a backup. `system` then lists all of them. */
+  /**
+   * The systems that a scenario covered, or that share a backup. `system` then lists all of them. Empty if the test
+   * belongs to no system.
+   */
   systems: z.array(z.string()).optional(),
   /** The backup, runbook or key that was tested. Only a later test of the same subject resolves a failure. */
   subject: z.string(),
@@ -23,6 +26,8 @@ export const RecordedTest = z.object({
   /** The ID of the run or restore test, which has a report of its own. */
   run: z.string().optional(),
   restore_test: z.string().optional(),
+  /** The audit log entry with the result of a backup check. */
+  check_entry: z.int().optional(),
   /** Set for the backup check of a runbook, which the nightly run repeats. */
   is_check: z.literal(true).optional(),
   not_counted: z

@@ -8,6 +8,7 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { Evidence, EvidenceReport } from './evidence.ts';
 import type { Included } from './index-page.ts';
 import type { PackFiles } from './pack-files.ts';
+import { backupCheckPaper } from './backup-check-page.ts';
 
 const LOST = { reason: 'Its stored copy in the audit log is missing or corrupt.' };
 
@@ -23,6 +24,10 @@ export function createReportAdder(
     switch (report.kind) {
       case 'restore-test':
         return sign(proofPaper({ library }, report.proof));
+      case 'backup-check': {
+        const paper = backupCheckPaper(folder.journal, report.test, report.entry);
+        return paper === null ? LOST : sign(paper);
+      }
       case 'incident':
         return sign(unstartedIncidentPaper(reports.summaryOfIncident(report.id)));
       case 'verification':

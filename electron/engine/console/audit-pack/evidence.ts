@@ -15,6 +15,7 @@ export const SECTION_OF_TEST: Readonly<Record<TestKind, Section>> = {
 
 export type EvidenceReport =
   | { kind: 'restore-test'; proof: BackupProof }
+  | { kind: 'backup-check'; test: RecordedTest; entry: number }
   | { kind: 'run'; id: string; revision?: number }
   | { kind: 'incident'; id: string }
   | { kind: 'verification'; id: string }

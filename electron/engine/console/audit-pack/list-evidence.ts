@@ -10,7 +10,7 @@ import type { YearSources } from '../year/year-sources.ts';
 import { SECTION_OF_TEST, type Evidence } from './evidence.ts';
 
 const NO_RESULT = 'The audit log has no result: the test was interrupted, or its stored result is missing or corrupt.';
-const NO_REPORT = 'The audit log has the result of a backup check, but Blackstart writes no report for it.';
+const NOT_RUN = 'The nightly run could not start this test.';
 
 /** Returns the evidence, oldest first. */
 export function listEvidence(sources: YearSources, summary: YearReport): Evidence[] {
@@ -32,8 +32,11 @@ function ofTest(test: RecordedTest, proof: BackupProof | undefined): Evidence {
   if (test.not_counted === 'entered in a runbook')
     return { ...row, report: { kind: 'none', reason: 'Blackstart did not run this test.' } };
   if (proof === undefined) {
-    const reason = test.restore_test === undefined ? NO_REPORT : NO_RESULT;
-    return { ...row, series: `${test.system} ${test.subject}`, report: { kind: 'none', reason } };
+    const { check_entry: entry } = test;
+    const reason = test.restore_test === undefined ? NOT_RUN : NO_RESULT;
+    const report: Evidence['report'] =
+      entry === undefined ? { kind: 'none', reason } : { kind: 'backup-check', test, entry };
+    return { ...row, series: `${test.system} ${test.subject}`, report };
   }
   const series = proof.choice.by === 'auditor' ? {} : { series: `${test.system} ${proof.backup.pattern}` };
   return { ...row, ...series, report: { kind: 'restore-test', proof } };

@@ -12,6 +12,7 @@ import { CheckRecorded } from '../../proof/readiness/recorded-checks.ts';
 import { readUntestedNights } from '../nightly/untested-nights.ts';
 import { AUTOMATED } from './testers.ts';
 import { isOfManual, type YearSources } from './year-sources.ts';
+import { createOwnerFinder } from './backup-owners.ts';
 
 const ProofStarted = z.object({
   id: z.string(),
@@ -90,6 +91,7 @@ export function listRestoreTests(sources: YearSources): RecordedTest[] {
     ...judge(one.outcome, factsOf(one.evidence).level, one.evidence),
     detail: one.summary,
     reference: `entry ${one.seq}`,
+    check_entry: one.seq,
     ...(isExampleCheck(one, sources) ? { not_counted: 'example' } : {}),
   }));
   const untested = readUntestedNights(journal).map(({ runbook, check, reason, at, seq }): RecordedTest => ({
@@ -100,7 +102,11 @@ export function listRestoreTests(sources: YearSources): RecordedTest[] {
     reference: `entry ${seq}`,
     not_counted: null,
   }));
-  const proven = starts.map((one) => ofProof(one, runbooksOf.get(one.at) ?? [], repeated.has(one), sources));
+  const findOwners = createOwnerFinder(sources, checks);
+  const proven = starts.map((one) => {
+    const owners = one.proof === undefined || one.runbook !== null ? [] : findOwners(one.proof);
+    return ofProof(one, [...(runbooksOf.get(one.at) ?? []), ...owners], repeated.has(one), sources);
+  });
   return [...proven, ...checked, ...untested];
 }
 
@@ -128,10 +134,12 @@ function ofProof(
   const chosenBy = proof?.choice.by ?? 'newest';
   const systems = [...new Set(runbooks.flatMap((runbook) => systemOf(sources, runbook) ?? []))].sort();
   const isExample = systems.length === 0 && runbooks.some((runbook) => sources.exampleIds.has(runbook));
+  // A backup only stands in for a system on a laptop that has none.
+  const isOfNoSystem = runbooks.length === 0 && sources.own.length > 0;
   return {
     kind: 'restore',
     system: systems.join(', ') || name,
-    ...(systems.length > 1 ? { systems } : {}),
+    ...(systems.length > 1 || isOfNoSystem ? { systems } : {}),
     subject: chosenBy === 'newest' ? at : `${at} ${copy}`,
     title: `${isRead(proof?.evidence) ? 'Read' : 'Restore'} of ${copy}${chosenBy === 'auditor' ? ', selected by the auditor' : ''}`,
     at: wall,
