@@ -11,6 +11,7 @@ import {
   SHARE_LINE_DIGITS,
   typedDigits,
   typedSheetText,
+  nameTypedEntry,
 } from '../contract/sheet-lines.ts';
 import { isPictureFile, readPicture } from '../engine/escrow/sheet/read-picture.ts';
 import { askLine } from './ask-line.ts';
@@ -41,7 +42,7 @@ async function typeLine(io: ProcessContext, label: string, note = '', first?: st
 
 /**
  * Returns null if the user cancels.
- * @param number the sheet number, or null for a sealed copy
+ * @param number the expected sheet number, if any
  */
 export async function typeSheet(
   session: Session,
@@ -66,14 +67,14 @@ export async function typeSheets(
   layout: SheetLayout,
   wanted: number,
 ): Promise<{ label: string; bytes: Uint8Array }[]> {
-  const sheets = new Map<number, Uint8Array>();
-  while (sheets.size < wanted) {
-    const answer = await askLine(session, `Sheet number (${sheets.size} of ${wanted} entered; Enter to stop): `);
-    if (answer === '') break;
-    const bytes = /^[1-9]\d{0,2}$/u.test(answer) ? await typeSheet(session, layout, Number(answer)) : null;
-    if (bytes !== null) sheets.set(Number(answer), bytes);
+  const sheets: { label: string; bytes: Uint8Array }[] = [];
+  while (sheets.length < wanted) {
+    session.terminal.progress(`Next sheet, in any order (${sheets.length} of ${wanted} entered).`);
+    const bytes = await typeSheet(session, layout, null);
+    if (bytes === null) break;
+    sheets.push({ label: nameTypedEntry(sheets.length + 1), bytes });
   }
-  return [...sheets].map(([number, bytes]) => ({ label: `sheet ${number}`, bytes }));
+  return sheets;
 }
 
 export async function typeShareOrSheet(io: ProcessContext): Promise<Uint8Array> {

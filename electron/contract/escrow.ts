@@ -81,7 +81,7 @@ export type ShareFault = z.infer<typeof ShareFault>;
 export const ShareVerdict = z.object({
   /** Index in the input list. */
   index: z.int(),
-  x: z.int().nullable(), // null if unreadable
+  x: z.int().nullable(), // null if unreadable, or a share sheet that matches no public hash
   /** Display name, such as "share 3" or "group 2, share 1". Null if the share is unreadable. */
   slot: z.string().nullable(),
   fault: ShareFault.nullable(),

@@ -32,9 +32,13 @@ export function lineLabels({ share_lines: share, key_lines: key }: SheetLayout):
   return [...labels('', share), ...labels(share === 0 ? 'K' : 'W', key)];
 }
 
+/** A typed sheet is not named after a number or a custodian, because only its hash shows whose it is. */
+export const TYPED_SHEET = 'typed sheet';
+export const nameTypedEntry = (position: number): string => `entry ${position}`;
+
 /**
  * Converts typed lines to the text format that the engine parses.
- * @param number null for a sealed copy
+ * @param number the expected sheet number, if any
  */
 export function typedSheetText(
   number: number | null,

@@ -18,6 +18,7 @@ import { typeSheet } from '../type-sheet.ts';
 import type { ShareScheme } from '../../contract/escrow.ts';
 import { joinPages } from '../../engine/escrow/sheet/join-pages.ts';
 import { readShareFiles } from '../../engine/escrow/register/escrow-access.ts';
+import { TYPED_SHEET } from '../../contract/sheet-lines.ts';
 
 interface ReadBackOptions {
   key: string;
@@ -189,7 +190,7 @@ export async function askForSheet(
       });
     }
     const bytes = await type();
-    if (bytes !== null) return { label: name, bytes };
+    if (bytes !== null) return { label: TYPED_SHEET, bytes };
   }
 }
 

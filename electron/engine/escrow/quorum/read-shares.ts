@@ -61,10 +61,16 @@ export function parseShares<S extends Share>(
     if (commitment.scheme === name) byNumber.set(commitment.x, [...(byNumber.get(commitment.x) ?? []), at]);
   });
   const newest = Math.max(0, ...commitments.map((commitment) => commitment.generation ?? 0));
-  return parsed.map((readings, index) => {
+  const judge = (bytes: Buffer, index: number): ParsedShare<S> => {
+    const readings = parsed[index] ?? [];
+    const ofSheet = [...byNumber.keys()].flatMap((x) => scheme.parseAs?.(bytes, x) ?? []);
+    if (ofSheet.length > 0)
+      return identifySheet(index, isShareFault(readings) ? undefined : readings[0], ofSheet, commitments, byNumber);
     if (isShareFault(readings)) return withFault(index, readings);
-    const entry =
-      commitments.length > 0 ? judged(index, readings, commitments, byNumber) : unjudged(index, readings, length);
+    return commitments.length > 0 ? judged(index, readings, commitments, byNumber) : unjudged(index, readings, length);
+  };
+  return given.map((bytes, index) => {
+    const entry = judge(bytes, index);
     const generation =
       entry.verdict.matched === null ? newest : (commitments[entry.verdict.matched]?.generation ?? newest);
     if (generation === newest) return entry;
@@ -92,6 +98,24 @@ function unjudged<S extends Share>(index: number, readings: readonly S[], length
   return share === undefined
     ? withFault(index, shareFault('structure', 'it is unreadable'))
     : entryOf(index, share, 'unchecked', null);
+}
+
+/**
+ * Finds a sheet's number from the commitments. A sheet that matches none gets no number, so that nobody is blamed.
+ * @param stated the sheet with the number that was typed, which is tried first because a commitment can be slow
+ */
+function identifySheet<S extends Share>(
+  index: number,
+  stated: S | undefined,
+  candidates: readonly S[],
+  commitments: readonly ShareCommitment[],
+  byNumber: ReadonlyMap<number, readonly number[]>,
+): ParsedShare<S> {
+  const ordered = candidates.toSorted((a, b) => Number(b.x === stated?.x) - Number(a.x === stated?.x));
+  const entry = judged(index, ordered, commitments, byNumber);
+  if (entry.verdict.matched !== null) return entry;
+  if (stated !== undefined && !byNumber.has(stated.x)) return entryOf(index, stated, 'not-enrolled', null);
+  return { share: null, verdict: { ...entry.verdict, x: null, slot: null } };
 }
 
 function judged<S extends Share>(

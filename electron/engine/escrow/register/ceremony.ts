@@ -35,6 +35,9 @@ import { examineEnrolledKey, requireVerifiableOffline, toShareSet, wholeKeyResul
 import type { NewEvent } from '../../record/journal/journal.ts';
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 
+/** The results of a share that matches a public hash, so that its number is certain. */
+const IDENTIFIED: ReadonlySet<ShareResult> = new Set(['match', 'superseded', 'destroyed']);
+
 /** Shares are wiped from memory after this much idle time. */
 const IDLE_MS = 60 * 60_000;
 const PHOTO_BYTES = 20 * 1024 * 1024;
@@ -71,6 +74,8 @@ export class Ceremony {
   readonly #inspectNetwork: () => NetworkStatus;
   readonly #network: NetworkStatus;
   readonly #beganAt: string;
+  /** The shares in whose place another custodian's share was entered last. */
+  readonly #mixedUp = new Set<number>();
   readonly #steps = new Map<number, ShareStep>();
   readonly #kept: SecretStore = createSecretStore();
   #passphrase: Uint8Array | null = null;
@@ -172,12 +177,14 @@ export class Ceremony {
       passphrase,
     });
     const [found] = findings.shares;
-    const isOther = found?.result === 'match' && found.x !== x;
+    const isOther = found?.x != null && found.x !== x && IDENTIFIED.has(found.result);
     const result = found === undefined ? 'unreadable' : isOther ? 'no-match' : found.result;
     const detail = isOther
       ? `Expected ${this.#slot(x)} but found ${found.slot ?? 'another share'}.`
       : (found?.detail ?? '');
-    this.#journal(x, 'share', detail, { result });
+    this.#journal(x, 'share', detail, { result: isOther ? 'not-entered' : result });
+    if (isOther) this.#mixedUp.add(x);
+    else this.#mixedUp.delete(x);
     this.#showVerdict(x, step, result, detail);
     if (result === 'match' && this.#request.goal !== 'L1') this.#keep(x, bytes, passphrase);
     else this.#kept.forget(String(x));
@@ -308,7 +315,12 @@ export class Ceremony {
 
   /** Merges the quorum results, if any, with the results of the individual shares. */
   #allFindings(): VerificationFindings {
-    const seen = [...this.#steps].map(([x, step]) => toVerifiedShare(this.#version, this.#whole, x, step));
+    const seen = [...this.#steps].map(([x, step]) =>
+      toVerifiedShare(this.#version, this.#whole, x, this.#mixedUp.has(x) ? { ...step, result: 'not-entered' } : step),
+    );
+    const mixUps = [...this.#mixedUp].map(
+      (x) => `${capitalize(this.#slot(x))} was not verified, because another share was entered in its place`,
+    );
     const given = seen.filter(({ result }) => result !== 'not-entered');
     const found = this.#findings;
     const allMatch = given.length > 0 && given.every(({ result }) => result === 'match');
@@ -330,7 +342,7 @@ export class Ceremony {
       id: this.id,
       ok: base.ok && allMatch,
       shares: seen,
-      deviations: [...base.deviations, ...this.#deviations],
+      deviations: [...base.deviations, ...this.#deviations, ...mixUps],
     };
   }
 

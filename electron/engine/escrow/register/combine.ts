@@ -2,13 +2,14 @@
 import { capitalize } from '../../../contract/wording.ts';
 import { existsSync } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
-import type { EscrowVerdict, ShareScheme } from '../../../contract/escrow.ts';
+import type { EscrowVerdict, ShareScheme, ShareCommitment } from '../../../contract/escrow.ts';
 import { combineToFile, verifyShares } from '../quorum/ask-quorum.ts';
 import type { ShareInput, ShareSet } from '../quorum/quorum.ts';
 import { newEscrowRecordId } from './enroll.ts';
 import { currentGeneration, type RegisteredKey, type KeyVersion } from './register-state.ts';
 import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
 import { knownCommitments, toShareCommitments, toShareSet } from './verify.ts';
+import type { KnownCommitment } from './verified-shares.ts';
 
 export interface CombineRequest {
   scheme: ShareScheme;
@@ -69,7 +70,10 @@ export async function combineKeyToFile(host: EscrowRegisterHost, request: Combin
   try {
     const { verdict, written } = await combineToFile(
       setOf(request, version, found.shares),
-      { keyCommitment: version === null ? null : currentGeneration(version).enrolled.commitment },
+      {
+        keyCommitment: version === null ? null : currentGeneration(version).enrolled.commitment,
+        shareCommitments: found.commitments ?? [],
+      },
       { path: request.out, acceptUnproven: version === null },
       { nodePath: host.nodePath },
     );
@@ -121,6 +125,8 @@ interface Owner {
   key: RegisteredKey | null;
   version: KeyVersion | null;
   shares: readonly ShareInput[];
+  /** Those that the shares match. They give each typed sheet its number. */
+  commitments?: ShareCommitment[];
   leftOut: string[];
 }
 
@@ -175,7 +181,7 @@ function pick(
   request: CombineRequest,
   key: RegisteredKey,
   version: KeyVersion,
-  hits: readonly ({ version: number; generation: number } | undefined)[],
+  hits: readonly (KnownCommitment | undefined)[],
 ): Owner {
   const generations = hits.flatMap((hit) => (hit?.version === version.version ? [hit.generation] : []));
   const best = mostFrequent(generations);
@@ -192,7 +198,8 @@ function pick(
       { hint: `Shares that do not match: ${leftOut.join(', ') || 'none'}. Nothing was written.` },
     );
   }
-  return { key, version, shares, leftOut };
+  const commitments = hits.filter((_, index) => fits[index]).flatMap((hit) => hit?.commitment ?? []);
+  return { key, version, shares, commitments, leftOut };
 }
 
 /** Ties go to the higher number. */

@@ -10,7 +10,7 @@ import { KEY_LINE_DIGITS, SHARE_LINE_DIGITS } from '../../../contract/sheet-line
 import { toSentence } from '../../../contract/wording.ts';
 import type { ShareInput } from '../quorum/quorum.ts';
 import { isShareFault } from '../share/share.ts';
-import { readSheet } from '../sheet/read-sheet.ts';
+import { readUnnumberedSheet } from '../sheet/read-sheet.ts';
 import { inspectNetwork } from './network.ts';
 import { currentGeneration, currentVersion, type ShareGeneration } from './register-state.ts';
 import { type EscrowRegisterHost, requireKey } from './register.ts';
@@ -126,7 +126,7 @@ function requireWholeSheet({ label, bytes }: ShareInput, layout: SheetLayout): B
       hint: 'Type the sheet again, or take a new photo that shows all its QR codes.',
     });
   };
-  const sheet = readSheet(bytes);
+  const sheet = readUnnumberedSheet(bytes);
   if (sheet !== null && isShareFault(sheet)) return refuse(sheet.detail);
   const isSealed = layout.share_lines === 0;
   const lines = Math.ceil((2 * ((isSealed ? sheet?.key : sheet?.wrapped)?.length ?? 0)) / KEY_LINE_DIGITS);

@@ -80,14 +80,26 @@ export function sharesHold(shares: readonly VerifiedShare[]): boolean {
   return shares.every(({ result }) => result === 'match');
 }
 
+/**
+ * Returns false if the result says nothing about the custodian of that number. An intact share was entered twice, or a
+ * printed sheet does not match: its lines and QR code have checksums, so it is probably the sheet of another key.
+ */
+function isAttributable({ fault, commitment }: ShareVerdict, version: KeyVersion): boolean {
+  if (commitment === 'match') return fault?.code !== 'duplicate';
+  return commitment !== 'mismatch' || currentGeneration(version).enrolled.sheets === undefined;
+}
+
 export function verifiedShare(
   { registerState }: EscrowRegisterHost,
   { key }: VerificationRequest,
   version: KeyVersion,
   { known, inputs, verdict }: ShareFindings,
-  { x, slot, fault, commitment, matched }: ShareVerdict,
+  found: ShareVerdict,
   position: number,
 ): VerifiedShare {
+  const { x, slot, fault, commitment, matched } = isAttributable(found, version)
+    ? found
+    : { ...found, x: null, slot: null, matched: null };
   const hit = matched === null ? undefined : known[matched];
   const inThisVersion = hit === undefined || hit.version === version.version;
   const current = currentGeneration(version);
@@ -144,7 +156,9 @@ function detailOf(
     case 'match':
       return 'The share matches the enrolled share.';
     case 'no-match':
-      return 'The share does not match the enrolled share. It was mistyped, was altered, or belongs to another key.';
+      return x === null
+        ? 'The share does not match any sheet of this key. Check the key name on the sheet.'
+        : 'The share does not match the enrolled share. It was mistyped, was altered, or belongs to another key.';
     case 'no-commitment':
       return `Share ${x ?? '?'} was not enrolled for version ${version}, so it cannot be verified.`;
     case 'unreadable':

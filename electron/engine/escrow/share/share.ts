@@ -30,6 +30,11 @@ export interface ShareSchemeReader<S extends Share> {
   /** Returns every interpretation of ambiguous input, most likely first. */
   parse(bytes: Buffer): readonly S[] | ShareFault;
   /**
+   * Reads a typed share sheet as the share with this number, because no checksum covers the number that was typed.
+   * Returns nothing for any other input.
+   */
+  parseAs?(bytes: Buffer, x: number): readonly S[];
+  /**
    * Returns the errors that are only visible across the set (duplicates, different lengths, different splits), by
    * position. Null shares are skipped.
    */

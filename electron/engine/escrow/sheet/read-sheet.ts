@@ -36,8 +36,11 @@ export interface ReadSheet {
   key: Buffer | null;
 }
 
-/** Returns null if the input is not a sheet. This includes a plain ssss share. */
-export function readSheet(bytes: Uint8Array): ReadSheet | ShareFault | null {
+/**
+ * Returns null if the input is not a sheet. This includes a plain ssss share.
+ * @param asNumber replaces the number that was typed with the lines, if any
+ */
+export function readSheet(bytes: Uint8Array, asNumber?: number): ReadSheet | ShareFault | null {
   const text = readTypedText(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), MOST_SHEET_BYTES);
   if (typeof text !== 'string') return null;
   const lines = text.split('\n').map((line) => line.trim());
@@ -52,15 +55,19 @@ export function readSheet(bytes: Uint8Array): ReadSheet | ShareFault | null {
   if (typeof digits !== 'string') return digits;
   if (typeof wrapped !== 'string') return wrapped;
   if (typeof key !== 'string') return key;
-  const [[number], [code = null]] = [numbers, codes];
+  const number = asNumber ?? [...numbers][0];
+  const [code = null] = codes;
   if (digits !== '' && number === undefined)
     return shareFault('structure', 'the sheet number is missing: add it above the lines, for example "Share number 4"');
   return { share: digits === '' ? code : `${number ?? 0}-${digits}`, wrapped: toBytes(wrapped), key: toBytes(key) };
 }
 
-/** Like `readSheet`, but returns null instead of an error. */
-export function trySheet(bytes: Uint8Array): ReadSheet | null {
-  const sheet = readSheet(bytes);
+/** For callers that do not use the share's number, which need not have been typed. */
+export const readUnnumberedSheet = (bytes: Uint8Array): ReturnType<typeof readSheet> => readSheet(bytes, 0);
+
+/** Returns the key or wrapped key on a sheet, or null instead of an error. */
+export function trySheet(bytes: Uint8Array): Omit<ReadSheet, 'share'> | null {
+  const sheet = readUnnumberedSheet(bytes);
   return sheet === null || isShareFault(sheet) ? null : sheet;
 }
 

@@ -27,6 +27,12 @@ export function withSheets(plain: ShareSchemeReader<SsssShare>, given: GivenShee
           : 'the input is a sealed copy of the full key, not a share',
       );
     },
+    parseAs(bytes, x) {
+      const sheet = readSheet(bytes, x);
+      if (sheet === null || isShareFault(sheet) || sheet.share === null) return [];
+      const readings = plain.parse(Buffer.from(sheet.share));
+      return isShareFault(readings) ? [] : readings.filter((share) => share.x === x);
+    },
     async combine(shares, options) {
       const secret = await plain.combine(shares, options);
       return typeof secret === 'string' ? secret : unwrap(secret, given);

@@ -1,6 +1,6 @@
 /** Opens the imported kit with key shares, or with the key itself if it was never printed. */
 import { useState } from 'react';
-import type { KitKey, KitStatus, OpenedKit } from '../../../../electron/contract/kit.ts';
+import type { KitStatus, OpenedKit } from '../../../../electron/contract/kit.ts';
 import { PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { PassphraseField, usePassphrase } from '../../components/Fields.tsx';
@@ -10,15 +10,9 @@ import { Notice } from '../../components/StatusLabels.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { type Quorum, QuorumEntry, useHeldShares } from '../escrow/make/QuorumEntry.tsx';
+import { QuorumEntry, useHeldShares } from '../escrow/make/QuorumEntry.tsx';
 import { FocusedStatus } from './KitProgress.tsx';
 import { OPEN } from './texts.ts';
-
-const quorumOf = ({ scheme, threshold, total, layout }: KitKey): Quorum => ({
-  ...{ scheme, threshold, layout },
-  // The holders of lost sheets are not listed, so the names cannot be matched to numbers.
-  sheets: Array.from({ length: total }, (_, index) => ({ x: index + 1, custodian: null })),
-});
 
 function Opened({ opened, onClose }: { opened: OpenedKit; onClose(): void }) {
   return (
@@ -78,7 +72,7 @@ export function OpenKitDialog({ kit, onClose }: { kit: NonNullable<KitStatus['im
       {key === null ? (
         <PassphraseField label={OPEN.key} {...whole.field} autoFocus />
       ) : (
-        <QuorumEntry quorum={quorumOf(key)} shares={held} />
+        <QuorumEntry quorum={key} shares={held} />
       )}
       <NameField required value={by} onChange={setBy} />
       {store.dialog}

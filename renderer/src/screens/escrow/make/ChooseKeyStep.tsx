@@ -40,9 +40,10 @@ interface Props {
 const backupsHint = (before: Props['before']): string =>
   (before?.sets.length ?? 0) > 0 ? CHOOSE_KEY.knownBackups : CHOOSE_KEY.backups.hint;
 
-const quorumOf = ({ scheme, threshold, sheets, shares }: KeyVersionView): Quorum => ({
-  ...{ scheme, threshold, layout: sheets?.layout ?? null },
-  sheets: shares.map(({ x, custody }) => ({ x, custodian: custody?.custodian ?? null })),
+const quorumOf = ({ scheme, threshold, sheets }: KeyVersionView): Quorum => ({
+  scheme,
+  threshold,
+  layout: sheets?.layout ?? null,
 });
 
 function sourcesFor(as: Props['as'], shares: number): [Source, ...Source[]] {

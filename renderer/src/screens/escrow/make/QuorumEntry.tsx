@@ -4,13 +4,14 @@ import type { EscrowFormat } from '../../../../../electron/contract/escrow.ts';
 import type { SheetLayout } from '../../../../../electron/contract/escrow-sheets.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
-import { PassphraseField, SelectField, usePassphrase } from '../../../components/Fields.tsx';
+import { PassphraseField, usePassphrase } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
 import { useAction } from '../../../engine-context.ts';
 import { readChosenShareFile } from '../ceremony/read-file.ts';
 import { SheetLines, useTypedSheet } from './SheetLines.tsx';
 import { LINES, QUORUM } from './texts.ts';
+import { nameTypedEntry } from '../../../../../electron/contract/sheet-lines.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -19,7 +20,6 @@ export interface Quorum {
   threshold: number;
   /** Null if Blackstart did not print the shares. */
   layout: SheetLayout | null;
-  sheets: readonly { x: number; custodian: string | null }[];
 }
 
 interface HeldShares {
@@ -54,7 +54,7 @@ export function QuorumEntry({ quorum, shares }: { quorum: Quorum; shares: HeldSh
   const read = useAction(async (files: readonly File[]) => {
     for (const file of files) shares.add(file.name, await readChosenShareFile(file, quorum.scheme));
   });
-  const dialog = { quorum, shares, onClose: () => setTyping(false) };
+  const dialog = { shares, onClose: () => setTyping(false) };
   return (
     <>
       <div className="row wrap">
@@ -81,27 +81,16 @@ export function QuorumEntry({ quorum, shares }: { quorum: Quorum; shares: HeldSh
 }
 
 interface DialogProps {
-  quorum: Quorum;
   shares: HeldShares;
   onClose(): void;
 }
 
-function TypeSheetDialog({ quorum, layout, shares, onClose }: DialogProps & { layout: SheetLayout }) {
-  const options = quorum.sheets.map(({ x, custodian }) => ({
-    value: String(x),
-    label: custodian === null ? String(x) : `${x}: ${custodian}`,
-  }));
-  const [number, setNumber] = useState(
-    options.find(({ value }) => !shares.labels.includes(QUORUM.label(value)))?.value ?? '1',
-  );
-  const sheet = useTypedSheet(
-    shares.labels.length === 0 ? layout : { ...layout, key_lines: 0 },
-    layout.share_lines === 0 ? null : Number(number),
-  );
+function TypeSheetDialog({ layout, shares, onClose }: DialogProps & { layout: SheetLayout }) {
+  const sheet = useTypedSheet(shares.labels.length === 0 ? layout : { ...layout, key_lines: 0 }, null);
   const run = (): void => {
     const bytes = sheet.take();
     if (bytes === null) return;
-    shares.add(QUORUM.label(number), bytes);
+    shares.add(nameTypedEntry(shares.labels.length + 1), bytes);
     onClose();
   };
   return (
@@ -113,7 +102,6 @@ function TypeSheetDialog({ quorum, layout, shares, onClose }: DialogProps & { la
       submit={{ run, busy: false, error: null }}
       onClose={onClose}
     >
-      <SelectField label={QUORUM.which} value={number} onChange={setNumber} options={options} />
       <SheetLines sheet={sheet} />
     </FormDialog>
   );
@@ -123,7 +111,7 @@ function TypeSheetDialog({ quorum, layout, shares, onClose }: DialogProps & { la
 function TypeShareDialog({ shares, onClose }: DialogProps) {
   const typed = usePassphrase();
   const run = (): void => {
-    shares.add(QUORUM.label(String(shares.labels.length + 1)), new TextEncoder().encode(typed.take()));
+    shares.add(nameTypedEntry(shares.labels.length + 1), new TextEncoder().encode(typed.take()));
     onClose();
   };
   return (

@@ -24,6 +24,7 @@ import { ProveStep } from './ProveStep.tsx';
 import { readSheetFiles } from './read-sheet-files.ts';
 import { SheetLines, useTypedSheet } from './SheetLines.tsx';
 import { LINES, MAKE, PEOPLE, PRINT, READ } from './texts.ts';
+import { TYPED_SHEET } from '../../../../../electron/contract/sheet-lines.ts';
 
 interface Props {
   way: WizardState;
@@ -169,7 +170,7 @@ function ReadSheet({ way, view, sheets, making, onMaking, share, needed, isScan,
   const read = useAction(async (files?: readonly File[]) => {
     const bytes = files === undefined ? sheet.take() : await readSheetFiles(files);
     if (bytes === null) return;
-    const label = files?.[0]?.name.slice(0, 200) ?? PEOPLE.sheet(share.x);
+    const label = files?.[0]?.name.slice(0, 200) ?? TYPED_SHEET;
     const reading = await client
       .call('sheets.read', { key: view.key, sheet: { label, bytes } })
       .finally(() => bytes.fill(0));

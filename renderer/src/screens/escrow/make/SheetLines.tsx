@@ -26,7 +26,7 @@ export interface TypedSheet {
 const checkField = (label: string): string => `${label} check`;
 
 /**
- * @param number the sheet number, or null for a sealed copy
+ * @param number the expected sheet number, if any
  * @param mayOmitWrapped true if another sheet can supply the wrapped key
  */
 export function useTypedSheet(layout: SheetLayout, number: number | null, mayOmitWrapped = false): TypedSheet {

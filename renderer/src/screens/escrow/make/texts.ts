@@ -83,11 +83,9 @@ export const QUORUM = {
   type: 'Type a sheet…',
   clear: 'Remove all',
   title: 'Type a share sheet',
-  which: 'Sheet',
   share: 'Share',
   needShare: 'Enter the share',
   add: 'Add sheet',
-  label: (number: string) => `sheet ${number}`,
 };
 
 export const COUNT = {
