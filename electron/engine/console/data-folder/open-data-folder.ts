@@ -132,7 +132,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     calledBy: (runbook) => library.calledBy(runbook),
     warnings: (runbook) => actionItemWarnings(findings.forRunbook(runbook)),
     escrow: (key) => viewEscrowKey(journal, key, clock.now()),
-    isCurrent: currentResultsIn(dataDir),
+    revise: currentResultsIn(dataDir),
     ...(options.onProgress === undefined ? {} : { onProgress: options.onProgress }),
     ...(options.onReadiness === undefined ? {} : { onChanged: options.onReadiness }),
   });

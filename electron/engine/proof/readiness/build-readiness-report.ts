@@ -1,7 +1,7 @@
 /** Derives a runbook's readiness state from its check results and their age. No side effects. */
 import { factsOf } from '../../../contract/backup-facts.ts';
 import type { CheckBlock, ProbeOf } from '../../../contract/check.ts';
-import type { CheckResult, Evidence, ReadinessReport } from '../../../contract/readiness.ts';
+import type { CheckResult, ProbeResult, ReadinessReport } from '../../../contract/readiness.ts';
 import type { UnavailableDependency } from '../../../contract/outage.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import type { ReadinessState } from '../../../contract/vocabulary.ts';
@@ -17,8 +17,8 @@ import { isFailedBackup } from '../../../contract/failed-backup.ts';
 /** A result this far in the future was recorded with a different clock setting, so its age is unknown. */
 const AHEAD_MS = 120_000;
 
-/** Returns false if a `snapshot` check's result no longer describes the system. */
-export type IsCurrent = (probe: ProbeOf<'snapshot'>, evidence: Evidence, now: number) => boolean;
+/** Updates the result of a `snapshot` check with what is known now. Returns null if it no longer describes the system. */
+export type ReviseResult = (probe: ProbeOf<'snapshot'>, result: ProbeResult, now: number) => ProbeResult | null;
 
 /**
  * @param now Unix time in milliseconds.
@@ -31,12 +31,12 @@ export function buildReadinessReport(
   now: number,
   down: readonly string[],
   more: readonly string[] = [],
-  isCurrent: IsCurrent = () => true,
+  revise: ReviseResult = (_probe, result) => result,
 ): ReadinessReport {
   const { runbook, missing } = plan;
   const results = plan.checks.map((check) => ({
     scope: check.scope,
-    result: failIfServiceDown(resultOf(check, recorded, now, isCurrent), check.block, down),
+    result: failIfServiceDown(resultOf(check, recorded, now, revise), check.block, down),
   }));
   const checks = results.map(({ scope, result }) => {
     const beside = results.filter((one) => one.scope === scope).map((one) => one.result);
@@ -112,11 +112,12 @@ export function readinessStateOf(
   return checks.some((check) => check.outcome === 'overridden') ? 'READY_WITH_OVERRIDES' : 'READY';
 }
 
-function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number, isCurrent: IsCurrent): CheckResult {
+function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number, revise: ReviseResult): CheckResult {
   const { block } = check;
   const { result: last, override } = findRecorded(recorded, check);
-  const isOutdated = block.kind === 'snapshot' && last !== null && !isCurrent(block, last.evidence, now);
-  const result = isOutdated ? null : last;
+  const revised = block.kind === 'snapshot' && last !== null ? revise(block, last, now) : last;
+  const result = last && revised && { ...last, ...revised };
+  const isOutdated = last !== null && result === null;
   return {
     id: block.id,
     title: block.title,

@@ -21,7 +21,7 @@ import type { Keychain } from '../../base/secrets/keychain.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import type { Redactor } from '../../base/secrets/redactor.ts';
-import { buildReadinessReport, type IsCurrent } from './build-readiness-report.ts';
+import { buildReadinessReport, type ReviseResult } from './build-readiness-report.ts';
 import { findChangedValues } from './changed-values.ts';
 import type { CheckScope, ValuesByName } from './check-scopes.ts';
 import { type CheckPlan, chooseChecks, planChecks, type PlannedCheck } from './plan-checks.ts';
@@ -56,7 +56,7 @@ export interface ReadinessDeps {
   keychain?: Keychain;
   /** Looks up an escrowed key in the register. */
   escrow?: (key: string) => EscrowKeyView | null;
-  isCurrent?: IsCurrent;
+  revise?: ReviseResult;
   /** The Node binary for the key and database child processes. Defaults to the current executable. */
   nodePath?: string;
   /** The value of `{{blackstart}}`. */
@@ -128,8 +128,8 @@ export class ReadinessChecks {
 
   #report(plan: GivenPlan, down: readonly string[] = this.#servicesDown()): ReadinessReport {
     this.#readNewEvents();
-    const { clock, warnings, isCurrent } = this.#deps;
-    const report = buildReadinessReport(plan, this.#recorded, clock.now(), down, warnings?.(plan.runbook), isCurrent);
+    const { clock, warnings, revise } = this.#deps;
+    const report = buildReadinessReport(plan, this.#recorded, clock.now(), down, warnings?.(plan.runbook), revise);
     return Object.keys(plan.params).length === 0 ? report : { ...report, params: plan.params };
   }
 

@@ -1,8 +1,11 @@
 /** Decides whether the recorded result of a `snapshot` check still describes its system. */
 import type { Prerequisite } from '../../../contract/prerequisites.ts';
-import type { IsCurrent } from '../../proof/readiness/build-readiness-report.ts';
-import { SnapshotCatalog } from '../snapshot/catalog.ts';
+import type { ReviseResult } from '../../proof/readiness/build-readiness-report.ts';
+import type { SnapshotCatalog } from '../snapshot/catalog.ts';
 import { driftOf } from './judge-freshness.ts';
+import { SnapshotStore } from '../snapshot/store.ts';
+import { needsRefresh, summarize } from './finding.ts';
+import { findKnownCorruption } from './known-corruption.ts';
 
 /** Returns the evidence that says which state a result is about. */
 export function stateOfSnapshots(
@@ -21,15 +24,20 @@ export function stateOfSnapshots(
   };
 }
 
-export function currentResultsIn(dataDir: string): IsCurrent {
-  const catalog = new SnapshotCatalog(dataDir);
-  return ({ system, prerequisite }, evidence, now) => {
+export function currentResultsIn(dataDir: string): ReviseResult {
+  const store = new SnapshotStore(dataDir);
+  return ({ system, prerequisite }, result, now) => {
+    const { evidence } = result;
     // A check that could not start has examined no snapshot.
-    if (!('snapshot' in evidence)) return true;
-    const { snapshot, drift, confirmed_at: confirmedAt } = stateOfSnapshots(catalog, system, prerequisite);
+    if (!('snapshot' in evidence)) return result;
+    const { snapshot, drift, confirmed_at: confirmedAt } = stateOfSnapshots(store, system, prerequisite);
     const until = evidence['holds_until'];
     const hasLapsed = typeof until === 'string' && Date.parse(until) <= now;
     const mayBeFixed = evidence['is_fixed_by_refresh'] === true && evidence['confirmed_at'] !== confirmedAt;
-    return !hasLapsed && !mayBeFixed && evidence['snapshot'] === snapshot && evidence['drift'] === drift;
+    const isCurrent = !hasLapsed && !mayBeFixed && evidence['snapshot'] === snapshot && evidence['drift'] === drift;
+    if (isCurrent && result.outcome === 'fail') return result;
+    const corruption = snapshot === null ? [] : findKnownCorruption(store, system, snapshot, prerequisite);
+    if (corruption.length > 0) return summarize(corruption.map((text) => needsRefresh('fail', text)));
+    return isCurrent ? result : null;
   };
 }

@@ -55,9 +55,8 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
 }
 
 async function checkImages({ store, snapshot, isQuick, signal }: CheckRequest): Promise<RebuildFinding[]> {
-  const fix = `Choose another snapshot. To list them, run: blackstart system snapshots ${snapshot.system}`;
   const problems = await store.images.verify(snapshot, { depth: isQuick ? 'sizes' : 'changed', signal });
-  const found = problems.map(({ text }) => failed('images', text, fix));
+  const found = problems.map(({ text }) => failed('images', text, store.adviseOnCorruption(snapshot)));
   return orPassed(
     found,
     'images',

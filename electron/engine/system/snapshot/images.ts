@@ -81,7 +81,25 @@ export class ImageStore {
     );
   }
 
+  /** Finds the blobs that are missing, truncated or already known to be corrupt. It reads no layer. */
+  findKnownProblems({ images, stored_images: all }: HasImages): ImageProblem[] {
+    return images.flatMap((image) => {
+      const stored = all.find(({ id }) => id === image.id);
+      const content = stored && this.read(stored)?.content;
+      if (stored === undefined || content === undefined) return absentImage(image);
+      const blob = allBlobsOf(stored, content).find((one) => !this.#isPresent(one));
+      return blob === undefined ? [] : this.#badBlob(image, content, blob);
+    });
+  }
+
+  #badBlob(image: SnapshotImage, { config }: OciManifest, blob: Blob): ImageProblem {
+    const state = existsSync(this.blobPath(blob.digest)) ? 'corrupt' : 'missing';
+    const part = blob === config ? 'config' : 'layer';
+    return { image, text: `Image ${imageLabel(image)} has a ${state} ${part} (${hexOf(blob.digest).slice(0, 12)}).` };
+  }
+
   async verify(snapshot: HasImages, options: VerifyOptions = {}): Promise<ImageProblem[]> {
+    if (options.depth === 'sizes') return this.findKnownProblems(snapshot);
     const verified = new VerifiedBlobs(this.#dataDir);
     const intact = new Set<string>();
     const problems: ImageProblem[] = [];
@@ -89,17 +107,14 @@ export class ImageStore {
       options.onProgress?.(image);
       const stored = snapshot.stored_images.find(({ id }) => id === image.id);
       const content = stored && this.read(stored)?.content;
-      const report = (what: string): number => problems.push({ image, text: `Image ${imageLabel(image)} ${what}.` });
-      if (content === undefined) report('is not on this laptop');
+      if (content === undefined) problems.push(absentImage(image));
+      if (stored === undefined || content === undefined) continue;
       // A container engine hashes what it loads, but tar does not.
       const how = image.kind === 'program' && options.depth === 'changed' ? { ...options, depth: undefined } : options;
-      for (const blob of stored && content ? allBlobsOf(stored, content) : []) {
+      for (const blob of allBlobsOf(stored, content)) {
         if (intact.has(blob.digest) || (await this.#isIntact(blob, verified, how))) intact.add(blob.digest);
         else {
-          const state = existsSync(this.blobPath(blob.digest)) ? 'corrupt' : 'missing';
-          report(
-            `has a ${state} ${blob === content?.config ? 'config' : 'layer'} (${hexOf(blob.digest).slice(0, 12)})`,
-          );
+          problems.push(this.#badBlob(image, content, blob));
           break;
         }
       }
@@ -111,7 +126,7 @@ export class ImageStore {
   async #isIntact(blob: Blob, verified: VerifiedBlobs, { depth, signal }: VerifyOptions): Promise<boolean> {
     if (!this.#isPresent(blob)) return false;
     const path = this.blobPath(blob.digest);
-    if (depth === 'sizes' || (depth === 'changed' && verified.has(path))) return true;
+    if (depth === 'changed' && verified.has(path)) return true;
     const isIntact = await verified.record(
       path,
       async () => (await hashFile(path, signal === undefined ? {} : { signal })).sha256 === hexOf(blob.digest),
@@ -194,10 +209,18 @@ export class ImageStore {
   }
 }
 
+const absentImage = (image: SnapshotImage): ImageProblem => ({
+  image,
+  text: `Image ${imageLabel(image)} is not on this laptop.`,
+});
+
+export const howToRepair = (system: string): string =>
+  `Import a recovery kit that has an intact copy or, if production is still running, run: blackstart system refresh ${system}`;
+
 function missingImage({ images, system }: HasImages, id: string): EngineError {
   const label = imageLabel(images.find((image) => image.id === id) ?? { id, names: [] });
   return new EngineError('bad', `Image ${label} is missing or incomplete on this laptop.`, {
-    hint: `Use another snapshot, or run: blackstart system refresh ${system}`,
+    hint: howToRepair(system),
   });
 }
 

@@ -7,7 +7,7 @@ import type { Snapshot, SnapshotFile } from '../../../contract/snapshot.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { SnapshotCatalog } from './catalog.ts';
 import { filesOfArchive } from './files-archive.ts';
-import { ImageStore } from './images.ts';
+import { howToRepair, ImageStore } from './images.ts';
 import { decryptWithKey } from './key.ts';
 import { SEALED_FILES } from './paths.ts';
 import { type OpenedSnapshot, PrivateValues } from './source.ts';
@@ -36,11 +36,21 @@ export class SnapshotStore extends SnapshotCatalog {
     return this.#ciphertext(snapshot, 'files') !== null && this.#ciphertext(snapshot, 'values') !== null;
   }
 
+  /** Snapshots share their layers, so another one is only offered if it is not known to be corrupt as well. */
+  adviseOnCorruption({ system, id }: Snapshot): string {
+    const other = this.list(system).findLast(
+      (one) => one.id !== id && this.images.findKnownProblems(one).length === 0 && this.hasIntactFiles(one),
+    );
+    return other === undefined
+      ? `This laptop has no other intact snapshot of ${system}. ${howToRepair(system)}`
+      : `Choose another snapshot, such as ${other.id}. To list them, run: blackstart system snapshots ${system}`;
+  }
+
   /** @throws EngineError `bad` if the key is wrong or the snapshot is corrupt */
   async open(snapshot: Snapshot, key: Uint8Array | string): Promise<OpenedSnapshot> {
     const corrupt = (part: SealedPart): never => {
       throw new EngineError('bad', `${SEALED_FILES[part]} in snapshot ${snapshot.id} is missing or corrupt.`, {
-        hint: `Use another snapshot, or run: blackstart system refresh ${snapshot.system}`,
+        hint: this.adviseOnCorruption(snapshot),
       });
     };
     const decrypt = async (part: SealedPart): Promise<Buffer> =>
