@@ -19,6 +19,9 @@ import { printCommands } from '../print-commands.ts';
 import type { Dependencies } from '../../contract/recovery-order.ts';
 import { attempt } from '../../engine/base/platform/attempt.ts';
 import { readDependencies } from '../../engine/console/data-folder/system-dependencies.ts';
+import { acceptedVersion } from '../../engine/console/data-folder/runbook-library.ts';
+import { listAdditionsOfFolder, signAddedRunbooks } from '../../engine/console/tasks/sign-added.ts';
+import { accountName } from '../../engine/base/platform/account-name.ts';
 
 export function runbookCommand(): CliCommand {
   return new CliCommand('runbook')
@@ -119,12 +122,23 @@ function signCommand(): CliCommand {
         `To sign a single runbook, run: ${session.command(['runbook', 'add', path, '--sign'])}`,
       );
       const signer = await readSigner(session, key);
-      const version = (existingManifestVersion(folder) ?? 0) + 1;
+      const { terminal } = session;
+      const { journal } = session.reader();
+      // This laptop rejects a lower version than it has accepted, also that of another folder.
+      const version = Math.max((existingManifestVersion(folder) ?? 0) + 1, acceptedVersion(journal));
       const signed = { ...signRunbooks(folder, [signer], version), version, signer: signer.vkey };
-      session.terminal.document(signed);
-      session.terminal.line(
-        `Signed ${pluralize(signed.files, 'file', 'files')} (version ${version}) as ${signer.name}.`,
-      );
+      const isAdded = listAdditionsOfFolder(journal, folder).length > 0;
+      const added = isAdded
+        ? await signAddedRunbooks(session.writer(), { path: folder, signer, by: accountName() })
+        : [];
+      terminal.document({ ...signed, added });
+      terminal.line(`Signed ${pluralize(signed.files, 'file', 'files')} (version ${version}) as ${signer.name}.`);
+      for (const { from, problem } of added)
+        terminal.line(
+          problem === null
+            ? `  Trusted on this laptop: ${from}`
+            : terminal.paint('amber', `  Not updated on this laptop: ${from}. ${problem}`),
+        );
     });
 }
 

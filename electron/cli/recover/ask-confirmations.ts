@@ -5,24 +5,45 @@ import type { IncidentOutlook } from '../../contract/incident-start.ts';
 import type { RunPreparation } from '../../contract/run-methods.ts';
 import { describeChange } from '../../contract/snapshot-changes.ts';
 import { formatUtcDateTime, systemName } from '../../contract/wording.ts';
-import { describeUnchecked, WHY_NOT_READY } from '../../engine/recovery/run/manager/validate-start.ts';
+import {
+  describeUnchecked,
+  WHY_NOT_READY,
+  describeUnsigned,
+} from '../../engine/recovery/run/manager/validate-start.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Questions } from '../run-in-terminal/questions.ts';
 import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
 import { runUnchecked } from './run-unchecked.ts';
 import type { StartDraft } from './start-draft.ts';
+import { howToSign } from '../../engine/runbooks/own-runbooks/how-to-sign.ts';
+import { selectSystems } from '../../engine/console/tasks/start-incident/select-systems.ts';
 
 const REASON_PROMPT = 'Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ';
 /** They do not run unasked, because restoring a large backup on the laptop would delay the recovery by hours. */
 const OFFER_OF_CHECKS = 'To run the checks first, press Enter. They may restore the backups on this laptop.';
+
+/** Returns a message for each system whose missing signature has not been acknowledged. */
+export function listUnsigned(draft: StartDraft): string[] {
+  const { folder, request } = draft;
+  if (request.acknowledge_unsigned !== undefined) return [];
+  return selectSystems(folder, request).flatMap(({ system, locator }) => {
+    const { signature, path } = folder.library.find(locator);
+    return signature.state === 'signed'
+      ? []
+      : draft.about(system, `${describeUnsigned(signature)} ${howToSign(folder, path)}`);
+  });
+}
+
+export async function askWhyUnsigned(draft: StartDraft): Promise<void> {
+  const unsigned = listUnsigned(draft);
+  if (unsigned.length > 0) draft.request.acknowledge_unsigned = await askWhy(draft.questions, unsigned);
+}
 
 export async function askReasons(draft: StartDraft): Promise<void> {
   const { questions, request } = draft;
   let { systems } = await draft.outlook();
   const listFor = (need: RunPreparation['needs'][number], describe: (run: RunPreparation) => string): string[] =>
     systems.flatMap(({ system, run }) => (run?.needs.includes(need) ? [draft.about(system, describe(run))] : []));
-  const unsigned = listFor('unsigned', (run) => `This runbook has no trusted signature (${run.signature.state}).`);
-  if (unsigned.length > 0) request.acknowledge_unsigned ??= await askWhy(questions, unsigned);
   if (request.proceed_not_ready === undefined && systems.some(({ run }) => run?.unchecked !== undefined)) {
     for (const warning of [...listFor('not-ready', describeNotReady), OFFER_OF_CHECKS]) questions.say(warning);
     const reason = (await questions.line(REASON_PROMPT)).trim();

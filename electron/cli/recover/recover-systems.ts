@@ -7,7 +7,16 @@ import { selectSystems } from '../../engine/console/tasks/start-incident/select-
 import { askParam, failIfCancelled } from '../run-in-terminal/before-start.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
-import { askFences, askReasons, askReviews, askToBegin, askWhetherAttack, describeOrder } from './ask-confirmations.ts';
+import {
+  askFences,
+  askReasons,
+  askReviews,
+  askToBegin,
+  askWhetherAttack,
+  describeOrder,
+  askWhyUnsigned,
+  listUnsigned,
+} from './ask-confirmations.ts';
 import { askIncidentStart } from './ask-incident-start.ts';
 import { askLiveOperator } from './ask-operator.ts';
 import { askRestorePoint, printRestorePoint } from './ask-restore-point.ts';
@@ -16,6 +25,7 @@ import { conductInTerminal } from './conduct-in-terminal.ts';
 import { isForSeveral, readRequest, type RecoverOptions } from './read-request.ts';
 import { StartDraft } from './start-draft.ts';
 import { readSystemAnswers } from './system-answers.ts';
+import { START_UNSIGNED } from '../../engine/recovery/run/manager/validate-start.ts';
 
 export async function recoverSystems(
   session: Session,
@@ -58,9 +68,13 @@ async function askBeforeRecovery(
   await askParams(session, draft);
   Object.assign(request, await askLiveOperator(questions, folder, request.operator));
   await askIncidentStart(draft, { isScripted: !isAttended });
-  if (!isAttended) return askReasons(draft);
+  if (!isAttended) {
+    await askWhyUnsigned(draft);
+    return askReasons(draft);
+  }
   if (isSeveral) await askWhetherAttack(draft);
   await askRestorePoint(draft);
+  await askWhyUnsigned(draft);
   const check = await confirmTargets(draft);
   await askReasons(draft);
   if (!isSeveral) return;
@@ -85,6 +99,8 @@ async function askParams(session: Session, draft: StartDraft): Promise<void> {
 async function previewUnattended(draft: StartDraft): Promise<void> {
   await printRestorePoint(draft, { withSigns: true });
   if (!draft.isSeveral) return;
+  const unsigned = listUnsigned(draft);
+  if (unsigned.length > 0) throw new EngineError('waiting', unsigned.join(' '), { hint: START_UNSIGNED });
   for (const line of describeOrder(await draft.outlook())) draft.questions.say(line);
   const check = await draft.check();
   printCheck(draft, check);

@@ -115,7 +115,7 @@ export function withCurrentTrust<Deps extends { dataDir: string; journal: Journa
 const ACCEPTED = 'runbooks.accepted';
 
 /** Returns the highest signed runbook version ever accepted on this laptop, or 0 if there is none. */
-function acceptedVersion(journal: Pick<JournalReader, 'events'>): number {
+export function acceptedVersion(journal: Pick<JournalReader, 'events'>): number {
   const versions = [...journal.events({ types: [ACCEPTED] })].map(({ data }) => data['version']);
   return Math.max(0, ...versions.filter((version) => typeof version === 'number'));
 }

@@ -50,11 +50,11 @@ import { locationOf } from '../../../contract/prove.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { recordUntestedBackups } from './untested-nights.ts';
 import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
+import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
   'None of your runbooks has a backup to test. To create one, run: blackstart prove PATH --save';
-export const HOW_TO_SIGN = 'Review the change. To sign it, run: blackstart runbook add PATH --sign';
 
 export interface NightRequest {
   by: string;
@@ -106,7 +106,10 @@ export async function proveAll(folder: DataFolder, given: NightRequest): Promise
       const [id, check] = [own.runbook.front.id, own.check.id];
       if (isSkipped(own, skip)) skipped.push(`${id}/${check} (skipped with --skip)`);
       else if (signature.state !== 'altered') items.push(...(await proveBackup(folder, own, request)));
-      else items.push(toItem(id, check, unknown('runbook-changed', `${signature.reason ?? ''} ${HOW_TO_SIGN}`)));
+      else
+        items.push(
+          toItem(id, check, unknown('runbook-changed', `${signature.reason ?? ''} ${howToSign(folder, path)}`)),
+        );
     }
   }
   // The result must be delivered even if the audit log cannot be written.

@@ -5,10 +5,11 @@ import { recogniseOwnBackup } from '../data-folder/list-copies.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 import { backupsOf, isSkipped, listOwnEntries, type OwnBackup, howToProvideSecret } from './own-backups.ts';
-import { HOW_TO_SIGN, NOTHING_TO_PROVE } from './prove-all.ts';
+import { NOTHING_TO_PROVE } from './prove-all.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { refreshSystem } from '../../system/refresh/refresh-system.ts';
 import { listSnapshotSystems } from './night-snapshots.ts';
+import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 
 const READ_MS = 45_000;
 
@@ -20,7 +21,7 @@ export async function reachBackups(folder: DataFolder, skip: readonly string[] =
     for (const own of backupsOf(folder, runbook).filter((one) => !isSkipped(one, skip))) {
       const problem =
         signature.state === 'altered'
-          ? `${signature.reason ?? ''} ${HOW_TO_SIGN}`
+          ? `${signature.reason ?? ''} ${howToSign(folder, path)}`
           : await findProblem(folder, own).catch(describeError);
       found.push(problem && `${own.runbook.front.id}, ${own.check.id}: ${problem}`);
     }

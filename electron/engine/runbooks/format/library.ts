@@ -10,7 +10,13 @@ import type { Verifier } from '../../base/signed-note/note.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { errorAt, closestWord } from '../../base/files/lint-finding.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { type VerifyRunbooksOptions, checkRunbookSignatures, NOT_SIGNED, type RunbookSignatures } from './manifest.ts';
+import {
+  type VerifyRunbooksOptions,
+  checkRunbookSignatures,
+  NOT_SIGNED,
+  type RunbookSignatures,
+  findManifestFolder,
+} from './manifest.ts';
 import { digestOf, type ReadBeside, readBesideOnDisk } from './includes.ts';
 import { parseRunbook, type RunbookReadResult } from './parse.ts';
 import { toRunbookError, readRunbookBytes } from './read-runbook.ts';
@@ -295,9 +301,17 @@ function entryAt(
     const below = pathBelow(folder, path);
     if (below !== null) return entryOf(path, judgeFolder(folder, options), below);
   }
-  const entry = options.added?.find((one) => one.path === path) ?? entryOf(path, NOT_SIGNED);
+  const entry = options.added?.find((one) => one.path === path) ?? entryOutsideLibrary(path, options);
   if (entry.error?.code === 'not-found') throw entry.error;
   return entry;
+}
+
+function entryOutsideLibrary(path: string, options: LibraryOptions): LibraryEntry {
+  const folder = findManifestFolder(path);
+  if (folder === null) return entryOf(path, NOT_SIGNED);
+  const judged = judgeFolder(folder, options);
+  const below = pathBelow(folder, path) ?? '';
+  return entryOf(path, judged.files?.has(below) === true ? judged : NOT_SIGNED, below);
 }
 
 function entryById(id: string, folders: readonly string[], options: LibraryOptions): LibraryEntry {

@@ -10,13 +10,13 @@
  */
 import { hash } from 'node:crypto';
 import { constants, fstatSync, lstatSync, openSync, readFileSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
 import type { SignatureState } from '../../../contract/runbook.ts';
 import { writeFileDurably } from '../../base/files/durable-file.ts';
 import { isFolder, withFile } from '../../base/files/file-access.ts';
 import { type Signer, type Verifier, openNote, signNote, splitNote } from '../../base/signed-note/note.ts';
-import { errorMessage, errorCode } from '../../base/platform/attempt.ts';
+import { errorMessage, errorCode, attempt } from '../../base/platform/attempt.ts';
 
 export const MANIFEST_FILE = 'MANIFEST';
 const HEADER = 'blackstart/runbooks/v1';
@@ -83,6 +83,13 @@ export function signRunbooks(
 export function existingManifestVersion(dir: string): number | null {
   const note = readManifestNote(dir);
   return note === null ? null : parseManifest(splitNote(note).text).version;
+}
+
+/** Returns the nearest folder above a file that has a manifest, without verifying it. */
+export function findManifestFolder(path: string): string | null {
+  const folder = dirname(path);
+  if (folder === path) return null;
+  return attempt(() => existingManifestVersion(folder)) === null ? findManifestFolder(folder) : folder;
 }
 
 /** @throws EngineError `not-found` if there is no manifest, or `refused` if verification fails. */

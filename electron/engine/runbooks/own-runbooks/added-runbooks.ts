@@ -9,7 +9,7 @@ import type { RunSummary } from '../../../contract/run/summary.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { createPrivateFolder, toDiskError, withDiskErrors } from '../../base/files/durable-file.ts';
 import type { Journal } from '../../record/journal/journal.ts';
-import { signNote } from '../../base/signed-note/note.ts';
+import { type Signer, signNote } from '../../base/signed-note/note.ts';
 import { NOT_SIGNED } from '../format/manifest.ts';
 import { entriesOfAddition } from './added-entries.ts';
 import {
@@ -59,14 +59,14 @@ export class AddedRunbookManager {
   }
 
   /** @throws EngineError `refused`, `disk`, or `waiting` if the key is locked. */
-  async add(request: AddRequest): Promise<AddedRunbooks> {
+  async add(request: AddRequest, signer?: Signer): Promise<AddedRunbooks> {
     const { journal, dataDir } = this.#deps;
     const by = this.#requireReady(request.by);
     const { plan, place, survey, former, superseded } = planAddition(resolve(request.path), this.#deps);
     requireAddable(plan, request);
     if (former !== undefined && request.link !== (former.copy === null)) this.#requireUnused(former);
     for (const other of superseded) if (other.copy !== null) this.#requireUnused(other);
-    const note = request.sign ? signNote(formatSignedList(survey.files), [journal.deviceSigner()]) : null;
+    const note = request.sign ? signNote(formatSignedList(survey.files), [signer ?? journal.deviceSigner()]) : null;
     const copy = request.link ? null : (former?.copy ?? randomBytes(6).toString('hex'));
     const blob = (text: string) => ({ ...journal.blobs.put(Buffer.from(text)) });
     const staging = newStagingName();

@@ -87,7 +87,7 @@ export async function validateRun(
     listings,
   );
   const now = deps.clock.now();
-  validateStart(request, found, { readiness: state, report, people: deps.people, now, offers });
+  validateStart(request, found, { readiness: state, report, deps, now, offers });
   const { root } = await freezeRun(deps, surroundings, wanted, { run: createRunId(now), given: params });
   const times = Object.entries(root.params).filter(
     ([name]) => name in params && root.runbook.front.params?.[name]?.type === 'datetime',
@@ -106,7 +106,7 @@ export async function createRun(
   const own = paramsOfScope(request.params, '');
   const faults = deps.faults?.(found.runbook, withoutLatestCopies(own, offers)) ?? [];
   const now = clock.now();
-  const short_of = validateStart(request, found, { readiness: state, report, people, now, offers });
+  const short_of = validateStart(request, found, { readiness: state, report, deps, now, offers });
   const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
   const run = createRunId(clock.now());
   const snapshot = await freezeRun(deps, { sources, measured }, { request, found, answers }, { run, given: params });

@@ -10,7 +10,6 @@ import type { SignatureState } from '../../../../contract/runbook.ts';
 import { isReadyToRun, type ReadinessState } from '../../../../contract/vocabulary.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { parseIncidentTime } from '../../incident/incident-times.ts';
-import type { People } from '../../../record/people/people.ts';
 import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
 import {
   findUnderstaffedRoles,
@@ -24,6 +23,8 @@ import { findUnchecked } from './judge-start.ts';
 import type { CopyOffer } from '../../copies/offer-copies.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import { findSuspicion } from '../../../../contract/suspicion.ts';
+import { howToSign } from '../../../runbooks/own-runbooks/how-to-sign.ts';
+import type { RunManagerDeps } from './run-manager-deps.ts';
 
 export const WHY_NOT_READY: Readonly<Record<ReadinessState, string>> = {
   READY: '',
@@ -47,13 +48,13 @@ export function validateStart(
   {
     readiness,
     report,
-    people,
+    deps,
     now,
     offers,
   }: {
     readiness: ReadinessState;
     report: ReadinessReport | undefined;
-    people: People;
+    deps: Pick<RunManagerDeps, 'people' | 'journal' | 'dataDir'>;
     now: number;
     offers: readonly CopyOffer[];
   },
@@ -62,13 +63,14 @@ export function validateStart(
   parseIncidentTime('--incident-start', request.outage_at, now);
   parseIncidentTime('--declared-at', request.declared_at, now);
   if (request.mode !== 'live') return [];
+  const { people } = deps;
   const { operator: named } = request;
   const person = named === undefined ? null : people.findNamed(named);
   const tooFew = findUnderstaffedRoles(runbook, people.list(), person?.id ?? null);
   const obstacles = [
     lateCopy(offers),
     named === undefined ? noOperator(people.list()) : null,
-    isGiven(request.acknowledge_unsigned) ? null : unsigned(signature),
+    isGiven(request.acknowledge_unsigned) ? null : unsigned(signature, howToSign(deps, runbook.path)),
     isGiven(request.proceed_not_ready)
       ? null
       : (suspectCopy(offers) ??
@@ -95,15 +97,15 @@ function noOperator(enrolled: readonly Person[]): EngineError {
   });
 }
 
-function unsigned({ state, reason }: SignatureState): EngineError | null {
-  if (state === 'signed') return null;
-  return new EngineError(
-    'waiting',
-    `This runbook has no trusted signature (${state}${reason === undefined ? '' : `: ${reason}`}).`,
-    {
-      hint: 'To start without a signature, add --acknowledge-unsigned REASON. The reason is recorded in the audit log.',
-    },
-  );
+export const describeUnsigned = ({ state, reason }: SignatureState): string =>
+  `This runbook has no trusted signature (${state}${reason === undefined ? '' : `: ${reason}`}).`;
+
+export const START_UNSIGNED =
+  'To start without a signature, add --acknowledge-unsigned REASON. The reason is recorded in the audit log.';
+
+function unsigned(signature: SignatureState, signingAdvice: string): EngineError | null {
+  if (signature.state === 'signed') return null;
+  return new EngineError('waiting', describeUnsigned(signature), { hint: `${signingAdvice} ${START_UNSIGNED}` });
 }
 
 /** This error cannot be overridden, because the restore step would reject the backup anyway. */
