@@ -119,7 +119,8 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
     path,
     error: error?.toEnvelope() ?? null,
   }));
-  terminal.document({ system, is_example: named.isExample, runbooks, open_runs: open });
+  terminal.document({ system, is_example: named.isExample, runbooks, open_runs: open, wrong_clock: home.wrong_clock });
+  printWrongClock(terminal, home);
   printRow(terminal, system);
   printSinglePoints(terminal, system.single_points);
   terminal.line('', named.isExample ? 'Runbooks (built-in example):' : 'Runbooks:');
@@ -129,6 +130,10 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
   printOpenRuns(output, open);
   printFix(output, system);
   return system.ransomware === undefined ? EXIT.good : EXIT.bad;
+}
+
+function printWrongClock(terminal: Terminal, { wrong_clock: warning }: HomeView): void {
+  if (warning !== undefined) terminal.line(terminal.paint('amber', warning), '');
 }
 
 function printOutdatedPlan({ terminal, command }: Output, plan: HomeView['plan']): void {
@@ -177,7 +182,9 @@ export function printSystems({ terminal, command }: Output, home: HomeView): Exi
     plan: home.plan ?? null,
     missing_paths: home.missing_paths,
     invalid_runbooks: home.invalid_runbooks,
+    wrong_clock: home.wrong_clock,
   });
+  printWrongClock(terminal, home);
   const pause = describeLongPause(home, Date.now());
   const alarms = systems.flatMap(({ ransomware }) => ransomware ?? []);
   if (pause !== null && alarms.length === 0)

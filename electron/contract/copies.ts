@@ -29,6 +29,8 @@ export const OfferedCopy = z.object({
   is_other_series: z.literal(true).exactOptional(),
   /** The warning that it may hold an attacker's changes. `standing` remains the result of its own test. */
   suspect: z.string().exactOptional(),
+  /** It is dated later than this laptop's clock. */
+  is_from_future: z.literal(true).exactOptional(),
   /** Its own test found signs of ransomware. */
   is_tampered: z.literal(true).exactOptional(),
   /** Disk usage of the restored files or database, if the restore test measured it. */
@@ -152,6 +154,15 @@ export const LATE_COPY = {
   advice: 'If data was deleted or changed, select an older backup.',
 };
 
+export const FUTURE_COPY = {
+  short: 'dated in the future',
+  warning: "This backup is dated in the future, so the data loss is unknown. This laptop's clock may be wrong.",
+  advice: 'Check the date and time.',
+};
+
+/** A backup from the future is later than any incident, which says nothing about its data. */
+export const describeLateCopy = (isFromFuture = false): typeof LATE_COPY => (isFromFuture ? FUTURE_COPY : LATE_COPY);
+
 /**
  * Returns the data loss in seconds, or null for a backup taken after the incident started or an untested WAL archive.
  */
@@ -165,11 +176,11 @@ export function secondsLostWith(
 
 /** Explains why `secondsLostWith` returned null. */
 export const whyLossUnknown = (
-  copy: Pick<OfferedCopy, 'made_at'>,
+  copy: Pick<OfferedCopy, 'made_at' | 'is_from_future'>,
   outage: number,
 ): { short: string; warning: string } =>
   isLateCopy(copy, outage)
-    ? LATE_COPY
+    ? describeLateCopy(copy.is_from_future)
     : { short: 'data loss unknown', warning: 'The data loss is unknown because the WAL archive has not been tested.' };
 
 const COPY_STATUS_LABELS: Readonly<Record<CopyTestStatus, string>> = {

@@ -93,6 +93,8 @@ export const HomeView = z.object({
   detail: z.string(),
   /** When a backup of the user's own systems last passed or failed a test on this laptop. Absent if none has. */
   last_tested: z.object({ at: z.string(), has_timer: z.boolean() }).optional(),
+  /** The warning that this laptop's clock may be wrong. */
+  wrong_clock: z.string().optional(),
   /** Progress of the initial setup tasks. The remaining ones are derived from `systems`. */
   setup: z.object({
     people: z.array(z.string()),

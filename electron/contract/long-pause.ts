@@ -5,12 +5,13 @@ import { DAY_MS } from './wording.ts';
 
 const LONG_WITHOUT_TIMER_MS = 28 * DAY_MS;
 
-/** Returns the warning, or null if none is due. A live incident or recovery takes priority and suppresses it. */
+/** Returns the warning, or null if none is due. A live incident or recovery suppresses it, as does a wrong clock. */
 export function describeLongPause(
-  { last_tested: last, incidents = [], open_runs: runs }: HomeView,
+  { last_tested: last, incidents = [], open_runs: runs, wrong_clock: clock }: HomeView,
   now: number,
 ): { headline: string; detail: string } | null {
   if (last === undefined || [...incidents, ...runs].some(({ mode }) => mode === 'live')) return null;
+  if (clock !== undefined) return null;
   const pause = now - Date.parse(last.at);
   if (pause <= (last.has_timer ? NIGHT_OVERDUE_MS : LONG_WITHOUT_TIMER_MS)) return null;
   const cause = last.has_timer ? ' The laptop was off, or the nightly run could not test any backups.' : '';

@@ -29,6 +29,8 @@ const OutageSystem = z.object({
   is_by_copy: z.boolean(),
   /** A restored backup was taken after the incident started. */
   has_late_copy: z.literal(true).optional(),
+  /** It is even dated later than this laptop's clock. */
+  has_future_copy: z.literal(true).optional(),
   copies: z.array(ChosenCopy),
   /** Omitted until data is restored or the system is recovered. */
   site: SiteChange.optional(),
@@ -226,13 +228,14 @@ function evaluateRecoveryState(
  */
 function worstLoss(
   runs: readonly RunView[],
-): Pick<OutageSystem, 'lost_s' | 'newest_at' | 'is_by_copy' | 'has_late_copy'> {
+): Pick<OutageSystem, 'lost_s' | 'newest_at' | 'is_by_copy' | 'has_late_copy' | 'has_future_copy'> {
   const hasLateCopy = runs.some(({ rpo }) => rpo.has_late_copy === true);
   const worst = runs
     .filter(({ rpo }) => !hasLateCopy || rpo.met === false)
     .toSorted((a, b) => (b.rpo.achieved_s ?? -1) - (a.rpo.achieved_s ?? -1))[0];
   return {
     ...(hasLateCopy ? { has_late_copy: true } : {}),
+    ...(runs.some(({ rpo }) => rpo.has_future_copy) ? { has_future_copy: true } : {}),
     lost_s: worst?.rpo.achieved_s ?? null,
     newest_at: worst?.rpo.newest_at ?? null,
     is_by_copy:

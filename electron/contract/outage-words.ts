@@ -1,5 +1,5 @@
 /** Builds the incident summary for readers who were not involved. The report and the closing screen both show it. */
-import { type ChosenCopy, LATE_COPY } from './copies.ts';
+import { type ChosenCopy, describeLateCopy } from './copies.ts';
 import type { IncidentFacts } from './incident-facts.ts';
 import { areNewerBackupsSuspect, hasSuspectCopy, listOpenItems, mergeNotes, nameSystems } from './outage-open-items.ts';
 import { type Attempt, metRpo, metRto, type OutageSummary, type OutageSystem } from './outage-summary.ts';
@@ -401,7 +401,7 @@ const NEWER_SUSPECT = 'Newer backups were not used, because they may contain the
 
 function listWarnings(one: OutageSystem, outage: OutageSummary): string[] {
   return [
-    ...(one.has_late_copy ? [LATE_COPY.warning] : []),
+    ...(one.has_late_copy ? [describeLateCopy(one.has_future_copy).warning] : []),
     ...(hasSuspectCopy(one) ? [SUSPECT_COPY] : []),
     ...(areNewerBackupsSuspect(outage, one) && one.copies.some(({ newer }) => newer > 0) ? [NEWER_SUSPECT] : []),
   ];

@@ -51,6 +51,8 @@ export const CheckResult = z.object({
   severity: z.enum(['blocker', 'warning']),
   outcome: CheckOutcome,
   expired: z.boolean(),
+  /** The result has expired or is unknown only because this laptop's clock may be wrong. */
+  depends_on_clock: z.literal(true).optional(),
   summary: z.string(),
   evidence: Evidence,
   checked_at: z.string().nullable(),
@@ -75,6 +77,7 @@ export const ReadinessReport = z.object({
   dependencies: z.array(UnavailableDependency), // dependencies that are down
   missing_runbooks: z.array(Id).optional(), // called runbooks that are missing or invalid
   missing_programs: z.array(MissingProgram).optional(), // only the `ready` command looks for these
+  wrong_clock: z.string().optional(), // the warning that this laptop's clock may be wrong; also in `warnings`
   warnings: z.array(z.string()), // such as a stale review, a missing RTO or an untested exercise
 });
 export type ReadinessReport = z.infer<typeof ReadinessReport>;

@@ -84,6 +84,7 @@ export const RebuildFinding = z.object({
       'key',
       'images',
       'login',
+      'clock',
       'processor',
       'software',
       'disk',

@@ -11,6 +11,7 @@ import { FINGERPRINT, unzip } from '../support/audit-pack.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { PYTHON } from '../support/python.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { prepareLedger } from '../support/ledger.ts';
 
 useCheapScryptStandIn();
 
@@ -205,4 +206,23 @@ test('a test whose result is gone, and a laptop without a plan, are stated', asy
   const { absent, path } = ExportedPack.parse((await other.run('report', 'pack', '--json')).json());
   expect(absent).toContain('Recovery plan: not included. This laptop has no systems to recover.');
   expect(textOf((await unzip(path)).get('index.html'))).toContain('No report. The audit log has no result');
+});
+
+test('a test from before a system was saved counts for it, and its backup check has a report', async () => {
+  const ledger = prepareLedger();
+  execFileSync('tar', ['-czf', 'unrelated.tgz', 'accounts.csv'], { cwd: ledger.folder });
+  for (const at of [ledger.backups, 'unrelated.tgz']) await ledger.run('prove', at);
+  await ledger.add();
+  const year = async () => (await ledger.run('report', 'year', '--json')).json();
+  const before = [{ system: 'ledger' }, { system: 'unrelated', systems: [] }];
+  expect(await year()).toMatchObject({ systems: ['ledger'], tests: before });
+  await ledger.run('ready', 'ledger');
+  await ledger.add({ backups: { books: { at: join(ledger.folder, 'moved') } } });
+  expect(await year()).toMatchObject({ systems: ['ledger'], tests: [...before, { is_check: true }] });
+  const { path } = ExportedPack.parse((await ledger.run('report', 'pack', '--json')).json());
+  const pages = await unzip(path);
+  expect(textOf(pages.get('index.html'))).not.toContain('No report');
+  const report = [...pages.values()].find((page) => page.includes('A backup of Ledger was'));
+  expect(textOf(report)).toContain(ledger.archive);
+  expect(await ledger.run('report', 'verify', path)).toMatchObject({ status: 0 });
 });

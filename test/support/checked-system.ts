@@ -35,7 +35,12 @@ export class CheckedSystem {
   constructor() {
     onTestFinished(() => this.#cli.remove());
     mkdirSync(this.backups);
-    this.folder = openFolder(this.#cli, { ...systemClock(), now: () => Date.now() + this.aheadMs });
+    const clock = systemClock();
+    this.folder = openFolder(this.#cli, {
+      ...clock,
+      now: () => Date.now() + this.aheadMs,
+      uptime: () => clock.uptime() + this.aheadMs,
+    });
   }
 
   /** @param restores the backup to restore into each target */

@@ -37,6 +37,7 @@ import { factsOf } from '../../contract/backup-facts.ts';
 import { FAILED_BACKUP, isFailedBackup } from '../../contract/failed-backup.ts';
 import { describeAlarm, findAlarm } from '../../contract/comparison.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
+import { compareClockIfDue } from '../../engine/system/refresh/compare-clock.ts';
 
 interface Options {
   param?: Record<string, string>;
@@ -100,6 +101,7 @@ async function runChecks(
     const request = { params, secrets, signal, prove: prove.length > 0 };
     await loadSecrets(session, folder, withCalledSecrets(plan), answers, secrets);
     for (const [check, said] of attestationsOf(plan, answers)) folder.readiness.attest(runbook, check, said, params);
+    await compareClockIfDue(folder, runbook, chosen);
     const runOnly = async (ids: string[]) =>
       (await runReadinessChecks(folder, runbook, { ...request, only: ids })).checks;
     const checks = await acceptNamedKeys(folder.journal, hostKeys, await runOnly(chosen), runOnly);

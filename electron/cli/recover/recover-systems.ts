@@ -26,6 +26,8 @@ import { isForSeveral, readRequest, type RecoverOptions } from './read-request.t
 import { StartDraft } from './start-draft.ts';
 import { readSystemAnswers } from './system-answers.ts';
 import { START_UNSIGNED } from '../../engine/recovery/run/manager/validate-start.ts';
+import { judgeClock } from '../../engine/record/journal/judge-clock.ts';
+import { warnOfClock } from '../../contract/wrong-clock.ts';
 
 export async function recoverSystems(
   session: Session,
@@ -39,6 +41,8 @@ export async function recoverSystems(
   // Another attempt for one system also starts those that wait for it.
   const others = listJointSystems(folder, systems);
   const answersOf = readSystemAnswers(session, options.answers, [...new Set([...systems, ...others])]);
+  const { wrong } = judgeClock(folder.journal, folder.options.clock);
+  if (wrong !== null) draft.questions.say(warnOfClock(wrong));
   const isAttended = isInteractiveSession(session) && options.answers === undefined && options.jsonLines !== true;
   if (isInteractiveSession(session)) await failIfCancelled(() => askBeforeRecovery(session, draft, { isAttended }));
   if (!isAttended) await previewUnattended(draft);

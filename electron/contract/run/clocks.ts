@@ -9,6 +9,7 @@ import type { ExerciseState } from '../tabletop/state.ts';
 import { outageStart } from './cadence.ts';
 import { type RunState, type TimeInterval, elapsedMs } from './state.ts';
 import type { ClockReading } from './clock-reading.ts';
+import { MAX_CLOCK_SKEW_MS } from '../wrong-clock.ts';
 
 export type ClockName = 'tool' | 'human' | 'blocked';
 
@@ -102,5 +103,12 @@ export function measureRpo(run: RunState): RunDocument['rpo'] {
     met: target_s === null || achieved_s === null ? null : achieved_s <= target_s,
     newest_at: measured?.newestAt ?? null,
     ...(hasLateCopy ? { has_late_copy: true } : {}),
+    ...(hasFutureCopy(run) ? { has_future_copy: true } : {}),
   };
+}
+
+/** Uses the clock as it was set when the run started, because the incident start does too. */
+function hasFutureCopy({ createdAt, last, restoredCopies }: RunState): boolean {
+  const now = createdAt.wall + elapsedMs(createdAt, last);
+  return [...restoredCopies.values()].some((copy) => isLateCopy(copy, now + MAX_CLOCK_SKEW_MS));
 }

@@ -76,6 +76,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
     acknowledged_unsigned: z.string().nullable(),
     proceeded_not_ready: z.string().nullable(),
     readiness: z.string().nullable(), // readiness state at the start of the run
+    wrong_clock: z.string().exactOptional(), // the warning that this laptop's clock may have been wrong then
     /**
      * The ReadinessReport at the start of the run, as JSON, evaluated with the run's parameters. Absent in earlier
      * versions.

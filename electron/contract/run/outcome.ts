@@ -1,5 +1,5 @@
 /** Judges how a finished run went. A run is only a plain success if nothing deviated from the runbook. */
-import { LATE_COPY } from '../copies.ts';
+import { describeLateCopy } from '../copies.ts';
 import { exampleOfDemo } from '../demo.ts';
 import type { RunView, StepView } from '../run.ts';
 import { formatDuration, pluralize, systemName, toSentence } from '../wording.ts';
@@ -67,14 +67,15 @@ export function servicesStillDown(view: RunView): string[] {
   return isServiceRecovered(view) ? view.dead.filter((name) => view.lost?.includes(name) !== true) : view.dead;
 }
 
-function objectiveWarnings({ rto, rpo }: RunView): string[] {
+function objectiveWarnings({ rto, rpo, wrong_clock: wrongClock }: RunView): string[] {
   const excess = ({ achieved_s, target_s }: RunView['rto']): string =>
     formatDuration(Math.ceil((achieved_s ?? 0) - (target_s ?? 0)));
   return [
+    wrongClock !== undefined && wrongClock,
     rto.met === false && `The recovery time exceeded the RTO by ${excess(rto)}.`,
     rpo.met === false && `The data loss exceeded the RPO by ${excess(rpo)}.`,
     rpo.has_late_copy === true
-      ? LATE_COPY.warning
+      ? describeLateCopy(rpo.has_future_copy).warning
       : rpo.target_s !== null && rpo.achieved_s === null && 'The data loss was not measured.',
   ].filter((warning) => warning !== false);
 }

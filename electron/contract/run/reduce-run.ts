@@ -94,6 +94,7 @@ export function createRunState(
     injects: [],
     exercise: data.mode === 'tabletop' ? newExerciseState(plan.snapshot.root.runbook, toClockReading(event)) : null,
     lookout: [
+      ...(data.wrong_clock === undefined ? [] : [data.wrong_clock]),
       ...(data.mode === 'live' || (data.dead ?? []).length === 0
         ? []
         : [`Simulated as down in this exercise: ${(data.dead ?? []).join(', ')}`]),

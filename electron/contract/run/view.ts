@@ -96,6 +96,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     ),
     current: currentStep(run),
     lookout: listWarnings(run, now),
+    ...(run.created.wrong_clock === undefined ? {} : { wrong_clock: run.created.wrong_clock }),
     begun_at: iso(run.createdAt.wall),
     restored_at: run.restoredAt === null ? null : iso(run.restoredAt.wall),
     forecast_restored: forecast.restored === null || run.restoredAt !== null ? null : iso(forecast.restored),

@@ -31,6 +31,7 @@ export const TimelinePoint = OfferedCopy.pick({
   made_at: true,
   newest_at: true,
   has_wal_archive: true,
+  is_from_future: true,
   proven_at: true,
   note: true,
 }).extend({ status: PointStatus });

@@ -74,12 +74,16 @@ function warnOfBackup({ system, suspicions }: TimelineSystem, picked: PickedBack
   const subject = `Backup “${track.title}” of ${systemName(system)} from ${formatUtcDateTime(iso(dataAt))}`;
   const suspicion = findSuspicion(suspicions, dataAt) ?? findSuspicion(suspicions, Infinity);
   const why = suspicion === undefined ? '' : describeSuspicion(suspicion);
+  const late =
+    point.is_from_future === true
+      ? "is dated in the future. This laptop's clock may be wrong."
+      : 'was taken after the incident started and may contain the damage.';
   const all: [applies: boolean, ...Warning][] = [
     [status === 'tampered', 'tampered', `${subject} shows signs of tampering. ${point.note}`],
     [isSuspect && status !== 'tampered', 'suspect', `${subject} is suspect. ${why}`],
     [status === 'failed', 'failed', `${subject} failed its restore test. ${point.note}`],
     [isTooLate, 'none-early', `${subject} is later than the restore point, but no earlier one exists.`],
-    [isLateCopy(point, outage), 'late', `${subject} was taken after the incident started and may contain the damage.`],
+    [isLateCopy(point, outage), 'late', `${subject} ${late}`],
     [status === 'untested', 'untested', `${subject} is not verified.`],
   ];
   return all.flatMap(([applies, code, text]): Warning[] => (applies ? [[code, text.trim()]] : []));

@@ -59,8 +59,7 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
         record: (id) => readVerificationRecord(registerState, reader, id),
       };
     },
-    kit: () =>
-      viewKit(options, { journal: reader, library }, readinessJudge(reader, library, clock.now(), options.dataDir)),
+    kit: () => viewKit(options, { journal: reader, library }, readinessJudge(reader, library, clock, options.dataDir)),
     credentials,
     deviceKey: async (passphrase) => inspectDeviceKey(join(dataDir, 'keys'), credentials.keyring, passphrase),
     reports: createReportReader(source, (name) => systems.runs.view(name)),

@@ -22,6 +22,8 @@ import { readDeviceVkey } from './trusted-keys.ts';
 import { planChecks } from '../../proof/readiness/plan-checks.ts';
 import { currentResultsIn } from '../../system/checks/current-results.ts';
 import { readRuns, type RunsReader } from './runs-reader.ts';
+import { judgeClock } from '../../record/journal/judge-clock.ts';
+import type { Clock } from '../../base/platform/clock.ts';
 
 export interface SystemsReader extends RunsReader {
   readonly library: RunbookLibrary;
@@ -42,7 +44,7 @@ export function readSystems(options: DataFolderOptions): SystemsReader {
     library,
     people: () => withoutKeys(readPeople(reader)),
     outage: () => readOutageStatus(reader),
-    readiness: (runbook) => readinessJudge(reader, library, clock.now(), dataDir)(runbook),
+    readiness: (runbook) => readinessJudge(reader, library, clock, dataDir)(runbook),
     improvementPlan: () => createImprovementPlan(readActionItems(reader), library.inUse.runbooks(), clock.now()),
     incidents: createIncidentReader({
       journal: reader,
@@ -56,9 +58,10 @@ export function readSystems(options: DataFolderOptions): SystemsReader {
 export function readinessJudge(
   reader: JournalReader,
   library: RunbookLibrary,
-  now: number,
+  clock: Clock,
   dataDir: string,
 ): (runbook: Runbook) => ReadinessReport {
+  const now = clock.now();
   const recorded = reduceReadinessEvents(reader.events({ types: READINESS_EVENTS }));
   const { dead } = readOutageStatus(reader);
   const findings = readActionItems(reader);
@@ -70,5 +73,6 @@ export function readinessJudge(
       dead,
       actionItemWarnings(listRunbookActionItems(findings, runbook, now)),
       currentResultsIn(dataDir),
+      judgeClock(reader, clock),
     );
 }

@@ -51,6 +51,8 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { recordUntestedBackups } from './untested-nights.ts';
 import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
+import { judgeClock } from '../../record/journal/judge-clock.ts';
+import { warnOfClock } from '../../../contract/wrong-clock.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -130,7 +132,15 @@ export async function proveAll(folder: DataFolder, given: NightRequest): Promise
     ...summarize(folder.options.clock, markSuspect(folder, items)),
     not_included: [...skipped, ...new Set(loose)],
   };
-  return withEscrowedKeys(withSystems(result, await readNightlySystems(folder, work)), folder);
+  const complete = withEscrowedKeys(withSystems(result, await readNightlySystems(folder, work)), folder);
+  return withWrongClock(complete, folder);
+}
+
+function withWrongClock(result: NightlyResult, { journal, options }: DataFolder): NightlyResult {
+  const { wrong } = judgeClock(journal, options.clock);
+  if (wrong === null) return result;
+  const outcome = result.outcome === 'pass' ? 'warn' : result.outcome;
+  return { ...result, outcome, summary: `${result.summary} ${warnOfClock(wrong)}` };
 }
 
 async function examineSnapshots(
@@ -263,7 +273,7 @@ async function proveNewest(
   { runbook, check }: OwnBackup,
   { signal, snapshots }: Night,
 ): Promise<ProbeResult> {
-  const { checks } = await runReadinessChecks(folder, runbook, {
+  const { checks, wrong_clock: wrongClock } = await runReadinessChecks(folder, runbook, {
     only: [check.id],
     prove: true,
     hidesData: true,
@@ -275,18 +285,22 @@ async function proveNewest(
   const secret = factsOf(result.evidence).reason === 'secret-missing' ? (check.cipher ?? check.key)?.secret : undefined;
   const advice =
     secret === undefined ? '' : ` A nightly run cannot prompt for secrets. ${howToProvideSecret(runbook, secret)}`;
-  return warnOfWeakCheck({ ...result, summary: `${result.summary}${advice}`, outcome: result.outcome }, check);
+  return warnOfWeakCheck(
+    { ...result, summary: `${result.summary}${advice}`, outcome: result.outcome },
+    check,
+    wrongClock === undefined,
+  );
 }
 
 /** A check without queries passes on an empty database, and one without an age limit misses a stalled backup job. */
-function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeResult {
+function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check'], isAgeKnown: boolean): ProbeResult {
   const { age_s = 0, newest_s: age = age_s } = factsOf(result.evidence);
   const days = Math.floor((age * 1000) / DAY_MS);
   const warnings: string[] = [];
   // A check with `rows` counts the restored rows even if it lists no tables.
   if ((check.assert ?? check.key ?? check.rows ?? check.holds) === undefined)
     warnings.push('The contents were not checked. Add `assert` to the check.');
-  if ((check.max_age ?? check.rpo) === undefined && days >= STALE_DAYS)
+  if (isAgeKnown && (check.max_age ?? check.rpo) === undefined && days >= STALE_DAYS)
     warnings.push(`The backup is ${days} days old. Check the backup job, or add \`max_age\` to the check.`);
   if (!isProven(result.outcome) || warnings.length === 0) return result;
   return warn([result.summary, ...warnings].join(' '), result.evidence);

@@ -92,6 +92,7 @@ function listPoints({ copies }: CopySlot, ofArchive: readonly Suspicion[] | null
       return {
         ...{ name, value, size, made_at, newest_at, proven_at },
         ...(has_wal_archive === true ? { has_wal_archive } : {}),
+        ...(copy.is_from_future === true ? { is_from_future: copy.is_from_future } : {}),
         note: isEarlier && copy.is_tampered === true ? '' : note,
         status: statusOf(copy, isEarlier),
       };

@@ -7,6 +7,7 @@ import type { SecretCache } from '../../proof/readiness/secret-cache.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import { type CheckPlan, chooseChecks, withCalledSecrets } from '../../proof/readiness/plan-checks.ts';
+import { compareClockIfDue } from '../../system/refresh/compare-clock.ts';
 
 export interface ReadinessHandlerDeps {
   folders: RealAndDemoFolders;
@@ -62,6 +63,7 @@ async function check(
 ): Promise<void> {
   const held = secrets.storeForCheck(runbook.front.id);
   try {
+    await compareClockIfDue(folder, runbook, wanted.only);
     const report = await runReadinessChecks(folder, runbook, { ...wanted, secrets: held });
     publisher.emitWithHomeChange({ event: 'readiness.changed', report });
   } catch (thrown) {

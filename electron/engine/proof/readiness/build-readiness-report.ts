@@ -13,6 +13,9 @@ import { rankSuspects } from './rank-suspects.ts';
 import { isNotTheBackupsFault } from '../../backup/core/outcome.ts';
 import { findAlarm } from '../../../contract/comparison.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
+import { type ClockStatus, RIGHT_CLOCK } from '../../record/journal/judge-clock.ts';
+import { withClockStatus } from './with-clock-status.ts';
+import { warnOfClock } from '../../../contract/wrong-clock.ts';
 
 /** A result this far in the future was recorded with a different clock setting, so its age is unknown. */
 const AHEAD_MS = 120_000;
@@ -32,11 +35,12 @@ export function buildReadinessReport(
   down: readonly string[],
   more: readonly string[] = [],
   revise: ReviseResult = (_probe, result) => result,
+  clock: ClockStatus = RIGHT_CLOCK,
 ): ReadinessReport {
   const { runbook, missing } = plan;
   const results = plan.checks.map((check) => ({
     scope: check.scope,
-    result: failIfServiceDown(resultOf(check, recorded, now, revise), check.block, down),
+    result: failIfServiceDown(resultOf(check, recorded, now, revise, clock), check.block, down),
   }));
   const checks = results.map(({ scope, result }) => {
     const beside = results.filter((one) => one.scope === scope).map((one) => one.result);
@@ -44,13 +48,20 @@ export function buildReadinessReport(
   });
   const dependencies = downDependenciesOf(plan, down);
   const isBlocked = missing.length > 0 || dependencies.some(blocksRecovery);
+  const ofClock = clock.wrong === null ? null : warnOfClock(clock.wrong);
   return {
     runbook: { id: runbook.front.id, sha256: runbook.sha256 },
     state: isBlocked ? 'NOT_READY' : readinessStateOf(checks),
     checks,
     dependencies,
     ...(missing.length === 0 ? {} : { missing_runbooks: missing }),
-    warnings: [...missing.map(describeMissingRunbook), ...warningsOf(plan, now), ...more],
+    ...(ofClock === null ? {} : { wrong_clock: ofClock }),
+    warnings: [
+      ...(ofClock === null ? [] : [ofClock]),
+      ...missing.map(describeMissingRunbook),
+      ...warningsOf(plan, now),
+      ...more,
+    ],
   };
 }
 
@@ -112,13 +123,20 @@ export function readinessStateOf(
   return checks.some((check) => check.outcome === 'overridden') ? 'READY_WITH_OVERRIDES' : 'READY';
 }
 
-function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number, revise: ReviseResult): CheckResult {
+function resultOf(
+  check: PlannedCheck,
+  recorded: RecordedChecks,
+  now: number,
+  revise: ReviseResult,
+  clock: ClockStatus,
+): CheckResult {
   const { block } = check;
   const { result: last, override } = findRecorded(recorded, check);
-  const revised = block.kind === 'snapshot' && last !== null ? revise(block, last, now) : last;
+  const earliest = now - Math.max(0, clock.wrong?.offsetMs ?? 0);
+  const revised = block.kind === 'snapshot' && last !== null ? revise(block, last, earliest) : last;
   const result = last && revised && { ...last, ...revised };
   const isOutdated = last !== null && result === null;
-  return {
+  const current: CheckResult = {
     id: block.id,
     title: block.title,
     kind: block.kind,
@@ -136,6 +154,7 @@ function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number, re
     evidence: result?.evidence ?? {},
     duration_ms: result?.duration_ms ?? null,
   };
+  return withClockStatus(current, last?.seq ?? 0, clock, now);
 }
 
 /** A check's own remedy assumes a bad backup. For a problem on this laptop, the summary already has the fix. */

@@ -34,6 +34,8 @@ import type { RunTool } from '../../base/tool/tool.ts';
 import { recordKeyUseOfCheck } from '../../backup/key-trial/record-key-use.ts';
 import { unknown } from '../../backup/core/outcome.ts';
 import type { LastClockReading, ProbeContext, SnapshotProber } from './probe.ts';
+import { judgeClock } from '../../record/journal/judge-clock.ts';
+import { blameClock } from './blame-clock.ts';
 
 /** Events are limited to 16 KiB, so larger evidence is stored as a blob. */
 const EVIDENCE_BYTES = 8 * 1024;
@@ -128,8 +130,16 @@ export class ReadinessChecks {
 
   #report(plan: GivenPlan, down: readonly string[] = this.#servicesDown()): ReadinessReport {
     this.#readNewEvents();
-    const { clock, warnings, revise } = this.#deps;
-    const report = buildReadinessReport(plan, this.#recorded, clock.now(), down, warnings?.(plan.runbook), revise);
+    const { clock, journal, warnings, revise } = this.#deps;
+    const report = buildReadinessReport(
+      plan,
+      this.#recorded,
+      clock.now(),
+      down,
+      warnings?.(plan.runbook),
+      revise,
+      judgeClock(journal, clock),
+    );
     return Object.keys(plan.params).length === 0 ? report : { ...report, params: plan.params };
   }
 
@@ -291,11 +301,12 @@ export class ReadinessChecks {
       return unknown('not-filled', thrown instanceof EngineError ? describeError(thrown) : otherwise);
     }
     const context = { ...this.#context(check, run), hidesData: run.hidesData };
-    if (probe.kind !== 'backup') return runProbe(probe, context);
+    const { wrong } = judgeClock(this.#deps.journal, context.clock);
+    if (probe.kind !== 'backup') return blameClock(await runProbe(probe, context), probe, context, wrong);
     const result = await (run.snapshots?.probeBackup(block.id, probe, context, scope.runbook) ??
       runBackupProbe(probe, context));
     if (result.outcome !== 'unknown') await recordKeyUseOfCheck(this.#deps.journal, probe, context);
-    return result;
+    return blameClock(result, probe, context, wrong);
   }
 
   #context({ id, block, scope }: PlannedCheck, run: CheckRun): ProbeContext {

@@ -5,7 +5,7 @@ const BY_TOPIC = {
   device: ['key', 'protecting', 'protected', 'protect-failed', 'locked', 'unlocked'],
   run: ['key', 'key-ended', 'hot-wash'],
   record: ['checkpoint', 'damaged', 'cosigned', 'witnessed', 'imported'],
-  clock: ['jump', 'rollback'],
+  clock: ['jump', 'rollback', 'compared'],
   report: ['completed', 'issued', 'signed'],
   page: ['signed'],
   pack: ['exported'],

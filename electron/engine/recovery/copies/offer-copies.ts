@@ -24,6 +24,7 @@ import { latestTimeOf, selectForTime, type TimeLimit } from '../../backup/recogn
 import { earliestLimit, readTimeLimit } from '../../backup/restore/for-step/time-limit.ts';
 import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { Suspicions } from './spread-suspicion.ts';
+import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 
@@ -250,6 +251,7 @@ function judge(
       proven_at: standing === 'proven' || standing === 'outdated' ? (mark?.at ?? null) : null,
       newest_at: newestOf(copy),
       ...(hasWal ? { has_wal_archive: true } : {}),
+      ...(Date.parse(madeAt) > now + MAX_CLOCK_SKEW_MS ? { is_from_future: true } : {}),
       ...(matching.includes(copy) ? { is_other_series: true } : {}),
       ...warnOfTampering(copy, mark, findSuspicion(suspicions, hasWal ? replayedTo : Date.parse(madeAt))),
       files_bytes: mark?.files_bytes,

@@ -231,6 +231,7 @@ function addStartDeviations(facts: RunFacts, { data, wall }: RunEvent & { type: 
   const state = data.readiness?.toLowerCase().replaceAll('_', ' ') ?? 'not ready';
   const add = (what: string, reason: string) =>
     facts.deviations.push({ at: wall, step: '', what, who: `${by}“${reason}”` });
+  if (data.wrong_clock !== undefined) facts.clock.push({ at: wall, what: data.wrong_clock });
   if (data.acknowledged_unsigned !== null)
     add('Started with a runbook that has no trusted signature', data.acknowledged_unsigned);
   for (const { role, wanted, enrolled } of data.short_of ?? [])

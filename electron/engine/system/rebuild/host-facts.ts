@@ -11,6 +11,7 @@ disk() {
 }
 echo "machine $(uname -m)"
 echo "uid $(id -u)"
+echo "time $(date +%s)"
 echo "connection $SSH_CONNECTION"
 for p in curl tar xargs find; do command -v $p >/dev/null || echo "missing $p"; done
 ip -o address show | awk '{ print "ip", $4, $2 }' | grep . || hostname -I | awk '{ for (i = 1; i <= NF; i++) print "ip", $i }'

@@ -9,6 +9,7 @@ import { failed, passed } from './findings.ts';
 import { dataFolders, HostFacts, inspectionScript } from './host-facts.ts';
 import { judgeDisks, judgePorts, judgeProcessor, judgePrograms, measureDisks } from './judge-host.ts';
 import type { CheckRequest, HostPlatform, SnapshotFiles, TargetReport } from './platform.ts';
+import { judgeTargetClock } from './judge-target-clock.ts';
 
 export async function inspectHost(
   platform: HostPlatform,
@@ -39,6 +40,7 @@ export async function inspectHost(
   return {
     findings: [
       passed('login', 'Connected and authenticated.'),
+      ...judgeTargetClock(facts, Date.now()),
       ...judgeProcessor(inspected),
       ...judgePrograms(inspected, system.works !== undefined && 'http' in system.works),
       ...report.findings,

@@ -7,6 +7,7 @@ import type { OwnSystemFile } from '../../console/data-folder/own-system-files.t
 import { openSource } from '../sources/open-source.ts';
 import { ensureSnapshotKey } from './snapshot-key.ts';
 import { type RefreshOptions, trySnapshot } from './take-snapshot.ts';
+import { createTimeRecorder } from './compare-clock.ts';
 
 /**
  * If production cannot be read or copied, or the refresh is stopped, the result has an `error`.
@@ -24,7 +25,7 @@ export async function refreshSystem(
     });
   const { result } = await trySnapshot(folder, { ...options, system }, async () => {
     if (options.by !== null && options.checkOnly !== true) await ensureSnapshotKey(folder, options.by);
-    return openSource(folder, { settings, definition, baseDir: dirname(path) });
+    return openSource(folder, { settings, definition, baseDir: dirname(path), onTime: createTimeRecorder(folder) });
   });
   return result;
 }

@@ -26,6 +26,8 @@ export interface HostAccess {
   identity?: string | undefined;
   /** The folder that relative key paths start from. */
   baseDir?: string | undefined;
+  /** Receives the host's Unix time in milliseconds at each login. */
+  onTime?: ((host: string, time: number) => void) | undefined;
   onRequest?: ((request: HostRequest) => void) | undefined;
 }
 

@@ -19,6 +19,7 @@ export interface SourceRequest {
   baseDir: string;
   /** Measures the size of volumes and folders, which can take minutes. Otherwise their size is null. */
   measures?: boolean;
+  onTime?: HostAccess['onTime'];
   onRequest?: HostAccess['onRequest'];
 }
 
@@ -65,7 +66,7 @@ export function accessToCluster({ options: { env } }: SourceFolder, request: Sou
 }
 
 export function accessTo(folder: SourceFolder, request: SourceRequest): HostAccess {
-  const { settings, definition, baseDir, onRequest } = request;
+  const { settings, definition, baseDir, onRequest, onTime } = request;
   const place = definition.places?.[settings.on];
   if (place === 'laptop') return { folder, place };
   if (place === undefined || !('ssh' in place))
@@ -79,5 +80,5 @@ export function accessTo(folder: SourceFolder, request: SourceRequest): HostAcce
     port: fill(place.port),
     identity: fill(place.identity),
   };
-  return { folder, place: { ...place, ...login }, identity: fill(settings.identity), baseDir, onRequest };
+  return { folder, place: { ...place, ...login }, identity: fill(settings.identity), baseDir, onRequest, onTime };
 }

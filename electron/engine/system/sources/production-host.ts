@@ -5,7 +5,15 @@ import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { formatBytes, formatDuration } from '../../../contract/wording.ts';
 import { lastWords } from '../../base/tool/last-words.ts';
 import { addressOf, type HostAccess, type HostRequest, logIn, type Login, SHELL_READY } from './host-access.ts';
-import { encodeRequest, GREETING, readScript, REFUSED, scriptVersion, type Subject } from './script/read-script.ts';
+import {
+  encodeRequest,
+  GREETING,
+  HOST_TIME,
+  readScript,
+  REFUSED,
+  scriptVersion,
+  type Subject,
+} from './script/read-script.ts';
 
 export interface HostAnswer {
   status: number;
@@ -32,6 +40,7 @@ export class ProductionHost {
   readonly address: string;
   readonly #login: Login;
   readonly #onRequest: HostAccess['onRequest'];
+  readonly #onTime: HostAccess['onTime'];
   readonly #signal: AbortSignal;
   readonly #mark = randomBytes(16).toString('hex');
   #unread: Buffer = Buffer.alloc(0);
@@ -45,6 +54,7 @@ export class ProductionHost {
     this.address = addressOf(access);
     this.#signal = signal;
     this.#onRequest = access.onRequest;
+    this.#onTime = access.onTime;
     this.#login = logIn(access);
     signal.addEventListener('abort', this.#stop);
   }
@@ -117,11 +127,12 @@ export class ProductionHost {
   /** Skips whatever the login shell prints first. */
   async #start(subject: Subject): Promise<void> {
     for (let count = 0; count < LOGIN_LINES; count += 1) {
-      const [first, version] = (await this.#readUntil('\n', ANSWER)).toString().split(' ');
+      const [first, value = ''] = (await this.#readUntil('\n', ANSWER)).toString().split(' ');
       // The braces make the shell parse the entire script before it reads a request.
       if (first === SHELL_READY) this.#login.write(`{\n${readScript(subject, null)}\nexit\n}\n`);
+      if (first === HOST_TIME && /^\d{1,11}$/u.test(value)) this.#onTime?.(this.address, Number(value) * 1000);
       if (first !== GREETING) continue;
-      if (version !== scriptVersion(subject))
+      if (value !== scriptVersion(subject))
         throw new EngineError(
           'refused',
           `The forced command on ${this.address} is for another version of Blackstart or another system.`,

@@ -15,6 +15,7 @@ import {
   SAME_TIME_MS,
   timeOfMark,
 } from '../../recovery/copies/proof-marks.ts';
+import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
 
 const NIGHTS = 30;
 
@@ -28,6 +29,14 @@ const isSuspect = (mark: ProofMark, suspicions: readonly Suspicion[]): boolean =
 export const withoutSuspect = (backup: SystemBackup, suspicions: readonly Suspicion[]): SystemBackup => ({
   ...backup,
   marks: backup.marks.filter((mark) => !isSuspect(mark, suspicions)),
+});
+
+/** A test that is dated in the future measured the backup's age with another clock setting. */
+export const withoutFalseAges = (backup: SystemBackup, now: number): SystemBackup => ({
+  ...backup,
+  marks: backup.marks.map((mark) =>
+    mark.fault === 'too-old' && Date.parse(mark.at) > now + MAX_CLOCK_SKEW_MS ? { ...mark, outcome: 'warn' } : mark,
+  ),
 });
 
 /** Excludes backups that passed once but failed a later test. */

@@ -41,11 +41,13 @@ export function createHomeView(facts: HomeFacts): HomeView {
   const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
   const incidents = liveFirst((facts.incidents ?? []).filter(({ state }) => state === 'open'));
   const urgent = mostUrgentWork(incidents[0], open[0]);
+  const [report] = own.flatMap(({ front }) => facts.readiness.get(front.id) ?? []);
   return {
     ...(urgent !== null && 'incident' in urgent
       ? incidentHeadline(urgent.incident, [...systems, ...exampleRows])
       : headline(systems, open, isFresh, unloaded)),
     ...(tested === undefined ? {} : { last_tested: { at: tested.at, has_timer: facts.hasTimer === true } }),
+    ...(report?.wrong_clock === undefined ? {} : { wrong_clock: report.wrong_clock }),
     setup: {
       people: [...facts.people],
       has_proven_backup: facts.hasProvenBackup,

@@ -69,6 +69,14 @@ function judgeCheck(check: CheckResult): PrerequisiteResult {
   const summary = kind === 'snapshot' ? check.summary : about(check.summary);
   if (outcome === 'fail') return { state: severity === 'blocker' ? 'failed' : 'warning', summary };
   if (check.checked_at === null) return { state: 'not-checked', summary: about('The check has not run yet') };
+  if (check.depends_on_clock === true)
+    return {
+      state: 'not-checked',
+      summary:
+        outcome === 'unknown'
+          ? summary
+          : about("The age of the last result is unknown, because this laptop's clock may be wrong"),
+    };
   if (check.expired) return { state: 'not-checked', summary: about('The last result has expired') };
   if (override !== null)
     return { state: 'warning', summary: about(`Overridden by ${override.by} (${override.reason})`) };

@@ -20,6 +20,7 @@ import type { Downtime } from './downtime.ts';
 import { judgePrerequisites, type PrerequisiteFacts } from './judge-prerequisites.ts';
 import type { SnapshotFacts } from './read-laptop-facts.ts';
 import type { Attempt } from './rehearsals.ts';
+import { CHECK_CLOCK } from '../../../contract/wrong-clock.ts';
 
 const REHEARSAL_VALID_DAYS = 90;
 /** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
@@ -40,6 +41,8 @@ export interface VerdictFacts extends PrerequisiteFacts {
   /** Latest first. */
   attempts: readonly Attempt[];
   recoveryTime: RecoveryTime | null;
+  /** This laptop's clock may be wrong, and a check result depends on it. */
+  dependsOnClock?: boolean;
   down: Downtime | null;
   now: number;
 }
@@ -63,6 +66,7 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
     down === null
       ? (findLockedKit(facts, prerequisites) ??
         findFailure(facts, prerequisites) ??
+        findWrongClock(facts) ??
         findRisk(facts, prerequisites) ??
         findUnrehearsedChange(facts) ??
         findUnchecked(facts, prerequisites) ??
@@ -133,6 +137,15 @@ function findFailedRehearsal(attempts: readonly Attempt[]): Attempt | undefined 
           other.result !== 'failed' && (idOf(other) > idOf(one) || (idOf(other) === idOf(one) && other.at > one.at)),
       ),
   );
+}
+
+function findWrongClock({ dependsOnClock }: VerdictFacts): Finding | null {
+  if (dependsOnClock !== true) return null;
+  return {
+    verdict: 'not-checked',
+    because: "Its results cannot be judged while this laptop's clock may be wrong. A recovery is still possible.",
+    fix: { title: CHECK_CLOCK, action: 'open' },
+  };
 }
 
 function findRisk(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {

@@ -23,6 +23,7 @@ import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
 import { distinctChecks, summariseChecks, withoutRepeatedChecks } from './system-checks.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { isOnCluster, sourceKindOf } from '../../../contract/system.ts';
+import { withoutFalseAges } from './backup-history.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -74,12 +75,15 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
   const measured = chooseRecoveryTime(runs, settings === undefined ? [] : attempts);
   const time = measured === null ? null : { ...measured, rto_s: objectives.rto_s };
   const down = findDowntime(system, incidents, now);
-  const series = listSystemBackups(runbooks, marks);
+  const series = listSystemBackups(runbooks, marks).map((backup) => withoutFalseAges(backup, now));
   const tests = judgeBackupTests(series, objectives.rpo_s, down?.since ?? null, now, {
     system,
     suspicions: facts.suspicions?.get(system) ?? [],
   });
   const backups = withMissingBackups(tests, facts.missingBackups(series, runbooks));
+  const dependsOnClock = reports.some(
+    ({ wrong_clock, checks }) => wrong_clock !== undefined && checks.some((one) => one.depends_on_clock),
+  );
   const judged = judgeSystem({
     ...{ system, state, why, backups, attempts, down, now },
     checks: distinctChecks(reports),
@@ -87,6 +91,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
     isFromLocalFile: settings !== undefined && 'compose' in settings && settings.file !== undefined,
     lacksSandbox: isOnCluster(settings) && sandboxOf(inherited?.definition) === null,
+    dependsOnClock,
     recoveryTime: time,
     lockedSystems: facts.lockedSystems,
   });
@@ -104,7 +109,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     next_due: nextDue(ids, facts.drills),
     recovery_time: time,
     takes_s: time?.seconds ?? null,
-    lost_s: backups.lostSeconds,
+    lost_s: dependsOnClock ? null : backups.lostSeconds,
     ...objectives,
     ...alarmsOf(backups),
     ...(down?.isLeftDown === true ? { is_left_down: true } : {}),

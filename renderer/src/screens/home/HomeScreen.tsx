@@ -34,6 +34,7 @@ import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { RUN_LABELS } from '../../components/texts.ts';
 import { MODE_LABELS, parseMillis } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
+import { WrongClock } from '../../components/WrongClock.tsx';
 
 function Head({ view, next, offersProof }: { view: HomeView; next: NextAction | undefined; offersProof: boolean }) {
   const navigation = useNavigation();
@@ -105,6 +106,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
   const hasStepsLeft = outage === null && steps.some(({ isDone }) => !isDone);
   return (
     <Page className="homepage" mode={outage?.mode ?? null}>
+      <WrongClock warning={view.wrong_clock} />
       <LongPause view={view} />
       {outage === null ? (
         <Head view={view} next={fix ?? next} offersProof={steps.some(({ id, isDone }) => id === 'prove' && isDone)} />

@@ -77,7 +77,7 @@ export function readRpo(view: RunView): ObjectiveReading {
   const label = CLOCKS.dataLoss;
   if (lost === null)
     return view.rpo.has_late_copy
-      ? { ...NO_FIGURE, label, value: CLOCKS.unknown, note: CLOCKS.lateBackup }
+      ? { ...NO_FIGURE, label, value: CLOCKS.unknown, note: CLOCKS.lateBackup(view.rpo.has_future_copy) }
       : { ...NO_FIGURE, label, value: CLOCKS.notMeasured(isOver), note: '' };
   const note = target === null || met === null ? '' : CLOCKS.verdict('RPO', met, target - lost);
   return { label, value: formatMeasured(lost, target), used_s: lost, note, met, alert: false };

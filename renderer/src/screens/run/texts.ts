@@ -50,7 +50,10 @@ export const CLOCKS = {
   dataLoss: 'Data loss',
   dataLossExpected: 'Estimated data loss',
   byRestorePoint: 'Based on the selected restore point',
-  lateBackup: 'The backup was taken after the incident started',
+  lateBackup: (isFromFuture = false) =>
+    isFromFuture
+      ? 'The backup is dated in the future; check the clock'
+      : 'The backup was taken after the incident started',
   notMeasured: (isOver: boolean) => (isOver ? 'Not measured' : 'Not measured yet'),
   unknown: 'Unknown',
 };

@@ -64,7 +64,7 @@ export function CopyChoice({ slot, value, since, onChoose, action }: CopyChoiceP
       )}
       {selected?.suspect !== undefined && <Notice tone="red">{selected.suspect}</Notice>}
       {shown.some((copy) => copy.value === value && isLateCopy(copy, since ?? now)) && (
-        <Notice tone="amber">{COPIES.late}</Notice>
+        <Notice tone="amber">{COPIES.late(selected?.is_from_future)}</Notice>
       )}
     </fieldset>
   );

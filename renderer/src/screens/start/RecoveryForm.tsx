@@ -27,6 +27,7 @@ import { SERVER } from './target/texts.ts';
 import { HEADLINE, JOIN, MISSING, MODES, START } from './texts.ts';
 import { RestorePointCard } from './timeline/RestorePointCard.tsx';
 import { type PreparedPlan, runsOf, useRecoveryPlan } from './use-recovery-plan.ts';
+import { WrongClock } from '../../components/WrongClock.tsx';
 
 interface RecoveryFormProps extends Selection, DraftProps {
   home: HomeView;
@@ -103,6 +104,7 @@ function PreparedForm({ plan, home, draft, onChange, children }: RecoveryFormPro
       <PageHead title={title} detail={detail}>
         {children}
       </PageHead>
+      <WrongClock warning={home?.wrong_clock} />
       <IncidentFields {...form} />
       <RestorePointCard
         plan={plan}

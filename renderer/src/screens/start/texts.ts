@@ -5,7 +5,7 @@ import type { IncidentMode } from '../../../../electron/contract/incident-view.t
 import {
   type CopySlot,
   type OfferedCopy,
-  LATE_COPY,
+  describeLateCopy,
   secondsLostWith,
   whyLossUnknown,
   describeCopyStatus,
@@ -197,7 +197,10 @@ export const COPIES = {
     const lost = secondsLostWith(copy, since);
     return lost === null ? whyLossUnknown(copy, since).short : `${atLeast([copy])}${roundedDuration(lost)} data loss`;
   },
-  late: `${LATE_COPY.warning} ${LATE_COPY.advice}`,
+  late: (isFromFuture?: boolean) => {
+    const { warning, advice } = describeLateCopy(isFromFuture);
+    return `${warning} ${advice}`;
+  },
   standing: describeCopyStatus,
   older: (count: number) => `Show ${pluralize(count, 'more restore point', 'more restore points')}`,
   prove: 'Test first',

@@ -17,7 +17,7 @@ it('refreshes the start page after sleep, so that a missed RPO is no longer show
   let slept = 0;
   const engine = openConsoleEngine({
     dataDir: cli.data,
-    clock: { ...systemClock(), now: () => Date.now() + slept },
+    clock: { ...systemClock(), now: () => Date.now() + slept, uptime: () => systemClock().uptime() + slept },
     nodePath: process.execPath,
     launcher: 'blackstart',
     env: {},

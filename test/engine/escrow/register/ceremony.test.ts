@@ -79,6 +79,15 @@ const enter = (ceremony: string, index: number, of = index) =>
   call('escrow.ceremony.share', { ceremony, x: numbers[of] ?? 0, bytes: Uint8Array.from(shares[index] ?? []) });
 
 describe('a ceremony', { timeout: LONG }, () => {
+  it("records nothing against a custodian in whose place another's share was entered", async () => {
+    const { id } = await start('L1');
+    await enter(id, 2, 1);
+    await call('escrow.ceremony.finish', { ceremony: id });
+    const record = await call('escrow.record', { id });
+    expect(record.shares.find(({ x }) => x === numbers[1])?.result).toBe('not-entered');
+    expect(record.deviations.at(-1)).toContain('another share was entered');
+  });
+
   it('goes from the bags over the shares and the quorum to a record that both sign, and echoes nothing', async () => {
     const { id, network } = await start('L3');
     expect(network.how).toContain('routes');

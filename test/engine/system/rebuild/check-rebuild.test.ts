@@ -49,6 +49,12 @@ describe('the check of a target', () => {
     expect([is_occupied, addresses]).toEqual([false, { '192.0.2.10': target_address }]);
   });
 
+  it('only warns if the clocks differ', async () => {
+    const { findings, failed } = await check(`time ${Math.round((Date.now() + 30 * DAY) / 1000)}\n${EMPTY_HOST}`);
+    expect(findings.find(({ about }) => about === 'clock')?.text).toContain('30 d behind the target');
+    expect(failed).toEqual([]);
+  });
+
   it('lists every problem at once, each with a fix', async () => {
     const unfit = `tcp 00000000:01BB\nmissing curl\n${EMPTY_HOST}`
       .replace('x86_64', 'aarch64')

@@ -145,6 +145,7 @@ export async function createRun(
       acknowledged_unsigned: request.acknowledge_unsigned ?? null,
       proceeded_not_ready: request.proceed_not_ready ?? null,
       readiness: state,
+      ...(report?.wrong_clock === undefined ? {} : { wrong_clock: report.wrong_clock }),
       ...keepReadiness(
         journal,
         request.mode !== 'live' && down.length > 0 ? deps.checked?.(found.runbook, own, down) : report,

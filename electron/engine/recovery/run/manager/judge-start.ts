@@ -20,6 +20,7 @@ import {
   type StartRequest,
 } from './start.ts';
 import { allSpecs, canIsolateRehearsal } from './scratch-resources.ts';
+import { waiveClock } from './waive-clock.ts';
 
 export interface StartJudgement {
   state: ReadinessState;
@@ -49,7 +50,7 @@ export async function judgeStart(
     ? deps.planChecks?.(runbook, checkedWith)
     : undefined;
   const idOf = (check: string) => (plan === undefined ? check : checksNamed(plan, check)[0]?.id);
-  const report = checked === undefined ? undefined : judgeByCopies(checked, offers, idOf);
+  const report = checked === undefined ? undefined : waiveClock(judgeByCopies(checked, offers, idOf), checked, offers);
   return {
     state: report?.state ?? deps.readiness(runbook, own),
     report,

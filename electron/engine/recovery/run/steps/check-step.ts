@@ -28,6 +28,9 @@ import { describeFailures, createFinalEvents, createJudgedResult } from './step-
 import { HostKeyNeeded } from './ssh-problems.ts';
 import { HostKey } from '../../../../contract/host-key.ts';
 import { factsOf } from '../../../../contract/backup-facts.ts';
+import { blameClock } from '../../../proof/readiness/blame-clock.ts';
+import { isBlamedOnClock } from '../../../proof/readiness/with-clock-status.ts';
+import { judgeClock } from '../../../record/journal/judge-clock.ts';
 
 export async function executeCheckStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;
@@ -41,11 +44,15 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
   const attempt = step.attempts + 1;
   await recordIntent(context, execution, { attempt, purpose: 'work', shown: [], what: `runs the ${probe.kind} check` });
   const begun = context.clock.uptime();
-  const probed = await runProbe(probe, probeContextOf(context, step, attempt, signal));
+  const probing = probeContextOf(context, step, attempt, signal);
+  const { wrong } = judgeClock(context.journal, context.clock);
+  const probed = await blameClock(await runProbe(probe, probing), probe, probing, wrong);
   const hostKey = HostKey.safeParse(probed.evidence['host_key']);
   if (hostKey.success) throw new HostKeyNeeded(hostKey.data);
   recordProofOfRun(context.journal, context.id, probe, probed);
-  const ok = probed.outcome === 'pass' || probed.outcome === 'warn';
+  // A wrong clock must not stop a recovery.
+  const isWaived = context.runState.created.mode === 'live' && isBlamedOnClock(probed.evidence);
+  const ok = probed.outcome === 'pass' || probed.outcome === 'warn' || isWaived;
   const results: AssertionResult[] = [
     { ok, title: 'Check result', expected: 'passed', actual: probed.summary.slice(0, 1000) },
   ];
