@@ -1,7 +1,7 @@
 /** Derives a runbook's readiness state from its check results and their age. No side effects. */
 import { factsOf } from '../../../contract/backup-facts.ts';
 import type { CheckBlock, ProbeOf } from '../../../contract/check.ts';
-import type { CheckResult, Evidence, ReadinessReport } from '../../../contract/readiness.ts';
+import type { CheckResult, ProbeResult, ReadinessReport } from '../../../contract/readiness.ts';
 import type { UnavailableDependency } from '../../../contract/outage.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import type { ReadinessState } from '../../../contract/vocabulary.ts';
@@ -13,12 +13,15 @@ import { rankSuspects } from './rank-suspects.ts';
 import { isNotTheBackupsFault } from '../../backup/core/outcome.ts';
 import { findAlarm } from '../../../contract/comparison.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
+import { type ClockStatus, RIGHT_CLOCK } from '../../record/journal/judge-clock.ts';
+import { withClockStatus } from './with-clock-status.ts';
+import { warnOfClock } from '../../../contract/wrong-clock.ts';
 
 /** A result this far in the future was recorded with a different clock setting, so its age is unknown. */
 const AHEAD_MS = 120_000;
 
-/** Returns false if a `snapshot` check's result no longer describes the system. */
-export type IsCurrent = (probe: ProbeOf<'snapshot'>, evidence: Evidence, now: number) => boolean;
+/** Updates the result of a `snapshot` check with what is known now. Returns null if it no longer describes the system. */
+export type ReviseResult = (probe: ProbeOf<'snapshot'>, result: ProbeResult, now: number) => ProbeResult | null;
 
 /**
  * @param now Unix time in milliseconds.
@@ -31,12 +34,13 @@ export function buildReadinessReport(
   now: number,
   down: readonly string[],
   more: readonly string[] = [],
-  isCurrent: IsCurrent = () => true,
+  revise: ReviseResult = (_probe, result) => result,
+  clock: ClockStatus = RIGHT_CLOCK,
 ): ReadinessReport {
   const { runbook, missing } = plan;
   const results = plan.checks.map((check) => ({
     scope: check.scope,
-    result: failIfServiceDown(resultOf(check, recorded, now, isCurrent), check.block, down),
+    result: failIfServiceDown(resultOf(check, recorded, now, revise, clock), check.block, down),
   }));
   const checks = results.map(({ scope, result }) => {
     const beside = results.filter((one) => one.scope === scope).map((one) => one.result);
@@ -44,13 +48,20 @@ export function buildReadinessReport(
   });
   const dependencies = downDependenciesOf(plan, down);
   const isBlocked = missing.length > 0 || dependencies.some(blocksRecovery);
+  const ofClock = clock.wrong === null ? null : warnOfClock(clock.wrong);
   return {
     runbook: { id: runbook.front.id, sha256: runbook.sha256 },
     state: isBlocked ? 'NOT_READY' : readinessStateOf(checks),
     checks,
     dependencies,
     ...(missing.length === 0 ? {} : { missing_runbooks: missing }),
-    warnings: [...missing.map(describeMissingRunbook), ...warningsOf(plan, now), ...more],
+    ...(ofClock === null ? {} : { wrong_clock: ofClock }),
+    warnings: [
+      ...(ofClock === null ? [] : [ofClock]),
+      ...missing.map(describeMissingRunbook),
+      ...warningsOf(plan, now),
+      ...more,
+    ],
   };
 }
 
@@ -112,12 +123,20 @@ export function readinessStateOf(
   return checks.some((check) => check.outcome === 'overridden') ? 'READY_WITH_OVERRIDES' : 'READY';
 }
 
-function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number, isCurrent: IsCurrent): CheckResult {
+function resultOf(
+  check: PlannedCheck,
+  recorded: RecordedChecks,
+  now: number,
+  revise: ReviseResult,
+  clock: ClockStatus,
+): CheckResult {
   const { block } = check;
   const { result: last, override } = findRecorded(recorded, check);
-  const isOutdated = block.kind === 'snapshot' && last !== null && !isCurrent(block, last.evidence, now);
-  const result = isOutdated ? null : last;
-  return {
+  const earliest = now - Math.max(0, clock.wrong?.offsetMs ?? 0);
+  const revised = block.kind === 'snapshot' && last !== null ? revise(block, last, earliest) : last;
+  const result = last && revised && { ...last, ...revised };
+  const isOutdated = last !== null && result === null;
+  const current: CheckResult = {
     id: block.id,
     title: block.title,
     kind: block.kind,
@@ -135,6 +154,7 @@ function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number, is
     evidence: result?.evidence ?? {},
     duration_ms: result?.duration_ms ?? null,
   };
+  return withClockStatus(current, last?.seq ?? 0, clock, now);
 }
 
 /** A check's own remedy assumes a bad backup. For a problem on this laptop, the summary already has the fix. */

@@ -36,10 +36,10 @@ export function judgePrerequisites(facts: PrerequisiteFacts): Prerequisites {
 
 function judgeOne(prerequisite: Prerequisite, { checks, backups, notNeeded }: PrerequisiteFacts): PrerequisiteResult {
   const own = checks.filter((check) => prerequisiteOf(check) === prerequisite);
-  const { problem, ransomware, suspicion, latest } = backups;
+  const { problem, ransomware, suspicion, latest, missing = [] } = backups;
   const ofTests =
     prerequisite === 'backups' && problem !== null ? [{ state: problem.state, summary: problem.summary }] : [];
-  const ofChecks = own.map(judgeCheck);
+  const ofChecks = [...(prerequisite === 'backups' ? missing : []), ...own.map(judgeCheck)];
   // A check names the cause, so it comes first among equals. Only an alert about ransomware is more important.
   const isOfAttack = (ransomware ?? suspicion) !== undefined || problem?.code === 'after-attack';
   const found = isOfAttack ? [...ofTests, ...ofChecks] : [...ofChecks, ...ofTests];
@@ -69,6 +69,14 @@ function judgeCheck(check: CheckResult): PrerequisiteResult {
   const summary = kind === 'snapshot' ? check.summary : about(check.summary);
   if (outcome === 'fail') return { state: severity === 'blocker' ? 'failed' : 'warning', summary };
   if (check.checked_at === null) return { state: 'not-checked', summary: about('The check has not run yet') };
+  if (check.depends_on_clock === true)
+    return {
+      state: 'not-checked',
+      summary:
+        outcome === 'unknown'
+          ? summary
+          : about("The age of the last result is unknown, because this laptop's clock may be wrong"),
+    };
   if (check.expired) return { state: 'not-checked', summary: about('The last result has expired') };
   if (override !== null)
     return { state: 'warning', summary: about(`Overridden by ${override.by} (${override.reason})`) };
