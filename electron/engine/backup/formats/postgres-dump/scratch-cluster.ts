@@ -8,11 +8,11 @@ import { sqlName, sqlText } from '../../../../contract/quoting.ts';
 import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 import { SqlSession, type SqlResult } from '../../contents/postgres/sql-session.ts';
 import { EngineError } from '../../../../contract/errors.ts';
+import { isDuplicate } from './statement-rules.ts';
 
 /** Most dumps use this name for the owner role. */
 export const DUMP_ROLE = 'postgres';
 const MOST_RELOAD_POLLS = 2500;
-const ALREADY_EXISTS = new Set(['42710', '42P04', '42P06']);
 
 export class ScratchCluster {
   /** A requested locale that is not installed and was substituted. */
@@ -150,15 +150,17 @@ export class ScratchCluster {
     locale: string | null,
   ): Promise<DatabaseError | null> {
     const first = (await this.runWithAllRights(sql)).fault;
-    if (first === null || ALREADY_EXISTS.has(first.code ?? '')) return null;
+    if (first === null || isDuplicate(first)) return null;
     const second = await this.runWithAllRights(
       Buffer.from(
         `CREATE DATABASE ${name} TEMPLATE template0 LC_COLLATE 'C' LC_CTYPE 'C'${encoding === null ? '' : ` ENCODING '${encoding}'`}`,
         'latin1',
       ),
     );
-    if (second.fault === null) this.missingLocale = locale ?? 'of the source server';
-    return second.fault;
+    // The server checks the locale before the name, so only this attempt shows that template1 or postgres exists.
+    if (second.fault !== null && !isDuplicate(second.fault)) return second.fault;
+    this.missingLocale = locale ?? 'of the source server';
+    return null;
   }
 
   /** Recreates the dump's database with a different encoding. The database must still be empty. */
