@@ -10,6 +10,8 @@ export const DatedSnapshot = z.object({
   confirmed_at: Timestamp,
   /** Times of the backups whose data a check has verified it against (Unix time in milliseconds). */
   fits: z.array(z.number()),
+  /** Set if it runs other software than the snapshot before it. `at` is when that started, or null if unknown. */
+  upgrade: z.object({ at: Timestamp.nullable() }).optional(),
 });
 export type DatedSnapshot = z.infer<typeof DatedSnapshot>;
 
@@ -43,5 +45,11 @@ function byLikelihood<T extends DatedSnapshot>(madeAt: number, before?: T, after
   if (before === undefined || after === undefined) return [before ?? after];
   const lastSeen = Date.parse(before.confirmed_at);
   if (madeAt <= lastSeen) return [before];
-  return madeAt - lastSeen < Date.parse(after.taken_at) - madeAt ? [before, after] : [after, before];
+  return madeAt < estimateChange(before, after) ? [before, after] : [after, before];
+}
+
+/** New software may migrate or reject the data, so it only gets the backups from a time when it is known to have run. */
+function estimateChange(before: DatedSnapshot, after: DatedSnapshot): number {
+  if (after.upgrade !== undefined) return Date.parse(after.upgrade.at ?? after.taken_at);
+  return (Date.parse(before.confirmed_at) + Date.parse(after.taken_at)) / 2;
 }

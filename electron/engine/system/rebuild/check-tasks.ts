@@ -12,7 +12,7 @@ import { parseJson } from '../../base/platform/attempt.ts';
 import { addressCapture, listOutsideDatabases, stateCapture } from '../definition/rebuild/outside-databases.ts';
 import { formatAddressMap } from './addresses.ts';
 import { checkRebuild } from './check-rebuild.ts';
-import { changesSinceAccepted, selectSnapshot } from './select-snapshot.ts';
+import { changesSinceAccepted, describeUpgrade, selectSnapshot } from './select-snapshot.ts';
 import type { RebuildTask } from './task.ts';
 import { asListItems } from '../../../contract/run/confirm-statement.ts';
 import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
@@ -44,6 +44,8 @@ export const chooseSnapshot: RebuildTask = async (context) => {
       ? `It belongs to the restore point from ${formatUtcDateTime(new Date(madeAt).toISOString())}.`
       : '';
   print(`Snapshot ${snapshot.id}, taken ${formatUtcDateTime(snapshot.taken_at)}. ${why}`.trim());
+  const upgrade = madeAt === null ? null : describeUpgrade(store, snapshot, madeAt);
+  if (upgrade !== null) print(upgrade);
   const changes = changesSinceAccepted(store, snapshot)?.map(describeChange) ?? [
     'No person has accepted a snapshot of this system.',
     ...snapshot.workloads.map((workload) => `${workload.name} runs ${describeSoftware(workload, snapshot)}.`),

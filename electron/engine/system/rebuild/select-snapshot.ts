@@ -6,6 +6,7 @@ import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import type { SnapshotCatalog } from '../snapshot/catalog.ts';
 import { compareSnapshots, isRoutine } from '../snapshot/changes.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
+import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
 
 /** A database is the part of a system that depends most on the software, so its backup selects the snapshot. */
 export function leadingRestore(steps: readonly { block: StepBlock }[]): StageRequest | undefined {
@@ -38,6 +39,19 @@ export function selectSnapshot(
   throw new EngineError('not-found', `This laptop has no intact snapshot of ${system} for this restore point.`, {
     hint: `To list the snapshots, run: blackstart system snapshots ${system}`,
   });
+}
+
+/** Returns a note if the software changed around the time of the backup, so that another snapshot may be the right one. */
+export function describeUpgrade(store: SnapshotCatalog, { system, id }: Snapshot, madeAt: number): string | null {
+  const all = store.dated(system);
+  const index = all.findIndex((one) => one.id === id);
+  const own = all[index];
+  const next = all[index + 1];
+  if (own === undefined || next?.upgrade === undefined) return null;
+  if (madeAt <= Date.parse(own.confirmed_at) || own.fits.includes(madeAt)) return null;
+  const until = Math.min(Date.parse(next.taken_at), Date.parse(next.upgrade.at ?? next.taken_at));
+  if (madeAt >= until) return null;
+  return `The software changed between ${formatUtcDateTime(own.confirmed_at)} and ${formatUtcDateTime(iso(until))}. If the backup is from after that change, select snapshot ${next.id} instead.`;
 }
 
 /** Returns null if no person has accepted a snapshot that is still here. */

@@ -13,6 +13,7 @@ import { incomingFolder } from '../snapshot/paths.ts';
 import type { Reading, SnapshotSource } from '../snapshot/source.ts';
 import { SnapshotStore } from '../snapshot/store.ts';
 import { type CopyProgress, stageSnapshot } from '../snapshot/write-snapshot.ts';
+import type { StartTimes } from '../snapshot/upgrades.ts';
 
 export type SnapshotFolder = Pick<DataFolder, 'dataDir' | 'journal' | 'exclusively'> & {
   options: Pick<DataFolder['options'], 'clock'>;
@@ -69,7 +70,9 @@ export async function trySnapshot(
       },
     };
   };
-  const record = (result: RefreshResult) => ({ result: recordResult(folder, store, options.by, result) });
+  const record = (result: RefreshResult, started?: StartTimes) => ({
+    result: recordResult(folder, store, options.by, result, started),
+  });
   try {
     latest = store.latest(system);
     const source = await openSource();
@@ -77,10 +80,10 @@ export async function trySnapshot(
     const state = await describeReading(folder.dataDir, reading, latest);
     changes = latest === null ? [] : compareSnapshots(latest, state).slice(0, SNAPSHOT_LIMITS.items);
     if (latest !== null && changes.length === 0 && (options.checkOnly === true || isIntact(store, latest)))
-      return record(resultOf('unchanged', latest));
+      return record(resultOf('unchanged', latest), reading.started);
     if (options.checkOnly === true) return record(resultOf('drifted', latest));
     const { snapshot, newBytes } = await storeReading(folder, store, { ...options, source, reading, state, now });
-    return record({ ...resultOf('stored', snapshot), stored_bytes: newBytes });
+    return record({ ...resultOf('stored', snapshot), stored_bytes: newBytes }, reading.started);
   } catch (thrown) {
     const cause: unknown = signal.aborted ? signal.reason : toDiskError(thrown, 'saving the snapshot');
     // Drift that an earlier refresh found is still there, as far as anyone knows.
@@ -131,10 +134,11 @@ function recordResult(
   store: SnapshotStore,
   by: string | null,
   result: RefreshResult,
+  started: StartTimes | undefined,
 ): RefreshResult {
   const { system, outcome, snapshot, changes, stored_bytes, error } = result;
   const data = { system, outcome, id: snapshot?.id ?? null, changes: changes.length, stored_bytes, error };
   journal.append({ type: 'snapshot.refreshed', run: null, actor: actorOf(by), data });
-  store.recordRefresh(result);
+  store.recordRefresh(result, started);
   return result;
 }

@@ -11,12 +11,17 @@ import { MANIFEST_FILE, systemFolder, systemsFolder } from './paths.ts';
 import { type DatedSnapshot, pairSnapshots } from '../../../contract/snapshot-pairing.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
+import { earliestStarts, findUpgrade, Software, StartTimes } from './upgrades.ts';
 
 /** Each note has its own file, because different processes write them without a lock. */
 const NOTES = {
-  refresh: z.object({ last: RefreshResult, confirmed: z.record(SnapshotId, z.iso.datetime()) }),
+  refresh: z.object({
+    last: RefreshResult,
+    confirmed: z.record(SnapshotId, z.iso.datetime()),
+    started: z.record(SnapshotId, StartTimes).optional(),
+  }),
   accepted: z.object({ id: SnapshotId }),
-  fits: z.array(z.object({ made_at: z.number(), id: SnapshotId })),
+  fits: z.array(z.object({ made_at: z.number(), id: SnapshotId, is_decisive: z.boolean().optional() })),
   rebuilt: z.object({ at: z.number(), cluster_id: z.string().nullable() }),
 };
 export const NOTE_FILES = Object.keys(NOTES).map((note) => `${note}.json`);
@@ -62,7 +67,7 @@ export class SnapshotCatalog {
   /** Returns null if the snapshot is missing, or its manifest does not match the digest in its id. */
   find(system: string, id: string): Snapshot | null {
     if (!SnapshotId.safeParse(id).success) return null;
-    const text = tryReadText(join(this.folderOf({ system, id }), MANIFEST_FILE)) ?? '';
+    const text = this.#manifestText(system, id);
     const manifest = SnapshotManifest.safeParse(parseJson(text)).data;
     return manifest?.system === system && snapshotIdOf(manifest.taken_at, text) === id ? { ...manifest, id } : null;
   }
@@ -100,29 +105,42 @@ export class SnapshotCatalog {
     return pairSnapshots(this.dated(system), madeAt, suspicions).flatMap(({ id }) => this.find(system, id) ?? []);
   }
 
-  /** Oldest first, including corrupt snapshots. It reads no manifest. */
+  /** Oldest first, including corrupt snapshots. */
   dated(system: string): DatedSnapshot[] {
     const { confirmed } = this.history(system);
+    const started = this.#started(system);
     const fits = Map.groupBy(this.#fits(system), ({ id }) => id);
-    return this.ids(system).map((id) => {
+    const all = this.ids(system).map((id) => {
       const taken = iso(timeOfSnapshotId(id));
-      const times = fits.get(id)?.map(({ made_at }) => made_at) ?? [];
-      return { id, taken_at: taken, confirmed_at: confirmed[id] ?? taken, fits: times };
+      const software = Software.safeParse(parseJson(this.#manifestText(system, id))).data;
+      return { id, taken_at: taken, confirmed_at: confirmed[id] ?? taken, software };
+    });
+    return all.map(({ software, ...snapshot }, index) => {
+      const before = all[index - 1];
+      const lastSeen = Date.parse(before?.confirmed_at ?? '');
+      const upgrade =
+        software && before?.software && findUpgrade(before.software, software, started[snapshot.id] ?? {}, lastSeen);
+      // Earlier versions recorded the nearer snapshot as a fit, also if the data fitted both.
+      const halfway = (lastSeen + Date.parse(snapshot.taken_at)) / 2;
+      const times = (fits.get(snapshot.id) ?? [])
+        .filter(({ made_at, is_decisive }) => is_decisive === true || upgrade === undefined || made_at < halfway)
+        .map(({ made_at }) => made_at);
+      return { ...snapshot, fits: times, ...(upgrade === undefined ? {} : { upgrade }) };
     });
   }
 
   /** Only compares the manifest with the digest in the id, which is much faster than parsing it. */
   isIntact(system: string, id: string): boolean {
-    const text = tryReadText(join(this.folderOf({ system, id }), MANIFEST_FILE)) ?? '';
+    const text = this.#manifestText(system, id);
     return snapshotIdOf(iso(timeOfSnapshotId(id)), text) === id;
   }
 
-  /** Records that a check has verified this snapshot against the backup's data. */
+  /** Records that the backup's content selects this snapshot, whatever the backup's time suggests. */
   recordFit(system: string, madeAt: number, id: string): void {
     const fits = this.#fits(system);
-    if (fits.some((one) => one.made_at === madeAt && one.id === id)) return;
+    if (fits.some((one) => one.made_at === madeAt && one.id === id && one.is_decisive === true)) return;
     const others = fits.filter((one) => one.made_at !== madeAt);
-    this.#write(system, 'fits', [...others, { made_at: madeAt, id }].slice(-MOST_FITS));
+    this.#write(system, 'fits', [...others, { made_at: madeAt, id, is_decisive: true }].slice(-MOST_FITS));
   }
 
   /** Returns the snapshots that were verified against a backup from this time or later. */
@@ -136,14 +154,17 @@ export class SnapshotCatalog {
     return { last: refresh?.last ?? null, confirmed: refresh?.confirmed ?? {}, accepted: accepted?.id ?? null };
   }
 
-  recordRefresh(last: RefreshResult): void {
+  /** @param starts Those of the reading, if it matched the result's snapshot. */
+  recordRefresh(last: RefreshResult, starts?: StartTimes): void {
     const { system, snapshot } = last;
     const ids = this.ids(system);
     const confirmed = Object.fromEntries(
       Object.entries(this.history(system).confirmed).filter(([id]) => ids.includes(id)),
     );
     if (snapshot !== null) confirmed[snapshot.id] = snapshot.confirmed_at;
-    this.#write(system, 'refresh', { last, confirmed });
+    const started = Object.fromEntries(Object.entries(this.#started(system)).filter(([id]) => ids.includes(id)));
+    if (snapshot !== null && starts !== undefined) started[snapshot.id] = earliestStarts(started[snapshot.id], starts);
+    this.#write(system, 'refresh', { last, confirmed, started });
   }
 
   recordAccepted(system: string, id: string): void {
@@ -176,7 +197,10 @@ export class SnapshotCatalog {
     const last = own.last === null || (theirs.last?.at ?? '') > own.last.at ? theirs.last : own.last;
     const times = [own, theirs].flatMap(({ confirmed }) => Object.entries(confirmed));
     const confirmed = Object.fromEntries(times.toSorted(([, a], [, b]) => Date.parse(a) - Date.parse(b)));
-    if (last !== null) this.#write(system, 'refresh', { last, confirmed });
+    const started = this.#started(system);
+    for (const [id, starts] of Object.entries(other.#started(system)))
+      started[id] = earliestStarts(started[id], starts);
+    if (last !== null) this.#write(system, 'refresh', { last, confirmed, started });
     if (theirs.accepted !== null && theirs.accepted > (own.accepted ?? ''))
       this.recordAccepted(system, theirs.accepted);
     const fits = new Map([...other.#fits(system), ...this.#fits(system)].map((one) => [one.made_at, one]));
@@ -186,6 +210,14 @@ export class SnapshotCatalog {
     );
     if (rebuiltThere !== undefined && rebuiltThere.at > (rebuilt?.at ?? 0))
       this.#write(system, 'rebuilt', rebuiltThere);
+  }
+
+  #manifestText(system: string, id: string): string {
+    return tryReadText(join(this.folderOf({ system, id }), MANIFEST_FILE)) ?? '';
+  }
+
+  #started(system: string): Record<string, StartTimes> {
+    return NOTES.refresh.safeParse(this.#read(system, 'refresh')).data?.started ?? {};
   }
 
   #fits(system: string): z.infer<typeof NOTES.fits> {

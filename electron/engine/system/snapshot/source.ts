@@ -1,6 +1,7 @@
 /** The interface that every source of snapshots implements. A source only reads. */
 import { z } from 'zod';
 import type { Deployment, SnapshotFile, SnapshotImage } from '../../../contract/snapshot.ts';
+import type { StartTimes } from './upgrades.ts';
 
 /** Everything apart from files that may contain a secret. It is stored encrypted. */
 export const PrivateValues = z.object({
@@ -26,11 +27,13 @@ export type PrivateValues = z.infer<typeof PrivateValues>;
 /** The content of a link is its target. A folder has none. */
 export type ConfigFile = Omit<SnapshotFile, 'size'> & { content: Uint8Array };
 
-/** The state of production at one time. Two readings of an unchanged system differ only in the sizes of its data. */
+/** The state of production at one time. Two readings of an unchanged system differ only in data sizes and start times. */
 export interface Reading {
   deployment: Deployment;
   files: readonly ConfigFile[];
   values: PrivateValues;
+  /** Missing if a local file was read. It is not part of the snapshot, because a restart changes nothing. */
+  started?: StartTimes;
 }
 
 /** The decrypted parts of a snapshot. */

@@ -7,7 +7,7 @@ import { alarmOf } from '../../../../electron/contract/nightly.ts';
 import { forEachPrerequisite } from '../../../../electron/contract/prerequisites.ts';
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import { describeChange, describeDrift } from '../../../../electron/contract/snapshot-changes.ts';
-import { DAY_MS, HOUR_MS } from '../../../../electron/contract/wording.ts';
+import { DAY_MS, HOUR_MS, iso } from '../../../../electron/contract/wording.ts';
 import type { DataFolder } from '../../../../electron/engine/console/data-folder/open-data-folder.ts';
 import { acceptSnapshot, pruneSnapshots } from '../../../../electron/engine/system/refresh/keep-snapshots.ts';
 import { takeSnapshot, trySnapshot } from '../../../../electron/engine/system/refresh/take-snapshot.ts';
@@ -32,6 +32,8 @@ import {
 } from '../../../support/snapshots.ts';
 import { type SteppedClock, steppedClock } from '../../../support/stepped-clock.ts';
 import { openFolder } from '../../../support/till.ts';
+import { describeUpgrade, selectSnapshot } from '../../../../electron/engine/system/rebuild/select-snapshot.ts';
+import { findUpgrade } from '../../../../electron/engine/system/snapshot/upgrades.ts';
 
 const BASE = { 'etc/os-release': 'x'.repeat(50_000) };
 const webAt = (version: string, tag = version) => sampleImage(`shop/web:${tag}`, [BASE, { version }]);
@@ -313,10 +315,41 @@ describe('snapshots and backups', () => {
     expect(versionsFor(first - DAY_MS)).toEqual(['1']);
     expect(versionsFor(second - HOUR_MS)).toEqual(['1']);
     expect(versionsFor(second + HOUR_MS)).toEqual(['1', '2']);
-    expect(versionsFor(third - HOUR_MS)).toEqual(['2', '1']);
-    expect(versionsFor(third + HOUR_MS)).toEqual(['2']);
-    store.recordFit('shop', third - HOUR_MS, store.ids('shop')[0] ?? '');
     expect(versionsFor(third - HOUR_MS)).toEqual(['1', '2']);
+    expect(versionsFor(third + HOUR_MS)).toEqual(['2']);
+    store.recordFit('shop', third - HOUR_MS, latest().id);
+    expect(versionsFor(third - HOUR_MS)).toEqual(['2', '1']);
+  });
+
+  it.each([3, 21])('pairs by the time of an upgrade after %i hours, and not by a later restart', async (hours) => {
+    const [first = 0] = await refreshDaily(['1']);
+    const upgraded = first + hours * HOUR_MS;
+    await take({ ...(await shopAt('2')), started: { web: upgraded } });
+    await clock.pass(DAY_MS);
+    expect((await take({ ...(await shopAt('2')), started: { web: clock.now() } })).outcome).toBe('unchanged');
+    expect(versionsFor(upgraded - HOUR_MS)).toEqual(['1', '2']);
+    expect(versionsFor(upgraded + HOUR_MS)).toEqual(['2', '1']);
+  });
+
+  it('does not trust the guess that an earlier version stored, and learns the time from the next refresh', async () => {
+    const [, second = 0] = await refreshDaily(['1', '2']);
+    const madeAt = second - HOUR_MS;
+    writeFileSync(
+      join(store.folderOf(latest()), '../fits.json'),
+      JSON.stringify([{ made_at: madeAt, id: latest().id }]),
+    );
+    expect(versionsFor(madeAt)).toEqual(['1', '2']);
+    expect(describeUpgrade(store, selectSnapshot(store, 'shop', '', madeAt), madeAt)).toContain(latest().id);
+    await take({ ...(await shopAt('2')), started: { web: madeAt - HOUR_MS } });
+    expect(versionsFor(madeAt)).toEqual(['2', '1']);
+  });
+
+  it('takes new packages for an upgrade of the services that were restarted since', () => {
+    const workloads = ['web', 'idle'].map((name) => ({ name, role: 'application' as const, image: null }));
+    const withPackage = (version: string) => ({ workloads, runtime: { packages: [{ name: 'wiki', version }] } });
+    expect(findUpgrade(withPackage('1'), withPackage('1'), { web: 9000 }, 5000)).toBeUndefined();
+    expect(findUpgrade(withPackage('1'), withPackage('2'), { web: 9000, idle: 1 }, 5000)).toEqual({ at: iso(9000) });
+    expect(findUpgrade(withPackage('1'), withPackage('2'), { idle: 1 }, 5000)).toEqual({ at: null });
   });
 
   it('keeps the snapshot that a backup fits, although the backup looks newer', async () => {

@@ -40,6 +40,7 @@ const gapsOf = ({ deployment }: Reading): string[] =>
   deployment.gaps.map((one) => `${one.prerequisite} ${one.severity} ${one.text}`);
 const withoutSizes = (reading: Reading): Reading => ({
   ...reading,
+  started: {},
   deployment: { ...reading.deployment, data: reading.deployment.data.map((item) => ({ ...item, size: null })) },
 });
 
@@ -75,6 +76,7 @@ it('reads a project twice with the same result, and changes nothing', SLOW, asyn
   const reading = await open('shop').read(signal);
   expect(withoutSizes(await open('shop').read(signal))).toEqual(withoutSizes(reading));
   expect(await state()).toBe(before);
+  expect(reading.started?.['db']).toBeGreaterThan(performance.timeOrigin);
   const { gaps, host: facts, database_servers, certificates } = Deployment.parse(reading.deployment);
   expect(gaps).toEqual([]);
   expect(facts?.host_keys).toContain(host.fingerprint);
@@ -229,10 +231,15 @@ it('reads a systemd service through the read-only key', SLOW, async () => {
   await installBilling(lab, other);
   const settings = { systemd: ['billing.service'], on: 'server' };
   const request = { definition: { places: { server: { ssh: `root@${other.address}` } } }, baseDir: '/' };
+  const installedAt = Date.now();
   const reading = await openSource(sourceFolder(lab.env), { ...request, settings }).read(signal);
+  expect(reading.started?.['billing.service']).toBeGreaterThan(performance.timeOrigin);
+  expect(reading.started?.['billing.service']).toBeLessThan(installedAt + 1000);
   const identity = await installReadOnlyKey(other, reading, settings);
   const source = openSource(sourceFolder(lab.env), { ...request, settings: { ...settings, identity } });
-  expect(withoutSizes(await source.read(signal))).toEqual(withoutSizes(reading));
+  const restricted = await source.read(signal);
+  expect(withoutSizes(restricted)).toEqual(withoutSizes(reading));
+  expect(restricted.started?.['billing.service']).toBeDefined();
   let size = 0;
   for await (const chunk of source.fetchImages(reading.deployment.images.slice(0, 1), signal)) size += chunk.length;
   expect(size).toBeGreaterThan(0);

@@ -100,7 +100,7 @@ export async function readProject(
   ]);
   const envFile = shell.size === 0 ? null : completeEnvFile(files, config, shell);
   if (envFile !== null) config.put(envFile);
-  return assembleReading({
+  const reading = await assembleReading({
     settings,
     measures,
     host: facts,
@@ -120,6 +120,7 @@ export async function readProject(
       ...services.flatMap((one) => gapsOf(files, one)),
     ],
   });
+  return { ...reading, started: Object.fromEntries([...containers].map(([name, { Created }]) => [name, Created])) };
 }
 
 /** Returns one container for each service. A running one is preferred, then the latest. */

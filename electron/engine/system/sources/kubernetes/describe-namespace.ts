@@ -25,6 +25,7 @@ import type { RegistryAccess } from './skopeo.ts';
 import { stripObject } from './strip-object.ts';
 import { describeClaims, findOutsideMounts } from './volumes.ts';
 import { describeWorkload, type LiveWorkload, readWorkload } from './workloads.ts';
+import { endOfSecond, type StartTimes } from '../../snapshot/upgrades.ts';
 
 export type ResolveImages = (
   wanted: readonly WantedImage[],
@@ -130,7 +131,18 @@ export async function describeNamespace(
       workloads: Object.fromEntries(workloads.map((workload) => [workload.id, startOf(workload)])),
       database_accounts: Object.fromEntries(databases.servers.map((one) => [one.server.id, one.accounts])),
     },
+    started: readStartTimes(workloads, live),
   };
+}
+
+/** The oldest pod counts. While a rollout is stuck, that one still serves the data with the earlier image. */
+function readStartTimes(workloads: readonly LiveWorkload[], live: LiveObjects): StartTimes {
+  const times = workloads.flatMap(({ id, object }) => {
+    const oldest = live.podsAmong(live.partsOf(object)).at(-1);
+    const created = Date.parse(textAt(oldest, 'metadata', 'creationTimestamp') ?? '');
+    return Number.isNaN(created) ? [] : [[id, endOfSecond(created)] as const];
+  });
+  return Object.fromEntries(times);
 }
 
 function nothingDeployed({ context, refused }: NamespaceListing, namespace: string): EngineError {

@@ -24,6 +24,7 @@ import { ServiceWalk } from './service-walk.ts';
 import { portsAmong } from './sockets.ts';
 import { gapsOfUnit, privilegesOf } from './unit-gaps.ts';
 import { fullUnitName, listUnits, type Unit } from './units.ts';
+import { readStartTimes } from './start-times.ts';
 
 type Settings = Extract<SnapshotSettings, { systemd: string[] }>;
 
@@ -160,6 +161,7 @@ async function readServices(
     },
     files,
     values: { ...values, database_accounts: Object.fromEntries(servers.map((one) => [one.server.id, one.accounts])) },
+    started: await readStartTimes(host, services),
   };
   return { reading, programs };
 }

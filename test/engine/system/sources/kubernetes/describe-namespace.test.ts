@@ -61,7 +61,11 @@ describe('objects', () => {
 
   it('reads the same after pods have restarted, an autoscaled workload has grown and a CronJob has run', async () => {
     const later = await readCaptured({ items: capturedLater('notices-restarted').toReversed() });
-    expect(later.reading).toEqual((await readCaptured()).reading);
+    const { reading } = await readCaptured();
+    expect({ ...later.reading, started: reading.started }).toEqual(reading);
+    expect(later.reading.started?.['deployment/notices']).toBeGreaterThan(
+      reading.started?.['deployment/notices'] ?? Infinity,
+    );
   });
 
   it("keeps an operator's Secret and schedule, but not what would run again", async () => {
