@@ -68,6 +68,8 @@ const TIME = {
   /** The time that an older restore point is listed under. Only set if `made_at` is later than the latest one's time. */
   listed_at: Text,
   age_s: Count,
+  /** The nested dumps and archives that a recovery restores. Data loss is measured from the oldest. */
+  restored_parts: z.array(z.object({ path: Text, made_at: Text, age_s: Count })),
   /** Age of the latest recoverable point, if there is a WAL archive. */
   newest_s: Count,
   /** The target of a point-in-time recovery, and the timeline that it followed. */
@@ -186,4 +188,11 @@ export function factsOf(evidence: Evidence): BackupFacts {
   return Object.fromEntries(
     Object.entries(evidence).filter(([name, value]) => SCHEMAS.get(name)?.safeParse(value).success === true),
   );
+}
+
+/** Returns the nested dump or archive that the data loss is measured from, if there is one. */
+export function findOldestPart({ restored_parts: recorded }: Evidence) {
+  if (recorded === undefined) return undefined;
+  const parts = TIME.restored_parts.safeParse(recorded).data ?? [];
+  return parts.toSorted((a, b) => Date.parse(a.made_at) - Date.parse(b.made_at))[0];
 }

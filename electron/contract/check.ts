@@ -112,6 +112,13 @@ export const OtherSource = z.strictObject({
   wal: z.string().optional(),
 });
 
+/** What a `restore` step takes from a backup. */
+export const PartRestore = z.strictObject({
+  into: z.enum(['postgres', 'mysql', 'mongodb', 'sqlite', 'folder']),
+  only: z.string().optional(),
+});
+export type PartRestore = z.infer<typeof PartRestore>;
+
 const backupKind = defineKind('backup', {
   /** If omitted, the format and the encryption are detected from the content. */
   engine: BackupEngine.optional(),
@@ -123,6 +130,8 @@ const backupKind = defineKind('backup', {
   rows: z.array(z.strictObject({ table: z.string(), min: RowCount })).optional(),
   /** Files or folders that the backup must contain. */
   holds: z.array(z.string()).optional(),
+  /** Derived from the `restore` steps. The age limits also apply to the nested dumps and archives that they select. */
+  restores: z.array(PartRestore).optional(),
   level: ProofLevel,
   assert: z.array(QueryAssertion).min(1).optional(),
   key: z.strictObject({ secret: Name, query: z.string(), answer: KnownAnswer }).optional(),

@@ -83,6 +83,8 @@ export const RestoredCopy = z.object({
   copy: z.string(),
   source: z.string(),
   made_at: z.string(),
+  /** The time of the nested dump or archive that the data loss is measured from, if that is older. */
+  part_made_at: z.string().exactOptional(),
   size: z.int(),
   sha256: z.string().nullable(),
   amount: z.string(),

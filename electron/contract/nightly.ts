@@ -24,7 +24,7 @@ export const NightlyItem = z.object({
   /** Summary for external notifications. It contains no data from the backup. */
   brief: z.string(),
   made_at: Timestamp.nullable(),
-  /** Latest recoverable point, if there is a WAL archive. */
+  /** Latest recoverable point, if there is a WAL archive or a nested dump. */
   recoverable_at: Timestamp.optional(),
   ransomware: RansomwareAlarm.optional(),
   /** It passed its test, but is later than the last clean backup of its host. */

@@ -236,7 +236,9 @@ function worstLoss(
     lost_s: worst?.rpo.achieved_s ?? null,
     newest_at: worst?.rpo.newest_at ?? null,
     is_by_copy:
-      worst?.restored.some(({ made_at }) => Date.parse(made_at) === Date.parse(worst.rpo.newest_at ?? '')) ?? false,
+      worst?.restored.some(
+        (one) => Date.parse(one.part_made_at ?? one.made_at) === Date.parse(worst.rpo.newest_at ?? ''),
+      ) ?? false,
   };
 }
 

@@ -14,6 +14,10 @@ export interface ProofNode {
   title: string;
   /** Set for a part that was opened. Absent in results from older versions. */
   engine?: BackupEngine | undefined;
+  /** When a nested dump or archive was created. */
+  made_at?: string | undefined;
+  /** A later part of the same series is stored next to it. */
+  is_superseded?: boolean | undefined;
   /**
    * The worse of the node's own outcome and the outcome implied by its parts. `unknown` means that it was not opened.
    */
@@ -27,6 +31,8 @@ export const ProofNode: z.ZodType<ProofNode, ProofNode> = z.object({
   name: z.string(),
   title: z.string(),
   engine: BackupEngine.optional(),
+  made_at: z.string().optional(),
+  is_superseded: z.boolean().optional(),
   outcome: ProofOutcome,
   summary: z.string(),
   get parts() {

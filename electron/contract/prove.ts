@@ -66,7 +66,7 @@ export type DatedCopy = z.infer<typeof DatedCopy>;
 
 /** Files at the given location that were skipped for the same reason. `names` lists the first few of `count`. */
 export const SkippedFiles = z.object({
-  reason: z.enum(['unfinished', 'unreadable', 'too-many', 'unknown-kind', 'too-deep', 'note']),
+  reason: z.enum(['unfinished', 'unreadable', 'too-many', 'unknown-kind', 'too-deep', 'note', 'duplicate']),
   names: z.array(z.string()),
   count: Count,
 });
@@ -210,6 +210,7 @@ const SKIP_REASON_LABELS: Readonly<Record<SkippedFiles['reason'], string>> = {
   'unknown-kind': 'unrecognised backup format',
   'too-deep': 'more than five levels deep',
   note: 'checksums, logs or notes',
+  duplicate: 'links or copies of a listed backup',
 };
 
 /** Returns a one-line summary of the skipped files, or null if there are none. */
@@ -221,9 +222,9 @@ export function describeSkippedFiles({ passed_over: all = [] }: Pick<RecognisedB
   return groups.length === 0 ? null : `Skipped: ${groups.join('; ')}.`;
 }
 
-/** Counts the files at the location that the test does not cover. Checksums, logs and notes are not counted. */
+/** Counts the files at the location that the test does not cover. Checksums, logs, notes and duplicates are not counted. */
 export function countUncovered({ passed_over: all = [] }: Pick<RecognisedBackup, 'passed_over'>): number {
-  return all.reduce((sum, { reason, count }) => sum + (reason === 'note' ? 0 : count), 0);
+  return all.reduce((sum, { reason, count }) => sum + (reason === 'note' || reason === 'duplicate' ? 0 : count), 0);
 }
 
 export function unitsOf({ units, engine }: Pick<RecognisedBackup, 'units' | 'engine'>): Units {

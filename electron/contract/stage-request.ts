@@ -3,7 +3,7 @@
  * it in full.
  */
 import { z } from 'zod';
-import { BackupToProve } from './check.ts';
+import { BackupToProve, PartRestore } from './check.ts';
 import { Id, Name } from './scalars.ts';
 
 /** The strings are templates. An empty string counts as unset. */
@@ -21,7 +21,7 @@ export const StageRequest = z.strictObject({
   replace: z.boolean().optional(),
   /** Query that returns the timestamp of the latest row. */
   newest: z.string(),
-  into: z.enum(['postgres', 'mysql', 'mongodb', 'sqlite', 'folder']),
+  into: PartRestore.shape.into,
   /** The dump creates its own databases. */
   all_databases: z.literal(true).optional(),
   /** Name or path of the live target, even in a rehearsal. It selects among the databases or folders in the backup. */

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import type { BackupProof } from './prove.ts';
 import { parseTypedDuration } from './typed-duration.ts';
-import { HOUR_MS } from './wording.ts';
+import { DAY_MS, HOUR_MS } from './wording.ts';
 
 /** A part of a backup that has its own target, such as a database, a folder or a configuration file. */
 export const SystemPart = z.object({
@@ -232,10 +232,21 @@ export function proposeTarget(part: SystemPart, system: string, host: string, in
 
 export const mayNeedSudo = (host: string): boolean => host.trim() !== '' && !host.trim().startsWith('root@');
 
+/** Returns the time of the latest dump or archive inside the backup, or else its own. */
+function timeOfContent({ copy, tree }: BackupProof): number {
+  const times = (tree?.parts ?? []).flatMap(({ made_at }) => (made_at === undefined ? [] : Date.parse(made_at)));
+  const made = Date.parse(copy.made_at);
+  // A much older dump is a leftover or a stopped job, and no reason for a longer RPO.
+  const latest = Math.max(...times);
+  return made - latest < 2 * DAY_MS ? Math.min(made, latest) : made;
+}
+
 export function proposeAnswers(proofs: readonly BackupProof[]): Omit<SystemAnswers, 'parts'> {
   // With a WAL archive, the age of the full backup does not determine the data loss.
-  const ageOf = ({ copy, ended_at, evidence: { newest_s: archived } }: BackupProof): number =>
-    typeof archived === 'number' ? archived * 1000 : Date.parse(ended_at) - Date.parse(copy.made_at);
+  const ageOf = (proof: BackupProof): number => {
+    const { newest_s: archived } = proof.evidence;
+    return typeof archived === 'number' ? archived * 1000 : Date.parse(proof.ended_at) - timeOfContent(proof);
+  };
   const ageHours = Math.max(...proofs.map(ageOf)) / HOUR_MS;
   const rpo = ageHours < 24 ? '24h' : ageHours < 48 ? '2d' : '8d';
   const none = { host: '', via: '', service: '', works: '', works_text: '' };

@@ -50,7 +50,10 @@ function describeData(terminal: Terminal, item: ProposedData, settings: AddSetti
     ];
   if (reason !== undefined) return [`- ${label}: excluded (${reason})`];
   const doubtful = item.choices.slice(0, 3).map(({ title, evidence }) => `    Not selected: ${title} ${evidence}.`);
-  return [terminal.paint('red', `✕ ${label}: not backed up`), ...doubtful];
+  const hint = item.choices.some(({ is_match }) => is_match)
+    ? [`    To select one, use --backup-for ${item.id}=PATH.`]
+    : [];
+  return [terminal.paint('red', `✕ ${label}: not backed up`), ...doubtful, ...hint];
 }
 
 function describeSettings(

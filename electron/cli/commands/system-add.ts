@@ -125,7 +125,7 @@ async function confirmAndAdd(
   const add = (): Promise<AddedSystem> => draft.withProgress((search) => draft.addition.add(search));
   if (dialog === null || options.yes === true) {
     printProposal(session.terminal, draft.proposal, draft.settings);
-    if (options.yes === true) return add().catch(withFlagHint);
+    if (options.yes === true) return add().catch((thrown: unknown) => withFlagHint(thrown, draft));
     session.terminal.document({ proposal: { ...draft.proposal, settings: draft.settings } });
     throw new EngineError('waiting', 'Nothing was added, because the proposal is not confirmed.', {
       hint: 'Add --yes to accept it.',
@@ -144,11 +144,16 @@ async function confirmAndAdd(
   }
 }
 
-function withFlagHint(thrown: unknown): never {
+/** Without a selected backup no text can be verified, so the backup is what needs fixing first. */
+function withFlagHint(thrown: unknown, { proposal, settings }: Draft): never {
   if (!(thrown instanceof EngineError) || thrown.reason !== 'unverified-text') throw thrown;
+  const uncovered = uncoveredData(proposal, settings);
+  const item = uncovered.find(({ choices }) => choices.some(({ is_match }) => is_match)) ?? uncovered[0];
+  const ofBackup =
+    item === undefined ? '' : `No backup is selected for ${item.id}. Select one with --backup-for ${item.id}=PATH. `;
   throw new EngineError(thrown.code, `Nothing was added. ${thrown.message}`, {
     reason: thrown.reason,
-    hint: 'Use --health-check and --expect to name a page and a text from the data, or add --accept-unverified-text.',
+    hint: `${ofBackup}Use --health-check and --expect to name a page and a text from the data, or add --accept-unverified-text.`,
   });
 }
 

@@ -33,6 +33,9 @@ function archiveWith(node: BackupNode, signs: Partial<FoundPart>): OpenedNode {
     share: 0.2,
     role: 'main',
     mayBeUnused: false,
+    series: file.name,
+    rank: 0,
+    lagMs: 0,
     ...signs,
   };
   const part: PartNode = { found, name: 'shop.sql', title: 'Dump', looksLikeDatabase: true, node };

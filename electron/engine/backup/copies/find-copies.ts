@@ -12,6 +12,7 @@ import { type BackupTime, dateBackup, nameWithDate } from '../names/made-at.ts';
 import { isPattern, seriesPattern } from '../names/series.ts';
 import { listBesidePieces } from './split-file.ts';
 import type { BackupSpec } from '../core/spec.ts';
+import { findAliases } from './duplicates.ts';
 
 export interface FoundCopy extends JoinedItem {
   /** Path relative to the requested location. */
@@ -32,6 +33,8 @@ export interface FoundCopies {
   isNamedAlone: boolean;
   /** Latest first. */
   copies: TimestampedCopy[];
+  /** Links and copies, such as `latest.sql`, that repeat one of `copies`. */
+  aliases: TimestampedCopy[];
   /** Files whose names mark them as incomplete, latest first. */
   unfinished: TimestampedCopy[];
   /** Checksum files, logs, and folders that could not be listed. */
@@ -66,7 +69,9 @@ export async function findCopies(address: string, place: BackupLocation, spec?: 
     if (isCompanionFile(item.at) && item.folder === undefined) return 'others';
     return hasUnfinishedName(item.at) ? 'unfinished' : 'copies';
   });
-  return { at, base, isNamedAlone: named !== undefined, copies, unfinished, others };
+  const aliases = new Set(named === undefined ? findAliases(copies, place) : []);
+  const distinct = copies.filter((copy) => !aliases.has(copy));
+  return { at, base, isNamedAlone: named !== undefined, copies: distinct, aliases: [...aliases], unfinished, others };
 }
 
 async function listItems(address: string, at: string, place: BackupLocation, spec?: Known): Promise<JoinedItem[]> {

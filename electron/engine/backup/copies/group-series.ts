@@ -1,16 +1,9 @@
 /** Groups the discovered backups into series. */
-import { DAY_MS } from '../../../contract/wording.ts';
+import { parseTimeInName } from '../../base/files/date-in-name.ts';
 import type { BackupLocation } from '../sources/place.ts';
 import type { FoundCopies, FoundCopy } from './find-copies.ts';
-import {
-  distinctPattern,
-  escapePattern,
-  exactPattern,
-  isDated,
-  isPattern,
-  seriesPattern,
-  untaggedPattern,
-} from '../names/series.ts';
+import { distinctPattern, escapePattern, exactPattern, isDated, isPattern, seriesPattern } from '../names/series.ts';
+import { joinSuccessors, splitIntoSeries } from '../names/successors.ts';
 
 export interface CopySeries {
   pattern: string;
@@ -47,31 +40,17 @@ function groupByName(given: string | null, base: string, copies: readonly FoundC
     .flatMap(([, all]) => (all[0] === undefined ? [] : [{ pattern: patternOf(all[0]), newest: all[0], copies: all }]));
 }
 
-/** Merges series whose names changed version after an upgrade. Series that overlap in time remain separate. */
-function joinSuccessors(groups: Map<string, FoundCopy[]>): Map<string, FoundCopy[]> {
-  const joined = new Map(groups);
-  const dayOf = (copy: FoundCopy | undefined): number => Math.floor((copy?.madeMs ?? 0) / DAY_MS);
-  for (const alike of Map.groupBy(groups, ([, [newest]]) => untaggedPattern(newest?.name ?? '')).values()) {
-    const [first, ...rest] = alike;
-    const isSuccession = rest.every(([, older], index) => dayOf(older[0]) < dayOf(alike[index]?.[1].at(-1)));
-    if (first === undefined || !isSuccession) continue;
-    joined.set(
-      first[0],
-      alike.flatMap(([, copies]) => copies),
-    );
-    for (const [key] of rest) joined.delete(key);
-  }
-  return joined;
-}
-
 /** The series contains only this backup, but its pattern also matches future ones. */
 async function namedAlone(newest: FoundCopy, base: string, place: BackupLocation): Promise<CopySeries> {
   if (!isDated(newest.name)) return { pattern: newest.at, newest, copies: [newest] };
   const names = (await place.neighbours(newest.at)).map((path) => path.slice(base.length + 1));
-  const others = new Map(names.map((name) => [seriesPattern(name), name]));
-  others.delete(seriesPattern(newest.name));
+  const dated = names.map((name) => ({ name, madeMs: parseTimeInName(name)?.from ?? newest.madeMs }));
+  const own = seriesPattern(newest.name);
+  const others = splitIntoSeries(dated)
+    .filter((series) => !series.some(({ name }) => seriesPattern(name) === own))
+    .flatMap(([latest]) => latest?.name ?? []);
   return {
-    pattern: `${escapePattern(base)}/${distinctPattern(newest.name, [...others.values()])}`,
+    pattern: `${escapePattern(base)}/${distinctPattern(newest.name, others)}`,
     newest,
     copies: [newest],
   };

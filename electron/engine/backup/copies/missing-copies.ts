@@ -9,6 +9,7 @@ import type { FoundCopy } from './find-copies.ts';
 import type { CopySeries } from './group-series.ts';
 import { backupName, seriesPattern } from '../names/series.ts';
 import { STALE_DAYS } from '../../../contract/tried-copies.ts';
+import { isInLongTermTier } from '../names/rotation.ts';
 
 type Copies = Omit<CopySeries, 'pattern'>;
 
@@ -38,8 +39,12 @@ const INTERVAL_SAMPLE_SIZE = { fewest: 3, most: 10 };
  * Warns if the job has missed three intervals and more than a week has passed.
  * @param copies latest first
  */
-export function warnOfStoppedJob(copies: readonly { made_at: string }[], now: number): string[] {
-  const times = copies.slice(0, INTERVAL_SAMPLE_SIZE.most).map(({ made_at }) => Date.parse(made_at));
+export function warnOfStoppedJob(copies: readonly { name: string; made_at: string }[], now: number): string[] {
+  // The weekly and monthly backups that a daily job keeps do not show its interval.
+  const frequent = copies.filter(({ name }) => !isInLongTermTier(name));
+  const times = (frequent.length > 0 ? frequent : copies)
+    .slice(0, INTERVAL_SAMPLE_SIZE.most)
+    .map(({ made_at }) => Date.parse(made_at));
   const [newest = now] = times;
   const longestGap = Math.max(...times.slice(1).map((time, index) => (times[index] ?? time) - time));
   // Backups that all date from one day were taken manually, or had their timestamps reset by a move.

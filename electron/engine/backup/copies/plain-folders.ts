@@ -41,6 +41,7 @@ export function joinPlainFolders(found: FoundCopies): FoundCopies & { plain: Fou
     ...found,
     ...(folders[0] === at ? { base: posix.dirname(at), isNamedAlone: true } : {}),
     copies: [...copies.filter(isOutside), ...plain],
+    aliases: found.aliases.filter(isOutside),
     unfinished: unfinished.filter(isOutside),
     others: others.filter(isOutside),
     plain,

@@ -4,16 +4,17 @@ import {
   createWriteStream,
   existsSync,
   globSync,
+  lstatSync,
   readdirSync,
   readlinkSync,
   realpathSync,
   statSync,
 } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
+import { basename, dirname, join, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt, errorCode } from '../../base/platform/attempt.ts';
-import { isPattern } from '../names/series.ts';
+import { isDated, isPattern } from '../names/series.ts';
 import { DEEPEST, NO_BACKUPS, type BackupLocation, type ListedFile } from '../sources/place.ts';
 import { ENGINES, repositoryOf } from '../formats/formats.ts';
 import { hasBackupName } from '../names/endings.ts';
@@ -23,7 +24,7 @@ export const THIS_LAPTOP: BackupLocation = {
   async list(at, scope) {
     const [depth, isForCheck] = [scope?.depth ?? DEEPEST, scope !== undefined];
     if (!isPattern(at) || existsSync(at)) return walk(at.replaceAll(sep, '/'), depth, isForCheck);
-    return globSync(at).flatMap((path) => walkInner(path.replaceAll(sep, '/'), depth, isForCheck));
+    return withoutAliases(globSync(at)).flatMap((path) => walkInner(path.replaceAll(sep, '/'), depth, isForCheck));
   },
   neighbours: async (at) => namesInFolder(dirname(at)).map((name) => `${dirname(at)}/${name}`),
   danglingLinks: (folder) =>
@@ -33,6 +34,16 @@ export const THIS_LAPTOP: BackupLocation = {
   copyBeginning: (at, bytes, to) =>
     pipeline(createReadStream(at, { end: bytes - 1 }), createWriteStream(to, { mode: 0o600 })),
 };
+
+/** Leaves out the undated links to other matches. */
+function withoutAliases(paths: readonly string[]): readonly string[] {
+  const isLink = (path: string): boolean => attempt(() => lstatSync(path).isSymbolicLink()) === true;
+  const links = new Set(paths.filter((path) => !isDated(basename(path)) && isLink(path)));
+  if (links.size === 0) return paths;
+  const targetOf = (path: string): string => attempt(() => realpathSync.native(path)) ?? path;
+  const targets = new Set(paths.filter((path) => !links.has(path)).map(targetOf));
+  return paths.filter((path) => !links.has(path) || !targets.has(targetOf(path)));
+}
 
 function walk(path: string, depth: number, isForCheck: boolean): ListedFile[] {
   const state = statSync(path, { throwIfNoEntry: false });

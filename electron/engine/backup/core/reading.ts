@@ -10,6 +10,7 @@ import type { FoundFault } from './fault.ts';
 import { firstFailed, isAtLeast, levelFailed, type LevelResult, type Levels, levelsBelow } from './ladder.ts';
 import type { RestoredContent } from './restored.ts';
 import type { BackupSpec } from './spec.ts';
+import type { BackupTime } from '../names/made-at.ts';
 
 export interface BackupTiming {
   /** Creation time of the backup. If the time zone is unknown, it may be as late as `atLatest`. */
@@ -17,6 +18,7 @@ export interface BackupTiming {
   atLatest: number;
   /** Source of the time, such as "its name". Unset if it comes from the backup tool's catalogue. */
   by?: string;
+  source?: BackupTime['source'];
   /** True if the file's modification time is misleading. */
   isOtherThanFile?: boolean;
   /** Creation times of all backups in the series, including this one. */

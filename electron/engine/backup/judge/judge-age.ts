@@ -33,7 +33,12 @@ export function withAge(verdict: Verdict, label: string, timing: BackupTiming | 
 }
 
 /** With an RPO and a WAL archive, the age is measured from the end of the archive, not from the base backup. */
-function findTooOld({ evidence }: Verdict, label: string, timing: BackupTiming, demands: AgeDemands): Verdict | null {
+export function findTooOld(
+  { evidence }: Verdict,
+  label: string,
+  timing: BackupTiming,
+  demands: AgeDemands,
+): Verdict | null {
   const { rpo, max_age: maxAge, now, outageMs = now } = demands;
   const { recoverable } = timing;
   const limits = [

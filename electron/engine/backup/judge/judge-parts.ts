@@ -4,7 +4,7 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { ProofNode, ProofOutcome } from '../../../contract/proof-tree.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
-import { capitalize, DAY_MS, pluralize, toSentence } from '../../../contract/wording.ts';
+import { capitalize, DAY_MS, iso, pluralize, toSentence } from '../../../contract/wording.ts';
 import { repositoryOf, FORMATS } from '../formats/formats.ts';
 import { STALE_DAYS } from '../../../contract/tried-copies.ts';
 import { excuseEmptyDump } from '../contents/system-dumps.ts';
@@ -13,6 +13,8 @@ import type { Content } from '../contents/content.ts';
 import type { PartNode, BackupNode } from '../tree/node.ts';
 import type { NodeVerdict } from './node-verdict.ts';
 import { MOST_SHARE } from '../parts/role-of-part.ts';
+import { isSuperseded } from '../parts/find-parts.ts';
+import { timeOfPart } from '../parts/date-parts.ts';
 
 export interface JudgedPart extends PartNode {
   /** Null if the part was not opened. */
@@ -83,9 +85,7 @@ function findWorst(listed: JudgedParts['listed'], hasData: boolean): PartsVerdic
 
 /** Detects a stale dump. The archive job can keep running long after the dump job has stopped. */
 function judgeLag(opened: readonly JudgedPart[]): PartsVerdict | null {
-  const [freshest] = opened
-    .filter(({ result }) => result.hasRows)
-    .toSorted((a, b) => (a.found.lagMs ?? 0) - (b.found.lagMs ?? 0));
+  const [freshest] = opened.filter(({ result }) => result.hasRows).toSorted((a, b) => a.found.lagMs - b.found.lagMs);
   const days = Math.floor((freshest?.found.lagMs ?? 0) / DAY_MS);
   if (freshest === undefined || days < STALE_DAYS) return null;
   const text = `The latest dump, ${freshest.name}, is ${days} days older than the latest file in the backup. Check the database dump job.`;
@@ -108,10 +108,13 @@ function describePart({ name, outcome, summary }: ProofNode): string {
 function toNode(part: JudgedPart, hasData: boolean): ProofNode | null {
   const { name, title, result } = part;
   const { amount, parts } = result;
+  const time = part.node.state === 'opened' ? timeOfPart(part.found, part.node.timing) : undefined;
   const node = (outcome: ProofOutcome, text: string): ProofNode => ({
     name,
     title,
     ...(part.node.state === 'opened' ? { engine: part.node.engine } : {}),
+    ...(time === undefined ? {} : { made_at: iso(time.at) }),
+    ...(part.found.rank > 0 ? { is_superseded: true } : {}),
     outcome,
     summary: text.startsWith(posix.basename(name)) ? text : capitalize(text),
     parts,
@@ -156,5 +159,5 @@ function meaningOf({ found, isDatabase, result }: JudgedPart, { outcome }: Proof
   if (found.mayBeUnused && found.sniffed === 'dump' && result.evidence.fault !== 'cut-off') return 'pass';
   if (outcome === 'pass' || outcome === 'warn') return outcome;
   const isMain = found.share > MOST_SHARE || found.layout?.isLocked === true || (isDatabase && !hasData);
-  return found.role === 'main' && found.isSuperseded !== true && (outcome === 'fail' || isMain) ? outcome : 'warn';
+  return found.role === 'main' && !isSuperseded(found) && (outcome === 'fail' || isMain) ? outcome : 'warn';
 }

@@ -5,12 +5,12 @@ import { unknown, type Verdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { type Judged, withProblems } from '../together/judge-together.ts';
 import type { BackupNode } from '../tree/node.ts';
-import type { AgeDemands } from './judge-age.ts';
 import { describeFewRows } from './judge-demands.ts';
 import { judgeNode } from './judge-node.ts';
 import type { NodeVerdict } from './node-verdict.ts';
+import { type PartDemands, withRestoredParts } from './judge-restored-parts.ts';
 
-export interface Demands extends AgeDemands, Pick<BackupSpec, 'rows' | 'only' | 'database'> {
+export interface Demands extends PartDemands, Pick<BackupSpec, 'rows' | 'only'> {
   /** A runbook check is decided by its own queries, and its summary omits counts. */
   isCheck?: boolean | undefined;
   /** A sentence that lists the `holds` and `only` paths missing from the backup. */
@@ -28,7 +28,7 @@ export function judge(tree: BackupNode, demands: Demands): NodeVerdict {
   const problems = together.flatMap((one) => one.problems);
   return {
     ...verdict,
-    ...withProblems(demanded, problems),
+    ...withRestoredParts(withProblems(demanded, problems), tree, demands),
     parts: [...verdict.parts, ...together.map(({ node }) => node)],
   };
 }

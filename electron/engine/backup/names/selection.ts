@@ -1,4 +1,6 @@
 /** Interprets `--only`: a path or pattern at any depth, a table, or a table prefixed with the path of its dump. */
+import { posix } from 'node:path';
+import { hasBackupName } from './endings.ts';
 
 /** `*` and `?` match within a path segment, and `**` matches across segments. A folder matches everything below it. */
 export function matchesPath(only: string, path: string): boolean {
@@ -8,6 +10,15 @@ export function matchesPath(only: string, path: string): boolean {
     .replace(/\/\.$/u, '/*')
     .replace(/\*\*\/?|[*?.+^$(){}[\]|\\]/gu, (sign) => signs[sign] ?? `\\${sign}`);
   return new RegExp(`(?:^|/)${body}(?:/|$)`, 'su').test(path);
+}
+
+/** Returns true if `only` names this nested archive, and continues with a path inside it. */
+export function leadsInto(only: string, archive: string): boolean {
+  return [...only.matchAll(/\//gu)]
+    .map(({ index }) => only.slice(0, index))
+    .some(
+      (start) => hasBackupName(start) && matchesPath(start, archive) && !matchesPath(start, posix.dirname(archive)),
+    );
 }
 
 /**

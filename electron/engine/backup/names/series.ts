@@ -11,9 +11,12 @@ const WEEKDAY = '(?<![a-z])(?:(?:mon|tues|wednes|thurs|fri|satur|sun)day|mon|tue
 const STAMP = String.raw`(?<!\d)(?:1\d{9}(?:\d{3})?|(?:${DATE})(?:${TIME})?)(?!\d)|${WEEKDAY}|(?<=(?:hourly|daily|weekly|monthly|yearly|alpha|beta|gamma|delta)\.)\d+`;
 /** Also matches logrotate suffixes, as in shop.sql.1 and shop.sql.2.gz. */
 const STAMPS = new RegExp(String.raw`(?:${STAMP})(?:[-_. ]?(?:${STAMP}))*|(?<=\.[a-z]{2,6}\.)\d{1,3}(?=$|\.)`, 'giu');
+const asWord = (body: string): RegExp => new RegExp(String.raw`(?<![a-z\d]|\d\.)(?:${body})(?![a-z\d]|\.\d)`, 'giu');
+/** Four numbers without a prefix are an IP address. */
+const VERSION = String.raw`(?:(?:v|pg)\d+(?:\.\d+)+|\d+(?:\.\d+){1,2})(?:-?(?:rc|beta|alpha)\d+)?`;
+const VERSIONS = asWord(VERSION);
 /** Matches an application version or random ID, which some tools add next to the date. */
-const TAGS =
-  /(?<![a-z\d]|\d\.)(?:(?:v|pg)\d+(?:\.\d+)*|\d+\.\d+\.\d+|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,})(?![a-z\d]|\.\d)/giu;
+const TAGS = asWord(String.raw`${VERSION}|(?:v|pg)\d+|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,}`);
 
 /** Matches words that mark a backup as full or incremental. */
 export const LEVEL_WORD = String.raw`(?<![a-z])(?:full|base|inc(?:r(?:ement(?:al)?)?)?s?|diff(?:erential)?s?|(?:level|lvl|l)[-_]?\d)(?![a-z])`;
@@ -41,8 +44,13 @@ export const withoutDates = (pattern: string): string =>
  */
 export function untaggedPattern(name: string): string {
   const pattern = seriesPattern(name);
-  return isDated(name) ? pattern.replace(TAGS, '*').replace(/\*{2,}/gu, '*') : pattern;
+  return isDated(name) ? withoutTags(pattern) : pattern;
 }
+
+export const withoutTags = (pattern: string): string => pattern.replace(TAGS, '*').replace(/\*{2,}/gu, '*');
+
+/** Only wildcards versions with a dot. A tag such as v2 or pg16 is as likely to name a server. */
+export const withoutVersions = (pattern: string): string => pattern.replace(VERSIONS, '*');
 
 /** Returns a pattern that matches the date digit by digit. */
 export function exactPattern(name: string): string {

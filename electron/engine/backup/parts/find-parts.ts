@@ -11,20 +11,16 @@ import { isOfWorkingCopy } from '../formats/git/scratch-repository.ts';
 import { endsIn, hasBackupName, kindOfEnding } from '../names/endings.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
 import { BACKUP_WORD, marksProject, MAY_BE_PART, UNNAMED_DUMP } from '../names/part-names.ts';
-import { seriesPattern } from '../names/series.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
 import { isNearTop, mayBeUnused, MOST_SHARE, type PartRole, type PartSigns, roleOfPart } from './role-of-part.ts';
 import { type Sniffed, sniffPart } from './sniff-part.ts';
+import { dateParts, type PartDates } from './date-parts.ts';
 
-export interface FoundPart extends FoundCopy, Pick<PartSigns, 'named' | 'share'> {
+export interface FoundPart extends FoundCopy, PartDates, Pick<PartSigns, 'named' | 'share'> {
   role: PartRole;
   sniffed: Sniffed;
   /** True if having no rows is not a fault. */
   mayBeUnused: boolean;
-  /** True if a later dump from the same series exists next to it, so this one would not be restored. */
-  isSuperseded?: boolean;
-  /** For a dump, how much older it is than the latest file in the backup. */
-  lagMs?: number;
   /** Layout of the application that declares this part. */
   layout?: FoundLayout | undefined;
 }
@@ -32,15 +28,20 @@ export interface FoundPart extends FoundCopy, Pick<PartSigns, 'named' | 'share'>
 /** Returns true if a fault in this part fails the backup. */
 export const isEssential = ({ role, mayBeUnused: isOptional }: FoundPart): boolean => role === 'main' && !isOptional;
 
+/** Returns true for an older dump or database of a series. An older archive may be the base of a later one. */
+export const isSuperseded = ({ rank, named }: FoundPart): boolean =>
+  rank > 0 && (named === 'dump' || named === 'database');
+
 /** A top-level folder with more entries is treated as a collection of user files. */
 const MOST_AT_TOP = 50;
 /** Number of large files with inconclusive names whose first bytes are sniffed. */
 const MOST_SNIFFED = 200;
 const SOURCE_FILE = endsIn('source');
 
+type UndatedPart = Omit<FoundPart, keyof PartDates>;
 type Item = JoinedItem & Pick<FoundPart, 'name' | 'sniffed' | 'named'>;
 
-/** Writes all parts except the `listed` ones to disk, and returns the parts, largest first. */
+/** Writes all parts except the `listed` ones to disk, and returns the parts, latest and largest first. */
 export async function findParts(files: RestoredFiles, layouts: readonly FoundLayout[]): Promise<FoundPart[]> {
   const names = files.list.map(({ name }) => name);
   // Pieces of a split file can only be distinguished from numbered backups by their content.
@@ -50,10 +51,11 @@ export async function findParts(files: RestoredFiles, layouts: readonly FoundLay
   const folders = new Set([...chosen].map((name) => posix.dirname(name)));
   const isListBeside = (name: string): boolean => isChecksumList(name) && folders.has(posix.dirname(name));
   if (chosen.size > 0) await files.onDisk(names.filter((name) => belongsTo(chosen, name) || isListBeside(name)));
-  return withTimes(parts, files);
+  // Only a limited number of parts is opened, and the latest of each series must be among them.
+  return dateParts(parts, files).toSorted((a, b) => a.rank - b.rank);
 }
 
-function chooseParts(restored: RestoredFiles, root: string, layouts: readonly FoundLayout[]): FoundPart[] {
+function chooseParts(restored: RestoredFiles, root: string, layouts: readonly FoundLayout[]): UndatedPart[] {
   const { list } = restored;
   const common = commonFolder(list);
   const placed = list.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
@@ -73,7 +75,7 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
   const top = atTop > MOST_AT_TOP || FOREIGN_FOLDERS.test(common) ? 'collection' : isBundle ? 'bundle' : 'other';
   const withSql = Map.groupBy(items.filter(isWrittenSql), ({ name }) => posix.dirname(name));
   let sourceTrees: SourceTrees | undefined;
-  return items.flatMap((item): FoundPart[] => {
+  return items.flatMap((item): UndatedPart[] => {
     const { name, sniffed, named } = item;
     const layout = layoutOfPart(layouts, name);
     const isAlone = all.length === 1 && (hasBackupName(name) || !posix.basename(name).includes('.'));
@@ -144,23 +146,6 @@ function findSourceTrees(list: readonly RestoredFile[]): SourceTrees {
 function isInSourceTree(name: string, { projects, withCode }: SourceTrees): boolean {
   const folders = ['', ...[...name.matchAll(/\//gu)].map(({ index }) => name.slice(0, index + 1))];
   return withCode.has(folders.at(-1) ?? '') || folders.some((folder) => projects.has(folder));
-}
-
-function withTimes(parts: readonly FoundPart[], { list }: RestoredFiles): FoundPart[] {
-  const now = Date.now();
-  const newestMs = list.reduce((newest, { mtimeMs }) => (mtimeMs > now ? newest : Math.max(newest, mtimeMs)), 0);
-  const common = commonFolder(list);
-  const dumps = parts.filter(({ named }) => named === 'dump' || named === 'database');
-  const series = Map.groupBy(dumps, ({ name }) => seriesPattern(name));
-  return parts.map((part) => {
-    const isSuperseded = series.get(seriesPattern(part.name))?.some(({ mtimeMs }) => mtimeMs > part.mtimeMs) === true;
-    // Deeper in the tree, an old dump may be a manual one-off.
-    const isOfJob =
-      part.named === 'dump' &&
-      !part.mayBeUnused &&
-      (!part.name.includes('/', common.length) || BACKUP_WORD.test(part.name.slice(common.length)));
-    return { ...part, isSuperseded, lagMs: isOfJob && part.mtimeMs > 0 ? newestMs - part.mtimeMs : 0 };
-  });
 }
 
 /** A part includes its own file, its content if it is a folder, and companion files such as `-wal` and `.sha256`. */

@@ -23,6 +23,10 @@ export interface Level {
   cipher: KnownAnswer | undefined;
   /** Populated once the level has been read. */
   evidence: BackupFacts;
+  /** For a nested dump or archive, when it was created. */
+  madeMs?: number | undefined;
+  /** The path of a later part of its series, which `only` does not match. */
+  successor?: string | undefined;
 }
 
 export interface TakenDatabase {

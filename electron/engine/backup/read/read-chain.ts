@@ -123,8 +123,10 @@ async function listEarlier({ spec }: ReadTask, { copy, place }: CopyLocation, to
   const found = new Map<string, FoundCopy>();
   const depth = copy.at.slice(top.length + 1).split('/').length;
   for (let level = 1; level <= depth + 1; level += 1) {
-    const { copies } = await findCopies(`${escapePattern(top)}${'/*'.repeat(level)}`, place, { engine: spec.engine });
-    for (const one of copies) found.set(one.at, { ...one, name: one.at.slice(top.length + 1) });
+    const { copies, aliases } = await findCopies(`${escapePattern(top)}${'/*'.repeat(level)}`, place, {
+      engine: spec.engine,
+    });
+    for (const one of [...copies, ...aliases]) found.set(one.at, { ...one, name: one.at.slice(top.length + 1) });
   }
   const own = found.get(copy.at) ?? { ...copy, name: copy.at.slice(top.length + 1) };
   const isCandidate = ({ at, name, folder, split }: FoundCopy): boolean =>

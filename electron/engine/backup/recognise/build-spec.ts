@@ -24,7 +24,17 @@ export interface SpecRequest {
     | Partial<
         Pick<
           BackupSpec,
-          'max_age' | 'rpo' | 'wal_rpo' | 'sums' | 'sha256' | 'restore' | 'cipher' | 'rows' | 'holds' | 'only'
+          | 'max_age'
+          | 'rpo'
+          | 'wal_rpo'
+          | 'sums'
+          | 'sha256'
+          | 'restore'
+          | 'cipher'
+          | 'rows'
+          | 'holds'
+          | 'only'
+          | 'restores'
         >
       >
     | undefined;

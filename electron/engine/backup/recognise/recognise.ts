@@ -35,6 +35,7 @@ import { warnOfMissingCopies, warnOfStoppedJob } from '../copies/missing-copies.
 import { InconclusiveError } from '../core/outcome.ts';
 import { joinPlainFolders } from '../copies/plain-folders.ts';
 import { hasBackupName } from '../names/endings.ts';
+import { joinRotations } from '../copies/join-rotations.ts';
 
 /** Maximum number of files with inconclusive names that are opened. */
 const MOST_OPENED = 500;
@@ -92,8 +93,9 @@ async function recogniseAt(
     place.isLocal && engine === undefined ? joinPlainFolders(listed) : { ...listed, plain: [] };
   const found = await withoutGrowingCopies(joined, place);
   const isPlain = ({ newest }: CopySeries): boolean => plain.some(({ at }) => at === newest.at);
+  const rotations = joinRotations(await groupSeries(found, place), place);
   // A plain folder next to a dump is also tested, but the dump remains the primary backup at this address.
-  const all = (await groupSeries(found, place)).toSorted((a, b) => Number(isPlain(a)) - Number(isPlain(b)));
+  const all = rotations.series.toSorted((a, b) => Number(isPlain(a)) - Number(isPlain(b)));
   const { backups, passed } = await onlyBackups(all, found, place, context);
   // A series that cannot be opened is listed among the others, and reports its error when it is tested.
   const errors: unknown[] = [];
@@ -119,7 +121,7 @@ async function recogniseAt(
         backups.map(({ newest }) => newest),
       ),
     ];
-    const passedOver = listPassedOver(passed);
+    const passedOver = listPassedOver({ ...passed, duplicate: [...found.aliases, ...rotations.duplicates] });
     const closed = found.others.filter((file) => file.closed === 'unreadable');
     const matching = isPattern(source.at) && !found.isNamedAlone ? latestCopiesOf(rest) : [];
     return {

@@ -4,7 +4,6 @@ import { findLayouts } from '../applications/find-layouts.ts';
 import { FILES } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
-import { hasSystemDumpName } from '../contents/system-dumps.ts';
 import type { BackupContext } from '../core/context.ts';
 import { unknown } from '../core/outcome.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
@@ -15,6 +14,7 @@ import { closedNode, type PartNode } from '../tree/node.ts';
 import { isEssential } from '../parts/find-parts.ts';
 import type { Level } from '../plan/opened-path.ts';
 import { type BackupRestoreRequest, takes } from './staged.ts';
+import { preferApplication, preferDatabase, selectNamed } from '../parts/select-parts.ts';
 
 /** Has `node` if it cannot be opened. */
 export type InnerBackup = IdentifiedPart | PartNode;
@@ -59,24 +59,20 @@ export function chooseParts(
   request: BackupRestoreRequest,
 ): InnerBackup[][] {
   const { only, database } = request;
-  const named = all.filter(({ found }) => isWholePart(request, `${above}${found.name}`));
-  const parts = named.length > 0 ? named : all;
-  let databases = parts.filter((part) => {
+  const parts = selectNamed(all, above, only) ?? all;
+  const isWhole = only === null || parts.some(({ found }) => isWholePart(request, `${above}${found.name}`));
+  const fitting = parts.filter((part) => {
     const content = contentOf(part);
     if (content === null || !takes(request, content)) return false;
-    return only === null || named.length > 0 || tableAskedOf(only, `${above}${part.found.name}`) !== null;
+    return isWhole || tableAskedOf(only, `${above}${part.found.name}`) !== null;
   });
-  const prefer = (isBetter: (part: InnerBackup) => boolean): void => {
-    if (databases.some(isBetter)) databases = databases.filter(isBetter);
-  };
-  if (database !== undefined) prefer(({ name }) => name.includes(database));
-  if (only === null || named.length > 0) {
-    prefer(({ found }) => isEssential(found));
-    prefer(({ name }) => !hasSystemDumpName(name));
-    if (databases.length > 1) throw severalDatabases(databases.map(({ name }) => `${above}${name}`));
-  }
+  const likely = preferDatabase(fitting, database);
+  const databases = isWhole ? preferApplication(likely) : likely;
+  if (isWhole && databases.length > 1) throw severalDatabases(databases.map(({ name }) => `${above}${name}`));
   const closed = parts.filter((part) => 'node' in part);
-  return [[...databases, ...closed], parts.filter((part) => contentOf(part) === FILES)];
+  // A file that a person asks for may only be in an older archive.
+  const isSearch = request.step === undefined && request.target.kind === 'folder';
+  return [[...databases, ...closed], (isSearch ? all : parts).filter((part) => contentOf(part) === FILES)];
 }
 
 /** @param table a table that exists in all of them */

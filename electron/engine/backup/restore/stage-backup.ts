@@ -25,7 +25,8 @@ import type { OpenCopy } from '../core/reading.ts';
 import { judgeNode } from '../judge/judge-node.ts';
 import { openForRestore } from '../open/open-for-restore.ts';
 import type { BackupNode } from '../tree/node.ts';
-import { isEssential } from '../parts/find-parts.ts';
+import { isEssential, isSuperseded } from '../parts/find-parts.ts';
+import { timeOfPart } from '../parts/date-parts.ts';
 
 /** The verdict for the backup itself (`part` is empty) or for a part. */
 export interface LevelFinding extends Verdict {
@@ -85,7 +86,7 @@ export async function stageBackup(
   return { staged: work.staged, nodes: work.nodes, archivesLeft: work.archivesLeft };
 }
 
-async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], level: Level): Promise<void> {
+async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], level: Level): Promise<BackupNode> {
   const { order, context } = work;
   const before = work.staged.length;
   const folder = createTemporaryFolder(context.scratchDir);
@@ -112,6 +113,7 @@ async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], l
   work.nodes.push({ part: partOf(way), node });
   level.evidence = found.evidence;
   if (found.outcome === 'fail' || context.signal.aborted) work.staged.length = before;
+  return node;
 }
 
 /**
@@ -160,7 +162,11 @@ async function stageFiles({ work, way, folder, keep }: LevelInWork, files: Resto
     void work.nodes.push({ part: `${above}${found.name}`, node });
   if (order.target.kind === 'folder') {
     // A dump can be corrupt even if the enclosing archive is intact.
-    for (const part of parts.filter(({ found }) => isEssential(found) && isWanted(found.name)))
+    const needed = parts.filter(({ found }) => isEssential(found) && isWanted(found.name));
+    // As in a restore test, an older dump does not make a step fail if the latest is restored with it.
+    const isSpare = ({ found }: InnerBackup): boolean =>
+      order.step !== undefined && isSuperseded(found) && isWanted(found.series);
+    for (const part of needed.filter((one) => !isSpare(one)))
       if ('node' in part) note(part, part.node);
       else note(part, await openForRestore({ spec: { ...part.spec, level: 'listed' }, context, isPart: true }));
     const isAny = order.step !== undefined && files.list.some(({ name }) => isWanted(name));
@@ -175,8 +181,10 @@ async function stageFiles({ work, way, folder, keep }: LevelInWork, files: Resto
       else {
         const { spec, found, layers, cipher } = part;
         const isFolder = found.folder !== undefined;
-        const level = { engine: spec.engine, name: found.name, isFolder, layers, cipher, evidence: {} };
-        await stageLevel(work, spec, [...way, level], level);
+        const level: Level = { engine: spec.engine, name: found.name, isFolder, layers, cipher, evidence: {} };
+        const node = await stageLevel(work, spec, [...way, level], level);
+        level.madeMs = timeOfPart(found, node.state === 'opened' ? node.timing : null)?.at;
+        if (found.rank > 0) level.successor = `${above}${found.series}`;
       }
     }
     if (work.staged.length > before) return;

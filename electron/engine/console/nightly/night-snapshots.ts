@@ -27,6 +27,7 @@ import { type CheckRequest, runReadinessChecks, withRunbookSecrets } from '../da
 import { backupsOf, listOwnEntries, type OwnBackup } from './own-backups.ts';
 import { rehearseUnattended, type UnattendedRehearsal } from './rehearse-unattended.ts';
 import { listChecksToRun } from '../../system/status/prerequisite-checks.ts';
+import { inAllTiers } from '../../backup/names/rotation.ts';
 
 /** A rehearsal is repeated before it expires, because the laptop may miss some nights. */
 const RENEW_EARLY_MS = 7 * DAY_MS;
@@ -127,8 +128,10 @@ export async function pruneUnneeded(
     const sources = sourcesOf(check);
     if (sources.length === 0) return;
     for (const source of sources) {
-      const backup = await recogniseOwnBackup(folder, source, runbook);
+      // The weekly and monthly backups next to last/ need their snapshots too.
+      const backup = await recogniseOwnBackup(folder, { ...source, at: inAllTiers(source.at) }, runbook);
       if ('outcome' in backup || backup.copies.length === 0) return;
+      if (inAllTiers(source.at) !== source.at && backup.others.length > 0) return;
       times.push(backup.copies.reduce((oldest, copy) => Math.min(oldest, Date.parse(copy.made_at)), Infinity));
     }
   }

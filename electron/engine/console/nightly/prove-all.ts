@@ -31,7 +31,7 @@ import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../.
 import { matchesRestorePoint, readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { findRecoverableAt } from '../../recovery/copies/recoverable-at.ts';
 import type { Suspicions } from '../../recovery/copies/spread-suspicion.ts';
-import { factsOf } from '../../../contract/backup-facts.ts';
+import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import type { RefreshResult } from '../../../contract/snapshot.ts';
 import type { OwnSystemFile } from '../data-folder/own-system-files.ts';
 import {
@@ -176,7 +176,9 @@ function markSuspect(folder: DataFolder, items: readonly NightlyItem[]): Nightly
   const suspicions = folder.suspicions();
   const systems = new Map(folder.library.runbooks().map(({ front }) => [front.id, front.system]));
   return items.map((item) => {
-    const at = Date.parse(item.recoverable_at ?? item.made_at ?? '');
+    // An archive can be suspect although the dump in it is older than the attack.
+    const times = [item.recoverable_at ?? [], item.made_at ?? []].flat().map((time) => Date.parse(time));
+    const at = times.length === 0 ? Number.NaN : Math.max(...times);
     const suspicion = findSuspicion(suspicions.get(systems.get(item.runbook) ?? '') ?? [], at);
     if (suspicion === undefined || !isProven(item.outcome)) return item;
     return {
@@ -242,7 +244,10 @@ async function proveBackup(folder: DataFolder, own: OwnBackup, request: Night): 
       ? unknown('cancelled', 'The restore test was cancelled.')
       : await prove(folder, own, request).catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
     if (result === null) break;
-    const recoverableAt = findRecoverableAt(result.evidence, iso(folder.options.clock.now()));
+    const recoverableAt =
+      findRecoverableAt(result.evidence, iso(folder.options.clock.now())) ??
+      findOldestPart(result.evidence)?.made_at ??
+      null;
     items.push({
       ...toItem(own.runbook.front.id, own.check.id, result),
       ...(recoverableAt === null ? {} : { recoverable_at: recoverableAt }),

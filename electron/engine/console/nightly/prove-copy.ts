@@ -123,6 +123,7 @@ export function proveCopy(
     check: {
       ...request.check,
       sums,
+      restores: own.check.restores,
       ...demandsOf(own, copy, isLowered),
       cipher: secret == null || isByContent ? undefined : cipher,
       restore: restore && { config: restore.config },

@@ -58,6 +58,12 @@ export function subjectOf(block: CheckBlock, runbook: Runbook, values: ValuesByN
   // With an empty age limit the RPO applies, so a result must not outlive a change of the RPO.
   if (block.kind === 'backup' && block.max_age !== undefined && fillKnown(block.max_age, values) === '')
     probe['rpo'] = block.rpo ?? block.wal_rpo;
+  // Stored results stay valid, unless a step selects from a series of dumps: the result then depends on its pattern.
+  if (
+    block.kind === 'backup' &&
+    block.restores?.some(({ into, only = '' }) => into !== 'folder' && only.includes('*')) !== true
+  )
+    delete probe['restores'];
   const sources = secretNamesIn(probe).flatMap((name) => {
     const spec = Object.hasOwn(secrets, name) ? secrets[name] : undefined;
     return spec === undefined ? [] : [{ name, ...spec, prompt: null }];

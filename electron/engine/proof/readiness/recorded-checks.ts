@@ -6,7 +6,7 @@ import { durationSeconds } from '../../../contract/scalars.ts';
 import type { EventData, JournalEvent } from '../../record/journal/journal.ts';
 import type { PlannedCheck } from './plan-checks.ts';
 import { afterAccepting, CHANGES_ACCEPTED } from './accepted-changes.ts';
-import { factsOf } from '../../../contract/backup-facts.ts';
+import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import { listSitesOfSystem } from '../../system/definition/site-of.ts';
 
 export const READINESS_EVENTS = ['check.result', 'readiness.override', CHANGES_ACCEPTED] as const;
@@ -102,7 +102,7 @@ function holdsAtAge(result: Result | undefined, block: CheckBlock): boolean {
   if (result === undefined || result.outcome === 'unknown' || block.kind !== 'backup') return false;
   const { fault, age_s, newest_s = age_s } = factsOf(result.evidence);
   // With a WAL archive, the RPO is measured from the latest recoverable point.
-  const age = block.rpo === undefined ? age_s : newest_s;
+  const age = findOldestPart(result.evidence)?.age_s ?? (block.rpo === undefined ? age_s : newest_s);
   if (result.outcome === 'fail') return fault !== 'too-old';
   // A limit that is a parameter is only known through the exact subject.
   if (block.max_age?.startsWith('{{') === true) return false;

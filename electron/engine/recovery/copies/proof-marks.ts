@@ -14,7 +14,7 @@ import { isRecord } from '../../base/files/plain-data.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import { afterAccepting, CHANGES_ACCEPTED } from '../../proof/readiness/accepted-changes.ts';
 import { findRecoverableAt } from './recoverable-at.ts';
-import { factsOf } from '../../../contract/backup-facts.ts';
+import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 
 const Looked = z.object({
   path: z.string().nullish(),
@@ -39,7 +39,7 @@ export interface ProofMark extends z.infer<typeof Looked> {
   evidence: Evidence;
   check: string | null;
   runbook: string | null;
-  /** Time of the latest row or, with a WAL archive, the latest recoverable point in time. */
+  /** Time of the latest row, of the nested dump or, with a WAL archive, the latest recoverable point in time. */
   newest_at: string | null;
   /** True if so much data has disappeared since the previous backup that a user must accept the change. */
   isDoubted: boolean;
@@ -55,7 +55,7 @@ export function toMark(evidence: Evidence, about: Pick<ProofMark, 'at' | 'outcom
     ...about,
     evidence,
     runbook: null,
-    newest_at: findRecoverableAt(evidence, about.at),
+    newest_at: findRecoverableAt(evidence, about.at) ?? findOldestPart(evidence)?.made_at ?? null,
     isDoubted: false,
     isAccepted: false,
     sites: [],
@@ -120,6 +120,9 @@ function ofProof(proof: BackupProof | undefined): ProofMark | null {
   if (proof === undefined || proof.outcome === 'unknown' || 'target_time' in proof.evidence) return null;
   const { id, outcome, summary, evidence, copy, backup, comparison, runbook, ended_at: at } = proof;
   const newest = findNewestEntry(proof);
+  // The latest row may be in a dump that is not restored.
+  const times = [newest?.isFile === false ? newest.at : [], findOldestPart(evidence)?.made_at ?? []].flat();
+  const [dataAt = null] = times.toSorted((a, b) => Date.parse(a) - Date.parse(b));
   return {
     ...toMark(evidence, { at, outcome, summary, check: null }),
     ...{
@@ -130,7 +133,7 @@ function ofProof(proof: BackupProof | undefined): ProofMark | null {
       proof: id,
       runbook,
     },
-    newest_at: findRecoverableAt(evidence, at) ?? (newest?.isFile === false ? newest.at : null),
+    newest_at: findRecoverableAt(evidence, at) ?? dataAt,
     isDoubted: comparison !== undefined && needsAccepting(comparison),
   };
 }

@@ -21,7 +21,7 @@ import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import { section, SIGN_BY_HAND } from './paper.ts';
 import { describeNodeOutcome, flattenTree, partDisplayName } from '../../../contract/proof-tree.ts';
 import { formatCompared } from '../../../contract/comparison.ts';
-import { factsOf } from '../../../contract/backup-facts.ts';
+import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import { describeLeftOut } from '../../../contract/comparison.ts';
 import { describeRecovery } from '../../backup/contents/postgres-files/recovery-target.ts';
 
@@ -260,11 +260,13 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
     ...(backup.version === null ? [] : [`version ${backup.version}`]),
     ...backup.layers,
   ];
+  const part = findOldestPart(evidence);
   const rows: [string, string | undefined][] = [
     [
       'Restore point',
       `${shorten(copy.name, 80)}, ${formatBytes(copy.size)}, created ${formatUtcDateTime(copy.made_at)}`,
     ],
+    ['Restored part', part && `${shorten(part.path, 80)}, created ${formatUtcDateTime(part.made_at)}`],
     [
       'Point in time',
       choice.time && (describeRecovery(factsOf(evidence)).join(' ') || `Requested: ${formatUtcDateTime(choice.time)}`),

@@ -10,7 +10,7 @@ import { runBackupProbe } from '../../proof/readiness/run-probe.ts';
 import { SnapshotStore } from '../snapshot/store.ts';
 import { CheckNotes } from './check-notes.ts';
 import { stateOfSnapshots } from './current-results.ts';
-import { BackupSamples } from './data/backup-samples.ts';
+import { BackupSamples, partsRestoredFrom } from './data/backup-samples.ts';
 import { type DataHost, findFittingSnapshot, openSnapshot } from './data/judge-data.ts';
 import { verifyRestoredData } from './data/verify-restored.ts';
 import { failed, type Finding, needsRefresh, notChecked, passed, summarize } from './finding.ts';
@@ -84,7 +84,15 @@ export class SnapshotChecks implements SnapshotProber {
         return [
           judgeCoverage(snapshot, targets, probe.excluded ?? []),
           ...(await judgeContents(snapshot, probe, ({ check, backup }) =>
-            this.#samples.list({ system: probe.system, check, backup }, host.masterKey, host.context),
+            this.#samples.list(
+              {
+                system: probe.system,
+                check,
+                backup: { ...backup, restores: partsRestoredFrom(check, probe.restores) },
+              },
+              host.masterKey,
+              host.context,
+            ),
           )),
         ];
       case 'keys':

@@ -10,6 +10,7 @@ import { judgeLoss } from './judge-loss.ts';
 import { matchFiles } from './match-files.ts';
 import { familyOf, fullImageName } from './recognise.ts';
 import { withoutWrapping } from '../../backup/names/endings.ts';
+import { rotationOf } from '../../backup/names/rotation.ts';
 
 type Verdict = Pick<CoverItem, 'state' | 'reason'>;
 
@@ -152,7 +153,10 @@ function byStatement(
   const named = evidence.backups.filter(
     ({ aliases }) => aliases.includes(name) || aliases.includes(resolve(inventory.base, name)),
   );
-  const fitting = named.filter((one) => canHold(one, asset));
+  // Of the rotation folders of one job, the latest backup counts.
+  const fitting = named
+    .filter((one) => canHold(one, asset))
+    .toSorted((a, b) => Date.parse(b.madeAt) - Date.parse(a.madeAt) || Number(b.hasFailed) - Number(a.hasFailed));
   const [one] = fitting.length > 0 ? fitting : named;
   if (one === undefined) {
     if (backup !== undefined)
@@ -165,7 +169,7 @@ function byStatement(
       ? declared(`check ${name}, which passed`)
       : unproven(`check ${name} has not passed, or its result has expired.`);
   }
-  if (fitting.some(({ path }) => path !== one.path))
+  if (fitting.some(({ path }) => rotationOf(path) !== rotationOf(one.path)))
     return unproven(
       `the backup name ${name} is ambiguous. Use one of: ${fitting.map(({ proof, path }) => proof?.backup.pattern ?? path).join(', ')}`,
     );
@@ -200,5 +204,5 @@ function suggestBackup({ id, database }: ListedAsset, { backups }: CoverEvidence
     .map(({ name }) => name);
   return names.length === 0
     ? ''
-    : `If backup ${names.join(' or ')} covers this database, add to the cover file: "${id}": { backup: ${names[0] ?? ''} }`;
+    : `If backup ${[...new Set(names)].join(' or ')} covers this database, add to the cover file: "${id}": { backup: ${names[0] ?? ''} }`;
 }

@@ -1,5 +1,5 @@
 /** Converts the backups in a system file to the form used by checks and `restore` steps. */
-import { CheckBlock, type ProbeOf } from '../../../contract/check.ts';
+import { CheckBlock, type PartRestore, type ProbeOf } from '../../../contract/check.ts';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { Backup, SystemFile } from '../../../contract/system.ts';
 import { locationOf } from '../../../contract/prove.ts';
@@ -21,7 +21,13 @@ export function probeOfBackup(backup: Backup): ProbeOf<'backup'> {
 }
 
 /** A backup older than the RPO fails the check, because restoring it would lose too much data. */
-export function checkOfBackup(name: string, backup: Backup, system: SystemFile, front: FrontMatter): CheckBlock {
+export function checkOfBackup(
+  name: string,
+  backup: Backup,
+  system: SystemFile,
+  front: FrontMatter,
+  restores: PartRestore[],
+): CheckBlock {
   const { max_age, schedule, keeps, covers = [], needs_alive, or_at, assert, app_key: key } = backup;
   const covered = covers.filter((id) => front.components?.some((component) => component.id === id));
   const rpo = system.targets?.rpo ?? front.targets?.rpo;
@@ -33,6 +39,7 @@ export function checkOfBackup(name: string, backup: Backup, system: SystemFile, 
     ...{ assert, key, max_age, schedule, keeps },
     // A backup's own age limit replaces the RPO, but must not hide a stopped WAL archive.
     ...(max_age === undefined ? { rpo } : { wal_rpo: rpo }),
+    restores: restores.length === 0 ? undefined : restores,
     covers: covered.length === 0 ? undefined : covered,
     needs_alive: or_at === undefined ? needs_alive : undefined,
     severity: 'blocker',

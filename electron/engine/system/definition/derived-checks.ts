@@ -12,6 +12,7 @@ import { toArgv } from './places/command-words.ts';
 import type { ResolvedPlace } from './places/place-kind.ts';
 import { describePlace, machineOf, wrapForTarget, ResolvedTargets } from './resolved-targets.ts';
 import { deriveSnapshotChecks } from './snapshot-checks.ts';
+import { variablesIn } from '../../runbooks/format/template.ts';
 
 /** A target's check id is this prefix followed by the target name. */
 export const PLACE_CHECK_PREFIX = 'place-';
@@ -85,8 +86,14 @@ function backupChecks({ front, steps }: Unfinished, system: SystemFile, named: r
   const ofComponents = (front.components ?? []).flatMap(({ covered_by = [] }) => covered_by);
   return Object.entries(system.backups ?? {}).map(([name, backup]) => {
     const id = checkIdOfBackup(name, backup);
+    const restores = steps
+      .flatMap(({ block }) => stageRequestOf(block) ?? [])
+      .filter((request) => request.name === name)
+      .map(({ into, backup: { only } }) => ({ into, only }))
+      // A value that is only known during the run would keep the check from running.
+      .filter(({ only = '' }) => variablesIn(only).every((one) => front.params?.[one]?.default !== undefined));
     return {
-      block: checkOfBackup(name, backup, system, front),
+      block: checkOfBackup(name, backup, system, front, restores),
       steps: steps.filter(({ block }) =>
         block.kind === 'check' ? block.check === id : stageRequestOf(block)?.name === name,
       ),

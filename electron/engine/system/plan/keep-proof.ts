@@ -101,7 +101,8 @@ async function tryAll(folder: DataFolder, request: KeepRequest, files: SystemFil
     if (answers !== undefined && own.length === 0) continue;
     request.onStage?.(`Running checks on the latest backup of ${backup.proof.backup.name}`);
     const holds = own.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
-    const one = await tryChecks(folder, { ...request, ...backup }, { runbook: files.id, rpo, holds });
+    const restores = own.map(({ kind, only }) => ({ into: kind, only }));
+    const one = await tryChecks(folder, { ...request, ...backup }, { runbook: files.id, rpo, holds, restores });
     refusePinnedSnapshot(one.proof, one.questions);
     tried.push(one);
   }

@@ -1,5 +1,4 @@
 /** Lists the backups that may cover each data item, and selects those that the evidence leaves no doubt about. */
-import { posix } from 'node:path';
 import type { BackupChoice } from '../../../contract/add-system.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import type { ProofNode } from '../../../contract/proof-tree.ts';
@@ -9,7 +8,9 @@ import { serverOf } from '../definition/rebuild/data-of-place.ts';
 import type { DataSamples } from '../sources/sample-data.ts';
 import type { TestedBackup } from './backup-contents.ts';
 import type { KnownPage } from './health-check/backup-texts.ts';
-import { toOnly, UNNAMED } from './offer-parts.ts';
+import { patternOfPart, toOnly, UNNAMED } from './offer-parts.ts';
+import { hasLatestName, rotationOf, tierOf } from '../../backup/names/rotation.ts';
+import { DAY_MS } from '../../../contract/wording.ts';
 
 export interface OfferedBackup extends BackupChoice {
   tested: TestedBackup;
@@ -30,7 +31,7 @@ interface Production {
   samples: DataSamples;
 }
 
-type Found = DataMatch & Omit<OfferedBackup, keyof BackupChoice | 'tested'>;
+type Found = DataMatch & Pick<BackupChoice, 'made_at'> & Omit<OfferedBackup, keyof BackupChoice | 'tested'>;
 
 /** The server and the restore test format a table's name differently. */
 export const plainTable = (name: string): string => name.replaceAll('"', '').replace(/^public\./u, '');
@@ -46,18 +47,16 @@ export function offerBackups(
   production: Production,
   backups: readonly TestedBackup[],
 ): OfferedBackup[] {
-  return backups
+  const offers = backups
     .flatMap((tested) => {
-      const { backup, copy, tree } = tested.proof;
+      const { backup } = tested.proof;
       const found = item.kind === 'database' ? inDumps(item, production, tested) : inFiles(item, production, tested);
-      return found
-        .filter(({ part }) => isVerified(tree?.parts ?? [], part))
-        .map(({ isMatch, ...one }) => {
-          const inner = [one.only === '.' ? undefined : one.only, one.database].filter((name) => name !== undefined);
-          const title = [posix.basename(backup.pattern), backup.source.stanza ?? [], inner].flat().join(' › ');
-          const id = [backup.pattern, backup.source.stanza, one.only, one.database].join('\n');
-          return { ...one, id, title, tested, backup: backup.pattern, made_at: copy.made_at, is_match: isMatch };
-        });
+      return found.map(({ isMatch, ...one }) => {
+        const inner = [one.only === '.' ? undefined : one.only, one.database].filter((name) => name !== undefined);
+        const title = [titleOfBackup(tested, backups), ...inner].join(' › ');
+        const id = [backup.pattern, backup.source.stanza, one.only, one.database].join('\n');
+        return { ...one, id, title, tested, backup: backup.pattern, is_match: isMatch };
+      });
     })
     .toSorted(
       (a, b) =>
@@ -65,13 +64,58 @@ export function offerBackups(
         Number(a.isAnonymous) - Number(b.isAnonymous) ||
         Date.parse(b.made_at) - Date.parse(a.made_at),
     );
+  const distinct = offers.filter(({ id }, index) => offers.findIndex((one) => one.id === id) === index);
+  return [...Map.groupBy(distinct, (offer) => `${offer.is_match} ${jobOf(offer)}`).values()].flatMap(mostFrequentFirst);
 }
 
-function isVerified(nodes: readonly ProofNode[], part: string): boolean {
-  return nodes.every(({ name, outcome, parts }) => {
-    if (name === part) return isProven(outcome);
-    return !part.startsWith(`${name}/`) || isVerified(parts, part.slice(name.length + 1));
-  });
+/** Names a backup with its rotation folder, and with as many folders as it takes to tell it from the others. */
+export function titleOfBackup({ proof }: TestedBackup, all: readonly TestedBackup[]): string {
+  const { pattern, source } = proof.backup;
+  const others = all.map((one) => one.proof.backup.pattern).filter((other) => other !== pattern);
+  const names = pattern.split('/');
+  const endings = names.map((_, index) => names.slice(-1 - index).join('/'));
+  const shortest = tierOf(endings[1] ?? '') === null ? 0 : 1;
+  const name = endings.slice(shortest).find((ending) => !others.some((other) => other.endsWith(`/${ending}`)));
+  return [name ?? pattern, source.stanza ?? []].flat().join(' › ');
+}
+
+const pathOfOffer = ({ backup, only = '' }: OfferedBackup): string => `${backup}/${only}`;
+
+/** The offers of one backup job are no rivals: they differ only by rotation folder or by a name such as `latest`. */
+const jobOf = (offer: OfferedBackup): string =>
+  [rotationOf(pathOfOffer(offer)), offer.tested.proof.backup.source.stanza, offer.database].join('\n');
+
+/** A folder that the job has stopped writing to comes last, and a dated series comes before its `latest` link. */
+function mostFrequentFirst(offers: readonly OfferedBackup[]): OfferedBackup[] {
+  const latest = Math.max(...offers.map(({ made_at }) => Date.parse(made_at)));
+  const isStale = ({ made_at }: OfferedBackup): boolean => latest - Date.parse(made_at) > 2 * DAY_MS;
+  return offers.toSorted(
+    (a, b) =>
+      Number(isStale(a)) - Number(isStale(b)) ||
+      (tierOf(pathOfOffer(a)) ?? 0) - (tierOf(pathOfOffer(b)) ?? 0) ||
+      Number(hasLatestName(pathOfOffer(a))) - Number(hasLatestName(pathOfOffer(b))),
+  );
+}
+
+/**
+ * Returns the pattern of each level on the way to a part, and when its data was saved. Returns null if the part is not
+ * verified, or is not the latest of its series.
+ */
+function locatePart(
+  nodes: readonly ProofNode[],
+  part: string,
+  madeAt: string,
+): { patterns: string[]; made_at: string } | null {
+  const node = nodes.find(({ name }) => `${part}/`.startsWith(`${name}/`));
+  if (node === undefined) return { patterns: part === '' ? [] : [toOnly(part)], made_at: madeAt };
+  if (node.is_superseded === true || (node.name === part && !isProven(node.outcome))) return null;
+  const { made_at: own = madeAt } = node;
+  const inner = locatePart(
+    node.parts,
+    part.slice(node.name.length + 1),
+    Date.parse(own) < Date.parse(madeAt) ? own : madeAt,
+  );
+  return inner && { ...inner, patterns: [patternOfPart(node.name, nodes), ...inner.patterns] };
 }
 
 /**
@@ -85,12 +129,15 @@ function pathOf({ kind, name, path }: DataItem, { runtime }: Deployment): string
 }
 
 function inFiles(item: DataItem, { deployment, samples }: Production, { proof, folders }: TestedBackup): Found[] {
-  const madeMs = Date.parse(proof.copy.made_at);
   return folders.flatMap(({ part, files, texts }) => {
+    const located = locatePart(proof.tree?.parts ?? [], part, proof.copy.made_at);
+    if (located === null) return [];
+    const { patterns, made_at } = located;
+    const madeMs = Date.parse(made_at);
     const match = matchFolder({ files, madeMs }, pathOf(item, deployment), samples.folders.get(item.id) ?? null);
     if (match === null) return [];
-    const only = [...(part === '' ? [] : [toOnly(part)]), match.folder === '' ? '.' : toOnly(match.folder)].join('/');
-    return [{ ...match, part, only, texts, database: undefined, isAnonymous: false, pages: [] }];
+    const only = [...patterns, match.folder === '' ? '.' : toOnly(match.folder)].join('/');
+    return [{ ...match, part, only, made_at, texts, database: undefined, isAnonymous: false, pages: [] }];
   });
 }
 
@@ -101,20 +148,25 @@ function inDumps(item: DataItem, { deployment, samples }: Production, { proof, d
   const wanted = engine === 'postgres' ? 'postgres' : 'mysql';
   const tables = samples.tables.get(item.id)?.map(plainTable) ?? null;
   return databases.flatMap(({ part, kind, isOneOfSeveral, texts, pages, ...dump }) => {
+    const located = locatePart(proof.tree?.parts ?? [], part, proof.copy.made_at);
+    if (located === null) return [];
+    const { patterns, made_at } = located;
     const recorded = dump.name ?? (part === '' ? proof.backup.source.database : undefined) ?? null;
     const name = recorded === null || (UNNAMED.test(recorded) && recorded !== item.name) ? null : recorded;
     const match = matchDatabase({ name, tables: dump.tables.map(plainTable) }, item.name, tables);
     if (kind !== wanted || match === null) return [];
-    const only = part === '' ? undefined : toOnly(part);
+    const only = part === '' ? undefined : patterns.join('/');
     const database = isOneOfSeveral ? (dump.name ?? undefined) : undefined;
-    return [{ ...match, part, folder: '', only, database, texts, pages, isAnonymous: name === null }];
+    return [{ ...match, part, folder: '', only, made_at, database, texts, pages, isAnonymous: name === null }];
   });
 }
 
 /** @param offers Keyed by the id of the data item. */
 export function proposeCovers(offers: ReadonlyMap<string, readonly OfferedBackup[]>): Record<string, string> {
-  const clear = [...offers].flatMap(([item, [first, second]]) =>
-    first?.is_match !== true || (first.isAnonymous && second?.is_match === true) ? [] : [[item, first.id] as const],
-  );
+  const clear = [...offers].flatMap(([item, [first, ...others]]) => {
+    if (first?.is_match !== true) return [];
+    const hasRival = first.isAnonymous && others.some((other) => other.is_match && jobOf(other) !== jobOf(first));
+    return hasRival ? [] : [[item, first.id] as const];
+  });
   return Object.fromEntries(clear.filter(([, id]) => clear.filter(([, other]) => other === id).length === 1));
 }

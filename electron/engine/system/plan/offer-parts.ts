@@ -8,9 +8,10 @@ import { isProven } from '../../../contract/nightly.ts';
 import { FILES, MONGO_COLLECTIONS } from '../../backup/contents/content.ts';
 import { hasSystemDumpName, hasOnlySystemData } from '../../backup/contents/system-dumps.ts';
 import { MYSQL, POSTGRES, SQLITE } from '../../backup/contents/sql-dialects.ts';
-import { backupName, withoutDates } from '../../backup/names/series.ts';
+import { backupName, isDated, withoutDates, withoutTags, withoutVersions } from '../../backup/names/series.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
 import { toWritablePattern } from './writable-text.ts';
+import { matchesPath } from '../../backup/names/selection.ts';
 
 type Offer = Omit<SystemPart, 'id'>;
 
@@ -85,6 +86,14 @@ function usualPath(path: string, isFile: boolean): string {
 export const toOnly = (path: string): string =>
   toWritablePattern(withoutDates(path.replace(/\/$/u, '').replace(/[*?[\]]/gu, '?')));
 
+/** The pattern of a dated part also matches other versions, unless one of those is a series of its own. */
+export function patternOfPart(name: string, siblings: readonly ProofNode[]): string {
+  if (!isDated(name)) return toOnly(name);
+  const isDistinct = (pattern: string): boolean =>
+    siblings.filter((one) => one.is_superseded !== true && matchesPath(pattern, one.name)).length <= 1;
+  return [withoutTags(toOnly(name)), withoutVersions(toOnly(name))].find(isDistinct) ?? toOnly(name);
+}
+
 function offerFiles(proof: BackupProof): Offer[] {
   const { name } = proof.backup;
   const roots = listIn(proof, 'roots');
@@ -97,8 +106,10 @@ function offerFiles(proof: BackupProof): Offer[] {
       const usual_place = usualPath(path, isFile);
       return { title, kind: 'folder', only: toOnly(path), keeps_others: isFile, usual_place, ticked: true };
     });
+  const superseded = proof.tree?.parts.filter(({ is_superseded }) => is_superseded === true) ?? [];
   const isOnlyDumps =
-    proof.tables.reduce((sum, { part, rows }) => sum + (part === undefined ? rows : 0), 0) <= inner.length;
+    proof.tables.reduce((sum, { part, rows }) => sum + (part === undefined ? rows : 0), 0) <=
+    inner.length + superseded.length;
   const ticked = folders.length === 0 && !(isOnlyDumps && inner.some((one) => one.ticked));
   return [
     ...inner,
@@ -107,12 +118,14 @@ function offerFiles(proof: BackupProof): Offer[] {
   ];
 }
 
-/** @param above Path of the containing archive, with a trailing slash. */
+/** @param above Pattern of the containing archive, with a trailing slash. */
 function offerInner(nodes: readonly ProofNode[], above: string, roots: readonly string[], backup: string): Offer[] {
-  return nodes.flatMap(({ name, title, engine, outcome, parts }): Offer[] => {
-    if (engine === undefined || !isProven(outcome) || 'repository' in FORMATS[engine]) return [];
+  return nodes.flatMap(({ name, title, engine, outcome, parts, is_superseded }): Offer[] => {
+    if (engine === undefined || is_superseded === true || !isProven(outcome) || 'repository' in FORMATS[engine])
+      return [];
     const path = `${above}${name}`;
-    const offer = { title: `${toOnly(path)} from ${backup} (${title})`, only: toOnly(path) };
+    const only = `${above}${patternOfPart(name, nodes)}`;
+    const offer = { title: `${only} from ${backup} (${title})`, only };
     const comesWithFiles = roots.length === 0 || roots.some((root) => root.endsWith('/') && path.startsWith(root));
     const kind = databaseKindOf(engine);
     if (kind === 'sqlite') {
@@ -128,7 +141,7 @@ function offerInner(nodes: readonly ProofNode[], above: string, roots: readonly 
     const isCollected =
       !name.includes('/') && nodes.some((one) => one.engine !== undefined && databaseKindOf(one.engine) !== null);
     return [
-      ...offerInner(parts, `${path}/`, [], backup),
+      ...offerInner(parts, `${only}/`, [], backup),
       { ...offer, kind: 'folder', only: `${offer.only}/*`, usual_place: own, ticked: isCollected || !comesWithFiles },
     ];
   });

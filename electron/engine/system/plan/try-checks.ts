@@ -18,6 +18,7 @@ import type { BackupSpec } from '../../backup/core/spec.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { isWritable, toWritablePattern } from './writable-text.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
+import type { PartRestore } from '../../../contract/check.ts';
 
 export interface BackupToKeep extends Pick<ProofRequest, 'passphrase'> {
   proof: BackupProof;
@@ -47,7 +48,7 @@ export interface TriedBackup extends BackupToKeep {
 export async function tryChecks(
   { proofs }: DataFolder,
   request: BackupToKeep & Progress,
-  system: { runbook: string; rpo: string | null; holds: string[] },
+  system: { runbook: string; rpo: string | null; holds: string[]; restores: PartRestore[] },
 ): Promise<TriedBackup> {
   const { proof: first, knownSecret, passphrase, signal, onProgress } = request;
   const ticked = request.checks.filter((check) => check.ticked);
@@ -82,7 +83,7 @@ export async function tryChecks(
       runbook: system.runbook,
       assert,
       key,
-      check: { max_age, rpo: system.rpo ?? undefined, holds },
+      check: { max_age, rpo: system.rpo ?? undefined, holds, restores: system.restores },
       isTimed: true, // The timing is used for the runbook's step budgets.
       whileRestored: async (query) => void names.push(await askDatabaseName(backup, query)),
     });

@@ -1,8 +1,8 @@
 /** Lists a system's backups with their recent daily test results. No side effects. */
-import { factsOf } from '../../../contract/backup-facts.ts';
+import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { BackupHistory, NightState } from '../../../contract/system-view.ts';
-import { DAY_MS, iso } from '../../../contract/wording.ts';
+import { DAY_MS, HOUR_MS, iso } from '../../../contract/wording.ts';
 import type { CountedCopy } from '../../backup/comparison/counts.ts';
 import { findRowsOfCopy } from '../../backup/comparison/rows-of-copy.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
@@ -52,11 +52,23 @@ export interface RecoverablePoint {
   at: number;
   /** Time of the test, set only for a WAL archive. The archive may have grown since then. */
   testedAt: number | null;
+  /** The nested dump or archive that the time is from, if it is much older than its backup. */
+  part?: string | undefined;
 }
 
 /** Returns the point in time from which data loss is measured, or null if unknown. */
 export function findRecoverablePoint(backup: SystemBackup): RecoverablePoint | null {
-  const points = listProofs(backup).flatMap((mark): RecoverablePoint[] => {
+  const proofs = listProofs(backup);
+  const partTests = proofs.filter(({ evidence }) => findOldestPart(evidence) !== undefined);
+  const lastPartTest = Math.max(...partTests.map(({ at }) => Date.parse(at)));
+  const points = proofs.flatMap((mark): RecoverablePoint[] => {
+    const part = findOldestPart(mark.evidence);
+    if (part !== undefined) {
+      const at = Math.min(madeAt(mark), Date.parse(part.made_at));
+      return [{ at, testedAt: null, part: madeAt(mark) - at > HOUR_MS ? part.path : undefined }];
+    }
+    // An earlier test that only dated the archive would hide the age of the dump in it.
+    if (Date.parse(mark.at) < lastPartTest) return [];
     if (factsOf(mark.evidence).newest_s !== undefined)
       return [{ at: Date.parse(mark.newest_at ?? ''), testedAt: Date.parse(mark.at) }];
     return backup.hasWalArchive ? [] : [{ at: madeAt(mark), testedAt: null }];

@@ -1,7 +1,7 @@
 /** Evaluates the restore tests of a system's backups, and computes the expected data loss. No side effects. */
 import { describeAlarm, describeLastClean, findAlarm, type RansomwareAlarm } from '../../../contract/comparison.ts';
 import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
-import { formatAgo, formatDuration, iso, systemName } from '../../../contract/wording.ts';
+import { formatAgo, formatDuration, formatUtcDateTime, iso, systemName } from '../../../contract/wording.ts';
 import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { SystemBackup } from '../../recovery/copies/backup-series.ts';
 import {
@@ -105,6 +105,11 @@ function measureLoss(
   const [worst] = backups.map(findRecoverablePoint).toSorted((a, b) => (a?.at ?? 0) - (b?.at ?? 0));
   if (worst == null) return { seconds: null };
   const until = (end: number): number => Math.max(0, Math.round((end - worst.at) / 1000));
+  if (worst.part !== undefined)
+    return {
+      seconds: until(since),
+      words: `A recovery restores ${worst.part}, created ${formatUtcDateTime(iso(worst.at))}.`,
+    };
   if (worst.testedAt === null) return { seconds: until(since) };
   const lag = until(worst.testedAt);
   // A WAL archive keeps growing between tests, so the time since the last test is not necessarily data loss.

@@ -15,7 +15,7 @@ import { isClaim } from '../definition/places/claim.ts';
 import { machineOf } from '../definition/resolved-targets.ts';
 import { planLoad } from '../definition/restore/plan-load.ts';
 import { NOTHING_REPLACED } from '../definition/restore/require-empty.ts';
-import { databaseKindOf, isDataFolder, toOnly } from '../plan/offer-parts.ts';
+import { databaseKindOf, isDataFolder, patternOfPart, toOnly } from '../plan/offer-parts.ts';
 import { levelOfName, type OpenLevel } from './backup-shape.ts';
 import { withClaimPod } from './cluster-objects.ts';
 import { loadDatabase, type Restore } from './load-database.ts';
@@ -56,16 +56,21 @@ export function addRestore(
 function listParts(nodes: readonly ProofNode[], above: Part = { path: '', way: [] }): Part[] {
   return nodes.flatMap(({ name, engine, parts }) => {
     if (engine === undefined) return [];
-    const part = { path: posix.join(above.path, name), way: [...above.way, levelOfName(engine, toOnly(name))] };
+    const part = {
+      path: posix.join(above.path, name),
+      way: [...above.way, levelOfName(engine, patternOfPart(name, nodes))],
+    };
     return [part, ...listParts(parts, part)];
   });
 }
+
+const patternOf = (way: readonly Level[]): string => way.map(({ name }) => name).join('/');
 
 /** A name with a date differs in each restore point. */
 function choosePath(list: StepList, folder: string, name: string): string {
   if (!isPattern(name)) return posix.join(folder, name);
   list.say('If ls prints several paths, the last one is used.');
-  list.run(`ls -d ${quote(folder)}/${quotePattern(name)} | tee found.txt && PART=$(tail -n 1 found.txt)`);
+  list.run(`ls -d ${quote(folder)}/${quotePattern(name)} | sort -V | tee found.txt && PART=$(tail -n 1 found.txt)`);
   return variable('PART');
 }
 
@@ -91,7 +96,7 @@ function openDatabase(restore: Restore, only: string): { opened: OpenLevel; dept
     ({ path }: Part) => !hasSystemDumpName(posix.basename(path)),
   ]
     .reduce((parts, isBetter) => (parts.some(isBetter) ? parts.filter(isBetter) : parts), all)
-    .filter(({ path }, index, parts) => parts.findIndex((one) => toOnly(one.path) === toOnly(path)) === index);
+    .filter(({ way }, index, parts) => parts.findIndex((one) => patternOf(one.way) === patternOf(way)) === index);
   if (part === undefined || other !== undefined)
     throw new NoStockCommand(
       `The restore tests of ${showWord(opener.shape.pattern)} do not show which of its files is this database. Unpack the backup, and load the dump with the database's own client.`,
@@ -102,10 +107,14 @@ function openDatabase(restore: Restore, only: string): { opened: OpenLevel; dept
 function restoreFiles(restore: Restore, only: string): void {
   const { list, opener } = restore;
   const isInside = ({ path, way }: Part): boolean =>
-    way.every(({ engine }) => FORMATS[engine].content === FILES) && only.startsWith(`${toOnly(path)}/`);
+    way.every(({ engine }) => FORMATS[engine].content === FILES) &&
+    [toOnly(path), patternOf(way)].some((start) => only.startsWith(`${start}/`));
   const part = listParts(opener.shape.parts).findLast(isInside);
   const { way = [] } = part ?? {};
-  const inner = (part === undefined ? only : only.slice(toOnly(part.path).length + 1)).replace(/^\*$|\/[.*]$/u, '');
+  const inner = (part === undefined ? only : only.split('/').slice(part.path.split('/').length).join('/')).replace(
+    /^\*$|\/[.*]$/u,
+    '',
+  );
   const opened = descend(restore, way);
   const { engine } = opened.level;
   const isArchive = FORMATS[engine].content === FILES;

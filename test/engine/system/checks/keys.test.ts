@@ -1,4 +1,5 @@
-import { rmSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -12,7 +13,7 @@ import { MANIFEST_FILE } from '../../../../electron/engine/system/snapshot/paths
 import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { filesWith, sealedSample } from '../../../support/secret-traces.ts';
-import { sampleFile, sampleReading } from '../../../support/snapshots.ts';
+import { sampleFile, sampleImage, sampleReading } from '../../../support/snapshots.ts';
 
 const [OLD, NEW] = ['the-key-before-the-rotation', 'the-key-after-the-rotation'];
 const withKey = (key: string, more = {}) => sampleReading({ secrets: { APP_KEY: key }, ...more });
@@ -73,6 +74,25 @@ describe('the master key', () => {
       expect(shop.store.forBackup('shop', madeAt)[0]?.id).toBe(snapshots[fitting]?.id);
     },
   );
+
+  it('pairs an archive with the snapshot of the dump in it', async () => {
+    const places = { db: { sqlite: '/srv/shop/shop.db', on: 'server' } };
+    shop.define(
+      { places, backups: { db: { at: join(shop.backups, 'shop.tar') } }, master_key: { secret: 'APP_KEY' } },
+      { db: 'db' },
+    );
+    const earlier = await shop.snapshot(await withKey(OLD), hoursAgo(9));
+    await shop.snapshot(
+      await withKey(OLD, { images: { web: await sampleImage('shop/web:9', [{ version: '9' }]) } }),
+      hoursAgo(3),
+    );
+    backUp(cardsFor(OLD), hoursAgo(4));
+    renameSync(join(shop.backups, 'shop.db'), join(shop.backups, 'dump.db'));
+    const archived = hoursAgo(2);
+    shop.backUp('shop.tar', archived, (path) => execFileSync('tar', ['-cf', path, '-C', shop.backups, 'dump.db']));
+    expect((await shop.check('keys')).outcome).toBe('pass');
+    expect(shop.store.forBackup('shop', archived)[0]?.id).toBe(earlier.id);
+  });
 
   it('pairs a backup with the latest snapshot if its own is corrupt and the key fits', async () => {
     const corrupt = await shop.snapshot(await withKey(OLD), hoursAgo(30));

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { showsSystemFault } from '../../../../electron/contract/run/coverage.ts';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
@@ -101,4 +101,21 @@ it('removes no snapshot until the backups have passed their test and are not sus
   expect(shop.store.ids('shop')).toHaveLength(2);
   await pruneUnneeded(shop.folder, fileOf(shop.runbook));
   expect(shop.store.ids('shop')).toHaveLength(1);
+});
+
+it('keeps the snapshot of a weekly backup if the system restores from last/', async () => {
+  const shop = new CheckedSystem();
+  const places = { media: { folder: '/srv/shop/media', on: 'server' } };
+  shop.define({ places, backups: { media: { at: `${shop.backups}/last/media-*.tar` } } }, { media: 'media' });
+  for (const [tier, hours] of Object.entries({ last: 1, weekly: 36 })) {
+    const archive = await tarOf({ 'a.txt': tier });
+    const name = `${tier}/media-${Math.floor(hoursAgo(hours) / 1000)}.tar`;
+    mkdirSync(`${shop.backups}/${tier}`);
+    shop.backUp(name, hoursAgo(hours), (path) => writeFileSync(path, archive));
+  }
+  for (const hours of [72, 48, 24])
+    await shop.snapshot(await sampleReading({ secrets: { APP_KEY: `key ${hours}` } }), hoursAgo(hours));
+  await shop.run(['backup-media']);
+  await pruneUnneeded(shop.folder, fileOf(shop.runbook));
+  expect(shop.store.ids('shop')).toHaveLength(2);
 });

@@ -4,14 +4,7 @@ import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts'
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
-import {
-  FILES,
-  MONGO_COLLECTIONS,
-  MYSQL_TABLES,
-  POSTGRES_TABLES,
-  SQLITE_TABLES,
-  summarizeTables,
-} from '../../contents/content.ts';
+import { DATABASE_CONTENTS, FILES, summarizeTables } from '../../contents/content.ts';
 import { MYSQL, POSTGRES, SQLITE } from '../../contents/sql-dialects.ts';
 import { backupTitle } from '../../copies/detect-content.ts';
 import { BY_FILE_TIME } from '../../names/made-at.ts';
@@ -32,6 +25,9 @@ import type { PreparedInput } from '../prepared-input.ts';
 import { unknown, type Verdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 import { describeRecovery } from '../../contents/postgres-files/recovery-target.ts';
+import { describeSuccessor } from '../../judge/judge-restored-parts.ts';
+import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
+import { toDisplayName } from '../../contents/count-tables.ts';
 
 interface Choice {
   order: StageRequest;
@@ -40,12 +36,10 @@ interface Choice {
   time: string | undefined;
 }
 
-const CONTENTS = { postgres: POSTGRES_TABLES, mysql: MYSQL_TABLES, mongodb: MONGO_COLLECTIONS, sqlite: SQLITE_TABLES };
-
 function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): BackupRestoreRequest['target'] {
   if (into === 'folder') return { kind: 'folder', at };
   if (into === 'sqlite') return { kind: 'file', at, dialect: SQLITE };
-  if (isAll === true) return { kind: 'all-databases', content: CONTENTS[into] };
+  if (isAll === true) return { kind: 'all-databases', content: DATABASE_CONTENTS[into] };
   const address = { user: null, host: null, port: null, database: at, settings: {} };
   return { kind: 'server', at, dialect: into === 'mysql' ? MYSQL : POSTGRES, address };
 }
@@ -88,7 +82,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     const { into, owner } = order;
     const input =
       staged.kind === 'database' && into !== 'folder'
-        ? await prepareDatabase(staged, { content: CONTENTS[into], owner, rows: order.backup.rows }, context)
+        ? await prepareDatabase(staged, { content: DATABASE_CONTENTS[into], owner, rows: order.backup.rows }, context)
         : await prepareFiles(staged, order, context.scratchDir, context.signal);
     return describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
   } finally {
@@ -148,6 +142,7 @@ function describeInput(
   const { staged, findings, at } = reading;
   const evidence = staged.way[0]?.evidence ?? {};
   const madeAt = (evidence.dated_by === BY_FILE_TIME ? null : evidence.made_at) ?? copy.made_at;
+  const dataAt = iso(Math.min(Date.parse(madeAt), ...staged.way.flatMap(({ madeMs }) => madeMs ?? [])));
   const { evidence: inner = {} } = staged.way.at(-1) ?? {};
   const newest = newestOf(staged, order, now, inner.recovered_to !== undefined);
   const hasPassphrase = order.backup.cipher !== undefined;
@@ -161,7 +156,7 @@ function describeInput(
       made_at: madeAt,
       bytes: String(evidence.size ?? copy.size),
       sha256: evidence.sha256 ?? '',
-      newest_at: newest.at ?? inner.recovered_to ?? madeAt,
+      newest_at: newest.at ?? inner.recovered_to ?? dataAt,
       newest_of: newest.at === null ? (inner.recovered_to === undefined ? 'copy' : 'wal') : 'row',
     },
     notes: [
@@ -170,6 +165,7 @@ function describeInput(
       ...(staged.kind === 'files' || (staged.kind === 'database' && staged.owned === undefined)
         ? [staged.way.at(-1)?.evidence.note ?? []].flat()
         : []),
+      ...describePart(staged, dataAt),
       ...input.notes,
       ...(staged.kind === 'plain' ? [noteOnFolder].flat() : []),
       ...describeRecovery(inner),
@@ -179,13 +175,24 @@ function describeInput(
   };
 }
 
+const isOfDatedPart = ({ way }: Staged): boolean => way.some(({ madeMs }) => madeMs !== undefined);
+
+function describePart(staged: Staged, madeAt: string): string[] {
+  if (!isOfDatedPart(staged)) return [];
+  return [
+    `The data is restored from ${toDisplayName(partOf(staged.way))}, created ${formatUtcDateTime(madeAt)}.`,
+    ...staged.way.flatMap(({ successor }) => (successor === undefined ? [] : describeSuccessor(successor))),
+  ];
+}
+
 function newestOf(
   staged: Staged,
   { newest: query }: StageRequest,
   now: number,
   hasWal: boolean,
 ): { at: string | null; notes: string[] } {
-  const byCopy = `Data loss is measured from ${hasWal ? 'the time that recovery reached' : 'the backup time'}`;
+  const created = isOfDatedPart(staged) ? `the time of ${toDisplayName(partOf(staged.way))}` : 'the backup time';
+  const byCopy = `Data loss is measured from ${hasWal ? 'the time that recovery reached' : created}`;
   if (staged.kind !== 'database' || query.trim() === '') return { at: null, notes: [`${byCopy}.`] };
   const { newest = { problem: 'this laptop could not restore the dump to query it' } } = staged;
   if ('problem' in newest || Date.parse(newest.at) > now) {

@@ -17,7 +17,7 @@ import { serverOf } from '../../../system/definition/rebuild/data-of-place.ts';
 import type { ProposedHealthCheck } from '../../../system/plan/health-check/propose-health-check.ts';
 import { describeCertificates } from '../../../system/plan/health-check/site-address.ts';
 import type { TestedBackup } from '../../../system/plan/backup-contents.ts';
-import { offerBackups, type OfferedBackup, proposeCovers } from '../../../system/plan/offer-backups.ts';
+import { offerBackups, type OfferedBackup, proposeCovers, titleOfBackup } from '../../../system/plan/offer-backups.ts';
 import { listRestores, optionalJobs } from '../../../system/plan/plan-added.ts';
 import { sandboxOf } from '../../../system/plan/sandbox-target.ts';
 import type { Reading } from '../../../system/snapshot/source.ts';
@@ -130,10 +130,10 @@ export function listUnmatched(
   const own = Object.values(existing?.definition.backups ?? {}).map(({ at }) => posix.basename(at));
   const offers = listData(deployment).flatMap((item) => offerBackups(item, { deployment, samples }, verified));
   return verified.flatMap((tested) => {
-    const { pattern, source } = tested.proof.backup;
-    const [name, offered] = [posix.basename(pattern), offers.filter((offer) => offer.tested === tested)];
+    const name = posix.basename(tested.proof.backup.pattern);
+    const offered = offers.filter((offer) => offer.tested === tested);
     if (own.includes(name) || offered.some(({ is_match }) => is_match)) return [];
-    return [{ title: [name, source.stanza ?? []].flat().join(' › '), choices: offered.map(({ id }) => id) }];
+    return [{ title: titleOfBackup(tested, verified), choices: offered.map(({ id }) => id) }];
   });
 }
 

@@ -181,10 +181,12 @@ export function restoreEvents({ runState }: RunContext, { plan }: StepState): Ru
   const { captures } = requireStep(runState, plan.path);
   const fact = (name: StageFact | typeof PREVIOUS): string => captures[`${order.prefix}_${name}`] ?? '';
   const step = plan.path;
+  const isOfOlderPart = fact('newest_of') === 'copy' && Date.parse(fact('newest_at')) < Date.parse(fact('made_at'));
   const restored: RunEventBody = {
     type: 'backup.restored',
     data: {
       ...{ step, backup: order.name, copy: fact('copy'), source: fact('source'), made_at: fact('made_at') },
+      ...(isOfOlderPart ? { part_made_at: fact('newest_at') } : {}),
       size: Number(fact('bytes')),
       sha256: fact('sha256') === '' ? null : fact('sha256'),
       amount: fact('amount'),

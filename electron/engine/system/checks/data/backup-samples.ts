@@ -1,5 +1,5 @@
 /** Samples the databases in the latest backups, while their own checks have them restored. */
-import type { ProbeOf } from '../../../../contract/check.ts';
+import { type PartRestore, type ProbeOf } from '../../../../contract/check.ts';
 import { describeError } from '../../../../contract/errors.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
@@ -11,11 +11,14 @@ import type { ProbeContext } from '../../../proof/readiness/probe.ts';
 import { runBackupProbe } from '../../../proof/readiness/run-probe.ts';
 import { type Finding, notChecked } from '../finding.ts';
 import { type DatabaseSample, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
+import { factsOf } from '../../../../contract/backup-facts.ts';
 
 /** A rebuild selects the snapshot before it opens the backup, so it only knows the time in the listing. */
 export interface BackupTime {
   stated: number;
   listed: number;
+  /** When the nested dump that a recovery restores was created. */
+  dumped?: number | undefined;
 }
 
 export interface BackupListing {
@@ -81,11 +84,17 @@ export class BackupSamples {
     const isSearching = ofDatabases.length === 0 && masterKey !== undefined && 'secret' in masterKey;
     const data: SampledData = { databases: [], times: [], problems: [] };
     for (const { into, check, backup } of isSearching ? restores : ofDatabases) {
-      const { result, samples, time, error } = await this.#once({ system, check, backup }, masterKey, context);
+      const probe = { ...backup, restores: partsRestoredFrom(check, restores) };
+      const { result, samples, time, error } = await this.#once({ system, check, backup: probe }, masterKey, context);
       const selected = samples.filter(({ part }) => backup.only !== undefined && matchesPath(backup.only, part));
-      const found = samplesFor(into, selected.length > 0 ? selected : samples);
+      const named = selected.length > 0 ? selected : samples;
+      // Older dumps of the series may be from other software, and are not restored.
+      const parts = factsOf(result.evidence).restored_parts ?? [];
+      const restored = named.filter(({ part }) => parts.some(({ path }) => path === part));
+      const found = samplesFor(into, restored.length > 0 ? restored : named);
+      const dump = parts.find(({ path }) => restored.some(({ part }) => part === path));
       data.databases.push(...found);
-      if (time !== null && found.length > 0) data.times.push(time);
+      if (time !== null && found.length > 0) data.times.push({ ...time, dumped: dump && Date.parse(dump.made_at) });
       const isRestored = result.outcome === 'pass' || result.outcome === 'warn';
       if (error !== null || (found.length === 0 && !(isSearching && isRestored))) {
         const why = error ?? (isRestored ? 'It contains no such database.' : result.summary);
@@ -96,6 +105,12 @@ export class BackupSamples {
     }
     return data;
   }
+}
+
+export function partsRestoredFrom(check: string, restores: ProbeOf<'snapshot'>['restores'] = []): PartRestore[] {
+  return restores
+    .filter((one) => one.check === check)
+    .map(({ into: { kind }, backup: { only } }) => ({ into: kind === 'volume' ? 'folder' : kind, only }));
 }
 
 async function restoreAndSample(

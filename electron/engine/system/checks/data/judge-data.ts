@@ -79,21 +79,28 @@ export async function findFittingSnapshot(
     servers: await judgeServers(snapshot, databases, host),
   });
   const [time] = times.toSorted((a, b) => b.stated - a.stated);
-  const candidates = [time?.listed, time?.stated].flatMap((at) =>
-    at === undefined ? [] : store.forBackup(latest.system, at),
-  );
+  const moments = time?.dumped === undefined ? [time?.listed, time?.stated] : [time.dumped];
+  const candidates = moments.flatMap((at) => (at === undefined ? [] : store.forBackup(latest.system, at)));
   const [likeliest = latest, ...others] = new Map(candidates.map((one) => [one.id, one])).values();
   const score = ({ keys, servers }: Fit): number => rankOf(keys) + rankOf(servers);
   let best = await judge(likeliest);
+  let isDecisive = false;
   for (const other of others) {
     const fit = await judge(other);
+    isDecisive ||= score(fit) !== score(best);
     if (score(fit) > score(best)) best = fit;
   }
   const fits = [...best.keys, ...best.servers].every(({ outcome }) => outcome !== 'fail');
   // If the backup's own snapshot is corrupt, a rebuild can only use one that a check has verified.
   const isVerified = [...best.keys, ...best.servers].every(({ outcome }) => outcome === 'pass');
-  const isOpen = others.length > 0 || (candidates.length === 0 && isVerified);
+  const isOpen = isDecisive || (candidates.length === 0 && isVerified);
   if (fits && isOpen && (hasKey || best.snapshot !== likeliest))
-    for (const { listed } of times) store.recordFit(latest.system, listed, best.snapshot.id);
+    for (const { listed, dumped = listed } of times) store.recordFit(latest.system, dumped, best.snapshot.id);
+  // A rebuild only knows the time of the archive, and an upgrade may lie between that and the dump in it.
+  if (time?.dumped !== undefined) {
+    const [ofDump] = store.forBackup(latest.system, time.dumped);
+    const [ofArchive] = store.forBackup(latest.system, time.listed);
+    if (ofDump !== undefined && ofDump.id !== ofArchive?.id) store.recordFit(latest.system, time.listed, ofDump.id);
+  }
   return best;
 }

@@ -1,0 +1,89 @@
+/** Evaluates the nested dumps and archives that a recovery restores. A recent archive can hold an old dump. */
+import type { PartRestore } from '../../../contract/check.ts';
+import { isProven } from '../../../contract/nightly.ts';
+import { iso } from '../../../contract/wording.ts';
+import { DATABASE_CONTENTS, FILES } from '../contents/content.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
+import { ageSeconds } from '../core/age.ts';
+import { backupFailed } from '../core/fault.ts';
+import { type Verdict, warn } from '../core/outcome.ts';
+import type { BackupSpec } from '../core/spec.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { leadsInto } from '../names/selection.ts';
+import { type PartTime, timeOfPart } from '../parts/date-parts.ts';
+import { preferApplication, preferDatabase, selectNamed } from '../parts/select-parts.ts';
+import type { BackupNode, OpenedNode, PartNode } from '../tree/node.ts';
+import { type AgeDemands, findTooOld } from './judge-age.ts';
+import { judgeNode } from './judge-node.ts';
+
+export type PartDemands = AgeDemands & Pick<BackupSpec, 'restores' | 'database'>;
+
+interface RestoredPart {
+  /** Empty for the backup itself. */
+  path: string;
+  node: OpenedNode;
+  /** Never later than the time of what contains it. */
+  time: PartTime;
+  /** The path of a later part of its series. */
+  successor: string | undefined;
+}
+
+type OpenedPart = PartNode & { node: OpenedNode };
+
+export function withRestoredParts(verdict: Verdict, tree: BackupNode, demands: PartDemands): Verdict {
+  if (tree.state !== 'opened' || tree.timing === null) return verdict;
+  const whole = { path: '', node: tree, time: tree.timing, successor: undefined };
+  const parts = (demands.restores ?? []).flatMap((restore) => findRestored(whole, restore, demands.database));
+  if (parts.length === 0) return verdict;
+  const facts = parts.map(({ path, time }) => ({
+    path,
+    made_at: iso(time.at),
+    age_s: ageSeconds(time.at, demands.now),
+  }));
+  const measured = { ...verdict, evidence: { ...verdict.evidence, restored_parts: facts } };
+  if (!isProven(verdict.outcome)) return measured;
+  const [problem] = parts.flatMap((part) => findProblem(measured, part, demands) ?? []);
+  const warnings = parts.flatMap(({ successor }) => (successor === undefined ? [] : describeSuccessor(successor)));
+  const summary = [(problem ?? measured).summary, ...new Set(warnings)].join(' ');
+  if (problem !== undefined) return { ...problem, summary };
+  return warnings.length === 0 ? measured : warn(summary, measured.evidence);
+}
+
+export function describeSuccessor(path: string): string {
+  return `The backup also contains the later ${toDisplayName(path)}, which is not restored. If the fields only and holds name a version or date, replace it with *.`;
+}
+
+function findProblem(verdict: Verdict, { path, node, time }: RestoredPart, demands: PartDemands): Verdict | null {
+  const label = `${path}, which a recovery restores from this backup,`;
+  // Among other files, a corrupt dump only causes a warning.
+  const own = judgeNode(node, { isCheck: true });
+  if (own.outcome === 'fail')
+    return backupFailed(own.evidence.fault ?? 'damaged', `${label} failed. ${own.summary}`, verdict.evidence);
+  return findTooOld(verdict, label, { ...time, copies: [] }, demands);
+}
+
+function findRestored(outer: RestoredPart, restore: PartRestore, database: string | undefined): RestoredPart[] {
+  const { into, only = '' } = restore;
+  const above = outer.path === '' ? '' : `${outer.path}/`;
+  const all = outer.node.content?.parts ?? [];
+  const opened = all.filter((part): part is OpenedPart => part.node.state === 'opened');
+  const named = selectNamed(opened, above, ['', '.'].includes(only) ? null : only);
+  const enter = ({ found, name, node }: OpenedPart): RestoredPart => {
+    const own = timeOfPart(found, node.timing) ?? outer.time;
+    const latest = all.find((part) => found.rank > 0 && part.found.name === found.series);
+    return {
+      path: `${above}${name}`,
+      node,
+      time: { at: Math.min(own.at, outer.time.at), atLatest: Math.min(own.atLatest, outer.time.atLatest) },
+      successor: latest === undefined ? outer.successor : `${above}${latest.name}`,
+    };
+  };
+  const archives = (named ?? opened).filter(({ node }) => FORMATS[node.engine].content === FILES).map(enter);
+  if (into === 'folder')
+    return archives
+      .filter(({ path }) => leadsInto(only, path))
+      .flatMap((archive) => [archive, ...findRestored(archive, restore, database)]);
+  const dumps = (named ?? []).filter(({ node }) => FORMATS[node.engine].content === DATABASE_CONTENTS[into]);
+  if (dumps.length > 0) return preferApplication(preferDatabase(dumps, database)).map(enter);
+  return archives.flatMap((archive) => findRestored(archive, restore, database));
+}
