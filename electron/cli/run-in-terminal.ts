@@ -3,7 +3,6 @@
  * result.
  */
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
-import { describeHandover } from '../contract/rebuild.ts';
 import type { RunDocument, RunView } from '../contract/run.ts';
 import type { RunPace } from '../contract/run/events.ts';
 import { isFinalRunStatus } from '../contract/run/final-status.ts';
@@ -20,6 +19,7 @@ import { askToClose } from './run-in-terminal/closing.ts';
 import { printResult, printStages, printVerdict } from './run-text.ts';
 import type { Session } from './session.ts';
 import { isInteractiveSession } from './terminal.ts';
+import { formatHandover } from './handover-text.ts';
 
 export interface RunInTerminalOptions extends AttendOptions {
   /** Answers to use if there is no answers file. */
@@ -72,7 +72,7 @@ export async function reportRun(
 ): Promise<ExitStatus> {
   const view = folder.runs.view(id);
   const isAsked = isInteractiveSession(session) && folder.runs.stateOf(id).exercise === null;
-  printOutcome(session, view, options);
+  printOutcome(session, folder, view, options);
   if (outcome.exit !== EXIT.good && options.startAgain !== undefined)
     printCommand(session, `\n${outcome.why.replace(/\.$/u, '')}. To start over, run:`, options.startAgain);
   else if (outcome.exit !== EXIT.good)
@@ -114,7 +114,12 @@ function printWhyStopped(
   printCommand(session, 'To resume, run:', ['resume', view.id]);
 }
 
-function printOutcome({ io, terminal }: Session, view: RunView, { jsonLines }: RunInTerminalOptions): void {
+function printOutcome(
+  { io, terminal }: Session,
+  folder: DataFolder,
+  view: RunView,
+  { jsonLines }: RunInTerminalOptions,
+): void {
   const run: RunDocument = toRunDocument(view);
   if (jsonLines === true) io.stdout.write(toJsonLine({ type: 'run.summary', run }));
   else if (terminal.json) terminal.document({ run });
@@ -126,6 +131,6 @@ function printOutcome({ io, terminal }: Session, view: RunView, { jsonLines }: R
     }
     printVerdict(terminal, view);
   }
-  const handover = view.rebuild?.handover ?? null;
-  if (handover !== null && jsonLines !== true && !terminal.json) terminal.line('', ...describeHandover(handover));
+  const handover = formatHandover(folder, view);
+  if (handover.length > 0 && jsonLines !== true && !terminal.json) terminal.line('', ...handover);
 }

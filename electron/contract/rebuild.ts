@@ -156,12 +156,18 @@ export const SnapshotChoice = z.object({
 });
 export type SnapshotChoice = z.infer<typeof SnapshotChoice>;
 
+/** Something that a recovery replaced on its target, and the path or name under which it is kept there. */
+export const KeptItem = z.object({ original: z.string(), copy: z.string() });
+export type KeptItem = z.infer<typeof KeptItem>;
+
 /** What remains to be done when the new site has passed its health check. */
 export const SiteHandover = z.object({
   /** `old` is empty if the old address is not known, and `new` if it must be removed. */
   dns: z.array(z.object({ name: z.string(), type: z.enum(['A', 'AAAA', 'CNAME']), old: z.string(), new: z.string() })),
   /** `release` is a shell command for the new host, or for this laptop if the site is a cluster. */
   paused: z.array(z.object({ name: z.string(), release: z.string() })),
+  /** Omitted if nothing was replaced. */
+  kept: z.array(KeptItem).optional(),
   action_items: z.array(z.string()),
 });
 export type SiteHandover = z.infer<typeof SiteHandover>;
@@ -191,6 +197,8 @@ export const DNS_TEXTS = {
   none: 'No DNS record is known to need a change.',
 };
 
+export const KEPT_TEXTS = { title: 'Replaced and kept on the target', columns: ['Original', 'Kept as'] };
+
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
 
@@ -201,13 +209,21 @@ export function describeDnsChanges({ dns }: Pick<SiteHandover, 'dns'>): string[]
   return section('DNS records to change:', records);
 }
 
-export function describeHandover({ dns, paused, action_items }: SiteHandover): string[] {
+export function describeKeptItems(kept: readonly KeptItem[]): string[] {
+  return section(
+    `${KEPT_TEXTS.title}:`,
+    kept.map(({ original, copy }) => `${original}: ${copy}`),
+  );
+}
+
+export function describeHandover({ dns, paused, kept = [], action_items }: SiteHandover): string[] {
   return [
     ...describeDnsChanges({ dns }),
     ...section(
       'Paused until you release them. On the new host, or with access to the new cluster, run:',
       paused.map(({ name, release }) => `${name}: ${release}`),
     ),
+    ...describeKeptItems(kept),
     ...section('Action items:', action_items),
   ];
 }

@@ -2,7 +2,6 @@
 import { stringify } from 'yaml';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { IncidentView } from '../../contract/incident-view.ts';
-import { describeHandover } from '../../contract/rebuild.ts';
 import type { RunView } from '../../contract/run.ts';
 import { toRunDocument } from '../../contract/run/run-document.ts';
 import { systemName } from '../../contract/wording.ts';
@@ -16,6 +15,7 @@ import type { AttendOptions } from '../run-in-terminal/attend-runs.ts';
 import { askToClose } from '../run-in-terminal/closing.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
+import { formatHandover } from '../handover-text.ts';
 
 export async function reportIncident(
   session: Session,
@@ -25,7 +25,7 @@ export async function reportIncident(
   driven: readonly DrivenRun[],
 ): Promise<ExitStatus> {
   const runs = driven.map(({ id }) => folder.runs.view(id));
-  printResults(session, incident, runs, options);
+  printResults(session, folder, incident, runs, options);
   const status = exitStatusOf(incident, driven);
   const by = incident.operator?.name;
   if (status !== EXIT.good) printHowToContinue(session, folder, incident, runs);
@@ -36,6 +36,7 @@ export async function reportIncident(
 
 function printResults(
   { io, terminal }: Session,
+  folder: DataFolder,
   incident: IncidentView,
   runs: RunView[],
   { jsonLines }: AttendOptions,
@@ -45,9 +46,10 @@ function printResults(
     io.stdout.write(toJsonLine({ type: 'incident.summary', incident }));
     return;
   }
-  for (const { system, rebuild } of runs)
-    if (rebuild?.handover != null)
-      terminal.line('', terminal.paint('bold', systemName(system)), ...describeHandover(rebuild.handover));
+  for (const run of runs) {
+    const handover = formatHandover(folder, run);
+    if (handover.length > 0) terminal.line('', terminal.paint('bold', systemName(run.system)), ...handover);
+  }
   terminal.line('');
   printIncident(terminal, incident);
 }

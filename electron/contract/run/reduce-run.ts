@@ -73,6 +73,7 @@ export function createRunState(
     clockSetBack: { inAll: 0, untilRestored: 0 },
     rpos: new Map(),
     restoredCopies: new Map(),
+    keptData: [],
     chosenCopies: new Map(),
     replacedCopies: [],
     createdRoles: [],
@@ -244,6 +245,7 @@ function applyRun(
       return measured(run, event.data);
     case 'backup.restored':
       run.restoredCopies.set(event.data.step, event.data);
+      if (event.data.kept !== null) run.keptData.push({ step: event.data.step, copy: event.data.kept });
       return;
     case 'host.accepted':
       return continueAfterHostKey(run, event.data, at);

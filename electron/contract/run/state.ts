@@ -157,6 +157,8 @@ export interface RunState {
   rpos: Map<string, { newestAt: string; achievedMs: number }>;
   /** Keyed by step path. */
   restoredCopies: Map<string, RunEventOf<'backup.restored'>['data']>;
+  /** The data that restores have moved aside. It stays on the target when a step is repeated. */
+  keptData: { step: string; copy: string }[];
   /** Keyed by the parameter that selects the restore point. */
   chosenCopies: Map<string, ChosenCopy>;
   /**

@@ -12,6 +12,7 @@ import { syncFile, withDiskErrors } from '../../base/files/durable-file.ts';
 import { listFiles } from '../../base/files/file-access.ts';
 import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
 import type { Journal } from '../../record/journal/journal.ts';
+import { listKeptData } from '../../../contract/run/kept-data.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {
@@ -37,7 +38,7 @@ async function copyOutOfKit(folder: EditableFolder & { journal: Journal }, id: s
   await added.add({ path, link: true, sign, by, digest: added.plan(path).digest });
 }
 
-/** Both operations can be repeated. */
+/** All operations can be repeated. */
 export function createRebuildRecords(
   folder: EditableFolder & {
     readonly actionItems: ActionItems;
@@ -48,6 +49,13 @@ export function createRebuildRecords(
   { run, runbook, by }: { run: string; runbook: string; by: string },
 ): RebuildRecords {
   return {
+    listKeptData() {
+      const { incident, rebuild } = folder.runs.view(run);
+      const earlier = folder.incidents
+        .runs(incident?.id)
+        .filter((one) => one.id !== run && one.runbook.id === runbook && one.rebuild?.server === rebuild?.server);
+      return [...earlier.map(({ id }) => id), run].flatMap((id) => listKeptData(folder.runs.stateOf(id)));
+    },
     raiseActionItems(titles) {
       // An earlier attempt may have raised them. An item that was closed since then was about another server.
       const attempts = folder.incidents.runs(folder.runs.view(run).incident?.id).map(({ id }) => id);

@@ -1,5 +1,5 @@
 /** Renders the section about a rebuild: the new server or cluster, the snapshot, the DNS records and what is paused. */
-import { DNS_TEXTS, type Site, type SiteHandover } from '../../../contract/rebuild.ts';
+import { DNS_TEXTS, KEPT_TEXTS, type KeptItem, type Site, type SiteHandover } from '../../../contract/rebuild.ts';
 import type { Report } from '../../../contract/report.ts';
 import { pairs, type ReportBlock, type ReportPart } from '../../base/document/block.ts';
 
@@ -15,7 +15,7 @@ export function rebuildParts({ rebuild, identity }: Report): ReportPart[] {
   ];
 }
 
-function handoverBlocks({ dns, paused }: SiteHandover, site: Site): ReportBlock[] {
+function handoverBlocks({ dns, paused, kept = [] }: SiteHandover, site: Site): ReportBlock[] {
   return [
     { kind: 'title', text: 'DNS records' },
     {
@@ -31,5 +31,14 @@ function handoverBlocks({ dns, paused }: SiteHandover, site: Site): ReportBlock[
       rows: paused.map(({ name, release }) => [name, release]),
       none: 'Nothing was paused.',
     },
+    ...keptBlocks(kept),
+  ];
+}
+
+function keptBlocks(kept: readonly KeptItem[]): ReportBlock[] {
+  if (kept.length === 0) return [];
+  return [
+    { kind: 'title', text: KEPT_TEXTS.title },
+    { kind: 'table', head: KEPT_TEXTS.columns, rows: kept.map(({ original, copy }) => [original, copy]), none: '' },
   ];
 }

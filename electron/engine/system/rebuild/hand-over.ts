@@ -1,27 +1,35 @@
 /** Lists what remains to be done when the new site has passed its health check. */
-import { describeHandover, SITE_HANDOVER, type SiteHandover } from '../../../contract/rebuild.ts';
+import { describeHandover, type KeptItem, SITE_HANDOVER, type SiteHandover } from '../../../contract/rebuild.ts';
 import { platformOf } from './platforms.ts';
 import type { RebuildTask } from './task.ts';
 
 /** A capture has to fit into one event of the audit log. */
 const CAPTURE_BYTES = 7_500;
 
-function shorten(all: SiteHandover, items: readonly string[]): SiteHandover {
-  for (let count = Math.max(all.paused.length, all.dns.length); ; count -= 1) {
-    const [dns, paused] = [all.dns.slice(0, count), all.paused.slice(0, count)];
-    const rest = all.paused.length - paused.length + all.dns.length - dns.length;
+/** More than this never fit, and a replaced program folder can have thousands of files. */
+const MOST_ENTRIES = 200;
+
+function shorten(all: SiteHandover & { kept: KeptItem[] }, items: readonly string[]): SiteHandover {
+  const total = all.dns.length + all.paused.length + all.kept.length;
+  for (let count = Math.min(total, MOST_ENTRIES); ; count -= 1) {
+    const dns = all.dns.slice(0, count);
+    const paused = all.paused.slice(0, count);
+    const kept = all.kept.slice(0, count);
+    const rest = total - dns.length - paused.length - kept.length;
     const action_items = [
       ...items,
       ...paused.map(({ name }) => `Release ${name}, which is still paused on the new site`),
       ...(rest === 0 ? [] : [`Work through ${rest} more entries in the output of the hand-over step`]),
     ];
-    const handover = { dns, paused, action_items };
+    const handover = { dns, paused, kept: kept.length === 0 ? undefined : kept, action_items };
     if (count <= 0 || Buffer.byteLength(JSON.stringify(JSON.stringify(handover))) <= CAPTURE_BYTES) return handover;
   }
 }
 
 export const handOver: RebuildTask = async (context) => {
-  const all = await platformOf(context.snapshot()).handOver(context);
+  const ofSite = await platformOf(context.snapshot()).handOver(context);
+  const keptData = context.records?.listKeptData() ?? [];
+  const all = { ...ofSite, kept: [...keptData, ...(ofSite.kept ?? [])] };
   const handover = shorten(all, ['Backups of the new site are not running yet', ...all.action_items]);
   for (const line of describeHandover({ ...all, action_items: handover.action_items })) context.print(line);
   context.records?.raiseActionItems(handover.action_items);

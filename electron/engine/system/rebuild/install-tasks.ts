@@ -7,15 +7,25 @@ import { parseAddressMap, withNewAddresses } from './addresses.ts';
 import { dataFolders } from './host-facts.ts';
 import type { HostPlatform } from './platform.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext, type TaskResult } from './task.ts';
+import { digestConfigFile, keepTask } from './kept-files.ts';
 
 type ListFiles = (context: TaskContext) => Promise<ConfigFile[]>;
 
 export function installTasks(platform: HostPlatform): Record<string, RebuildTask> {
   const files: ListFiles = async (context) => platform.files(context, await context.open());
+  const all: ListFiles = async (context) => asExtracted(context, await files(context));
+  const inData: ListFiles = (context) => selectFilesInData(context, all);
+  const keep = (list: ListFiles): RebuildTask =>
+    keepTask(async (context) => (await list(context)).map(digestConfigFile));
   return {
     folders: (context) => createFolders(context, files),
-    files: async (context) => extract(context, await files(context)),
-    'files-in-data': (context) => extractFilesInData(context, files),
+    'keep-files': keep(all),
+    files: async (context) => extract(context, await all(context)),
+    'keep-files-in-data': keep(inData),
+    async 'files-in-data'(context) {
+      const selected = await inData(context);
+      return selected.length === 0 ? {} : extract(context, selected);
+    },
   };
 }
 
@@ -30,10 +40,13 @@ async function createFolders(context: TaskContext, filesToInstall: ListFiles): P
   return words.length === 0 ? {} : resultOf(await context.run(nulSeparated(words)));
 }
 
-async function extract(context: TaskContext, wanted: readonly ConfigFile[]): Promise<TaskResult> {
+function asExtracted(context: TaskContext, wanted: readonly ConfigFile[]): ConfigFile[] {
   const addresses = parseAddressMap(context.values['address_map'] ?? '') ?? {};
   // tar would reset the owner and mode of a folder that exists.
-  const files = wanted.filter(({ kind }) => kind !== 'folder').map((file) => withNewAddresses(file, addresses));
+  return wanted.filter(({ kind }) => kind !== 'folder').map((file) => withNewAddresses(file, addresses));
+}
+
+async function extract(context: TaskContext, files: readonly ConfigFile[]): Promise<TaskResult> {
   const result = await context.run({ bytes: await archiveOf(files) });
   if (result.ok) {
     for (const { path, uid, gid, mode } of files.slice(0, 50))
@@ -43,12 +56,12 @@ async function extract(context: TaskContext, wanted: readonly ConfigFile[]): Pro
   return resultOf(result);
 }
 
-async function extractFilesInData(context: TaskContext, filesToInstall: ListFiles): Promise<TaskResult> {
+async function selectFilesInData(context: TaskContext, filesToInstall: ListFiles): Promise<ConfigFile[]> {
   const snapshot = context.snapshot();
   const folders = snapshot.data.filter(
     (item) => context.args['folders'] === 'all' || holdsDatabaseFiles(snapshot, item),
   );
   const isInData = ({ kind, path }: Pick<ConfigFile, 'kind' | 'path'>): boolean =>
     kind !== 'folder' && folders.some((folder) => contains(folder, path));
-  return snapshot.files.some(isInData) ? extract(context, (await filesToInstall(context)).filter(isInData)) : {};
+  return snapshot.files.some(isInData) ? (await filesToInstall(context)).filter(isInData) : [];
 }

@@ -11,6 +11,7 @@ import { installTasks } from './install-tasks.ts';
 import { checkOldSite } from './old-site.ts';
 import type { HostPlatform, RebuildPlatform } from './platform.ts';
 import type { SiteMove, TaskContext } from './task.ts';
+import { listKeptFiles } from './kept-files.ts';
 
 export function onHost(platform: HostPlatform): RebuildPlatform {
   return {
@@ -22,7 +23,12 @@ export function onHost(platform: HostPlatform): RebuildPlatform {
     },
     inspect: (request, files) => inspectHost(platform, request, files),
     checkOldSite,
-    handOver: async (context) => ({ dns: listDnsRecords(context), paused: platform.paused(context), action_items: [] }),
+    handOver: async (context) => ({
+      dns: listDnsRecords(context),
+      paused: platform.paused(context),
+      kept: await listKeptFiles(context),
+      action_items: [],
+    }),
     move: async (context) => moveHost(context),
   };
 }

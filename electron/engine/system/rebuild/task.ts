@@ -8,6 +8,7 @@ import type { HostAddress } from '../definition/rebuild/host-params.ts';
 import type { OpenedSnapshot } from '../snapshot/source.ts';
 import type { SnapshotStore } from '../snapshot/store.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
+import type { KeptItem } from '../../../contract/rebuild.ts';
 
 export interface CommandResult {
   ok: boolean;
@@ -60,6 +61,8 @@ export interface TaskContext {
 }
 
 export interface RebuildRecords {
+  /** Includes what earlier runs of the incident kept on the same target. */
+  listKeptData(): KeptItem[];
   raiseActionItems(titles: readonly string[]): void;
   /** Saves the fields in the system file, and removes the read-only key of the old site. */
   moveSite(fields: SiteMove['fields']): Promise<{ file: string; isSigned: boolean }>;

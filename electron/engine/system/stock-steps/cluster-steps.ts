@@ -33,6 +33,7 @@ import type { Rebuild } from './recorder.ts';
 import { failWith, KIT, quote, quoteAll, variable } from './shell-words.ts';
 import { releaseFile, type SiteSteps } from './site-steps.ts';
 import type { StepList } from './stock-step.ts';
+import { isSecretOrConfigMap } from '../rebuild/kubernetes/kept-objects.ts';
 
 type Select = (planned: PlannedObject[], context: TaskContext) => Fields[] | Promise<Fields[]>;
 
@@ -86,12 +87,24 @@ export class ClusterSteps implements SiteSteps {
       `: "\${${CONTEXT}:?}" "\${REGISTRY:?}"`,
       `_present=$(${present})`,
       `[ -z "$_present" ] || ${failWith(`The namespace ${namespace} is not empty. Use another cluster.`)}`,
+      ...this.#refuseExistingConfig(),
       "echo 'The namespace is empty.'",
     ]);
     list.run(check, this.#kubectl('get', 'nodes,storageclasses,ingressclasses')).expect('“The namespace is empty.”');
     for (const what of ['storage', 'ingress'] as const)
       if (needs[`${what}_classes`].length > 0)
         list.ask(`${what.toUpperCase()}_CLASS`, `the ${what} class to use, or nothing to keep that of production`);
+  }
+
+  /** A Secret can outlive its workloads, and may be the only copy of a key. */
+  #refuseExistingConfig(): string[] {
+    const ids = this.#runtime.objects.map(({ id }) => id).filter(isSecretOrConfigMap);
+    if (ids.length === 0) return [];
+    const advice = 'The rebuild would replace these objects. Save and delete them, or use another cluster.';
+    return [
+      `_present=$(${quoteAll(kubectl(this.#rebuild, 'get', '--ignore-not-found', '-o', 'name', ...ids))})`,
+      `[ -z "$_present" ] || { echo "$_present" >&2; ${failWith(advice)}; }`,
+    ];
   }
 
   checkOldSite(list: StepList): void {

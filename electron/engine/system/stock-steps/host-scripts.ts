@@ -21,14 +21,18 @@ import { databasesOf } from './database-steps.ts';
 import type { OpenSnapshot } from './procedure.ts';
 import { offlineContext, type Rebuild, Recorder } from './recorder.ts';
 import { failWith, quote, quoteAll, shellScript } from './shell-words.ts';
+import { keepCommand } from '../definition/rebuild/keep-files.ts';
 
 export const IS_INSTALLED = 'The configuration is installed.';
 export const IS_STARTED = 'The services are running.';
 
-/** These tasks send an archive or judge an output, so the scripts and the printed steps do their work. */
+/** These tasks send an archive or its digests, or judge an output, so the scripts and the printed steps do their work. */
 const NOT_RECORDED = [
   ...['files', 'files-in-data', 'compose-load', 'compose-loaded', 'compose-running'],
   ...['systemd-programs', 'systemd-put-back', 'systemd-running'],
+  'keep-files',
+  'keep-files-in-data',
+  'systemd-keep-programs',
 ];
 
 export const hostPlatformOf = ({ snapshot }: Rebuild): HostPlatform =>
@@ -67,6 +71,13 @@ export class HostScripts {
 
   beforeConfig = async (open: OpenSnapshot): Promise<string> =>
     shellScript(await this.#record(open, this.#install()[0]));
+
+  /** The script has digests of secrets, so it must be stored encrypted. */
+  async keep(open: OpenSnapshot, name: 'keep-files' | 'systemd-keep-programs'): Promise<string> {
+    const [input] = await new Recorder(this.#rebuild, open).inputsOf({ name, args: {} });
+    const command = quoteAll(keepCommand(this.#rebuild.system.system));
+    return shellScript([`printf %s ${quote(input?.toString() ?? '')} | ${command}`]);
+  }
 
   config = async (open: OpenSnapshot): Promise<Buffer> => {
     const [archive] = await new Recorder(this.#rebuild, open).inputsOf({ name: 'files', args: {} });

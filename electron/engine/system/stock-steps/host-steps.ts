@@ -25,6 +25,8 @@ import { releaseFile, type SiteSteps } from './site-steps.ts';
 import type { StepList } from './stock-step.ts';
 
 const IMAGES = `${KIT}/${KIT_PATHS.images}`;
+const KEEPS_FILES =
+  'The keep script copies each existing file that differs, and prints “Kept:” with the path of the copy. If it fails, do not continue.';
 const COMPOSE_OUTPUT = 'Compose reports each container that it creates and starts.';
 
 export class HostSteps implements SiteSteps {
@@ -48,6 +50,13 @@ export class HostSteps implements SiteSteps {
     const { procedure } = this.#rebuild;
     const run = this.#on('sh', ...(args.length === 0 ? [] : ['-s', ...args]));
     return procedure.line({ run, stdin: { file: procedure.file(name, content) } });
+  }
+
+  /** Returns the line that copies the files which an extraction would replace. */
+  #keep(name: string, task: Parameters<HostScripts['keep']>[1]): string {
+    const { procedure } = this.#rebuild;
+    const print = procedure.secretFile(name, (open) => this.#scripts.keep(open, task));
+    return procedure.line({ pipe: [print, this.#on('sh')] });
   }
 
   #composeUp(project: ComposeProject, services: readonly string[]): string {
@@ -133,7 +142,7 @@ export class HostSteps implements SiteSteps {
     list.say('The script pauses the units, and creates the accounts. An account gets another id if its own is taken.');
     list.run(this.#script('accounts.sh', this.#scripts.accounts));
     if (paths.length === 0) return;
-    list.say(`install_programs extracts ${joinWithAnd(paths)} from the kit with tar.`);
+    list.say(`install_programs extracts ${joinWithAnd(paths)} from the kit with tar.`, KEEPS_FILES);
     const lines = (): string[] =>
       snapshot.images.flatMap(({ id, names: [path = ''] }) =>
         images
@@ -141,13 +150,14 @@ export class HostSteps implements SiteSteps {
           .blobs.slice(-1)
           .map(({ digest }) => `${quoteAll([...extract, `.${path}`])} < ${quote(`${IMAGES}/${blobName(digest)}`)}`),
       );
-    list.run(procedure.define('install_programs', lines));
+    list.run(this.#keep('keep-programs.sh', 'systemd-keep-programs'), procedure.define('install_programs', lines));
   }
 
   #config(list: StepList): void {
     const { procedure } = this.#rebuild;
     const extract = this.#on('tar', '-xpf', '-', '--numeric-owner', '-C', '/');
     list.run(
+      this.#keep('keep-config.sh', 'keep-files'),
       procedure.line({ pipe: [procedure.secretFile('config.tar', this.#scripts.config), extract] }),
       this.#script('after-config.sh', this.#scripts.afterConfig, variable(ADDRESS)),
     );
@@ -157,6 +167,7 @@ export class HostSteps implements SiteSteps {
     const created = this.#project === null ? 'sets the owners' : 'creates the volumes and networks';
     list.say(
       `The first script creates the folders. The archive has the configuration, secrets and certificates. The last script ${created}, and replaces the old server's IP address in the configuration.`,
+      KEEPS_FILES,
     );
     list.run(this.#script('before-config.sh', this.#scripts.beforeConfig));
     this.#config(list);

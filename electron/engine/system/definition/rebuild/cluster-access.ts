@@ -4,6 +4,9 @@ import { TargetError, type ResolvedPlace } from '../places/place-kind.ts';
 /** The label of the pods that a rebuild creates for itself. Its value says what for. */
 export const TEMPORARY_LABEL = 'blackstart/temporary';
 
+/** Marks the copy of a replaced object. As a label it names the system, and as an annotation the original. */
+export const KEPT_MARK = 'blackstart/kept';
+
 /** The annotation in which a person states how many records an operator's database has, if no target can query it. */
 export const RECORD_COUNT = 'blackstart/restored-records';
 

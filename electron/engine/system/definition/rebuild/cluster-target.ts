@@ -69,6 +69,7 @@ export function clusterActions(site: RebuildSite): SiteActions {
     ],
     oldSiteByHand:
       'No pod of the system may run in the old namespace, and its CronJobs must be suspended. If the old cluster is gone, its ingress addresses must not accept connections.',
+    handOver: () => task('hand-over', args),
     requestUrl: (works) => [
       {
         title: 'Find the address in the new cluster',
@@ -125,7 +126,7 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
       apply(
         'Create the namespace, and apply its accounts, Secrets, ConfigMaps and Services',
         'config',
-        `The input is ${objects}. Replace the addresses of the old site, and add Helm's release Secrets.`,
+        `The input is ${objects}. Replace the addresses of the old site, and add Helm's release Secrets. First copy each existing Secret and ConfigMap that differs.`,
       ),
       {
         title: 'Remove what a rebuild cannot update, if it exists',

@@ -92,8 +92,8 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
     case 'hand-over':
       return [
         {
-          title: 'List the DNS records, the paused services and the remaining work',
-          ...task('hand-over', target.args),
+          title: 'List the DNS records, the paused services, the kept items and the remaining work',
+          ...target.handOver(),
           ...taskCaptures({ [SITE_HANDOVER]: 'string' }),
         },
       ];

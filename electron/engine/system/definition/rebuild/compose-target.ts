@@ -129,7 +129,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
       databases.length === 0
         ? []
         : [
-            reinstallFiles(site, 'database'),
+            ...reinstallFiles(site, 'database'),
             {
               title: 'Check that no wrapper can turn WAL archiving on',
               run: there(['xargs', '-0', 'cat', '--'], true),
@@ -139,7 +139,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
             up('Start the database', asShellLine(databases)),
           ],
     start: () => [
-      reinstallFiles(site, 'all'),
+      ...reinstallFiles(site, 'all'),
       {
         title: 'Select the services to start',
         by_hand:

@@ -2,8 +2,9 @@
 import { TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
 import { ENDPOINT_CAPTURES, requestAction } from './health-actions.ts';
 import { type RebuildSite, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
+import { listKeptCommand } from './keep-files.ts';
 
-export function hostActions({ there }: RebuildSite): SiteActions {
+export function hostActions({ system, there }: RebuildSite): SiteActions {
   return {
     args: {},
     inspect: () => [
@@ -17,6 +18,7 @@ export function hostActions({ there }: RebuildSite): SiteActions {
       },
     ],
     oldSiteByHand: 'For each published port of the old host, run: nc -z HOST PORT. None may accept a connection.',
+    handOver: () => ({ run: there(listKeptCommand(system.system)), ...task('hand-over', { lists: 'kept-files' }) }),
     requestUrl: (works) => [
       {
         title: 'Find the port on the new host',

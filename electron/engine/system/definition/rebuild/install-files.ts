@@ -2,6 +2,7 @@
 import type { StepAction } from '../../../../contract/step.ts';
 import { script } from '../restore/load-target.ts';
 import { forEachInput, type RebuildSite, snapshotFolder, task } from './rebuild-target.ts';
+import { keepFiles } from './keep-files.ts';
 
 /** An existing folder is left alone, because other software may own it. */
 const CREATE_FOLDER = [
@@ -22,6 +23,7 @@ export function installFiles(site: RebuildSite): StepAction[] {
       by_hand: 'The input is UID:GID, mode and path of each folder in snapshot.json.',
       ...task('folders'),
     },
+    keepFiles(site, 'keep-files'),
     {
       title: 'Extract the configuration, secrets and certificates',
       run: site.there(EXTRACT, true),
@@ -35,11 +37,14 @@ export function installFiles(site: RebuildSite): StepAction[] {
  * A restore replaces a folder entirely, including what was installed in it.
  * @param folders `database` selects the data folders that are restored before the database starts.
  */
-export function reinstallFiles(site: RebuildSite, folders: 'database' | 'all'): StepAction {
-  return {
-    title: 'Put back the configuration inside restored folders',
-    run: site.there(EXTRACT, true),
-    by_hand: 'The input is the installed files that are inside a restored folder. Skip this if there are none.',
-    ...task('files-in-data', { folders }),
-  };
+export function reinstallFiles(site: RebuildSite, folders: 'database' | 'all'): StepAction[] {
+  return [
+    keepFiles(site, 'keep-files-in-data', { folders }),
+    {
+      title: 'Put back the configuration inside restored folders',
+      run: site.there(EXTRACT, true),
+      by_hand: 'The input is the installed files that are inside a restored folder. Skip this if there are none.',
+      ...task('files-in-data', { folders }),
+    },
+  ];
 }

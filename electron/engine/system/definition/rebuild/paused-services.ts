@@ -5,10 +5,10 @@
 import { serviceContainers } from '../places/compose.ts';
 import { script } from '../restore/load-target.ts';
 import { pauseFile } from './systemd-target.ts';
+import { FIND_STATE_FOLDER } from './rebuild-target.ts';
 
 /** Sets `$d` to the folder of the marks for project `$1`. It only exists on a rebuilt site. */
-const FIND_MARKS =
-  'd=${XDG_STATE_HOME:-$HOME/.local/state}; [ "$(id -u)" != 0 ] || d=/var/lib; d=$d/blackstart-paused/$1';
+const FIND_MARKS = `${FIND_STATE_FOLDER}; d=$d/blackstart-paused/$1`;
 const IF_MARKED = 'if [ -e "$d/$2.paused" ]; then echo "$2 stays paused."; exit; fi';
 const RUN_REST = 'shift 2; exec "$@"';
 

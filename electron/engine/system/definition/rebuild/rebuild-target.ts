@@ -30,6 +30,8 @@ export interface SiteActions {
   inspect(): StepAction[];
   /** How to verify manually that the old site is down. */
   oldSiteByHand: string;
+  /** The task `hand-over`, and its command if it needs one. */
+  handOver(): Pick<StepAction, 'task' | 'run'>;
   /** The request goes to the new site, whatever DNS says. */
   requestUrl(works: Extract<Works, { http: string }>): StepAction[];
 }
@@ -63,3 +65,6 @@ export function forEachInput(count: number, lines: readonly string[]): string[] 
 /** Where an operator without Blackstart finds the files of the selected snapshot. */
 export const snapshotFolder = ({ system }: RebuildSite): string =>
   `{{data_dir}}/snapshots/systems/${system.system}/{{snapshot_id}}`;
+
+/** Sets `$d` to the folder in which a rebuild stores its own files on a host. */
+export const FIND_STATE_FOLDER = 'd=${XDG_STATE_HOME:-$HOME/.local/state}; [ "$(id -u)" != 0 ] || d=/var/lib';

@@ -3,6 +3,7 @@ import type { StepAction } from '../../../../contract/step.ts';
 import { script } from '../restore/load-target.ts';
 import { installFiles } from './install-files.ts';
 import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
+import { keepFiles } from './keep-files.ts';
 
 /** The captures that translate the old host's ids to the new host's, such as `0=0,1500=998`. */
 export const [USER_MAP, GROUP_MAP] = ['uid_map', 'gid_map'];
@@ -102,6 +103,7 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
               ),
               ...taskCaptures({ [USER_MAP]: 'string' }),
             },
+            keepFiles(site, 'systemd-keep-programs'),
             action('Extract the programs', 'programs', script([...EXTRACT_PROGRAM, tar()]), programs),
           ],
     install: () => [

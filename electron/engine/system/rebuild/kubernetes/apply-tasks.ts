@@ -10,6 +10,7 @@ import { databasePodObjects, listDatabasePods } from './database-pods.ts';
 import { withoutDns } from './external-dns.ts';
 import { findLaterRevisions, releaseSecrets } from './helm-records.ts';
 import { isStoredImage, nameInCluster } from './images.ts';
+import { keepReplacedObjects } from './kept-objects.ts';
 import { type Fields, fieldsAt, idOf, nameOf, podTemplateOf, statusesOf } from './objects.ts';
 import { prepareOperatorDatabases } from './operator-databases.ts';
 import { asStopped, heldSecrets, withoutAcme } from './paused.ts';
@@ -62,11 +63,9 @@ export const applyConfig: RebuildTask = async (context) => {
     context,
     config.filter(({ kind }) => kind !== 'Namespace'),
   );
-  await applyAndList(context, [
-    ...(isMissing ? [namespace] : []),
-    ...contentsOf(others),
-    ...(await releaseSecrets(context)),
-  ]);
+  const objects = [...contentsOf(others), ...(await releaseSecrets(context))];
+  await keepReplacedObjects(context, objects);
+  await applyAndList(context, [...(isMissing ? [namespace] : []), ...objects]);
   return {};
 };
 

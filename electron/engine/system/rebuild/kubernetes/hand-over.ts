@@ -10,6 +10,7 @@ import { quietDatabases } from './archiving.ts';
 import { Cluster, namespaceOf } from './cluster.ts';
 import { findEntrance, findLoadBalancer, matchesHost } from './entrances.ts';
 import { registryOf, renamedRegistries } from './images.ts';
+import { listKeptObjects } from './kept-objects.ts';
 import { outsideDatabasesOf } from './outside-servers.ts';
 import { listPaused } from './paused.ts';
 import {
@@ -96,7 +97,8 @@ export async function handOverCluster(context: TaskContext): Promise<SiteHandove
   if (context.isLive) store.recordRebuilt(system.system, clock.now(), await new Cluster(context).id());
   const planned = await planObjects(context);
   const paused = listPaused(context, planned, quietDatabases(context, planned));
-  return { dns: await listDnsRecords(context), paused, action_items: listActionItems(context, planned) };
+  const kept = await listKeptObjects(context);
+  return { dns: await listDnsRecords(context), paused, kept, action_items: listActionItems(context, planned) };
 }
 
 export async function moveCluster(context: TaskContext): Promise<SiteMove | string> {

@@ -18,6 +18,7 @@ import { withDatabaseSettings } from './database-settings.ts';
 import { inspectServices, judgeServices } from './inspect-services.ts';
 import { pausedUnits, releasedUnits, type Unit, unitsOf } from './units.ts';
 import { withProgress } from '../transfer.ts';
+import { digestArchive, keepTask } from '../kept-files.ts';
 
 const namesOf = (units: readonly Unit[]): string[] => units.map(({ name }) => name);
 const released = ({ snapshot, settings }: TaskContext): Unit[] => releasedUnits(unitsOf(snapshot()), settings);
@@ -42,6 +43,11 @@ function extractProgram(
   }
   return run({ stream: withProgress({ clock, print }, size, input()) });
 }
+
+const keepPrograms = keepTask(async ({ store, snapshot }) => {
+  const layers = snapshot().images.flatMap(({ id }) => store.images.layerPaths(snapshot(), id));
+  return (await Promise.all(layers.map(digestArchive))).flat();
+});
 
 const extractPrograms: RebuildTask = async (context) => {
   for (const program of context.snapshot().images) {
@@ -135,6 +141,7 @@ export const SYSTEMD: HostPlatform = {
     ),
     'systemd-groups': createGroups,
     'systemd-accounts': createAccounts,
+    'systemd-keep-programs': keepPrograms,
     'systemd-programs': extractPrograms,
     'systemd-defaults': withWords(({ snapshot }) =>
       namesOf(unitsOf(snapshot())).filter((name) => ['nginx.service', 'apache2.service'].includes(name)),

@@ -1,5 +1,6 @@
 /** Decides which objects a rebuild must create. Controllers create the others again. */
 import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { KEPT_MARK } from '../../definition/rebuild/cluster-access.ts';
 import { isHelmStorage } from './helm-releases.ts';
 import type { LiveObject } from './kubectl.ts';
 import { controllerOf, isCustom, isKind, type LiveObjects } from './live-objects.ts';
@@ -39,7 +40,7 @@ function isGeneratedSecret({ metadata: { name, labels = {}, annotations = {} } }
 
 export function isNeeded(object: LiveObject, live: LiveObjects): boolean {
   const { name, labels = {}, annotations = {} } = object.metadata;
-  if (isOfReader(object) || isHelmStorage(object)) return false;
+  if (isOfReader(object) || isHelmStorage(object) || KEPT_MARK in labels) return false;
   // A Secret that an operator made may be the only copy of a password.
   if (isKind(object, 'Secret')) return !isGeneratedSecret(object, live);
   // A claim is filled before its StatefulSet exists. Only a pod's own temporary claim holds no data.

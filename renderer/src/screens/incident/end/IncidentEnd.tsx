@@ -20,7 +20,7 @@ import { useQuery, useReloadOnHomeChange } from '../../../engine-context.ts';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { OpenActionItems } from '../../run/end/OpenActionItems.tsx';
 import { OutcomeBanner } from '../../run/end/RunResult.tsx';
-import { DnsRecords, PausedServices } from '../../run/rebuild/Handover.tsx';
+import { DnsRecords, KeptItems, PausedServices } from '../../run/rebuild/Handover.tsx';
 import { ServicesLeftRunning } from '../../run/ServicesLeftRunning.tsx';
 import type { IncidentDialog } from '../IncidentDialogs.tsx';
 import type { IncidentRuns } from '../use-incident.ts';
@@ -118,6 +118,7 @@ function Handovers({ views }: { views: readonly RunView[] }) {
           site={view.rebuild.site}
         />
       )}
+      <KeptItems title={END.kept(view.system)} kept={view.rebuild?.handover?.kept} />
       <ServicesLeftRunning view={view} />
     </Fragment>
   ));

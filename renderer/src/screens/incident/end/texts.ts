@@ -42,6 +42,7 @@ export const END = {
   viewStepsOf: (system: string) => `View the steps of ${systemName(system)}`,
   warnings: 'Warnings',
   saved: 'Runbook changes',
+  kept: (system: string) => `${systemName(system)}: replaced and kept on the target`,
   paused: (system: string) => `${systemName(system)}: paused at the handover`,
 };
 

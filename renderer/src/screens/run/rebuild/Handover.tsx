@@ -1,7 +1,7 @@
-/** The DNS records and the paused services of a new site. */
+/** The DNS records, the paused services and the kept items of a new site. */
 import { useState } from 'react';
 import { escapeInvisible } from '../../../../../electron/contract/escape-invisible.ts';
-import { DNS_TEXTS, type Site, type SiteHandover } from '../../../../../electron/contract/rebuild.ts';
+import { DNS_TEXTS, KEPT_TEXTS, type Site, type SiteHandover } from '../../../../../electron/contract/rebuild.ts';
 import { Card } from '../../../components/Card.tsx';
 import { CopyButton } from '../../../components/CopyButton.tsx';
 import { Table } from '../../../components/Table.tsx';
@@ -61,6 +61,24 @@ export function PausedServices({
           </li>
         ))}
       </ul>
+    </Card>
+  );
+}
+
+export function KeptItems({ kept, title = KEPT_TEXTS.title }: Pick<SiteHandover, 'kept'> & { title?: string }) {
+  if (kept === undefined) return null;
+  return (
+    <Card className="kept-items" title={title}>
+      <Table columns={KEPT_TEXTS.columns}>
+        {kept.map(({ original, copy }) => (
+          <tr key={`${original} ${copy}`}>
+            <td className="med">{original}</td>
+            <td className="mono" translate="no">
+              {copy}
+            </td>
+          </tr>
+        ))}
+      </Table>
     </Card>
   );
 }

@@ -5,7 +5,7 @@ import { isServiceRecovered } from '../../../../../electron/contract/run/outcome
 import { Card } from '../../../components/Card.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { OpenActionItems } from '../end/OpenActionItems.tsx';
-import { DnsRecords, PausedServices } from './Handover.tsx';
+import { DnsRecords, KeptItems, PausedServices } from './Handover.tsx';
 import { listVerifiedFacts } from './rebuild-facts.ts';
 import { HANDOVER, REHEARSAL } from './texts.ts';
 
@@ -40,6 +40,7 @@ export function RebuildSummary({ view }: { view: RunView }) {
           <DnsRecords dns={handover.dns} isPending={!isServiceRecovered(view)} />
           <OpenActionItems runs={[view]} />
           <PausedServices paused={handover.paused} site={site} />
+          <KeptItems kept={handover.kept} />
         </>
       )}
       {lacking !== undefined && <p className="anywhere">{describeDataOnly(lacking)}</p>}
