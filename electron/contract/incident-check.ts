@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { HostKey } from './host-key.ts';
 import { PlaceFinding } from './place-tests.ts';
-import { RebuildCheck } from './rebuild.ts';
+import { OldSiteProbe, RebuildCheck } from './rebuild.ts';
 
 export const SystemCheck = z.object({
   system: z.string(),
@@ -24,12 +24,8 @@ export const TargetConflict = z.object({
 });
 export type TargetConflict = z.infer<typeof TargetConflict>;
 
-/** Unless the site is `silent`, its rebuilds need a reason in `old_site_reasons`. */
-export const OldSiteCheck = z.object({
-  site: z.string(),
-  state: z.enum(['silent', 'answers', 'unknown']),
-  text: z.string(),
-});
+/** If the site still `answers` after the fence, its rebuilds need a reason in `old_site_reasons`. */
+export const OldSiteCheck = OldSiteProbe.extend({ site: z.string() });
 export type OldSiteCheck = z.infer<typeof OldSiteCheck>;
 
 export const IncidentCheck = z.object({
@@ -37,7 +33,7 @@ export const IncidentCheck = z.object({
   conflicts: z.array(TargetConflict),
   /** Each key that must be accepted before its host can be checked. */
   host_keys: z.array(HostKey),
-  /** Only the old hosts of rebuilds. */
+  /** Only the old sites of rebuilds. */
   old_sites: z.array(OldSiteCheck),
 });
 export type IncidentCheck = z.infer<typeof IncidentCheck>;

@@ -55,7 +55,7 @@ export const IncidentStart = IncidentRequest.extend({
   by: z.string().optional(),
   /** The old sites that the operator has stopped or fenced. */
   fenced: z.array(z.string()).optional(),
-  /** Keyed by site: why to continue although the old site still answers, or cannot be probed. */
+  /** Keyed by site: why to continue although the old site still answers. */
   old_site_reasons: z.record(z.string(), Reason).optional(),
   /** Keyed by system: the id of the snapshot whose changes the operator has reviewed. A suspect one is ignored. */
   reviewed: Values.optional(),

@@ -66,7 +66,7 @@ export const IncidentEvent = z.discriminatedUnion('type', [
   defineEvent('incident.start-failed', { ...of, runbook: Id, code: ErrorCode, text: z.string() }),
   /** The old site is stopped or fenced, for all its systems. */
   defineEvent('incident.fenced', { ...of, site: z.string() }),
-  /** Why the rebuilds continue although their old site is not known to be down. */
+  /** Why the rebuilds continue although their old site still answers. */
   defineEvent('incident.old-site-accepted', { ...of, site: z.string(), reason: z.string() }),
   /** Failed starts are tried again. */
   defineEvent('incident.resumed', { ...of, operator: Operator.nullable() }),

@@ -36,6 +36,8 @@ export const REBUILD_PARAMS = {
 /** What `check-target` captures about the snapshot and the target, for later steps and their conditions. */
 export const SNAPSHOT_CAPTURES = {
   snapshot_id: 'string',
+  /** Empty if the run restores no backup. */
+  restore_point_at: 'string',
   is_live: 'bool',
   /** In a live run, no person has accepted this snapshot's images, commands, mounts and privileges. */
   snapshot_changed: 'bool',
@@ -49,6 +51,10 @@ export const TARGET_CAPTURES = {
   address_map: 'string',
   storage_class_map: 'string',
   ingress_class_map: 'string',
+  /** Sentences for the operator, or empty. */
+  snapshot_age_warning: 'string',
+  certificate_warning: 'string',
+  old_site_probe: 'string',
 } as const;
 
 /** These are known before `check-target` has run, so a rehearsal never announces a step that it will leave out. */
@@ -67,6 +73,9 @@ export const WHY_NOT_NEEDED: ReadonlyMap<string, string> = new Map([
 /** Captured once a rehearsal's namespace is cut off from the network. */
 export const IS_ISOLATED = 'is_isolated';
 
+/** Captured by a health check over TLS: what is wrong with the certificate. Empty if it was verified. */
+export const HEALTH_CERTIFICATE = 'health_certificate';
+
 /** Captured by `hand-over`: a `SiteHandover` as JSON. */
 export const SITE_HANDOVER = 'site_handover';
 
@@ -81,6 +90,8 @@ export const RebuildFinding = z.object({
   about: z.enum([
     ...([
       'snapshot',
+      'snapshot-age',
+      'certificate',
       'key',
       'images',
       'login',
@@ -113,6 +124,10 @@ export type ClassChoice = z.infer<typeof ClassChoice>;
 export const DiskUse = z.object({ mount: z.string(), free: z.number(), needed: z.number() });
 export type DiskUse = z.infer<typeof DiskUse>;
 
+/** `unknown` is normal in a total outage, when the old site has no DNS or no route. */
+export const OldSiteProbe = z.object({ state: z.enum(['silent', 'answers', 'unknown']), text: z.string() });
+export type OldSiteProbe = z.infer<typeof OldSiteProbe>;
+
 /** The result of checking the laptop and the target before a rebuild. Nothing is changed to obtain it. */
 export const RebuildCheck = z.object({
   /** Null if no snapshot could be selected. */
@@ -127,6 +142,8 @@ export const RebuildCheck = z.object({
   target_address: z.string().nullable(),
   /** Addresses of the old site that the configuration contains, and their replacements. */
   addresses: z.record(z.string(), z.string()),
+  /** Omitted in a rehearsal, and if the target is the old site. */
+  old_site: OldSiteProbe.optional(),
   /** The disks of a host that receive data, in bytes. */
   disks: z.array(DiskUse).optional(),
   /** Only for a cluster. `database_hosts` are the servers outside it, which `addresses` can replace. */

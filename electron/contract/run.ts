@@ -339,7 +339,7 @@ export const RunView = RunDocument.extend({
   survivors: z.array(z.object({ step: StepPath, pid: z.int(), what: z.string() })),
   current: StepPath.nullable(), // the step that needs the operator's attention
   lookout: z.array(z.string()), // warnings such as overrides, clock jumps and unattended approvals
-  open_warnings: z.array(z.string()).optional(), // parameters that do not match the server; also at the end of `lookout`
+  open_warnings: z.array(z.string()).optional(), // such as a stale snapshot; also at the end of `lookout`
   disk_problem: z.string().optional(), // why the journal cannot be written; also first in `lookout`
   begun_at: z.string().optional(),
   restored_at: z.string().nullable(),

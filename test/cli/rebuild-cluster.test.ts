@@ -283,7 +283,15 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
   it('keeps the names of the images behind a mirror, in another namespace', async () => {
     registry = await startRegistry(lab, { tls: true });
     await dr.useRegistry(registry, [shop.registry.address]);
-    expectSuccess(await carry(recover('shop-2'), {}, books('mirrored')));
+    await dr.kubectl(['create', 'namespace', 'shop-2']);
+    await dr.kubectl(['create', 'configmap', 'notices', '--namespace=shop-2', '--from-literal=notices=Edited']);
+    const confirmations = { ...ANSWERS.confirmations, overwrite: {} };
+    const run = await carry(recover('shop-2'), { confirmations }, books('mirrored'));
+    expectSuccess(run);
+    const { copy = '' } = run.rebuild?.handover?.kept?.find(({ original }) => original === 'configmap/notices') ?? {};
+    expect(atob(await dr.kubectl(['get', copy, '--namespace=shop-2', '--output=jsonpath={.data.notices}']))).toBe(
+      'Edited',
+    );
     const image = await dr.kubectl([
       'get',
       'deployment/web',

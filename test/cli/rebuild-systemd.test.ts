@@ -109,11 +109,17 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     const enabled = 'systemctl is-enabled billing.service billing-reminder.timer || true';
     expect(await fresh.run(`systemctl start billing-reminder.timer; ${enabled}`)).toBe('enabled\ndisabled\n');
 
+    const unit = '/etc/systemd/system/billing.service';
+    await fresh.run(`echo '# Edited on the target' >> ${unit}`);
     const again = await recover('billing', fresh, {
       confirmations: { ...ANSWERS.confirmations, overwrite: {} },
       point_of_no_return: { overwrite: 'overwrite' },
     });
     expect(again.state, unfinished(again)).toBe('succeeded');
+    const { kept = [] } = again.rebuild?.handover ?? {};
+    expect(kept.map(({ original }) => original.split(' ')[0])).toEqual(expect.arrayContaining(['database', 'folder']));
+    const { copy } = kept.find(({ original }) => original === `file ${unit}`) ?? expect.fail('the unit was not kept');
+    expect(await fresh.run(`tail -n 1 ${copy}; stat -c %a ${copy}`)).toBe('# Edited on the target\n600\n');
     expect(lab.mail.messages).toHaveLength(mails);
     expect(backups()).toEqual(before);
     for (const secret of [BILLING.databasePassword, BILLING.secretKey, BILLING.apiToken])

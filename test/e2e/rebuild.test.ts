@@ -131,6 +131,8 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await shop.backUp(join(cli.folder, 'nas'));
   await old.destroy();
   const fresh = await lab.startHost({ engine: 'docker', isKnown: false });
+  const earlierCopy = `/var/lib/blackstart-kept/shop/before_20260301_101500_a1B2c3${SHOP.folder}/.env`;
+  await fresh.run(`install -D /dev/null ${earlierCopy}`);
   await fresh.startDaemon('squatter', '/usr/sbin/sshd -D -p 443 -o PidFile=/run/squatter.pid');
 
   let page = await launch();
@@ -165,6 +167,7 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await press(page, form.getByRole('button', { name: 'Check again' }));
   await form.getByText('443 available').waitFor(SLOW);
   expect.soft(await form.innerText()).toContain('Service search was added');
+  expect.soft(await form.innerText()).toContain(`${old.address} does not answer`);
   for (const statement of [CONFIRM.reviewed, CONFIRM.fenced([old.address])]) {
     await tabTo(page, form.getByLabel(statement));
     await page.keyboard.press('Space');
@@ -200,6 +203,8 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
 
   await page.getByText('Backups of the new site are not running yet').waitFor();
   await look('end');
+  await page.getByRole('cell', { name: earlierCopy }).scrollIntoViewIfNeeded();
+  await look('kept');
   expect.soft(await page.locator('.outcome h1').innerText()).toBe('Recovery complete');
   expect.soft(await page.locator('.figures-trio').innerText()).toMatch(/RTO met.*Health checks\s+Passed\s+1 of 1/su);
   await press(page, page.getByRole('button', { name: HANDOVER.copyRecords }));

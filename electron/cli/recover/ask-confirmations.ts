@@ -61,14 +61,30 @@ export async function askWhetherAttack(draft: StartDraft): Promise<void> {
   draft.request.is_attack = await askYesOrNo(draft, 'Was this an attack, so that secrets must be rotated?');
 }
 
+type FenceDraft = Pick<StartDraft, 'questions' | 'request' | 'check'>;
+
 /** A site that is not confirmed here is asked about again by its first run. */
-export async function askFences({ questions, request }: StartDraft, outlook: IncidentOutlook, check: IncidentCheck) {
+export async function askFences(draft: FenceDraft, outlook: IncidentOutlook, check: IncidentCheck): Promise<void> {
+  const { questions, request } = draft;
   for (const { site } of outlook.sites.filter(({ needs_fence }) => needs_fence)) {
-    const probe = check.old_sites.find((one) => one.site === site && one.state !== 'silent');
-    if (probe !== undefined)
-      request.old_site_reasons = { ...request.old_site_reasons, [site]: await askWhy(questions, [probe.text]) };
-    if (await askYesOrNo({ questions }, `Is ${site} stopped, or cut off from the network?`))
-      request.fenced = [...(request.fenced ?? []), site];
+    const probe = check.old_sites.find((one) => one.site === site);
+    if (probe !== undefined) questions.say(probe.text);
+    if (!(await askYesOrNo({ questions }, `Is ${site} stopped, or cut off from the network?`))) continue;
+    request.fenced = [...(request.fenced ?? []), site];
+    if (probe?.state === 'answers') await askWhileSiteAnswers(draft, site);
+  }
+}
+
+async function askWhileSiteAnswers(draft: FenceDraft, site: string): Promise<void> {
+  const { questions, request } = draft;
+  for (;;) {
+    const probe = (await draft.check()).old_sites.find((one) => one.site === site);
+    if (probe?.state !== 'answers') return;
+    questions.say(`${probe.text} To probe it again, press Enter.`);
+    const reason = (await questions.line(REASON_PROMPT)).trim();
+    if (reason === '') continue;
+    request.old_site_reasons = { ...request.old_site_reasons, [site]: reason };
+    return;
   }
 }
 

@@ -27,6 +27,7 @@ import { maskContacts } from '../tabletop/mask-contacts.ts';
 import { iso } from '../wording.ts';
 import { describeHostKey } from '../host-key.ts';
 import { ONLY_IF_NEEDED } from '../rebuild.ts';
+import { asListItems } from './confirm-statement.ts';
 
 export interface RunViewSources {
   now: ClockReading;
@@ -443,7 +444,7 @@ function asksOf(
     case 'manual':
       return {
         kind: 'manual',
-        confirm: fill(block.confirm),
+        confirm: fill(block.confirm) + asListItems(listProbeResults(run, step)),
         checklist: (block.checklist ?? []).map(fill),
         evidence: block.evidence ?? null,
       };
@@ -486,4 +487,13 @@ function sourceName(source: 'prompt' | Record<string, unknown>): string {
   return source === 'prompt'
     ? 'prompt'
     : (Object.entries(source).map(([kind, where]) => `${kind} ${String(where)}`)[0] ?? '');
+}
+
+/** The fence is confirmed with the result of the probe in view. There is none if `check-target` was skipped. */
+function listProbeResults({ order }: RunState, { plan }: StepState): string[] {
+  if (plan.block.id !== 'fence') return [];
+  const results = order
+    .filter((one) => one.plan.scope === plan.scope)
+    .map((one) => one.captures['old_site_probe'] ?? '');
+  return results.filter((text) => text !== '').map((text) => `Last probe: ${text}`);
 }

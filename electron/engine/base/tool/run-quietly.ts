@@ -1,6 +1,6 @@
-/** Runs a program outside any step. Its output is not stored, and only the tail is reported on failure. */
-import { nonEmptyLines } from '../files/characters.ts';
+/** Runs a program outside any step. Its output is not stored, and only an excerpt is reported on failure. */
 import { createRedactor } from '../secrets/create-redactor.ts';
+import { summarizeErrors } from './last-words.ts';
 import { runTool } from './run-tool.ts';
 import type { ToolRequest } from './tool.ts';
 
@@ -20,7 +20,7 @@ export async function runQuietly(
     output: { write() {}, ready: async () => {}, finish: async () => ({ sha256: '', size: 0 }) },
   });
   request.signal?.throwIfAborted();
-  const lastWords = nonEmptyLines(outcome.stderr.text).slice(-3).join(' ').slice(0, 400);
+  const lastWords = summarizeErrors(outcome.stderr.text, { lines: 3, characters: 400 });
   const { stdout, stderr } = outcome;
   return {
     stdout: stdout.text.trim(),

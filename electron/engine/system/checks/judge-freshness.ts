@@ -7,7 +7,7 @@ import type { SnapshotHistory } from '../snapshot/catalog.ts';
 import { type Finding, needsRefresh, passed } from './finding.ts';
 
 /** One or two failed nightly runs are normal for a laptop that travels. */
-const WARN_AFTER_DAYS = { failed: 3, otherwise: 7 };
+export const WARN_AFTER_DAYS = { failed: 3, otherwise: 7 };
 const SHOW_AGE_MS = 1.5 * DAY_MS;
 
 /** Returns the changes that were found but not stored. A new service is one change, but its image is missing too. */

@@ -2,7 +2,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { RestoredTarget } from '../../../contract/check.ts';
 import type { Snapshot, SnapshotCertificate } from '../../../contract/snapshot.ts';
-import { DAY_S, formatRoughDuration, iso } from '../../../contract/wording.ts';
+import { DAY_S, formatRoughDuration, formatUtcDateTime, iso } from '../../../contract/wording.ts';
 import { listSome } from '../../backup/contents/list-some.ts';
 import { isSelfIssued } from '../../proof/readiness/certificate-paths.ts';
 import { readCertificates, validityFault, validityOf } from '../../proof/readiness/certificates.ts';
@@ -63,6 +63,25 @@ export async function judgeTls(request: Request, names: readonly string[]): Prom
   if (!findings.some(({ outcome }) => outcome === 'pass')) return findings;
   // Without a host name, a bad certificate next to a good one may be left over from another site.
   return findings.map((one) => (one.outcome === 'fail' ? { ...one, outcome: 'warn' } : one));
+}
+
+export type ExpiredCertificate = Stored & { fault: string };
+
+/** Lists the served certificates that have expired, unless later ones have all their names. */
+export async function findExpiredCertificates(snapshot: Subject, now: number): Promise<ExpiredCertificate[]> {
+  const own = (await readStored(snapshot)).filter(
+    (one) => isForServers(one.leaf) && one.key_path !== null && !isInternal(one, snapshot),
+  );
+  return own.flatMap((one) => {
+    const validity = validityOf(one.leaf, now);
+    const later = own.filter(({ leaf }) => validityOf(leaf, now).to > validity.to);
+    const names = one.names.filter(
+      (name) => !later.some((other) => other.names.includes(name) || covers(other.leaf, name)),
+    );
+    if (validity.left_s >= 0 || names.length === 0) return [];
+    const date = formatUtcDateTime(iso(validity.to * 1000));
+    return { ...one, names, fault: `The certificate for ${listSome(names)} expired on ${date}.` };
+  });
 }
 
 function noCertificate(which: string, { runtime }: Subject): Finding {

@@ -3,21 +3,27 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { RebuildCheck, RebuildFinding } from '../../../contract/rebuild.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
 import type { OpenedSnapshot } from '../snapshot/source.ts';
+import { checkCertificates } from './expired-certificates.ts';
 import { failed, orPassed, passed, warning } from './findings.ts';
 import type { CheckRequest } from './platform.ts';
 import { platformOf } from './platforms.ts';
 import { changesSinceAccepted } from './select-snapshot.ts';
+import { checkSnapshotAge } from './snapshot-age.ts';
 
 export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck> {
   const { store, snapshot, wasEmpty } = request;
   const key = checkKey(request);
-  const [images, { findings: ofKey }, report] = await Promise.all([
+  const platform = platformOf(snapshot);
+  const inspection = platform.inspect(
+    request,
+    key.then(({ files }) => files),
+  );
+  const findTargetAddress = async (): Promise<string | null> => (await inspection).target_address;
+  const [images, { findings: ofKey }, report, oldSite] = await Promise.all([
     checkImages(request),
     key,
-    platformOf(snapshot).inspect(
-      request,
-      key.then(({ files }) => files),
-    ),
+    inspection,
+    request.isLive ? platform.probeOldSite({ ...request, findTargetAddress }) : null,
   ]);
   const { content, findings: ofTarget, ...found } = report;
   const gaps = snapshot.gaps
@@ -42,10 +48,13 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
     snapshot: { id: snapshot.id, taken_at: snapshot.taken_at },
     changes: changesSinceAccepted(store, snapshot),
     ...found,
+    ...(oldSite === null ? {} : { old_site: oldSite }),
     findings: [
       ...ofKey,
       ...images,
       ...gaps,
+      ...checkSnapshotAge(store, snapshot, request.restorePoint),
+      ...(await checkCertificates(snapshot, request.now)),
       ...ofTarget,
       ...(content === null ? [] : orPassed(occupied, 'content', empty)),
     ],

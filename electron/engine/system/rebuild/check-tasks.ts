@@ -1,23 +1,30 @@
-/** The tasks of `check-target`. */
+/** The tasks of `check-target` and `check-old-site`. */
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { type ClassChoice, describeFinding } from '../../../contract/rebuild.ts';
+import {
+  type ClassChoice,
+  describeFinding,
+  type RebuildCheck,
+  type RebuildFinding,
+} from '../../../contract/rebuild.ts';
 import { imagesOf, type Snapshot, type Workload } from '../../../contract/snapshot.ts';
 import { describeChange } from '../../../contract/snapshot-changes.ts';
-import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
+import { formatUtcDateTime, iso, pluralize } from '../../../contract/wording.ts';
 import { writeFileDurably } from '../../base/files/durable-file.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { addressCapture, listOutsideDatabases, stateCapture } from '../definition/rebuild/outside-databases.ts';
 import { formatAddressMap } from './addresses.ts';
 import { checkRebuild } from './check-rebuild.ts';
+import { platformOf } from './platforms.ts';
 import { changesSinceAccepted, selectSnapshot } from './select-snapshot.ts';
 import type { RebuildTask } from './task.ts';
 import { asListItems } from '../../../contract/run/confirm-statement.ts';
 import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
 
 const SUMMARY_BYTES = 4_000;
+const NOTICE_CHARACTERS = 1_000;
 const LABELS = { pass: 'OK', warn: 'Warning', fail: 'Failed', unknown: 'Not checked' } as const;
 
 function summarise(changes: readonly string[]): string {
@@ -41,7 +48,7 @@ export const chooseSnapshot: RebuildTask = async (context) => {
   const snapshot = selectSnapshot(store, system.system, chosen, madeAt, suspicions);
   const why =
     chosen === '' && madeAt !== null
-      ? `It belongs to the restore point from ${formatUtcDateTime(new Date(madeAt).toISOString())}.`
+      ? `It was selected for the restore point from ${formatUtcDateTime(new Date(madeAt).toISOString())}.`
       : '';
   print(`Snapshot ${snapshot.id}, taken ${formatUtcDateTime(snapshot.taken_at)}. ${why}`.trim());
   const changes = changesSinceAccepted(store, snapshot)?.map(describeChange) ?? [
@@ -54,6 +61,7 @@ export const chooseSnapshot: RebuildTask = async (context) => {
   return {
     captures: {
       snapshot_id: snapshot.id,
+      restore_point_at: madeAt === null ? '' : iso(madeAt),
       is_live: String(isLive),
       snapshot_changed: String(isLive && changes.length > 0),
       snapshot_changes: summarise(changes),
@@ -66,6 +74,11 @@ const ServerState = z.object({ ok: z.boolean(), stdout: z.string(), error: z.str
 const formatClassMap = (choices: readonly ClassChoice[] = []): string =>
   choices.flatMap((one) => (one.new === null ? [] : `${one.old}=${one.new}`)).join(',');
 
+function describeFindings({ findings }: RebuildCheck, about: RebuildFinding['about']): string {
+  const texts = findings.filter((one) => one.about === about).map(describeFinding);
+  return texts.join(' ').slice(0, NOTICE_CHARACTERS);
+}
+
 export const checkTarget: RebuildTask = async (context) => {
   const { store, settings, system, hosts, open, run, signal, args, values, env, print } = context;
   const databases = listOutsideDatabases({ ...system, snapshot: settings });
@@ -77,9 +90,13 @@ export const checkTarget: RebuildTask = async (context) => {
   ];
   // The note stays on this laptop, so after a takeover the operator is asked before anything is overwritten.
   const note = join(context.runDir, `was-empty-${hash('sha256', JSON.stringify(target)).slice(0, 16)}`);
+  const restorePoint = values['restore_point_at'] ?? '';
   const check = await checkRebuild({
     ...{ store, settings, open, run, signal, system, args, values, env, snapshot: await context.measure() },
-    host: hosts?.now.host ?? null,
+    hosts,
+    defaults: context.defaults,
+    now: context.clock.now(),
+    restorePoint: restorePoint === '' ? null : Date.parse(restorePoint),
     async askServer({ place }) {
       const state = ServerState.safeParse(parseJson(values[stateCapture(place)] ?? '')).data;
       return state === undefined ? null : { ...state, hostKey: undefined };
@@ -87,6 +104,7 @@ export const checkTarget: RebuildTask = async (context) => {
     ...{ wasEmpty: existsSync(note), isQuick: false, isLive: context.isLive },
   });
   for (const finding of check.findings) print(`${LABELS[finding.outcome]}: ${describeFinding(finding)}`);
+  if (check.old_site !== undefined) print(`Old site: ${check.old_site.text}`);
   const problems = check.findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
   if (!check.is_occupied && problems.length === 0) writeFileDurably(note, '');
   // The captures let an operator override a failed check.
@@ -97,8 +115,22 @@ export const checkTarget: RebuildTask = async (context) => {
     address_map: formatAddressMap(check.addresses),
     storage_class_map: formatClassMap(check.cluster?.storage_classes),
     ingress_class_map: formatClassMap(check.cluster?.ingress_classes),
+    snapshot_age_warning: describeFindings(check, 'snapshot-age'),
+    certificate_warning: describeFindings(check, 'certificate'),
+    old_site_probe: check.old_site?.text.slice(0, NOTICE_CHARACTERS) ?? '',
   };
   if (problems.length === 0) return { captures };
   const count = pluralize(problems.length, 'problem', 'problems');
   return { captures, problem: `${count} found. No changes were made. ${problems.join(' ')}` };
+};
+
+/** Probes again, because the operator may have stopped the site since `check-target`. */
+export const checkOldSite: RebuildTask = async (context) => {
+  const snapshot = context.snapshot();
+  const findTargetAddress = async (): Promise<string | null> => context.values['target_address'] ?? null;
+  const probe = await platformOf(snapshot).probeOldSite({ ...context, snapshot, findTargetAddress });
+  if (probe?.state === 'answers') return { problem: `${probe.text} Then retry, or override this step with a reason.` };
+  context.print(probe?.text ?? 'The target is the old site, so the target check applies.');
+  if (probe?.state === 'unknown') context.print('The run relies on the confirmation that it is stopped or fenced.');
+  return {};
 };

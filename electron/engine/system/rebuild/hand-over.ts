@@ -1,5 +1,6 @@
 /** Lists what remains to be done when the new site has passed its health check. */
 import { describeHandover, type KeptItem, SITE_HANDOVER, type SiteHandover } from '../../../contract/rebuild.ts';
+import { listRenewals } from './expired-certificates.ts';
 import { platformOf } from './platforms.ts';
 import type { RebuildTask } from './task.ts';
 
@@ -30,7 +31,8 @@ export const handOver: RebuildTask = async (context) => {
   const ofSite = await platformOf(context.snapshot()).handOver(context);
   const keptData = context.records?.listKeptData() ?? [];
   const all = { ...ofSite, kept: [...keptData, ...(ofSite.kept ?? [])] };
-  const handover = shorten(all, ['Backups of the new site are not running yet', ...all.action_items]);
+  const renewals = await listRenewals(context);
+  const handover = shorten(all, [...renewals, 'Backups of the new site are not running yet', ...all.action_items]);
   for (const line of describeHandover({ ...all, action_items: handover.action_items })) context.print(line);
   context.records?.raiseActionItems(handover.action_items);
   return { captures: { [SITE_HANDOVER]: JSON.stringify(handover) } };

@@ -2,10 +2,16 @@
 import { rootCertificates } from 'node:tls';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import { type Snapshot, TLS_PORTS, type Workload } from '../../../contract/snapshot.ts';
+import { HEALTH_CERTIFICATE } from '../../../contract/rebuild.ts';
+import { toSentence } from '../../../contract/wording.ts';
+import { nonEmptyLines } from '../../base/files/characters.ts';
+import { type ExpiredCertificate, findExpiredCertificates } from '../checks/judge-tls.ts';
+import { UNVERIFIED_MARK } from '../definition/rebuild/health-actions.ts';
 import { parseAddressMap } from './addresses.ts';
+import { describeRenewal, isOfHealthCheck } from './expired-certificates.ts';
 import { isInstallerPage } from './installer-pages.ts';
 import { isWildcard } from './judge-host.ts';
-import { type CommandResult, type RebuildTask, waitUntil } from './task.ts';
+import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
 
 const SERVES_PAGES: readonly Workload['role'][] = ['proxy', 'application'];
 /** Ports that an application publishes for something other than HTTP. */
@@ -65,19 +71,68 @@ export function findFault(
   return stdout.includes(contains) ? null : `The page does not contain “${contains}”.`;
 }
 
+interface PageVerdict {
+  /** What is wrong with the response, or why there was none. */
+  fault: string | null;
+  /** Why curl rejected the certificate. */
+  rejection: string | null;
+  /** The snapshot's certificate, if its expiry explains the rejection. */
+  expired?: ExpiredCertificate | undefined;
+}
+
+async function judgePage(context: TaskContext, result: CommandResult): Promise<PageVerdict> {
+  const { status = '', contains = '' } = context.args;
+  const lines = nonEmptyLines(result.stderr);
+  const mark = lines.indexOf(UNVERIFIED_MARK);
+  if (mark < 0) return { fault: findFault(result, status, contains), rejection: null };
+  const fault = findFault({ ...result, ok: true, stderr: lines.slice(0, mark).join('\n') }, status, contains);
+  const rejection = /curl: \(\d+\) (.{1,300})/u.exec(result.stderr)?.[1] ?? 'no reason given';
+  if (!/certificate (?:has )?expired/iu.test(rejection)) return { fault, rejection };
+  const expired = await findExpiredCertificates(context.snapshot(), context.clock.now());
+  return { fault, rejection, expired: expired.find((one) => isOfHealthCheck(context, one)) };
+}
+
+/** A proxy may serve a placeholder certificate while it starts, but waiting does not help an expired one. */
+async function waitForPage(context: TaskContext): Promise<PageVerdict> {
+  const bytes = Buffer.from(trustAnchorsOf(context.snapshot()));
+  let last: PageVerdict = { fault: 'The page was not requested.', rejection: null };
+  await waitUntil(context, durationSeconds(context.args['within'] ?? ''), async () => {
+    last = await judgePage(context, await context.run({ bytes }));
+    return last.fault ?? (last.expired === undefined ? last.rejection : null);
+  });
+  return last;
+}
+
 export const requestPage: RebuildTask = async (context) => {
   const { status = '', contains = '', within = '' } = context.args;
-  const bytes = Buffer.from(trustAnchorsOf(context.snapshot()));
-  const fault = await waitUntil(context, durationSeconds(within), async () =>
-    findFault(await context.run({ bytes }), status, contains),
-  );
-  if (fault !== null) return { problem: `The health check did not pass within ${within}. ${fault}` };
   const { health_url: url = '', health_endpoint: endpoint = '' } = context.values;
+  const { fault, rejection, expired } = await waitForPage(context);
+  const isVerified = url.startsWith('https:') && rejection === null;
   const facts = [
     `status ${status}`,
-    ...(url.startsWith('https:') ? ['a verified certificate'] : []),
+    ...(isVerified ? ['a verified certificate'] : []),
     ...(contains === '' ? [] : ['the expected text']),
   ];
-  context.print(`${url} answered at ${endpoint} on the new site, with ${facts.join(', ')}.`);
-  return {};
+  const ofData =
+    fault === null
+      ? `${url} answered at ${endpoint} on the new site, with ${facts.join(', ')}.`
+      : `The health check did not pass within ${within}. ${fault}`;
+  if (rejection === null) {
+    if (fault !== null) return { problem: ofData };
+    context.print(ofData);
+    return isVerified ? { captures: { [HEALTH_CERTIFICATE]: '' } } : {};
+  }
+  const ofCertificate = expired?.fault ?? `The certificate was rejected: ${toSentence(rejection)}`;
+  if (!context.isLive) return { problem: `${ofData} ${ofCertificate} Replace it, then refresh the snapshot.` };
+  const fix =
+    expired === undefined
+      ? 'Check the certificate and the clock of the new site.'
+      : describeRenewal(context.snapshot(), expired);
+  const warning = `${ofCertificate} ${fix}`;
+  const captures = { [HEALTH_CERTIFICATE]: warning };
+  if (fault !== null || expired === undefined) return { captures, problem: `${ofData} ${warning}` };
+  // A renewal often needs the DNS change, which comes after this step.
+  context.print(ofData);
+  context.print(`Warning: ${warning}`);
+  return { captures };
 };

@@ -50,7 +50,7 @@ export async function inspectHost(
       present: [...report.present, ...filled.map((path) => `files in ${path}`)],
       remote: request.isLive ? report.remote : [],
     },
-    target_address: (await resolveHost(request.host)) ?? facts.addresses[0] ?? null,
+    target_address: (await resolveHost(request.hosts?.now.host ?? null)) ?? facts.addresses[0] ?? null,
     addresses: map,
     disks: disks.filter(({ free }) => !Number.isNaN(free)),
   };

@@ -1,12 +1,13 @@
 /** Tells a host which files are about to be replaced, and lists the copies that it has kept. */
 import { createHash, type Hash, hash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
 import { posix } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { KeptItem } from '../../../contract/rebuild.ts';
 import { readMembers } from '../../backup/formats/tar/tar-members.ts';
 import { ByteSource } from '../../backup/layers/byte-source.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
-import { readChunks } from '../../base/files/file-access.ts';
+import { LINK_SUFFIX } from '../definition/rebuild/keep-files.ts';
 import type { ConfigFile } from '../snapshot/source.ts';
 import type { RebuildTask, TaskContext } from './task.ts';
 
@@ -16,7 +17,7 @@ interface NewFile {
 }
 
 /** The host hashes the output of readlink, which ends with a line break. */
-const digestOfLink = (target: string): string => `link:${hash('sha256', `${target}\n`)}`;
+const digestOfLink = (target: string): string => `${hash('sha256', `${target}\n`)}${LINK_SUFFIX}`;
 
 export function digestConfigFile({ path, kind, content }: ConfigFile): NewFile {
   return { path, digest: kind === 'link' ? digestOfLink(Buffer.from(content).toString()) : hash('sha256', content) };
@@ -26,7 +27,7 @@ export function digestConfigFile({ path, kind, content }: ConfigFile): NewFile {
 export async function digestArchive(file: string): Promise<NewFile[]> {
   const others: NewFile[] = [];
   const hashes = new Map<string, Hash>();
-  const source = new ByteSource(readChunks(file));
+  const source = new ByteSource(createReadStream(file));
   try {
     await readMembers(source, ({ name, type, target }) => {
       const path = posix.resolve('/', name);

@@ -1,15 +1,15 @@
-/** Verifies that the old site no longer answers, because two live sites would both accept writes and run jobs. */
+/** Probes whether the old host still answers, because two live sites would both accept writes and run jobs. */
 import { rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import type { Snapshot } from '../../../contract/snapshot.ts';
+import type { OldSiteProbe } from '../../../contract/rebuild.ts';
 import { errorCode } from '../../base/platform/attempt.ts';
 import { writeClientConfig } from '../../base/tool/ssh/client-config.ts';
 import { askProgram } from '../../base/tool/start-attached.ts';
 import type { HostAddress } from '../definition/rebuild/host-params.ts';
 import { ownAddresses } from './addresses.ts';
-import type { RebuildTask, TaskContext } from './task.ts';
+import type { ProbeRequest } from './platform.ts';
 
 const PATIENCE_MS = 2_000;
 const MOST_PORTS = 20;
@@ -30,21 +30,11 @@ export function answers(host: string, port: number, signal: AbortSignal): Promis
   });
 }
 
-export interface OldHost extends Pick<TaskContext, 'system' | 'settings' | 'env' | 'signal'> {
-  old: HostAddress;
-  snapshot: Snapshot;
-  /** The IP address of the new host, which may have taken over one of the old addresses. */
-  targetAddress: string | null | undefined;
-}
-
-export interface OldHostState {
-  state: 'silent' | 'answers' | 'unknown';
-  /** Full sentences. */
-  lines: string[];
-}
-
 /** Returns why a direct connection may fail although the host is up, or null. */
-async function whyIndirect({ system, settings, env }: OldHost, { destination }: HostAddress): Promise<string | null> {
+async function whyIndirect(
+  { system, settings, env }: ProbeRequest,
+  { destination }: HostAddress,
+): Promise<string | null> {
   const behind = 'it is behind a jump host';
   const place = system.places?.[settings.on];
   if (typeof place === 'object' && 'ssh' in place && place.via !== undefined) return behind;
@@ -55,30 +45,17 @@ async function whyIndirect({ system, settings, env }: OldHost, { destination }: 
   return /^proxy(?:jump|command) (?!none$)/mu.test(stdout) ? behind : null;
 }
 
-export const checkOldSite: RebuildTask = async (context) => {
-  const { hosts, values, print } = context;
-  if (hosts === null) return {};
-  const { old, now } = hosts;
-  if (old.host === '')
-    return {
-      problem:
-        'The old site was not checked, because the system file does not have its address. Check it yourself, then override this step with a reason.',
-    };
-  if (old.host === now.host && old.port === now.port) {
-    print('The target has the address of the old site, so the target check applies.');
-    return {};
-  }
-  const targetAddress = values['target_address'];
-  const { state, lines } = await probeOldHost({ ...context, old, snapshot: context.snapshot(), targetAddress });
-  if (state === 'answers')
-    return { problem: `${lines.join(' ')} Stop or fence it and retry, or override this step with a reason.` };
-  if (state === 'unknown') return { problem: `${lines.join(' ')} Then override this step with a reason.` };
-  for (const line of lines) print(line);
-  return {};
-};
+export const unknownState = (why: string, advice = 'Check it yourself.'): OldSiteProbe => ({
+  state: 'unknown',
+  text: `The state of the old site is unknown, because ${why}. ${advice}`,
+});
 
-export async function probeOldHost(request: OldHost): Promise<OldHostState> {
-  const { old, snapshot, targetAddress, signal } = request;
+export async function probeOldHost(request: ProbeRequest): Promise<OldSiteProbe | null> {
+  const { hosts, snapshot, signal } = request;
+  if (hosts === null) return null;
+  const { old, now } = hosts;
+  if (old.host === '') return unknownState('the system file does not have its address');
+  if (old.host === now.host && Number(old.port || 22) === Number(now.port || 22)) return null;
   const published = snapshot.workloads
     .flatMap(({ ports }) => ports)
     .filter(({ protocol, address, port }) => protocol === 'tcp' && port > 0 && !/^(?:127\.|\[?::1)/u.test(address))
@@ -90,27 +67,22 @@ export async function probeOldHost(request: OldHost): Promise<OldHostState> {
     return { host, isTold: !results.includes(null), open: ports.filter((_, index) => results[index] === true) };
   };
   const byName = await probe(old.host);
+  const targetAddress = await request.findTargetAddress();
   // The name may be an alias in the SSH configuration, or DNS may be down.
   const known = ownAddresses(snapshot).filter((address) => address !== targetAddress);
   const probed = byName.isTold ? [byName] : await Promise.all(known.slice(0, MOST_ADDRESSES).map(probe));
   for (const { host, open } of probed)
     if (open.length > 0)
-      return { state: 'answers', lines: [`The old site still answers at ${host} on port ${open.join(', ')}.`] };
+      return {
+        state: 'answers',
+        text: `The old site still answers at ${host} on port ${open.join(', ')}. Stop or fence it.`,
+      };
   const silent = probed.filter(({ isTold }) => isTold);
   const why =
     (await whyIndirect(request, old)) ??
     (silent.length === 0 ? `this laptop cannot resolve ${old.host} or has no route to it` : null);
   const listed = ports.join(', ');
-  if (why === null)
-    return {
-      state: 'silent',
-      lines: silent.map(({ host }) => `${host} does not answer this laptop on port ${listed}.`),
-    };
-  return {
-    state: 'unknown',
-    lines: [
-      `The state of the old site is unknown, because ${why}.`,
-      `From its own network, check that it does not answer on port ${listed}.`,
-    ],
-  };
+  if (why !== null) return unknownState(why, `From its own network, check that it does not answer on port ${listed}.`);
+  const lines = silent.map(({ host }) => `${host} does not answer this laptop on port ${listed}.`);
+  return { state: 'silent', text: lines.join(' ') };
 }

@@ -8,7 +8,7 @@ import { isPrivate, ownAddresses } from './addresses.ts';
 import { findEndpoint, requestPage } from './health-tasks.ts';
 import { inspectHost } from './inspect-host.ts';
 import { installTasks } from './install-tasks.ts';
-import { checkOldSite } from './old-site.ts';
+import { probeOldHost } from './old-site.ts';
 import type { HostPlatform, RebuildPlatform } from './platform.ts';
 import type { SiteMove, TaskContext } from './task.ts';
 import { listKeptFiles } from './kept-files.ts';
@@ -22,7 +22,7 @@ export function onHost(platform: HostPlatform): RebuildPlatform {
       ...platform.tasks,
     },
     inspect: (request, files) => inspectHost(platform, request, files),
-    checkOldSite,
+    probeOldSite: probeOldHost,
     handOver: async (context) => ({
       dns: listDnsRecords(context),
       paused: platform.paused(context),

@@ -1,5 +1,5 @@
 /** The half of a `RebuildTarget` that runs once the snapshot is known. */
-import type { RebuildCheck, RebuildFinding, SiteHandover } from '../../../contract/rebuild.ts';
+import type { OldSiteProbe, RebuildCheck, RebuildFinding, SiteHandover } from '../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../contract/system.ts';
 import type { OutsideDatabase } from '../definition/rebuild/outside-databases.ts';
@@ -11,13 +11,14 @@ import type { CommandResult, RebuildTask, SiteMove, TaskContext } from './task.t
 /** `run` runs `sh -s` on a host. `args` are those of the task `check-target`. */
 export interface CheckRequest extends Pick<
   TaskContext,
-  'store' | 'settings' | 'system' | 'run' | 'args' | 'values' | 'env' | 'isLive' | 'signal'
+  'store' | 'settings' | 'system' | 'run' | 'args' | 'values' | 'env' | 'hosts' | 'defaults' | 'isLive' | 'signal'
 > {
   snapshot: Snapshot;
   /** Null if the snapshot key is not available. */
   open: (() => Promise<OpenedSnapshot>) | null;
-  /** The target's SSH host name. Null in a sandbox and for a cluster. */
-  host: string | null;
+  now: number;
+  /** When the backup was made. Null if none is restored. */
+  restorePoint: number | null;
   /** Returns the result of `inspectServer`, or null if a secret for it is not available yet. */
   askServer(database: OutsideDatabase): Promise<Pick<CommandResult, 'ok' | 'stdout' | 'error' | 'hostKey'> | null>;
   /** The same run found the target empty before, so what is there now is its own work. */
@@ -26,10 +27,18 @@ export interface CheckRequest extends Pick<
   isQuick: boolean;
 }
 
+export interface ProbeRequest extends Pick<
+  CheckRequest,
+  'snapshot' | 'system' | 'settings' | 'hosts' | 'args' | 'defaults' | 'env' | 'signal'
+> {
+  /** The new host may have taken over one of the old IP addresses. */
+  findTargetAddress: () => Promise<string | null>;
+}
+
 /** Null if the snapshot cannot be decrypted. */
 export type SnapshotFiles = Promise<OpenedSnapshot['files'] | null>;
 
-export interface TargetReport extends Omit<RebuildCheck, 'snapshot' | 'changes' | 'is_occupied'> {
+export interface TargetReport extends Omit<RebuildCheck, 'snapshot' | 'changes' | 'is_occupied' | 'old_site'> {
   /** Null if it could not be inspected. */
   content: Pick<PlatformReport, 'present' | 'remote'> | null;
 }
@@ -39,7 +48,8 @@ export interface RebuildPlatform {
   tasks: Readonly<Record<string, RebuildTask>>;
   /** Changes nothing. */
   inspect(request: CheckRequest, files: SnapshotFiles): Promise<TargetReport>;
-  checkOldSite: RebuildTask;
+  /** Returns null if the target is the old site. */
+  probeOldSite(request: ProbeRequest): Promise<OldSiteProbe | null>;
   /** `action_items` are in addition to those for the backups and the paused services. */
   handOver(context: TaskContext): Promise<SiteHandover>;
   /** Returns how the system file must change, or why it stays as it is. */

@@ -18,7 +18,7 @@ export interface CommandResult {
   hostKey: HostKey | undefined;
   stdout: string;
   stderr: string;
-  /** Why the command failed, with the end of its error output. */
+  /** Why the command failed, with an excerpt of its error output. */
   error: string;
 }
 

@@ -1,7 +1,7 @@
 /** Finds the task that an action names. */
 import { EngineError } from '../../../contract/errors.ts';
 import { createTurns } from '../../base/platform/turns.ts';
-import { checkTarget, chooseSnapshot } from './check-tasks.ts';
+import { checkOldSite, checkTarget, chooseSnapshot } from './check-tasks.ts';
 import { createAccounts, waitForDatabase } from './database-tasks.ts';
 import { handOver, moveSite } from './hand-over.ts';
 import { mountClaim } from './kubernetes/claim-pod.ts';
@@ -11,7 +11,7 @@ import type { RebuildTask, TaskContext, TaskResult } from './task.ts';
 const COMMON: Readonly<Record<string, RebuildTask>> = {
   'select-snapshot': chooseSnapshot,
   'check-target': checkTarget,
-  'old-site': (context) => platformOf(context.snapshot()).checkOldSite(context),
+  'old-site': checkOldSite,
   'database-up': waitForDatabase,
   'database-accounts': createAccounts,
   'hand-over': handOver,

@@ -66,6 +66,10 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
   list.say(
     `This requests ${url.href} from the new site, whatever DNS says. It is repeated while the application starts.`,
   );
+  if (url.protocol === 'https:')
+    list.say(
+      'If curl says that the certificate has expired, verify the data in a browser, and renew the certificate on the new site.',
+    );
   if (isLoopback(endpoint.address)) {
     // Only the server itself reaches such a port.
     const target = `::${endpoint.address.includes(':') ? '[::1]' : endpoint.address}:${port}`;

@@ -99,7 +99,7 @@ export function addReview(procedure: Procedure, list: StepList): void {
     return `${lines.map((line) => line.replace(/\p{C}/gu, '?')).join('\n')}\n`;
   });
   list.say(
-    "The kit rebuilds the software and configuration of one snapshot. If it was taken after an attack began, or has changes that nobody expects, use an older kit. Only Blackstart can choose among a kit's snapshots.",
+    "The kit rebuilds the software and configuration of one snapshot. If it was taken after an attack began, or has changes that nobody expects, use an older kit. If production was upgraded after it, old software starts on newer data. Only Blackstart can choose among a kit's snapshots.",
   );
   list.run(procedure.line(['cat', file]));
 }

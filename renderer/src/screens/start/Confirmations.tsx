@@ -12,7 +12,8 @@ export function Confirmations({ plan: { outlook, check }, draft, onChange }: Dra
   const changed = outlook.systems.flatMap(({ system, snapshot }) =>
     snapshot?.needs_review === true ? [{ system, ...snapshot }] : [],
   );
-  const answering = check.latest?.old_sites.filter(({ site, state }) => state !== 'silent' && sites.includes(site));
+  const probes = check.latest?.old_sites.filter(({ site }) => sites.includes(site)) ?? [];
+  const answering = probes.filter(({ state }) => state === 'answers');
   const review = (isOn: boolean): void =>
     onChange({ reviewed: Object.fromEntries(isOn ? changed.map(({ system, id }) => [system, id]) : []) });
   return (
@@ -35,6 +36,17 @@ export function Confirmations({ plan: { outlook, check }, draft, onChange }: Dra
           onChange={review}
         />
       )}
+      {probes.map(({ site, state, text }) =>
+        state === 'silent' ? (
+          <p key={site} className="s13 t2 anywhere">
+            {text}
+          </p>
+        ) : (
+          <Notice key={site} tone="amber">
+            {sites.length > 1 ? `${site}: ${text}` : text}
+          </Notice>
+        ),
+      )}
       {sites.length > 0 && (
         <CheckField
           label={CONFIRM.fenced(sites)}
@@ -42,9 +54,8 @@ export function Confirmations({ plan: { outlook, check }, draft, onChange }: Dra
           onChange={(isOn) => onChange({ fenced: isOn ? sites : [] })}
         />
       )}
-      {answering?.map(({ site, text }) => (
+      {answering.map(({ site }) => (
         <div key={site} className="acks">
-          <Notice tone="amber">{text}</Notice>
           <TextField
             label={CONFIRM.oldSiteReason(site)}
             placeholder={WARNINGS.recorded}

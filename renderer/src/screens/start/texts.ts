@@ -171,7 +171,7 @@ export const CONFIRM = {
   despitePreflight: 'Start although the pre-flight check has not passed.',
   fenced: (sites: readonly string[]) => `I have stopped or fenced ${joinWithAnd(sites)}.`,
   reviewed: 'I have reviewed these snapshots, and expect their changes.',
-  oldSiteReason: (site: string) => `Reason for continuing although ${site} may be running`,
+  oldSiteReason: (site: string) => `Reason for continuing, only if you leave ${site} running`,
 };
 
 export const SNAPSHOT = {

@@ -30,8 +30,12 @@ const EMPTY_HOST = readFileSync(join(import.meta.dirname, 'empty-host.txt'), 'ut
 
 async function check(stdout: string, more: Partial<CheckRequest> = {}) {
   const result = await checkRebuild({
-    ...{ store, snapshot, settings: SHOP_SETTINGS, host: null, args: {}, values: {}, env: {} },
+    ...{ store, snapshot, settings: SHOP_SETTINGS, args: {}, values: {}, env: {} },
     system: { system: 'shop', works: { http: 'https://shop.example.com/' } },
+    hosts: null,
+    defaults: {},
+    now: Date.now(),
+    restorePoint: null,
     askServer: async () => null,
     ...{ wasEmpty: false, isQuick: false, isLive: true, signal: new AbortController().signal },
     open: () => store.open(snapshot, SAMPLE_KEY),
@@ -47,6 +51,15 @@ describe('the check of a target', () => {
     const { findings, is_occupied, addresses, target_address } = await check(EMPTY_HOST);
     expect(findings.filter(({ outcome }) => outcome !== 'pass').map(({ about }) => about)).toEqual(['software']);
     expect([is_occupied, addresses]).toEqual([false, { '192.0.2.10': target_address }]);
+  });
+
+  it('warns if the snapshot last matched production long before the restore point', async () => {
+    const warningsAfter = async (days: number) => {
+      const { findings } = await check(EMPTY_HOST, { restorePoint: Date.parse(snapshot.taken_at) + days * DAY });
+      return findings.filter(({ about }) => about === 'snapshot-age');
+    };
+    expect(await warningsAfter(2)).toEqual([]);
+    expect(await warningsAfter(40)).toMatchObject([{ outcome: 'warn', text: expect.stringContaining('40 days') }]);
   });
 
   it('lists every problem at once, each with a fix', async () => {

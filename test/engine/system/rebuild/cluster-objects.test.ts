@@ -256,7 +256,8 @@ describe('the check of a cluster', () => {
       const request = {
         ...contextOf(),
         snapshot: { ...snapshot, database_servers },
-        host: null,
+        now: Date.now(),
+        restorePoint: null,
         wasEmpty: false,
         isQuick: true,
       };

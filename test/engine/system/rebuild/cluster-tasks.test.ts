@@ -9,12 +9,14 @@ import type { KubernetesNamespace } from '../../../../electron/contract/snapshot
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { Cluster } from '../../../../electron/engine/system/rebuild/kubernetes/cluster.ts';
 import { releaseDns, withoutDns } from '../../../../electron/engine/system/rebuild/kubernetes/external-dns.ts';
+import { idOf } from '../../../../electron/engine/system/rebuild/kubernetes/objects.ts';
 import { planObjects } from '../../../../electron/engine/system/rebuild/kubernetes/planned-objects.ts';
 import { refuseProduction } from '../../../../electron/engine/system/rebuild/kubernetes/sandbox-namespace.ts';
 import { waitForPods } from '../../../../electron/engine/system/rebuild/kubernetes/wait-for-pods.ts';
 import type { TaskContext } from '../../../../electron/engine/system/rebuild/task.ts';
 import { runTask } from '../../../../electron/engine/system/rebuild/tasks.ts';
 import type { KubernetesObject } from '../../../../electron/engine/system/snapshot/kubernetes-files.ts';
+import { parseObjects } from '../../../../electron/engine/system/snapshot/kubectl.ts';
 import { SnapshotStore } from '../../../../electron/engine/system/snapshot/store.ts';
 import { sampleKubernetesReading, sampleObject } from '../../../support/kubernetes-snapshots.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../../../support/snapshots.ts';
@@ -186,5 +188,37 @@ it('the health check waits minutes for the address of the Ingress that serves it
   expect((await runTask('cluster-endpoint', { ...context, args })).captures).toMatchObject({
     health_endpoint: `127.0.0.1:${port}`,
     health_forward: '',
+  });
+});
+
+it('copies the Secrets and ConfigMaps that differ before it replaces them, and lists the copies', async () => {
+  const secret = (name: string, key: string, resourceVersion = '1') =>
+    sampleObject('v1', 'Secret', name, {
+      metadata: { name, resourceVersion, labels: { app: 'a' } },
+      data: { key: btoa(key) },
+    });
+  const settings = (key: string) => sampleObject('v1', 'ConfigMap', 'flags', { data: { key } });
+  const { context, answerWith } = await rebuildOf([secret('signing', 'old'), secret('smtp', 'same'), settings('off')]);
+  const applyOver = async (existing: object[]) => {
+    const inputs: string[] = [];
+    const run: TaskContext['run'] = (input) => {
+      if (input !== undefined && 'bytes' in input) inputs.push(Buffer.from(input.bytes).toString());
+      return context.run(input);
+    };
+    answerWith(existing);
+    await runTask('cluster-config', { ...context, run });
+    return parseObjects(inputs[0] ?? '') ?? [];
+  };
+  const existing = [secret('signing', 'rotated'), secret('smtp', 'same'), settings('on')];
+  const copies = await applyOver(existing);
+  expect(copies).toMatchObject(['rotated', 'on'].map((key) => ({ kind: 'Secret', data: { key: btoa(key) } })));
+  expect(JSON.stringify(copies)).not.toContain('"app"');
+  expect(await applyOver(existing)).toEqual(copies);
+  const [later] = await applyOver([secret('signing', 'rotated again', '2')]);
+  expect(copies.map(idOf)).not.toContain(idOf(later));
+  answerWith(copies, 'secrets');
+  const { captures } = await runTask('hand-over', context);
+  expect(JSON.parse(captures?.['site_handover'] ?? '')).toMatchObject({
+    kept: [{ original: 'secret/signing', copy: idOf(copies[0]) }, { original: 'configmap/flags' }],
   });
 });

@@ -105,7 +105,7 @@ describe('a job', () => {
   });
 });
 
-it('does not call an old site down that is behind a jump host', async () => {
+it('only stops for an old site that answers, and does not call one down that it cannot probe', async () => {
   const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const address = server.address();
@@ -114,14 +114,24 @@ it('does not call an old site down that is behind a jump host', async () => {
     host: '127.0.0.1',
     port: String(typeof address === 'object' && address?.port),
   };
-  const check = async (place: object = {}) => {
+  const check = async (place: object = {}, host = old.host) => {
     const system = { system: 'shop', places: { server: { ssh: old.destination, ...place } } };
-    const hosts = { old, now: { ...old, host: 'new' } };
-    return (await runTask('old-site', contextOf({ ...shop, workloads: [] }, { system, hosts }))).problem;
+    const hosts = { old: { ...old, host }, now: { ...old, host: 'new' } };
+    const lines: string[] = [];
+    const print = (line: string): void => void lines.push(line);
+    const { problem } = await runTask(
+      'old-site',
+      contextOf({ ...shop, host: null, workloads: [] }, { system, hosts, print }),
+    );
+    expect(problem !== undefined).toBe(server.listening);
+    return problem ?? lines.join(' ');
   };
   expect(await check({ via: 'gate' })).toContain('still answers');
   await once(server.close(), 'close');
-  expect(await check()).toBeUndefined();
+  expect(await check()).toContain('does not answer');
+  // The resolver rejects an empty label without a query.
+  expect(await check({}, 'old..invalid')).toContain('unknown, because this laptop cannot resolve');
+  expect(await check({}, '')).toContain('unknown, because the system file');
   expect(await check({ via: 'gate' })).toContain('unknown, because it is behind a jump host');
   mkdirSync(join(home, '.ssh'));
   writeFileSync(join(home, '.ssh', 'config'), 'Host 127.0.0.1\n  ProxyJump gate\n', { mode: 0o600 });

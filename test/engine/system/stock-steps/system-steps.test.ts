@@ -210,6 +210,8 @@ describe('a rebuild', () => {
     const namesWith = (text: string): string[] =>
       files.filter(({ bytes }) => Buffer.from(bytes).includes(text)).map(({ name }) => name);
     expect(namesWith(SAMPLE_APP_KEY)).toEqual(['shop-rebuild/config.tar.age']);
+    expect(namesWith('blackstart-kept')).toEqual(['shop-rebuild/keep-config.sh.age']);
+    expect(JSON.stringify(second.steps.procedures)).toMatch(/keep-config\.sh.*config\.tar/u);
     expect(namesWith('shop/web:2.0')).toContain('shop-rebuild/index/manifest.json');
     const named = JSON.stringify(second.steps.procedures).matchAll(/\$R\\"\/([\w.-]+)/gu);
     for (const [, name] of named)

@@ -9,13 +9,8 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { isRebuild } from '../../../../contract/step.ts';
 import { systemName } from '../../../../contract/wording.ts';
 import { createTurns } from '../../../base/platform/turns.ts';
-import { toolEnvironment } from '../../../base/tool/environment.ts';
 import type { CopyListings } from '../../../recovery/copies/offer-copies.ts';
-import { requireSnapshots } from '../../../system/definition/rebuild/compile-rebuild.ts';
-import { hostAddressOf } from '../../../system/definition/rebuild/host-params.ts';
 import { siteOfHost } from '../../../system/definition/site-of.ts';
-import { defaultsOf } from '../../../system/definition/works-address.ts';
-import { probeOldHost } from '../../../system/rebuild/old-site.ts';
 import { SnapshotCatalog } from '../../../system/snapshot/catalog.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { checkRebuildTarget } from '../test-places/check-rebuild-target.ts';
@@ -61,7 +56,7 @@ async function checkAll(folder: DataFolder, request: IncidentRequest, listings: 
     systems: checked.map(({ system, targets, rebuild }) => ({ system, targets, rebuild })),
     conflicts: findConflicts(checked.flatMap(asTenant)),
     host_keys: [...new Map(keys.map((key) => [key.host, key])).values()],
-    old_sites: await checkOldSites(folder, checked),
+    old_sites: mergeOldSites(checked),
   };
 }
 
@@ -96,28 +91,13 @@ function asTenant({ planned: { system, site, target }, snapshot, disks, rebuild 
 }
 
 /** Each system has its own ports, so a site is only silent if it is silent for all of them. */
-async function checkOldSites(folder: DataFolder, checked: readonly Checked[]): Promise<OldSiteCheck[]> {
-  const probes = (await Promise.all(checked.map((one) => checkOldSite(folder, one)))).flat();
+function mergeOldSites(checked: readonly Checked[]): OldSiteCheck[] {
+  const probes = checked.flatMap(({ planned, rebuild }) =>
+    rebuild?.old_site === undefined ? [] : { ...rebuild.old_site, site: siteKeyOf(planned) },
+  );
   return [...Map.groupBy(probes, ({ site }) => site)].map(([site, own]) => {
     const state = WORST_FIRST.find((worst) => own.some((one) => one.state === worst)) ?? 'unknown';
     const texts = own.filter((one) => one.state === state).map(({ text }) => text);
     return { site, state, text: [...new Set(texts)].join(' ') };
   });
-}
-
-async function checkOldSite({ options }: DataFolder, { planned, snapshot, rebuild }: Checked): Promise<OldSiteCheck[]> {
-  const { runbook, target } = planned;
-  if (snapshot === null || snapshot.runtime.kind === 'kubernetes') return [];
-  if (target === null || siteOfHost(target) === planned.site) return [];
-  const site = siteKeyOf(planned);
-  const { system, settings } = requireSnapshots(runbook.system?.definition ?? null);
-  const old = hostAddressOf(system, defaultsOf(runbook.front));
-  if (old === null || old.host === '')
-    return [{ site, state: 'unknown', text: 'The system file does not have the address of the old site.' }];
-  const { state, lines } = await probeOldHost({
-    ...{ system, settings, old, snapshot, targetAddress: rebuild?.target_address },
-    env: toolEnvironment(options.env, runbook.front.env_pass ?? []),
-    signal: new AbortController().signal,
-  });
-  return [{ site, state, text: lines.join(' ') }];
 }

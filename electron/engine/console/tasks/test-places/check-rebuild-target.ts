@@ -16,9 +16,10 @@ import { fillTemplate } from '../../../runbooks/format/template.ts';
 import { withExposedParams } from '../../../system/definition/open-values.ts';
 import { toArgv } from '../../../system/definition/places/command-words.ts';
 import { requireSnapshots } from '../../../system/definition/rebuild/compile-rebuild.ts';
-import { hostAddressOf } from '../../../system/definition/rebuild/host-params.ts';
+import { hostsOf } from '../../../system/definition/rebuild/host-params.ts';
 import { inspectServer } from '../../../system/definition/rebuild/outside-databases.ts';
 import { ResolvedTargets, wrapForTarget } from '../../../system/definition/resolved-targets.ts';
+import { defaultsOf } from '../../../system/definition/works-address.ts';
 import { checkRebuild } from '../../../system/rebuild/check-rebuild.ts';
 import { toCommandResult } from '../../../system/rebuild/command-result.ts';
 import { failed } from '../../../system/rebuild/findings.ts';
@@ -85,6 +86,7 @@ async function check(
   const { args = {} } =
     runbook.steps.flatMap(({ block }) => actionsOf(block)).find(({ task }) => task?.name === 'check-target')?.task ??
     {};
+  const defaults = defaultsOf(runbook.front);
   return checkRebuild({
     ...{ store, snapshot, settings, system, env, values: known, signal: context.signal },
     ...{ isLive: true, wasEmpty: false, isQuick: true },
@@ -101,7 +103,10 @@ async function check(
       const outcome = await runWithSecrets(context, { ...request, argv }).catch(nullIfInconclusive);
       return outcome && toCommandResult(outcome);
     },
-    host: hostAddressOf(system, values)?.host ?? null,
+    hosts: hostsOf(system, defaults, values),
+    defaults,
+    now: context.clock.now(),
+    restorePoint: madeAt,
   });
 }
 

@@ -1,7 +1,8 @@
 /**
- * Lists warnings about parameters that do not match the server. They remain on the run and in its report until the
- * cause is fixed.
+ * Lists warnings about parameters that do not match the server, a stale snapshot and an invalid certificate. They
+ * remain on the run and in its report until the cause is fixed.
  */
+import { HEALTH_CERTIFICATE } from '../../../../contract/rebuild.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { type RunState, valuesInScope } from '../../../../contract/run/state.ts';
 import { describeHostMismatch } from '../../../system/definition/works-address.ts';
@@ -9,6 +10,9 @@ import { describeStaleCopy, listStaleCopies } from './stale-copies.ts';
 
 export function listOpenWarnings(runState: RunState): string[] {
   if (runState.mode !== 'live') return [];
-  const mismatch = describeHostMismatch(runbookOf(runState.plan, ''), valuesInScope(runState, ''));
-  return [...(mismatch === null ? [] : [mismatch]), ...listStaleCopies(runState).map(describeStaleCopy)];
+  const values = valuesInScope(runState, '');
+  const mismatch = describeHostMismatch(runbookOf(runState.plan, ''), values);
+  const certificate = values[HEALTH_CERTIFICATE] ?? values['certificate_warning'];
+  const warnings = [mismatch ?? '', values['snapshot_age_warning'] ?? '', certificate ?? ''];
+  return [...warnings.filter((text) => text !== ''), ...listStaleCopies(runState).map(describeStaleCopy)];
 }

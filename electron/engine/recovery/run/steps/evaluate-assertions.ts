@@ -21,6 +21,7 @@ import { withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import { runHelper } from './run-helper.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { ConnectionLost, HostKeyNeeded } from './ssh-problems.ts';
+import { summarizeErrors } from '../../../base/tool/last-words.ts';
 
 /** The environment for the commands that assertions and polls run. */
 export interface ExecutionEnvironment {
@@ -178,7 +179,7 @@ export async function pollUntil(
   let said = '';
   const tell = createPollReporter(context, step, wait);
   const noteRefusal = ({ ssh, reason, stderr }: ToolOutcome): void => {
-    said = stderr.text.trim().slice(-400);
+    said = summarizeErrors(stderr.text, { lines: 4, characters: 400 });
     if (ssh?.kind === 'host-key') refusals.push(`${reason ?? ''} Retry the step to be prompted for the host key.`);
   };
   for (;;) {

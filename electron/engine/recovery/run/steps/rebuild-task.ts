@@ -5,7 +5,7 @@ import { runbookOf } from '../../../../contract/run/plan.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { requireSnapshots } from '../../../system/definition/rebuild/compile-rebuild.ts';
 import { defaultsOf } from '../../../system/definition/works-address.ts';
-import { hostAddressOf } from '../../../system/definition/rebuild/host-params.ts';
+import { hostsOf } from '../../../system/definition/rebuild/host-params.ts';
 import { toCommandResult } from '../../../system/rebuild/command-result.ts';
 import { withRestoredSizes } from '../../../system/rebuild/restored-sizes.ts';
 import type { TaskContext, TaskResult } from '../../../system/rebuild/task.ts';
@@ -39,7 +39,6 @@ export async function executeTaskAction(
   const store = new SnapshotStore(context.dataDir);
   const isLive = context.runState.mode === 'live';
   const defaults = defaultsOf(runbook.front);
-  const [old, now] = [defaults, names.values].map((values) => hostAddressOf(system, values));
   let secrets: string[] = [];
   const mask = (text: string): string =>
     context.redactor().text(secrets.reduce((masked, secret) => masked.replaceAll(secret, '‹secret›'), text));
@@ -51,7 +50,7 @@ export async function executeTaskAction(
     ...{ values: names.values, defaults, clock: context.clock, runDir: context.runDir },
     env: context.toolEnvironment(step.plan.scope),
     args: Object.fromEntries(Object.entries(args).map(([key, text]) => [key, fillWithVariables(text, names, 'text')])),
-    hosts: isLive && old != null && now != null ? { old, now } : null,
+    hosts: isLive ? hostsOf(system, defaults, names.values) : null,
     async open() {
       const opened = await store.open(snapshot(), context.secrets.get(SNAPSHOT_KEY)?.bytes() ?? '');
       const { secrets: named, database_accounts: accounts } = opened.values;

@@ -1,14 +1,26 @@
 /** The health check of a rebuild. It connects to the new site, so the old server can never answer it. */
 import { WORKS, type Works } from '../../../../contract/application.ts';
-import type { SnapshotTask } from '../../../../contract/rebuild.ts';
+import { HEALTH_CERTIFICATE, type SnapshotTask } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { TargetError, type ResolvedPlace } from '../places/place-kind.ts';
 import { script } from '../restore/load-target.ts';
 import { DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll } from '../works.ts';
-import { type RebuildSite, type SiteActions, task } from './rebuild-target.ts';
+import { type RebuildSite, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
 
-/** curl may read its CA file twice, so the certificates cannot stay in a pipe. */
-const WITH_CA_FILE = ['f=$(mktemp)', `trap 'rm -f "$f"' EXIT`, 'cat > "$f"', '"$@" --cacert "$f"'];
+/** The last line of stderr if the page could only be read without verifying the certificate. */
+export const UNVERIFIED_MARK = 'certificate-not-verified';
+
+const REQUEST = [
+  // curl may read its CA file twice, so the certificates cannot stay in a pipe.
+  'f=$(mktemp)',
+  `trap 'rm -f "$f"' EXIT`,
+  'cat > "$f"',
+  '"$@" --cacert "$f"',
+  'status=$?',
+  // These statuses mean that curl rejected the certificate. A second request shows whether the data is served.
+  String.raw`case $status in 51 | 60) "$@" --insecure && printf '\n%s\n' ${UNVERIFIED_MARK} >&2 ;; esac`,
+  'exit $status',
+];
 
 export const ENDPOINT_CAPTURES = { health_endpoint: 'string', health_scheme: 'string', health_url: 'string' } as const;
 
@@ -35,9 +47,10 @@ export function requestAction(
   ];
   return {
     title: 'Request the page from the new site',
-    run: from(script(WITH_CA_FILE, ...curl)),
+    run: from(script(REQUEST, ...curl)),
     by_hand: `The input is the public root certificates and the chains in snapshot.json. Repeat until the status is ${status}${contains === '' ? '' : ` and the page contains ${contains}`}.`,
     ...task(name, { ...args, status: String(status), contains, within }),
+    ...taskCaptures({ [HEALTH_CERTIFICATE]: 'string' }),
   };
 }
 

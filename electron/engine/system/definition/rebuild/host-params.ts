@@ -28,6 +28,17 @@ export function hostAddressOf(
   return { destination, host: destination.replace(/^.*@|[[\]]/gu, ''), port: fill(String(place.port ?? '')) };
 }
 
+/** Returns the address in the system file, and the one that a run with these values connects to. */
+export function hostsOf(
+  system: SystemFile,
+  defaults: Values,
+  values: Values,
+): { old: HostAddress; now: HostAddress } | null {
+  const old = hostAddressOf(system, defaults);
+  const now = hostAddressOf(system, values);
+  return old === null || now === null ? null : { old, now };
+}
+
 /**
  * `host` is null and `cluster` is missing if the target is of the other kind, or uses the system's own parameters.
  * @param runbook A rebuild runbook with its parameters exposed.

@@ -25,7 +25,7 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
   'check-target': automated('check-target', 'Check the snapshot and the target'),
   review: manual('review', 'Review changes', 'I expect these changes: {{snapshot_changes}}', 'snapshot_changed'),
   fence: manual('fence', 'Stop or fence the old site', 'The old site is stopped or fenced.', LIVE),
-  'check-old-site': automated('check-old-site', 'Verify that the old site is down', { when: LIVE }),
+  'check-old-site': automated('check-old-site', 'Check whether the old site still answers', { when: LIVE }),
   overwrite: manual('overwrite', 'Confirm the overwrite', OVERWRITE, 'target_occupied'),
   'load-database-images': automated('load-database-images', 'Load the database image'),
   'load-images': automated('load-images', 'Load the images'),

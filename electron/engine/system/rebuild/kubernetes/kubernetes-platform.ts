@@ -14,7 +14,7 @@ import { findClusterEndpoint, requestClusterPage } from './health-tasks.ts';
 import { pushImages } from './images.ts';
 import { inspectCluster } from './inspect-cluster.ts';
 import { isolateNamespace } from './isolate.ts';
-import { checkOldCluster } from './old-cluster.ts';
+import { probeOldCluster } from './old-cluster.ts';
 import { requireData, requireOperatorDatabases } from './operator-databases.ts';
 import { captureDatabaseHosts, captureServerState } from './outside-servers.ts';
 import { testPulls } from './test-pulls.ts';
@@ -39,7 +39,7 @@ export const KUBERNETES: RebuildPlatform = {
     'cluster-request': requestClusterPage,
   },
   inspect: inspectCluster,
-  checkOldSite: checkOldCluster,
+  probeOldSite: probeOldCluster,
   handOver: handOverCluster,
   move: moveCluster,
 };

@@ -10,7 +10,7 @@ import {
 } from '../../../../../electron/contract/run/outcome.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
 import { recoveryTime } from '../../run/objectives.ts';
-import { readHealth } from '../../run/rebuild/rebuild-facts.ts';
+import { hasExpiredCertificate, readHealth } from '../../run/rebuild/rebuild-facts.ts';
 import { HEALTH_LABELS, VERDICT } from './texts.ts';
 
 export interface SystemResult extends OutageSystem {
@@ -83,7 +83,8 @@ export function readSystemHealth({ view, said }: SystemResult): { check: string;
   const deviation = deviationOf(step);
   const isManual = deviation === 'manual' || (deviation === null && step.asks !== null);
   if (isManual) return { check, status: HEALTH_LABELS.manual };
-  if (deviation === null) return { check, status: HEALTH_LABELS.passed };
+  if (deviation === null)
+    return { check, status: hasExpiredCertificate(step) ? HEALTH_LABELS.expired : HEALTH_LABELS.passed };
   const hasFailed = step.attempts > 0 && (deviation === 'failed' || deviation === 'overridden');
   return { check, status: hasFailed ? HEALTH_LABELS.failed : HEALTH_LABELS.notRun };
 }

@@ -79,6 +79,7 @@ export const noObjectiveLabel = (name: Objective): StatusLabel => ({
 
 export const HEALTH_LABELS = {
   passed: { word: 'Passed', shape: 'sensed', tone: 'green' },
+  expired: { word: 'Certificate expired', shape: 'unknown', tone: 'amber' },
   manual: { word: 'Confirmed', shape: 'confirmed', tone: 'green' },
   failed: { word: 'Failed', shape: 'failed', tone: 'red' },
   disputed: { word: 'Not working', shape: 'failed', tone: 'red' },

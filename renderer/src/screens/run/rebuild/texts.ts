@@ -24,6 +24,8 @@ export const HEALTH = {
   label: 'Health check',
   passed: 'Passed',
   manual: 'Confirmed manually',
+  expired: 'Certificate expired',
+  answered: 'The page answered as expected',
   failed: 'Failed',
   notRun: 'Not run',
   checked: (site: Site | null, isTls: boolean | null) =>

@@ -8,7 +8,7 @@ import { PassThrough } from 'node:stream';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { QuestionCancelled } from '../../../../../electron/cli/question-cancelled.ts';
-import { askToBegin } from '../../../../../electron/cli/recover/ask-confirmations.ts';
+import { askFences, askToBegin } from '../../../../../electron/cli/recover/ask-confirmations.ts';
 import { Questions } from '../../../../../electron/cli/run-in-terminal/questions.ts';
 import type { ProcessContext } from '../../../../../electron/cli/terminal.ts';
 import { NOTHING_SAID } from '../../../../../electron/contract/closing.ts';
@@ -91,7 +91,7 @@ async function createRebuilds() {
     await bothNeed('secret', 'check-target');
     await folder.runs.executeCommand(runOf('shop').id, { do: 'secret', step: 'check-target', value: SAMPLE_KEY });
   };
-  return { ...move, ...opened, reviewed, bothNeed, unlock };
+  return { ...move, ...opened, reviewed, bothNeed, unlock, oldSite };
 }
 
 describe.runIf(CAN_RUN_SSHD)('one new host', () => {
@@ -158,6 +158,36 @@ describe.runIf(CAN_RUN_SSHD)('one new host', () => {
     const check = await checkIncident(folder, request);
     expect(check).toMatchObject({ conflicts: [{ about: 'names' }], old_sites: [{ site, state: 'answers' }] });
     expect(check.systems[0]?.rebuild?.disks?.length).toBeGreaterThan(0);
+  });
+
+  it('shows that the old site answers, and needs no reason once it is stopped', async () => {
+    const { at, folder, conductor, runOf, recovered, unlock, bothNeed, request, reviewed, site, oldSite } =
+      await createRebuilds();
+    const outlook = await prepareIncident(folder, request);
+    const check = () => checkIncident(folder, request);
+    const before = await check();
+    await conductor.start({ ...START, ...request, reviewed });
+    await unlock();
+    await bothNeed('confirmation', 'fence');
+    const fence = runOf('shop').steps.find(({ id }) => id === 'fence');
+    expect(fence?.asks).toMatchObject({ confirm: expect.stringContaining('still answers') });
+    await once(oldSite.close(), 'close');
+
+    const stdin = new PassThrough();
+    const stderr = new PassThrough();
+    let shown = '';
+    stderr.on('data', (text) => {
+      shown += String(text);
+      if (String(text).includes('cut off')) stdin.write('y\n');
+    });
+    const questions = new Questions(z.custom<ProcessContext>().parse({ stdin, stderr, env: {}, cwd: at() }));
+    const start = { ...START, ...request };
+    await askFences({ questions, request: start, check }, outlook, before);
+    expect(shown).toMatch(/still answers.*cut off/su);
+    expect(start).toEqual({ ...START, ...request, fenced: [site] });
+
+    await folder.runs.executeCommand(runOf('shop').id, { do: 'confirm', step: 'fence' });
+    await recovered(...SYSTEMS);
   });
 
   it('asks for the fence and the reason in one run only, but for a review of each other snapshot', async () => {
