@@ -36,6 +36,8 @@ export const REBUILD_PARAMS = {
 /** What `check-target` captures about the snapshot and the target, for later steps and their conditions. */
 export const SNAPSHOT_CAPTURES = {
   snapshot_id: 'string',
+  /** Empty if the run restores no backup. */
+  restore_point_at: 'string',
   is_live: 'bool',
   /** In a live run, no person has accepted this snapshot's images, commands, mounts and privileges. */
   snapshot_changed: 'bool',
@@ -49,6 +51,10 @@ export const TARGET_CAPTURES = {
   address_map: 'string',
   storage_class_map: 'string',
   ingress_class_map: 'string',
+  /** Sentences for the operator, or empty. */
+  snapshot_age_warning: 'string',
+  certificate_warning: 'string',
+  old_site_probe: 'string',
 } as const;
 
 /** These are known before `check-target` has run, so a rehearsal never announces a step that it will leave out. */
@@ -67,6 +73,9 @@ export const WHY_NOT_NEEDED: ReadonlyMap<string, string> = new Map([
 /** Captured once a rehearsal's namespace is cut off from the network. */
 export const IS_ISOLATED = 'is_isolated';
 
+/** Captured by a health check over TLS: what is wrong with the certificate. Empty if it was verified. */
+export const HEALTH_CERTIFICATE = 'health_certificate';
+
 /** Captured by `hand-over`: a `SiteHandover` as JSON. */
 export const SITE_HANDOVER = 'site_handover';
 
@@ -81,6 +90,8 @@ export const RebuildFinding = z.object({
   about: z.enum([
     ...([
       'snapshot',
+      'snapshot-age',
+      'certificate',
       'key',
       'images',
       'login',
@@ -114,6 +125,10 @@ export type ClassChoice = z.infer<typeof ClassChoice>;
 export const DiskUse = z.object({ mount: z.string(), free: z.number(), needed: z.number() });
 export type DiskUse = z.infer<typeof DiskUse>;
 
+/** `unknown` is normal in a total outage, when the old site has no DNS or no route. */
+export const OldSiteProbe = z.object({ state: z.enum(['silent', 'answers', 'unknown']), text: z.string() });
+export type OldSiteProbe = z.infer<typeof OldSiteProbe>;
+
 /** The result of checking the laptop and the target before a rebuild. Nothing is changed to obtain it. */
 export const RebuildCheck = z.object({
   /** Null if no snapshot could be selected. */
@@ -128,6 +143,8 @@ export const RebuildCheck = z.object({
   target_address: z.string().nullable(),
   /** Addresses of the old site that the configuration contains, and their replacements. */
   addresses: z.record(z.string(), z.string()),
+  /** Omitted in a rehearsal, and if the target is the old site. */
+  old_site: OldSiteProbe.optional(),
   /** The disks of a host that receive data, in bytes. */
   disks: z.array(DiskUse).optional(),
   /** Only for a cluster. `database_hosts` are the servers outside it, which `addresses` can replace. */
@@ -157,12 +174,18 @@ export const SnapshotChoice = z.object({
 });
 export type SnapshotChoice = z.infer<typeof SnapshotChoice>;
 
+/** Something that a recovery replaced on its target, and the path or name under which it is kept there. */
+export const KeptItem = z.object({ original: z.string(), copy: z.string() });
+export type KeptItem = z.infer<typeof KeptItem>;
+
 /** What remains to be done when the new site has passed its health check. */
 export const SiteHandover = z.object({
   /** `old` is empty if the old address is not known, and `new` if it must be removed. */
   dns: z.array(z.object({ name: z.string(), type: z.enum(['A', 'AAAA', 'CNAME']), old: z.string(), new: z.string() })),
   /** `release` is a shell command for the new host, or for this laptop if the site is a cluster. */
   paused: z.array(z.object({ name: z.string(), release: z.string() })),
+  /** Omitted if nothing was replaced. */
+  kept: z.array(KeptItem).optional(),
   action_items: z.array(z.string()),
 });
 export type SiteHandover = z.infer<typeof SiteHandover>;
@@ -192,6 +215,8 @@ export const DNS_TEXTS = {
   none: 'No DNS record is known to need a change.',
 };
 
+export const KEPT_TEXTS = { title: 'Replaced and kept on the target', columns: ['Original', 'Kept as'] };
+
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
 
@@ -202,13 +227,21 @@ export function describeDnsChanges({ dns }: Pick<SiteHandover, 'dns'>): string[]
   return section('DNS records to change:', records);
 }
 
-export function describeHandover({ dns, paused, action_items }: SiteHandover): string[] {
+export function describeKeptItems(kept: readonly KeptItem[]): string[] {
+  return section(
+    `${KEPT_TEXTS.title}:`,
+    kept.map(({ original, copy }) => `${original}: ${copy}`),
+  );
+}
+
+export function describeHandover({ dns, paused, kept = [], action_items }: SiteHandover): string[] {
   return [
     ...describeDnsChanges({ dns }),
     ...section(
       'Paused until you release them. On the new host, or with access to the new cluster, run:',
       paused.map(({ name, release }) => `${name}: ${release}`),
     ),
+    ...describeKeptItems(kept),
     ...section('Action items:', action_items),
   ];
 }

@@ -8,9 +8,10 @@ import { isPrivate, ownAddresses } from './addresses.ts';
 import { findEndpoint, requestPage } from './health-tasks.ts';
 import { inspectHost } from './inspect-host.ts';
 import { installTasks } from './install-tasks.ts';
-import { checkOldSite } from './old-site.ts';
+import { probeOldHost } from './old-site.ts';
 import type { HostPlatform, RebuildPlatform } from './platform.ts';
 import type { SiteMove, TaskContext } from './task.ts';
+import { listKeptFiles } from './kept-files.ts';
 
 export function onHost(platform: HostPlatform): RebuildPlatform {
   return {
@@ -21,8 +22,13 @@ export function onHost(platform: HostPlatform): RebuildPlatform {
       ...platform.tasks,
     },
     inspect: (request, files) => inspectHost(platform, request, files),
-    checkOldSite,
-    handOver: async (context) => ({ dns: listDnsRecords(context), paused: platform.paused(context), action_items: [] }),
+    probeOldSite: probeOldHost,
+    handOver: async (context) => ({
+      dns: listDnsRecords(context),
+      paused: platform.paused(context),
+      kept: await listKeptFiles(context),
+      action_items: [],
+    }),
     move: async (context) => moveHost(context),
   };
 }

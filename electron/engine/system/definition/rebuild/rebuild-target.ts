@@ -31,6 +31,8 @@ export interface SiteActions {
   inspect(): StepAction[];
   /** How to verify manually that the old site is down. */
   oldSiteByHand: string;
+  /** The task `hand-over`, and its command if it needs one. */
+  handOver(): Pick<StepAction, 'task' | 'run'>;
   /** The request goes to the new site, whatever DNS says. */
   requestUrl(works: Extract<Works, { http: string }>): StepAction[];
 }
@@ -67,3 +69,6 @@ const snapshotFolder = ({ system }: RebuildSite): string =>
 
 export const decryptCommand = (site: RebuildSite, file: string): string =>
   asShellLine(['age', '--decrypt', '--identity', 'KEY', `${snapshotFolder(site)}/${file}`]);
+
+/** Sets `$d` to the folder in which a rebuild stores its own files on a host. */
+export const FIND_STATE_FOLDER = 'd=${XDG_STATE_HOME:-$HOME/.local/state}; [ "$(id -u)" != 0 ] || d=/var/lib';

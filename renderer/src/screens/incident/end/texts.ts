@@ -42,6 +42,7 @@ export const END = {
   viewStepsOf: (system: string) => `View the steps of ${systemName(system)}`,
   warnings: 'Warnings',
   saved: 'Runbook changes',
+  kept: (system: string) => `${systemName(system)}: replaced and kept on the target`,
   paused: (system: string) => `${systemName(system)}: paused at the handover`,
 };
 
@@ -78,6 +79,7 @@ export const noObjectiveLabel = (name: Objective): StatusLabel => ({
 
 export const HEALTH_LABELS = {
   passed: { word: 'Passed', shape: 'sensed', tone: 'green' },
+  expired: { word: 'Certificate expired', shape: 'unknown', tone: 'amber' },
   manual: { word: 'Confirmed', shape: 'confirmed', tone: 'green' },
   failed: { word: 'Failed', shape: 'failed', tone: 'red' },
   disputed: { word: 'Not working', shape: 'failed', tone: 'red' },
