@@ -1,6 +1,6 @@
 /**
  * Escaping filters such as `{{name|sh}}`. They keep a value literal when it appears inside quotes in another language.
- * This file also has the only POSIX shell quoter. Installed read-only SSH keys parse its output, so its form is fixed.
+ * This file also has the only POSIX shell quoter.
  */
 const QUOTINGS = {
   /** For a single-quoted POSIX shell string. */
