@@ -1,11 +1,12 @@
 /**
- * Prints the latest unfinished run in the data folder and in its demo folder as JSON: `[{id, title, dataDir}]`. `npm
+ * Prints the latest unfinished run in the data folder and in its demo folder as JSON: `[{title, resume}]`. `npm
  * start` runs this with the toolchain's Node to read the audit log after the window exits unexpectedly. The optional
  * argument is the value of `--data-dir`.
  */
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { shellCommand } from '../electron/contract/quoting.ts';
 import { systemClock } from '../electron/engine/base/platform/clock.ts';
 import { findDataDir } from '../electron/engine/base/platform/data-dir.ts';
 import { demoDataDir } from '../electron/engine/console/demo/sample-data.ts';
@@ -13,20 +14,22 @@ import { openJournalReader } from '../electron/engine/record/journal/read-journa
 import { readRunSummaries } from '../electron/engine/recovery/run/manager/read-runs.ts';
 
 interface OpenRun {
-  id: string;
   title: string;
-  /** Null for the default data folder. */
-  dataDir: string | null;
+  /** The arguments that resume the run, quoted for a shell. */
+  resume: string;
 }
 
 const OVER = ['succeeded', 'aborted'];
 
+/** @param dataDir Null for the default data folder. */
 function newestOpen(folder: string, dataDir: string | null): OpenRun[] {
   if (!existsSync(join(folder, 'journal.sqlite'))) return [];
   const reader = openJournalReader(folder);
   try {
     const run = readRunSummaries(reader, systemClock(), folder).find(({ state }) => !OVER.includes(state));
-    return run === undefined ? [] : [{ id: run.id, title: run.title, dataDir }];
+    if (run === undefined) return [];
+    const options = dataDir === null ? [] : ['--data-dir', dataDir];
+    return [{ title: run.title, resume: shellCommand(['resume', run.id, ...options]) }];
   } finally {
     reader.close();
   }

@@ -30,11 +30,7 @@ function resumeCommands(args, cwd) {
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   if (status !== 0) return null;
-  const quote = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
-  return JSON.parse(stdout).map(
-    ({ id, title, dataDir }) =>
-      `  ${title}: ${COMMAND} resume ${id}${dataDir === null ? '' : ` --data-dir ${quote(dataDir)}`}`,
-  );
+  return JSON.parse(stdout).map(({ title, resume }) => `  ${title}: ${COMMAND} ${resume}`);
 }
 
 /** Explains how to resume after the window has closed unexpectedly. */
