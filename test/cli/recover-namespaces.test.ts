@@ -58,22 +58,24 @@ async function startAndAbort(...args: string[]): Promise<void> {
   for (const { id } of open) await cli.run('abort', id, '--reason', 'A test', '--by', 'Kim');
 }
 
+async function addSystem(system: string, context: string): Promise<void> {
+  const reading = await sampleKubernetesReading({ runtime: { namespace: system } });
+  await storeSnapshot(cli.data, reading, { system });
+  const places = { cluster: { kubernetes: context, namespace: system } };
+  const files = rebuildFiles(
+    reading.deployment,
+    { system, places, snapshot: { kubernetes: system, on: 'cluster' } },
+    [],
+  );
+  mkdirSync(join(cli.folder, 'books', system), { recursive: true });
+  for (const [name, text] of Object.entries(files)) cli.write(join('books', system, name), text);
+}
+
 beforeEach(async () => {
   cli = commandFolder(ENV);
   since = new Date(Date.now() - 60_000).toISOString();
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSWORD');
-  for (const system of ['mail', 'wiki']) {
-    const reading = await sampleKubernetesReading({ runtime: { namespace: system } });
-    await storeSnapshot(cli.data, reading, { system });
-    const places = { cluster: { kubernetes: 'prod', namespace: system } };
-    const files = rebuildFiles(
-      reading.deployment,
-      { system, places, snapshot: { kubernetes: system, on: 'cluster' } },
-      [],
-    );
-    mkdirSync(join(cli.folder, 'books', system), { recursive: true });
-    for (const [name, text] of Object.entries(files)) cli.write(join('books', system, name), text);
-  }
+  for (const system of ['mail', 'wiki']) await addSystem(system, 'prod');
 });
 afterEach(() => cli.remove());
 
@@ -109,6 +111,14 @@ describe('after one system was sent to a new namespace', () => {
     await startAndAbort('--all');
     expect(await planOf('mail')).toMatchObject({ namespace: 'mail-2', earlier_runs: 1 });
     expect((await planOf('wiki')).namespace).toBe('wiki');
+  });
+
+  it('keeps that cluster when --all names a target for another site', async () => {
+    await startAndAbort('wiki');
+    await addSystem('chat', 'edge');
+    await startAndAbort('--all', '--to', 'chat=kubernetes://spare');
+    expect((await planOf('chat')).target).toBe('kubernetes://spare');
+    expect(await planOf('wiki')).toMatchObject({ target: 'kubernetes://dr', earlier_runs: 1 });
   });
 
   it.each(['terminal', 'window'])(

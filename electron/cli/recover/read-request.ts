@@ -41,12 +41,12 @@ export async function readRequest(
   const earlier = isSeveral ? undefined : findEarlierStart(folder, only, options.incident);
   const { to = [] } = options;
   // A site that an open incident has replaced may be in the attacker's hands, so nothing returns there by default.
-  const isDecided = to.length > 0 || earlier?.plan.target === null;
+  const isDecided = to.some((text) => !isSeveral || !text.includes('=')) || earlier?.plan.target === null;
   const planned = isDecided ? new Map<string, string>() : findPlannedTargets(folder, options.incident);
   const systems = isSeveral ? named : [await chooseOwnRunbook(session, folder, only, { options, earlier, planned })];
   const inPlace = { systems, mode: 'live' } as const;
   const sited = selectSystems(folder, inPlace);
-  const targets = { ...keepTargets(session, sited, planned), ...readTargets(sited, to) };
+  const targets = mergeTargets(session, sited, planned, readTargets(sited, to));
   const given = isSeveral ? groupParams(sited, options.param ?? {}) : null;
   // A target or a snapshot selects the rebuild.
   const selected = selectSystems(folder, { ...inPlace, targets, params: Object.fromEntries(given ?? []) });
@@ -66,11 +66,17 @@ export async function readRequest(
   return withEarlierStart(request, earlier, options, selected);
 }
 
-function keepTargets({ terminal }: Session, selected: readonly Sited[], planned: PlannedTargets): Values {
-  const kept = [...planned].filter(([site]) => selected.some((one) => siteKeyOf(one) === site));
+/** A site without a target of its own keeps the one that the open incident has for it. */
+function mergeTargets(
+  { terminal }: Session,
+  selected: readonly Sited[],
+  planned: PlannedTargets,
+  given: PlannedTargets,
+): Values {
+  const kept = [...planned].filter(([site]) => !given.has(site) && selected.some((one) => siteKeyOf(one) === site));
   for (const [site, target] of kept)
     terminal.progress(`The open incident replaces ${site} with ${target}. To keep the old one, add --to ${IN_PLACE}.`);
-  return Object.fromEntries(kept);
+  return Object.fromEntries([...kept, ...given].filter(([, address]) => address !== IN_PLACE));
 }
 
 async function chooseOwnRunbook(
@@ -127,7 +133,7 @@ function refuseOptionsOfOneSystem({ time, snapshot }: RecoverOptions): void {
 }
 
 /** In `OLD=NEW`, a system's name stands for its site. */
-function readTargets(selected: readonly Sited[], addresses: readonly string[]): Values {
+function readTargets(selected: readonly Sited[], addresses: readonly string[]): PlannedTargets {
   const sites = [...new Set(selected.map(siteKeyOf))];
   const hint = `Use --to OLD=NEW once for each of: ${sites.join(', ')}.`;
   const targets = new Map<string, string>();
@@ -143,7 +149,7 @@ function readTargets(selected: readonly Sited[], addresses: readonly string[]): 
       throw new EngineError('usage', `--to must give exactly one new address for ${site}.`, { hint });
     targets.set(site, address);
   }
-  return Object.fromEntries([...targets].filter(([, address]) => address !== IN_PLACE));
+  return targets;
 }
 
 function groupParams(selected: readonly Sited[], given: Values): Map<string, Values> {
