@@ -2,12 +2,12 @@
  * Tests that a release's saved systems, share sheets, tabletop exercise and incident still work. They were recorded by
  * `record-company.ts`.
  */
-import { execFileSync } from 'node:child_process';
-import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { isLongRun } from '../support/property-seed.ts';
+import { readRecorded, releasesWith, unpackHome } from './archives.ts';
 import {
   backUpDatabases,
   backUpFiles,
@@ -21,7 +21,7 @@ import {
 import { missingIn, readFormerChecks, readShown, Shipped } from './shipped.ts';
 import { whatIsGone } from './what-is-gone.ts';
 
-const RELEASES = globSync('*/company.json', { cwd: import.meta.dirname }).map((file) => dirname(file));
+const RELEASES = releasesWith('company.json');
 const Kept = z.object({
   at: z.iso.datetime(),
   views: z.record(z.string(), z.object({ status: z.int(), said: z.unknown() })),
@@ -41,13 +41,10 @@ it('has a release with saved systems', () => {
 });
 
 describe.each(RELEASES)('the company of release %s', (release) => {
-  const folder = join(import.meta.dirname, release);
-  const { at, views, saved } = Kept.parse(JSON.parse(readFileSync(join(folder, 'company.json'), 'utf8')));
+  const { at, views, saved } = Kept.parse(readRecorded(release, 'company.json'));
 
   beforeAll(() => {
-    rmSync(COMPANY_HOME, { recursive: true, force: true });
-    mkdirSync(COMPANY_HOME);
-    execFileSync('tar', ['-xzf', join(folder, 'company.tar.gz'), '-C', COMPANY_HOME]);
+    unpackHome(release, 'company', COMPANY_HOME);
     backUpFiles();
   });
   afterAll(() => rmSync(COMPANY_HOME, { recursive: true, force: true }));

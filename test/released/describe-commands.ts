@@ -1,8 +1,12 @@
 /** Lists every command with its arguments and options, taken from the CLI's own definitions. */
-import type { Command } from 'commander';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Command, Option } from 'commander';
 import { z } from 'zod';
-import { CliOption, findSubcommand } from '../../electron/cli/cli-command.ts';
-import { loadProgram } from '../../electron/cli/command-line.ts';
+import { findSubcommand } from '../../electron/cli/cli-command.ts';
+import type * as CommandLine from '../../electron/cli/command-line.ts';
+import { isBuilt } from '../../scripts/build.mjs';
+import { BUILD } from '../../scripts/places.mjs';
 
 const OptionShape = z.object({
   long: z.string(),
@@ -21,7 +25,17 @@ export const CommandShape = z.object({
 });
 export type CommandShape = z.infer<typeof CommandShape>;
 
+/** Loading every command from source would compile the whole engine, which takes as long as the tests themselves. */
+function importCommandLine(): Promise<typeof CommandLine> {
+  if (!isBuilt('engine')) return import('../../electron/cli/command-line.ts');
+  return import(pathToFileURL(join(BUILD, 'engine', 'command-line.mjs')).href);
+}
+
+const { loadProgram } = await importCommandLine();
 const program = await loadProgram(() => Promise.resolve());
+
+/** Commander matches flags with `is`, which its types omit. */
+const accepts = (option: Option & { is?(flag: string): boolean }, flag: string): boolean => option.is?.(flag) === true;
 
 /** @param flags the flags of a release; an option that accepts one of them is described under that name */
 function shapeOf(command: Command, words: string, flags: readonly string[] = []): CommandShape {
@@ -30,7 +44,7 @@ function shapeOf(command: Command, words: string, flags: readonly string[] = [])
     aliases: command.aliases(),
     arguments: command.registeredArguments.map(({ required, variadic }) => ({ required, many: variadic })),
     options: command.options.map((option) => ({
-      long: flags.find((flag) => option instanceof CliOption && option.is(flag)) ?? option.long ?? '',
+      long: flags.find((flag) => accepts(option, flag)) ?? option.long ?? '',
       short: option.short ?? null,
       value: option.required ? 'required' : option.optional ? 'optional' : 'none',
       many: option.variadic,

@@ -3,19 +3,20 @@
  * Tests that a release's restore test results, saved runbook, schedule, test reports and index still work. They were
  * recorded by `record-proofs.ts`.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { Report } from '../../electron/contract/report.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { callCommand } from '../support/call-command.ts';
+import { readRecorded, releasesWith, unpackHome } from './archives.ts';
 import { backUpTill, INSTALLED, PROOF_VIEWS, PROOFS_ENV, PROOFS_HOME } from './proofs-home.ts';
 import { whatIsGone } from './what-is-gone.ts';
 
-const RELEASES = globSync('*/proofs.json', { cwd: import.meta.dirname }).map((file) => dirname(file));
+const RELEASES = releasesWith('proofs.json');
 const Kept = z.object({ at: z.iso.datetime(), views: z.record(z.string(), z.unknown()) });
 const installed = ROOT.replace(/\/$/u, '');
 const inHome = (name: string): string => join(PROOFS_HOME, name);
@@ -26,13 +27,10 @@ it('has releases with proofs', () => {
 });
 
 describe.each(RELEASES)('proofs of release %s', (release) => {
-  const folder = join(import.meta.dirname, release);
-  const { at, views } = Kept.parse(JSON.parse(readFileSync(join(folder, 'proofs.json'), 'utf8')));
+  const { at, views } = Kept.parse(readRecorded(release, 'proofs.json'));
 
   beforeAll(() => {
-    rmSync(PROOFS_HOME, { recursive: true, force: true });
-    mkdirSync(PROOFS_HOME, { mode: 0o700 });
-    execFileSync('tar', ['--extract', '--gzip', `--file=${join(folder, 'proofs.tar.gz')}`, '--directory', PROOFS_HOME]);
+    unpackHome(release, 'proofs', PROOFS_HOME);
     for (const file of ['data/nightly.sh', 'data/timer.json'].map(inHome))
       writeFileSync(file, readFileSync(file, 'utf8').replaceAll(INSTALLED, installed));
   });

@@ -2,10 +2,10 @@
  * Records a release's saved systems, share sheets, tabletop exercise and incident. Run it like `record-release.ts`,
  * with mongod and mongorestore on the PATH.
  */
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ageBackup, typedPage } from '../support/paper-sheets.ts';
+import { packHome } from './archives.ts';
 import {
   backUpDatabases,
   backUpFiles,
@@ -146,8 +146,5 @@ for (const [name, argv] of Object.entries(COMPANY_VIEWS)) {
 }
 mkdirSync(kept, { recursive: true });
 writeFileSync(join(kept, 'company.json'), `${JSON.stringify({ at: new Date().toISOString(), views, saved })}\n`);
-execFileSync('tar', [
-  ...['--create', '--gzip', `--file=${join(kept, 'company.tar.gz')}`],
-  ...['--exclude=*.sqlite-shm', '--exclude=lock', '--exclude=./nas', '--directory', COMPANY_HOME, '.'],
-]);
+packHome(COMPANY_HOME, join(kept, 'company'), ['./nas']);
 rmSync(COMPANY_HOME, { recursive: true });

@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { callCommand } from '../support/call-command.ts';
+import { packHome } from './archives.ts';
 import { backUpTill, INSTALLED, PROOF_VIEWS, PROOFS_ENV, PROOFS_HOME } from './proofs-home.ts';
 
 const kept = process.argv[2] ?? '';
@@ -48,8 +49,5 @@ mkdirSync(kept, { recursive: true });
 writeFileSync(join(kept, 'proofs.json'), `${JSON.stringify({ at: new Date().toISOString(), views })}\n`);
 for (const file of ['data/nightly.sh', 'data/timer.json'].map(inHome))
   writeFileSync(file, readFileSync(file, 'utf8').replaceAll(root, INSTALLED));
-execFileSync('tar', [
-  ...['--create', '--gzip', `--file=${join(kept, 'proofs.tar.gz')}`],
-  ...['--exclude=*.sqlite-shm', '--exclude=lock', '--exclude=nightly.log', '--directory', PROOFS_HOME, '.'],
-]);
+packHome(PROOFS_HOME, join(kept, 'proofs'), ['nightly.log']);
 rmSync(PROOFS_HOME, { recursive: true });

@@ -3,13 +3,13 @@
  * the release's own code: copy this folder into a checkout of that commit and run `node test/released/record-release.ts
  * FOLDER`. Never re-record a release.
  */
-import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { split } from 'shamir-secret-sharing';
 import { z } from 'zod';
 import { callCommand, type CommandOutput } from '../support/call-command.ts';
+import { packHome } from './archives.ts';
 import { describeCommands } from './describe-commands.ts';
 import { recordQuestions } from './questions.ts';
 import { readGaps, readShown, type Shipped } from './shipped.ts';
@@ -301,14 +301,5 @@ json(
       .parse(JSON.parse(readFileSync(join(HERE, '../../package.json'), 'utf8'))).scripts,
   ),
 );
-execFileSync('tar', [
-  '--create',
-  '--gzip',
-  `--file=${join(kept, 'home.tar.gz')}`,
-  '--exclude=*.sqlite-shm',
-  '--exclude=lock',
-  '--directory',
-  home,
-  '.',
-]);
+packHome(home, join(kept, 'home'));
 rmSync(home, { recursive: true });

@@ -2,30 +2,68 @@
  * Backward compatibility tests for commands and options, exit codes, JSON output, runbooks, answers files and data
  * folders. Each folder next to this file was written by `record-release.ts` in the release that it is named after.
  */
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
 import { callCommand, type CommandOutput } from '../support/call-command.ts';
+import { commandFolder } from '../support/command-folder.ts';
+import { readRecorded, releasesWith, unpackHome } from './archives.ts';
 import { CommandShape, describeReleased } from './describe-commands.ts';
 import { missingIn, readFormerChecks, readGaps, readShown, Shipped } from './shipped.ts';
 import { HARBOUR, VIEWS } from './views.ts';
 import { whatIsGone } from './what-is-gone.ts';
 
-const RELEASES = readdirSync(import.meta.dirname, { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
-  .map(({ name }) => name);
+const RELEASES = releasesWith('views.json');
 const Views = z.object({
   at: z.iso.datetime(),
   views: z.record(z.string(), z.object({ status: z.int(), said: z.unknown() })),
   statuses: z.record(z.string(), z.int()),
 });
 
+/** A laptop that only the current code has used. All releases share it, and take over their runs on a copy. */
+const newLaptop = commandFolder(HARBOUR);
+const printed = new Map<string, string>();
+
+/** The built-in runbooks are the same for every release, so each is loaded only once. */
+async function showShipped(id: string): Promise<string> {
+  const known = printed.get(id);
+  if (known !== undefined) return known;
+  const { status, stdout, stderr } = await newLaptop.run(
+    'runbook',
+    'show',
+    id,
+    '--json',
+    '--runbooks',
+    join(ROOT, 'runbooks'),
+  );
+  expect(status, stderr).toBe(0);
+  printed.set(id, stdout);
+  return stdout;
+}
+
+beforeAll(async () => {
+  const enrolled = await newLaptop.run(
+    'people',
+    'enroll',
+    'Mara Lind',
+    '--role',
+    'operator',
+    '--passphrase-env',
+    'HARBOUR',
+  );
+  expect(enrolled.status, enrolled.stderr).toBe(0);
+});
+afterAll(() => newLaptop.remove());
+
+it('has every release', () => {
+  expect(RELEASES).toEqual(expect.arrayContaining(['f91b718', '85f2703', 'f909ba3', '56d4f55']));
+});
+
 describe.each(RELEASES)('release %s', (release) => {
-  const read = (name: string): unknown => JSON.parse(readFileSync(join(import.meta.dirname, release, name), 'utf8'));
+  const read = (name: string): unknown => readRecorded(release, name);
   const { at, views, statuses } = Views.parse(read('views.json'));
   const shipped = z.array(Shipped).parse(read('shipped.json'));
   let home: string;
@@ -44,13 +82,7 @@ describe.each(RELEASES)('release %s', (release) => {
 
   beforeAll(() => {
     home = mkdtempSync(join(tmpdir(), 'released-'));
-    execFileSync('tar', [
-      '--extract',
-      '--gzip',
-      `--file=${join(import.meta.dirname, release, 'home.tar.gz')}`,
-      '--directory',
-      home,
-    ]);
+    unpackHome(release, 'home', home);
   });
   afterAll(() => rmSync(home, { recursive: true, force: true }));
   afterEach(() => {
@@ -80,9 +112,9 @@ describe.each(RELEASES)('release %s', (release) => {
   it('shipped runbooks have their parameters, secrets, checks and injects, and need nothing new', async () => {
     const gone: string[] = [];
     for (const then of shipped) {
-      const shown = await good('runbook', 'show', then.id, '--json', '--runbooks', join(ROOT, 'runbooks'));
-      const now = readShown(shown.stdout);
-      gone.push(...missingIn(then, { ...now, checks: [...now.checks, ...readFormerChecks(shown.stdout)] }));
+      const shown = await showShipped(then.id);
+      const now = readShown(shown);
+      gone.push(...missingIn(then, { ...now, checks: [...now.checks, ...readFormerChecks(shown)] }));
     }
     expect(gone).toEqual([]);
   });
@@ -177,7 +209,7 @@ describe.each(RELEASES)('release %s', (release) => {
     };
     expect(await goOn(run)).toMatchObject(further);
     const other = ['--data-dir', join(home, 'other')];
-    await good('people', 'enroll', 'Mara Lind', '--role', 'operator', '--passphrase-env', 'HARBOUR', ...other);
+    cpSync(newLaptop.data, join(home, 'other'), { recursive: true });
     const taken = await call(
       'takeover',
       'unfinished.zip',

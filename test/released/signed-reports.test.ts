@@ -2,17 +2,17 @@
  * Tests the reports signed by each release, in every format: genuine reports verify, altered ones do not, and exporting
  * reproduces the same file.
  */
-import { execFileSync } from 'node:child_process';
 import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { ReportVerification } from '../../electron/contract/report-signature.ts';
 import { commandFolder } from '../support/command-folder.ts';
+import { releasesWith, unpackHome } from './archives.ts';
 
 const Runs = z.object({ identity: z.object({ run: z.string() }) });
 
-describe.each(['f91b718', '85f2703', 'f909ba3'])('a report of %s', (release) => {
+describe.each(releasesWith('views.json'))('a report of %s', (release) => {
   const here = commandFolder();
   const read = (name: string): string => readFileSync(join(here.folder, name), 'utf8');
   const problemsOf = async (text: string): Promise<string[]> => {
@@ -22,8 +22,7 @@ describe.each(['f91b718', '85f2703', 'f909ba3'])('a report of %s', (release) => 
     return [...new Set(problems.map(({ kind }) => kind))];
   };
   beforeAll(() => {
-    const archive = join(import.meta.dirname, release, 'home.tar.gz');
-    execFileSync('tar', ['-xzf', archive, '--one-top-level=home'], { cwd: here.folder });
+    unpackHome(release, 'home', join(here.folder, 'home'));
     renameSync(join(here.folder, 'home/data'), here.data);
   });
   afterAll(() => here.remove());
@@ -31,7 +30,7 @@ describe.each(['f91b718', '85f2703', 'f909ba3'])('a report of %s', (release) => 
   it.each([
     ['html', 'Mara Lind', 'file.changed'],
     ['json', 'Mara Lind', 'signature.other'],
-    ['json', '  "generated_at"', release === 'f909ba3' ? 'file.unsigned' : 'file.changed'],
+    ['json', '  "generated_at"', ['f91b718', '85f2703'].includes(release) ? 'file.changed' : 'file.unsigned'],
     ['md', 'Mara Lind', 'report.shape'],
     ['csv', 'succeeded', 'report.shape'],
   ])('verifies as %s, but not with a change at %s', async (format, place, kind) => {

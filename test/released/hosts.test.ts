@@ -1,0 +1,113 @@
+// @needs hosts
+/** Tests a release's read-only SSH keys, Compose snapshot, answers files and interrupted rebuild on real hosts. */
+import { readFileSync, renameSync, rmSync } from 'node:fs';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
+import { takeLock } from '../../scripts/lock.mjs';
+import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
+import type { Host, HostOptions } from '../support/hosts/host.ts';
+import { releasesWith, unpackHome } from './archives.ts';
+import {
+  allowOnlyReadOnlyKey,
+  deployBoard,
+  installLedger,
+  NOTICE,
+  routeRecordedAddresses,
+  sessionSecretOf,
+  startRecordedHost,
+} from './production-hosts.ts';
+import { readSnapshotContents } from './snapshot-contents.ts';
+import { HostAccess, inSystems, SYSTEMS_HOME, SYSTEMS_LOCK, systemsLaptop } from './systems-home.ts';
+
+const DOCKER = { engine: 'docker' } as const;
+/** The version of `board` in the latest recorded snapshot, and one that no snapshot has. */
+const RECORDED_VERSION = 2;
+const NEW_VERSION = 3;
+const Run = z.object({ run: z.object({ steps: z.array(z.object({ id: z.string(), state: z.string() })) }) });
+
+let lab: HostLab;
+const good = (...argv: string[]): Promise<string> => systemsLaptop(lab.env).good(...argv);
+const read = (name: string): string => readFileSync(inSystems(name), 'utf8');
+
+async function startHost(name: 'board' | 'ledger' | 'spare', options: HostOptions): Promise<Host> {
+  const host = await startRecordedHost(lab, name, options);
+  onTestFinished(() => host.destroy());
+  return host;
+}
+
+/** Returns the state of each step. The recorded backup and snapshot are old by now, so starting needs a reason. */
+async function rebuildOn({ url }: Host, answers: string): Promise<Record<string, string>> {
+  const start = ['--incident-start', 'now', '--operator', 'kim-lee', '--proceed-not-ready', 'No newer backup exists'];
+  const printed = await good('recover', 'board', '--to', url, ...start, '--answers', answers, '--json');
+  return Object.fromEntries(Run.parse(JSON.parse(printed)).run.steps.map(({ id, state }) => [id, state]));
+}
+
+async function expectRebuilt(host: Host): Promise<void> {
+  expect(await host.run('curl --fail --silent http://127.0.0.1:8080/')).toBe(`${NOTICE}\n`);
+  const variables = await host.run('docker exec board-web-1 env');
+  expect(variables).toContain(`SESSION_SECRET=${sessionSecretOf(RECORDED_VERSION)}\n`);
+  expect(variables).toContain(`VERSION=${RECORDED_VERSION}\n`);
+  expect(await host.run('stat -c %a /srv/board/.env')).toBe('600\n');
+  expect(await host.run('docker ps --format {{.Names}}')).toBe('board-web-1\n'); // The worker stays paused.
+  await good('record', 'verify');
+}
+
+beforeAll(() => takeLock(SYSTEMS_LOCK), 0);
+beforeAll(async () => {
+  lab = await startHostLab();
+  await routeRecordedAddresses(lab);
+});
+afterAll(() => lab.close());
+
+describe.each(releasesWith('systems.json'))('release %s', { timeout: FIRST_START_MS }, (release) => {
+  beforeEach(() => unpackHome(release, 'systems', SYSTEMS_HOME));
+  afterAll(() => rmSync(SYSTEMS_HOME, { recursive: true, force: true }));
+
+  it.each([
+    { system: 'board', options: DOCKER, install: deployBoard, databases: [] },
+    {
+      system: 'ledger',
+      options: { systemd: true },
+      install: installLedger,
+      databases: [{ databases: [{ name: 'ledger' }] }],
+    },
+  ] as const)(
+    '$system is refreshed through the script that it installed',
+    async ({ system, options, install, databases }) => {
+      const host = await startHost(system, options);
+      await install(host, NEW_VERSION);
+      await allowOnlyReadOnlyKey(host, HostAccess.parse(JSON.parse(read(`access/${system}.json`))));
+      const refreshed: unknown = JSON.parse(await good('system', 'refresh', system, '--skip-checks', '--json'));
+      const changes = expect.arrayContaining([expect.objectContaining({ what: 'image' })]);
+      expect(refreshed).toMatchObject({ systems: [{ outcome: 'stored', changes }] });
+      const snapshots = await readSnapshotContents(inSystems('data'), system, read('key.txt'));
+      expect(snapshots.at(-1)).toMatchObject({
+        problems: [],
+        manifest: { gaps: [], database_servers: databases },
+        values: { secrets: { SESSION_SECRET: { value: sessionSecretOf(NEW_VERSION) } } },
+      });
+    },
+  );
+
+  it('its confirmations rebuild the Compose system on an empty host', async () => {
+    const empty = await startHost('spare', DOCKER);
+    const steps = await rebuildOn(empty, 'answers/confirmed.yaml');
+    expect(steps).toMatchObject({ review: 'succeeded', fence: 'succeeded', cutover: 'succeeded' });
+    await expectRebuilt(empty);
+  });
+
+  it('its override rebuilds it although the old site still answers', async () => {
+    const [old, empty] = await Promise.all([startHost('board', DOCKER), startHost('spare', DOCKER)]);
+    await deployBoard(old, RECORDED_VERSION);
+    expect(await rebuildOn(empty, 'answers/overridden.yaml')).toMatchObject({ 'check-old-site': 'overridden' });
+    await expectRebuilt(empty);
+  });
+
+  it('a rebuild that it left waiting for the fence is resumed, with an override that is not needed', async () => {
+    const empty = await startHost('spare', DOCKER);
+    rmSync(inSystems('data'), { recursive: true });
+    renameSync(inSystems('data-interrupted'), inSystems('data'));
+    await good('resume', 'last', '--operator', 'kim-lee', '--answers', 'answers/overridden.yaml');
+    await expectRebuilt(empty);
+  });
+});

@@ -1,0 +1,128 @@
+/** The servers of the recorded systems `board` and `ledger`. They run only BusyBox, which keeps the snapshots small. */
+import { appendFileSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildOnce } from '../support/hosts/cache.ts';
+import type { HostLab } from '../support/hosts/host-lab.ts';
+import type { Host, HostOptions } from '../support/hosts/host.ts';
+import { IMAGES } from '../support/hosts/image-recipes.ts';
+import { buildLayers, packImage } from '../support/hosts/images.ts';
+import { retried, runProgram } from '../support/hosts/shell.ts';
+import type { HostAccess } from './systems-home.ts';
+
+/** Signed files and the journal name these addresses. No lab picks their subnet for itself. */
+const ADDRESSES = { board: '10.213.0.11', ledger: '10.213.0.12', spare: '10.213.0.21' };
+const SUBNET = '10.213.0.0/24';
+
+export const NOTICE = 'Lentil soup on Thursday';
+export const sessionSecretOf = (version: number): string => `made-up-session-secret-of-version-${version}`;
+
+const IMAGE = 'registry.example.com/canteen/busybox:1';
+const PACK_LAYER = `mkdir -p files/bin files/tmp; cp "$0" files/bin
+for name in $("$0" --list); do [ -e "files/bin/$name" ] || ln -s busybox "files/bin/$name"; done
+tar -C files --sort=name --numeric-owner -cf layer.tar bin tmp; sha256sum layer.tar | cut -c1-64 >digest`;
+
+const COMPOSE_FILE = `services:
+  web:
+    image: ${IMAGE}
+    restart: unless-stopped
+    stop_signal: SIGKILL
+    command: [httpd, -f, -p, '8080', -h, /notices, -c, /etc/httpd.conf]
+    environment:
+      SESSION_SECRET: \${SESSION_SECRET}
+    ports: ['8080:8080']
+    volumes:
+      - ./httpd.conf:/etc/httpd.conf:ro
+      - notices:/notices
+  worker:
+    image: ${IMAGE}
+    restart: unless-stopped
+    stop_signal: SIGKILL
+    command: [sleep, '2147483647']
+
+volumes:
+  notices:
+`;
+
+const LEDGER_PASSWORD = 'made-up-password-of-the-ledger';
+const LEDGER_UNIT = `[Unit]
+After=postgresql.service
+Requires=postgresql.service
+
+[Service]
+User=ledger
+EnvironmentFile=/etc/ledger/ledger.env
+StateDirectory=ledger
+ExecStart=/usr/local/bin/httpd -f -p 8080 -h /var/lib/ledger
+
+[Install]
+WantedBy=multi-user.target
+`;
+
+async function busyboxProgram(): Promise<string> {
+  const [base = ''] = await buildLayers(IMAGES.busybox);
+  return join(base, 'files/usr/bin/busybox');
+}
+
+/** Returns an archive for `docker load`. It is the lab's BusyBox image without bash and glibc, at a third of the size. */
+export async function busyboxArchive(version: number): Promise<string> {
+  const argv = ['sh', '-ec', PACK_LAYER, await busyboxProgram()];
+  const layer = await buildOnce('layer-busybox', argv, argv);
+  return packImage(IMAGE, [layer], { Cmd: ['sh'], Env: [`VERSION=${version}`] });
+}
+
+/** Keeps all traffic to the recorded addresses in the lab. The route disappears with the lab's interface. */
+export async function routeRecordedAddresses(lab: HostLab): Promise<void> {
+  const listed = await runProgram(['ip', '-oneline', 'address', 'show', 'to', lab.address]);
+  const [, link = ''] = listed.split(' ');
+  await runProgram(['ip', 'route', 'add', SUBNET, 'dev', link]);
+}
+
+/** Starts a host at its recorded address, which it can take over from a destroyed host. */
+export async function startRecordedHost(
+  lab: HostLab,
+  name: keyof typeof ADDRESSES,
+  options: HostOptions,
+): Promise<Host> {
+  const address = ADDRESSES[name];
+  const host = await lab.startHost({ ...options, name });
+  await host.run(`ip address flush dev eth0; ip address add ${address}/16 dev eth0`);
+  await host.write('/etc/resolv.conf', `nameserver ${address}\n`);
+  await runProgram(['ip', 'neighbour', 'flush', 'to', address]);
+  appendFileSync(join(lab.env.HOME, '.ssh/known_hosts'), `${address} ${host.publicKey}\n`);
+  return { ...host, address, url: `ssh://root@${address}` };
+}
+
+/** Each version has its own image and secret. */
+export async function deployBoard(host: Host, version: number): Promise<void> {
+  await host.run('docker load --quiet', { inputFile: await busyboxArchive(version) });
+  await host.write('/srv/board/compose.yaml', COMPOSE_FILE);
+  await host.write('/srv/board/httpd.conf', 'I:today.txt\n');
+  await host.write('/srv/board/.env', `SESSION_SECRET=${sessionSecretOf(version)}\n`, '600');
+  await host.run('cd /srv/board; docker compose up --detach');
+  await host.write('/var/lib/docker/volumes/board_notices/_data/today.txt', `${NOTICE}\n`);
+  await host.run(retried('curl --fail http://127.0.0.1:8080/'));
+}
+
+/** Each version has its own program and secret. */
+export async function installLedger(host: Host, version: number): Promise<void> {
+  const program = Buffer.concat([readFileSync(await busyboxProgram()), Buffer.from(`version ${version}`)]);
+  const settings = `DATABASE_URL=postgres://ledger:${LEDGER_PASSWORD}@127.0.0.1:5432/ledger
+SESSION_SECRET=${sessionSecretOf(version)}\n`;
+  await host.write('/usr/local/bin/httpd', program, '755');
+  await host.write('/etc/ledger/ledger.env', settings, '600');
+  await host.write('/etc/systemd/system/ledger.service', LEDGER_UNIT);
+  await host.write('/var/lib/ledger/index.html', `${NOTICE}\n`);
+  await host.run('runuser -u postgres -- psql -v ON_ERROR_STOP=1', {
+    input: `CREATE ROLE ledger LOGIN PASSWORD '${LEDGER_PASSWORD}'; CREATE DATABASE ledger OWNER ledger;
+      \\connect ledger
+      SET ROLE ledger; CREATE TABLE meals AS SELECT generate_series(1, 20) AS id, '${NOTICE}' AS dish;`,
+  });
+  await host.run('useradd --uid 1500 --user-group ledger; systemctl daemon-reload; systemctl enable --now ledger');
+  await host.run(retried('curl --fail http://127.0.0.1:8080/'));
+}
+
+/** Installs what `system access` printed. Afterwards, no other key can log in. */
+export async function allowOnlyReadOnlyKey(host: Host, access: HostAccess): Promise<void> {
+  await host.write(access.script_path, access.script, '755');
+  await host.write('/root/.ssh/authorized_keys', `${access.authorized_keys}\n`, '600');
+}

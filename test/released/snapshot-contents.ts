@@ -1,0 +1,21 @@
+/** No command prints the content of a snapshot, so this reads it through the engine. */
+import { hash } from 'node:crypto';
+import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
+
+/** Verifies and decrypts each snapshot of a system, and describes everything in it. */
+export async function readSnapshotContents(dataDir: string, system: string, key: string): Promise<object[]> {
+  const store = new SnapshotStore(dataDir);
+  const contents: object[] = [];
+  for (const snapshot of store.list(system)) {
+    const imageProblems = await store.images.verify(snapshot);
+    const { files, values } = await store.open(snapshot, key);
+    contents.push({
+      manifest: snapshot,
+      problems: [...store.verifySealed(snapshot), ...imageProblems.map(({ text }) => text)],
+      files: files.map(({ content, ...file }) => ({ ...file, sha256: hash('sha256', content) })),
+      values,
+      images: snapshot.images.map(({ id }) => store.images.config(snapshot, id)),
+    });
+  }
+  return contents;
+}
