@@ -4,7 +4,6 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Snapshot, SnapshotImage, StoredImage } from '../../../contract/snapshot.ts';
-import { tarOfFiles } from '../../backup/restore/write-tar.ts';
 import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { readChunks } from '../../base/files/file-access.ts';
 import { hashFile } from '../../base/files/hash-file.ts';
@@ -166,6 +165,8 @@ export class ImageStore {
       size,
       content: readChunks(this.blobPath(digest)),
     }));
+    // `status` loads this file, but does not need the tar libraries.
+    const { tarOfFiles } = await import('../../backup/restore/write-tar.ts');
     yield* tarOfFiles([...texts, ...files]);
   }
 

@@ -6,7 +6,6 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { Snapshot, SnapshotFile } from '../../../contract/snapshot.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { SnapshotCatalog } from './catalog.ts';
-import { filesOfArchive } from './files-archive.ts';
 import { howToRepair, ImageStore } from './images.ts';
 import { decryptWithKey } from './key.ts';
 import { SEALED_FILES } from './paths.ts';
@@ -55,6 +54,8 @@ export class SnapshotStore extends SnapshotCatalog {
     };
     const decrypt = async (part: SealedPart): Promise<Buffer> =>
       decryptWithKey(this.#ciphertext(snapshot, part) ?? corrupt(part), key, snapshot.sealed.recipient);
+    // `status` loads this file, but does not need the tar libraries.
+    const { filesOfArchive } = await import('./files-archive.ts');
     const files = await filesOfArchive(await decrypt('files'));
     const values = PrivateValues.safeParse(parseJson((await decrypt('values')).toString('utf8'))).data;
     return {

@@ -5,15 +5,7 @@ import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { formatBytes, formatDuration } from '../../../contract/wording.ts';
 import { lastWords } from '../../base/tool/last-words.ts';
 import { addressOf, type HostAccess, type HostRequest, logIn, type Login, SHELL_READY } from './host-access.ts';
-import {
-  encodeRequest,
-  GREETING,
-  HOST_TIME,
-  readScript,
-  REFUSED,
-  scriptVersion,
-  type Subject,
-} from './script/read-script.ts';
+import { encodeRequest, GREETING, readScript, REFUSED, scriptVersion, type Subject } from './script/read-script.ts';
 
 export interface HostAnswer {
   status: number;
@@ -127,12 +119,12 @@ export class ProductionHost {
   /** Skips whatever the login shell prints first. */
   async #start(subject: Subject): Promise<void> {
     for (let count = 0; count < LOGIN_LINES; count += 1) {
-      const [first, value = ''] = (await this.#readUntil('\n', ANSWER)).toString().split(' ');
+      const [first, version, time = ''] = (await this.#readUntil('\n', ANSWER)).toString().split(' ');
       // The braces make the shell parse the entire script before it reads a request.
       if (first === SHELL_READY) this.#login.write(`{\n${readScript(subject, null)}\nexit\n}\n`);
-      if (first === HOST_TIME && /^\d{1,11}$/u.test(value)) this.#onTime?.(this.address, Number(value) * 1000);
       if (first !== GREETING) continue;
-      if (value !== scriptVersion(subject))
+      if (/^\d{1,11}$/u.test(time)) this.#onTime?.(this.address, Number(time) * 1000);
+      if (version !== scriptVersion(subject))
         throw new EngineError(
           'refused',
           `The forced command on ${this.address} is for another version of Blackstart or another system.`,

@@ -26,8 +26,6 @@ export interface ReadScope {
 }
 
 export const GREETING = 'blackstart-read';
-/** Precedes the host's Unix time. It is outside the versioned code, so a forced command without it stays valid. */
-export const HOST_TIME = 'blackstart-time';
 /** The exit status of a request that the script does not allow. */
 export const REFUSED = 77;
 
@@ -111,7 +109,8 @@ export function readScript(subject: Subject, scope: ReadScope | null): string {
     `paths=${lines(scope?.paths)}`,
     `images=${lines(scope?.images)}`,
     `related=${lines(scope?.units)}`,
-    `printf '\\n%s %s\\n' ${HOST_TIME} "$(date +%s)"`,
+    // This adds the host's time to the greeting. It is outside the versioned code, so installed scripts stay valid.
+    'version="$version $(date +%s)"',
     bodyFor(subject),
   ].join('\n');
 }
