@@ -247,3 +247,6 @@ export const SystemFile = z.strictObject({
     .optional(),
 });
 export type SystemFile = z.infer<typeof SystemFile>;
+
+export const isFromLocalFile = (settings: SnapshotSettings | undefined): boolean =>
+  settings !== undefined && 'compose' in settings && settings.file !== undefined;

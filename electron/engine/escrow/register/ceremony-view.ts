@@ -54,7 +54,7 @@ export function viewCeremony(facts: CeremonyFacts, registerState: EscrowRegister
     witnesses_needed: key.witnesses,
     network,
     entered,
-    shares: [...facts.steps].map(([x, step]) => {
+    shares: [...facts.steps].map(([x, { isMixedUp: _isMixedUp, ...step }]) => {
       const { custody = null, last = null, next_due = null } = rows.get(x) ?? {};
       return { x, slot: slotOf(version, x), custody, ...step, last: last && { at: last.at, ok: last.ok }, next_due };
     }),

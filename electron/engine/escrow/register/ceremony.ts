@@ -23,6 +23,8 @@ import {
   UNTOUCHED,
   type ShareStep,
   describeShareResults,
+  judgeEnteredShare,
+  listMixUps,
 } from './ceremony-share.ts';
 import { type CeremonyRequest, viewCeremony } from './ceremony-view.ts';
 import { newEscrowRecordId } from './enroll.ts';
@@ -34,9 +36,6 @@ import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost }
 import { examineEnrolledKey, requireVerifiableOffline, toShareSet, wholeKeyResult } from './verify.ts';
 import type { NewEvent } from '../../record/journal/journal.ts';
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
-
-/** The results of a share that matches a public hash, so that its number is certain. */
-const IDENTIFIED: ReadonlySet<ShareResult> = new Set(['match', 'superseded', 'destroyed']);
 
 /** Shares are wiped from memory after this much idle time. */
 const IDLE_MS = 60 * 60_000;
@@ -74,8 +73,6 @@ export class Ceremony {
   readonly #inspectNetwork: () => NetworkStatus;
   readonly #network: NetworkStatus;
   readonly #beganAt: string;
-  /** The shares in whose place another custodian's share was entered last. */
-  readonly #mixedUp = new Set<number>();
   readonly #steps = new Map<number, ShareStep>();
   readonly #kept: SecretStore = createSecretStore();
   #passphrase: Uint8Array | null = null;
@@ -176,15 +173,9 @@ export class Ceremony {
       brought: { shares: [{ label: this.#slot(x), bytes }] },
       passphrase,
     });
-    const [found] = findings.shares;
-    const isOther = found?.x != null && found.x !== x && IDENTIFIED.has(found.result);
-    const result = found === undefined ? 'unreadable' : isOther ? 'no-match' : found.result;
-    const detail = isOther
-      ? `Expected ${this.#slot(x)} but found ${found.slot ?? 'another share'}.`
-      : (found?.detail ?? '');
+    const { result, detail, isOther } = judgeEnteredShare(this.#version, x, findings.shares[0]);
     this.#journal(x, 'share', detail, { result: isOther ? 'not-entered' : result });
-    if (isOther) this.#mixedUp.add(x);
-    else this.#mixedUp.delete(x);
+    step.isMixedUp = isOther;
     this.#showVerdict(x, step, result, detail);
     if (result === 'match' && this.#request.goal !== 'L1') this.#keep(x, bytes, passphrase);
     else this.#kept.forget(String(x));
@@ -315,12 +306,7 @@ export class Ceremony {
 
   /** Merges the quorum results, if any, with the results of the individual shares. */
   #allFindings(): VerificationFindings {
-    const seen = [...this.#steps].map(([x, step]) =>
-      toVerifiedShare(this.#version, this.#whole, x, this.#mixedUp.has(x) ? { ...step, result: 'not-entered' } : step),
-    );
-    const mixUps = [...this.#mixedUp].map(
-      (x) => `${capitalize(this.#slot(x))} was not verified, because another share was entered in its place`,
-    );
+    const seen = [...this.#steps].map(([x, step]) => toVerifiedShare(this.#version, this.#whole, x, step));
     const given = seen.filter(({ result }) => result !== 'not-entered');
     const found = this.#findings;
     const allMatch = given.length > 0 && given.every(({ result }) => result === 'match');
@@ -342,7 +328,7 @@ export class Ceremony {
       id: this.id,
       ok: base.ok && allMatch,
       shares: seen,
-      deviations: [...base.deviations, ...this.#deviations, ...mixUps],
+      deviations: [...base.deviations, ...this.#deviations, ...listMixUps(this.#version, this.#steps)],
     };
   }
 

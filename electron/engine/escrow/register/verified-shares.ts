@@ -89,6 +89,9 @@ function isAttributable({ fault, commitment }: ShareVerdict, version: KeyVersion
   return commitment !== 'mismatch' || currentGeneration(version).enrolled.sheets === undefined;
 }
 
+const withoutFalseOwner = (found: ShareVerdict, version: KeyVersion): ShareVerdict =>
+  isAttributable(found, version) ? found : { ...found, x: null, slot: null, matched: null };
+
 export function verifiedShare(
   { registerState }: EscrowRegisterHost,
   { key }: VerificationRequest,
@@ -97,9 +100,7 @@ export function verifiedShare(
   found: ShareVerdict,
   position: number,
 ): VerifiedShare {
-  const { x, slot, fault, commitment, matched } = isAttributable(found, version)
-    ? found
-    : { ...found, x: null, slot: null, matched: null };
+  const { x, slot, fault, commitment, matched } = withoutFalseOwner(found, version);
   const hit = matched === null ? undefined : known[matched];
   const inThisVersion = hit === undefined || hit.version === version.version;
   const current = currentGeneration(version);

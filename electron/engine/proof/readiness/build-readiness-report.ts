@@ -123,6 +123,9 @@ export function readinessStateOf(
   return checks.some((check) => check.outcome === 'overridden') ? 'READY_WITH_OVERRIDES' : 'READY';
 }
 
+/** A clock that may be ahead must not end the validity of a result. */
+const earliestTime = (now: number, { wrong }: ClockStatus): number => now - Math.max(0, wrong?.offsetMs ?? 0);
+
 function resultOf(
   check: PlannedCheck,
   recorded: RecordedChecks,
@@ -132,8 +135,7 @@ function resultOf(
 ): CheckResult {
   const { block } = check;
   const { result: last, override } = findRecorded(recorded, check);
-  const earliest = now - Math.max(0, clock.wrong?.offsetMs ?? 0);
-  const revised = block.kind === 'snapshot' && last !== null ? revise(block, last, earliest) : last;
+  const revised = block.kind === 'snapshot' && last !== null ? revise(block, last, earliestTime(now, clock)) : last;
   const result = last && revised && { ...last, ...revised };
   const isOutdated = last !== null && result === null;
   const current: CheckResult = {

@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { isOnCluster } from '../../../contract/system.ts';
+import { isOnCluster, isFromLocalFile } from '../../../contract/system.ts';
 import type { DataFolder } from '../../console/data-folder/open-data-folder.ts';
 import { listOwnSystemFiles } from '../../console/data-folder/own-system-files.ts';
 import { recordClockComparison } from '../../record/journal/judge-clock.ts';
@@ -29,7 +29,7 @@ export function createTimeRecorder({ journal, options }: DataFolder): HostAccess
  */
 export async function compareClockIfDue(folder: DataFolder, runbook: Runbook, only?: readonly string[]): Promise<void> {
   const settings = runbook.system?.definition.snapshot;
-  if (settings === undefined || isOnCluster(settings) || ('compose' in settings && settings.file !== undefined)) return;
+  if (settings === undefined || isOnCluster(settings) || isFromLocalFile(settings)) return;
   const { checks, wrong_clock: doubt } = folder.readiness.view(runbook);
   const backups = checks.filter(({ id, kind }) => kind === 'backup' && (only?.includes(id) ?? true));
   const isDue = backups.some(

@@ -3,6 +3,7 @@ import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
 import { type Absence, findAbsence, type Mount } from '../../base/files/mount-table.ts';
 import type { SystemBackup } from '../../recovery/copies/backup-series.ts';
 import { type FilledRunbook, isUrl } from './filled-runbook.ts';
+import { siteOfBackup } from '../definition/site-of.ts';
 
 const ABSENCES: Readonly<Record<Absence['kind'], (path: string) => string>> = {
   missing: (path) => `${path} does not exist`,
@@ -22,12 +23,15 @@ function inspectLocations(
   return [block.at, block.or_at?.at ?? '']
     .map((written) => filled.fill(written))
     .filter((at) => at !== '')
-    .map((at) => (at.includes('{{') || isUrl(at) ? null : findAbsence(filled.pathOf(at), mounts)));
+    .map((at) =>
+      at.includes('{{') || isUrl(at) || siteOfBackup(at) !== null ? null : findAbsence(filled.pathOf(at), mounts),
+    );
 }
 
-/** A laptop that has never tested the backup, such as one that was just set up from a kit, has not lost it. */
-function stateOf({ marks }: SystemBackup, blocksRecovery: boolean): PrerequisiteResult['state'] {
-  if (marks.length === 0) return 'not-checked';
+/** A laptop that has never tested the backup there, such as one that was just set up from a kit, has not lost it. */
+function stateOf({ marks }: SystemBackup, absence: Absence, blocksRecovery: boolean): PrerequisiteResult['state'] {
+  const [prefix = ''] = absence.path.split(/[*?[{]/u);
+  if (!marks.some(({ path }) => path?.startsWith(prefix) ?? true)) return 'not-checked';
   return blocksRecovery ? 'failed' : 'warning';
 }
 
@@ -45,7 +49,7 @@ export function judgeMissingBackups(
     const isGone = !locations.includes(null);
     const where = isGone ? '' : ' from its first location';
     return {
-      state: stateOf(backup, isGone && (backup.isNeeded || backups.length === 1)),
+      state: stateOf(backup, first, isGone && (backup.isNeeded || backups.length === 1)),
       summary: `Backup “${backup.title}” is missing${where}: ${ABSENCES[first.kind](first.path)}. Mount its drive or share, or correct its location.`,
     };
   });

@@ -22,7 +22,7 @@ import type { LaptopFacts } from './read-laptop-facts.ts';
 import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
 import { distinctChecks, summariseChecks, withoutRepeatedChecks } from './system-checks.ts';
 import { isRebuild } from '../../../contract/step.ts';
-import { isOnCluster, sourceKindOf } from '../../../contract/system.ts';
+import { isOnCluster, sourceKindOf, isFromLocalFile } from '../../../contract/system.ts';
 import { withoutFalseAges } from './backup-history.ts';
 
 export interface SystemFacts extends LaptopFacts {
@@ -89,7 +89,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     checks: distinctChecks(reports),
     notNeeded: inherited?.definition.not_needed ?? {},
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
-    isFromLocalFile: settings !== undefined && 'compose' in settings && settings.file !== undefined,
+    isFromLocalFile: isFromLocalFile(settings),
     lacksSandbox: isOnCluster(settings) && sandboxOf(inherited?.definition) === null,
     dependsOnClock,
     recoveryTime: time,

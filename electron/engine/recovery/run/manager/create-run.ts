@@ -95,6 +95,9 @@ export async function validateRun(
   return { ...params, ...Object.fromEntries(times) };
 }
 
+const clockWarningOf = (report: ReadinessReport | undefined): { wrong_clock?: string } =>
+  report?.wrong_clock === undefined ? {} : { wrong_clock: report.wrong_clock };
+
 /** Returns the ID of the new run. */
 export async function createRun(
   deps: RunManagerDeps,
@@ -145,7 +148,7 @@ export async function createRun(
       acknowledged_unsigned: request.acknowledge_unsigned ?? null,
       proceeded_not_ready: request.proceed_not_ready ?? null,
       readiness: state,
-      ...(report?.wrong_clock === undefined ? {} : { wrong_clock: report.wrong_clock }),
+      ...clockWarningOf(report),
       ...keepReadiness(
         journal,
         request.mode !== 'live' && down.length > 0 ? deps.checked?.(found.runbook, own, down) : report,
