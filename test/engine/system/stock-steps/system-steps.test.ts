@@ -1,7 +1,7 @@
 // @needs jq
 /** The printed steps, without a host. `test/hosts/stock-steps.test.ts` follows those of a rebuild. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { mysqlFilter, postgresFilter } from '../../../../electron/engine/system/stock-steps/database-scripts.ts';
@@ -10,9 +10,17 @@ import { stockStep } from '../../../../electron/engine/system/stock-steps/stock-
 import { type CommandFolder, commandFolder } from '../../../support/command-folder.ts';
 import { rebuildFiles } from '../../../support/rebuild-files.ts';
 import { shippedRunbooks } from '../../../support/shipped-runbooks.ts';
-import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleImage, sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
+import {
+  SAMPLE_APP_KEY,
+  SAMPLE_KEY,
+  sampleFile,
+  sampleImage,
+  sampleReading,
+  storeSnapshot,
+} from '../../../support/snapshots.ts';
 import { flatSteps, followSteps, stepsIn, stepsOf, writeStepFiles } from '../../../support/stock-steps.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
+import type { ConfigFile } from '../../../../electron/engine/system/snapshot/source.ts';
 
 let cli: CommandFolder;
 const at = (...names: string[]): string => join(cli.folder, ...names);
@@ -181,8 +189,8 @@ describe('the kit', () => {
 });
 
 describe('a rebuild', () => {
-  async function store(version: string, now: number) {
-    const reading = await sampleReading({ images: { web: await sampleImage(`shop/web:${version}`) } });
+  async function store(version: string, now: number, config: ConfigFile[] = []) {
+    const reading = await sampleReading({ images: { web: await sampleImage(`shop/web:${version}`) }, files: config });
     const snapshot = await storeSnapshot(cli.data, reading, { now });
     const fields = {
       system: 'shop',
@@ -200,6 +208,17 @@ describe('a rebuild', () => {
     const textOf = (title: string) => steps.find((step) => step.title.includes(title))?.text.join(' ');
     expect(textOf('fence the old site')).toContain('root@old');
     expect(textOf('health check')).toContain('https://shop.example.com/');
+  });
+
+  it('keeps a file that the configuration replaces', async () => {
+    const path = cli.write("app's.env", 'rotated key');
+    const { steps } = await store('1.0', Date.now(), [sampleFile(path, 'old key')]);
+    const script = (await steps.files(SAMPLE_KEY)).find(({ name }) => name.endsWith('keep-config.sh.age'));
+    // As root, the script would write to /var/lib.
+    chmodSync(cli.write('id', '#!/bin/sh\necho 1000\n'), 0o755);
+    const env = { HOME: cli.folder, PATH: `${cli.folder}:${process.env['PATH'] ?? ''}` };
+    const output = execFileSync('sh', { input: script?.bytes ?? '', env, encoding: 'utf8' });
+    expect(readFileSync(/^Kept: (.*app's\.env)$/mu.exec(output)?.[1] ?? '', 'utf8')).toBe('rotated key');
   });
 
   it('prints the same steps for a newer snapshot, and has secrets only in encrypted files', async () => {
