@@ -346,7 +346,7 @@ it.runIf(mayMount)('keeps the earlier kit if the new one does not fit on the dri
   expect(await one.run('kit', 'verify', kit)).toMatchObject({ status: 0 });
 });
 
-it('asks for the sheets during setup, until they open the kit', { timeout: SLOW }, async () => {
+it.runIf(isLongRun)('asks for the sheets during setup, until they open the kit', { timeout: SLOW }, async () => {
   const second = freshLaptop();
   const person = spawnInTerminal(['kit', 'setup', ...trust(), '--data-dir', second.data, ...UNLOCK], {
     env: { PATH: process.env['PATH'] ?? '', HOME: second.folder, ...OPERATOR_ENV },

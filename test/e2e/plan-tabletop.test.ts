@@ -14,7 +14,6 @@ import { enterUntil } from '../support/drive-console.ts';
 import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { isLongRun } from '../support/property-seed.ts';
 
 const here = commandFolder();
 const pictures = join(ROOT, 'screenshots', 'plan-tabletop');
@@ -43,7 +42,6 @@ afterAll(async () => {
 
 const click = (name: string) => page.getByRole('button', { name }).click();
 async function look(name: string): Promise<void> {
-  if (!isLongRun) return;
   await takePictures(opened, pictures, name);
   await expectAccessible(page, name);
 }

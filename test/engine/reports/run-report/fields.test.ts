@@ -239,7 +239,7 @@ describe('a run of which everything is known has each field', () => {
     ['finished_at', '2026-09-15T01:13:40.000Z'],
     ['executor', 'Jonas Weidmann'],
     ['approvers', 'Helena Brandt (vp-engineering)'],
-    ['command', 'pgbackrest restore "‹secret pg_password, 12 bytes›"'],
+    ['command', "pgbackrest restore '‹secret pg_password, 12 bytes›'"],
     ['tools', `/opt/kit/pgbackrest, 2.53, sha256 ${'7'.repeat(64)}`],
     ['exit_codes', '0'],
     ['output_sha256', '5'.repeat(64)],
