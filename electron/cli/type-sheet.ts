@@ -72,7 +72,9 @@ export async function typeSheets(
     session.terminal.progress(`Next sheet, in any order (${sheets.length} of ${wanted} entered).`);
     const bytes = await typeSheet(session, layout, null);
     if (bytes === null) break;
-    sheets.push({ label: nameTypedEntry(sheets.length + 1), bytes });
+    const isRepeated = sheets.some((sheet) => Buffer.compare(sheet.bytes, bytes) === 0);
+    if (isRepeated) session.terminal.progress('This sheet was already entered.');
+    else sheets.push({ label: nameTypedEntry(sheets.length + 1), bytes });
   }
   return sheets;
 }

@@ -31,8 +31,8 @@ export const IncidentRequest = z.strictObject({
    * absent is restored in place. The keys are `SiteOutlook.site`.
    */
   targets: Values.optional(),
-  /** A target cluster does not get the registry, kubeconfig and namespaces that open incidents have for it. */
-  resets_clusters: z.boolean().optional(),
+  /** The sites that do not get the registry, kubeconfig and namespaces that open incidents have for their target. */
+  reset_sites: z.array(z.string()).optional(),
   /** Keyed by system. They override the parameters that follow from the restore point and the target. */
   params: z.record(z.string(), Values).optional(),
   /** An open incident that already lists the runbooks. Without it, a live recovery joins or opens one by itself. */

@@ -5,7 +5,7 @@ import { createCipheriv } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { parseEnvFile } from '../../electron/engine/base/files/env-file.ts';
+import { parseSecretsFile } from '../../electron/engine/base/files/env-file.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
 
 const KEY = '7c'.repeat(32);
@@ -51,10 +51,16 @@ it('says so when the variable that is named is not in the file', async () => {
 
 it('reads each value exactly', () => {
   const text = `\ufeffA=x#y;\nB='one\nC=two $x'\nD="a\\"b\\nc"\nE=old\n export E = new, # note\n`;
-  expect(Object.fromEntries(parseEnvFile(Buffer.from(text)))).toEqual({
+  expect(Object.fromEntries(parseSecretsFile(Buffer.from(text)))).toEqual({
     A: 'x#y;',
     B: 'one\nC=two $x',
     D: 'a"b\nc',
     E: 'new,',
   });
+});
+
+it("keeps a backslash in a shell's file, where Compose would read an escape", () => {
+  const read = (text: string) => parseSecretsFile(Buffer.from(text)).get('KEY');
+  expect(read(String.raw`export KEY="a\tb"`)).toBe(String.raw`a\tb`);
+  expect(read(String.raw`KEY="a\tb"`)).toBe('a\tb');
 });

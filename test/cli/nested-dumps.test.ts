@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import Database from 'better-sqlite3';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { Report } from '../../electron/contract/report.ts';
 import { DAY_MS, HOUR_MS, iso } from '../../electron/contract/wording.ts';
@@ -69,6 +69,24 @@ it('restores the latest dump across versions, and measures the data loss from it
   await bench.cli.run('report', 'last', '--format', 'json', '-o', bench.at('report.json'));
   const { outage } = Report.parse(JSON.parse(readFileSync(bench.at('report.json'), 'utf8')));
   expect(outage?.systems).toMatchObject([{ newest_at: iso(RECENT), is_by_copy: true }]);
+});
+
+it('fails an undated copy in a backup folder once its job has stopped', async () => {
+  saveDatabase('backups/herd.sqlite', OLD, 2);
+  archive({ only: 'backups/herd.sqlite' });
+  expect((await bench.check('backup-site'))?.outcome).toBe('fail');
+});
+
+it.each([
+  { fault: 'an old dump', madeMs: OLD, only: ANY_VERSION, aheadMs: 2 * HOUR_MS },
+  { fault: 'a missing dump', madeMs: RECENT, only: 'backups/flock-*.sqlite', aheadMs: 3 * DAY_MS },
+])('does not excuse $fault with a wrong clock', async ({ madeMs, only, aheadMs }) => {
+  dump('v3.9.0', madeMs, 2);
+  archive({ only });
+  await bench.check('backup-site');
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + aheadMs, shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers());
+  expect((await bench.check('backup-site'))?.outcome).toBe('fail');
 });
 
 it('does not pass a runbook that pins an earlier version', async () => {

@@ -119,6 +119,11 @@ describe('after one system was sent to a new namespace', () => {
     await startAndAbort('--all', '--to', 'chat=kubernetes://spare');
     expect((await planOf('chat')).target).toBe('kubernetes://spare');
     expect(await planOf('wiki')).toMatchObject({ target: 'kubernetes://dr', earlier_runs: 1 });
+    expect(await planOf('mail')).toMatchObject({
+      namespace: 'mail-2',
+      params: { registry: REGISTRY },
+      earlier_runs: 1,
+    });
   });
 
   it.each(['terminal', 'window'])(

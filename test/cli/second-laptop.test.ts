@@ -355,9 +355,9 @@ it.runIf(isLongRun)('asks for the sheets during setup, until they open the kit',
   await person.at('open the kit later): ', writeSheets(second, sheets)[0]);
   await person.at('when done): ', '');
   await person.at('open the kit later): ', '-');
-  for (const [entered, sheet] of sheets.slice(0, 3).entries()) {
-    const [heading = '', ...lines] = sheet.trim().split('\n');
-    await person.at(`(${entered} of 3 entered`, heading.replace(/\D/gu, ''));
+  // The first sheet is typed twice, and counts once.
+  for (const sheet of [...sheets.slice(0, 1), ...sheets.slice(0, 3)]) {
+    const lines = sheet.trim().split('\n').slice(1);
     for (const [index, line] of lines.entries()) await person.at(`Line ${index + 1}: `, line);
   }
   expect(await person.end()).toMatchObject({ status: 0 });

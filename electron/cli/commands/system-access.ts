@@ -1,3 +1,5 @@
+import { dirname } from 'node:path';
+import { shellWord } from '../../contract/quoting.ts';
 import type { ReadOnlyRole } from '../../engine/system/sources/kubernetes/read-only-role.ts';
 import { prepareReadOnlyAccess, type ReadOnlyAccess } from '../../engine/system/sources/read-only-access.ts';
 import { CliCommand } from '../cli-command.ts';
@@ -28,7 +30,11 @@ export function accessCommand(): CliCommand {
         ...(isRole ? stepsForRole(access) : stepsForKey(access, name)),
         ...(access.is_configured
           ? [`3. ${file.path} already uses the ${login}.`]
-          : [`3. Add this field under "snapshot" in ${file.path}:`, `  identity: ${JSON.stringify(access.identity)}`]),
+          : [
+              `3. Add this field under "snapshot" in ${file.path}:`,
+              `  identity: ${JSON.stringify(access.identity)}`,
+              `   Then sign the change: blackstart runbook sign ${shellWord(dirname(file.path))}`,
+            ]),
         `4. To test the ${login}, run: blackstart system refresh ${name}`,
       );
     });

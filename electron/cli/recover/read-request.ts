@@ -46,7 +46,8 @@ export async function readRequest(
   const systems = isSeveral ? named : [await chooseOwnRunbook(session, folder, only, { options, earlier, planned })];
   const inPlace = { systems, mode: 'live' } as const;
   const sited = selectSystems(folder, inPlace);
-  const targets = mergeTargets(session, sited, planned, readTargets(sited, to));
+  const newTargets = readTargets(sited, to);
+  const targets = mergeTargets(session, sited, planned, newTargets);
   const given = isSeveral ? groupParams(sited, options.param ?? {}) : null;
   // A target or a snapshot selects the rebuild.
   const selected = selectSystems(folder, { ...inPlace, targets, params: Object.fromEntries(given ?? []) });
@@ -57,7 +58,7 @@ export async function readRequest(
   const request: IncidentStart = {
     ...readStartFields(options),
     is_attack: options.attack,
-    resets_clusters: to.length > 0,
+    reset_sites: [...newTargets.keys()],
     ...{ ...inPlace, targets, params: Object.fromEntries(params) },
     // Scripts rely on one system taking its latest backups, and stopping if those are not sound.
     restore_point: options.restorePoint ?? (isSeveral ? undefined : LATEST),

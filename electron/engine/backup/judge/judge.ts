@@ -19,7 +19,15 @@ export interface Demands extends PartDemands, Pick<BackupSpec, 'rows' | 'only'> 
   together?: readonly Judged[];
 }
 
+/** A fault of the content comes before one of the age, because a wrong clock can excuse the age. */
 export function judge(tree: BackupNode, demands: Demands): NodeVerdict {
+  const verdict = findFirstFault(tree, demands);
+  if (verdict.evidence.fault !== 'too-old' && verdict.evidence.reason !== 'clock') return verdict;
+  const ofContent = findFirstFault(tree, { ...demands, rpo: undefined, wal_rpo: undefined, max_age: undefined });
+  return ofContent.outcome === 'fail' ? ofContent : verdict;
+}
+
+function findFirstFault(tree: BackupNode, demands: Demands): NodeVerdict {
   const { isCheck, missingPaths = null, together = [] } = demands;
   const verdict = judgeNode(tree, { isCheck }, demands);
   if (verdict.evidence.reason === 'cancelled' && isCheck !== true)

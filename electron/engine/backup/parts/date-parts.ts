@@ -30,6 +30,8 @@ interface UndatedPart extends JoinedItem, Pick<PartSigns, 'named' | 'sniffed'> {
 
 /** Archives that do not record file times use 1970 or 1980. */
 const EARLIEST_FILE_MS = Date.UTC(1981, 0);
+/** Only the parent counts, because tools put live volumes in folders such as `backup/app` or `app-backup`. */
+const IN_BACKUP_FOLDER = /(?:^|\/)(?:backup|dump)s?\/[^/]+$/iu;
 
 export function dateParts<Part extends UndatedPart>(
   parts: readonly Part[],
@@ -59,7 +61,8 @@ export function dateParts<Part extends UndatedPart>(
 /** An old file time of a database that is in use only means that nobody has written to it. */
 function isLiveDatabase({ named, sniffed, folder }: UndatedPart, path: string): boolean {
   const name = posix.basename(path);
-  const isCopy = isDated(path) || BACKUP_WORD.test(name) || withoutWrapping(name) !== name;
+  const isCopy =
+    isDated(path) || BACKUP_WORD.test(name) || IN_BACKUP_FOLDER.test(path) || withoutWrapping(name) !== name;
   return !isCopy && (sniffed === 'database' || named === 'database' || folder?.engine === 'postgres-files');
 }
 

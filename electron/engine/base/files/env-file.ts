@@ -91,6 +91,12 @@ export function listAssignments(bytes: Uint8Array): Assignment[] {
   return readAsCompose(text) ?? readAsDotenv(text);
 }
 
+/** For a file that holds a secret: a shell's if it has `export` lines, otherwise Compose's. Expands no variables. */
+export function parseSecretsFile(bytes: Uint8Array): Map<string, string> {
+  const text = toPlainUtf8(bytes).toString('utf8');
+  return /^[ \t]*export[ \t]/mu.test(text) ? parseDotenv(text) : parseEnvFile(bytes);
+}
+
 /** Follows Compose's syntax, but expands no variables. */
 export const parseEnvFile = (bytes: Uint8Array): Map<string, string> => valuesOf(listAssignments(bytes));
 

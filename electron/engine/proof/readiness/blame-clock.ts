@@ -2,7 +2,7 @@
  * Keeps a wrong clock from being reported as a fault of what was checked. The evidence against the clock may itself be
  * wrong, so a result that depends on it becomes unknown, and never a pass.
  */
-import { factsOf } from '../../../contract/backup-facts.ts';
+import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import type { Probe, ProbeOf } from '../../../contract/check.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
@@ -30,7 +30,8 @@ function asUnknown(result: ProbeResult, wrong: WrongClock, consequence: string):
 
 /** A backup that is too old at both times remains a failure. */
 function judgeBackupAge(result: ProbeResult, probe: ProbeOf<'backup'>, wrong: WrongClock, now: number): ProbeResult {
-  const { fault, reason, age_s: age, newest_s: walAge } = factsOf(result.evidence);
+  const { fault, reason, age_s: ownAge, newest_s: walAge } = factsOf(result.evidence);
+  const age = findOldestPart(result.evidence)?.age_s ?? ownAge;
   if (age === undefined) return result;
   const isWithin = (seconds: number, limit: string | undefined): boolean => {
     const judged = judgeAge('The backup', now - seconds * 1000, now - wrong.offsetMs, limit);

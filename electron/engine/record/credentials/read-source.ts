@@ -7,7 +7,7 @@ import type { SecretSource } from '../../../contract/front-matter.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
-import { parseEnvFile } from '../../base/files/env-file.ts';
+import { parseSecretsFile } from '../../base/files/env-file.ts';
 
 export interface SecretSourceContext {
   /** The runbook's folder, which is the base for relative paths. */
@@ -60,7 +60,7 @@ async function fromFile(path: string): Promise<SecretSourceResult> {
 function withVariable(file: SecretSourceResult, name: string | undefined): SecretSourceResult {
   if (name === undefined || file.kind === 'absent') return file;
   const source = `${file.source}, variable ${name}`;
-  const value = parseEnvFile(file.bytes).get(name) ?? '';
+  const value = parseSecretsFile(file.bytes).get(name) ?? '';
   file.bytes.fill(0);
   return value === ''
     ? { kind: 'absent', source, why: `${name} is not set in the file` }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import { parseEnvFile } from '../../base/files/env-file.ts';
+import { parseSecretsFile } from '../../base/files/env-file.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
 
@@ -32,7 +32,7 @@ export function readAppKeys(written: string): AppKey[] {
   const bytes = readNamedFile(file, SIZE_LIMITS.secret);
   // A key such as base64:… on its own is not an assignment, and a secret's source can only name an identifier.
   const isBareKey = variable === undefined && /^\w+:\S+\s*$/u.test(bytes.toString('latin1'));
-  const assigned = isBareKey ? [] : [...parseEnvFile(bytes)].filter(([name]) => /^[A-Za-z_]\w*$/u.test(name));
+  const assigned = isBareKey ? [] : [...parseSecretsFile(bytes)].filter(([name]) => /^[A-Za-z_]\w*$/u.test(name));
   const variables = assigned.map(([name, value]) => ({
     source: { file, variable: name },
     key: Buffer.from(value),

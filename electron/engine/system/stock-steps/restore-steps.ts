@@ -69,8 +69,10 @@ const patternOf = (way: readonly Level[]): string => way.map(({ name }) => name)
 /** A name with a date differs in each restore point. */
 function choosePath(list: StepList, folder: string, name: string): string {
   if (!isPattern(name)) return posix.join(folder, name);
-  list.say('If ls prints several paths, the last one is used.');
-  list.run(`ls -d ${quote(folder)}/${quotePattern(name)} | sort -V | tee found.txt && PART=$(tail -n 1 found.txt)`);
+  list.say('If ls prints several paths, the one that was modified last is used.');
+  // Names only break ties, because dates such as 30-11-2026 and rotation numbers do not sort by time.
+  const pickLatest = 'PART= && while IFS= read -r found; do [ "$PART" -nt "$found" ] || PART=$found; done < found.txt';
+  list.run(`ls -d ${quote(folder)}/${quotePattern(name)} | sort -V | tee found.txt && ${pickLatest}`);
   return variable('PART');
 }
 

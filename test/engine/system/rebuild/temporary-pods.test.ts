@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { listLeavingPods } from '../../../../electron/engine/system/rebuild/kubernetes/admission.ts';
 import { containersOf, type Fields } from '../../../../electron/engine/system/rebuild/kubernetes/objects.ts';
 import {
   fitsQuotas,
@@ -52,3 +53,12 @@ describe('the resources of a temporary pod', () => {
     expect(fitsWithout(podWith({ requests: { memory: '500M' } }))).toBe(true);
   });
 });
+
+it.each(['statefulset/db', 'sts/db', 'statefulsets.apps/db'])(
+  'stopping %s releases the quota of its pod',
+  (written) => {
+    const owner = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db' };
+    const pod = { kind: 'Pod', metadata: { name: 'db-0', ownerReferences: [owner] } };
+    expect(listLeavingPods([pod, podWith()], [written])).toEqual([pod]);
+  },
+);

@@ -36,7 +36,7 @@ it.each([
     make: 'export BORG_PASSPHRASE="$(cat key)"; borg init -e repokey nas; cd source; borg create ../nas::monday .',
     ...{ at: 'nas', secret: PASSPHRASE, option: '--passphrase-file', chosen: 'monday' },
   },
-])('restores a folder and a dated SQLite file from $name', { timeout: 240_000 }, async (row) => {
+])('restores a folder and the latest SQLite file from $name', { timeout: 240_000 }, async (row) => {
   const cli = commandFolder();
   onTestFinished(cli.remove);
   const at = (...names: string[]): string => join(cli.folder, ...names);
@@ -48,7 +48,8 @@ it.each([
     }).toString();
   cli.write('key', row.secret);
   shell(`mkdir -p source/uploads live/uploads; echo restored > source/uploads/invoice.txt
-    sqlite3 source/shop-2026-10-01.sqlite "CREATE TABLE orders (item); INSERT INTO orders VALUES ('lantern')"
+    sqlite3 source/shop-30-09-2026.sqlite 'CREATE TABLE orders (item)'; touch -d 2026-09-30 source/shop-30-09-2026.sqlite
+    sqlite3 source/shop-13-10-2026.sqlite "CREATE TABLE orders (item); INSERT INTO orders VALUES ('lantern')"
     sqlite3 live/shop.db 'CREATE TABLE orders (item)'; ${row.make}`);
   const proved = await cli.run('prove', at(row.at), row.option, at('key'), '--no-save');
   expect(proved.stdout, proved.stderr).toContain('Verified');

@@ -19,7 +19,7 @@ import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { readRestoreTimeline } from '../restore-timeline.ts';
 import { inheritClusterParams, refuseSharedNamespace } from './cluster-plans.ts';
 import { findIncidentToJoin } from './find-incident.ts';
-import { type SelectedSystem, selectSystems } from './select-systems.ts';
+import { type SelectedSystem, selectSystems, siteKeyOf } from './select-systems.ts';
 import { paramsOfTarget } from './target-params.ts';
 
 type Values = Record<string, string>;
@@ -109,7 +109,7 @@ function withTarget(
   folder: DataFolder,
   selected: SelectedSystem,
   all: readonly SelectedSystem[],
-  { mode, params: given, resets_clusters: isReset }: IncidentRequest,
+  { mode, params: given, reset_sites: resetSites = [] }: IncidentRequest,
 ): SelectedSystem & { params: Values } {
   try {
     if (mode !== 'live' && selected.target !== null)
@@ -119,7 +119,7 @@ function withTarget(
     const params = paramsOfTarget(selected);
     refuseOtherHost(selected, params, given?.[selected.system] ?? {});
     refuseSharedNamespace(selected, all);
-    const inherited = isReset === true ? {} : inheritClusterParams(folder, selected);
+    const inherited = resetSites.includes(siteKeyOf(selected)) ? {} : inheritClusterParams(folder, selected);
     return { ...selected, params: { ...inherited, ...params } };
   } catch (thrown) {
     if (!(thrown instanceof EngineError)) throw thrown;

@@ -19,10 +19,18 @@ export async function readLimits(cluster: Cluster): Promise<NamespaceLimits> {
   return { objects: found.flatMap((objects) => objects ?? []), leaving: [] };
 }
 
+/** A stop step may use any spelling that kubectl accepts. */
+function toWorkloadId(written: string): string {
+  return written
+    .replace(/^deploy(?:ments?)?(?:\.[\w.]+)?\//iu, 'deployment/')
+    .replace(/^(?:sts|statefulsets?)(?:\.[\w.]+)?\//iu, 'statefulset/');
+}
+
 /** Returns the pods of the workloads that will be stopped, and the temporary pods of an earlier attempt. */
 export function listLeavingPods(objects: readonly Fields[], stopped: readonly string[]): Fields[] {
   const isLeaving = (pod: Fields): boolean =>
-    textAt(pod, 'metadata', 'labels', TEMPORARY_LABEL) !== undefined || stopped.some((id) => isPodOf(pod, id));
+    textAt(pod, 'metadata', 'labels', TEMPORARY_LABEL) !== undefined ||
+    stopped.some((id) => isPodOf(pod, toWorkloadId(id)));
   return objects.filter((one) => one['kind'] === 'Pod' && !hasEnded(one) && isLeaving(one));
 }
 
