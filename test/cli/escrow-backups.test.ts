@@ -14,6 +14,7 @@ import { LAMPS_SQL, runIn } from '../engine/backup/conformance/sample.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { resticInitStandIn } from '../support/restic.ts';
 
 const [RIGHT, WRONG] = ['éight grey herons', 'nine white gulls'];
 const Answer = z.object({
@@ -141,8 +142,9 @@ describe('a key is tried', { timeout: 600_000 }, () => {
   });
 
   it('on repositories, and the answer names the snapshot', async () => {
+    resticInitStandIn(at('restic'), RIGHT);
     sh(
-      `restic -q --no-cache -r restic -p right init; restic -q --no-cache -r restic -p right backup shop.db
+      `restic -q --no-cache -r restic -p right backup shop.db
       borg init -e repokey borg; borg create borg::shop-1 shop.db
       duplicity --allow-source-mismatch shop.db file://duplicity; gpgconf --kill all`,
       { BORG_PASSPHRASE: RIGHT, PASSPHRASE: RIGHT },

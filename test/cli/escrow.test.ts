@@ -309,7 +309,7 @@ describe('the key on the backups', { timeout: LONG }, () => {
       'sh',
       [
         '-c',
-        'mkdir -m 700 home; printf hello | gpg --homedir home --batch --pinentry-mode loopback --passphrase-file pass -c -o sample.gpg; gpgconf --homedir home --kill all',
+        'mkdir -m 700 home; printf hello | gpg --homedir home --batch --pinentry-mode loopback --s2k-count 65536 --passphrase-file pass -c -o sample.gpg; gpgconf --homedir home --kill all',
       ],
       { cwd: here.folder, stdio: 'ignore' },
     );

@@ -202,7 +202,9 @@ describe('a saved system', { timeout: 240_000 }, () => {
     expect(archiveEnd - Date.parse(proof.copy.made_at)).toBeGreaterThan(3000);
 
     // The archive is just within the RPO, and the base backup is not.
-    let now = archiveEnd + 299_000;
+    // The clock stays near the real one, because a larger difference would count as a wrong clock.
+    const rpoMinutes = Math.ceil((Date.now() - archiveEnd) / 60_000);
+    let now = archiveEnd + rpoMinutes * 60_000 - 1000;
     const folder = openDataFolder({
       ...{ dataDir: cli.data, runbookDirs: [], nodePath: process.execPath, launcher: 'blackstart' },
       clock: { ...systemClock(), now: () => now },
@@ -214,13 +216,13 @@ describe('a saved system', { timeout: 240_000 }, () => {
     try {
       const kept = await saveProofsAsSystem(folder, {
         ...{ backups: [{ proof, checks: [] }], name: 'shop', into: join(cli.folder, 'shop'), rehearse: false },
-        answers: { ...none, extends: false, parts, rto: '1h', rpo: '5m' },
+        answers: { ...none, extends: false, parts, rto: '1h', rpo: `${rpoMinutes}m` },
       });
       expect(kept.proof.outcome, kept.proof.summary).toBe('pass');
       const [systemFile, runbook] = kept.files.map(({ text }) => text);
       expect(systemFile).toContain(`ca: ${store.authority}`);
       expect(runbook).toMatch(/--repo1-s3-bucket=pitr .*--repo1-storage-ca-file=.* --type=time /u);
-      for (const later of [0, 3_600_000]) {
+      for (const later of [0, 60_000]) {
         now += later;
         const night = await proveAll(folder, { by: 'Kim', olderEvery: 0, signal: new AbortController().signal });
         outcomes.push(NightlyResult.parse(night).backups.map(({ brief }) => brief));

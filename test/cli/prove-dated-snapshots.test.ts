@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { commandFolder } from '../support/command-folder.ts';
+import { resticInitStandIn } from '../support/restic.ts';
 
 it('takes restic snapshots with dated names for one backup, and saves no runbook that stays on one', async () => {
   const env = { PATH: process.env['PATH'] ?? '', RESTIC_PASSWORD: 'the lamp is lit' };
@@ -11,7 +12,7 @@ it('takes restic snapshots with dated names for one backup, and saves no runbook
   onTestFinished(() => cli.remove());
   const restic = (args: string[], input = '') =>
     execFileSync('restic', ['--no-cache', '-r', 'repo', ...args], { cwd: cli.folder, env, input });
-  restic(['init']);
+  resticInitStandIn(join(cli.folder, 'repo'), env.RESTIC_PASSWORD);
   for (const day of [1, 2]) restic(['backup', '--stdin', `--stdin-filename=db-2026-04-0${day}.csv`], 'lamp,1');
   const save = ['prove', 'repo', '--save', '--no-rehearse', '--name', 'db'];
   const file = join(cli.folder, 'db.runbook.md');

@@ -1,4 +1,5 @@
 // @needs hosts
+// @long variant of test/hosts/cluster-loss.test.ts
 /** Rebuilds a Helm release with a subchart, a claim and PostgreSQL as a StatefulSet on an empty cluster. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

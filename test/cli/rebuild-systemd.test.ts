@@ -16,6 +16,7 @@ import { BILLING, installBilling, takeBillingUid } from '../support/hosts/projec
 import { installNotes, NOTES, NOTES_HOST } from '../support/hosts/projects/notes.ts';
 import { ATTACHMENT, openBrowser, tarOf } from '../support/hosts/projects/project.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const UNLOCK = ['--vault-passphrase-env', 'PASSWORD'];
 const DRIFTED = ['--proceed-not-ready', 'Production changed after the snapshot'];
@@ -128,7 +129,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
   });
 
-  it('comes back with its folder, socket, credential, proxy and running binary', async () => {
+  it.runIf(isLongRun)('comes back with its folder, socket, credential, proxy and running binary', async () => {
     old = await lab.startHost(NOTES_HOST);
     await installNotes(lab, old);
     await old.run('mariadb-dump notes', { outputFile: at('nas', 'notes-db-1.sql') });

@@ -147,7 +147,7 @@ it.runIf(isLongRun).each([
   expect(await project.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
 });
 
-it('rebuilds a systemd service on a host where its uid is taken', OPTIONS, async () => {
+it.runIf(isLongRun)('rebuilds a systemd service on a host where its uid is taken', OPTIONS, async () => {
   const lab = await start();
   const laptop = await openLaptop(lab, 'billing');
   const old = await lab.startHost({ systemd: true });
@@ -167,7 +167,7 @@ it('rebuilds a systemd service on a host where its uid is taken', OPTIONS, async
   await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
 });
 
-it('rebuilds a Helm release on a cluster with other classes', OPTIONS, async () => {
+it.runIf(isLongRun)('rebuilds a Helm release on a cluster with other classes', OPTIONS, async () => {
   const lab = await start();
   const prod = await startCluster(lab, { context: 'prod', storageClass: 'fast', ingressClass: 'nginx' });
   const laptop = await openLaptop(lab, 'shop', prod.env);

@@ -9,32 +9,39 @@ import { installWordPress, WORDPRESS } from '../support/hosts/projects/wordpress
 import { startRegistry } from '../support/hosts/registry.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const CONTAINERD = { debian: 13, daemon: { features: { 'containerd-snapshotter': true } } } as const;
 
 // Each project has an image that was built on its host, and each moves to another Docker version and image store.
-it.each([
+const LOSSES = [
   { name: 'gitea', install: installGitea, from: {}, to: CONTAINERD, secret: GITEA.secretKey },
   { name: 'blog', install: installWordPress, from: CONTAINERD, to: { debian: 13 }, secret: WORDPRESS.databasePassword },
-] as const)('$name is rebuilt after its host and registry are lost', { timeout: FIRST_START_MS }, async (row) => {
-  const lab = await startHostLab();
-  onTestFinished(() => lab.close());
-  const laptop = laptopFor(lab, row.name, { PATH: await pathWithCompose() });
-  onTestFinished(laptop.remove);
-  const [old, registry] = await Promise.all([lab.startHost({ engine: 'docker', ...row.from }), startRegistry(lab)]);
-  const project = await row.install(lab, old, registry);
-  await project.backUp(laptop.nas);
-  const [backups, mails] = [laptop.backupDigests(), lab.mail.messages.length];
+] as const;
 
-  const added = await laptop.add(old);
-  expect(await laptop.status(), added.stdout + added.stderr).toMatchObject({ verdict: 'ready' });
-  await Promise.all([old.destroy(), registry.host.destroy()]);
+it.each(isLongRun ? LOSSES : LOSSES.slice(0, 1))(
+  '$name is rebuilt after its host and registry are lost',
+  { timeout: FIRST_START_MS },
+  async (row) => {
+    const lab = await startHostLab();
+    onTestFinished(() => lab.close());
+    const laptop = laptopFor(lab, row.name, { PATH: await pathWithCompose() });
+    onTestFinished(laptop.remove);
+    const [old, registry] = await Promise.all([lab.startHost({ engine: 'docker', ...row.from }), startRegistry(lab)]);
+    const project = await row.install(lab, old, registry);
+    await project.backUp(laptop.nas);
+    const [backups, mails] = [laptop.backupDigests(), lab.mail.messages.length];
 
-  const empty = await lab.startHost({ engine: 'docker', ...row.to });
-  const run = await laptop.rebuildOn(empty);
-  expect(run.state, troubleOf(run)).toBe('succeeded');
-  expect(lab.mail.messages).toHaveLength(mails);
-  expect(await project.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
-  expect(laptop.backupDigests()).toEqual(backups);
-  expect(filesWith(laptop.data, row.secret)).toEqual([]);
-});
+    const added = await laptop.add(old);
+    expect(await laptop.status(), added.stdout + added.stderr).toMatchObject({ verdict: 'ready' });
+    await Promise.all([old.destroy(), registry.host.destroy()]);
+
+    const empty = await lab.startHost({ engine: 'docker', ...row.to });
+    const run = await laptop.rebuildOn(empty);
+    expect(run.state, troubleOf(run)).toBe('succeeded');
+    expect(lab.mail.messages).toHaveLength(mails);
+    expect(await project.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
+    expect(laptop.backupDigests()).toEqual(backups);
+    expect(filesWith(laptop.data, row.secret)).toEqual([]);
+  },
+);

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
+import { resticInitStandIn } from './restic.ts';
 
 export interface PrintedLine {
   label: string;
@@ -72,7 +73,7 @@ export function resticRepository(folder: string, password: string): string {
     env: { PATH: process.env['PATH'] ?? '', RESTIC_PASSWORD: password },
     stdio: 'ignore',
   } as const;
-  execFileSync('restic', ['--no-cache', '-r', repository, 'init'], options);
+  resticInitStandIn(repository, password);
   execFileSync('restic', ['--no-cache', '-r', repository, 'backup', 'orders.txt'], options);
   return repository;
 }

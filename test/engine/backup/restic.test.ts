@@ -10,6 +10,7 @@ import { clockAhead, makeBench, type Bench } from '../../support/probe.ts';
 import { ANSWER, KEY, SEALED } from '../../support/sealed-canary.ts';
 import { factsOf } from '../../../electron/contract/backup-facts.ts';
 import { isLongRun } from '../../support/property-seed.ts';
+import { resticInitStandIn } from '../../support/restic.ts';
 
 const PASSWORD = 'the lamp is lit at nine';
 const PROOF = {
@@ -37,7 +38,7 @@ beforeAll(() => {
     writeFileSync(at('source', 'tenants', `${id}.json`), JSON.stringify({ id, note: `${id}`.repeat(3_000) }));
   writeFileSync(at('source', 'canary'), SEALED);
   mkdirSync(at('source', 'hollow'));
-  restic(PASSWORD, '-q', '-r', at('repo'), 'init');
+  resticInitStandIn(at('repo'), PASSWORD);
   restic(
     PASSWORD,
     '-q',

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { resticInitStandIn } from '../../../support/restic.ts';
 
 export interface Sample {
   /**
@@ -67,6 +68,6 @@ export function commitDocuments(folder: string): string {
 }
 
 export function backUpWithRestic(folder: string, repository: string): void {
-  for (const words of [['init'], ['backup', '.']])
-    runIn(folder, ['restic', '--no-cache', '-r', repository, ...words], { RESTIC_PASSWORD: PASSPHRASE });
+  resticInitStandIn(repository, PASSPHRASE);
+  runIn(folder, ['restic', '--no-cache', '-r', repository, 'backup', '.'], { RESTIC_PASSWORD: PASSPHRASE });
 }

@@ -14,6 +14,7 @@ import { imageArchive } from '../../../support/hosts/images.ts';
 import { MAIL_PORT } from '../../../support/hosts/mail-sink.ts';
 import { quote } from '../../../support/hosts/shell.ts';
 import { sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
 const PROJECT = `services:
@@ -62,11 +63,14 @@ async function sandboxOn(
 
 const leftOn = (server: Host): Promise<string> => server.run('ls /var/tmp | grep blackstart-host || true');
 
-it.each([
-  { engine: 'docker', user: 'root' },
-  { engine: 'docker', user: 'kim' },
+const ENGINE_USERS = [
   { engine: 'podman', user: 'kim' },
-] as const)(
+  { engine: 'docker', user: 'kim' },
+  { engine: 'docker', user: 'root' },
+] as const;
+
+// The rebuild tests rehearse with Docker and systemd, as root.
+it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(0, 1))(
   'runs a project on an empty $engine for $user, cut off from its machine',
   SLOW,
   async ({ user, ...options }) => {
@@ -116,18 +120,22 @@ it.each([
   },
 );
 
-it.each(['root', 'kim'])('boots systemd for %s, without the services of its machine', SLOW, async (user) => {
-  const server = await startServer({ systemd: true });
-  await server.run(START_SESSION);
-  const sandbox = await (await sandboxOn(server, user, 'systemd')).start();
-  const script =
-    'systemd-run --quiet --wait --pipe --property=User=postgres id -un; systemctl is-active postgresql nginx || true';
-  expect(await server.run(`sh ${sandbox.path}/enter -- sh -c ${quote(script)} | cat`)).toBe(
-    'postgres\ninactive\ninactive\n',
-  );
-  await sandbox.stop();
-  expect(await leftOn(server)).toBe('');
-});
+it.runIf(isLongRun).each(['root', 'kim'])(
+  'boots systemd for %s, without the services of its machine',
+  SLOW,
+  async (user) => {
+    const server = await startServer({ systemd: true });
+    await server.run(START_SESSION);
+    const sandbox = await (await sandboxOn(server, user, 'systemd')).start();
+    const script =
+      'systemd-run --quiet --wait --pipe --property=User=postgres id -un; systemctl is-active postgresql nginx || true';
+    expect(await server.run(`sh ${sandbox.path}/enter -- sh -c ${quote(script)} | cat`)).toBe(
+      'postgres\ninactive\ninactive\n',
+    );
+    await sandbox.stop();
+    expect(await leftOn(server)).toBe('');
+  },
+);
 
 it('refuses production, an unidentified server, another processor and a server without an engine', SLOW, async () => {
   const server = await startServer({ systemd: true });

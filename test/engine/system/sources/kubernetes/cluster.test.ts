@@ -91,7 +91,9 @@ it('reads the same with the read-only role, and reports each change', SLOW, asyn
 
   await shop.kubectl(['delete', 'pod', '--selector=app=web', '--now']);
   await shop.kubectl(['rollout', 'status', 'deployment/web']);
-  expect(await read('prod', { identity: role.identity })).toEqual(asAdministrator);
+  const restricted = await read('prod', { identity: role.identity });
+  expect(restricted).toEqual({ ...asAdministrator, started: restricted.started });
+  expect(restricted.started).not.toEqual(asAdministrator.started);
 
   defineSystem({ identity: role.identity });
   expect((await blackstart('system', 'refresh', 'shop', ...UNLOCK)).stdout).toContain('stored a new snapshot');
