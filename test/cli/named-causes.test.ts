@@ -91,8 +91,8 @@ places: { db: { postgres: '{{database}}', host: '{{host}}', port: 1 } }
 it('reports quote an argument with a space', async () => {
   const runbook = writeForTest('wiki.runbook.md', wikiRunbook(wikiStep('say', 'kind: run\nrun: [echo, a b, c]')));
   await here.run('run', runbook, '--mode', 'rehearsal');
-  expect((await here.run('report', 'last', '--format', 'csv')).stdout).toContain('echo ""a b"" c');
-  expect((await here.run('report', 'last', '--format', 'md')).stdout).toContain('echo "a b" c');
+  expect((await here.run('report', 'last', '--format', 'csv')).stdout).toContain("echo 'a b' c");
+  expect((await here.run('report', 'last', '--format', 'md')).stdout).toContain("echo 'a b' c");
 });
 
 it.runIf(mayMount)('restore names the target whose disk is full', async () => {

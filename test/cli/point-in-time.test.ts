@@ -21,6 +21,7 @@ import { RestoreBench } from '../support/restore-step.ts';
 import { restoreIn } from '../support/restore.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { REPOSITORY_PASSPHRASE, type WalHistory, writeWalHistory } from '../support/wal-history.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 useCheapScryptStandIn();
 
@@ -90,14 +91,17 @@ describe.each(Object.entries(SOURCES))('%s', { timeout: 180_000 }, (name, source
     expect(found.map(({ copy }) => copy === found[0]?.copy)).toEqual([true, false, true]);
   });
 
-  it('of an idle database is recovered to a time after its last commit, also by the printed commands', async () => {
-    const target = at(`idle-${name}`);
-    const restore = await restoreIn(laptop(), ...source(history.home), '--time', history.times.idle, '--to', target);
-    expect(restore, restore.summary).toMatchObject({ outcome: 'pass', recovered_to: history.times.idle });
-    expect(restore.notes).toContain('The archive reaches past that time but has no later commit.');
-    expect(readFileSync(join(target, 'postgresql.auto.conf'), 'utf8')).toContain("archive_mode = 'off'");
-    expect(runPrinted(restore.commands, target)).toBe('1 2 3 4 5|f');
-  });
+  it.runIf(isLongRun || name === 'pg_basebackup')(
+    'of an idle database is recovered to a time after its last commit, also by the printed commands',
+    async () => {
+      const target = at(`idle-${name}`);
+      const restore = await restoreIn(laptop(), ...source(history.home), '--time', history.times.idle, '--to', target);
+      expect(restore, restore.summary).toMatchObject({ outcome: 'pass', recovered_to: history.times.idle });
+      expect(restore.notes).toContain('The archive reaches past that time but has no later commit.');
+      expect(readFileSync(join(target, 'postgresql.auto.conf'), 'utf8')).toContain("archive_mode = 'off'");
+      expect(runPrinted(restore.commands, target)).toBe('1 2 3 4 5|f');
+    },
+  );
 
   it('refuses a time that the archive does not cover, and says which times it covers', async () => {
     const cli = laptop();

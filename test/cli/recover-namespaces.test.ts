@@ -14,6 +14,9 @@ import { type CommandFolder, commandFolder, errorOf } from '../support/command-f
 import { sampleKubernetesReading } from '../support/kubernetes-snapshots.ts';
 import { rebuildFiles } from '../support/rebuild-files.ts';
 import { storeSnapshot } from '../support/snapshots.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const REGISTRY = 'registry.dr.invalid';
 const ANYWAY = ['--operator', 'Kim', '--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];

@@ -4,6 +4,9 @@ import { isLongRun } from '../support/property-seed.ts';
 import { RestoreBench } from '../support/restore-step.ts';
 import { restoreIn, shellIn } from '../support/restore.ts';
 import { mayMount, mountSmallDisk } from '../support/small-disk.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const isRoot = process.getuid?.() === 0;
 const KEY = 'the key of the backup';

@@ -20,6 +20,9 @@ import { isLongRun } from '../support/property-seed.ts';
 import { RestoreBench } from '../support/restore-step.ts';
 import { shellIn } from '../support/restore.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const ROW = 'keeper.private@example.org';
 const NEWEST = '2026-03-01T10:00:00.000Z';

@@ -1,3 +1,4 @@
+// @long variant of test/e2e/editor.test.ts
 /** Adds, corrects, signs, reads and removes a user's runbook in a single window session. */
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

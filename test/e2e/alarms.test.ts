@@ -1,3 +1,4 @@
+// @long variant of test/e2e/start-screen.test.ts
 /**
  * Tests that ransomware alerts and systems that are still down stay at the top of the start page until the user clears
  * them.

@@ -1,5 +1,5 @@
 // @needs postgres, ssss
-// @long variant of test/e2e/demo-example.test.ts
+// @long variant of test/e2e/demo.test.ts
 /**
  * Runs Ampora's rehearsal in the window by keyboard, from the readiness checks to the report. Uses the built-in
  * runbook, the real app under the lab account, a real PostgreSQL whose primary is lost, and a real pgBackRest

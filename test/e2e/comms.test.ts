@@ -1,3 +1,4 @@
+// @long variant of test/e2e/live-run.test.ts
 /**
  * Tests communication and handover in the real window by keyboard: contact cards, update cadence, drafts, files,
  * scannable phone numbers, the handover and the report.

@@ -1,4 +1,5 @@
 // @needs postgres
+// @long variant of test/e2e/demo.test.ts
 /** Tries an example in the window by keyboard, from the start page to the report. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

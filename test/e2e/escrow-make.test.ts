@@ -1,4 +1,5 @@
 // @needs poppler, restic, ssss
+// @long variant of test/e2e/second-laptop.test.ts
 /**
  * Tests creating a key escrow in the real window: printing, reading back by typing and from photos, finishing after a
  * restart, and splitting again.

@@ -1,3 +1,4 @@
+// @long variant of test/e2e/live-run.test.ts
 /**
  * Tests the post-run flow in the real window by keyboard: the debrief, an action item that stays open until it is
  * retested, and audit log replication.

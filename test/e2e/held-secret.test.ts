@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @long variant of test/e2e/live-run.test.ts
 /**
  * Tests that a secret entered for checks is reused across rounds and is discarded when the user or the window clears
  * it.

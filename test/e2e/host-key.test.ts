@@ -1,4 +1,5 @@
 // @needs root, sshd
+// @long variant of test/e2e/rebuild.test.ts
 /** Tests how the window handles a step on a host whose SSH key has changed. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @long variant of test/e2e/start-screen.test.ts
 /** Works through incidents in the real window, then takes over a run from a failed laptop. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';

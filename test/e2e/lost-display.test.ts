@@ -1,3 +1,4 @@
+// @long variant of test/e2e/rebuild.test.ts
 /** Kills the display mid-run. The window closes with it, but the run must survive. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

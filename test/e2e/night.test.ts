@@ -1,4 +1,5 @@
 // @needs postgres
+// @long variant of test/e2e/live-run.test.ts
 /** Tests a live recovery in the window that deviates from its runbook, by keyboard. */
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

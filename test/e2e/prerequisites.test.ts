@@ -1,5 +1,5 @@
 // @needs hosts, postgres, docker
-// @long variant of test/hosts/production-changes.test.ts
+// @long variant of test/e2e/rebuild.test.ts
 /** Follows a real Compose project from its first nightly run, through drift, to a refresh on its page. */
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// @long variant of test/e2e/incident.test.ts
+// @long variant of test/e2e/live-run.test.ts
 /** Finishes a live recovery in the window, by keyboard, after it failed in a terminal. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @long variant of test/cli/unplanned-terminal.test.ts
 /** Tests the operator's ad-hoc terminal in the window, with a real shell. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @long variant of test/cli/rehearsal-isolation.test.ts
 /** Tests the window when bubblewrap does not work, and when the window is killed during a run. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';

@@ -1,4 +1,5 @@
 // @needs hosts, postgres, docker
+// @long variant of test/hosts/total-loss.test.ts
 /** Changes production as people do. Each change must be caught before the outage, or survived. The tests run in order. */
 import { cpSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';

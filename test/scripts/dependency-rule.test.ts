@@ -39,7 +39,7 @@ describe('the dependency rule', () => {
     expect(await checkDependencies(root)).toEqual({ read: 4, present: 4, violations: [] });
   });
 
-  it.each([
+  const BREACHES = [
     ['part-contract', 'electron/contract/a.ts', '../engine/record/journal/write.ts'],
     ['no-node-in-the-page', 'electron/contract/a.ts', 'node:fs'],
     ['part-engine', 'electron/engine/recovery/run/manager/a.ts', '../../../../main.ts'],
@@ -62,7 +62,10 @@ describe('the dependency rule', () => {
     ['package-sqlite', 'electron/engine/recovery/run/steps/a.ts', 'better-sqlite3'],
     ['package-s3', 'electron/engine/recovery/run/steps/a.ts', '@aws-sdk/client-s3'],
     ['verifier-is-independent', 'electron/engine/record/verify/a.ts', '../../base/files/read.ts'],
-  ])('catches a planted breach of %s (%s → %s)', async (rule, file, place) => {
+  ] as const;
+
+  // One analysis serves all breaches, because validating the rules takes a second.
+  it('catches a planted breach of each rule', async () => {
     for (const file of [
       'main',
       'engine/recovery/run/steps/execute',
@@ -71,10 +74,16 @@ describe('the dependency rule', () => {
     ])
       plant(`electron/${file}.ts`, 'export const one = 1;\n');
     plant('renderer/src/screens/home/HomeScreen.tsx', 'export const one = 1;\n');
-    plant(file, importOf(place));
+    const planted = BREACHES.map(([rule, file, place], index) => ({
+      rule,
+      place,
+      from: file.replace('/a.', `/a${index}.`),
+    }));
+    for (const { from, place } of planted) plant(from, importOf(place));
     const { read, present, violations } = await checkDependencies(root);
     expect(read).toBe(present);
-    expect(violations).toContainEqual(expect.objectContaining({ rule, from: file }));
+    for (const { rule, from } of planted)
+      expect.soft(violations).toContainEqual(expect.objectContaining({ rule, from }));
   });
 
   it('catches a circle', async () => {

@@ -13,6 +13,9 @@ import { MANIFEST_FILE } from '../../../../electron/engine/system/snapshot/paths
 import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
 import { filesWith, sealedSample } from '../../../support/secret-traces.ts';
 import { sampleFile, sampleImage, sampleReading } from '../../../support/snapshots.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const [OLD, NEW] = ['the-key-before-the-rotation', 'the-key-after-the-rotation'];
 const withKey = (key: string, more = {}) => sampleReading({ secrets: { APP_KEY: key }, ...more });

@@ -18,6 +18,9 @@ import type { SnapshotSource } from '../../../../electron/engine/system/snapshot
 import { makeAuthority, makeLeaf } from '../../../support/certificates.ts';
 import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
 import { sampleImage, sampleReading, standInSource, tarOf } from '../../../support/snapshots.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 let shop: CheckedSystem;
 

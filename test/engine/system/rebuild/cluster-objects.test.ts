@@ -23,6 +23,9 @@ import { runTask } from '../../../../electron/engine/system/rebuild/tasks.ts';
 import { SnapshotStore } from '../../../../electron/engine/system/snapshot/store.ts';
 import { sampleKubernetesReading, sampleObject } from '../../../support/kubernetes-snapshots.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../../../support/snapshots.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const OPERATED = 'cluster.postgresql.cnpg.io/pg';
 const store = { destinationPath: 's3://backups/pg' };

@@ -20,6 +20,9 @@ import { parseObjects } from '../../../../electron/engine/system/snapshot/kubect
 import { SnapshotStore } from '../../../../electron/engine/system/snapshot/store.ts';
 import { sampleKubernetesReading, sampleObject } from '../../../support/kubernetes-snapshots.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../../../support/snapshots.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const parent = mkdtempSync(join(tmpdir(), 'cluster-tasks-'));
 afterAll(() => rmSync(parent, { recursive: true }));

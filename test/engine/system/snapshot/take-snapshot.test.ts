@@ -34,6 +34,9 @@ import { type SteppedClock, steppedClock } from '../../../support/stepped-clock.
 import { openFolder } from '../../../support/till.ts';
 import { describeUpgrade, selectSnapshot } from '../../../../electron/engine/system/rebuild/select-snapshot.ts';
 import { findUpgrade } from '../../../../electron/engine/system/snapshot/upgrades.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const BASE = { 'etc/os-release': 'x'.repeat(50_000) };
 const webAt = (version: string, tag = version) => sampleImage(`shop/web:${tag}`, [BASE, { version }]);

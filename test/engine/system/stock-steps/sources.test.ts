@@ -23,6 +23,7 @@ import { SAMPLE_KEY } from '../../../support/snapshots.ts';
 import { freePort, SshLab } from '../../../support/ssh-host.ts';
 import { flatSteps, followSteps, stepsIn } from '../../../support/stock-steps.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
+import { isLongRun } from '../../../support/property-seed.ts';
 
 useCheapScryptStandIn();
 
@@ -159,28 +160,36 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
     { kind: 'restic', make: backUpWithRestic('$PWD/nas'), path: 'nas', chosen: 'latest', listed: '1 snapshots' },
   ].map((row) => ({ ...row, fields: { only: '.', ...(row.kind === 'restic' ? { key: 'backup_key' } : {}) } }));
 
-  it.each(REMOTE)('come from $kind over SFTP', async ({ make, path, fields, kind: _, ...choice }) => {
-    const [{ at, home, shell, write, recover, invoice }, lab] = [laptop(), new SshLab()];
-    onTestFinished(() => lab.close());
-    const host = await lab.onLoopback();
-    shell(`${make}; cd '${at()}'; mkdir bin '${home}/.ssh'`);
-    writeFileSync(join(home, '.ssh/known_hosts'), `${host.name} ${host.publicKey()}\n`);
-    // OpenSSH ignores HOME, and would use the real account's keys.
-    write('ssh_config', 'UserKnownHostsFile ${HOME}/.ssh/known_hosts\nIdentityFile none\nBatchMode yes\n');
-    for (const name of ['ssh', 'scp', 'sftp'])
-      writeFileSync(at('bin', name), `#!/bin/sh\nexec /usr/bin/${name} -F ${at('ssh_config')} "$@"\n`, { mode: 0o755 });
-    const backup = { at: `sftp://root@127.0.0.1:${host.port}${at(path)}`, credentials: lab.identity, ...fields };
-    await recover({ backup, ...choice, env: { PATH: `${at('bin')}:${PATH}` } });
-    expect(invoice()).toBe('restored\n');
-  });
+  it.each(isLongRun ? REMOTE : REMOTE.slice(0, 1))(
+    'come from $kind over SFTP',
+    async ({ make, path, fields, kind: _, ...choice }) => {
+      const [{ at, home, shell, write, recover, invoice }, lab] = [laptop(), new SshLab()];
+      onTestFinished(() => lab.close());
+      const host = await lab.onLoopback();
+      shell(`${make}; cd '${at()}'; mkdir bin '${home}/.ssh'`);
+      writeFileSync(join(home, '.ssh/known_hosts'), `${host.name} ${host.publicKey()}\n`);
+      // OpenSSH ignores HOME, and would use the real account's keys.
+      write('ssh_config', 'UserKnownHostsFile ${HOME}/.ssh/known_hosts\nIdentityFile none\nBatchMode yes\n');
+      for (const name of ['ssh', 'scp', 'sftp'])
+        writeFileSync(at('bin', name), `#!/bin/sh\nexec /usr/bin/${name} -F ${at('ssh_config')} "$@"\n`, {
+          mode: 0o755,
+        });
+      const backup = { at: `sftp://root@127.0.0.1:${host.port}${at(path)}`, credentials: lab.identity, ...fields };
+      await recover({ backup, ...choice, env: { PATH: `${at('bin')}:${PATH}` } });
+      expect(invoice()).toBe('restored\n');
+    },
+  );
 
-  it.each(REMOTE)('come from $kind through rclone', async ({ make, path, fields, kind: _, ...choice }) => {
-    const { at, home, shell, recover, invoice } = laptop();
-    shell(make);
-    writeFileSync(join(home, '.rclone.conf'), `[off-site]\ntype = alias\nremote = ${at()}\n`);
-    await recover({ backup: { at: `rclone://off-site/${path}`, ...fields }, ...choice });
-    expect(invoice()).toBe('restored\n');
-  });
+  it.each(isLongRun ? REMOTE : REMOTE.slice(0, 1))(
+    'come from $kind through rclone',
+    async ({ make, path, fields, kind: _, ...choice }) => {
+      const { at, home, shell, recover, invoice } = laptop();
+      shell(make);
+      writeFileSync(join(home, '.rclone.conf'), `[off-site]\ntype = alias\nremote = ${at()}\n`);
+      await recover({ backup: { at: `rclone://off-site/${path}`, ...fields }, ...choice });
+      expect(invoice()).toBe('restored\n');
+    },
+  );
 
   it.each([
     { kind: 'encrypted', option: '', fields: { key: 'backup_key' } },
@@ -275,23 +284,26 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
     expect(await intoFolder(server, own, { ...recovery, ...made })).toBe('orders: 1 2');
   });
 
-  it.each(['https', 'http'])('becomes a database from pgBackRest in a bucket over %s', async (scheme) => {
-    const bucket = `steps-backrest-${scheme}`;
-    const [server, own, store] = [newServer(), laptop(), await openBucket(bucket)];
-    const { chosen } = withPgBackRest(server, [
-      ...['repo1-type=s3', 'repo1-path=/repo', `repo1-s3-bucket=${bucket}`, 'repo1-s3-uri-style=path'],
-      ...['repo1-s3-region=us-east-1', `repo1-s3-key=${store.keys.id}`, `repo1-s3-key-secret=${store.keys.secret}`],
-      ...['repo1-s3-endpoint=127.0.0.1', `repo1-storage-port=${new URL(store.tlsEndpoint).port}`],
-      `repo1-storage-ca-file=${own.write('ca.pem', readFileSync(store.authority, 'utf8'))}`,
-    ]);
-    const backup = {
-      ...{ at: `s3://${bucket}/repo`, credentials: own.write('s3.env', store.lines) },
-      ...(scheme === 'https' ? { endpoint: store.tlsEndpoint, ca: store.authority } : { endpoint: store.endpoint }),
-    };
-    expect(await intoDatabase(own, { backup, chosen, env: { PGBACKREST_LOCK_PATH: own.at('lock') } })).toBe(
-      'orders: 1 2 3',
-    );
-  });
+  it.each(isLongRun ? ['https', 'http'] : ['https'])(
+    'becomes a database from pgBackRest in a bucket over %s',
+    async (scheme) => {
+      const bucket = `steps-backrest-${scheme}`;
+      const [server, own, store] = [newServer(), laptop(), await openBucket(bucket)];
+      const { chosen } = withPgBackRest(server, [
+        ...['repo1-type=s3', 'repo1-path=/repo', `repo1-s3-bucket=${bucket}`, 'repo1-s3-uri-style=path'],
+        ...['repo1-s3-region=us-east-1', `repo1-s3-key=${store.keys.id}`, `repo1-s3-key-secret=${store.keys.secret}`],
+        ...['repo1-s3-endpoint=127.0.0.1', `repo1-storage-port=${new URL(store.tlsEndpoint).port}`],
+        `repo1-storage-ca-file=${own.write('ca.pem', readFileSync(store.authority, 'utf8'))}`,
+      ]);
+      const backup = {
+        ...{ at: `s3://${bucket}/repo`, credentials: own.write('s3.env', store.lines) },
+        ...(scheme === 'https' ? { endpoint: store.tlsEndpoint, ca: store.authority } : { endpoint: store.endpoint }),
+      };
+      expect(await intoDatabase(own, { backup, chosen, env: { PGBACKREST_LOCK_PATH: own.at('lock') } })).toBe(
+        'orders: 1 2 3',
+      );
+    },
+  );
 
   it('becomes a data directory from Barman, whose configuration is lost', async () => {
     const server = newServer();
