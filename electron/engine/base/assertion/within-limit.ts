@@ -14,8 +14,16 @@ let prepared: { script: Script; sandbox: Context } | undefined;
 
 export type TimeLimitedResult<T> = { done: true; value: T } | { done: false };
 
-/** Runs `work` until it completes or times out. Exceptions from `work` propagate. */
+/**
+ * Runs `work` until it completes or times out. Exceptions from `work` propagate.
+ * @param work Must have no side effects. It gets a second attempt, because a busy laptop can stall the first.
+ */
 export function runWithTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): TimeLimitedResult<T> {
+  const first = runOnce(work, limitMs);
+  return first.done ? first : runOnce(work, limitMs);
+}
+
+function runOnce<T>(work: () => T, limitMs: number): TimeLimitedResult<T> {
   let result: TimeLimitedResult<T> = { done: false };
   prepared ??= { script: new Script('work()'), sandbox: createContext(contextObject) };
   const before = contextObject.work;
@@ -26,7 +34,8 @@ export function runWithTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): TimeLimi
     prepared.script.runInContext(prepared.sandbox, { timeout: limitMs });
     return result;
   } catch (error) {
-    if (isTimeout(error)) return { done: false };
+    // The timeout can also arrive just after the work has ended.
+    if (isTimeout(error)) return result;
     throw error;
   } finally {
     contextObject.work = before;

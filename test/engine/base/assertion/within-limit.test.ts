@@ -38,3 +38,9 @@ describe('a condition of a runbook', () => {
     expect(evaluateExpression('x.matches("^(a+)+$")', types, { x: 'aaa' })).toEqual({ kind: 'value', value: true });
   });
 });
+
+it('does not blame quick work for a stall of the laptop', () => {
+  const stallsMs = [60_000, 0];
+  const work = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallsMs.shift());
+  expect(runWithTimeLimit(work).done).toBe(true);
+});
