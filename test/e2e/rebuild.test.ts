@@ -56,7 +56,8 @@ async function drive(page: LaunchedConsole['page'], isThere: () => Promise<boole
   const stops: string[] = [];
   for (;;) {
     const question = await vi.waitUntil(async () => (await isThere()) || (await asked()), SLOW);
-    if (question === true) return stops;
+    // The goal can be a prompt that appeared between the two looks.
+    if (question === true || (await isThere())) return stops;
     const [step = '', , what = ''] = question.split(' ');
     const hasMoved = async (): Promise<boolean> => (await asked()) !== question;
     // A process that outlived the window ends by itself, and one unlock answers all steps that wait for the secret.
@@ -194,7 +195,8 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await write(page, dialog.getByLabel(TEXTS.passphrase), PASSPHRASE);
   await enterUntil(page, async () => !(await dialog.isVisible()));
   const records = page.getByRole('region', { name: HANDOVER.dnsToChange });
-  const stops = await drive(page, () => records.isVisible());
+  const stops = await drive(page, () => page.locator('.now-step[data-asked^="cutover "]').isVisible());
+  await records.waitFor();
   expect.soft(stops.length, stops.join()).toBeLessThanOrEqual(2);
   expect.soft(await records.locator('td').allTextContents()).toEqual([SHOP.hostName, 'A', old.address, fresh.address]);
   await look('cutover');
