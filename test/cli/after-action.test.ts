@@ -1,3 +1,4 @@
+// @integration
 /** Tests the outputs of a tabletop exercise: the report, the result in every view, and the action items. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tampers with an audit log written by the CLI. Every kind of change must be detected and identified, both by
  * Blackstart and by the standalone Python verifier.

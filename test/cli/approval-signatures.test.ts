@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests how approval signatures are verified in the audit log, a bundle, the bundle's script, an import and a report.
  */

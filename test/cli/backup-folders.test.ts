@@ -1,3 +1,4 @@
+// @integration
 /** Tests the folders that backup jobs leave: `latest` links, rotation folders, and versions in names. */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, linkSync, mkdirSync, symlinkSync, utimesSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests CLI error handling: each failure gives a clear message and the right exit code, and no data is lost. */
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

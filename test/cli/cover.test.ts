@@ -1,3 +1,4 @@
+// @integration
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, utimesSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,3 +1,4 @@
+// @integration
 /** Runs the demo in a terminal and unattended, under its current and its released name. */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

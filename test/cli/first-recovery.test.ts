@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /** Starts a recovery on a laptop where no check has ever run, as after importing a kit. */
 import { expect, it } from 'vitest';
 import { spawnInTerminal } from '../support/at-terminal.ts';

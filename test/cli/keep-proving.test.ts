@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /** Uses real SQLite backups, a sendmail stub and a test webhook on loopback. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests what happens when the process that the user started receives SIGKILL. */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

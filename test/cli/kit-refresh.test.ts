@@ -1,3 +1,4 @@
+// @integration
 /** Tests signing, verifying and importing kits from the CLI, and the list of missing items. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

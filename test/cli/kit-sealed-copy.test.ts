@@ -1,3 +1,4 @@
+// @integration
 /** Opens a kit with the one sealed copy of its key. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests setting up a second laptop with `kit pack` and `kit setup`. A source checkout cannot pack itself; test/install
  * covers that.

@@ -1,3 +1,4 @@
+// @integration
 /** A backup taken after the incident start may contain the damage, so it must never count as meeting the RPO. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

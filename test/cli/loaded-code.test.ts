@@ -1,3 +1,4 @@
+// @integration
 /** Checks which code the built CLI loads and where it caches it. Startup time depends on both, and varies too much to test. */
 import { spawnSync } from 'node:child_process';
 import {

@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests an audit log that is large enough to be indexed. Commands must give the same results with the index, without
  * it, and with an index corrupted by a power loss.

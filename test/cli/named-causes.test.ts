@@ -1,3 +1,4 @@
+// @integration
 /** Tests that errors name the actual cause and that results show the actual values. */
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

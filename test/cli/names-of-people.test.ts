@@ -1,3 +1,4 @@
+// @integration
 /** Tests that names can use any writing system and that two spellings of a name resolve to the same person. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

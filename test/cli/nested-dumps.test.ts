@@ -1,3 +1,4 @@
+// @integration
 /** Tests which of the dumps inside an archive is restored, and that the data loss is measured from that one. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';

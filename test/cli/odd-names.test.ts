@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests that file, folder and table names cannot inject into terminal or HTML output, and do not prevent saving a
  * system.

@@ -1,3 +1,4 @@
+// @integration
 /** Tests which systems can be recovered with only this laptop and the printed shares. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests the recovery plan on the command line: its content, and when its printed copy is out of date. */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';

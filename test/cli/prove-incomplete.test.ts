@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /** Tests backups that can be read to the end but still show signs of being incomplete. */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /**
  * Tests that a system's rows, files and keys are checked against each other, within one backup and across the backups
  * in a folder.

@@ -1,3 +1,4 @@
+// @integration
 /** Tests that signs of ransomware fail every command that reports on the backup, until a user accepts the change. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests that check results are keyed by what was checked, and that a runbook's readiness includes the runbooks it
  * calls.

@@ -1,3 +1,4 @@
+// @integration
 /** Recovers three systems with one command. Shop and Wiki need Login, and Blog needs Shop. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

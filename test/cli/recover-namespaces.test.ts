@@ -1,3 +1,4 @@
+// @integration
 /** Plans the recovery of two namespaces of one lost cluster. No cluster is contacted. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests the `restore` step with a folder and an SQLite file as targets, and the checks derived from `backups`. */
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { isLongRun } from '../support/property-seed.ts';

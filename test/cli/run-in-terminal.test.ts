@@ -1,3 +1,4 @@
+// @integration
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { spawnInTerminal } from '../support/at-terminal.ts';

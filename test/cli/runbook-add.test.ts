@@ -1,3 +1,4 @@
+// @integration
 /** Tests adding, signing, changing, updating and removing the user's own runbooks. */
 import {
   appendFileSync,

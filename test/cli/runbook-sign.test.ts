@@ -1,3 +1,4 @@
+// @integration
 /** After `runbook sign`, a recovery must accept the files, however they came to this laptop. */
 import { appendFileSync } from 'node:fs';
 import { expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests scenario-based tabletop exercises through both the CLI and the window's API. */
 import { existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';

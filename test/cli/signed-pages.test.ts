@@ -1,3 +1,4 @@
+// @integration
 /** Exports every kind of page, and verifies it on a laptop that has nothing but the device key or its fingerprint. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

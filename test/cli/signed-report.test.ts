@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests the CLI commands and exit codes for signing reports, matching printed checkpoints and importing runs from
  * another laptop.

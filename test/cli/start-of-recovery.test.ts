@@ -1,3 +1,4 @@
+// @integration
 /** Tests what a live run reports about its backups and targets when it starts. */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

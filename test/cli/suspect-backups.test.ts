@@ -1,3 +1,4 @@
+// @integration
 /** Two systems share a host. One shows ransomware, so the later backups of both are suspect. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests `system add` without a host. The source is a Compose file, and the backups are archives. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';

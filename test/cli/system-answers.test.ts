@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /** Tests a user-defined system: what `status` reports, and how the forms on its page edit its files. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @integration
 /** Dependencies between systems, and single points of failure, on the command line. */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

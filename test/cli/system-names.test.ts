@@ -1,3 +1,4 @@
+// @integration
 /** Commands that accept the name of a system. */
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

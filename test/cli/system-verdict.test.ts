@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /** Tests the five prerequisites of a system on the command line and in the nightly result. */
 import { appendFileSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @integration
 /** Only `Date` is changed, so the uptime shows that the clock was set, as it does on a real laptop. */
 import { truncateSync } from 'node:fs';
 import { afterEach, expect, it, vi } from 'vitest';

@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests that a release's saved systems, share sheets, tabletop exercise and incident still work. They were recorded by
  * `record-company.ts`.

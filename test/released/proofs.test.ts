@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /**
  * Tests that a release's restore test results, saved runbook, schedule, test reports and index still work. They were
  * recorded by `record-proofs.ts`.

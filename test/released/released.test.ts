@@ -1,3 +1,4 @@
+// @integration
 /**
  * Backward compatibility tests for commands and options, exit codes, JSON output, runbooks, answers files and data
  * folders. Each folder next to this file was written by `record-release.ts` in the release that it is named after.

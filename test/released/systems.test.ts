@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests that a release's systems, snapshots, kit, recovery plan and audit pack still work. They were recorded by
  * `record-systems.ts`. Nothing here connects to production.

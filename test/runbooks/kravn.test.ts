@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /**
  * Tests what the scripts of Kravn's runbook must reject, using real sqlite3. The rehearsals cover what they accept.
  */

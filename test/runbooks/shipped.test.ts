@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests that every built-in runbook lints clean, matches the published schema, has no broken references, and only
  * declares exercises that can be run.

@@ -1,3 +1,4 @@
+// @integration
 /**
  * Plays every built-in runbook as a tabletop exercise in the real engine, to check that no step is unreachable and no
  * branch is a dead end.

@@ -1,3 +1,4 @@
+// @integration
 /** Tests running the CLI from a checkout with `npm run -s blackstart -- ARGS`. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

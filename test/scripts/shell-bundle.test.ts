@@ -1,3 +1,4 @@
+// @integration
 /** Tests that the environment variables the shell honours are fixed at build time. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests `npm start` on a machine without a display. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -7,6 +7,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import { areaNames, filesOfArea, PORTABLE, readDeclarations, testFiles } from '../../scripts/test-files.mjs';
 import { metNeeds, NEEDS } from '../../scripts/test-needs.mjs';
 import { DEMO, describeOthers, describeUnmet, isBasic, isInFullRun } from '../../scripts/test-plan.mjs';
+import { STAGES } from '../../scripts/test-stages.mjs';
 
 const FILES = testFiles();
 const pathsOf = (files: readonly { path: string }[]): string[] => files.map(({ path }) => path);
@@ -95,7 +96,8 @@ describe('npm test', () => {
   });
 
   it('has tests in every portable folder', () => {
-    expect(PORTABLE.filter((folder) => !basic.some(({ path }) => path.startsWith(`test/${folder}/`)))).toEqual([]);
+    const portable = FILES.filter((file) => STAGES['portable']?.selects?.(file, { met: new Set(), isLinux: false }));
+    expect(PORTABLE.filter((folder) => !portable.some(({ path }) => path.startsWith(`test/${folder}/`)))).toEqual([]);
   });
 
   it('names what it leaves out', () => {

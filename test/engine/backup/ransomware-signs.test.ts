@@ -1,3 +1,4 @@
+// @integration
 /** Tests which changes between two nightly backups are signs of ransomware and which are normal. */
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests which changes to old rows raise an alarm, and which are normal. */
 import { createHmac } from 'node:crypto';
 import { readdirSync } from 'node:fs';

@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

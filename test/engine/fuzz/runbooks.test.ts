@@ -1,3 +1,4 @@
+// @integration
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';

@@ -1,3 +1,4 @@
+// @integration
 import { hash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { openWrappedKey } from '../../../../electron/engine/record/journal/wrap-device-key.ts';

@@ -1,3 +1,4 @@
+// @integration
 import { createHash, hash, randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @integration
 import { readFileSync } from 'node:fs';
 import { spawn } from 'node:child_process';
 import { beforeAll, describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests which steps of an example a demo runs, and that the others cannot be made to run. */
 import { expect, it, onTestFinished } from 'vitest';
 import { demoIdOf, Example } from '../../../../electron/contract/demo.ts';

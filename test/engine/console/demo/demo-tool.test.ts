@@ -1,3 +1,4 @@
+// @integration
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { spawn } from 'node:child_process';

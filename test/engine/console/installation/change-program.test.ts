@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests updates and rollbacks with real kits and audit logs. The versions are stubs; test/install covers the real
  * package.

@@ -1,3 +1,4 @@
+// @integration
 /** Runs the window's engine and real CLI commands concurrently on one data folder. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

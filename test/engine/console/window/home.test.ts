@@ -1,3 +1,4 @@
+// @integration
 /** Tests Home and the examples setting, with one user runbook alongside the built-in ones. */
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests the engine through the renderer's API, on real data folders and without a window. */
 import { cpSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests resuming a run from the renderer, for every state in which the CLI can leave it. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

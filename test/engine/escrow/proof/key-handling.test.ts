@@ -1,3 +1,4 @@
+// @integration
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { KnownAnswer } from '../../../../electron/contract/known-answer.ts';

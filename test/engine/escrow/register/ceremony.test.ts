@@ -1,3 +1,4 @@
+// @integration
 /** Tests the window's key ceremony with a real register, shares, child processes and signatures. */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

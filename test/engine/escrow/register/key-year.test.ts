@@ -1,3 +1,4 @@
+// @integration
 /** Follows a key through lost shares, departures and password changes, with real commands and backups. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests adding, changing and removing backup sets from the window, with the same events and messages as the CLI. */
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

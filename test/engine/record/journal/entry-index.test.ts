@@ -1,3 +1,4 @@
+// @integration
 import Database from 'better-sqlite3';
 import {
   chownSync,

@@ -1,3 +1,4 @@
+// @integration
 /** Tests concurrent appends to one journal from multiple processes. */
 import Database from 'better-sqlite3';
 import { execFile } from 'node:child_process';

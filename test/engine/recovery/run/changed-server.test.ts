@@ -1,3 +1,4 @@
+// @integration
 /** Tests that a live recovery to another server or from another restore point reports the server's actual state. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,3 +1,4 @@
+// @integration
 /** Kills a real engine process with SIGKILL during a run, and resumes the run in a new process. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

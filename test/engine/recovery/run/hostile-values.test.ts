@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests malicious values from users and tools. They either reach the program unchanged or fail the step with a reason,
  * and never execute anything else.

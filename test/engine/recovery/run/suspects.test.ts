@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

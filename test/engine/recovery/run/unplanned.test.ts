@@ -1,3 +1,4 @@
+// @integration
 /** Tests a live run that deviates from its runbook: changed parameters, ad-hoc commands and a second attempt. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests a tabletop exercise from the facilitator's side: the exercise clock, injects, responses, participants and the
  * end.

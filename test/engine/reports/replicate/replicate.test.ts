@@ -1,3 +1,4 @@
+// @integration
 /** Tests replication errors and conditional writes against an S3 mock. A separate test covers the real store. */
 import { randomBytes } from 'node:crypto';
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @integration
 /** Tests the secrets that a recovery after an attack lists, on a real data folder with real restores. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

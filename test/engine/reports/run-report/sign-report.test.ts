@@ -1,3 +1,4 @@
+// @integration
 import { createHash, hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

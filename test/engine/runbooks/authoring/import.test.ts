@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests importing pages, scripts and jobs as drafts. Each command keeps its meaning or becomes a manual step that
  * explains why.

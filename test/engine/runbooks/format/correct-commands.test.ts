@@ -1,3 +1,4 @@
+// @integration
 /**
  * False positives teach users to ignore the linter. For each rule, this tests commands from the tools' own manuals,
  * which no rule may flag, and incorrect commands, which the rule must still flag.

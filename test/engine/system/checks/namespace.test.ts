@@ -1,3 +1,4 @@
+// @integration
 import { beforeEach, expect, it } from 'vitest';
 import { describeChange, describeDrift } from '../../../../electron/contract/snapshot-changes.ts';
 import { KubernetesNamespace } from '../../../../electron/contract/snapshot.ts';

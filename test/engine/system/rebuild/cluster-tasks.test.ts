@@ -1,3 +1,4 @@
+// @integration
 /** Runs the tasks of a rebuild against a stand-in for kubectl, which prints the objects that a test gives it. */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @integration
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import { expect, it, onTestFinished } from 'vitest';

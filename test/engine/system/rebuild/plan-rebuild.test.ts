@@ -1,3 +1,4 @@
+// @integration
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';

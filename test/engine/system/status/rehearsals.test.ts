@@ -1,3 +1,4 @@
+// @integration
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { showsSystemFault } from '../../../../electron/contract/run/coverage.ts';

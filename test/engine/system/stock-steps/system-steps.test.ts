@@ -1,4 +1,5 @@
 // @needs jq
+// @integration
 /** The printed steps, without a host. `test/hosts/stock-steps.test.ts` follows those of a rebuild. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

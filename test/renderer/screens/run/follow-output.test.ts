@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests a step that finishes immediately, for every order in which the renderer can learn about it. The engine is
  * simulated over a real port. At each point it can advance, send an event, answer the oldest request with its current

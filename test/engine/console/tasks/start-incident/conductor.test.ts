@@ -1,3 +1,4 @@
+// @integration
 /** Tests one start for several systems, with real runs on this machine. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests taking over a run from a failed laptop using its evidence bundle, with two data folders, real bundles and real
  * programs.

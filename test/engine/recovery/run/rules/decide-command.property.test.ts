@@ -1,3 +1,4 @@
+// @integration
 /** Property tests for the invariants that must hold for any sequence of user and tool actions. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
