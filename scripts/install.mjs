@@ -95,7 +95,6 @@ export async function ensureInstalled() {
         '--prefer-offline',
         // npm would warn about every package that needs a newer Node than its own. They run on the bundled Node.
         '--loglevel=error',
-        '--no-update-notifier',
         ...LOCAL_INSTALL_FLAGS,
       ]);
       if (status !== 0)

@@ -95,7 +95,7 @@ describe('an interrupted set-up', () => {
   });
 
   it("prints only its own lines, although a package asks for a newer Node than npm's", () => {
-    const env = { ...process.env, npm_config_loglevel: 'notice' };
+    const env = { ...process.env, npm_config_loglevel: 'notice', npm_config_update_notifier: 'false' };
     const { status, stdout, stderr } = spawnSync(process.execPath, install, { cwd: project, env, encoding: 'utf8' });
     expect(status).toBe(0);
     expect(stdout + stderr).toMatch(/^(?:blackstart: .*\n)+$/u);
