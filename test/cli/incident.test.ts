@@ -1,3 +1,4 @@
+// @integration
 /** Tests incidents and run takeover from the CLI. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

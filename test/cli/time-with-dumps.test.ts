@@ -1,3 +1,4 @@
+// @integration
 /** Tests `--time` for backups without a WAL archive. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 // @needs sqlite3
+// @integration
 /**
  * Uses a temporary home folder, a launchctl stub and a failing crontab stub, so no real schedule is installed.
  * `test/platforms/schedulers.test.ts` covers real cron and systemd.

@@ -5,10 +5,10 @@ import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
 import { launchConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { addTill, proveNights } from '../support/till.ts';
+import { addTillInThePast, proveNights } from '../support/till.ts';
 
 it('says so first in the terminal and the window, until a backup is tested again', async () => {
-  const cli = await addTill();
+  const cli = await addTillInThePast(32);
   await proveNights(cli, [4700], 31);
   const first = /^No backup has been tested on this laptop for 31 days\./u;
   expect((await cli.run('status')).stdout).toMatch(first);

@@ -7,10 +7,10 @@ import { ROOT } from '../../scripts/places.mjs';
 import { launchConsole } from '../support/electron.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { addTill, proveNights } from '../support/till.ts';
+import { addTillInThePast, proveNights } from '../support/till.ts';
 
 it('draws the rows of each night’s own copy, and says them in words', { timeout: 240_000 }, async () => {
-  const cli = await addTill();
+  const cli = await addTillInThePast(5);
   await proveNights(cli, [4700, 4750, 4800, 4821, 386]);
   const opened = await launchConsole({ dataDir: cli.data });
   onTestFinished(() => opened.close());

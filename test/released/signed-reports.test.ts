@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests the reports signed by each release, in every format: genuine reports verify, altered ones do not, and exporting
  * reproduces the same file.

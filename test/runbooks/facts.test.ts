@@ -1,3 +1,4 @@
+// @integration
 /**
  * Tests that every fact in the five systems' documents, identified by its inventory number, is visible in a runbook.
  */

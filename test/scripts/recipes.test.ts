@@ -84,7 +84,7 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
   mongodb: {
     'into-mongodb.ts': () => expect(JSON.stringify(intoMongoDb(MONGODB))).toContain('"mongorestore"'),
     'plan-load.ts': () => expect(planLoad(MONGODB)).toEqual(intoMongoDb(MONGODB)),
-    'stage-copy.ts': hasCode(/const CONTENTS = \{[^}]*\bmongodb: MONGO_COLLECTIONS/u),
+    'content.ts': hasCode(/const DATABASE_CONTENTS = \{[^}]*\bmongodb: MONGO_COLLECTIONS/u),
     'plan.test.ts': hasCode(/\['mongodb', 'all-databases'\]/u),
   },
   abort: {

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { type DataFolder, openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
@@ -55,6 +55,12 @@ places:
   return cli;
 }
 
+/** For `proveNights`. Entries that are older than the first one would show that the clock was wrong. */
+export function addTillInThePast(daysAgo: number): Promise<CommandFolder> {
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() - daysAgo * DAY_MS, shouldAdvanceTime: true });
+  return addTill().finally(() => vi.useRealTimers());
+}
+
 export function openFolder({ data }: CommandFolder, clock = systemClock()): DataFolder {
   const folder = openDataFolder({
     dataDir: data,
@@ -82,7 +88,8 @@ export async function proveNights(cli: CommandFolder, sales: readonly number[], 
       `DELETE FROM sales; INSERT INTO sales SELECT value FROM generate_series(1, ${count})`,
     ]);
     utimesSync(path, new Date(now()), new Date(now()));
-    const folder = openFolder(cli, { ...systemClock(), now });
+    // Within one boot, the days between two runs would count as a change of the clock.
+    const folder = openFolder(cli, { ...systemClock(), now, bootId: () => `night-${night}` });
     await runReadinessChecks(folder, folder.library.find('till-restore').runbook);
     await folder.close();
   }

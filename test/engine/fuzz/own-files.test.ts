@@ -1,3 +1,4 @@
+// @integration
 /** Fuzzes user-written files: system files, scenarios, settings and imported pages. */
 import { hash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';

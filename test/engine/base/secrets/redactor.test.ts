@@ -1,3 +1,4 @@
+// @integration
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';

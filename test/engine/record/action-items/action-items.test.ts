@@ -1,3 +1,4 @@
+// @integration
 import { describe, expect, it } from 'vitest';
 import { type NewActionItem, HotWash, toReportActionItem } from '../../../../electron/contract/after-action.ts';
 import { EngineError } from '../../../../electron/contract/errors.ts';

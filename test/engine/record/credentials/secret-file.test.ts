@@ -137,7 +137,7 @@ describe('a marker key', () => {
         everythingIn(folder),
         ...[tmpdir(), '/dev/shm'].flatMap((path) =>
           readdirSync(path)
-            .filter((name) => name.startsWith('blackstart-'))
+            .filter((name) => name.startsWith(`bs-tmp-${process.pid}-`))
             .map((name) => everythingIn(join(path, name))),
         ),
       ].join('\n');

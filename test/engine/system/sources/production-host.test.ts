@@ -1,3 +1,4 @@
+// @integration
 /** Runs the real script in this machine's shell, on files in a temporary folder. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

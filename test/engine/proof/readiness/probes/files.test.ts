@@ -1,3 +1,4 @@
+// @integration
 import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, rmSync, statfsSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

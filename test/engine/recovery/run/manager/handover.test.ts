@@ -1,3 +1,4 @@
+// @integration
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { verifyHandover } from '../../../../../electron/engine/record/people/people.ts';
