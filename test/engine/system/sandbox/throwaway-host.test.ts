@@ -138,7 +138,7 @@ it.runIf(isLongRun).each(['root', 'kim'])(
 );
 
 it('refuses production, an unidentified server, another processor and a server without an engine', SLOW, async () => {
-  const server = await startServer({});
+  const server = await startServer({ systemd: true });
   const refusal = async (keys?: string[]) => (await sandboxOn(server, 'root', 'containers', keys)).start();
   await expect(refusal([server.fingerprint])).rejects.toThrow("It has production's host key.");
   await expect(refusal([])).rejects.toThrow('it may be production');
