@@ -97,7 +97,10 @@ export async function bootHost(network: Network, authorizedKey: string, options:
       await run(`setsid -f ${line} </dev/null >/var/log/${log}.log 2>&1`);
     },
     setLink: (state) => network.setLink(holder.line, state),
-    destroy: () => holder.release(),
+    async destroy() {
+      await holder.release();
+      await network.forget(address);
+    },
   };
   try {
     await host.write('/root/.ssh/authorized_keys', authorizedKey, '600');

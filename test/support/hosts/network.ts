@@ -22,6 +22,8 @@ export interface Network {
   /** Connects the network namespace of a process, and returns its address. Addresses are never reused. */
   connect(pid: string): Promise<string>;
   setLink(pid: string, state: 'up' | 'down'): Promise<void>;
+  /** Drops a lost host from the ARP cache. Otherwise the error of a connection depends on the age of that entry. */
+  forget(address: string): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -39,6 +41,7 @@ export async function startNetwork(): Promise<Network> {
       return address;
     },
     setLink: async (pid, state) => void (await onSwitch('ip', 'link', 'set', `host${pid}`, state)),
+    forget: async (address) => void (await runProgram(['ip', 'neighbour', 'flush', 'to', address])),
     close: () => holder.release(),
   };
 }
