@@ -37,10 +37,10 @@ function saveDatabase(name: string, madeMs: number, rows: number): string {
 const dump = (version: string, madeMs: number, rows: number): string =>
   saveDatabase(`backups/herd-${version}-${madeMs / 1000}.sqlite`, madeMs, rows);
 
-function archive(step: { only?: string; on?: string }, rpo = '24h'): void {
+function archive(step: { only?: string; on?: string }, rpo = '24h', demands = {}): void {
   execFileSync('tar', ['-cf', bench.at('site.tar'), '-C', bench.at('site'), '.']);
   const places = { db: { sqlite: bench.at('restored.db') }, files: { folder: bench.at('restored') } };
-  const backups = { site: { at: bench.at('site.tar') } };
+  const backups = { site: { at: bench.at('site.tar'), ...demands } };
   bench.write({ targets: { rto: '1h', rpo }, backups, places }, [{ backup: 'site', on: 'db', ...step }]);
 }
 
@@ -83,7 +83,7 @@ it.each([
   { fault: 'a missing dump', madeMs: RECENT, only: 'backups/flock-*.sqlite', aheadMs: 3 * DAY_MS },
 ])('does not excuse $fault with a wrong clock', async ({ madeMs, only, aheadMs }) => {
   dump('v3.9.0', madeMs, 2);
-  archive({ only });
+  archive({ only }, '24h', { holds: [only] });
   await bench.check('backup-site');
   vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + aheadMs, shouldAdvanceTime: true });
   onTestFinished(() => void vi.useRealTimers());

@@ -3,9 +3,9 @@
  * Tests that a release's saved systems, share sheets, tabletop exercise and incident still work. They were recorded by
  * `record-company.ts`.
  */
-import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { isLongRun } from '../support/property-seed.ts';
 import { readRecorded, releasesWith, unpackHome } from './archives.ts';
@@ -37,6 +37,14 @@ async function good(...argv: string[]): Promise<string> {
   return stdout;
 }
 
+/** The recording has no database backups. The status reads none, but gives no data loss for one that is missing. */
+function placeRepositoryStandIn(): void {
+  const repository = inCompany('nas/cluster');
+  mkdirSync(repository);
+  writeFileSync(join(repository, 'stand-in'), '');
+  onTestFinished(() => rmSync(repository, { recursive: true }));
+}
+
 it('has a release with saved systems', () => {
   expect(RELEASES).toContain('f909ba3');
 });
@@ -54,6 +62,7 @@ describe.each(RELEASES)('the company of release %s', (release) => {
   });
 
   it.each(Object.entries(COMPANY_VIEWS))('its data folder still has every field and value: %s', async (name, argv) => {
+    placeRepositoryStandIn();
     vi.useFakeTimers({ now: Date.parse(at), toFake: ['Date'] });
     const { status, stdout, stderr } = await callCompany(...argv, '--json');
     expect(status, stderr).toBe(views[name]?.status);
