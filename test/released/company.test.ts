@@ -3,7 +3,7 @@
  * Tests that a release's saved systems, share sheets, tabletop exercise and incident still work. They were recorded by
  * `record-company.ts`.
  */
-import { mkdirSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
@@ -38,11 +38,11 @@ async function good(...argv: string[]): Promise<string> {
 }
 
 /** The recording has no database backups. The status reads none, but gives no data loss for one that is missing. */
-function placeRepositoryStandIn(): void {
-  const repository = inCompany('nas/cluster');
-  mkdirSync(repository);
-  writeFileSync(join(repository, 'stand-in'), '');
-  onTestFinished(() => rmSync(repository, { recursive: true }));
+function placeDumpStandIn(): void {
+  const folder = inCompany('nas/cluster');
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'cluster-stand-in.sql'), '');
+  onTestFinished(() => rmSync(folder, { recursive: true }));
 }
 
 it('has a release with saved systems', () => {
@@ -62,7 +62,7 @@ describe.each(RELEASES)('the company of release %s', (release) => {
   });
 
   it.each(Object.entries(COMPANY_VIEWS))('its data folder still has every field and value: %s', async (name, argv) => {
-    placeRepositoryStandIn();
+    placeDumpStandIn();
     vi.useFakeTimers({ now: Date.parse(at), toFake: ['Date'] });
     const { status, stdout, stderr } = await callCompany(...argv, '--json');
     expect(status, stderr).toBe(views[name]?.status);
