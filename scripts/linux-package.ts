@@ -30,7 +30,12 @@ const { commandLine } = appLayout('linux');
  */
 const DEPENDS = [
   ...['libasound2', 'libgtk-3-0', 'libatk-bridge2.0-0'].map((name) => `${name}t64 | ${name}`),
-  ...['libnss3', 'libgbm1', 'libxss1', 'libdrm2', 'libx11-xcb1', 'libstdc++6'],
+  'libnss3',
+  'libgbm1',
+  'libxss1',
+  'libdrm2',
+  'libx11-xcb1',
+  'libstdc++6',
 ];
 const RPM_REQUIRES = ['gtk3', 'nss', 'alsa-lib', 'mesa-libgbm', 'libXScrnSaver', 'at-spi2-atk', 'libdrm', 'libX11-xcb'];
 const SUMMARY = 'offline recovery console';

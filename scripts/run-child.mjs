@@ -30,7 +30,8 @@ export function runChild(program, args, options = {}) {
  */
 export function runCommandLine(args, cwd) {
   const { NODE_OPTIONS: _, ...env } = process.env;
-  const [node, nodeArgs] = [findNode(), ['--no-warnings', CLI, ...args]];
+  const node = findNode();
+  const nodeArgs = ['--no-warnings', CLI, ...args];
   if (process.platform === 'win32') return runChild(node, nodeArgs, { cwd, env });
   if (cwd !== undefined) process.chdir(cwd);
   process.execve?.(node, [node, ...nodeArgs], env);

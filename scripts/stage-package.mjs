@@ -54,7 +54,8 @@ function stageModules(folder) {
  */
 export function stagePackage(folder, shell) {
   rmSync(folder, { recursive: true, force: true });
-  const [asar, unpacked] = [join(folder, 'asar'), join(folder, 'unpacked')];
+  const asar = join(folder, 'asar');
+  const unpacked = join(folder, 'unpacked');
   const noStamp = (path) => !path.endsWith('.stamp');
   copy(shell, join(asar, 'build', 'shell'), noStamp);
   copy(join(BUILD, 'renderer'), join(asar, 'build', 'renderer'), noStamp);

@@ -15,7 +15,9 @@ const SUITE_NEEDS = { e2e: ['window'], shipping: ['window'], install: ['window',
 
 /** Folders whose tests also run on macOS and Windows. Linux-only tests in them are guarded with `it.runIf`. */
 export const PORTABLE = [
-  ...['contract', 'renderer', 'systems'],
+  'contract',
+  'renderer',
+  'systems',
   ...'base/files base/platform base/signed-note record/witnesses recovery/comms console/demo console/drill console/nightly'
     .split(' ')
     .map((folder) => `engine/${folder}`),

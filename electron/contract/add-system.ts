@@ -164,8 +164,13 @@ export const lacksSandbox = ({ source }: SystemProposal, { sandbox }: AddSetting
 
 /** Returns what a system still needs for a full rehearsal, as arguments of `blackstart`. */
 export const addSandboxArgs = (system: string): string[] => [
-  ...['system', 'add', system],
-  ...['--sandbox', 'kubernetes://CONTEXT', '--sandbox-registry', 'HOST:PORT'],
+  'system',
+  'add',
+  system,
+  '--sandbox',
+  'kubernetes://CONTEXT',
+  '--sandbox-registry',
+  'HOST:PORT',
 ];
 
 export const nightlyAccessOf = ({ source }: Pick<SystemProposal, 'source'>): string =>
@@ -209,7 +214,8 @@ export function describeUnrestored(proposal: SystemProposal, { covers }: AddSett
 export function withCover(settings: AddSettings, id: string, cover: { choice: string } | { reason: string }) {
   const without = (all: Record<string, string>) =>
     Object.fromEntries(Object.entries(all).filter(([key]) => key !== id));
-  const [covers, exclude] = [without(settings.covers), without(settings.exclude)];
+  const covers = without(settings.covers);
+  const exclude = without(settings.exclude);
   return 'choice' in cover
     ? { ...settings, exclude, covers: { ...covers, [id]: cover.choice } }
     : { ...settings, covers, exclude: { ...exclude, [id]: cover.reason } };
@@ -219,12 +225,10 @@ export function withCover(settings: AddSettings, id: string, cover: { choice: st
 export function describeCopy(proposal: SystemProposal, { exclude }: AddSettings): { amount: string; what: string } {
   const kept = proposal.services.flatMap(({ name, image }) => (Object.hasOwn(exclude, name) ? [] : (image ?? [])));
   const sizes = [...new Map(kept.map(({ id, size }) => [id, size])).values(), ...proposal.other_images];
-  const [images, files, secrets, certificates] = [
-    pluralize(sizes.length, proposal.software, `${proposal.software}s`),
-    pluralize(proposal.files, 'config file', 'config files'),
-    pluralize(proposal.secrets.length, 'secret', 'secrets'),
-    pluralize(proposal.certificates.length, 'certificate', 'certificates'),
-  ];
+  const images = pluralize(sizes.length, proposal.software, `${proposal.software}s`);
+  const files = pluralize(proposal.files, 'config file', 'config files');
+  const secrets = pluralize(proposal.secrets.length, 'secret', 'secrets');
+  const certificates = pluralize(proposal.certificates.length, 'certificate', 'certificates');
   const bytes = sizes.reduce((sum: number, size) => sum + (size ?? 0), 0);
   return {
     amount: sizes.includes(null) ? 'A snapshot' : `Up to ${formatBytes(bytes)}`,
@@ -291,10 +295,10 @@ export function describeFindings(
   const { services, host, title } = proposal;
   const isCluster = proposal.source === 'kubernetes';
   const open = uncoveredData(proposal, settings).length;
-  const [found, uncovered] = [
-    isCluster ? pluralize(services.length, 'workload', 'workloads') : pluralize(services.length, 'service', 'services'),
-    pluralize(open, 'data item is', 'data items are'),
-  ];
+  const found = isCluster
+    ? pluralize(services.length, 'workload', 'workloads')
+    : pluralize(services.length, 'service', 'services');
+  const uncovered = pluralize(open, 'data item is', 'data items are');
   return {
     headline: `Found ${found}.${open === 0 ? '' : hasSearched(proposal) ? ` ${uncovered} not backed up.` : ' No backups are selected yet.'}`,
     detail:

@@ -46,7 +46,11 @@ const NO_FOLLOW_UP: FollowUp = { action_items: [], rotation: { secrets: [], inco
 export function toIncidentFacts(incident: IncidentView, followUp = NO_FOLLOW_UP): IncidentFacts {
   const { id, title, mode, outage_at, closed, members, critical } = incident;
   return {
-    ...{ id, title, outage_at, closed, is_rehearsal: mode === 'rehearsal' },
+    id,
+    title,
+    outage_at,
+    closed,
+    is_rehearsal: mode === 'rehearsal',
     what: incident.what ?? '',
     is_attack: incident.is_attack ?? false,
     restore_point: incident.restore_point ?? null,

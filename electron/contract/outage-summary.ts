@@ -291,10 +291,16 @@ function toAttemptDetails({ site, steps, lookout, notes, restored, mode, coverag
     steps: steps
       .filter(({ off_path, not_needed }) => off_path !== true && not_needed !== true)
       .map(({ number, title, state, started_at, finished_at, reason }) => ({
-        ...{ number, title, state, started_at, finished_at },
+        number,
+        title,
+        state,
+        started_at,
+        finished_at,
         ...(reason === undefined ? {} : { reason }),
       })),
-    ...{ warnings: lookout, notes, restored },
+    warnings: lookout,
+    notes,
+    restored,
     ...(mode === 'rehearsal' ? { untested_steps: coverage?.untested_steps ?? 0 } : {}),
     ...(mode === 'live' && dns !== undefined ? { dns, action_items } : {}),
   };

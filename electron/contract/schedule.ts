@@ -148,13 +148,11 @@ interface Times {
 }
 
 function cronGap([minute = '', hour = '', day = '', month = '', weekday = '']: readonly string[]): number | null {
-  const [minutes, hours, days, months, weekdays] = [
-    valuesOf(minute, 0, 59),
-    valuesOf(hour, 0, 23),
-    valuesOf(day, 1, 31),
-    valuesOf(month, 1, 12, MONTHS),
-    valuesOf(weekday, 0, 7, WEEKDAYS),
-  ];
+  const minutes = valuesOf(minute, 0, 59);
+  const hours = valuesOf(hour, 0, 23);
+  const days = valuesOf(day, 1, 31);
+  const months = valuesOf(month, 1, 12, MONTHS);
+  const weekdays = valuesOf(weekday, 0, 7, WEEKDAYS);
   if (minutes === null || hours === null || days === null || months === null || weekdays === null) return null;
   const isAnyDay = /^[*?]/u.test(day);
   const isAnyWeekday = /^[*?]/u.test(weekday);
@@ -162,10 +160,8 @@ function cronGap([minute = '', hour = '', day = '', month = '', weekday = '']: r
     minutes,
     hours,
     matches(date) {
-      const [fitsDay, fitsWeekday] = [
-        days.includes(date.getUTCDate()),
-        weekdays.some((value) => value % 7 === date.getUTCDay()),
-      ];
+      const fitsDay = days.includes(date.getUTCDate());
+      const fitsWeekday = weekdays.some((value) => value % 7 === date.getUTCDay());
       // If both day of month and day of week are set, cron runs when either one matches.
       return (
         months.includes(date.getUTCMonth() + 1) &&
@@ -196,7 +192,8 @@ function valuesOf(field: string, least: number, most: number, names: readonly st
 /** Scans five years so that a leap day is included. */
 function longestGap({ minutes, hours, matches }: Times): number | null {
   const within = hours.flatMap((hour) => minutes.map((minute) => hour * 3_600 + minute * 60));
-  const [first = 0, last = 0] = [within[0], within.at(-1)];
+  const first = within[0] ?? 0;
+  const last = within.at(-1) ?? 0;
   let longest = Math.max(0, ...within.map((at, index) => at - (within[index - 1] ?? at)));
   let before: number | null = null;
   const start = Date.UTC(2024, 0, 1);

@@ -7,7 +7,8 @@ const RELEASE_FILE = /^\/kubernetes\/helm\/([^/]+)\/(\w+)\.\w+$/u;
 
 /** The files of a namespace exist only in its snapshot, so they are named by what they hold. */
 function describePath(path: string): string | null {
-  const [[, id], [, release, part]] = [OBJECT_FILE.exec(path) ?? [], RELEASE_FILE.exec(path) ?? []];
+  const [, id] = OBJECT_FILE.exec(path) ?? [];
+  const [, release, part] = RELEASE_FILE.exec(path) ?? [];
   if (id !== undefined) return `Object ${id}`;
   return release === undefined ? null : `The ${part === 'release' ? 'record' : part} of Helm release ${release}`;
 }

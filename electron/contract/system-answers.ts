@@ -100,7 +100,8 @@ export function parseLogin(text: string): { user?: string; host: string; port?: 
 /** Parses `NAME` or `USER@HOST:PORT/NAME`. User, host and port are each optional, as in `:5433/shop`. */
 export function parseDatabase(text: string): { name: string; user?: string; host?: string; port?: number } | null {
   const slash = text.indexOf('/');
-  const [login, name] = [slash < 0 ? {} : parseServer(text.slice(0, slash)), text.slice(slash + 1)];
+  const login = slash < 0 ? {} : parseServer(text.slice(0, slash));
+  const name = text.slice(slash + 1);
   return login === null || !/^[\p{L}\p{N}_][\p{L}\p{N}_ .$-]{0,62}$/u.test(name) ? null : { ...login, name };
 }
 
@@ -119,7 +120,8 @@ function parseServer(text: string): { user?: string; host?: string; port?: numbe
  */
 export function withDatabaseLogin(to: string, typed: { user: string; port: string }): string {
   const { name, user = '', host = '', port = '' } = parseDatabase(to.trim()) ?? {};
-  const [who, where] = [typed.user.trim() || user, typed.port.trim() || port];
+  const who = typed.user.trim() || user;
+  const where = typed.port.trim() || port;
   if (name === undefined || `${who}${where}` === '') return to;
   return `${who === '' ? '' : `${who}@`}${host.includes(':') ? `[${host}]` : host}${where === '' ? '' : `:${where}`}/${name}`;
 }

@@ -191,7 +191,9 @@ function readAgo(text: string): number | null {
 }
 
 function clockOf(hour: string, minute: string, second: string, half?: string): number | null {
-  const [hours, minutes, seconds] = [Number(hour || 0), Number(minute || 0), Number((second || '0').replace(',', '.'))];
+  const hours = Number(hour || 0);
+  const minutes = Number(minute || 0);
+  const seconds = Number((second || '0').replace(',', '.'));
   if (half !== undefined && (hours < 1 || hours > 12)) return null;
   const full = half === undefined ? hours : (hours % 12) + (half === 'pm' ? 12 : 0);
   return full > 23 || minutes > 59 || seconds >= 61
@@ -252,7 +254,8 @@ function readDay(text: string, now: number | null): Day | string[] | null {
 function readSlashed(text: string): Day | string[] | null {
   const [, first = '', , second = '', year = ''] = /^(\d{1,2})([/-])(\d{1,2})\2(\d{4})$/u.exec(text) ?? [];
   if (year === '') return null;
-  const [a, b] = [Number(first), Number(second)];
+  const a = Number(first);
+  const b = Number(second);
   if (a > 12 || a === b) return { year: Number(year), month: b, day: a };
   if (b > 12) return { year: Number(year), month: a, day: b };
   const iso = (month: number, day: number): string =>

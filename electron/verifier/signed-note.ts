@@ -32,7 +32,8 @@ export function openSelfSignedNote(bytes: Uint8Array): SelfSignedNote | null {
   const note = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
   const [, text = '', signer, encoded = ''] = NOTE.exec(note) ?? [];
   const [, vkey = '', name, keyId, encodedKey = ''] = KEY_LINE.exec(text) ?? [];
-  const [key, signature] = [decodeBase64(encodedKey), decodeBase64(encoded)];
+  const key = decodeBase64(encodedKey);
+  const signature = decodeBase64(encoded);
   if (key?.length !== 33 || key[0] !== ED25519 || signature?.length !== 68 || signer !== name) return null;
   if (new DataView(signature.buffer).getUint32(0).toString(16).padStart(8, '0') !== keyId) return null;
   const message = bytes.subarray(0, new TextEncoder().encode(text).length);

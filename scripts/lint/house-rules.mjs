@@ -1,5 +1,6 @@
 // The project's own lint rules, as an oxlint plugin. `.oxlintrc.json` says where each one applies.
 import { codesDecide } from './codes-decide.mjs';
+import { noTupleDeclaration } from './no-tuple-declaration.mjs';
 import { plainWords } from './plain-words.mjs';
 import { textsInOnePlace } from './texts-in-one-place.mjs';
 
@@ -22,6 +23,11 @@ export default {
       'MemberExpression[property.name=/^append(All)?$/]',
       'Only the engine may write to the journal. Call a task that the CLI and the window can share.',
     ),
+    'no-literal-spread': forbid(
+      ':matches(SpreadElement, JSXSpreadAttribute) > :matches(ObjectExpression, ArrayExpression)',
+      'List the entries directly, or give the group a name.',
+    ),
+    'no-tuple-declaration': noTupleDeclaration,
     'plain-words': plainWords,
     'texts-in-one-place': textsInOnePlace,
   },

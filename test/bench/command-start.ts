@@ -26,7 +26,8 @@ writeRunbook(join(demo, 'runbooks'), 10);
 for (const [command, goal] of Object.entries({ '--version': 2, 'status last': 6, status: 6 })) {
   const words = command === '--version' ? [command] : [...command.split(' '), '--data-dir', demo];
   const rounds = Array.from({ length: ROUNDS }, () => ({ own: timeOf(ours(...words)), peer: timeOf(['-e', '0']) }));
-  const [own, peer] = [median(rounds.map((one) => one.own)), median(rounds.map((one) => one.peer))];
+  const own = median(rounds.map((one) => one.own));
+  const peer = median(rounds.map((one) => one.peer));
   console.log(
     `${command.padEnd(12)} ${own.toFixed(0)} ms; node -e 0 ${peer.toFixed(0)} ms; ${(own / peer).toFixed(1)} ×`,
   );

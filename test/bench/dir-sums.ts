@@ -53,7 +53,8 @@ async function measure(size: number): Promise<TimeAtSize & { ratio: number }> {
     });
     rounds.push({ ours, peer });
   }
-  const [seconds, peer] = [median(rounds.map(({ ours }) => ours)), median(rounds.map((one) => one.peer))];
+  const seconds = median(rounds.map(({ ours }) => ours));
+  const peer = median(rounds.map((one) => one.peer));
   const beside = isCompared ? `   sha256sum ${peer.toFixed(2)} s   ${(seconds / peer).toFixed(2)} ×` : '';
   say(`${size.toLocaleString('en')} files: dir ${seconds.toFixed(2)} s${beside}`);
   return { size, seconds, ratio: seconds / peer };

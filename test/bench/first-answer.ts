@@ -21,7 +21,8 @@ const copies = join(folder, 'copies');
  * Measures the time from process start to first output. Takes the best of several rounds to filter out background load.
  */
 async function measure(title: string, program: string, ...args: string[]): Promise<void> {
-  let [best, said] = [Infinity, ''];
+  let best = Infinity;
+  let said = '';
   for (let round = 0; round < ROUNDS; round++) {
     const start = performance.now();
     const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -76,7 +76,8 @@ async function measure(size: number): Promise<TimeAtSize & { ratio: number }> {
     const found = await verifyRecord(dir);
     if (!found.ok) throw new Error(found.problems[0]?.message ?? 'the record does not verify');
   });
-  const [ours, peer] = [seconds / size, (before + (await timeHash())) / 2];
+  const ours = seconds / size;
+  const peer = (before + (await timeHash())) / 2;
   say(
     `${size.toLocaleString('en')} entries: verify ${(1e6 * ours).toFixed(1)} µs an entry   one SHA-256 ${(1e6 * peer).toFixed(1)} µs   ${(peer / ours).toFixed(2)} ×`,
   );

@@ -42,7 +42,8 @@ async function measure(count: number, rounds: number): Promise<TimeAtSize & { ra
   const times: { ours: number; peer: number }[] = [];
   for (let round = 0; round < rounds; round += 1)
     times.push({ peer: isCompared ? await timeTee(files) : Number.NaN, ours: await timeRehearsal(folder, runbook) });
-  const [seconds, peer] = [median(times.map(({ ours }) => ours)), median(times.map((one) => one.peer))];
+  const seconds = median(times.map(({ ours }) => ours));
+  const peer = median(times.map((one) => one.peer));
   const size = (count * MATERIAL_BYTES) / 2 ** 20;
   const beside = isCompared
     ? `   tee | sha256sum ${Math.round(size / peer)} MiB/s   ${(peer / seconds).toFixed(2)} ×`

@@ -57,7 +57,8 @@ function createSystem(index: number): NewEvent[] {
 }
 
 async function measure<T>(title: string, work: () => T | Promise<T>): Promise<T> {
-  const [start, cpu] = [performance.now(), process.cpuUsage()];
+  const start = performance.now();
+  const cpu = process.cpuUsage();
   const result = await work();
   const { user, system } = process.cpuUsage(cpu);
   const wall = (performance.now() - start).toFixed(0);
@@ -70,8 +71,12 @@ execFileSync('tar', ['-cf', sample, '-C', root, 'file.txt']);
 const results = Array.from({ length: systems }, (_, index) => createSystem(index));
 const runbooks = results.map((_, index) => `system-${index}`);
 const folder = openDataFolder({
-  ...{ dataDir: join(root, 'data'), runbookDirs: runbooks.map((name) => join(root, 'books', name)) },
-  ...{ clock: systemClock(), nodePath: process.execPath, launcher: 'blackstart', env: process.env },
+  dataDir: join(root, 'data'),
+  runbookDirs: runbooks.map((name) => join(root, 'books', name)),
+  clock: systemClock(),
+  nodePath: process.execPath,
+  launcher: 'blackstart',
+  env: process.env,
 });
 try {
   for (const events of results) folder.journal.appendAll(events);

@@ -50,7 +50,8 @@ await withPeerServer(folder, async (server) => {
   for (let round = 0; round < ROUNDS; round += 1) {
     const tally = new RepeatingTally(randomBytes(32));
     // The run with digests comes first, so that it pays for the warm-up.
-    const [repeated, plain] = [await measure(tally), await measure()];
+    const repeated = await measure(tally);
+    const plain = await measure();
     const digested = plain + (repeated - plain) / REPEATS;
     const stored = Math.round(JSON.stringify(tally.counts).length / 1000);
     say(`with digests ${digested.toFixed(2)} s   without ${plain.toFixed(2)} s   stored ${stored} kB`);

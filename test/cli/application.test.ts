@@ -60,8 +60,10 @@ function backUp(cli: CommandFolder, page: string): void {
 
 it('starts the application on the restored files; it reaches nobody, and nobody asks the live address', async () => {
   const cli = folderOfTest();
-  const [live, other] = [await listenOnHost(), await listenOnHost()];
-  const [path, host] = [join(cli.folder, 'code', 'mail.sock'), `127.0.0.1:${live.port}`];
+  const live = await listenOnHost();
+  const other = await listenOnHost();
+  const path = join(cli.folder, 'code', 'mail.sock');
+  const host = `127.0.0.1:${live.port}`;
   const works = { http: `http://${host}/`, contains: `Teapot, cut off, cut off, ${host}`, within: '1m' };
   const system = shop(cli, works, String(other.port), path);
   const socket = await listenOnHost({ path });

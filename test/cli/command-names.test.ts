@@ -59,7 +59,8 @@ it.each([
   ['prove x --planted=a.b=c', 'prove x --canary=a.b=c'],
   ['runbook new --from gitea --onto db2', 'runbook new --from gitea --target db2'],
 ])('"%s" does the same as "%s"', async (former, current) => {
-  const [then, now] = [await run(former), await run(current)];
+  const then = await run(former);
+  const now = await run(current);
   expect([then.status, then.stdout, then.stderr]).toEqual([now.status, now.stdout, now.stderr]);
   expect(now.stderr).not.toMatch(/Unknown (?:command|option)/u);
 });

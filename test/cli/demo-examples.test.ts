@@ -14,7 +14,8 @@ import { isLongRun } from '../support/property-seed.ts';
 
 const STAND_INS = 'kubectl helm velero aws az gcloud terraform vault docker podman skopeo ssh rsync git curl kdig mc';
 const home = commandFolder();
-const [bin, calls] = [join(home.folder, 'bin'), join(home.folder, 'calls')];
+const bin = join(home.folder, 'bin');
+const calls = join(home.folder, 'calls');
 const env = { PATH: bin, KUBECONFIG: home.write('kubeconfig', ''), AWS_PROFILE: 'production', PGHOST: home.folder };
 const cli = commandFolder(env);
 

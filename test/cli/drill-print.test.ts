@@ -7,7 +7,8 @@ import { commandFolder } from '../support/command-folder.ts';
 it('exercises print writes the sheet and the handout of a tabletop, each to a file of its own', async () => {
   const here = commandFolder({});
   onTestFinished(() => here.remove());
-  const [sheet, handout] = [join(here.folder, 'sheet.html'), join(here.folder, 'handout.html')];
+  const sheet = join(here.folder, 'sheet.html');
+  const handout = join(here.folder, 'handout.html');
   await here.run('run', join(ROOT, 'test/fixtures/tabletop/harbour.runbook.md'), '--mode', 'tabletop');
   for (const wrong of [[], ['--sheet', sheet, '--handout', sheet]])
     expect((await here.run('drill', 'print', 'last', ...wrong)).stderr).toContain('requires a separate output file');

@@ -16,7 +16,8 @@ import { filesWith } from '../support/secret-traces.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { resticInitStandIn } from '../support/restic.ts';
 
-const [RIGHT, WRONG] = ['éight grey herons', 'nine white gulls'];
+const RIGHT = 'éight grey herons';
+const WRONG = 'nine white gulls';
 const Answer = z.object({
   level: z.string(),
   result: z.string(),
@@ -194,8 +195,11 @@ describe('a key is tried', { timeout: 600_000 }, () => {
     await enrol();
     for (const place of ['shop.db', 'borg', 'zip', 'cut', 'empty']) await escrow('set', 'right', '--backups', place);
     expect((await verify()).verdicts).toEqual({
-      ...{ shop: 'cannot-tell', borg: 'cannot-tell', zip: 'cannot-tell' },
-      ...{ cut: 'refused', empty: 'refused' },
+      shop: 'cannot-tell',
+      borg: 'cannot-tell',
+      zip: 'cannot-tell',
+      cut: 'refused',
+      empty: 'refused',
     });
   });
 
@@ -226,7 +230,8 @@ describe('a key is tried', { timeout: 600_000 }, () => {
   it('by a command only on the copy that the command is given', async () => {
     const answer = (name: string, ...run: string[]): string =>
       here.write(name, JSON.stringify({ kind: 'command', stdin: 'secret', run }));
-    const [old, last] = [here.write(`own-${day(3)}.bin`, RIGHT), here.write(`own-${day(2)}.bin`, WRONG)];
+    const old = here.write(`own-${day(3)}.bin`, RIGHT);
+    const last = here.write(`own-${day(2)}.bin`, WRONG);
     const commands = {
       given: answer('1', 'cmp', '-s', '-', '{{sample}}'),
       fixed: answer('2', 'cmp', '-s', '-', old),

@@ -61,7 +61,8 @@ describe('a whole key on paper', { timeout: LONG }, () => {
 
   it('is a paperkey printout with its public key, and a typo is named by its line', async () => {
     sh(PAPERKEY);
-    const [printed, publicKey] = [read('printed.txt').toString(), read('public.asc')];
+    const printed = read('printed.txt').toString();
+    const publicKey = read('public.asc');
     const typed = printed
       .replace(/^#.*\n/gmu, '')
       .toLowerCase()
@@ -227,12 +228,15 @@ describe('enrolment at a terminal', { timeout: LONG }, () => {
         env: { PATH: process.env['PATH'] ?? '', TERM: 'xterm' },
       },
     );
-    let [shown, seen, next] = ['', 0, 0];
+    let shown = '';
+    let seen = 0;
+    let next = 0;
     terminal.onData((data) => {
       shown += data;
       const [question, answer] = answers[next] ?? [];
       if (question === undefined || !shown.includes(question, seen)) return;
-      [seen, next] = [shown.length, next + 1];
+      seen = shown.length;
+      next = next + 1;
       terminal.write(`${answer ?? ''}\r`);
     });
     return new Promise((resolve) => terminal.onExit(() => resolve(shown)));

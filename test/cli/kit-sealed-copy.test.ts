@@ -16,8 +16,10 @@ it(
   'counts the sealed copy as verified if it opened the kit, but not if a key file did',
   { timeout: 120_000 },
   async () => {
-    const [first, second] = [freshLaptop({ TOKEN: 'a made-up token' }), freshLaptop()];
-    const [kit, sheets] = [join(first.folder, 'kit'), join(first.folder, 'sheets')];
+    const first = freshLaptop({ TOKEN: 'a made-up token' });
+    const second = freshLaptop();
+    const kit = join(first.folder, 'kit');
+    const sheets = join(first.folder, 'sheets');
     const body = `## Restore\n${wikiStep('look', 'kind: manual\nconfirm: It is back.')}`;
     const runbook = first.write(
       'wiki.runbook.md',

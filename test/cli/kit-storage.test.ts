@@ -54,8 +54,11 @@ const check = (id: string, at: string, more = ''): string =>
   `\`\`\`yaml check\n{ id: ${id}, title: It is there, kind: backup, engine: tar, level: listed, at: '${at}', ${more}severity: blocker, expires: 1d }\n\`\`\`\n\n`;
 
 it('carries an SSH key with its host key, an rclone remote and an AWS profile', { timeout: 180_000 }, async () => {
-  const [first, second] = [freshLaptop(ENV), freshLaptop(ENV)];
-  const [nas, kit, signers]: [string, string, string[]] = [join(second.folder, 'nas'), join(second.folder, 'kit'), []];
+  const first = freshLaptop(ENV);
+  const second = freshLaptop(ENV);
+  const nas: string = join(second.folder, 'nas');
+  const kit: string = join(second.folder, 'kit');
+  const signers: string[] = [];
   const at = (path: string): string => join(first.home, path);
   for (const folder of [nas, at('.ssh'), at('.aws'), at('.config/rclone'), join(first.folder, 'wiki')])
     mkdirSync(folder, { recursive: true });

@@ -14,8 +14,16 @@ const Home = z.object({ systems: z.array(z.object({ recoverable: z.string(), los
 it('leaves the data loss unjudged in the terminal, in JSON and in the report', async () => {
   const cli = await prepareDatedCopies();
   const run = await cli.run(
-    ...['run', 'restore-files', '--mode', 'live', '--operator', KIM.name, '--outage-at', '2026-03-02T12:00:00Z'],
-    ...['--param', `copy_of_files=${copyOfDay(3)}`],
+    'run',
+    'restore-files',
+    '--mode',
+    'live',
+    '--operator',
+    KIM.name,
+    '--outage-at',
+    '2026-03-02T12:00:00Z',
+    '--param',
+    `copy_of_files=${copyOfDay(3)}`,
   );
   expect(run.stdout + run.stderr).toContain(LATE_COPY.warning);
   const { rpo } = Status.parse((await cli.run('status', 'last', '--json')).json()).run;

@@ -138,7 +138,8 @@ describe('in a bucket with a private CA', { timeout: 180_000 }, () => {
     const { message } = errorOf(await cli.run('prove', 's3://pitr/repo', '--endpoint', store.tlsEndpoint, '--json'));
     expect(message).toMatch(/^The object store \S+ has a TLS certificate that .* --ca FILE/u);
     expect(message).not.toContain('Node');
-    const [ca, target] = [at('ca.pem'), at('from-bucket')];
+    const ca = at('ca.pem');
+    const target = at('from-bucket');
     writeFileSync(ca, readFileSync(store.authority));
     chmodSync(ca, 0o644);
     const options = ['--endpoint', store.tlsEndpoint, '--ca', ca, '--time', history.times.second, '--to', target];
@@ -210,7 +211,10 @@ describe('a saved system', { timeout: 240_000 }, () => {
     const rpoMinutes = Math.ceil((Date.now() - archiveEnd) / 60_000);
     let now = archiveEnd + rpoMinutes * 60_000 - 1000;
     const folder = openDataFolder({
-      ...{ dataDir: cli.data, runbookDirs: [], nodePath: process.execPath, launcher: 'blackstart' },
+      dataDir: cli.data,
+      runbookDirs: [],
+      nodePath: process.execPath,
+      launcher: 'blackstart',
       clock: { ...systemClock(), now: () => now },
       env: { ...store.env, KEY: REPOSITORY_PASSPHRASE },
     });
@@ -219,7 +223,10 @@ describe('a saved system', { timeout: 240_000 }, () => {
     const outcomes: string[][] = [];
     try {
       const kept = await saveProofsAsSystem(folder, {
-        ...{ backups: [{ proof, checks: [] }], name: 'shop', into: join(cli.folder, 'shop'), rehearse: false },
+        backups: [{ proof, checks: [] }],
+        name: 'shop',
+        into: join(cli.folder, 'shop'),
+        rehearse: false,
         answers: { ...none, extends: false, parts, rto: '1h', rpo: `${rpoMinutes}m` },
       });
       expect(kept.proof.outcome, kept.proof.summary).toBe('pass');

@@ -117,7 +117,8 @@ describe('a copy against the one before', () => {
   });
 
   it('--compare takes two paths, also where the packed folder has another name', async () => {
-    const [earlier, later] = [pack('tmp.Ab3', 0), pack('tmp.Xy7', 0, 'sqlite3 app.sqlite3 "DELETE FROM users"')];
+    const earlier = pack('tmp.Ab3', 0);
+    const later = pack('tmp.Xy7', 0, 'sqlite3 app.sqlite3 "DELETE FROM users"');
     const { stdout } = await place.run('prove', '--compare', earlier, later);
     expect(stdout).toMatch(/Rows in users +30 +0 +−100 %/u);
     expect(stdout).not.toContain('is missing');

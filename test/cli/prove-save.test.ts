@@ -105,7 +105,8 @@ it('says which steps are untried when a program is missing, and leaves no run op
 
 it('asks at a terminal, and proves the key without writing the secret', async () => {
   const cli = shop();
-  const [key, nonce] = [randomBytes(32), randomBytes(12)];
+  const key = randomBytes(32);
+  const nonce = randomBytes(12);
   const cipher = createCipheriv('aes-256-gcm', key, nonce);
   cli.addCopy(0, {
     note: Buffer.concat([nonce, cipher.update('smtp-secret'), cipher.final(), cipher.getAuthTag()]).toString('base64'),

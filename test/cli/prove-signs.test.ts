@@ -18,7 +18,8 @@ describe('the .git of a working copy', () => {
     shell(`git init -q origin; cd origin; for n in 1 2; do echo $n > page; git add page; ${git} commit -qm $n; done; cd ..
       git clone -q --depth 1 "file://$PWD/origin" site; tar -cf shallow.tar site
       rm origin/.git/objects/$(git -C origin rev-parse HEAD~:page | sed 's,..,&/,'); tar -cf holed.tar origin`);
-    const [shallow, holed] = [await prove('shallow.tar'), await prove('holed.tar')];
+    const shallow = await prove('shallow.tar');
+    const holed = await prove('holed.tar');
     expect([shallow.outcome, shallow.tree?.parts[0]?.summary]).toEqual([
       'pass',
       'Contains 1 repository with 1 commit.',
@@ -37,7 +38,8 @@ it('an SQLite file that was open and lacks its log is a warning, and a safe copy
   shell(`mkdir open safe; sqlite3 till.db 'PRAGMA journal_mode=WAL; CREATE TABLE sales(n); INSERT INTO sales VALUES (1)'
     printf '%s\\n' 'INSERT INTO sales VALUES (2);' '.shell cp till.db till.db-shm open/' '.backup safe/till.db' | sqlite3 till.db
     tar -cf open.tar open; tar -cf safe.tar safe`);
-  const [open, safe] = [await prove('open.tar'), await prove('safe.tar')];
+  const open = await prove('open.tar');
+  const safe = await prove('safe.tar');
   expect([open.outcome, open.tables.at(-1)?.rows, safe.outcome, safe.tables.at(-1)?.rows]).toEqual([
     'warn',
     1,
@@ -75,10 +77,8 @@ describe('the log of an SQLite file', () => {
 it('a zip of one database warns when its settings are gone, and not when they are new', async () => {
   shell(`sqlite3 notes.db 'CREATE TABLE notes AS SELECT 1'; echo KEY=1 > .env
     zip -q with.zip notes.db .env; zip -q without.zip notes.db`);
-  const [lost, gained] = [
-    await proveIn(place, '--compare', 'with.zip', 'without.zip'),
-    await proveIn(place, '--compare', 'without.zip', 'with.zip'),
-  ];
+  const lost = await proveIn(place, '--compare', 'with.zip', 'without.zip');
+  const gained = await proveIn(place, '--compare', 'without.zip', 'with.zip');
   expect(lost.proofs[1]?.comparison?.changes.map(({ text }) => text)).toEqual([
     'The config or key file .env is missing.',
   ]);

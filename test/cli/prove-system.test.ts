@@ -99,8 +99,11 @@ it('refuses answers that would be read as options, by a shell, or that replace a
   expect(splitCommand(`check "a b" --x='c d'`)).toEqual(['check', 'a b', '--x=c d']);
   const folder = { id: '', title: '', kind: 'folder', usual_place: '', ticked: true } as const;
   const problems = [
-    ...[answerProblem('host', '-V'), answerProblem('service', '--all'), answerProblem('rto', '0h')],
-    ...[answerProblem('works', 'check | grep ok'), answerProblem('works', 'shop.example.com')],
+    answerProblem('host', '-V'),
+    answerProblem('service', '--all'),
+    answerProblem('rto', '0h'),
+    answerProblem('works', 'check | grep ok'),
+    answerProblem('works', 'shop.example.com'),
     ...['/', '/var//lib/', '/srv/shop/..', 'shop'].map((to) => targetProblem(folder, to)),
   ];
   expect(problems).not.toContain(null);

@@ -99,15 +99,30 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
   const books = (name = 'shop'): string => join(cli.folder, name);
   const openFolder = () =>
     openDataFolder({
-      ...{ dataDir: cli.data, runbookDirs: [books()], clock: systemClock(), nodePath: process.execPath },
-      ...{ launcher: BLACKSTART, env },
+      dataDir: cli.data,
+      runbookDirs: [books()],
+      clock: systemClock(),
+      nodePath: process.execPath,
+      launcher: BLACKSTART,
+      env,
     });
   const withAnswers = (words: string[], answers: object = {}, folder = books()): string[] => [
-    ...[...words, '--operator', 'Kim', '--runbooks', folder],
-    ...['--answers', cli.write('answers.yaml', stringify({ ...ANSWERS, ...answers }))],
+    ...words,
+    '--operator',
+    'Kim',
+    '--runbooks',
+    folder,
+    '--answers',
+    cli.write('answers.yaml', stringify({ ...ANSWERS, ...answers })),
   ];
   const recover = (namespace: string, system = 'shop'): string[] => [
-    ...['recover', system, '--to', `kubernetes://dr/${namespace}`, '--registry', registry.address, ...ANYWAY],
+    'recover',
+    system,
+    '--to',
+    `kubernetes://dr/${namespace}`,
+    '--registry',
+    registry.address,
+    ...ANYWAY,
   ];
   async function carry(...args: Parameters<typeof withAnswers>): Promise<RunDocument> {
     const said = await cli.run(...withAnswers(...args), '--json');
@@ -139,12 +154,10 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     const snapshot = new SnapshotStore(cli.data).latest('shop') ?? expect.fail('no snapshot');
     const at = (name: string) => ({ at: join(cli.folder, 'nas', `shop-${name}-*`) });
     const fields = {
-      ...{
-        system: 'shop',
-        places: placesOf('shop'),
-        snapshot: settings,
-        master_key: { secret: 'shop-secrets/APP_KEY' },
-      },
+      system: 'shop',
+      places: placesOf('shop'),
+      snapshot: settings,
+      master_key: { secret: 'shop-secrets/APP_KEY' },
       backups: { database: at('db'), files: at('files') },
       works: { http: `https://${SHOP.hostName}/`, contains: 'Storm lantern', within: '30s' },
     };
@@ -293,7 +306,9 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     const { dns, paused = [], action_items } = run.rebuild?.handover ?? {};
     expect(dns).toEqual([{ name: SHOP.hostName, type: 'A', old: prod.host.address, new: dr.host.address }]);
     expect(paused.map(({ name }) => name)).toEqual([
-      ...['cronjob/reminders', 'deployment/worker', 'horizontalpodautoscaler/worker'],
+      'cronjob/reminders',
+      'deployment/worker',
+      'horizontalpodautoscaler/worker',
       'external-dns for ingress/shop',
       'WAL archiving and backup sidecars of statefulset/db',
     ]);

@@ -59,12 +59,21 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
   const books = (): string => join(cli.folder, 'shop');
   const openFolder = () =>
     openDataFolder({
-      ...{ dataDir: cli.data, runbookDirs: [books()], clock: systemClock(), nodePath: process.execPath },
-      ...{ launcher: BLACKSTART, env },
+      dataDir: cli.data,
+      runbookDirs: [books()],
+      clock: systemClock(),
+      nodePath: process.execPath,
+      launcher: BLACKSTART,
+      env,
     });
   const withAnswers = (words: string[], answers: object = {}): string[] => [
-    ...[...words, '--operator', 'Kim', '--runbooks', books()],
-    ...['--answers', cli.write('answers.yaml', stringify({ ...ANSWERS, ...answers }))],
+    ...words,
+    '--operator',
+    'Kim',
+    '--runbooks',
+    books(),
+    '--answers',
+    cli.write('answers.yaml', stringify({ ...ANSWERS, ...answers })),
   ];
   const recover = (host: Host): string[] => ['recover', 'shop', '--to', host.url, '--incident-start', 'now', ...ANYWAY];
   async function carry(words: string[], answers?: object): Promise<RunDocument> {
@@ -79,8 +88,12 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
     const snapshot = new SnapshotStore(cli.data).latest('shop') ?? expect.fail('no snapshot');
     const at = (name: string) => ({ at: join(cli.folder, 'nas', `shop-${name}-*`) });
     const fields = {
-      ...{ system: 'shop', places: { server: { ssh: `root@${address}` } }, snapshot: settings },
-      ...{ master_key: { secret: 'APP_KEY' }, backups: { database: at('db'), files: at('files') }, ...more },
+      system: 'shop',
+      places: { server: { ssh: `root@${address}` } },
+      snapshot: settings,
+      master_key: { secret: 'APP_KEY' },
+      backups: { database: at('db'), files: at('files') },
+      ...more,
     };
     const restores = [
       { backup: 'database', item: 'database:db/shop' },
@@ -101,8 +114,17 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
       point_of_no_return: Object.fromEntries(steps.map((id) => [id, id])),
     };
     const said = await cli.run(
-      ...['recover', 'shop-restore', '--runbooks', join(cli.folder, 'in-place'), '--incident-start', 'now', ...ANYWAY],
-      ...['--operator', 'Kim', '--answers', cli.write('in-place.yaml', stringify(answers))],
+      'recover',
+      'shop-restore',
+      '--runbooks',
+      join(cli.folder, 'in-place'),
+      '--incident-start',
+      'now',
+      ...ANYWAY,
+      '--operator',
+      'Kim',
+      '--answers',
+      cli.write('in-place.yaml', stringify(answers)),
     );
     expect(said.status, `${said.stdout}${said.stderr}`).toBe(0);
   }
@@ -128,8 +150,17 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
     const runbooks = { 'shop-restart': runbookText('shop-restart', steps) };
     const plain = writeSystem(join(cli.folder, 'plain'), { places }, runbooks);
     const said = await cli.run(
-      ...['recover', 'shop-restart', '--runbooks', plain, '--incident-start', 'now', ...ANYWAY],
-      ...['--operator', 'Kim', '--answers', cli.write('none.yaml', '{}\n')],
+      'recover',
+      'shop-restart',
+      '--runbooks',
+      plain,
+      '--incident-start',
+      'now',
+      ...ANYWAY,
+      '--operator',
+      'Kim',
+      '--answers',
+      cli.write('none.yaml', '{}\n'),
     );
     expect(said.status, `${said.stdout}${said.stderr}`).toBe(0);
   }
@@ -229,7 +260,8 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
     await old.destroy();
     const mails = lab.mail.messages.length;
 
-    const [load, up] = ['load*', "*' up '*web*"];
+    const load = 'load*';
+    const up = "*' up '*web*";
     await cutConnectionOnce(fresh, engine, engine === 'docker' ? [load, up] : [load]);
     if (engine === 'podman') await cutConnectionOnce(fresh, 'podman-compose', [up]);
     await cutConnectionOnce(fresh, 'tar', ["*'-f - -C /'"]);

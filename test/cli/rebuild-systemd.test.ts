@@ -94,7 +94,8 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     await billing.backUp(at('nas'));
     expect((await add('billing')).shown).toContain('Billing: Ready');
     await old.destroy();
-    const [mails, before] = [lab.mail.messages.length, backups()];
+    const mails = lab.mail.messages.length;
+    const before = backups();
 
     const rehearsal = await carry(['rehearse', 'billing-rebuild']);
     expect(rehearsal.steps.find(({ id }) => id === 'health-check')?.state, unfinished(rehearsal)).toBe('succeeded');
@@ -133,7 +134,8 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     old = await lab.startHost(NOTES_HOST);
     await installNotes(lab, old);
     await old.run('mariadb-dump notes', { outputFile: at('nas', 'notes-db-1.sql') });
-    const [uploads, index] = [`${NOTES.folder}/uploads`, '/var/lib/private/notes-index'];
+    const uploads = `${NOTES.folder}/uploads`;
+    const index = '/var/lib/private/notes-index';
     await old.run(tarOf(uploads), { outputFile: at('nas', 'notes-uploads-1.tar.gz') });
     await old.run(tarOf(index), { outputFile: at('nas', 'notes-index-1.tar.gz') });
     const { snapshot, shown } = await add(

@@ -45,8 +45,18 @@ it('counts a unit that a new server does not have as stopped', async () => {
   writeSystem(join(own.folder, 'shop'), {}, { stop });
   await own.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSWORD');
   const { status, stderr } = await own.run(
-    ...['recover', 'stop', '--runbooks', join(own.folder, 'shop'), '--operator', 'Kim', '--incident-start', 'now'],
-    ...['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'],
+    'recover',
+    'stop',
+    '--runbooks',
+    join(own.folder, 'shop'),
+    '--operator',
+    'Kim',
+    '--incident-start',
+    'now',
+    '--acknowledge-unsigned',
+    'A test',
+    '--proceed-not-ready',
+    'A test',
   );
   expect(status, stderr).toBe(0);
 });

@@ -158,7 +158,8 @@ it('asks at a terminal before a rehearsal without isolation, and Enter declines'
 
 it.runIf(process.getuid?.() === 0)('says so when the server of a restore test had the network', async () => {
   const cli = laptop({ hasSandbox: true });
-  const [dump, refusing] = [cli.write('shop.sql', DUMP), cli.write('refusing', '#!/bin/sh\nexit 1\n')];
+  const dump = cli.write('shop.sql', DUMP);
+  const refusing = cli.write('refusing', '#!/bin/sh\nexit 1\n');
   chmodSync(refusing, 0o755);
   execFileSync('tar', ['-cf', 'site.tar', 'shop.sql', 'secret'], { cwd: cli.folder });
   expect((await cli.run('prove', dump, '--json')).json()).toMatchObject({

@@ -17,7 +17,8 @@ import { prepareLedger } from '../support/ledger.ts';
 useCheapScryptStandIn();
 
 const PASSPHRASE = 'four quiet words here';
-const [here, auditor] = [commandFolder({ PASS: PASSPHRASE }), commandFolder()];
+const here = commandFolder({ PASS: PASSPHRASE });
+const auditor = commandFolder();
 const run = (...argv: string[]) => here.run(...argv, '--runbooks', '.');
 const textOf = (html: Buffer | undefined): string => String(html).replaceAll(/(?:<[^>]+>)+/gu, ' ');
 let pack: ExportedPack;

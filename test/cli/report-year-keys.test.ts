@@ -17,8 +17,20 @@ test(
     const identity = await ageBackup(join(here.folder, 'backups'));
     here.write('identity.txt', `${identity}\n`);
     await here.run(
-      ...['keys', 'create', '--key', 'shop', '--backups', 'backups', '--secret-file', 'identity.txt'],
-      ...['--people', 'Nina,Tomas', '--threshold', '2', '--folder', 'sheets'],
+      'keys',
+      'create',
+      '--key',
+      'shop',
+      '--backups',
+      'backups',
+      '--secret-file',
+      'identity.txt',
+      '--people',
+      'Nina,Tomas',
+      '--threshold',
+      '2',
+      '--folder',
+      'sheets',
     );
     const sheets = [1, 2].map((x) =>
       here.write(`${x}.txt`, typedPage(x, readFileSync(join(here.folder, `sheets/sheet-${x}.html`), 'utf8'))),

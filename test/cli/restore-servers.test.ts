@@ -11,7 +11,8 @@ import { makeBench } from '../support/probe.ts';
 import { restoreIn, shellIn } from '../support/restore.ts';
 import { filesWith } from '../support/secret-traces.ts';
 
-const [ROW, PASSWORD] = ['keeper.private@example.org', 'a password of kim'];
+const ROW = 'keeper.private@example.org';
+const PASSWORD = 'a password of kim';
 const PRIVILEGES = `SELECT tableowner, has_table_privilege(tableowner, 'orders', 'SELECT') FROM pg_tables WHERE tablename = 'users'`;
 const place = commandFolder({ MYSQL_PWD: PASSWORD });
 const restore = (...words: string[]) => restoreIn(place, ...words);

@@ -68,7 +68,8 @@ beforeEach(() => {
   mkdirSync(bench.at('backups'));
 });
 afterEach(() => {
-  const [traces, staged] = [filesWith(bench.cli.data, ROW), bench.staged()];
+  const traces = filesWith(bench.cli.data, ROW);
+  const staged = bench.staged();
   bench.cli.remove();
   expect({ traces, staged }).toEqual({ traces: [], staged: [] });
 });

@@ -51,7 +51,8 @@ function shop(env: Record<string, string> = {}) {
 
 describe('a saved runbook', { timeout: 240_000 }, () => {
   it('restores pg_dumpall with its roles into an empty server, and only there', async () => {
-    const [cli, bench] = [shop(), makeBench()];
+    const cli = shop();
+    const bench = makeBench();
     const { server } = await startSource(
       bench,
       `CREATE ROLE staff; CREATE ROLE app LOGIN CREATEDB PASSWORD 'its password' IN ROLE staff; ALTER ROLE postgres PASSWORD 'old';
@@ -81,7 +82,8 @@ describe('a saved runbook', { timeout: 240_000 }, () => {
 
   it('restores mysqldump --all-databases with its accounts into an empty server, and only there', async () => {
     const cli = shop();
-    const [source, target] = [await startMariaDbSource(), await startMariaDbSource()];
+    const source = await startMariaDbSource();
+    const target = await startMariaDbSource();
     onTestFinished(() => Promise.all([source.stop(), target.stop()]).then(() => {}));
     source.sql(`CREATE DATABASE shop; CREATE DATABASE wiki; CREATE TABLE shop.users AS SELECT '${ROW}' AS mail;
       CREATE TABLE wiki.pages AS SELECT seq FROM seq_1_to_5; CREATE USER app@localhost IDENTIFIED BY 'its password';
@@ -126,7 +128,8 @@ describe('MongoDB', () => {
       const cli = shop({ PATH });
       const shell = (script: string): string => shellIn(cli, `PATH='${PATH}'\n${script}`);
       async function startMongoDb(name: string): Promise<string> {
-        const [data, log] = [join(cli.folder, name), join(cli.folder, `${name}.log`)];
+        const data = join(cli.folder, name);
+        const log = join(cli.folder, `${name}.log`);
         const port = await freePort();
         mkdirSync(data);
         const options = [
@@ -144,7 +147,8 @@ describe('MongoDB', () => {
         await vi.waitFor(() => expect(readFileSync(log, 'utf8')).toContain('Waiting for connections'), 60_000);
         return `mongodb://127.0.0.1:${port}`;
       }
-      const [source, target] = [await startMongoDb('source'), await startMongoDb('target')];
+      const source = await startMongoDb('source');
+      const target = await startMongoDb('target');
       shell(`for db in shop wiki blog; do
           seq 30 | sed 's/.*/{"n": &, "mail": "${ROW}"}/' | mongoimport --quiet --uri=${source} --db=$db --collection="my orders"
         done

@@ -7,7 +7,8 @@ import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { restoreIn, shellIn } from '../support/restore.ts';
 import { filesWith } from '../support/secret-traces.ts';
 
-const [ROW, PASSPHRASE] = ['keeper.private@example.org', 'the lamp room key'];
+const ROW = 'keeper.private@example.org';
+const PASSPHRASE = 'the lamp room key';
 const place = commandFolder({ PASSPHRASE });
 const restore = (...words: string[]) => restoreIn(place, ...words);
 const shell = (script: string): string => shellIn(place, script);

@@ -30,11 +30,9 @@ const TOKEN = 'token-from-a-variable-5d1c7e';
 const PASSWORD = 'password-from-the-store-90ab3f';
 
 const outside = commandFolder();
-const [nas, drive, earlier] = [
-  join(outside.folder, 'nas'),
-  join(outside.folder, 'kit'),
-  join(outside.folder, 'earlier'),
-];
+const nas = join(outside.folder, 'nas');
+const drive = join(outside.folder, 'kit');
+const earlier = join(outside.folder, 'earlier');
 const trust = (kit = drive): string[] => [kit, '--trust', join(kit, 'signer.vkey')];
 const Status = z.object({ systems: z.array(SystemRow), kit: KitStatus });
 const statusOf = async (one: CommandFolder) => Status.parse((await one.run('status', '--json')).json());
@@ -92,7 +90,10 @@ const seen: {
   current?: z.infer<typeof Status>;
   whileLocked?: string;
 } = {};
-let [backupKey, sheets, oldSheets, snapshots]: [string, string[], string[], string[]] = ['', [], [], []];
+let backupKey: string = '';
+let sheets: string[] = [];
+let oldSheets: string[] = [];
+let snapshots: string[] = [];
 
 beforeAll(async () => {
   const first = bareLaptop({ SHOP_TOKEN: TOKEN });
@@ -311,7 +312,8 @@ it.runIf(isLongRun)(
   { timeout: SLOW },
   async () => {
     const one = freshLaptop();
-    const [folder, kit] = [join(one.folder, 'shop'), join(one.folder, 'kit')];
+    const folder = join(one.folder, 'shop');
+    const kit = join(one.folder, 'kit');
     mkdirSync(folder);
     const places = `places:\n  files: { folder: ${join(one.folder, 'restored')} }\n`;
     one.write('shop/system.yaml', `${systemFile(one.write('backup.key', backupKey))}${places}`);
@@ -335,7 +337,8 @@ it.runIf(isLongRun)(
 );
 
 it.runIf(mayMount)('keeps the earlier kit if the new one does not fit on the drive', async () => {
-  const [one, disk] = [freshLaptop(), mountSmallDisk('64m')];
+  const one = freshLaptop();
+  const disk = mountSmallDisk('64m');
   onTestFinished(() => disk.unmount());
   const kit = join(disk.path, 'kit');
   await pack(one, kit);

@@ -20,7 +20,8 @@ import { useCheapScryptStandIn } from '../support/scrypt.ts';
 useCheapScryptStandIn();
 
 const ENV = { PASS: 'four quiet words here' };
-const [here, auditor] = [commandFolder(ENV), commandFolder()];
+const here = commandFolder(ENV);
+const auditor = commandFolder();
 const BOOK = wikiRunbook(`## Work\n${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nrestores_service: true')}`);
 const ids = { signed: '', draft: '', tabletop: '' };
 let key: DeviceKeyView;

@@ -85,7 +85,8 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
   });
 
   it.runIf(isLongRun)('restores into a MariaDB where root logs in by its socket', async () => {
-    const [host, source] = [await lab.onLoopback(), await startMariaDbSource()];
+    const host = await lab.onLoopback();
+    const source = await startMariaDbSource();
     onTestFinished(() => source.stop());
     source.sql('CREATE DATABASE shop; CREATE TABLE shop.orders AS SELECT seq FROM seq_1_to_30');
     writeFileSync(join(cli.folder, 'shop.sql'), source.dump(['shop']));
@@ -132,8 +133,12 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
     write({}, steps, { places, backups: { all: { at: join(cli.folder, 'backups') } } });
     const found = async (): Promise<string[]> => {
       const folder = openDataFolder({
-        ...{ dataDir: cli.data, runbookDirs: [join(cli.folder, 'shop')], clock: systemClock() },
-        ...{ nodePath: process.execPath, launcher: 'blackstart', env: { ...process.env, HOME: lab.home } },
+        dataDir: cli.data,
+        runbookDirs: [join(cli.folder, 'shop')],
+        clock: systemClock(),
+        nodePath: process.execPath,
+        launcher: 'blackstart',
+        env: { ...process.env, HOME: lab.home },
       });
       const tests = await testPlaces(folder, 'whole', {}).finally(() => folder.close());
       return tests.flatMap(({ findings }) => findings.map(({ words }) => words));

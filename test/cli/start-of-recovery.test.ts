@@ -102,8 +102,19 @@ it.runIf(isLongRun)(
     const cli = await prepareDatedCopies();
     const run = (param: string) =>
       cli.run(
-        ...['run', 'after-attack', '--mode', 'live', '--operator', KIM.name, '--proceed-not-ready', 'a test', '--json'],
-        ...['--param', `last_good=${NOON_OF_DAY_2}`, '--param', param],
+        'run',
+        'after-attack',
+        '--mode',
+        'live',
+        '--operator',
+        KIM.name,
+        '--proceed-not-ready',
+        'a test',
+        '--json',
+        '--param',
+        `last_good=${NOON_OF_DAY_2}`,
+        '--param',
+        param,
       );
     expect(errorOf(await run(`files/copy_of_files=${copyOfDay(3)}`)).message).toContain('is not older than');
     expect(errorOf(await run('files/live_path=/elsewhere')).message).toContain('no parameter files/live_path');

@@ -84,9 +84,24 @@ it.runIf(process.getuid?.() === 0)('gives the files of a lost folder to the acco
   await here.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
   // Without an answer, the run pauses before it stops the service.
   const { stderr } = await here.run(
-    ...['run', path, '--mode', 'live', '--operator', 'Kim', '--answers', here.write('answers.yaml', '{}')],
-    ...['--acknowledge-unsigned', 'a test', '--proceed-not-ready', 'a test', '--param', 'service=none-of-a-test'],
-    ...['--param', `folder=${join(here.folder, 'lost')}`, '--param', 'account=nobody'],
+    'run',
+    path,
+    '--mode',
+    'live',
+    '--operator',
+    'Kim',
+    '--answers',
+    here.write('answers.yaml', '{}'),
+    '--acknowledge-unsigned',
+    'a test',
+    '--proceed-not-ready',
+    'a test',
+    '--param',
+    'service=none-of-a-test',
+    '--param',
+    `folder=${join(here.folder, 'lost')}`,
+    '--param',
+    'account=nobody',
   );
   const owners = globSync(join(here.folder, 'lost.restore/new{,/db.sqlite3}')).map((one) => statSync(one).uid);
   expect(owners, stderr).toEqual([65_534, 65_534]);

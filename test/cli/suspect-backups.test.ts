@@ -53,7 +53,9 @@ async function prepareAttack() {
     const each = (of: (name: string) => object) => Object.fromEntries(names.map((name) => [name, of(name)]));
     const steps = names.map((name) => ({ id: name, kind: 'restore', backup: name, on: name, replace: false }));
     const fields = {
-      ...{ system, title: system, targets: { rto: '2h', rpo: '3d' } },
+      system,
+      title: system,
+      targets: { rto: '2h', rpo: '3d' },
       backups: each((name) => ({ at: path(`nas/${name}/${name}-*.tar`), holds: ['time.txt'] })),
       places: { server: 'laptop', ...each((name) => ({ folder: path(`live-${name}`), on: 'server' })) },
     };
@@ -182,7 +184,8 @@ it('selects the snapshot from before the attack for a rebuild', async () => {
   const folder = openFolder(cli);
   const selectedSnapshot = async (time: string, content: () => string | Buffer) => {
     for (let file = 0; file < 20; file++) writeFileSync(join(cli.folder, `source/${file}.txt`), content());
-    const [copy, made] = [fileOf('volume', time), new Date(at(time))];
+    const copy = fileOf('volume', time);
+    const made = new Date(at(time));
     execFileSync('tar', ['-cf', `nas/${copy}`, '-C', 'source', '.'], { cwd: cli.folder });
     utimesSync(join(cli.folder, 'nas', copy), made, made);
     await proveOfferedCopy(folder, { id: 'shop-rebuild', check: 'backup-volume', copy, by: KIM.name });

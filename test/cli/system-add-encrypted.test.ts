@@ -90,8 +90,13 @@ it('saves a passphrase from the shell, so that the nightly run can open the back
   const env = { PATH: process.env['PATH'] ?? '', DOCKER_HOST: 'unix:///nonexistent' };
   const nightly = await callCommand(
     { cwd: cli.folder, env },
-    ...['prove', '--all', '--dry-run', '--data-dir', cli.data],
-    ...['--vault-passphrase-file', cli.write('vault', 'a long passphrase of Kim')],
+    'prove',
+    '--all',
+    '--dry-run',
+    '--data-dir',
+    cli.data,
+    '--vault-passphrase-file',
+    cli.write('vault', 'a long passphrase of Kim'),
   );
   expect(nightly.status, `${nightly.stdout}${nightly.stderr}`).toBe(0);
 });

@@ -87,8 +87,20 @@ it('takes a read-only folder of documents for data, and names what no backup res
     cli.write(`project/${path}`, 'content');
   }
   const { stdout, stderr } = await cli.run(
-    ...['system', 'add', 'shop', '--no-rehearse', '--vault-passphrase-env', 'VAULT', ...FROM, ...UPLOADS],
-    ...['--backups', 'nas', '--expect', 'Storm lantern', '--accept-unverified-text', '--yes'],
+    'system',
+    'add',
+    'shop',
+    '--no-rehearse',
+    '--vault-passphrase-env',
+    'VAULT',
+    ...FROM,
+    ...UPLOADS,
+    '--backups',
+    'nas',
+    '--expect',
+    'Storm lantern',
+    '--accept-unverified-text',
+    '--yes',
   );
   const text = stdout.replace(/\s+/gu, ' ');
   expect(text, stderr).toContain('Folder /srv/shop/docs: not backed up');
@@ -162,7 +174,8 @@ it('upgrades a system that only has data, and keeps its backup and its runbook',
   const cli = shop();
   await cli.run('prove', 'nas/uploads.tar.gz', '--save', '--name', 'shop', '--no-rehearse');
   expect(cli.written()).toEqual(['shop.runbook.md', 'shop.system.yaml']);
-  const [runbook, system] = [cli.read('shop.runbook.md'), cli.read('shop.system.yaml')];
+  const runbook = cli.read('shop.runbook.md');
+  const system = cli.read('shop.system.yaml');
   const { stdout, stderr } = await cli.add(
     ...FROM,
     ...UPLOADS,

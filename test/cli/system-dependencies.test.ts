@@ -15,7 +15,8 @@ const Status = z.object({ systems: z.array(SystemRow), single_points: z.array(Si
 async function company() {
   const cli = commandFolder();
   onTestFinished(cli.remove);
-  const [login, shop] = [await addSmallSystem(cli, 'login'), await addSmallSystem(cli, 'shop')];
+  const login = await addSmallSystem(cli, 'login');
+  const shop = await addSmallSystem(cli, 'shop');
   const set = (...words: string[]) => cli.run('system', 'depends-on', ...words, '--by', 'Kim', '--json');
   const status = async () => Status.parse(JSON.parse((await cli.run('status', '--json')).stdout));
   return { cli, login, shop, set, status };

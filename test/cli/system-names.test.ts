@@ -43,7 +43,8 @@ it('rehearses a system by its name in any case, shows it, and names the report f
   expect((await run('system', 'show', 'wiki', '--json')).json()).toEqual(shown);
   expect((await run('system', 'list', '--json')).json()).toMatchObject({ systems: [{ system: 'wiki' }], examples: [] });
   const report = async () => z.object({ path: z.string() }).parse((await run('report', 'last', '--json')).json()).path;
-  const [first, second] = [await report(), await report()];
+  const first = await report();
+  const second = await report();
   expect(first).toMatch(/report-[\w-]+\.html$/u);
   expect(second).toBe(first.replace('.html', '-2.html'));
   expect(existsSync(first)).toBe(true);

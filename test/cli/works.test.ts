@@ -58,7 +58,9 @@ it('asks the live address in a live run, until it answers as expected', async ()
 });
 
 it('asks only the sandbox in a rehearsal, and nobody without one', async () => {
-  const [live, sandbox, moved] = [await listen('Teapot'), await listen('empty'), await listen('HTTP 200', 302)];
+  const live = await listen('Teapot');
+  const sandbox = await listen('empty');
+  const moved = await listen('HTTP 200', 302);
   const works = { http: live.http };
   expect((await run('rehearsal', { works })).step).toMatchObject({ reason: 'Simulated' });
   for (const wrong of [{ http: sandbox.http, contains: 'Teapot' }, { http: moved.http }]) {

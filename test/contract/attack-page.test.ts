@@ -116,9 +116,18 @@ describe('page one after an attack', () => {
 
 it('warns of a command that cannot be saved only under the commands of the same system', () => {
   const command = (number: number, with_password: boolean): RunView['commands'][number] => ({
-    ...{ number, with_password, text: `command ${number}`, by: 'Nina Vogt', step: null, open_approvals: [] },
-    ...{ target: { id: 'server', title: 'the server', language: 'shell' } },
-    ...{ at: at('06:00'), state: 'succeeded', end: null, kept: null, output: null },
+    number,
+    with_password,
+    text: `command ${number}`,
+    by: 'Nina Vogt',
+    step: null,
+    open_approvals: [],
+    target: { id: 'server', title: 'the server', language: 'shell' },
+    at: at('06:00'),
+    state: 'succeeded',
+    end: null,
+    kept: null,
+    output: null,
   });
   const shop = { ...nightRun('shop'), commands: [command(1, true), command(2, false)] };
   const offers = listKeepOffers([shop, { ...nightRun('login'), commands: [command(1, false)] }]);

@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { mostUrgentWork } from '../../electron/contract/home.ts';
 
 it('Home opens what is live before any drill, and an incident before its runs', () => {
-  const [live, drill] = [{ mode: 'live' }, { mode: 'rehearsal' }];
+  const live = { mode: 'live' };
+  const drill = { mode: 'rehearsal' };
   expect(mostUrgentWork(drill, live)).toEqual({ run: live });
   expect(mostUrgentWork(live, live)).toEqual({ incident: live });
   expect(mostUrgentWork(drill, drill)).toEqual({ incident: drill });

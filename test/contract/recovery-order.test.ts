@@ -22,7 +22,8 @@ it('orders every graph completely', () => {
   fc.assert(
     fc.property(fc.dictionary(name, fc.array(name, { maxLength: 3 })), (entries) => {
       const graph = graphOf(entries);
-      const [order, acyclic] = [recoveryOrder(graph), withoutCycles(graph)];
+      const order = recoveryOrder(graph);
+      const acyclic = withoutCycles(graph);
       expect([order.toSorted(), findCycle(acyclic)]).toEqual([[...graph.keys()].sort(), null]);
       for (const [one, needs] of acyclic)
         for (const need of needs) expect(order.indexOf(need)).toBeLessThan(order.indexOf(one));

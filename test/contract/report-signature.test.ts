@@ -7,12 +7,20 @@ import {
 
 const KIM = { name: 'Kim', role: 'operator', at: '2026-03-01T02:00:00.000Z', holds: true, known: false };
 const OF_RUN: ReportVerification = {
-  ...{ ok: true, run: 'r1', revision: 1, sha256: '', signatures: [KIM], problems: [] },
+  ok: true,
+  run: 'r1',
+  revision: 1,
+  sha256: '',
+  signatures: [KIM],
+  problems: [],
   device: { name: 'device/1', known: false },
 };
 const OF_TEST: ReportVerification = {
   ...OF_RUN,
-  ...{ ok: false, signatures: [], problems: [UNKNOWN_KEY], page: { title: 'Shop', at: KIM.at } },
+  ok: false,
+  signatures: [],
+  problems: [UNKNOWN_KEY],
+  page: { title: 'Shop', at: KIM.at },
 };
 
 it.each([OF_RUN, OF_TEST])('gives the same answer for an unknown key, whatever the report: %#', (verification) => {

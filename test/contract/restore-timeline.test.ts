@@ -20,17 +20,35 @@ const at = (time: string): string => {
 };
 const OUTAGE = at('05:40');
 const ATTACK: Suspicion = {
-  ...{ system: 'shop', backup: 'uploads', text: '45 files are encrypted.', accept_id: null },
-  ...{ last_clean_at: at('02:00'), first_sign_at: at('04:00'), until: null },
+  system: 'shop',
+  backup: 'uploads',
+  text: '45 files are encrypted.',
+  accept_id: null,
+  last_clean_at: at('02:00'),
+  first_sign_at: at('04:00'),
+  until: null,
 };
 
 type Points = Record<string, PointStatus>;
 
 function track(title: string, points: Points, more: Partial<TimelineTrack> = {}): TimelineTrack {
   return {
-    ...{ title, param: `${title}_copy`, runbook: 'book', check: title, wal: null, is_leading: true, problem: null },
+    title,
+    param: `${title}_copy`,
+    runbook: 'book',
+    check: title,
+    wal: null,
+    is_leading: true,
+    problem: null,
     points: Object.entries(points).map(([time, status]) => ({
-      ...{ name: time, value: time, size: 1, made_at: at(time), newest_at: null, proven_at: null, note: '', status },
+      name: time,
+      value: time,
+      size: 1,
+      made_at: at(time),
+      newest_at: null,
+      proven_at: null,
+      note: '',
+      status,
     })),
     ...more,
   };
@@ -158,7 +176,12 @@ describe('after an attack', () => {
 
 describe('with a WAL archive', () => {
   const range = (from: string, to: string) => ({
-    ...{ copy: '08 01:00', timeline: 1, from: at(from), to: at(to), end_lsn: null, ends_at_gap: false },
+    copy: '08 01:00',
+    timeline: 1,
+    from: at(from),
+    to: at(to),
+    end_lsn: null,
+    ends_at_gap: false,
   });
   const archive = (...coverage: ReturnType<typeof range>[]) =>
     track('db', { '08 01:00': 'verified' }, { wal: { coverage } });
@@ -214,7 +237,8 @@ describe('without an attack', () => {
   });
 
   it('names parts that are far apart, too late or not listed', () => {
-    const [db, uploads] = [track('db', { '02:00': 'verified' }), track('uploads', { '09 04:00': 'verified' })];
+    const db = track('db', { '02:00': 'verified' });
+    const uploads = track('uploads', { '09 04:00': 'verified' });
     expect(proposed(of(db, uploads)).warnings[0]?.text).toBe('In Shop, “uploads” is 22 h older than “db”.');
     expect(codesAt(of(db), '09 04:00')).toEqual(['none-early']);
     const unlisted = of(db, track('uploads', {}, { problem: 'The store did not answer.' }));

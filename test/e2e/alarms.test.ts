@@ -94,7 +94,8 @@ it('moves the health check in the start form when the host changes', { timeout: 
   await page.getByRole('button', { name: 'Shop', exact: true }).click();
   await page.getByRole('button', { name: SYSTEM.recover }).click();
   await page.locator('.startpage summary').click();
-  const [host, address] = [page.getByLabel(/^host/iu), page.getByLabel('Health check address')];
+  const host = page.getByLabel(/^host/iu);
+  const address = page.getByLabel('Health check address');
   await host.fill('new.invalid');
   await host.blur();
   await expect.poll(() => address.inputValue()).toBe('http://new.invalid:8003/health');

@@ -102,8 +102,13 @@ describe('an incident of three systems', () => {
     const backups = { files: { at: at(`${system}-*.tar`) } };
     const fields = { system, title: system, depends_on, targets: { rto: '2h', rpo: '24h' }, backups, places };
     await command(
-      ...['runbook', 'add', writeSystem(at(system), fields, { [`${system}-restore`]: runbook })],
-      ...['--link', '--sign', '--by', NINA.name],
+      'runbook',
+      'add',
+      writeSystem(at(system), fields, { [`${system}-restore`]: runbook }),
+      '--link',
+      '--sign',
+      '--by',
+      NINA.name,
     );
     await command('ready', `${system}-restore`);
   }
@@ -127,8 +132,12 @@ describe('an incident of three systems', () => {
     const data = openFolder(cli.data);
     const conductor = new IncidentConductor(data, { pace: 'step', isContinuous: true });
     await conductor.start({
-      ...{ systems: ['shop', 'wiki', 'login'], outage_at: '20 min ago', what: 'The disk of the server died' },
-      ...{ mode: 'live', operator: NINA.name, passphrase: NINA.passphrase },
+      systems: ['shop', 'wiki', 'login'],
+      outage_at: '20 min ago',
+      what: 'The disk of the server died',
+      mode: 'live',
+      operator: NINA.name,
+      passphrase: NINA.passphrase,
     });
     const needs = () => conductor.show('last').members.filter(({ needs_operator }) => needs_operator !== undefined);
     await vi.waitUntil(() => needs().length === 2, { timeout: 30_000 });

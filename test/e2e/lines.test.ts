@@ -78,7 +78,8 @@ it.runIf(isLongRun)(
     const opened = await launchConsole({ dataDir: lab.dataDir });
     onTestFinished(() => opened.close());
     const { page } = opened;
-    const [panel, dialog] = [page.locator('.now-step'), page.getByRole('dialog')];
+    const panel = page.locator('.now-step');
+    const dialog = page.getByRole('dialog');
     mkdirSync(PICTURES, { recursive: true });
     const look = async (name: string): Promise<void> => {
       await takePictures(opened, PICTURES, name);

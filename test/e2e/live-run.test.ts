@@ -93,7 +93,8 @@ describe('before the day', () => {
     await goTo(page, 'People');
     await openDialog(dialog);
     await write(page, dialog.getByLabel('Name', { exact: true }), OPERATOR.name);
-    const [first, second] = [dialog.getByLabel(TEXTS.newPassphrase), dialog.getByLabel(TEXTS.repeatPassphrase)];
+    const first = dialog.getByLabel(TEXTS.newPassphrase);
+    const second = dialog.getByLabel(TEXTS.repeatPassphrase);
     await write(page, first, OPERATOR.passphrase);
     await write(page, second, 'amber buoys drift slowl');
     await enterUntil(page, () => dialog.getByText(TEXTS.passphrasesDiffer).isVisible());

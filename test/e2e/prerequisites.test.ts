@@ -45,27 +45,23 @@ beforeAll(async () => {
   const exclude = { 'folder:/var/backups/shop': 'It only has a log' };
   const settings = { compose: 'shop', on: 'server', paused: ['worker'], exclude };
   const folder = openDataFolder({
-    ...{
-      dataDir: cli.data,
-      runbookDirs: [],
-      clock: systemClock(),
-      nodePath: process.execPath,
-      launcher: BLACKSTART,
-      env,
-    },
+    dataDir: cli.data,
+    runbookDirs: [],
+    clock: systemClock(),
+    nodePath: process.execPath,
+    launcher: BLACKSTART,
+    env,
   });
   const source = openSource(folder, { settings, definition: { places }, baseDir: cli.folder });
   await takeSnapshot(folder, { system: 'shop', source, by: 'Kim', signal: AbortSignal.timeout(200_000) });
   await folder.close();
   const at = (name: string): string => join(cli.folder, 'nas', `shop-${name}-*`);
   const fields = {
-    ...{
-      system: 'shop',
-      places,
-      snapshot: settings,
-      master_key: { secret: 'APP_KEY' },
-      targets: { rto: '2h', rpo: '24h' },
-    },
+    system: 'shop',
+    places,
+    snapshot: settings,
+    master_key: { secret: 'APP_KEY' },
+    targets: { rto: '2h', rpo: '24h' },
     backups: { database: { at: at('db'), rows: { orders: 1 } }, files: { at: at('files'), holds: ['invoice.txt'] } },
     works: { http: `https://${SHOP.hostName}/`, contains: SHOP.order, within: '60s' },
   };

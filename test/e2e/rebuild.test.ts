@@ -83,8 +83,18 @@ beforeAll(async () => {
   await shop.backUp(join(cli.folder, 'nas'));
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
   const added = await cli.run(
-    ...['system', 'add', 'shop', '--from', old.url, '--backups', 'nas', '--yes', '--sign', '--no-rehearse'],
-    ...['--vault-passphrase-env', 'PASSPHRASE'],
+    'system',
+    'add',
+    'shop',
+    '--from',
+    old.url,
+    '--backups',
+    'nas',
+    '--yes',
+    '--sign',
+    '--no-rehearse',
+    '--vault-passphrase-env',
+    'PASSPHRASE',
   );
   expect(added.status, added.stdout + added.stderr).toBe(0);
 }, FIRST_START_MS);

@@ -26,8 +26,21 @@ beforeAll(async () => {
   cli.write('snapshot.key', `${PLANTED.snapshotKey}\n`);
   await runWell(
     cli,
-    ...['keys', 'create', '--key', 'snapshots', '--secret-file', 'snapshot.key', '--unused-key', '--folder', 'sheets'],
-    ...['--people', 'Nina Berg,Tomas Öberg,Aylin Kaya', '--threshold', '2', '--organisation', 'Acme Ltd'],
+    'keys',
+    'create',
+    '--key',
+    'snapshots',
+    '--secret-file',
+    'snapshot.key',
+    '--unused-key',
+    '--folder',
+    'sheets',
+    '--people',
+    'Nina Berg,Tomas Öberg,Aylin Kaya',
+    '--threshold',
+    '2',
+    '--organisation',
+    'Acme Ltd',
   );
 }, 120_000);
 afterAll(() => cli.remove());

@@ -161,7 +161,8 @@ describe('the quiet screens', () => {
     await enterUntil(page, () => page.getByRole('dialog').isVisible());
     const dialog = page.getByRole('dialog');
     await typeHere(page, 'Jonas Weidmann');
-    const [first, second] = [dialog.getByLabel(TEXTS.newPassphrase), dialog.getByLabel(TEXTS.repeatPassphrase)];
+    const first = dialog.getByLabel(TEXTS.newPassphrase);
+    const second = dialog.getByLabel(TEXTS.repeatPassphrase);
     await tabTo(page, first);
     await page.keyboard.type('copper lantern harbour tide');
     await tabTo(page, second);

@@ -35,7 +35,10 @@ async function prepareAttack(): Promise<CommandFolder> {
   await cli.run('people', 'enroll', KIM.name, '--role', 'operator', '--passphrase-env', 'PASS');
   for (const [system, depends_on] of Object.entries(SYSTEMS)) {
     const definition = {
-      ...{ system, title: system, depends_on, targets: { rto: '4h', rpo: '48h' } },
+      system,
+      title: system,
+      depends_on,
+      targets: { rto: '4h', rpo: '48h' },
       backups: { files: { at: join(cli.folder, 'nas', `${system}-*.tar`) } },
       places: { here: 'laptop', live: { folder: join(cli.folder, 'live', system), on: 'here' } },
     };

@@ -298,7 +298,8 @@ describe('a tabletop', () => {
     await wall.getByRole('heading', { name: 'The insurer calls' }).waitFor();
     await expectNothingCut(opened.app, wall);
     if (process.env['BLACKSTART_PICTURES'] !== undefined) await look(wall, 'participants-longest');
-    const [last, turn] = [wall.getByText('Where is the policy?'), wall.locator('.inject .turn')];
+    const last = wall.getByText('Where is the policy?');
+    const turn = wall.locator('.inject .turn');
     const isShown = async (): Promise<boolean> => ((await last.boundingBox())?.x ?? Infinity) < 200;
     expect(await isShown()).toBe(false);
     const pages = Number(/of (\d+)/u.exec(await turn.innerText())?.[1]);

@@ -48,8 +48,12 @@ it('a lost cluster is rebuilt to a chosen minute from pgBackRest in S3', { timeo
 
   const run = await laptop.rebuildOn(
     { url: 'kubernetes://dr/shop' },
-    ...['--time', `${new Date(minute).toISOString().slice(0, 16)}Z`, '--registry', registry.address],
-    ...['--param', `addresses=${database.host.address}=${server.address}`],
+    '--time',
+    `${new Date(minute).toISOString().slice(0, 16)}Z`,
+    '--registry',
+    registry.address,
+    '--param',
+    `addresses=${database.host.address}=${server.address}`,
   );
   expect(run.state, troubleOf(run)).toBe('succeeded');
   const browse = openBrowser(lab, SHOP.hostName, target.host.address);

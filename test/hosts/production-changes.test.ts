@@ -93,7 +93,8 @@ describe('a change in production', { timeout: 600_000 }, () => {
     expect([blind.status, (await laptop.status()).prerequisites.keys.state], blind.stdout).toEqual([1, 'failed']);
 
     await old.setLink('up');
-    const [backups, mails] = [laptop.backupDigests(), lab.mail.messages.length];
+    const backups = laptop.backupDigests();
+    const mails = lab.mail.messages.length;
     const night = await laptop.run('prove', '--all');
     expect([night.status, (await laptop.status()).verdict], night.stdout + night.stderr).toEqual([0, 'ready']);
     expect([laptop.backupDigests(), lab.mail.messages.length]).toEqual([backups, mails]);
@@ -115,7 +116,8 @@ describe('a change in production', { timeout: 600_000 }, () => {
 
   it('restores the first backup with the image and the key of its time', async () => {
     await old.destroy();
-    const [backups, mails] = [laptop.backupDigests(), lab.mail.messages.length];
+    const backups = laptop.backupDigests();
+    const mails = lab.mail.messages.length;
     const empty = await lab.startHost({ engine: 'docker' });
     const points = ['--param', `copy_of_db=${firstBackups.database}`, '--param', `copy_of_files=${firstBackups.files}`];
     const run = await laptop.rebuildOn(empty, ...points);

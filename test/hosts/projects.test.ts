@@ -32,7 +32,8 @@ async function expectWorking(project: Project, host: Host): ReturnType<Project['
 
 describe('a host', { timeout: FIRST_START_MS }, () => {
   it('has its own key and disk, and no route out of its network', async () => {
-    const [known, stranger] = [await lab.startHost({ name: 'known' }), await lab.startHost({ isKnown: false })];
+    const known = await lab.startHost({ name: 'known' });
+    const stranger = await lab.startHost({ isKnown: false });
     expect(await ssh(known, 'touch /srv/file; hostname; ip route show default')).toBe('known\n');
     expect(await stranger.run('ls /srv')).toBe('');
     expect(stranger.fingerprint).not.toBe(known.fingerprint);
@@ -116,23 +117,35 @@ describe.runIf(isLongRun)('the projects', { timeout: FIRST_START_MS }, () => {
   const containerd = { debian: 13, daemon: { features: { 'containerd-snapshotter': true } } } as const;
   it.each([
     {
-      ...{ name: 'Gitea', install: installGitea, folder: GITEA.folder, options: {} },
-      ...{ pulled: 'gitea/gitea:1', built: 'gitea-proxy', config: '--exclude=/opt/gitea/{gitea,postgres}' },
+      name: 'Gitea',
+      install: installGitea,
+      folder: GITEA.folder,
+      options: {},
+      pulled: 'gitea/gitea:1',
+      built: 'gitea-proxy',
+      config: '--exclude=/opt/gitea/{gitea,postgres}',
       files: 'mkdir -p gitea; tar -C gitea -xz',
       client: 'psql -v ON_ERROR_STOP=1 -h 127.0.0.1 -U gitea',
     },
     {
-      ...{ name: 'WordPress', install: installWordPress, folder: WORDPRESS.folder, options: containerd },
-      ...{ pulled: 'mariadb:10.11', built: 'blog-wordpress:local', config: '/etc/ssl/blog' },
+      name: 'WordPress',
+      install: installWordPress,
+      folder: WORDPRESS.folder,
+      options: containerd,
+      pulled: 'mariadb:10.11',
+      built: 'blog-wordpress:local',
+      config: '/etc/ssl/blog',
       files: 'tar -C /var/lib/docker/volumes/blog_html/_data -xz',
       client: `sh -c 'MYSQL_PWD=$(cat /run/secrets/db_password) mariadb -h 127.0.0.1 -u blog blog'`,
     },
   ])('$name works, and stock commands rebuild it from its backups', async (row) => {
-    const [old, registry] = [await lab.startHost({ engine: 'docker', ...row.options }), await startRegistry(lab)];
+    const old = await lab.startHost({ engine: 'docker', ...row.options });
+    const registry = await startRegistry(lab);
     const project = await row.install(lab, old, registry);
     const backups = await expectWorking(project, old);
     expect(await old.run(`docker inspect -f '{{.RepoDigests}}' ${row.pulled}`)).toContain('@sha256:');
-    const [images, config] = [join(lab.folder, 'images.tar'), join(lab.folder, 'config.tar')];
+    const images = join(lab.folder, 'images.tar');
+    const config = join(lab.folder, 'config.tar');
     await old.run(`cd ${row.folder}; docker save $(docker compose config --images)`, { outputFile: images });
     await old.run(`tar -c ${row.config} ${row.folder}`, { outputFile: config });
     await Promise.all([old.destroy(), registry.host.destroy()]);

@@ -19,9 +19,11 @@ it('rebuilds a Compose system on an empty host', { timeout: FIRST_START_MS }, as
   const lab = await startHostLab();
   onTestFinished(() => lab.close());
   const env = { PATH: await pathWithCompose() };
-  const [first, second] = [laptopFor(lab, 'shop', env), laptopFor(lab, 'shop', env)];
+  const first = laptopFor(lab, 'shop', env);
+  const second = laptopFor(lab, 'shop', env);
   for (const { remove } of [first, second]) onTestFinished(remove);
-  const [nas, kit] = [join(lab.folder, 'nas'), join(lab.folder, 'kit')];
+  const nas = join(lab.folder, 'nas');
+  const kit = join(lab.folder, 'kit');
   const old = await lab.startHost({ engine: 'docker' });
   const shop = await installShop(lab, old);
   const passphraseFile = first.write('backup-passphrase', BACKUP_PASSPHRASE);

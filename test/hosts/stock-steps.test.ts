@@ -49,12 +49,14 @@ async function loseLaptop(lab: HostLab, laptop: Laptop, env = {}) {
   const packed = await laptop.run('kit', 'pack', kit, '--no-program');
   expect(existsSync(join(kit, 'MANIFEST')), packed.stdout + packed.stderr).toBe(true);
   rmSync(laptop.data, { recursive: true });
-  const [all, inPlace] = [flatSteps(steps.procedures[0]), flatSteps(steps.procedures[1])];
+  const all = flatSteps(steps.procedures[0]);
+  const inPlace = flatSteps(steps.procedures[1]);
   const isRelease = ({ title }: StockStep): boolean => title.startsWith('Release');
   const latest = (name: string): string => `$(ls ${laptop.nas}/*-${name}-*)`;
   const follow = (own: readonly StockStep[], values: Record<string, string>) =>
     followSteps([...firstSteps({ threshold: 3 }), ...own, ...lastSteps()], {
-      ...{ folder: lab.folder, env: { SSH_OPTIONS: `-F ${lab.sshConfig}`, ...env } },
+      folder: lab.folder,
+      env: { SSH_OPTIONS: `-F ${lab.sshConfig}`, ...env },
       typed: ssssShares(SAMPLE_KEY, 5, 3, ['-s', '640']).slice(1, 4).join(''),
       values: { KIT: `'${kit}'`, BACKUP_DB: latest('db'), BACKUP_FILES: latest('files'), ...values },
     });
@@ -182,8 +184,11 @@ it.runIf(isLongRun)('rebuilds a Helm release on a cluster with other classes', O
   ]);
   await target.useRegistry(registry);
   const values = {
-    ...{ CONTEXT: 'dr', REGISTRY: registry.address, ADDRESS: target.host.address },
-    ...{ STORAGE_CLASS: 'disk', INGRESS_CLASS: 'traefik' },
+    CONTEXT: 'dr',
+    REGISTRY: registry.address,
+    ADDRESS: target.host.address,
+    STORAGE_CLASS: 'disk',
+    INGRESS_CLASS: 'traefik',
   };
   // The step's text says to add this for a registry without TLS.
   const plain = (line: string): string => (line === 'push_images' ? `${line} --dest-tls-verify=false` : line);

@@ -30,7 +30,8 @@ it.each(isLongRun ? LOSSES : LOSSES.slice(0, 1))(
     const [old, registry] = await Promise.all([lab.startHost({ engine: 'docker', ...row.from }), startRegistry(lab)]);
     const project = await row.install(lab, old, registry);
     await project.backUp(laptop.nas);
-    const [backups, mails] = [laptop.backupDigests(), lab.mail.messages.length];
+    const backups = laptop.backupDigests();
+    const mails = lab.mail.messages.length;
 
     const added = await laptop.add(old);
     expect(await laptop.status(), added.stdout + added.stderr).toMatchObject({ verdict: 'ready' });

@@ -57,9 +57,18 @@ export function makeCleanRoot(suite: 'bookworm' | 'trixie'): CleanRoot {
     const network = Object.entries(process.env).filter(([name]) => withNetwork && isNetworkVariable(name));
     const all = { PATH, HOME: asRoot ? '/root' : '/home/kim', LANG: 'C.UTF-8', ...Object.fromEntries(network), ...env };
     return [
-      ...['unshare', '--mount', 'sh', '-c', ENTER, root],
+      'unshare',
+      '--mount',
+      'sh',
+      '-c',
+      ENTER,
+      root,
       ...(asRoot ? [] : ['setpriv', '--reuid=kim', '--regid=kim', '--clear-groups']),
-      ...['env', '-i', '-C', all.HOME, ...Object.entries(all).map(([name, value]) => `${name}=${value}`)],
+      'env',
+      '-i',
+      '-C',
+      all.HOME,
+      ...Object.entries(all).map(([name, value]) => `${name}=${value}`),
     ];
   };
   const start = ([program = '', ...words]: string[]) => {

@@ -65,8 +65,18 @@ describe.skipIf(!hasServer)('drill 1 of AKKO', { timeout: 120_000 }, () => {
     const { port } = z.object({ port: z.int() }).parse(storage.address());
     const values = [`last_good=${lastGood}`, `kit=${folder}/kit`, `s3_endpoint=http://127.0.0.1:${port}`];
     const done = await command(
-      ...['run', 'akko-single-database', '--mode', 'rehearsal', '--dead', 'object-storage', '--outage-at', lastGood],
-      ...['--answers', 'answers.yaml', '--json', ...values.flatMap((value) => ['--param', value])],
+      'run',
+      'akko-single-database',
+      '--mode',
+      'rehearsal',
+      '--dead',
+      'object-storage',
+      '--outage-at',
+      lastGood,
+      '--answers',
+      'answers.yaml',
+      '--json',
+      ...values.flatMap((value) => ['--param', value]),
     );
     return RunAnswer.parse(done.json());
   }

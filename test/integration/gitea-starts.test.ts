@@ -32,7 +32,8 @@ async function backUpGitea(cli: CommandFolder): Promise<void> {
   const { server, dump } = await startSource(bench, 'CREATE ROLE gitea LOGIN');
   onTestFinished(() => server.stop());
   await server.query('CREATE DATABASE gitea OWNER gitea');
-  const [live, socket] = [join(cli.folder, 'live'), join(cli.folder, 'web')];
+  const live = join(cli.folder, 'live');
+  const socket = join(cli.folder, 'web');
   mkdirSync(join(live, 'custom/conf'), { recursive: true });
   const served = `[server]\nPROTOCOL = http+unix\nHTTP_ADDR = ${socket}\n`;
   cli.write(

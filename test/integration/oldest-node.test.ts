@@ -83,7 +83,8 @@ describe.runIf(hasPinnedNode)(`on Node ${OLDEST_NODE}`, () => {
   });
 
   it('a post-quantum key that this Node cannot read is not called damaged', () => {
-    const [kem, dsa] = [generateKeyPairSync('ml-kem-768').privateKey, generateKeyPairSync('ml-dsa-65').privateKey];
+    const kem = generateKeyPairSync('ml-kem-768').privateKey;
+    const dsa = generateKeyPairSync('ml-dsa-65').privateKey;
     expect(enroll('pkcs8', kem.export({ type: 'pkcs8', format: 'pem' })).said).toMatch(/Node\s24/u);
     expect(enroll('jwk', JSON.stringify(dsa.export({ format: 'jwk' }))).said).toMatch(/Node\s24/u);
   });

@@ -107,7 +107,8 @@ it(
     const site = folderOfTest();
     const podmanEnv = buildWordPressImage(site);
     await backUpWordPress(site);
-    const [cli, listener] = [folderOfTest(podmanEnv), await listenOnHost()];
+    const cli = folderOfTest(podmanEnv);
+    const listener = await listenOnHost();
     const env = { ...process.env, ...podmanEnv };
     const leftInPodman = (): string =>
       execFileSync('sh', ['-c', 'podman ps -aq; podman volume ls -q'], { env, encoding: 'utf8' });

@@ -15,7 +15,8 @@ import type { RehearsalPlace } from './rehearsal.ts';
  * imported copy. Call it only once per rehearsal.
  */
 export async function replaceWithImportedKit(place: RehearsalPlace, folder: string): Promise<void> {
-  const [stick, otherLaptop] = [join(place.folder, 'stick'), join(place.folder, 'signing-laptop')];
+  const stick = join(place.folder, 'stick');
+  const otherLaptop = join(place.folder, 'signing-laptop');
   cpSync(folder, join(stick, basename(folder)), { recursive: true });
   giveToLab(stick);
   const env = { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: join(place.folder, 'home'), TMPDIR: tmpdir() };

@@ -29,9 +29,11 @@ const RESULTS = join(ROOT, 'build', 'rehearsals');
  * clean up.
  */
 async function main(words: readonly string[]): Promise<number> {
-  const [names, keep] = [words.filter((word) => word !== '--keep'), words.includes('--keep')];
+  const names = words.filter((word) => word !== '--keep');
+  const keep = words.includes('--keep');
   const place = labPlace();
-  const [units, rehearsals] = [await allUnits(), await allRehearsals()];
+  const units = await allUnits();
+  const rehearsals = await allRehearsals();
   const unknown = names.filter((name) => !rehearsals.some((one) => isNamed(one, name)));
   if (unknown.length > 0)
     throw new Error(

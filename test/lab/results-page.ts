@@ -27,7 +27,8 @@ export function withResults(
   rows: readonly Row[],
   { names, measured }: { names: readonly string[]; measured: string },
 ): string {
-  const [begin, end] = [page.indexOf(BEGIN), page.indexOf(END)];
+  const begin = page.indexOf(BEGIN);
+  const end = page.indexOf(END);
   if (begin < 0 || end < begin)
     throw new Error(`docs/dev/rehearsals.md has no place for the results. Put back these two lines:\n${BEGIN}${END}`);
   const headings = [...HEADINGS, 'measured'];

@@ -22,11 +22,9 @@ import { mongoArchive, writeMongoFolder } from '../support/mongo-dump.ts';
 import { proveIn, rowsOf } from '../support/prove.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 
-const [POSTGIS, PGVECTOR, MARIADB] = [
-  'postgis/postgis:test',
-  'localhost/pgvector:test',
-  'docker.io/library/mariadb:10.11',
-];
+const POSTGIS = 'postgis/postgis:test';
+const PGVECTOR = 'localhost/pgvector:test';
+const MARIADB = 'docker.io/library/mariadb:10.11';
 const MAP = `CREATE EXTENSION postgis; CREATE TABLE places (id int PRIMARY KEY, spot geometry(Point, 4326));
   CREATE INDEX ON places USING gist (ST_Transform(spot, 3857)); CREATE TABLE notes AS SELECT 1 AS id;
   INSERT INTO places SELECT n, ST_Point(n, 50, 4326) FROM generate_series(1, 30) n`;

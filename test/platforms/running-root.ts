@@ -43,10 +43,28 @@ export async function startRoot(root: CleanRoot): Promise<RunningRoot> {
     must(line, account = 'kim') {
       const home = account === 'root' ? '/root' : '/home/kim';
       const argv = [
-        ...['nsenter', `--target=${init}`, '--pid', '--net', '--mount', '--ipc', '--cgroup', '--root'],
-        ...['setpriv', `--reuid=${account}`, `--regid=${account}`, '--clear-groups'],
-        ...['env', '-i', '-C', home, `HOME=${home}`, 'PATH=/usr/local/bin:/usr/bin:/usr/sbin'],
-        ...['XDG_RUNTIME_DIR=/run/user/1000', 'sh', '-ec', line],
+        'nsenter',
+        `--target=${init}`,
+        '--pid',
+        '--net',
+        '--mount',
+        '--ipc',
+        '--cgroup',
+        '--root',
+        'setpriv',
+        `--reuid=${account}`,
+        `--regid=${account}`,
+        '--clear-groups',
+        'env',
+        '-i',
+        '-C',
+        home,
+        `HOME=${home}`,
+        'PATH=/usr/local/bin:/usr/bin:/usr/sbin',
+        'XDG_RUNTIME_DIR=/run/user/1000',
+        'sh',
+        '-ec',
+        line,
       ];
       const { status, stdout, stderr } = spawnSync(
         'sh',

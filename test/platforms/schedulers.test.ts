@@ -50,8 +50,10 @@ describe.runIf(canMakeRoots)('the timer', () => {
 
     it('delivers a good night, a bad one, one at its time limit and one that is frozen', async () => {
       laptop.must('cron', 'root');
-      const [good, bad] = [prepare('good'), prepare('bad', 'SELECT 0')];
-      const [slow, killed] = [prepare('slow', ENDLESS_QUERY), prepare('killed', ENDLESS_QUERY)];
+      const good = prepare('good');
+      const bad = prepare('bad', 'SELECT 0');
+      const slow = prepare('slow', ENDLESS_QUERY);
+      const killed = prepare('killed', ENDLESS_QUERY);
       expect(good.setTimer(soon(), '--mail kim')).toContain('The scheduled job can find all backups');
       bad.setTimer(soon());
       slow.setTimer(soon(), '--time-limit 5s');

@@ -153,7 +153,8 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
 
   it('resumes a live run that was killed, and repeats a step only when it is told to', async () => {
     cpSync(join(ROOT, 'test', 'fixtures', 'killed-run'), inWork('the runbook'), { recursive: true });
-    const [pidFile, log] = [inWork('the runbook\\parent.pid'), inWork('the runbook\\steps.log')];
+    const pidFile = inWork('the runbook\\parent.pid');
+    const log = inWork('the runbook\\steps.log');
     await answerOf(0, 'people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
     const reasons = ['--acknowledge-unsigned', 'It is a test', '--proceed-not-ready', 'It has no checks'];
     const live = ['--mode', 'live', '--operator', 'Kim Lee', ...reasons];

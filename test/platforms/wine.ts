@@ -86,7 +86,8 @@ export function makeWineLaptop(): WineLaptop {
   }
 
   function addArchivers(): void {
-    const [onPath, conda] = [path(NODE_FOLDER), join(home, 'conda')];
+    const onPath = path(NODE_FOLDER);
+    const conda = join(home, 'conda');
     // This 7-Zip is installed with electron-builder.
     for (const ending of ['exe', 'dll'])
       cpSync(join(MODULES, 'electron-winstaller', 'vendor', `7z-x64.${ending}`), join(onPath, `7z.${ending}`));

@@ -14,7 +14,8 @@ import { createFieldReader, type Field, type HandlerLocation } from './json-fiel
 const handlers = new Map<Command, HandlerLocation>();
 CliCommand.prototype.action = function (this: CliCommand) {
   const sites = getCallSites(6).slice(1);
-  const [helper, caller] = [sites[0], sites.find(({ scriptName }) => !scriptName.endsWith('/cli-command.ts'))];
+  const helper = sites[0];
+  const caller = sites.find(({ scriptName }) => !scriptName.endsWith('/cli-command.ts'));
   // A command that calls `action` itself has no session, and so no JSON output.
   if (caller !== undefined && caller !== helper)
     handlers.set(this, { file: fileURLToPath(caller.scriptName), line: caller.lineNumber });

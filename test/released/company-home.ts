@@ -67,7 +67,8 @@ export function backUpDatabases(): void {
   const reviews = Array.from({ length: 12 }, (_, id) => ({ _id: id, stars: 5 }));
   writeFileSync(makeBackupPath('reviews', `reviews-${today()}.archive`), mongoArchive({ 'bakery.reviews': reviews }));
 
-  const [server, repository] = [inCompany('server'), inCompany('nas/ledger')];
+  const server = inCompany('server');
+  const repository = inCompany('nas/ledger');
   for (const folder of [server, repository]) {
     mkdirSync(folder);
     chmodSync(folder, 0o777);

@@ -119,8 +119,18 @@ describe.each(RELEASES)('the company of release %s', (release) => {
     const target = inCompany('second-restore');
     await good('ready', 'recipes-restore');
     await good(
-      ...['run', 'recipes-restore', '--mode', 'live', '--operator', 'kim-lee', '--outage-at', new Date().toISOString()],
-      ...['--answers', 'live.yaml', '--param', `folder=${target}`],
+      'run',
+      'recipes-restore',
+      '--mode',
+      'live',
+      '--operator',
+      'kim-lee',
+      '--outage-at',
+      new Date().toISOString(),
+      '--answers',
+      'live.yaml',
+      '--param',
+      `folder=${target}`,
     );
     expect(globSync('**/*.txt', { cwd: target }).sort()).toEqual(['recipes/rye.txt', 'recipes/spelt.txt']);
     await good('record', 'verify');

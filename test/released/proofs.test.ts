@@ -73,13 +73,32 @@ describe.each(RELEASES)('proofs of release %s', (release) => {
     const outageAt = new Date(madeAt + 86_400_000).toISOString();
     const enrolled = await callCommand(
       { env: { ...PROOFS_ENV, KIM: 'kim opens the till' }, cwd: PROOFS_HOME },
-      ...['people', 'enroll', 'Kim Lee', '--role', 'operator', '--passphrase-env', 'KIM'],
+      'people',
+      'enroll',
+      'Kim Lee',
+      '--role',
+      'operator',
+      '--passphrase-env',
+      'KIM',
     );
     expect(enrolled.status, enrolled.stderr).toBe(0);
     const run = await call(
-      ...['run', 'till-restore', '--mode', 'live', '--operator', 'Kim Lee', '--outage-at', outageAt],
-      ...['--param', `backup=${older}`, '--param', `folder=${inHome('till-restored')}`],
-      ...['--proceed-not-ready', 'The newest copy is of no use', '--acknowledge-unsigned', 'A draft'],
+      'run',
+      'till-restore',
+      '--mode',
+      'live',
+      '--operator',
+      'Kim Lee',
+      '--outage-at',
+      outageAt,
+      '--param',
+      `backup=${older}`,
+      '--param',
+      `folder=${inHome('till-restored')}`,
+      '--proceed-not-ready',
+      'The newest copy is of no use',
+      '--acknowledge-unsigned',
+      'A draft',
     );
     expect(run.status, run.stderr).toBe(0);
     await call('report', 'last', '--format', 'json', '-o', 'night.json');

@@ -47,8 +47,21 @@ async function makeEscrow(): Promise<void> {
   mkdirSync(inCompany('encrypted'));
   put('identity.txt', `${await ageBackup(inCompany('encrypted'))}\n`);
   await good(
-    ...['escrow', 'create', '--key', 'bakery', '--backups', 'encrypted', '--secret-file', 'identity.txt'],
-    ...['--people', 'Nina,Tomas,Aylin', '--threshold', '2', '--folder', 'sheets', ...BY],
+    'escrow',
+    'create',
+    '--key',
+    'bakery',
+    '--backups',
+    'encrypted',
+    '--secret-file',
+    'identity.txt',
+    '--people',
+    'Nina,Tomas,Aylin',
+    '--threshold',
+    '2',
+    '--folder',
+    'sheets',
+    ...BY,
   );
   const typed = [1, 2, 3].map((x) => {
     put(`sheets/typed-${x}.txt`, typedPage(x, readFileSync(inCompany(`sheets/sheet-${x}.html`), 'utf8')));
@@ -70,8 +83,16 @@ async function recoverInIncident(): Promise<void> {
     }),
   );
   await good(
-    ...['run', 'recipes-restore', '--mode', 'live', '--operator', 'kim-lee'],
-    ...['--incident', 'last', '--answers', 'live.yaml'],
+    'run',
+    'recipes-restore',
+    '--mode',
+    'live',
+    '--operator',
+    'kim-lee',
+    '--incident',
+    'last',
+    '--answers',
+    'live.yaml',
   );
   await good('incident', 'close', '--works', 'yes', '--open', 'Buy a second disk', ...BY);
   await good('report', 'sign', 'last', '--as', 'kim-lee', '--passphrase-env', 'KIM');

@@ -58,9 +58,17 @@ describe.skipIf(missingForLab().length > 0)("the guards of Ampora's recovery", (
       processEnv: { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: home },
     });
     const params = {
-      ...{ restore_to: '2026-11-20 00:00:00+00', tenants_min: '1', kit: home, archiving: 'off', health_url: url },
-      ...{ hostname: SANDBOX, overlay: 'sandbox', pg_host: join(home, 'sandbox') },
-      ...{ production_hostname: PRODUCTION, production_overlay: 'prod', production_pg_host: join(home, 'prod') },
+      restore_to: '2026-11-20 00:00:00+00',
+      tenants_min: '1',
+      kit: home,
+      archiving: 'off',
+      health_url: url,
+      hostname: SANDBOX,
+      overlay: 'sandbox',
+      pg_host: join(home, 'sandbox'),
+      production_hostname: PRODUCTION,
+      production_overlay: 'prod',
+      production_pg_host: join(home, 'prod'),
       ...values,
     };
     await lab.people.enroll({ name: 'Kim', roles: ['operator'], passphrase: 'a long passphrase' });

@@ -97,7 +97,8 @@ const kredete: Example = {
   checks: { 'kredete-full-recovery': ['backup-key', 'certificate', 'images', 'repository', 'configuration'] },
   params: () => ({ public_name: HOSTNAME }),
   async fill(kit) {
-    const [key, nonce] = [randomBytes(32), randomBytes(12)];
+    const key = randomBytes(32);
+    const nonce = randomBytes(12);
     const cipher = createCipheriv('aes-256-gcm', key, nonce);
     write(join(kit, 'backup-key'), `${key.toString('base64')}\n`);
     write(

@@ -58,9 +58,14 @@ describe('the test of DATABASE_URL', () => {
   const [compare] = ownPrograms(blockOf('right-database'));
   const values = {
     database: 'restored',
-    ...{ pg_user: 'kravn', pg_host: 'pg', pg_port: '5432' },
-    ...{ mysql_user: 'kravn', mysql_host: 'my', mysql_port: '3306' },
-    ...{ sqlserver_host: 'ms', sqlserver_port: '1433' },
+    pg_user: 'kravn',
+    pg_host: 'pg',
+    pg_port: '5432',
+    mysql_user: 'kravn',
+    mysql_host: 'my',
+    mysql_port: '3306',
+    sqlserver_host: 'ms',
+    sqlserver_port: '1433',
   };
 
   it.each([

@@ -33,12 +33,10 @@ function unit(name: string, failures: number, needs: string[] = []): LabUnit & {
 }
 
 it('a unit that fails is tried again and says why; one that never comes up takes only those along that need it', async () => {
-  const [shaky, broken, above, other] = [
-    unit('shaky', 1),
-    unit('broken', 99),
-    unit('above', 0, ['broken']),
-    unit('other', 0),
-  ];
+  const shaky = unit('shaky', 1);
+  const broken = unit('broken', 99);
+  const above = unit('above', 0, ['broken']);
+  const other = unit('other', 0);
   const { started, left, failed } = await bringUp(place, [shaky, broken, above, other], 1);
   expect([shaky.tries, broken.tries, above.tries, other.tries]).toEqual([2, 3, 0, 1]);
   expect(started.map(({ name }) => name)).toEqual(['shaky', 'broken', 'other']);

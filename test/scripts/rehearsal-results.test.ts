@@ -26,7 +26,8 @@ const rowsOf = (text: string): string[] => text.split('\n').filter((line) => /^\
 
 it('writes its table between the two markers and nothing else of the page', () => {
   const written = withResults(page(), [passed('mill, by hand', 42), passed('bakery', 7)], { names, measured });
-  const [before, after] = [written.split(BEGIN)[0], written.split(END)[1]];
+  const before = written.split(BEGIN)[0];
+  const after = written.split(END)[1];
   expect([before, after]).toEqual(['# Rehearsals\n\n', '\n\nThe end.\n']);
   expect(rowsOf(written)).toEqual([
     '| bakery | 5 | 9 | 1 | 0 | 2 | 3 | 4 | 17 | 10 s | 7 s of 5 min | – | passed | 2031-02-03, 8 cores |',

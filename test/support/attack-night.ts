@@ -16,35 +16,60 @@ interface NightRun extends Partial<RunView> {
 }
 
 export function nightRun(system: string, { from = '02:00', copy = {}, ...view }: NightRun = {}): RunView {
-  const [name, made_at] = [`${system}-${from.replace(':', '')}.dump`, at(from)];
+  const name = `${system}-${from.replace(':', '')}.dump`;
+  const made_at = at(from);
   const backup = { source: `/backups/${name}`, made_at, size: 4096 };
   return runView({
-    ...{ id: `run-${system}`, system, title: `Rebuild ${system}`, mode: 'live' },
+    id: `run-${system}`,
+    system,
+    title: `Rebuild ${system}`,
+    mode: 'live',
     runbook: { id: `${system}-rebuild`, sha256: 'cd'.repeat(32) },
-    ...{ outage_at: at(OUTAGE), begun_at: at('05:52'), restored_at: at('06:49:40'), finished_at: at('06:50') },
+    outage_at: at(OUTAGE),
+    begun_at: at('05:52'),
+    restored_at: at('06:49:40'),
+    finished_at: at('06:50'),
     rto: { target_s: 4 * 3600, achieved_s: secondsBetween(OUTAGE, '06:49:40'), met: true },
     rpo: { target_s: 24 * 3600, achieved_s: secondsBetween(from, OUTAGE), met: true, newest_at: made_at },
     site: { old: 'srv1.night.example', new: 'srv2.night.example' },
     steps: [stepView({ id: 'works', number: 1, title: 'Run the health check', restores_service: true })],
     copies: [
       {
-        ...{ ...backup, name, slot: 'copy_of_database', title: 'database', standing: 'proven', note: '' },
-        ...{ proven_at: at('03:00'), newest_at: null, newer: 2, newer_failed: 0, newer_proven: 0, ...copy },
+        ...backup,
+        name,
+        slot: 'copy_of_database',
+        title: 'database',
+        standing: 'proven',
+        note: '',
+        proven_at: at('03:00'),
+        newest_at: null,
+        newer: 2,
+        newer_failed: 0,
+        newer_proven: 0,
+        ...copy,
       },
     ],
     restored: [{ ...backup, step: 'restore', backup: 'database', copy: name, sha256: null, amount: '', kept: null }],
-    ...{ notes: [], ...view },
+    notes: [],
+    ...view,
   });
 }
 
 export function nightFacts(systems: readonly string[], more: Partial<IncidentFacts> = {}): IncidentFacts {
   const item = { owner: 'Nina Vogt', due: null, is_rotation: false };
   return {
-    ...{ id: '20261228-055000-a1b2', title: 'Ransomware', is_rehearsal: false, outage_at: at(OUTAGE), critical: [] },
-    ...{ what: 'Ransomware encrypted srv1, and the server is lost', is_attack: true, restore_point: at('02:00') },
+    id: '20261228-055000-a1b2',
+    title: 'Ransomware',
+    is_rehearsal: false,
+    outage_at: at(OUTAGE),
+    critical: [],
+    what: 'Ransomware encrypted srv1, and the server is lost',
+    is_attack: true,
+    restore_point: at('02:00'),
     closed: { by: 'Nina Vogt', at: at('07:10'), reason: null },
     tampering: {
-      ...{ first_sign_at: at('04:00'), last_clean: at('02:00') },
+      first_sign_at: at('04:00'),
+      last_clean: at('02:00'),
       signs: [
         'Shop, uploads: 100 % of the sampled files are random bytes (before: 0 %).',
         'Shop, database: products: 50 of 50 old rows changed (usually 2 %).',
@@ -73,6 +98,10 @@ export function nightFacts(systems: readonly string[], more: Partial<IncidentFac
 }
 
 export const nightClosing = (works: Closing['works'], more: Partial<Closing> = {}): Closing => ({
-  ...{ ...NOTHING_SAID, works, by: 'Nina Vogt', at: at('07:10'), unattended: false },
+  ...NOTHING_SAID,
+  works,
+  by: 'Nina Vogt',
+  at: at('07:10'),
+  unattended: false,
   ...more,
 });

@@ -26,7 +26,8 @@ export interface PeerServer {
 export async function withPeerServer(cwd: string, work: (server: PeerServer) => Promise<void>): Promise<void> {
   const bench = makeBench();
   const context = bench.context();
-  const [programs, account] = [findPostgres(context.env), serverAccount()];
+  const programs = findPostgres(context.env);
+  const account = serverAccount();
   const folder = makeScratchFolder(account);
   try {
     if (programs === null)

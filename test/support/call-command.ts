@@ -30,7 +30,8 @@ function captureStream(stream: NodeJS.WriteStream): { text(): string; stop(): vo
 }
 
 export async function callCommand({ env, cwd }: Caller, ...argv: readonly string[]): Promise<CommandOutput> {
-  const [out, err] = [captureStream(process.stdout), captureStream(process.stderr)];
+  const out = captureStream(process.stdout);
+  const err = captureStream(process.stderr);
   try {
     const status = await runCommandLine({
       argv,

@@ -34,7 +34,8 @@ function entryName(key: string): string {
 
 export function withCacheEntry<T>(key: string, work: (folder: string, isFilled: boolean) => Promise<T>): Promise<T> {
   const name = entryName(key);
-  const [folder, stamp] = [join(CACHE, name), join(CACHE, `${name}.done`)];
+  const folder = join(CACHE, name);
+  const stamp = join(CACHE, `${name}.done`);
   return withLock(name, async () => {
     mkdirSync(CACHE, { recursive: true });
     const isFilled = existsSync(stamp) && existsSync(folder);

@@ -17,7 +17,8 @@ export async function prepareDatedCopies(restore: object = {}, after: object[] =
   for (const folder of ['backups', 'source']) mkdirSync(at(folder));
   for (const day of [1, 2, 3]) {
     cli.write('source/day.txt', `day ${day}`);
-    const [path, made] = [at(`backups/${copyOfDay(day)}`), new Date(`2026-03-0${day}T02:00:00Z`)];
+    const path = at(`backups/${copyOfDay(day)}`);
+    const made = new Date(`2026-03-0${day}T02:00:00Z`);
     execFileSync('tar', ['-cf', path, '-C', at('source'), 'day.txt']);
     utimesSync(path, made, made);
   }

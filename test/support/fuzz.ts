@@ -30,7 +30,8 @@ type Edit =
   | { kind: 'cut'; at: number };
 
 function applyEdit(bytes: Buffer, edit: Edit): Buffer {
-  const [before, after] = [bytes.subarray(0, edit.at), bytes.subarray(edit.at)];
+  const before = bytes.subarray(0, edit.at);
+  const after = bytes.subarray(edit.at);
   switch (edit.kind) {
     case 'flip':
       return Buffer.concat([before, after.subarray(0, 1).map((byte) => byte ^ (1 << edit.bit)), after.subarray(1)]);
@@ -109,24 +110,30 @@ export const YAML_MARKS = [
   '---\n',
 ];
 const YAML_VALUES = [
-  ...[
-    'null',
-    'true',
-    '0',
-    '-1',
-    '1.5',
-    '.nan',
-    '1e400',
-    '""',
-    '" "',
-    '[]',
-    '{}',
-    '[[]]',
-    '[{}]',
-    '[null]',
-    '{ a: null }',
-  ],
-  ...['constructor', 'toString', '"{{"', '"{{a}}"', '"("', '"a/b"', '0s', '99999999999999999999d', '0000-00-00'],
+  'null',
+  'true',
+  '0',
+  '-1',
+  '1.5',
+  '.nan',
+  '1e400',
+  '""',
+  '" "',
+  '[]',
+  '{}',
+  '[[]]',
+  '[{}]',
+  '[null]',
+  '{ a: null }',
+  'constructor',
+  'toString',
+  '"{{"',
+  '"{{a}}"',
+  '"("',
+  '"a/b"',
+  '0s',
+  '99999999999999999999d',
+  '0000-00-00',
 ];
 
 /**
@@ -152,8 +159,33 @@ export function withOtherValue(text: string, names: readonly string[] = []): fc.
 
 /** `undefined` removes the field. */
 const JSON_VALUES = [
-  ...[undefined, null, true, 0, -1, 1.5, 2 ** 53, [], {}, [[]], [{}], [null], { a: null }],
-  ...['', ' ', '__proto__', 'constructor', '/', '..', '../../x', '/a/../b', 'a\0b', 'a\nb', '(', '$&', '-x', '%'],
+  undefined,
+  null,
+  true,
+  0,
+  -1,
+  1.5,
+  2 ** 53,
+  [],
+  {},
+  [[]],
+  [{}],
+  [null],
+  { a: null },
+  '',
+  ' ',
+  '__proto__',
+  'constructor',
+  '/',
+  '..',
+  '../../x',
+  '/a/../b',
+  'a\0b',
+  'a\nb',
+  '(',
+  '$&',
+  '-x',
+  '%',
 ];
 
 function pathsIn(value: unknown): string[][] {

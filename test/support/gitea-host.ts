@@ -74,7 +74,10 @@ export class GiteaHost {
       gitea() { runuser -u www-data -- env PATH=/srv/programs/bin:$PATH HOME=/srv/gitea gitea --config /srv/settings/app.ini "$@"; }
       gitea migrate > /dev/null; gitea admin user create --username ada --password "$4" --email ada@forge.example --must-change-password=false
       systemctl start gitea`,
-      ...[programs, SYSTEMCTL_STAND_IN, SETTINGS, GITEA_PASSWORD],
+      programs,
+      SYSTEMCTL_STAND_IN,
+      SETTINGS,
+      GITEA_PASSWORD,
     );
     const answer = await this.sh(
       `api() { path=$1; shift; curl -fsS --retry 100 --retry-delay 1 --retry-connrefused -u "ada:${GITEA_PASSWORD}" "$@" ${GITEA_ADDRESS}/api/v1/$path; }
@@ -89,7 +92,8 @@ export class GiteaHost {
     await this.sh(
       `${AS_POSTGRES}; systemctl stop gitea; pg pg_dump -Fc gitea > "$1/forge-db-$2.dump"
       tar -cf "$1/forge-files-$2.tar" -C / srv/gitea srv/settings; systemctl start gitea`,
-      ...[folder, day],
+      folder,
+      day,
     );
   }
 

@@ -22,7 +22,8 @@ export async function sampleRegistryImage(...args: Parameters<typeof sampleImage
   const config = refer(MEDIA_TYPES.config, image.config);
   const layers = image.layers.map((layer) => refer(MEDIA_TYPES.layer, layer));
   const manifest = Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType: MEDIA_TYPES.manifest, config, layers }));
-  const [id, name] = [digestOf(manifest), parseImageName(args[0])];
+  const id = digestOf(manifest);
+  const name = parseImageName(args[0]);
   return { ...image, id, manifest, from: 'registry', repo_digests: [`${name?.registry}/${name?.path}@${id}`] };
 }
 
@@ -50,7 +51,8 @@ function releasedObjects(web: string, db: string): KubernetesObject[] {
     spec: { containers: [{ name: app, envFrom: [{ secretRef: { name: 'shop-secrets' } }], ...container }], ...more },
   });
   const replicated = (app: string, ...rest: [object, object?]) => ({
-    ...{ replicas: 1, selector: { matchLabels: { app } } },
+    replicas: 1,
+    selector: { matchLabels: { app } },
     template: pod(app, ...rest),
   });
   const claim = {
@@ -106,7 +108,11 @@ export async function sampleKubernetesReading(options: Options = {}): Promise<Sa
     ...released.map((one) => storeObject(one, { release: 'shop', is_cluster_wide: false })),
   ];
   const record = {
-    ...{ name: 'shop', namespace: 'shop', version: 1, info: { status: 'deployed' }, hooks: [] },
+    name: 'shop',
+    namespace: 'shop',
+    version: 1,
+    info: { status: 'deployed' },
+    hooks: [],
     chart: { metadata: { name: 'shop', version: '0.3.0', apiVersion: 'v2' } },
     config: { image: webName },
     manifest: released.map((one) => `---\n${stringify(one)}`).join(''),
@@ -119,8 +125,14 @@ export async function sampleKubernetesReading(options: Options = {}): Promise<Sa
   });
   const mount = (source: string, target: string) => [{ kind: 'volume', source, target, is_read_only: false } as const];
   const claim = (name: string, workload: string, filesOf: string | null): Deployment['data'][number] => ({
-    ...{ id: `volume:${name}`, kind: 'volume', name, path: null, owner: null, size: null },
-    ...{ workloads: [workload], files_of: filesOf },
+    id: `volume:${name}`,
+    kind: 'volume',
+    name,
+    path: null,
+    owner: null,
+    size: null,
+    workloads: [workload],
+    files_of: filesOf,
   });
   const workloads = [
     sampleWorkload('cronjob/report', web, { role: 'job' }),
@@ -131,18 +143,28 @@ export async function sampleKubernetesReading(options: Options = {}): Promise<Sa
     images: [db, web],
     deployment: {
       runtime: {
-        ...{ kind: 'kubernetes', context: 'prod', namespace: 'shop', server: 'https://192.0.2.20:6443' },
-        ...{ cluster_id: '7f0c1d52-3b1e-4c56-9a0e-5d2f8e6b4a11', version: 'v1.34.1', platforms: ['linux/amd64'] },
+        kind: 'kubernetes',
+        context: 'prod',
+        namespace: 'shop',
+        server: 'https://192.0.2.20:6443',
+        cluster_id: '7f0c1d52-3b1e-4c56-9a0e-5d2f8e6b4a11',
+        version: 'v1.34.1',
+        platforms: ['linux/amd64'],
         releases: [{ name: 'shop', chart: 'shop', version: '0.3.0', revision: 1, has_subcharts: false }],
         objects: stored.map(({ entry }) => entry),
         needs: { crds: [], storage_classes: ['fast'], ingress_classes: ['nginx'], objects: [] },
         hosts: [{ name: 'shop.example.com', object: 'ingress/shop', has_tls: false, addresses: ['192.0.2.21'] }],
-        ...{ operator_databases: [], gitops: [] },
+        operator_databases: [],
+        gitops: [],
         ...options.runtime,
       },
       host: {
-        ...{ address: 'kubernetes://prod/shop', name: 'prod', platform: 'linux/amd64', os: 'Kubernetes' },
-        ...{ host_keys: [], ip_addresses: ['192.0.2.21'] },
+        address: 'kubernetes://prod/shop',
+        name: 'prod',
+        platform: 'linux/amd64',
+        os: 'Kubernetes',
+        host_keys: [],
+        ip_addresses: ['192.0.2.21'],
       },
       workloads,
       images: [db, web].map(({ config: _config, layers: _layers, manifest: _manifest, ...image }) => image),
@@ -152,7 +174,8 @@ export async function sampleKubernetesReading(options: Options = {}): Promise<Sa
         claim('uploads', 'deployment/web', null),
       ],
       database_servers: [{ ...database.server, hosts: ['db'] }],
-      ...{ certificates: [], gaps: [] },
+      certificates: [],
+      gaps: [],
       ...options.deployment,
     },
     files: [...stored.map(({ file }) => file), ...filesOfRelease(record)],

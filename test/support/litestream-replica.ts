@@ -16,12 +16,13 @@ export function writeLitestreamReplica(into: string, work: string, rows: number)
     writeFileSync(join(into, GENERATION, name), execFileSync('lz4', ['-c'], { input }));
     return join(GENERATION, name);
   };
-  const [live, segments] = [join(work, 'live.db'), new Array<string>()];
+  const live = join(work, 'live.db');
+  const segments = new Array<string>();
   const database = new Database(live);
   database.exec('PRAGMA journal_mode = WAL; CREATE TABLE lamps(id); PRAGMA wal_checkpoint(TRUNCATE)');
   store('snapshots/00000000.snapshot.lz4', readFileSync(live));
   for (const index of ['00000000', '00000001']) {
-    for (let [row, offset] = [0, 0]; row < rows; row += 1) {
+    for (let row = 0, offset = 0; row < rows; row += 1) {
       database.prepare('INSERT INTO lamps VALUES (?)').run(row);
       const log = readFileSync(`${live}-wal`);
       segments.push(store(`wal/${index}_${offset.toString(16).padStart(8, '0')}.wal.lz4`, log.subarray(offset)));

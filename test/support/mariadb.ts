@@ -21,7 +21,9 @@ export interface MariaDbSource {
 export async function startMariaDbSource(): Promise<MariaDbSource> {
   const folder = mkdtempSync(join(tmpdir(), 'my-'));
   const account = serverAccount('MariaDB', ['mysql', 'nobody']);
-  const [data, log, socket] = [join(folder, 'data'), join(folder, 'log'), join(folder, 'data', 's')];
+  const data = join(folder, 'data');
+  const log = join(folder, 'log');
+  const socket = join(folder, 'data', 's');
   mkdirSync(data);
   execFileSync('chmod', ['755', folder]);
   if (account !== null) chownSync(data, account.uid, account.gid);

@@ -81,7 +81,9 @@ async function startWithRetries(parent: string): Promise<Started> {
 }
 
 async function startOnce(folder: string): Promise<Started> {
-  const [monitor, gateway, tls] = [await freePort(), await freePort(), await freePort()];
+  const monitor = await freePort();
+  const gateway = await freePort();
+  const tls = await freePort();
   execFileSync(
     'openssl',
     [
@@ -176,7 +178,8 @@ export interface FaultyProxy {
 
 /** Starts a TCP proxy to the store that can drop connections and corrupt responses. */
 export async function startFaultyProxy(port: number): Promise<FaultyProxy> {
-  let [limit, count] = [Infinity, 0];
+  let limit = Infinity;
+  let count = 0;
   let spoilt: Buffer | null = null;
   const open = new Set<Socket>();
   const server = createServer((near) => {

@@ -26,7 +26,8 @@ export async function runOnTerminal(
   line: string,
 ): Promise<{ status: number; text: string }> {
   const terminal = spawn(program, argv, { env: { PATH: process.env['PATH'] ?? '', TERM: 'dumb' } });
-  let [text, asked] = ['', false];
+  let text = '';
+  let asked = false;
   terminal.onData((data) => {
     text += data;
     if (!asked && /passphrase/iu.test(text)) {

@@ -70,14 +70,19 @@ async function addShop(cli: CommandFolder): Promise<void> {
     cli,
     await sampleReading({ deployment: { data } }),
     {
-      ...{ system: 'shop', title: SHOP_TITLE, targets: { rto: '1h', rpo: '24h' }, depends_on: ['login'] },
+      system: 'shop',
+      title: SHOP_TITLE,
+      targets: { rto: '1h', rpo: '24h' },
+      depends_on: ['login'],
       places: { server: { ssh: 'root@shop.example.com' } },
       snapshot: { compose: 'shop', on: 'server' },
       works: { http: 'https://shop.example.com/' },
       secrets: { backup_key: { prompt: 'Backup password', sources: [{ file: 'backup.key' }] } },
     },
     () => ({
-      ...{ at: 's3://acme-backups/shop/uploads-*.tar.gz.age', endpoint: 'https://s3.example.com', key: 'backup_key' },
+      at: 's3://acme-backups/shop/uploads-*.tar.gz.age',
+      endpoint: 'https://s3.example.com',
+      key: 'backup_key',
       credentials: join(cli.folder, 'shop', 'store.env'),
     }),
   );
@@ -92,7 +97,9 @@ async function addLogin(cli: CommandFolder): Promise<void> {
     cli,
     await sampleKubernetesReading(),
     {
-      ...{ system: 'login', title: 'Login', targets: { rto: '4h', rpo: '24h' } },
+      system: 'login',
+      title: 'Login',
+      targets: { rto: '4h', rpo: '24h' },
       places: { cluster: { kubernetes: 'prod', namespace: 'shop' } },
       snapshot: { kubernetes: 'shop', on: 'cluster' },
     },

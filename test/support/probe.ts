@@ -32,7 +32,8 @@ export interface Bench {
 /** Creates a temporary folder with a data folder in it, and everything needed to run probes there. */
 export function makeBench(secrets: Readonly<Record<string, string>> = {}): Bench {
   const folder = mkdtempSync(join(tmpdir(), 'probe-'));
-  const [dataDir, scratchDir] = [join(folder, 'data'), join(folder, 'data', 'scratch')];
+  const dataDir = join(folder, 'data');
+  const scratchDir = join(folder, 'data', 'scratch');
   mkdirSync(join(dataDir, 'toolbox'), { recursive: true });
   mkdirSync(scratchDir);
   const store = createSecretStore();

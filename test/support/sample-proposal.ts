@@ -1,6 +1,7 @@
 import type { SystemProposal } from '../../electron/contract/add-system.ts';
 
-const [REPOSITORY, DATABASE] = ['s3://backups/pgbackrest', 'database:db.example.com/shop'];
+const REPOSITORY = 's3://backups/pgbackrest';
+const DATABASE = 'database:db.example.com/shop';
 
 /** What `system add` proposes for a namespace whose database has an encrypted backup in S3. */
 export function sampleProposal(): SystemProposal {
@@ -8,7 +9,11 @@ export function sampleProposal(): SystemProposal {
   const choice = { id: 'repository', backup: REPOSITORY, title: 'pgbackrest', made_at: '2026-09-23T02:00:00Z' };
   const backup = { name: 'pgbackrest', source: { at: REPOSITORY }, problem: null, needs: null };
   return {
-    ...{ change: 'new', source: 'kubernetes', title: 'Kubernetes namespace shop', software: 'image', host: 'prod' },
+    change: 'new',
+    source: 'kubernetes',
+    title: 'Kubernetes namespace shop',
+    software: 'image',
+    host: 'prod',
     services: [
       { name: 'deployment/web', role: 'application', image },
       { name: 'cronjob/report', role: 'job', image },
@@ -16,20 +21,42 @@ export function sampleProposal(): SystemProposal {
     other_images: [null],
     data: [
       {
-        ...{ id: DATABASE, name: 'shop', type: 'External PostgreSQL database', size: null, services: [] },
+        id: DATABASE,
+        name: 'shop',
+        type: 'External PostgreSQL database',
+        size: null,
+        services: [],
         restored_from: null,
         choices: [{ ...choice, evidence: 'contains the database shop', is_match: true }],
       },
     ],
     backups: [{ ...backup, credentials: ['passphrase', 'store-keys'] }],
     secrets: [{ name: 'shop-secrets/MASTER_KEY', found_in: 'secret/shop-secrets' }],
-    ...{ unmatched_backups: [], config_folders: [], known_backups: [], certificates: [], gaps: [] },
-    ...{ files: 9, free_bytes: 1e11, health_note: '', other_systems: [] },
+    unmatched_backups: [],
+    config_folders: [],
+    known_backups: [],
+    certificates: [],
+    gaps: [],
+    files: 9,
+    free_bytes: 1e11,
+    health_note: '',
+    other_systems: [],
     settings: {
-      ...{ name: 'Shop', into: '/home/kim/runbooks', covers: { [DATABASE]: choice.id }, exclude: {} },
-      ...{ paused: ['cronjob/report'], master_key: { secret: 'shop-secrets/MASTER_KEY' }, no_tls: '' },
-      ...{ url: 'https://shop.example.com/tenants', text: 'Teapot', accepts_unverified_text: false },
-      ...{ rto: '4h', rpo: '24h', depends_on: [], sandbox: '', sandbox_registry: '' },
+      name: 'Shop',
+      into: '/home/kim/runbooks',
+      covers: { [DATABASE]: choice.id },
+      exclude: {},
+      paused: ['cronjob/report'],
+      master_key: { secret: 'shop-secrets/MASTER_KEY' },
+      no_tls: '',
+      url: 'https://shop.example.com/tenants',
+      text: 'Teapot',
+      accepts_unverified_text: false,
+      rto: '4h',
+      rpo: '24h',
+      depends_on: [],
+      sandbox: '',
+      sandbox_registry: '',
     },
   };
 }

@@ -63,7 +63,8 @@ export interface FailingDisk {
 
 export function mountFailingDisk(): FailingDisk {
   const folder = mkdtempSync(join(tmpdir(), 'bs-failing-disk-'));
-  const [image, path] = [join(folder, 'image'), join(folder, 'disk')];
+  const image = join(folder, 'image');
+  const path = join(folder, 'disk');
   writeFileSync(image, '');
   truncateSync(image, 32 * 1024 * 1024);
   mkdirSync(path);

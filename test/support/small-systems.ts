@@ -12,7 +12,9 @@ export async function addSmallSystem(cli: CommandFolder, system: string, fields:
   const folder = writeSystem(
     join(cli.folder, system, 'files'),
     {
-      ...{ system, title: system, targets: { rto: '2h', rpo: '24h' } },
+      system,
+      title: system,
+      targets: { rto: '2h', rpo: '24h' },
       backups: { pages: { at: join(cli.folder, `${system}.tar.gz`) } },
       places: { server: { ssh: 'root@srv1.invalid' }, site: { folder: `/srv/${system}`, on: 'server' } },
       ...fields,

@@ -96,7 +96,8 @@ export class SshLab {
    * loopback.
    */
   async behindJumpHost(): Promise<JumpedHost> {
-    const [near, far] = [await this.#startNetwork(), await this.#startNetwork()];
+    const near = await this.#startNetwork();
+    const far = await this.#startNetwork();
     run(...near.inside, 'ip', 'link', 'add', 'cable', 'type', 'veth', 'peer', 'name', 'cable', 'netns', far.pid);
     for (const [index, { inside }] of [near, far].entries()) {
       run(...inside, 'ip', 'address', 'add', `192.0.2.${index + 1}/24`, 'dev', 'cable');
@@ -117,17 +118,21 @@ export class SshLab {
 
   async #startHost(address: string, port: number, inside: readonly string[]): Promise<SshHost> {
     const folder = join(this.folder, `host-${this.#servers.length}`);
-    const [home, key, log, config] = [
-      join(folder, 'home'),
-      join(folder, 'key'),
-      join(folder, 'log'),
-      join(folder, 'config'),
-    ];
+    const home = join(folder, 'home');
+    const key = join(folder, 'key');
+    const log = join(folder, 'log');
+    const config = join(folder, 'config');
     mkdirSync(home, { recursive: true });
     mkdirSync('/run/sshd', { recursive: true, mode: 0o755 });
     const settings = [
-      ...[`ListenAddress ${address}:${port}`, `HostKey ${key}`, `AuthorizedKeysFile ${this.identity}.pub`],
-      ...['PidFile none', 'StrictModes no', 'UsePAM no', 'PermitUserRC no', `SetEnv HOME=${home} ${this.#mark}`],
+      `ListenAddress ${address}:${port}`,
+      `HostKey ${key}`,
+      `AuthorizedKeysFile ${this.identity}.pub`,
+      'PidFile none',
+      'StrictModes no',
+      'UsePAM no',
+      'PermitUserRC no',
+      `SetEnv HOME=${home} ${this.#mark}`,
       'Subsystem sftp internal-sftp',
     ];
     writeFileSync(config, `${settings.join('\n')}\n`);
@@ -136,7 +141,11 @@ export class SshLab {
     await (address === '127.0.0.1' ? server.serveOnLoopback(port) : server.listen());
     this.#servers.push(server);
     return {
-      ...{ address, port, home, inside, name: port === 22 ? address : `[${address}]:${port}` },
+      address,
+      port,
+      home,
+      inside,
+      name: port === 22 ? address : `[${address}]:${port}`,
       fingerprint: () => run('ssh-keygen', '-lf', `${key}.pub`).split(' ')[1] ?? '',
       publicKey: () => readFileSync(`${key}.pub`, 'utf8').split(' ').slice(0, 2).join(' '),
       logins: () => (attempt(() => readFileSync(log, 'utf8')) ?? '').split('Accepted publickey').length - 1,

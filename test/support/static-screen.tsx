@@ -10,8 +10,12 @@ const cancelled = (): Promise<null> => Promise.resolve(null);
 export function markupOf(node: ReactNode): string {
   const client = new EngineClient({ post: nothing, onFrame: nothing, onEngine: nothing });
   const dialogs = {
-    ...{ chooseOpen: cancelled, chooseSave: cancelled, savePage: cancelled, pathOfFile: () => '' },
-    ...{ openParticipants: () => Promise.resolve(), onParticipants: nothing },
+    chooseOpen: cancelled,
+    chooseSave: cancelled,
+    savePage: cancelled,
+    pathOfFile: () => '',
+    openParticipants: () => Promise.resolve(),
+    onParticipants: nothing,
   };
   return renderToStaticMarkup(<EngineContext value={{ client, dialogs }}>{node}</EngineContext>);
 }

@@ -4,12 +4,23 @@ import { forEachPrerequisite, Prerequisite, type PrerequisiteState } from '../..
 import type { RecoveryTime } from '../../electron/contract/recovery-time.ts';
 
 export const REBUILT: RecoveryTime = {
-  ...{ scope: 'full', untested_steps: 0, is_rebuild: true, snapshot: '20260901T020000Z-00000001' },
-  ...{ is_content_verified: true, failed_step: null, seconds: 840, rto_s: 7200 },
+  scope: 'full',
+  untested_steps: 0,
+  is_rebuild: true,
+  snapshot: '20260901T020000Z-00000001',
+  is_content_verified: true,
+  failed_step: null,
+  seconds: 840,
+  rto_s: 7200,
 };
 export const RESTORED: RecoveryTime = {
-  ...{ ...REBUILT, scope: 'data', untested_steps: 4, is_rebuild: false, snapshot: null },
-  ...{ is_content_verified: false, seconds: 27 },
+  ...REBUILT,
+  scope: 'data',
+  untested_steps: 4,
+  is_rebuild: false,
+  snapshot: null,
+  is_content_verified: false,
+  seconds: 27,
 };
 
 const SUMMARIES: Readonly<Record<Prerequisite, string>> = {
@@ -23,15 +34,34 @@ const SUMMARIES: Readonly<Record<Prerequisite, string>> = {
 /** @param states In the order of the five prerequisites. Missing ones are OK. */
 export function sampleRow(system: string, more: Partial<SystemRow> = {}, ...states: PrerequisiteState[]): SystemRow {
   return {
-    ...{ system, title: system, source: 'compose', runbooks: [`${system}-a`], main_runbook: `${system}-a` },
-    ...{ verdict: 'ready', answer: 'Ready', fix: null, recoverable: 'yes', state: 'READY', why: '', checked: true },
+    system,
+    title: system,
+    source: 'compose',
+    runbooks: [`${system}-a`],
+    main_runbook: `${system}-a`,
+    verdict: 'ready',
+    answer: 'Ready',
+    fix: null,
+    recoverable: 'yes',
+    state: 'READY',
+    why: '',
+    checked: true,
     because: 'Rebuilt in a rehearsal 4 d ago, and passed its health check.',
     prerequisites: forEachPrerequisite((one) => ({
       state: states[Prerequisite.options.indexOf(one)] ?? 'ok',
       summary: SUMMARIES[one],
     })),
-    ...{ recovery_time: REBUILT, takes_s: REBUILT.seconds, rto_s: REBUILT.rto_s, lost_s: 7200, rpo_s: 86_400 },
-    ...{ backup: null, key: null, last_drill: null, next_due: null, depends_on: [], single_points: [] },
+    recovery_time: REBUILT,
+    takes_s: REBUILT.seconds,
+    rto_s: REBUILT.rto_s,
+    lost_s: 7200,
+    rpo_s: 86_400,
+    backup: null,
+    key: null,
+    last_drill: null,
+    next_due: null,
+    depends_on: [],
+    single_points: [],
     ...more,
   };
 }

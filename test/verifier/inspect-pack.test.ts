@@ -87,14 +87,16 @@ describe('a pack that was tampered with', () => {
 
   it('fails with an entry that only a streaming extractor finds', async () => {
     const zip = await zipOf([...PACK, [SHOP, FORGED]]);
-    const [last, end] = [zip.lastIndexOf('PK\x01\x02'), zip.subarray(-22)];
+    const last = zip.lastIndexOf('PK\x01\x02');
+    const end = zip.subarray(-22);
     for (const at of [8, 10]) end.writeUInt16LE(PACK.length, at);
     end.writeUInt32LE(last - end.readUInt32LE(16), 12);
     expect(await problemsOf(Buffer.concat([zip.subarray(0, last), end]))).toEqual(['zip.ambiguous']);
   });
 
   it('fails with data before or after the zip, and if it is truncated', async () => {
-    const [zip, other] = [await zipOf(PACK), await zipOf([[SHOP, FORGED]])];
+    const zip = await zipOf(PACK);
+    const other = await zipOf([[SHOP, FORGED]]);
     expect(await problemsOf(Buffer.concat([other, zip]))).toEqual(['zip.ambiguous']);
     expect(await problemsOf(Buffer.concat([zip, Buffer.from(FORGED)]))).toEqual(['zip.ambiguous']);
     for (const size of [0, 10, zip.length >> 1, zip.length - 1])

@@ -26,7 +26,11 @@ export async function scanSource(context: AddContext, name: string): Promise<Sca
   const { session, options, dialog, withProgress } = context;
   const { from = '', project, unit, into = '.', via = '', identity = '', sudo = false, kubeconfig = '' } = options;
   const request: ScanRequest = {
-    ...{ name, via, sudo, select: [...(project === undefined ? [] : [project]), ...unit], into: session.path(into) },
+    name,
+    via,
+    sudo,
+    select: [...(project === undefined ? [] : [project]), ...unit],
+    into: session.path(into),
     from: from === '' || from.includes('://') ? from : session.path(from),
     identity: identity && session.path(identity),
     kubeconfig: kubeconfig && session.path(kubeconfig),

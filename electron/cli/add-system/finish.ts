@@ -78,12 +78,20 @@ function printNextSteps({ session }: AddContext, draft: Draft, added: AddedSyste
   )
     next(
       'A live recovery requires an enrolled operator, and nobody is enrolled. To enroll yourself',
-      ...['people', 'enroll', 'YOUR NAME', '--role', 'operator'],
+      'people',
+      'enroll',
+      'YOUR NAME',
+      '--role',
+      'operator',
     );
   for (const name of added.unsaved_credentials)
     next(
       `The nightly run needs ${name} to open the backups, but it was not saved or has another value. To store it`,
-      ...['credentials', 'set', name, '--in', 'vault'],
+      'credentials',
+      'set',
+      name,
+      '--in',
+      'vault',
     );
   if (draft.proposal.change !== 'extend') {
     if (draft.proposal.host !== null)

@@ -40,8 +40,10 @@ export const labelOfData = ({ type, name, size }: ProposedData): string =>
   `${type} ${name}${size === null ? '' : ` (${formatBytes(size)})`}`;
 
 function describeData(terminal: Terminal, item: ProposedData, settings: AddSettings): string[] {
-  const [choice, reason] = [choiceOf(item, settings), settings.exclude[item.id]];
-  const [label, good] = [labelOfData(item), terminal.paint('green', '✓')];
+  const choice = choiceOf(item, settings);
+  const reason = settings.exclude[item.id];
+  const label = labelOfData(item);
+  const good = terminal.paint('green', '✓');
   if (item.restored_from !== null) return [`${good} ${label}: backup ${item.restored_from}`];
   if (choice !== undefined)
     return [

@@ -102,7 +102,8 @@ export async function readBackSheets(
 
 /** An unreadable file does not prevent the remaining files from being read. */
 async function readFiles(session: Session, readBack: SheetReadBack, named: readonly string[]): Promise<Reading[]> {
-  const [inputs, readings] = [new Array<ShareInput>(), new Array<Reading>()];
+  const inputs = new Array<ShareInput>();
+  const readings = new Array<Reading>();
   const note = (file: string, thrown: unknown): void => {
     if (!(thrown instanceof EngineError) || thrown.code !== 'refused') throw thrown;
     session.terminal.line(`${session.terminal.paint('red', '✕')} ${thrown.message} ${thrown.hint ?? ''}`);

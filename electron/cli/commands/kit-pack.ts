@@ -21,7 +21,8 @@ export function kitPackCommand(): CliCommand {
     .option(...BY_OPTION)
     .example('blackstart kit pack /media/usb/kit --kept-at "Safe, room 2.14"')
     .handle(async (session, named: string, options: { program: boolean; keptAt?: string; by?: string }) => {
-      const [folder, to] = [await session.signing(), session.path(named)];
+      const folder = await session.signing();
+      const to = session.path(named);
       const request = { to, by: actorName(options.by), withProgram: options.program, keptAt: options.keptAt };
       const packed = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
         packKit(folder, { ...request, signal, onProgress: createProgressPrinter(session.terminal) }),

@@ -89,12 +89,12 @@ export function snapshotsCommand(): CliCommand {
       const suspicions = readSuspicions(session.reader()).get(system) ?? [];
       const suspicionOf = (takenAt: string) => findSuspicion(suspicions, Date.parse(takenAt));
       const snapshots = all.map((snapshot, index) => ({
-        ...{ id: snapshot.id, taken_at: snapshot.taken_at, confirmed_at: confirmed[snapshot.id] ?? snapshot.taken_at },
-        ...{
-          is_accepted: snapshot.id === accepted,
-          folder: catalog.folderOf(snapshot),
-          contents: contentsOf(snapshot),
-        },
+        id: snapshot.id,
+        taken_at: snapshot.taken_at,
+        confirmed_at: confirmed[snapshot.id] ?? snapshot.taken_at,
+        is_accepted: snapshot.id === accepted,
+        folder: catalog.folderOf(snapshot),
+        contents: contentsOf(snapshot),
         ...(suspicionOf(snapshot.taken_at) === undefined ? {} : { is_suspect: true }),
         changes: compareSnapshots(all[index - 1] ?? snapshot, snapshot),
       }));

@@ -31,7 +31,8 @@ function listCommand(): CliCommand {
     .handle(async ({ terminal, command, reader }) => {
       const folder = reader();
       const listed = folder.library.inUse.list();
-      const [named, { missing_paths }] = [listSystems(listed), listUnloaded(listed)];
+      const named = listSystems(listed);
+      const { missing_paths } = listUnloaded(listed);
       const rowsOf = async (areExamples: boolean) =>
         (
           await loadHome(
@@ -40,7 +41,8 @@ function listCommand(): CliCommand {
             named.filter(({ isExample }) => isExample === areExamples).flatMap(validRunbooksOf),
           )
         ).systems;
-      const [systems, examples] = [await rowsOf(false), await rowsOf(true)];
+      const systems = await rowsOf(false);
+      const examples = await rowsOf(true);
       const invalid = named.flatMap(({ id, entries }) =>
         entries.filter(({ runbook }) => runbook === null).map(({ path }) => ({ system: id, path })),
       );

@@ -77,7 +77,8 @@ async function requireWindow(session: BasicSession, place: WindowContext, option
   const isFromNpm = place.installation.kind === 'npm';
   if (isFromNpm && (findWindowProgram(place) === null || options.save !== undefined))
     await download(session, place, options);
-  const [program, problem] = [findWindowProgram(place), findWindowProblem(place)];
+  const program = findWindowProgram(place);
+  const problem = findWindowProblem(place);
   if (program === null || problem !== null)
     throw new EngineError('not-found', problem ?? 'The window executable was not found. Reinstall Blackstart.');
   if (process.platform === 'linux') await requireLibraries(program, session);

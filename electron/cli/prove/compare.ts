@@ -49,14 +49,14 @@ export async function compareInTerminal(
   let earlier = later;
   try {
     let copy = paths.length === 2 ? paths[0] : nameOfCopyBefore(later.backup, options.restorePoint);
-    if (copy !== undefined && !later.backup.copies.some(({ name }) => name === copy))
-      [earlier, copy] = [await open(copy, later.passphrase), undefined];
+    if (copy !== undefined && !later.backup.copies.some(({ name }) => name === copy)) {
+      earlier = await open(copy, later.passphrase);
+      copy = undefined;
+    }
     const proofs = await withProgressLine(session, (onProgress) => {
       const request = { by: options.by, signal, onProgress };
-      const [first, second] = [
-        { ...earlier, ...request, copy },
-        { ...later, ...request, copy: options.restorePoint },
-      ];
+      const first = { ...earlier, ...request, copy };
+      const second = { ...later, ...request, copy: options.restorePoint };
       return compareTwoCopies(session.writer(), first, second);
     });
     for (const proof of proofs) {

@@ -70,7 +70,8 @@ function warnOfOverrides(draft: StartDraft, timeline: RestoreTimeline, { systems
 
 export async function printRestorePoint(draft: StartDraft, { withSigns }: { withSigns: boolean }): Promise<void> {
   if (draft.request.restore_point === LATEST) return;
-  const [timeline, { restore_point: at }] = [await draft.timeline(), await draft.outlook()];
+  const timeline = await draft.timeline();
+  const { restore_point: at } = await draft.outlook();
   const selection = at === null ? null : selectRestorePoint(timeline, at, draft.incidentStart());
   const lines =
     selection === null ? [] : [...describeSelection(selection), ...warnOfOverrides(draft, timeline, selection)];

@@ -59,7 +59,9 @@ export async function readRequest(
     ...readStartFields(options),
     is_attack: options.attack,
     reset_sites: [...newTargets.keys()],
-    ...{ ...inPlace, targets, params: Object.fromEntries(params) },
+    ...inPlace,
+    targets,
+    params: Object.fromEntries(params),
     // Scripts rely on one system taking its latest backups, and stopping if those are not sound.
     restore_point: options.restorePoint ?? (isSeveral ? undefined : LATEST),
   };
@@ -140,7 +142,8 @@ function readTargets(selected: readonly Sited[], addresses: readonly string[]): 
   const targets = new Map<string, string>();
   for (const text of addresses) {
     const at = text.indexOf('=');
-    const [old, address] = [at < 0 ? null : text.slice(0, at), text.slice(at + 1).trim()];
+    const old = at < 0 ? null : text.slice(0, at);
+    const address = text.slice(at + 1).trim();
     if (old === null && sites.length > 1 && address !== IN_PLACE)
       throw new EngineError('usage', `The systems are on ${sites.length} hosts or clusters.`, { hint });
     const owner = selected.find((one) => old === null || [one.site, one.system].includes(old));

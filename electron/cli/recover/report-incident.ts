@@ -74,7 +74,10 @@ function printHowToContinue(session: Session, { people }: DataFolder, incident: 
   for (const { system, runbook, needs_operator: need } of incident.members)
     if (need?.kind === 'failed-start' || need?.kind === 'ended-run')
       printCommand(session, `${systemName(system)}: ${need.text} To start it again, run:`, [
-        ...['recover', runbook, '--incident', incident.id],
+        'recover',
+        runbook,
+        '--incident',
+        incident.id,
       ]);
   const wanted = pending
     .map(({ system, needs }) => [system, mergeAnswers(needs.flatMap(({ answers }) => answers ?? []))] as const)

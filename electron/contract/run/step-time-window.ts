@@ -23,7 +23,8 @@ export function stepTimeWindow(
   const outage = run.created.outage_at === null ? run.createdAt.wall : Date.parse(run.created.outage_at);
   const at = (duration: string | undefined): number | null =>
     duration === undefined ? null : outage + durationSeconds(duration) * 1000;
-  const [after, by] = [at(due.after), at(due.by)];
+  const after = at(due.after);
+  const by = at(due.by);
   const { finished, present } = momentsOf(run, plan.path, finishedAt, run.finished?.at ?? now);
   const isDropped = state === 'skipped' || state === 'not_executed';
   const isDone = state === 'succeeded' || state === 'overridden';

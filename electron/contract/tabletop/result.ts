@@ -124,7 +124,8 @@ function describeObjectives({ objectives }: JudgedExercise): string {
 
 /** Returns an empty string if all injects were played. */
 function describeInjects(exercise: JudgedExercise): string {
-  const [played, all] = [countPlayedInjects(exercise), exercise.injects.length];
+  const played = countPlayedInjects(exercise);
+  const all = exercise.injects.length;
   return played === all ? '' : `${played} of ${all} injects played.`;
 }
 

@@ -95,7 +95,8 @@ function baseFor({ wal, points }: TimelineTrack, target: number): TimelinePoint 
 
 /** A binary search, because it runs for every track at every restore point. */
 function latestUntil(points: readonly TimelinePoint[], at: number): TimelinePoint | undefined {
-  let [low, high] = [0, points.length];
+  let low = 0;
+  let high = points.length;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     const point = points[middle];

@@ -119,7 +119,8 @@ function warnOfSystem(
       `The WAL archive of ${name} does not cover the restore point. It is replayed to ${formatUtcDateTime(iso(walTarget))}.`,
     ]);
   const byAge = backups.toSorted((a, b) => a.dataAt - b.dataAt);
-  const [oldest, latest] = [byAge[0], byAge.at(-1)];
+  const oldest = byAge[0];
+  const latest = byAge.at(-1);
   if (oldest !== undefined && latest !== undefined && latest.dataAt - oldest.dataAt > FAR_APART_MS) {
     const gap = formatRoughDuration((latest.dataAt - oldest.dataAt) / 1000);
     warnings.push(['far-apart', `In ${name}, “${oldest.track.title}” is ${gap} older than “${latest.track.title}”.`]);

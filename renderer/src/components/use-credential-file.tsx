@@ -24,7 +24,8 @@ export function useCredentialFile(): { open(): Promise<boolean>; dialog: ReactNo
 
 function StoreDialog({ isNew, onOpened, onClose }: { isNew: boolean; onOpened(): void; onClose(): void }) {
   const { client } = useEngine();
-  const [known, fresh] = [usePassphrase(), useNewPassphrase()];
+  const known = usePassphrase();
+  const fresh = useNewPassphrase();
   const submit = useAction(async () => {
     const passphrase = isNew ? fresh.take() : new TextEncoder().encode(known.take());
     if (passphrase === null) return;

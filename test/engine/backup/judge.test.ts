@@ -16,8 +16,15 @@ function restored(rows: number, content: Partial<NodeContent> = {}, node: Partia
   const counts = { tables, amount: `${rows} rows`, isEmpty: rows === 0, databases: [], roots: [] };
   const asked = { answers: [], leftOut: [], cut: null, key: null, gaps: [], parts: [], unproven: undefined };
   return {
-    ...{ state: 'opened', engine: 'sqlite', label: 'shop.db', wanted: 'restored', facts: {}, interruption: null },
-    ...{ timing: null, remarks: [], seriesWarnings: [] },
+    state: 'opened',
+    engine: 'sqlite',
+    label: 'shop.db',
+    wanted: 'restored',
+    facts: {},
+    interruption: null,
+    timing: null,
+    remarks: [],
+    seriesWarnings: [],
     levels: { seen: HOLDS, listed: HOLDS, intact: HOLDS, restored: HOLDS },
     content: { name: 'shop.db', counts, ms: 1, ...asked, ...content },
     ...node,

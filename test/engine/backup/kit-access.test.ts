@@ -30,7 +30,10 @@ async function describeRequest(given: { env?: Record<string, string>; stored?: s
     },
   };
   const context = {
-    ...{ keychain, secrets: createSecretStore(), redactor: createRedactor([]), signal: new AbortController().signal },
+    keychain,
+    secrets: createSecretStore(),
+    redactor: createRedactor([]),
+    signal: new AbortController().signal,
     env: { HOME: home.folder, AWS_CONFIG_FILE: file, ...given.env },
     resolve: (path: string) => path,
   };

@@ -264,7 +264,7 @@ describe('a document of BSON', () => {
       fc.property(fc.array(fc.integer({ min: 1, max: 200 }), { minLength: 1, maxLength: 20 }), (sizes) => {
         const found: Buffer[] = [];
         const stream = new DocumentStream((document) => found.push(Buffer.from(document)));
-        for (let [at, turn] = [0, 0]; at < bytes.length; turn++) {
+        for (let at = 0, turn = 0; at < bytes.length; turn++) {
           const size = sizes[turn % sizes.length] ?? 1;
           stream.push(bytes.subarray(at, at + size));
           at += size;

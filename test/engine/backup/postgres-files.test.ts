@@ -24,7 +24,11 @@ import { proveOnce, rowsOf } from '../../support/prove.ts';
 
 const account = serverAccount();
 let bench: Bench;
-let [home, programs, parcelsFile, indexFile, routesFile] = ['', '', '', '', ''];
+let home = '';
+let programs = '';
+let parcelsFile = '';
+let indexFile = '';
+let routesFile = '';
 /** The WAL segments with the two deliveries made after the backups, and the segment that creates a tablespace. */
 const later: string[] = [];
 let lastCommitMs = 0;

@@ -48,7 +48,8 @@ describe('an object store', () => {
         asked.add(name);
         response.writeHead(403).end();
       };
-    const [endpoint, HTTP_PROXY] = [await serve(noting('store')), await serve(noting('proxy'))];
+    const endpoint = await serve(noting('store'));
+    const HTTP_PROXY = await serve(noting('proxy'));
     await check(endpoint, { HTTP_PROXY });
     expect([...asked]).toEqual(['proxy']);
     asked.clear();

@@ -269,7 +269,8 @@ describe('an SQLite backup', () => {
 
   it('sealed with age is intact by its seal, and opens only with its identity', async () => {
     const keygen = (): string => execFileSync('age-keygen', { stdio: ['ignore', 'pipe', 'ignore'] }).toString();
-    const [ours, theirs] = [keygen(), keygen()];
+    const ours = keygen();
+    const theirs = keygen();
     execFileSync('age', ['-r', /public key: (\S+)/u.exec(ours)?.[1] ?? '', '-o', at('backup.db.age'), at('backup.db')]);
     const cipher = { secret: 'identity', answer: { kind: 'age' } } as const;
     const judge = async (identity: string) => {

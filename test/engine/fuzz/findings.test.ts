@@ -218,7 +218,8 @@ describe('the configuration files of a snapshot', () => {
     ['values of another type', 'values.json.age', async () => Buffer.from('{}')],
   ])('are refused with %s, although the digest matches', (_, name, content) =>
     inFolder({}, async (home) => {
-      const [store, snapshot] = [new SnapshotStore(home), await storeSnapshot(home, await sampleReading())];
+      const store = new SnapshotStore(home);
+      const snapshot = await storeSnapshot(home, await sampleReading());
       const ciphertext = await encryptTo(SAMPLE_RECIPIENT, await content());
       writeFileSync(join(store.folderOf(snapshot), name), ciphertext);
       const sealed = { ...snapshot.sealed, [name.split('.')[0] ?? '']: `sha256:${hash('sha256', ciphertext)}` };

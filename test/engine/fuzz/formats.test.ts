@@ -215,7 +215,8 @@ it('a damaged stream of mariabackup gives only its own bytes, at their own place
 });
 
 it('a log of SQLite has lost commits when a byte before its last frame is changed', async () => {
-  const [sample, lastFrame] = [readSample('sqlite.db-wal'), -(24 + 512)];
+  const sample = readSample('sqlite.db-wal');
+  const lastFrame = -(24 + 512);
   const hasLost = (bytes: Buffer) => hasLostCommits(write('wal', bytes), new AbortController().signal);
   expect(await hasLost(sample)).toBe(false);
   await fuzz(damaged(sample), { rounds: 100 }, async (bytes) => {

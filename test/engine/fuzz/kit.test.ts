@@ -26,7 +26,10 @@ const AT = '2026-11-20T09:12:33.000Z';
 describe('a corrupt file of a kit', () => {
   it('names no secret outside its folder', () => {
     const sample = json({
-      ...{ format: 1, recipient: 'age1abc', opened_by: null, files: [] },
+      format: 1,
+      recipient: 'age1abc',
+      opened_by: null,
+      files: [],
       systems: [{ system: 'shop', runbooks: ['shop-rebuild'] }],
       secrets: [{ system: 'shop', name: 'key', runbooks: ['shop-rebuild'], file: 'secrets/shop/key.age' }],
       storage: [{ system: 'shop', at: 's3://bucket/shop/*.tar', file: 'secrets/shop/s3-bucket.age' }],
@@ -48,26 +51,25 @@ describe('a corrupt file of a kit', () => {
   });
 
   it('verifies no share, and leaves a register that can be shown', () => {
-    const [place, digest] = [{ key: 'snapshots', version: 1, generation: 1 }, 'ab'.repeat(32)];
+    const place = { key: 'snapshots', version: 1, generation: 1 };
+    const digest = 'ab'.repeat(32);
     const enrolled = {
-      ...{
-        ...place,
-        why: 'first',
-        title: 'Kit',
-        purpose: 'Kit',
-        algorithm: 'age',
-        scheme: 'ssss',
-        threshold: 2,
-        total: 3,
-      },
-      ...{
-        diffusion: true,
-        commitment: { v: 1, salt: digest, digest },
-        secret_bytes: null,
-        fingerprint: null,
-        kms: null,
-      },
-      ...{ witnesses: 0, periods: { share: '6mo', quorum: '1y' }, by: 'Ada' },
+      ...place,
+      why: 'first',
+      title: 'Kit',
+      purpose: 'Kit',
+      algorithm: 'age',
+      scheme: 'ssss',
+      threshold: 2,
+      total: 3,
+      diffusion: true,
+      commitment: { v: 1, salt: digest, digest },
+      secret_bytes: null,
+      fingerprint: null,
+      kms: null,
+      witnesses: 0,
+      periods: { share: '6mo', quorum: '1y' },
+      by: 'Ada',
     };
     const commitment = { v: 1, scheme: 'ssss', x: 1, method: 'sha256', salt: digest, digest };
     const sample = json({

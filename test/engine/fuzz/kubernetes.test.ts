@@ -33,11 +33,25 @@ const storage = CAPTURED.items.findLast(isHelmStorage) ?? expect.fail();
 /** Without a Helm release, planning asks no cluster. */
 function planRebuild(snapshot: Snapshot, opened: OpenedSnapshot, isLive: boolean) {
   return planObjects({
-    ...{ args: { context: 'dr', namespace: 'dr' }, values: { address_map: 'db=db2' }, defaults: {}, isLive },
-    ...{ system: { system: 'shop' }, settings, hosts: null, store: new SnapshotStore('/nonexistent'), records: null },
-    ...{ env: {}, runDir: '/nonexistent', clock: systemClock(), signal: new AbortController().signal },
-    ...{ print: () => undefined, findRestorePoint: async () => null, run: () => expect.fail('It ran a command.') },
-    ...{ snapshot: () => snapshot, measure: async () => snapshot, open: async () => opened },
+    args: { context: 'dr', namespace: 'dr' },
+    values: { address_map: 'db=db2' },
+    defaults: {},
+    isLive,
+    system: { system: 'shop' },
+    settings,
+    hosts: null,
+    store: new SnapshotStore('/nonexistent'),
+    records: null,
+    env: {},
+    runDir: '/nonexistent',
+    clock: systemClock(),
+    signal: new AbortController().signal,
+    print: () => undefined,
+    findRestorePoint: async () => null,
+    run: () => expect.fail('It ran a command.'),
+    snapshot: () => snapshot,
+    measure: async () => snapshot,
+    open: async () => opened,
   });
 }
 

@@ -22,7 +22,8 @@ async function socketPair(): Promise<[Socket, Socket]> {
 
 /** Returns what the server receives. Like the bridge, it closes the connection after any error. */
 async function passOn(login: Buffer): Promise<Buffer> {
-  const [[client, application], [server, database]] = [await socketPair(), await socketPair()];
+  const [client, application] = await socketPair();
+  const [server, database] = await socketPair();
   database.write(GREETING);
   application.once('data', () => application.end(login));
   await logInAsRoot(client, server).catch(() => {});

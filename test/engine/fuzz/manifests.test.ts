@@ -93,7 +93,8 @@ describe('a chain of files in which one name has another character', () => {
   const filesOf = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, 'data']));
 
   it('has a gap in the WAL of PostgreSQL', () => {
-    const [first, last] = ['0000000100000000000000FE', '000000010000000100000001'];
+    const first = '0000000100000000000000FE';
+    const last = '000000010000000100000001';
     const names = [first, '0000000100000000000000FF', '000000010000000100000000', last];
     const findGap = (some: string[]) =>
       findWalGap(
@@ -106,7 +107,8 @@ describe('a chain of files in which one name has another character', () => {
   });
 
   it('is refused by the reader of Duplicity', async () => {
-    const [full, next] = ['20261001T020000Z', '20261002T020000Z'];
+    const full = '20261001T020000Z';
+    const next = '20261002T020000Z';
     const names = [`full.${full}`, `inc.${full}.to.${next}`].flatMap((set) => [
       `duplicity-${set}.vol1.difftar.gz`,
       `duplicity-${set}.manifest`,

@@ -99,11 +99,18 @@ networks:
 
   it('has valid workloads, whatever the engine says of its containers', async () => {
     const container = {
-      ...{ Id: 'a'.repeat(64), Name: '/web', Created: '2026-10-01T02:00:00Z', Image: 'b'.repeat(64) },
+      Id: 'a'.repeat(64),
+      Name: '/web',
+      Created: '2026-10-01T02:00:00Z',
+      Image: 'b'.repeat(64),
       State: { Running: true },
       Config: {
-        ...{ Image: 'shop/web:2', User: 'www', Cmd: ['serve', '--port', '8080'], Entrypoint: null },
-        ...{ Env: ['URL=postgres://shop:a@db/shop'], Labels: { 'com.docker.compose.service': 'web' } },
+        Image: 'shop/web:2',
+        User: 'www',
+        Cmd: ['serve', '--port', '8080'],
+        Entrypoint: null,
+        Env: ['URL=postgres://shop:a@db/shop'],
+        Labels: { 'com.docker.compose.service': 'web' },
       },
       HostConfig: { PortBindings: { '80/tcp': [{ HostIp: '', HostPort: '8080' }] }, CapAdd: ['NET_ADMIN'] },
       Mounts: [{ Type: 'bind', Source: '/srv/shop/site.conf', Destination: '/etc/site.conf', RW: false }],
@@ -124,13 +131,15 @@ networks:
 
   it('has valid images, volumes and networks, whatever the engine says of them', () => {
     const sample = {
-      ...{ Id: 'b'.repeat(64), RepoDigests: ['shop/web@sha256:b'], Os: 'linux', Architecture: 'amd64', Size: 1 },
-      ...{
-        Config: { Env: ['A=1'] },
-        Name: 'data',
-        Mountpoint: '/data',
-        IPAM: { Config: [{ Subnet: '192.0.2.0/24' }] },
-      },
+      Id: 'b'.repeat(64),
+      RepoDigests: ['shop/web@sha256:b'],
+      Os: 'linux',
+      Architecture: 'amd64',
+      Size: 1,
+      Config: { Env: ['A=1'] },
+      Name: 'data',
+      Mountpoint: '/data',
+      IPAM: { Config: [{ Subnet: '192.0.2.0/24' }] },
     };
     return fuzz(withOtherJson([sample]).map(answer), { rounds: 100 }, (given) => {
       const images = parseImages(given).map((image) => SnapshotImage.parse(describeImage(image, [])));
@@ -145,7 +154,11 @@ describe('the answer of a database server gives a valid server or none', () => {
     const role = { rolname: 'shop', rolconnlimit: -1, rolpassword: 'md5a', rolvaliduntil: 'infinity' };
     const grants = [{ to: 'shop', privilege: 'CONNECT' }];
     const server = {
-      ...{ version: '15.4 (Debian)', user: 'postgres', port: 5432, archiving: true, available: ['citext'] },
+      version: '15.4 (Debian)',
+      user: 'postgres',
+      port: 5432,
+      archiving: true,
+      available: ['citext'],
       roles: [{ ...role, ...Object.fromEntries(flags.map((flag) => [`rol${flag}`, false])) }],
       members: [{ role: 'pg_monitor', member: 'shop', admin: false }],
       settings: [{ role: 'shop', database: 'shop', values: ['search_path=a, b', 'work_mem=4MB'] }],
@@ -163,8 +176,11 @@ describe('the answer of a database server gives a valid server or none', () => {
 
   it('for MySQL', () => {
     const sample = [
-      ...['server\t11.4.2-MariaDB\t3306\troot', 'database\tshop\tutf8mb4\tutf8mb4_bin', 'folder\told@002dshop'],
-      ...['role\treader', 'account\tshop\t%'],
+      'server\t11.4.2-MariaDB\t3306\troot',
+      'database\tshop\tutf8mb4\tutf8mb4_bin',
+      'folder\told@002dshop',
+      'role\treader',
+      'account\tshop\t%',
       "CREATE USER `shop`@`%` IDENTIFIED WITH 'a' AS 0x2441 DEFAULT ROLE `reader`@`%` REQUIRE NONE",
       'GRANT SELECT ON `shop`.`orders` TO `shop`@`%`',
     ].join('\n');

@@ -15,7 +15,8 @@ import { damaged, fuzz, oneDamaged } from '../../support/fuzz.ts';
 const WORDS = ['\n\n', '— ', '+', '=', '"', '{', '[', '\\', '../'];
 
 describe('a damaged note', () => {
-  const [signer, other] = [signerFromSeed('harbour', Buffer.alloc(32, 1)), signerFromSeed('quay', Buffer.alloc(32, 2))];
+  const signer = signerFromSeed('harbour', Buffer.alloc(32, 1));
+  const other = signerFromSeed('quay', Buffer.alloc(32, 2));
   const text = 'blackstart/sample/v1\n7\n\nnaïve\n';
   const notes = damaged(Buffer.from(signNote(text, [signer, other])), WORDS);
 

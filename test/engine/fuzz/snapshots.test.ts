@@ -138,7 +138,10 @@ describe('the archive of configuration files', () => {
       .record({
         path: fc.array(name, { minLength: 1, maxLength: 4 }).map((names) => `/${names.join('/')}`),
         kind: fc.constantFrom('file', 'folder', 'link'),
-        ...{ uid: id, gid: id, mode: fc.nat(0o7777), text: name.filter((text) => !text.includes('\0')) },
+        uid: id,
+        gid: id,
+        mode: fc.nat(0o7777),
+        text: name.filter((text) => !text.includes('\0')),
       })
       .filter(({ path }) => AbsolutePath.safeParse(path).success)
       .map(({ path, text, ...more }) => sampleFile(path, more.kind === 'folder' ? '' : text, more));

@@ -170,7 +170,8 @@ function servers(volumes: Readonly<Record<string, string>>): object[] {
 
 /** The pod uses the host network, so a port-forward to its service reaches the lab's object storage. */
 function objectStore(): object[] {
-  const [metadata, labels] = [{ name: 'akko-minio', namespace: NAMESPACE }, { app: 'akko-minio' }];
+  const metadata = { name: 'akko-minio', namespace: NAMESPACE };
+  const labels = { app: 'akko-minio' };
   const containers = [{ name: 'store', image: BUSYBOX, imagePullPolicy: 'Never' }];
   const template = { metadata: { labels }, spec: { hostNetwork: true, terminationGracePeriodSeconds: 1, containers } };
   const ports = [{ port: 9000, targetPort: MINIO_PORTS.store }];

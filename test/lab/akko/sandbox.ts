@@ -6,11 +6,13 @@ import { KEYCLOAK, LOGS } from '../units/akko-services.ts';
 import { akkoOf, NAMESPACE, POD } from './akko.ts';
 
 export const DOMAIN = 'akko.customer.example';
-export const [HARBOR, FRONT] = [17_485, 17_488];
+export const HARBOR = 17_485;
+export const FRONT = 17_488;
 
 export function akkoSandbox(place: RehearsalPlace): NonNullable<Prepared['system']> {
   const { kit } = akkoOf(place);
-  const [kubeconfig, repository] = [join(kit, 'kubeconfig'), join(kit, 'repository')];
+  const kubeconfig = join(kit, 'kubeconfig');
+  const repository = join(kit, 'repository');
   const addresses = {
     s3_endpoint: S3_ENDPOINT,
     harbor_url: `http://127.0.0.1:${HARBOR}`,

@@ -11,7 +11,8 @@ import type { LabPlace } from '../unit.ts';
 import { minioUrl, unit as minio } from '../units/minio.ts';
 import type { Akko } from './akko.ts';
 
-const [REPLICA, WAREHOUSE] = ['akko-warehouse-replica', 'akko-warehouse'];
+const REPLICA = 'akko-warehouse-replica';
+const WAREHOUSE = 'akko-warehouse';
 /** The kit predates the disaster, so its alias points to AKKO's public endpoint, where no object storage responds. */
 const LOST_STORE = 'http://127.0.0.1:17488';
 const FILES = 12;

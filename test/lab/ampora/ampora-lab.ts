@@ -184,7 +184,8 @@ export interface HealthServer {
 
 /** Serves Ampora's health endpoints on a separate port, backed by the local database on `port`. */
 export async function startHealthServer(site: Site, port: number): Promise<HealthServer> {
-  const [endpoints, ports] = [join(site.folder, 'home', 'endpoints.json'), join(site.folder, 'home', 'ports')];
+  const endpoints = join(site.folder, 'home', 'endpoints.json');
+  const ports = join(site.folder, 'home', 'ports');
   writeFileSync(endpoints, JSON.stringify({ 0: healthOf(site, port) }), { mode: 0o600 });
   giveToLab(endpoints);
   const [program, ...rest] = asLabAccount([

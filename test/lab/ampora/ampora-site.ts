@@ -49,7 +49,8 @@ export interface Primary {
 export function makeSite(folder: string): Site {
   const kit = join(folder, 'kit');
   for (const part of ['kit', 'home', 'log']) mkdirSync(join(folder, part), { recursive: true, mode: 0o700 });
-  const [password, masterKey] = [randomBytes(12).toString('base64url'), randomBytes(32).toString('base64url')];
+  const password = randomBytes(12).toString('base64url');
+  const masterKey = randomBytes(32).toString('base64url');
   writeFileSync(join(kit, 'pg-password'), `${password}\n`, { mode: 0o600 });
   writeFileSync(join(kit, 'master.key'), `${masterKey}\n`, { mode: 0o600 });
   giveToLab(folder);
@@ -151,7 +152,8 @@ export async function makeKit(
  * does not preserve.
  */
 function writeDebianSettings(site: Site): void {
-  const [folder, lost] = [join(site.kit, 'postgresql'), join(site.folder, 'lost-machine')];
+  const folder = join(site.kit, 'postgresql');
+  const lost = join(site.folder, 'lost-machine');
   const settings = [
     `data_directory = '${lost}/main'`,
     `hba_file = '${lost}/pg_hba.conf'`,

@@ -19,7 +19,8 @@ import { DATABASE, KRAVN_PORT, kravnRehearsal, serveKravn } from './rehearse-kra
 
 const NAMESPACE = 'kravn';
 /** The chart appends its own name to the release name. */
-const [RELEASE, NAME] = ['gateway', 'gateway-kravn'];
+const RELEASE = 'gateway';
+const NAME = 'gateway-kravn';
 const VOLUME = `${NAME}-data`;
 const OLD_FILES = ['kravn.sqlite', 'kravn.sqlite-wal'];
 const OLD_KEY = Buffer.from('the key of today, rotated after the backup').toString('base64');
@@ -121,7 +122,8 @@ function leaveOldData(place: RehearsalPlace): void {
   // The kubelet does not change the ownership of a host folder to the pod's user.
   for (const name of ['.', ...OLD_FILES]) chmodSync(join(path, name), 0o777);
   const claim = { namespace: NAMESPACE, name: VOLUME };
-  const [access, size] = [{ accessModes: ['ReadWriteOnce'], storageClassName: '' }, { storage: '1Gi' }];
+  const access = { accessModes: ['ReadWriteOnce'], storageClassName: '' };
+  const size = { storage: '1Gi' };
   applyObjects(place, [
     namespaceOf(NAMESPACE),
     // Kravn's chart gives the shared store and its jobs the same labels as Kravn's own pods. They keep running when

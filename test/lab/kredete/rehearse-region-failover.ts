@@ -85,8 +85,15 @@ export function regionFailover(way: Way): Rehearsal {
 function sandboxes(gateway: AwsGateway, batch: string): object {
   return {
     values: {
-      ...{ zone_name: ZONE, public_name: NAME, dns_server: '127.0.0.1', dns_port: DNS_PORT, change_batch: batch },
-      ...{ standby_port: PAIR_PORT, replicas: 1, redis_host: '127.0.0.1', redis_port: REDIS_PORT },
+      zone_name: ZONE,
+      public_name: NAME,
+      dns_server: '127.0.0.1',
+      dns_port: DNS_PORT,
+      change_batch: batch,
+      standby_port: PAIR_PORT,
+      replicas: 1,
+      redis_host: '127.0.0.1',
+      redis_port: REDIS_PORT,
     },
     places: {
       standby: sandbox.aws(gateway),

@@ -72,7 +72,8 @@ export const rehearsal: Rehearsal = {
  * @param below path of the calling step, including the trailing slash
  */
 export function rebuildAnswers(below: string): Answers {
-  const [dora, ines] = [[{ by: 'Dora', credential_env: 'DORA' }], [{ by: 'Ines', credential_env: 'INES' }]];
+  const dora = [{ by: 'Dora', credential_env: 'DORA' }];
+  const ines = [{ by: 'Ines', credential_env: 'INES' }];
   const replays = REPLAYS.map((call) => `${below}${call}/recreate-database`);
   return {
     decisions: { [`${below}choose-target`]: 'k3d' },

@@ -60,8 +60,13 @@ export const wordpress: Scenario = {
     const params = await startMariadb(site, 'wordpress');
     site.sh(`cp -r ${join(site.place.state, 'starter-programs/usr/share/wordpress')} live; find live -type l -delete`);
     const settings = {
-      ...{ DB_NAME: 'wordpress', DB_USER: 'root', DB_PASSWORD: '', DB_HOST: `localhost:${site.path('socket')}` },
-      ...{ WP_SITEURL: `http://${WEB}`, DISABLE_WP_CRON: '1', WP_HTTP_BLOCK_EXTERNAL: '1' },
+      DB_NAME: 'wordpress',
+      DB_USER: 'root',
+      DB_PASSWORD: '',
+      DB_HOST: `localhost:${site.path('socket')}`,
+      WP_SITEURL: `http://${WEB}`,
+      DISABLE_WP_CRON: '1',
+      WP_HTTP_BLOCK_EXTERNAL: '1',
     };
     const lines = Object.entries(settings).map(([name, value]) => `define('${name}', '${value}');\n`);
     site.write(

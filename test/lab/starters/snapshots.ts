@@ -22,7 +22,8 @@ export const redis: Scenario = {
   faults: [{ step: 'unpack', spoil: 'sed -i s/good/evil/ night.rdb' }],
 };
 
-const [CLIENT, PEER] = ['http://127.0.0.1:18473', 'http://127.0.0.1:18474'];
+const CLIENT = 'http://127.0.0.1:18473';
+const PEER = 'http://127.0.0.1:18474';
 const ETCD = `etcdctl --endpoints=${CLIENT}`;
 
 export const etcd: Scenario = {

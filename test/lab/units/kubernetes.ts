@@ -18,7 +18,8 @@ import { ensurePackages, packagesMissing } from '../packages.ts';
 import type { LabPlace, LabUnit } from '../unit.ts';
 
 const PACKAGES = ['etcd-server', 'openssl'];
-const [ETCD_PORT, ETCD_PEER_PORT] = [API_PORT + 1, API_PORT + 2];
+const ETCD_PORT = API_PORT + 1;
+const ETCD_PEER_PORT = API_PORT + 2;
 const DAEMONS = ['etcd', 'apiserver', 'controllers', 'scheduler'] as const;
 
 export const unit: LabUnit = {

@@ -8,8 +8,16 @@ import { unitFolder } from '../place.ts';
 import type { LabUnit } from '../unit.ts';
 
 const PACKAGES = [
-  ...['postgresql', 'mariadb-server-core', 'mariadb-client', 'redis-tools', 'etcd-client', 'sqlite3'],
-  ...['php-cli', 'php-mysql', 'docker-compose', 'curl'],
+  'postgresql',
+  'mariadb-server-core',
+  'mariadb-client',
+  'redis-tools',
+  'etcd-client',
+  'sqlite3',
+  'php-cli',
+  'php-mysql',
+  'docker-compose',
+  'curl',
 ];
 /** These packages are only extracted, because installing them would start a service. */
 const UNPACKED = ['wordpress', 'wordpress-theme-twentytwentythree', 'etcd-server'];

@@ -57,6 +57,7 @@ export class Store {
 /** Parses an AWS CLI credentials file. Returns null if a key is missing. */
 export function credentialsIn(text: string): Credentials | null {
   const value = (name: string): string | undefined => new RegExp(`^${name}\\s*=\\s*(\\S+)`, 'mu').exec(text)?.[1];
-  const [accessKeyId, secretAccessKey] = [value('aws_access_key_id'), value('aws_secret_access_key')];
+  const accessKeyId = value('aws_access_key_id');
+  const secretAccessKey = value('aws_secret_access_key');
   return accessKeyId === undefined || secretAccessKey === undefined ? null : { accessKeyId, secretAccessKey };
 }

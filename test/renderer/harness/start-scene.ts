@@ -16,8 +16,12 @@ const LATEST = Math.floor((Date.now() - HOUR_MS) / INTERVAL_MS) * INTERVAL_MS;
 export const backupTime = (age: number): string => iso(LATEST - age * INTERVAL_MS);
 
 const SUSPICION: Suspicion = {
-  ...{ system: 'shop', backup: 'uploads', until: null, accept_id: null },
-  ...{ last_clean_at: backupTime(2), first_sign_at: backupTime(1) },
+  system: 'shop',
+  backup: 'uploads',
+  until: null,
+  accept_id: null,
+  last_clean_at: backupTime(2),
+  first_sign_at: backupTime(1),
   text: '71 % of the files were renamed to *.lckd, and 386 folders have the same note.',
 };
 
@@ -33,8 +37,14 @@ export function attackTimeline(count: number, days: number): RestoreTimeline {
   const ages = Array.from({ length: days * 4 }, (_, age) => age).toReversed();
   const systems = systemNames(count).map((system, index) => {
     const points = ages.map((age) => ({
-      ...{ name: `${age}.dump`, value: `${age}.dump`, size: 1e9, note: '', status: statusOf(system, index, age) },
-      ...{ made_at: backupTime(age), newest_at: backupTime(age), proven_at: backupTime(age) },
+      name: `${age}.dump`,
+      value: `${age}.dump`,
+      size: 1e9,
+      note: '',
+      status: statusOf(system, index, age),
+      made_at: backupTime(age),
+      newest_at: backupTime(age),
+      proven_at: backupTime(age),
     }));
     const runbook = `${system}-rebuild`;
     const track = { title: 'data', param: 'data', runbook, check: 'data', wal: null, is_leading: true, problem: null };
@@ -56,19 +66,46 @@ const siteOf = (index: number): string => `srv${Math.floor(index / 10) + 1}.exam
 function outlookOf(names: readonly string[], operators: Person[]): IncidentOutlook {
   const needs: IncidentOutlook['needs'] = ['operator', 'outage'];
   const systems = names.map((system, index): IncidentOutlook['systems'][number] => ({
-    ...{ system, runbook: `${system}-rebuild`, title: `Rebuild ${system}`, is_rebuild: true, site: siteOf(index) },
-    ...{ target: null, after: names.slice(0, Math.min(index, 2)), assumed_up: [], params: {}, problem: null },
-    ...{ rto_s: 14_400, forecast_at: null, is_within_rto: true },
+    system,
+    runbook: `${system}-rebuild`,
+    title: `Rebuild ${system}`,
+    is_rebuild: true,
+    site: siteOf(index),
+    target: null,
+    after: names.slice(0, Math.min(index, 2)),
+    assumed_up: [],
+    params: {},
+    problem: null,
+    rto_s: 14_400,
+    forecast_at: null,
+    is_within_rto: true,
     snapshot: { id: 'snapshot', taken_at: backupTime(2), changes: [], needs_review: false },
     run: {
-      ...{ questions: [], of_places: [], of_tests: [], copies: [], doubt: null, outage: null, operators, needs },
-      ...{ rebuild: { host: null }, signature: { state: 'signed', signers: [] }, readiness: 'READY' },
+      questions: [],
+      of_places: [],
+      of_tests: [],
+      copies: [],
+      doubt: null,
+      outage: null,
+      operators,
+      needs,
+      rebuild: { host: null },
+      signature: { state: 'signed', signers: [] },
+      readiness: 'READY',
     },
   }));
   const sites = [...Map.groupBy(names, (_, index) => siteOf(index))];
   return {
-    ...{ systems, operators, needs, alarmed: [...names], restore_point: null, is_attack: true, tampering: null },
-    ...{ outage: null, finish_at: iso(Date.now() + HOUR_MS), is_within_rto: true },
+    systems,
+    operators,
+    needs,
+    alarmed: [...names],
+    restore_point: null,
+    is_attack: true,
+    tampering: null,
+    outage: null,
+    finish_at: iso(Date.now() + HOUR_MS),
+    is_within_rto: true,
     choices: systems.map(({ system, site }) => ({
       system,
       site,

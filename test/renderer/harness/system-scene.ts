@@ -24,7 +24,9 @@ export const SYSTEM_ROWS: SystemRow[] = [
   sampleRow(
     'akko',
     {
-      ...{ verdict: 'at-risk', answer: 'At risk', runbooks: ['akko-a', 'akko-b'] },
+      verdict: 'at-risk',
+      answer: 'At risk',
+      runbooks: ['akko-a', 'akko-b'],
       because: 'Production runs web:1.5.0; this laptop has web:1.4.1.',
       fix: { title: 'Refresh the snapshot of AKKO', action: 'refresh' },
     },
@@ -33,7 +35,10 @@ export const SYSTEM_ROWS: SystemRow[] = [
   sampleRow(
     'billing',
     {
-      ...{ verdict: 'not-ready', answer: 'Not ready', source: 'systemd', lost_s: 44 * 3600 },
+      verdict: 'not-ready',
+      answer: 'Not ready',
+      source: 'systemd',
+      lost_s: 44 * 3600,
       because: 'The stored master key cannot decrypt the latest backup.',
     },
     ...(['ok', 'failed', 'not-needed'] as const),
@@ -41,7 +46,10 @@ export const SYSTEM_ROWS: SystemRow[] = [
   sampleRow(
     'wiki',
     {
-      ...{ verdict: 'data-only', answer: 'Data only', source: null, recovery_time: RESTORED },
+      verdict: 'data-only',
+      answer: 'Data only',
+      source: null,
+      recovery_time: RESTORED,
       because: 'Backups restore, but only to an existing server.',
     },
     ...(['ok', 'not-checked', 'not-checked', 'not-checked', 'not-checked'] as const),
@@ -56,7 +64,10 @@ const SNAPSHOT: SnapshotView = {
   confirmed_at: iso(Date.now() - DAY_MS),
   drift: [{ prerequisite: 'images', what: 'image', name: 'web', before: 'web:1.4.1', after: 'web:1.5.0' }],
   images: [{ ...image, repo_digests: [], id: `sha256:${'4e'.repeat(32)}`, names: ['web:1.4.1'], workloads: ['web'] }],
-  ...{ changes: [], certificates: [], files: [], data: [] },
+  changes: [],
+  certificates: [],
+  files: [],
+  data: [],
 };
 
 export function systemView(row: SystemRow): SystemView {
@@ -68,9 +79,15 @@ export function systemView(row: SystemRow): SystemView {
     backups: [backup('database', 6.4e9, 'failed'), backup('uploads', 2e9, 'proven'), backup('settings', 4e4, 'proven')],
     places: [{ name: 'db', title: 'standby-2:5432 as deploy', fields, tested }],
     checks: Prerequisite.options.map((prerequisite) => ({
-      ...{ runbook: 'akko-a', id: `snapshot-${prerequisite}`, kind: 'snapshot', prerequisite },
+      runbook: 'akko-a',
+      id: `snapshot-${prerequisite}`,
+      kind: 'snapshot',
+      prerequisite,
     })),
-    ...{ snapshot: SNAPSHOT, has_system_file: true, not_needed: {}, no_master_key: null },
+    snapshot: SNAPSHOT,
+    has_system_file: true,
+    not_needed: {},
+    no_master_key: null,
     contacts: [],
     notify: ['The boss'],
     keys: [{ title: 'Key to the backups', sources: ['key escrow'], escrow: 'backups' }],

@@ -24,7 +24,8 @@ export interface DockerDaemon {
 export async function startDocker(laptop: PodmanLaptop, uid: number): Promise<DockerDaemon> {
   const { folder, env } = laptop;
   execFileSync('sh', ['-ec', UNPACK], { cwd: folder, stdio: 'pipe' });
-  const [path = '', runtime] = [env['PATH'], uid === 0 ? '/run' : `/run/user/${uid}`];
+  const path = env['PATH'] ?? '';
+  const runtime = uid === 0 ? '/run' : `/run/user/${uid}`;
   const host = `unix://${join(folder, 'docker.sock')}`;
   Object.assign(env, { PATH: `${folder}/docker/usr/bin:${folder}/docker/usr/sbin:${path}`, DOCKER_HOST: host });
   const settings = {

@@ -64,7 +64,8 @@ export type ServerImage = keyof typeof RECIPES;
 export function importArguments(image: ServerImage): string[] {
   const script = `${BEGIN}${RECIPES[image]}\ntar -C root -cf root.tar .`;
   // Avoid the "blackstart-" prefix. It belongs to the product, and another test scans all such folders for secrets.
-  const [kept, major] = [join(tmpdir(), 'bs-test-images'), postgresMajor()];
+  const kept = join(tmpdir(), 'bs-test-images');
+  const major = postgresMajor();
   const archive = join(kept, `${image}-${major}-${createHash('sha256').update(script).digest('hex').slice(0, 8)}.tar`);
   if (!existsSync(archive)) {
     mkdirSync(kept, { recursive: true });
@@ -82,7 +83,10 @@ export function importArguments(image: ServerImage): string[] {
   }
   const settings = [
     `ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin:/bin:/usr/lib/postgresql/${major}/bin`,
-    ...['ENV LANG=en_US.utf8', 'ENV PGDATA=/data', 'VOLUME /data', 'ENTRYPOINT ["docker-entrypoint.sh"]'],
+    'ENV LANG=en_US.utf8',
+    'ENV PGDATA=/data',
+    'VOLUME /data',
+    'ENTRYPOINT ["docker-entrypoint.sh"]',
   ];
   return [...settings.map((setting) => `--change=${setting}`), archive];
 }

@@ -219,7 +219,9 @@ class Day {
   /** Simulates two minutes of running programs, followed by the wait. */
   async #liveRound(round: number, trouble: Trouble): Promise<void> {
     const { laptop, plan } = this.#place;
-    const [flood, line, wait] = [`flood-${round}`, `line-${round}`, `wait-${round}`];
+    const flood = `flood-${round}`;
+    const line = `line-${round}`;
+    const wait = `wait-${round}`;
     await this.#start(flood);
     // The PID is recorded shortly after the program starts, and that delay also runs on the injected clock.
     let passed = 0;

@@ -13,7 +13,8 @@ export interface Holder {
 export async function startHolder([program = '', ...args]: readonly string[]): Promise<Holder> {
   // In its own process group, Ctrl-C does not interrupt its cleanup.
   const child = spawn(program, args, { env: { PATH: SYSTEM_PATH }, detached: true });
-  const [stderr, exited] = [text(child.stderr), once(child, 'exit')];
+  const stderr = text(child.stderr);
+  const exited = once(child, 'exit');
   const printed = once(child.stdout, 'data').then(([chunk]) => String(chunk).trim());
   const line = await Promise.race([printed, exited.then(() => null)]);
   if (line === null) throw new Error(`${program} failed: ${await stderr}`);

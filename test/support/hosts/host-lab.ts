@@ -33,7 +33,9 @@ export async function startHostLab(): Promise<HostLab> {
   const folder = mkdtempSync(join(tmpdir(), 'host-lab-'));
   const home = join(folder, 'laptop');
   const ssh = (name: string): string => join(home, '.ssh', name);
-  const [key, knownHosts, sshConfig] = [ssh('id_ed25519'), ssh('known_hosts'), ssh('config')];
+  const key = ssh('id_ed25519');
+  const knownHosts = ssh('known_hosts');
+  const sshConfig = ssh('config');
   mkdirSync(ssh('.'), { recursive: true, mode: 0o700 });
   await runProgram(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', 'laptop', '-f', key]);
   writeFileSync(knownHosts, '');
@@ -44,7 +46,11 @@ export async function startHostLab(): Promise<HostLab> {
   const mail = await startMailSink(network.laptop);
   const hosts: Promise<Host>[] = [];
   return {
-    ...{ folder, sshConfig, mail, env: { HOME: home }, address: network.laptop },
+    folder,
+    sshConfig,
+    mail,
+    env: { HOME: home },
+    address: network.laptop,
     authority: join(folder, `${AUTHORITY}.crt`),
     async startHost(options = {}) {
       const booting = bootHost(network, readFileSync(`${key}.pub`, 'utf8'), options);

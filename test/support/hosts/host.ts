@@ -79,15 +79,30 @@ export async function bootHost(network: Network, authorizedKey: string, options:
   const settings = [folder, name, lower, systemd ? 'systemd' : 'tini', String(diskMb ?? '')];
   const holder = await startHolder(['bash', supportFile('host.sh'), ...settings]);
   const console = [
-    ...['sh', '-ec', ENTER, folder, 'nsenter', `--target=${holder.line}`, '--all', '--root', '--wd'],
-    ...['env', '-i', 'HOME=/root', `PATH=${SYSTEM_PATH}`],
+    'sh',
+    '-ec',
+    ENTER,
+    folder,
+    'nsenter',
+    `--target=${holder.line}`,
+    '--all',
+    '--root',
+    '--wd',
+    'env',
+    '-i',
+    'HOME=/root',
+    `PATH=${SYSTEM_PATH}`,
   ];
   const run: Host['run'] = (script, streams) =>
     runProgram([...console, 'bash', '-eo', 'pipefail', '-c', script], streams);
   const address = await network.connect(holder.line);
   const key = await run('cd /etc/ssh; cat ssh_host_ed25519_key.pub; ssh-keygen -lf ssh_host_ed25519_key.pub');
   const host: Host = {
-    ...{ address, url: `ssh://root@${address}`, engine, console, run },
+    address,
+    url: `ssh://root@${address}`,
+    engine,
+    console,
+    run,
     publicKey: key.split('\n')[0]?.trim() ?? '',
     fingerprint: /SHA256:\S+/u.exec(key)?.[0] ?? '',
     async write(path, input, mode = '644') {

@@ -14,8 +14,13 @@ const from =
     names.map((name) => ({ name, packages }));
 const small = from('busybox-static', 'postgresql', 'nginx-light');
 const large = from(
-  ...['wordpress', 'wordpress-theme-twentytwentythree', 'apache2', 'libapache2-mod-php', 'php-mysql'],
-  ...['mariadb-server', 'git'],
+  'wordpress',
+  'wordpress-theme-twentytwentythree',
+  'apache2',
+  'libapache2-mod-php',
+  'php-mysql',
+  'mariadb-server',
+  'git',
 );
 
 const POSTGRES = {

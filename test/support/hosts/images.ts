@@ -16,9 +16,11 @@ const PACK = `printf %s "$0" >manifest.json; printf %s "$1" >"$2"; shift 2
 for layer; do ln -s "$layer/layer.tar" "$(cat "$layer/digest").tar"; done; tar -chf image *.json *.tar`;
 
 export async function buildLayers({ layers }: ImageRecipe): Promise<string[]> {
-  const [script, built] = [supportFile('build-layer.sh'), new Array<string>()];
+  const script = supportFile('build-layer.sh');
+  const built = new Array<string>();
   for (const { name, packages, program } of layers) {
-    const [root, source] = [await debianRoot(12, packages), supportFile('layers', name)];
+    const root = await debianRoot(12, packages);
+    const source = supportFile('layers', name);
     const lower = program === undefined ? root : `${dirname(await condaProgram(program))}:${root}`;
     const inputs = [contentsOf(script), contentsOf(source), lower, ...built];
     built.push(await buildOnce(`layer-${name}`, inputs, ['bash', script, lower, source, ...built]));
@@ -39,7 +41,10 @@ export async function packImage(
   const digests = layers.map((layer) => readFileSync(join(layer, 'digest'), 'utf8').trim());
   const created = '2026-01-01T00:00:00Z';
   const settings = JSON.stringify({
-    ...{ architecture: ARCHITECTURE, os: 'linux', created, history: digests.map(() => ({ created })) },
+    architecture: ARCHITECTURE,
+    os: 'linux',
+    created,
+    history: digests.map(() => ({ created })),
     config: { ...config, Env: [`PATH=${SYSTEM_PATH}${config.Path ?? ''}`, ...(config.Env ?? [])], Path: undefined },
     rootfs: { type: 'layers', diff_ids: digests.map((digest) => `sha256:${digest}`) },
   });

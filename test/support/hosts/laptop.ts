@@ -35,7 +35,10 @@ export function laptopFor(lab: HostLab, system: string, env: Readonly<Record<str
   const status = async (): Promise<SystemRow> =>
     z.object({ systems: z.tuple([SystemRow]) }).parse((await run('system', 'list', '--json')).json()).systems[0];
   return {
-    ...{ ...cli, run, nas, status },
+    ...cli,
+    run,
+    nas,
+    status,
     async add({ url }, ...options) {
       const added = await run(
         'system',

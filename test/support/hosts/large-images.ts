@@ -26,7 +26,8 @@ export async function largeImages(
   totalMb = 1000,
   count = Math.ceil(totalMb / IMAGE_MB),
 ): Promise<{ tag: string; archive: string }[]> {
-  const [base, layerMb] = [await buildLayers(IMAGES.busybox), totalMb / count / 2];
+  const base = await buildLayers(IMAGES.busybox);
+  const layerMb = totalMb / count / 2;
   const images = [];
   for (let seed = 1; seed <= count; seed++) {
     const layers = await Promise.all([generateLayer('random', seed, layerMb), generateLayer('text', seed, layerMb)]);

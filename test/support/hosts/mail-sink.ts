@@ -12,7 +12,8 @@ export interface MailSink {
 
 /** An SMTP server that accepts every message and delivers none. */
 export async function startMailSink(address: string): Promise<MailSink> {
-  const [messages, sockets] = [new Array<string>(), new Set<Socket>()];
+  const messages = new Array<string>();
+  const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket);
     let message: string[] | null = null;

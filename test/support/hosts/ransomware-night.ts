@@ -128,8 +128,20 @@ async function writeBackups(host: Host, nas: string): Promise<void> {
 
 async function addSystem(cli: CommandFolder, { url }: Host, system: System): Promise<void> {
   const { stdout, stderr } = await cli.run(
-    ...['system', 'add', system, '--from', url, '--backups', join('nas', system), '--yes', '--no-rehearse'],
-    ...['--sign', '--by', 'Kim', ...UNLOCK, ...OPTIONS[system]],
+    'system',
+    'add',
+    system,
+    '--from',
+    url,
+    '--backups',
+    join('nas', system),
+    '--yes',
+    '--no-rehearse',
+    '--sign',
+    '--by',
+    'Kim',
+    ...UNLOCK,
+    ...OPTIONS[system],
   );
   expect(stdout, stdout + stderr).toContain('Stored snapshot');
 }

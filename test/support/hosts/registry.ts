@@ -59,7 +59,11 @@ export async function startRegistry(lab: HostLab, options: RegistryOptions = {})
     await runProgram(['env', 'NO_PROXY=*', ...COPY, ...access, `dir:${compressed}`, target]);
   };
   return {
-    ...{ ...options, host, address, url, push },
+    ...options,
+    host,
+    address,
+    url,
+    push,
     async pullOn(client, ...names) {
       await useMirror(client, address);
       for (const name of names) {

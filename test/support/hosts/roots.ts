@@ -6,7 +6,8 @@ export type DebianVersion = keyof typeof SUITES;
 
 /** Builds a Debian root with these packages, and returns it as the `lowerdir` option of an overlay mount. */
 export async function debianRoot(version: DebianVersion, packages: readonly string[]): Promise<string> {
-  const [suite, script] = [SUITES[version], supportFile('build-root.sh')];
+  const suite = SUITES[version];
+  const script = supportFile('build-root.sh');
   const build = (name: string, args: readonly string[]): Promise<string> =>
     buildOnce(name, [contentsOf(script), ...args], ['sh', '-c', 'exec bash "$0" "$PWD" "$@"', script, ...args]);
   const base = await build(suite, [suite]);

@@ -90,7 +90,8 @@ class Disk {
   }
 
   #name(path: string, inode: Inode): Naming {
-    const [folder, naming] = [this.#parent(path), { put: basename(path), inode }];
+    const folder = this.#parent(path);
+    const naming = { put: basename(path), inode };
     folder.names.set(naming.put, inode);
     folder.pending.push(naming);
     return naming;

@@ -24,7 +24,8 @@ export function withKeyring(
     createPrivateFolder(join(disk, name));
     return openCredentialFile(join(disk, name), async () => Buffer.from('four quiet words here'), 4);
   };
-  const [dataDir, libraries] = [join(disk, 'data'), { keyring: open('keyring'), keytar: open('keytar') }];
+  const dataDir = join(disk, 'data');
+  const libraries = { keyring: open('keyring'), keytar: open('keytar') };
   return { dataDir, credentials: createCredentials({ dataDir, journal, env: {}, libraries }) };
 }
 

@@ -80,7 +80,8 @@ function parseLine(line: string, folder: string): Operation | null {
     fromHex(match[1] ?? '').toString('utf8'),
   );
   const named = texts.map(inside);
-  const [text = '', link] = [texts[0], named[1]];
+  const text = texts[0] ?? '';
+  const link = named[1];
   if (call === 'symlink') return typeof link === 'string' ? { kind: 'symlink', path: link, target: text } : null;
   if (call === 'unlinkat') {
     const path = open === null || isAbsolute(text) ? inside(text) : join(open, text);

@@ -31,9 +31,11 @@ export async function readManifest(
 
 /** Accepts a single object or an array of objects. */
 async function readJsonEntries(path: string, onEntry: (entry: unknown) => void, signal: AbortSignal): Promise<boolean> {
-  let [entry, objects] = ['', 0];
+  let entry = '';
+  let objects = 0;
   let place: ParserState | undefined = 'start';
-  let [isInText, isEscaped] = [false, false];
+  let isInText = false;
+  let isEscaped = false;
   for await (const piece of createReadStream(path, { encoding: 'utf8', signal })) {
     const text = String(piece);
     let start = 0;

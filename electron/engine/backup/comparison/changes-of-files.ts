@@ -21,7 +21,8 @@ const filesOf = (count: number): string => countOf(count, 'file', 'files');
  * whose name changes every night.
  */
 export function renamerOf(before: FileCounts, now: FileCounts): (name: string) => string {
-  const [from, to] = [before.common.split('/'), now.common.split('/')];
+  const from = before.common.split('/');
+  const to = now.common.split('/');
   const renamed = from.slice(0, -1).findLastIndex((step, level) => level < to.length - 1 && step !== to[level]) + 1;
   // If only one folder is left, the common prefix gets longer. That is not a rename.
   return (name) => [...to.slice(0, renamed), ...name.split('/').slice(renamed)].join('/');

@@ -14,7 +14,8 @@ export const totalRows = ({ tables }: DatabaseCounts): number => tables.reduce((
 
 export function findChangesOfTables(before: DatabaseCounts, now: DatabaseCounts): FoundChange[] {
   const changes = now.isLoose ? [] : compareTables(before, now);
-  const [had, has] = [totalRows(before), totalRows(now)];
+  const had = totalRows(before);
+  const has = totalRows(now);
   // The total includes tables that are not compared individually.
   if (changes.length > 0 || !isSignificantLoss(had, has) || has >= had * LOOSE_LEFT) return changes;
   return [{ kind: 'fewer', text: `The database has ${amountOf(now, has)} in total (previously ${formatCount(had)}).` }];

@@ -26,7 +26,8 @@ function isRansomNote({ name, head }: SampledFile): boolean {
   if (group !== RANSOM_NOTES && group !== READMES) return false;
   // Stripping NUL bytes makes UTF-16 text searchable.
   const text = head.toString('latin1').replaceAll('\0', '');
-  const [hasThreat, hasDemand] = [THREAT.test(text), DEMAND.test(text)];
+  const hasThreat = THREAT.test(text);
+  const hasDemand = DEMAND.test(text);
   if (group === READMES || /ransomware/iu.test(name + text)) return hasThreat && hasDemand;
   return hasDemand || (hasThreat && (CONTACT.test(text) || /\b(?:been|were)\b/iu.test(text)));
 }

@@ -31,7 +31,8 @@ const describeLocked = (count: number): string =>
 
 /** @param hasLostPart whether a dump or archive from the earlier backup is missing */
 export function findSignsSince(before: FileCounts, now: FileCounts, hasLostPart: boolean): FoundChange[] {
-  const [had, has] = [before.content, now.content];
+  const had = before.content;
+  const has = now.content;
   if (has === undefined) return [];
   if (had === undefined) return [...compareShareOfNoise(before, now), ...findSignsWithoutHistory(has)];
   const all = countFiles(had);

@@ -21,7 +21,8 @@ import { join } from 'node:path';
 export async function copyTree(from: string, to: string, signal: AbortSignal): Promise<void> {
   for (const name of readdirSync(from)) {
     signal.throwIfAborted();
-    const [source, copy] = [join(from, name), join(to, name)];
+    const source = join(from, name);
+    const copy = join(to, name);
     const state = lstatSync(source);
     if (state.isSymbolicLink()) symlinkSync(readlinkSync(source), copy);
     else if (state.isFile()) await copyFile(source, copy);
@@ -40,7 +41,9 @@ export async function copyTree(from: string, to: string, signal: AbortSignal): P
  */
 export function moveTree(from: string, to: string, isWanted: (path: string) => boolean, above = ''): string[] {
   return readdirSync(from).flatMap((name) => {
-    const [source, target, path] = [join(from, name), join(to, name), `${above}${name}`];
+    const source = join(from, name);
+    const target = join(to, name);
+    const path = `${above}${name}`;
     const state = lstatSync(source);
     if (!state.isDirectory() && !isWanted(path)) return [];
     // A read-only folder cannot be moved, and entries cannot be moved into or out of it.

@@ -56,10 +56,16 @@ interface SandboxedServer {
 export function inSandbox({ bwrap }: Sandbox, { program, folder, hasNetwork }: SandboxedServer): string[] {
   const readable = [...installationOf(program), ...(hasNetwork ? ['/etc/hosts', '/etc/resolv.conf'] : [])];
   return [
-    ...[bwrap, ...commonOptions(), ...(hasNetwork ? [] : ['--unshare-net'])],
+    bwrap,
+    ...commonOptions(),
+    ...(hasNetwork ? [] : ['--unshare-net']),
     ...readable.flatMap((path) => mount('--ro-bind', path)),
     ...[folder.socketDir, folder.dataDir].flatMap((path) => mount('--bind', path)),
-    ...['--remount-ro', '/', '--chdir', folder.socketDir, '--'],
+    '--remount-ro',
+    '/',
+    '--chdir',
+    folder.socketDir,
+    '--',
   ];
 }
 
@@ -68,8 +74,17 @@ function commonOptions(): string[] {
     lstatSync(path).isSymbolicLink() ? ['--symlink', readlinkSync(path), path] : mount('--ro-bind', path),
   );
   return [
-    ...['--unshare-pid', '--unshare-ipc', '--unshare-uts', '--die-with-parent', '--new-session'],
-    ...['--proc', '/proc', '--dev', '/dev', ...system, ...SYSTEM_DATA.flatMap((path) => mount('--ro-bind', path))],
+    '--unshare-pid',
+    '--unshare-ipc',
+    '--unshare-uts',
+    '--die-with-parent',
+    '--new-session',
+    '--proc',
+    '/proc',
+    '--dev',
+    '/dev',
+    ...system,
+    ...SYSTEM_DATA.flatMap((path) => mount('--ro-bind', path)),
   ];
 }
 

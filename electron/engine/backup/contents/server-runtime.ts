@@ -57,12 +57,16 @@ export async function startContainer(
   { folder, account: server }: { folder: ScratchFolder; account: SystemAccount | null },
   readable: readonly string[] = [],
 ): Promise<ServerRuntime> {
-  const [name, log] = [basename(folder.base), join(folder.base, 'container.log')];
+  const name = basename(folder.base);
+  const log = join(folder.base, 'container.log');
   const env = { ...host.env, ...variables };
   const request = { env, ...(signal === undefined ? {} : { signal }) };
   const { user, isMappedToRoot, options: common } = await findContainerSetup({ engine, id }, request);
   const options = [
-    ...[...common, '--interactive', `--name=${name}`, `--workdir=${folder.base}`],
+    ...common,
+    '--interactive',
+    `--name=${name}`,
+    `--workdir=${folder.base}`,
     ...[folder.base, dirname(folder.dataDir)].map((path) => `--volume=${path}:${path}:z`),
     `--volume=${writeAccounts(folder, server ?? user)}:/etc/passwd:ro,z`,
     ...readable.map(readOnlyMount),

@@ -87,10 +87,8 @@ function readFile({ at, size, split }: Copy, { place, context, cipher }: Reading
       : scanCompressed(path, name, context);
   if (place.isLocal && split === undefined && cipher === undefined) return scan(at);
   return removeAfter(createPrivateTemporaryFolder(context.scratchDir, 2 * size), async (folder) => {
-    const [fetched, plain] = [
-      place.isLocal && split === undefined ? at : join(folder, 'fetched'),
-      join(folder, 'plain'),
-    ];
+    const fetched = place.isLocal && split === undefined ? at : join(folder, 'fetched');
+    const plain = join(folder, 'plain');
     if (fetched !== at)
       await withFreeSpace(context, size, ({ signal }) =>
         split === undefined ? place.copyBeginning(at, size, fetched) : writeJoined(split, fetched, signal, size, place),

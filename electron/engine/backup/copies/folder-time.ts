@@ -22,7 +22,8 @@ export function timeOfFolder(path: string): number {
 
 /** An undated mirror is at least as recent as its latest file. */
 export function measureFolder(path: string): { size: number; mtimeMs: number } {
-  const [files, now] = [listFiles(path), Date.now()];
+  const files = listFiles(path);
+  const now = Date.now();
   const size = files.reduce((sum, file) => sum + file.size, 0);
   if (isDated(basename(path)) || files.length === 0) return { size, mtimeMs: timeOfFolder(path) };
   return { size, mtimeMs: files.reduce((latest, { mtimeMs }) => Math.max(latest, Math.min(mtimeMs, now)), 0) };

@@ -91,7 +91,8 @@ function identifyBeginning(
   secret: string,
 ): Promise<IdentifiedCopy & { isWrongKey?: boolean }> {
   return removeAfter(createPrivateTemporaryFolder(context.scratchDir, bytes), async (folder) => {
-    const [from, to] = [join(folder, 'beginning'), join(folder, 'plain')];
+    const from = join(folder, 'beginning');
+    const to = join(folder, 'plain');
     await place.copyBeginning(copy.at, bytes, from);
     const encryption = detectEncryption(from);
     if (encryption === null) return detectContent(from, context);

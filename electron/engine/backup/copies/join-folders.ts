@@ -97,7 +97,8 @@ function findMarkedFolders(
   for (const file of files) {
     const { kind, mark } = kinds.find((one) => one.mark.test(file.at)) ?? {};
     if (kind === undefined || mark === undefined) continue;
-    const [found, parent] = [file.at.replace(mark, ''), posix.dirname(file.at)];
+    const found = file.at.replace(mark, '');
+    const parent = posix.dirname(file.at);
     // The address may select a single database within a mongodump.
     const root = marksOf(kind).members !== undefined && isNamed(parent) && !isNamed(found) ? parent : found;
     // A mariabackup backup also looks like a data folder. Prefer the format that can be opened.

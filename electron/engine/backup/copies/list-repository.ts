@@ -47,7 +47,8 @@ export async function listRepository(
     ...specFor(known.source, engine),
     ...(isEncrypted ? { cipher: { secret, answer: known.cipher } } : {}),
   };
-  const [about, hasSecret] = [{ known, spec }, context.secrets.get(secret) !== null];
+  const about = { known, spec };
+  const hasSecret = context.secrets.get(secret) !== null;
   if (isEncrypted && !hasSecret) return { ...about, state: 'locked', lack: 'passphrase' };
   const listed = await withStoredCredentials(spec, { ...context, passwordSecret: secret }, (withKeys) =>
     isRemoteAddress(spec.at) ? listRemoteCopies(spec, format, withKeys) : format.repository.copies(spec, withKeys),

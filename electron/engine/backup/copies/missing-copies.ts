@@ -84,7 +84,8 @@ function datedFolderOf(copy: FoundCopy | undefined): string | undefined {
 }
 
 async function warnOfFoldersWithoutBackup({ copies }: Copies, place: BackupLocation): Promise<string[]> {
-  const [last, before] = [datedFolderOf(copies[0]), datedFolderOf(copies[1])];
+  const last = datedFolderOf(copies[0]);
+  const before = datedFolderOf(copies[1]);
   if (last === undefined) return [];
   const depth = last.split('/').length;
   const around = (await place.neighbours(last)).map((path) => path.split('/').slice(0, depth).join('/'));

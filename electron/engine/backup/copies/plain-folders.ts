@@ -14,7 +14,9 @@ import { measureFolder } from './folder-time.ts';
 
 /** Number of large files with inconclusive names whose first bytes are sniffed. */
 const MOST_SNIFFED = 20;
-const [DOCUMENT, SOURCE_FILE, ZIP] = [endsIn('document'), endsIn('source'), endsIn('zip')];
+const DOCUMENT = endsIn('document');
+const SOURCE_FILE = endsIn('source');
+const ZIP = endsIn('zip');
 const WRAPPED = endsIn('compression', 'encryption');
 /** A few files of these types on their own are a job's notes, not its data. */
 const NOTE = /\.(?:txt|md|json|html?|xml|py)$|(?:^|\/)[A-Z]+$/u;
@@ -104,7 +106,8 @@ function isLeftByJob(path: string): boolean {
  */
 function hasDatedCopies(paths: readonly string[]): boolean {
   const dated = paths.flatMap((path) => {
-    const [folder, name] = [posix.dirname(path), posix.basename(path)];
+    const folder = posix.dirname(path);
+    const name = posix.basename(path);
     return isDated(folder) ? [`${seriesPattern(folder)}/${name}`] : [];
   });
   return dated.length - new Set(dated).size > paths.length / 3;

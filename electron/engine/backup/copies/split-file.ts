@@ -219,7 +219,8 @@ function describeSplit(folder: Folder, names: readonly PieceName[]): SplitFile |
  * last one.
  */
 function seemNumberedCopies({ counter }: PieceName, pieces: readonly ListedFile[]): boolean {
-  const [head, last] = [pieces[0], pieces.at(-1)];
+  const head = pieces[0];
+  const last = pieces.at(-1);
   if (!counter.startsWith('0') || head === undefined || last === undefined) return true;
   const isCutEvenly = last.size < head.size && pieces.slice(0, -1).every(({ size }) => size === head.size);
   return !isCutEvenly || pieces.some(({ mtimeMs }) => Math.abs(mtimeMs - head.mtimeMs) > UPLOAD_MS);

@@ -22,7 +22,8 @@ import { hasBackupName } from '../names/endings.ts';
 export const THIS_LAPTOP: BackupLocation = {
   isLocal: true,
   async list(at, scope) {
-    const [depth, isForCheck] = [scope?.depth ?? DEEPEST, scope !== undefined];
+    const depth = scope?.depth ?? DEEPEST;
+    const isForCheck = scope !== undefined;
     if (!isPattern(at) || existsSync(at)) return walk(at.replaceAll(sep, '/'), depth, isForCheck);
     return withoutAliases(globSync(at)).flatMap((path) => walkInner(path.replaceAll(sep, '/'), depth, isForCheck));
   },

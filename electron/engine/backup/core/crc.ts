@@ -22,14 +22,17 @@ export class Crc64 {
   }
 
   update(bytes: Uint8Array): void {
-    let [h, l] = [this.#h, this.#l];
-    const [high, low] = [this.#high, this.#low];
+    let h = this.#h;
+    let l = this.#l;
+    const high = this.#high;
+    const low = this.#low;
     for (let at = 0; at < bytes.length; at++) {
       const index = (l ^ (bytes[at] ?? 0)) & 0xff;
       l = ((l >>> 8) | (h << 24)) ^ (low[index] ?? 0);
       h = (h >>> 8) ^ (high[index] ?? 0);
     }
-    [this.#h, this.#l] = [h, l];
+    this.#h = h;
+    this.#l = l;
   }
 
   value(): bigint {
@@ -54,7 +57,8 @@ const TABLES = new Map<bigint, [Uint32Array, Uint32Array]>();
 function table64(polynomial: bigint): [Uint32Array, Uint32Array] {
   const known = TABLES.get(polynomial);
   if (known !== undefined) return known;
-  const [high, low] = [new Uint32Array(256), new Uint32Array(256)];
+  const high = new Uint32Array(256);
+  const low = new Uint32Array(256);
   for (let index = 0; index < 256; index++) {
     let value = BigInt(index);
     for (let bit = 0; bit < 8; bit++) value = (value & 1n) === 1n ? (value >> 1n) ^ polynomial : value >> 1n;

@@ -93,7 +93,8 @@ function* foldersBelow(root: string, folder: string): Generator<string> {
  * @returns the common folder with a trailing slash, or an empty string
  */
 export function commonFolder(sorted: readonly { name: string }[]): string {
-  const [first, last] = [sorted[0]?.name ?? '', sorted.at(-1)?.name ?? ''];
+  const first = sorted[0]?.name ?? '';
+  const last = sorted.at(-1)?.name ?? '';
   let length = 0;
   while (length < first.length && first[length] === last[length]) length += 1;
   return first.slice(0, length).replace(/[^/]*$/u, '');

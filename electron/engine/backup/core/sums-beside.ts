@@ -26,14 +26,16 @@ export async function judgeSumsBeside(
   sha256: string,
   { signal }: BackupContext,
 ): Promise<LevelResult | null> {
-  const [folder, own] = [dirname(path), basename(path)];
+  const folder = dirname(path);
+  const own = basename(path);
   const names = namesInFolder(folder);
   const sidecars = names.filter((name) => ENDING.test(name) && `${own}.`.startsWith(`${name.replace(ENDING, '')}.`));
   for (const name of new Set([...sidecars, ...names.filter(isChecksumList)])) {
     const entries = attempt(() => readChecksumFile(join(folder, name))) ?? [];
     const listed = attempt(() => findChecksum(entries, path, sha256));
     if (listed === null) continue;
-    const [by, algorithm] = [`sums ${name}`, formatAlgorithm(listed)];
+    const by = `sums ${name}`;
+    const algorithm = formatAlgorithm(listed);
     if (await matchesChecksum(listed, path, { signal, known: sha256 })) {
       // Outside a dated folder, a list also includes backups that retention has since deleted.
       const absent = isDated(basename(folder))

@@ -32,7 +32,8 @@ function* readOffsets({ at, length, entryBytes, read }: Tables): RangeReader<num
 function* pointsBeyondEnd(first: Tables, second: Omit<Tables, 'at'>): RangeReader<boolean> {
   const tables = yield* readOffsets(first);
   if (tables === null) return true;
-  let [last, end] = [0, 0];
+  let last = 0;
+  let end = 0;
   for (const at of tables) {
     // Tables only overlap in a corrupt image, which could have the same bytes read millions of times.
     if (at < end) continue;
@@ -46,7 +47,9 @@ function* pointsBeyondEnd(first: Tables, second: Omit<Tables, 'at'>): RangeReade
 
 export function* checkQcow2(head: Buffer): RangeReader<Structure> {
   if (head.length < 104) return { flaw: 'truncated' };
-  const [nameAt, nameLength, bits] = [Number(head.readBigUInt64BE(8)), head.readUInt32BE(16), head.readUInt32BE(20)];
+  const nameAt = Number(head.readBigUInt64BE(8));
+  const nameLength = head.readUInt32BE(16);
+  const bits = head.readUInt32BE(20);
   const features = head.readUInt32BE(4) >= 3 ? head.readUInt32BE(76) : 0;
   const [isCorrupt, hasDataFile, hasLongEntries] = [2, 4, 16].map((bit) => (features & bit) !== 0);
   const name = nameAt === 0 ? '' : head.toString('utf8', nameAt, nameAt + nameLength);
@@ -74,7 +77,9 @@ export function* checkSparseVmdk(head: Buffer): RangeReader<Structure> {
   if (head.length < 2 * SECTOR) return { flaw: 'truncated' };
   const refersTo = parentsIn(head.toString('utf8', SECTOR));
   const sectors = (at: number): number => Number(head.readBigInt64LE(at));
-  const [capacity, grain, entries] = [sectors(12), sectors(20), head.readUInt32LE(44)];
+  const capacity = sectors(12);
+  const grain = sectors(20);
+  const entries = head.readUInt32LE(44);
   // The redundant copy of the tables comes first. A stream-optimized image may store them at the end.
   const directory = sectors(48) > 0 ? sectors(48) : sectors(56);
   if (directory <= 0 || grain <= 0 || entries === 0) return { flaw: null, refersTo };

@@ -18,7 +18,8 @@ export class AdminerExport {
     const first = FIRST_LINE.exec(text);
     if (first !== null) {
       this.#wasCut ||= this.#isOpen;
-      [this.isSeen, this.#isOpen] = [true, true];
+      this.isSeen = true;
+      this.#isOpen = true;
       this.server = /^\d/u.test(first[2] ?? '') ? (first[2] ?? null) : null;
     } else if (LAST_LINE.test(text)) this.#isOpen = false;
     else if (this.#isOpen) this.errorLine ??= line;

@@ -13,7 +13,10 @@ export function resticRestore({ at, source, keyFile, copy, folder }: Repository)
     '--no-cache',
     ...(source.region === undefined ? [] : [`--option=s3.region=${source.region}`]),
     ...(source.ca === undefined ? [] : [`--cacert=${source.ca}`]),
-    ...['restore', copy, `--target=${folder}`, '--verify'],
+    'restore',
+    copy,
+    `--target=${folder}`,
+    '--verify',
   ];
 }
 

@@ -134,7 +134,8 @@ async function withStoreHeartbeat<T>(
   context: BackupContext,
   work: (context: BackupContext) => Promise<T>,
 ): Promise<T> {
-  const [silent, done] = [new AbortController(), new AbortController()];
+  const silent = new AbortController();
+  const done = new AbortController();
   const watch = async (): Promise<void> => {
     for (;;) {
       await context.clock.sleep(ASK_EVERY_MS, done.signal);

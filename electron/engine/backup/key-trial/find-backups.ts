@@ -49,7 +49,8 @@ export async function findBackups(
       : await groupSeries(found, place);
   const closed = found.others.filter((file) => file.closed !== undefined).map(({ name }) => name);
   const obstacles = closed.length === 0 ? [] : [`Blackstart could not read ${closed.slice(0, 3).join(', ')}`];
-  const [backups, warnings] = [new Array<FoundBackup>(), new Array<string>()];
+  const backups = new Array<FoundBackup>();
+  const warnings = new Array<string>();
   for (const [index, series] of (found.isNamedAlone ? all.slice(0, 1) : all).entries()) {
     if (backups.length === MOST_BACKUPS || index === MOST_LOOKED_AT) {
       obstacles.push(`Too many backup series at ${at}. Select one with a pattern, such as 'shop-*'`);

@@ -68,10 +68,12 @@ export async function unpackBesideInZip(path: string, suffix: string, target: st
 }
 
 async function* readEntry(zip: ZipFile, entry: Entry): AsyncGenerator<Buffer> {
-  let [sum, length] = [0, 0];
+  let sum = 0;
+  let length = 0;
   for await (const chunk of await zip.openReadStreamPromise(entry)) {
     if (!Buffer.isBuffer(chunk)) continue;
-    [sum, length] = [crc32(chunk, sum), length + chunk.length];
+    sum = crc32(chunk, sum);
+    length = length + chunk.length;
     yield chunk;
   }
   if (sum !== entry.crc32 || length !== entry.uncompressedSize) throw new ContentFault('damaged', 'CRC-32 mismatch');

@@ -34,7 +34,8 @@ export interface BackupTime {
  */
 const SLACK_MS = 120_000;
 /** Largest UTC offsets in either direction. */
-const [BEHIND_MS, AHEAD_MS] = [12 * HOUR_MS, 14 * HOUR_MS];
+const BEHIND_MS = 12 * HOUR_MS;
+const AHEAD_MS = 14 * HOUR_MS;
 /** A backup that started late in the day may have finished the next day. */
 const NIGHT_MS = 6 * HOUR_MS;
 

@@ -82,7 +82,9 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     if (named === null && (sniffed === 'text' || sniffed === 'other') && layout === undefined && !isAlone) return [];
     sourceTrees ??= findSourceTrees(list);
     const signs: PartSigns = {
-      ...{ sniffed, named, top },
+      sniffed,
+      named,
+      top,
       path: name.slice(common.length),
       share: shareOf(item.size),
       isInSourceTree: isInSourceTree(name, sourceTrees),

@@ -59,7 +59,8 @@ async function verifyChecksumLists(files: RestoredFiles, common: string, { signa
     let differing = 0;
     for (const { entry, file } of checked)
       if (!(await matchesChecksum(entry, join(folder, file.name), { signal, size: file.size }))) differing += 1;
-    const [list, absent] = [toDisplayName(name), entries.length - held.length];
+    const list = toDisplayName(name);
+    const absent = entries.length - held.length;
     if (absent > 0) warnings.push(`The backup is missing ${countOf(absent, 'file', 'files')} listed in ${list}`);
     if (differing > 0) warnings.push(`Checksum mismatch for ${countOf(differing, 'file', 'files')} listed in ${list}`);
   }

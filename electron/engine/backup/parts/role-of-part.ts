@@ -39,7 +39,9 @@ const NEAR_TOP = 3;
 export const LARGE_SHARE = 0.1;
 export const MOST_SHARE = 0.5;
 
-const [OF_USERS, OF_PROGRAMS, OF_STATE] = [inFolderOf('users'), inFolderOf('programs'), inFolderOf('state')];
+const OF_USERS = inFolderOf('users');
+const OF_PROGRAMS = inFolderOf('programs');
+const OF_STATE = inFolderOf('state');
 /** These archives are usually created manually. Server jobs create tar archives. */
 const HANDMADE = endsIn('zip');
 

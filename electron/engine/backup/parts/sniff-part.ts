@@ -19,7 +19,8 @@ export type Sniffed = 'dump' | 'database' | 'archive' | 'failed-job' | 'text' | 
 const DATABASE_FILES: ReadonlySet<BackupEngine> = new Set(['sqlite', 'redis', 'etcd']);
 const MESSAGE_OF_DUMP = /^(?:pg_|mysql|mariadb-|mongo)dump(?:all)?: /u;
 
-const [WRAPPED, ENCRYPTED] = [endsIn('compression', 'zip', 'encryption'), endsIn('encryption')];
+const WRAPPED = endsIn('compression', 'zip', 'encryption');
+const ENCRYPTED = endsIn('encryption');
 
 export function sniffPart({ size, folder, split }: JoinedItem, name: string, files: RestoredFiles): Sniffed {
   if (folder !== undefined)

@@ -111,7 +111,8 @@ function followLink(location: CopyLocation): CopyLocation {
 function folderOfChain(at: string): string {
   let folder = posix.dirname(at);
   for (let up = 0; up < MOST_FOLDERS_UP; up += 1) {
-    const [name, parent] = [posix.basename(folder), posix.dirname(folder)];
+    const name = posix.basename(folder);
+    const parent = posix.dirname(folder);
     const isOfChain = chainName(name) === '' && !/^backups?$/iu.test(name);
     if (!isOfChain || /^(?:[^/]*:\/*|\/|\.)$/u.test(parent)) break;
     folder = parent;
@@ -157,7 +158,11 @@ class EarlierFile implements EarlierBackup {
   #seal: LevelResult | null = null;
 
   constructor(task: ReadTask, location: CopyLocation, copy: FoundCopy, top: string) {
-    [this.#task, this.#location, this.#copy, this.at, this.name] = [task, location, copy, copy.at, copy.name];
+    this.#task = task;
+    this.#location = location;
+    this.#copy = copy;
+    this.at = copy.at;
+    this.name = copy.name;
     const [own, tested] = [copy, location.copy].map(({ at, split }) =>
       chainName((split === undefined ? at : `${posix.dirname(at)}/${split.name}`).slice(top.length + 1)),
     );

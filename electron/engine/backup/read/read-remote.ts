@@ -40,7 +40,8 @@ function takeRemoteCopy(copy: FoundCopy, credentials: string | undefined): Taken
     toFetch: split === undefined ? size : 2 * size,
     async fetch(folder, context) {
       context.progress('fetching the backup');
-      const [start, from] = [context.clock.uptime(), join(folder, 'fetched')];
+      const start = context.clock.uptime();
+      const from = join(folder, 'fetched');
       await fetchCopy(copy, from, new RemotePlace(credentials, context));
       const facts = { fetch_ms: Math.round(context.clock.uptime() - start) };
       if (split !== undefined) return { ...(await joinPieces(split, folder, context.signal, from)), facts };

@@ -22,7 +22,8 @@ export async function recogniseRepository(
   const { at, folder } = repository;
   const found = { source: { ...given, at }, engine, format, marks: folder?.marks ?? [] };
   const listed = await listRepository(found, place, context, context.passwordSecret ?? BACKUP_SECRET);
-  const [{ known }, { title }] = [listed, format.repository];
+  const { known } = listed;
+  const { title } = format.repository;
   const closed: RecognisedBackup = {
     name: backupName(known.source.stanza?.replaceAll('*', '') ?? at),
     summary: `${title}, encrypted`,

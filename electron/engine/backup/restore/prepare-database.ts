@@ -19,8 +19,12 @@ import { writeTar } from './write-tar.ts';
 
 /** Describes a dump that was re-exported from a temporary server. */
 const WITHOUT_OWNERS: OwnedDump = {
-  ...{ form: 'sql', database: null, encoding: null },
-  ...{ roles: new Map(), owners: [], mainOwner: null },
+  form: 'sql',
+  database: null,
+  encoding: null,
+  roles: new Map(),
+  owners: [],
+  mainOwner: null,
 };
 
 interface Demands {
@@ -40,7 +44,8 @@ export async function prepareDatabase(
   const { dialect, units } = demands.content;
   const write = (file: string, text: string, encoding?: BufferEncoding): void =>
     writeFileSync(join(context.scratchDir, file), text, encoding);
-  const [source, data] = [join(staged.folder, staged.file), join(context.scratchDir, STAGED.data)];
+  const source = join(staged.folder, staged.file);
+  const data = join(context.scratchDir, STAGED.data);
   if (owned.form !== 'folder') renameSync(source, data);
   else await writeTar({ top: source, names: null, ownerOf: () => PRIVATE }, data, context.signal);
   const facts = {

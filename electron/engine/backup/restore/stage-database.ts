@@ -64,7 +64,10 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
   }
   const names = dialect.client === undefined ? [] : (await query(dialect.client.names)).split('\n');
   return {
-    ...{ kind: 'database', table, tables, owned },
+    kind: 'database',
+    table,
+    tables,
+    owned,
     file: owned === undefined ? file : DUMP,
     database: exported.isNamed ? name : null,
     names: names.filter((one) => one !== '' && (table === null || isTable(one, table, name))),

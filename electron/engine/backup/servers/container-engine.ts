@@ -6,8 +6,13 @@ import { runSetupProgram } from './run-setup-program.ts';
 export const ENGINE_MS = 60_000;
 
 const RUN_OPTIONS = [
-  ...['--rm', '--pull=never', '--network=none', '--no-healthcheck', '--security-opt=no-new-privileges'],
-  ...['--stop-signal=SIGKILL', '--entrypoint=sh'],
+  '--rm',
+  '--pull=never',
+  '--network=none',
+  '--no-healthcheck',
+  '--security-opt=no-new-privileges',
+  '--stop-signal=SIGKILL',
+  '--entrypoint=sh',
 ];
 const ENGINE_VARIABLE =
   /^(?:DOCKER_(?:HOST|CONFIG)|CONTAINERS_(?:STORAGE_|REGISTRIES_)?CONF|REGISTRY_AUTH_FILE|XDG_(?:CONFIG|DATA)_HOME)$/u;

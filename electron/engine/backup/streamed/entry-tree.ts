@@ -36,7 +36,8 @@ export class EntryTree {
       return null;
     }
     if (type === 'special' || type === 'other') return name;
-    const [file, symlink] = [this.files.get(linked), this.symlinks.get(linked)];
+    const file = this.files.get(linked);
+    const symlink = this.symlinks.get(linked);
     this.files.delete(name);
     this.symlinks.delete(name);
     this.folders.delete(name);

@@ -190,7 +190,8 @@ export class StreamedFiles implements RestoredFiles {
   #makeFileless(names: readonly string[]): void {
     for (const folder of foldersAround([names])) {
       for (const name of this.#fileless.get(folder) ?? []) {
-        const [path, target] = [join(this.#folder, name), this.#tree.symlinks.get(name)];
+        const path = join(this.#folder, name);
+        const target = this.#tree.symlinks.get(name);
         attempt(() => {
           mkdirSync(target === undefined ? path : dirname(path), { recursive: true });
           if (target !== undefined && process.platform === 'linux') symlinkSync(target, path);

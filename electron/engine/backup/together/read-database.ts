@@ -174,7 +174,7 @@ async function readColumn(column: Column, dialect: SqlDialect, ask: Ask): Promis
 /** Parent folders have different names in a backup, so each path is reduced to its shortest unique suffix. */
 function shortestEndings(paths: readonly string[][]): string[] {
   const endings: string[] = [];
-  for (let [open, levels] = [paths, 1]; open.length > 0; levels += 1) {
+  for (let open = paths, levels = 1; open.length > 0; levels += 1) {
     const groups = [...Map.groupBy(open, (path) => path.slice(-levels).join('/'))];
     const isSettled = (same: readonly string[][]): boolean =>
       same.length === 1 || same.some(({ length }) => length <= levels);

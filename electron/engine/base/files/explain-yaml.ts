@@ -196,7 +196,8 @@ function errorContextAt(text: string, offset: number): ErrorContext {
   const column = offset - (text.lastIndexOf('\n', offset - 1) + 1);
   const [before = '', , name = ''] = /^(\s*(?:- +)*)(?:([\w-]+):\s+)?/u.exec(line) ?? [];
   const isItem = /^[[{](?!\{)/u.test(line.slice(before.length));
-  let [start, end] = [before.length, line.length];
+  let start = before.length;
+  let end = line.length;
   for (const { 0: found, index } of isItem ? line.slice(start).matchAll(SEPARATORS) : []) {
     const from = before.length + index;
     if (found.length > 2 || found === '""' || found === "''") continue;

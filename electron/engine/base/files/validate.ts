@@ -61,7 +61,8 @@ function dropRedundantIssues(issues: readonly Issue[]): Issue[] {
     new Set(
       issues.filter((issue) => codes.includes(issue.code) && !isWidest(issue)).map((issue) => issue.path.join('.')),
     );
-  const [formed, limited] = [fieldsWith(['unrecognized_keys', 'invalid_format']), fieldsWith(['too_big', 'too_small'])];
+  const formed = fieldsWith(['unrecognized_keys', 'invalid_format']);
+  const limited = fieldsWith(['too_big', 'too_small']);
   return issues.filter((issue) => {
     const path = issue.path.join('.');
     return issue.code === 'custom' ? !formed.has(path) : !isWidest(issue) || !limited.has(path);

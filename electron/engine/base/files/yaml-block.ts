@@ -354,7 +354,8 @@ function judgeComment(
 ): LintFinding[] {
   const isEmpty = node.value === null && (node.source ?? '') === '';
   if (!isEmpty && (node.type !== 'PLAIN' || typeof node.value !== 'string')) return [];
-  const [start, end] = [node.range?.[0] ?? 0, node.range?.[1] ?? 0];
+  const start = node.range?.[0] ?? 0;
+  const end = node.range?.[1] ?? 0;
   const cut = /^[ \t]*#[^\n]*/u.exec(text.slice(end))?.[0] ?? '';
   const isBare = !isEmpty && /^[a-z0-9_.:/-]+$/u.test(String(node.value));
   if (!(isBare ? /^\s+#\d/u : /^\s*#(?:[^\s#]|\s?\d)/u).test(cut)) return [];

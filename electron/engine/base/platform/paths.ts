@@ -18,7 +18,8 @@ export function toSlashes(path: string, platform: NodeJS.Platform = process.plat
  * resolved.
  */
 export function pathBelow(folder: string, path: string, platform: NodeJS.Platform = process.platform): string | null {
-  const [start, whole] = [`${toSlashes(folder, platform)}/`, toSlashes(path, platform)];
+  const start = `${toSlashes(folder, platform)}/`;
+  const whole = toSlashes(path, platform);
   const head = whole.slice(0, start.length);
   const isBelow = platform === 'win32' ? head.toLowerCase() === start.toLowerCase() : head === start;
   return isBelow ? whole.slice(start.length) : null;

@@ -205,7 +205,8 @@ export function createKeyring(
       return written;
     },
     async remove(service, account) {
-      const [one, other] = [await first.remove(service, account), await second.remove(service, account)];
+      const one = await first.remove(service, account);
+      const other = await second.remove(service, account);
       return (
         [one, other].find(({ kind }) => kind === 'locked') ?? [one, other].find(({ kind }) => kind === 'done') ?? one
       );

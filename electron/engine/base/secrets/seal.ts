@@ -69,7 +69,8 @@ export function sealWithKey(seed: Uint8Array, key: Uint8Array, owner: string): S
 
 /** Returns null if the key is wrong or the ciphertext was modified. */
 export function openWithKey({ nonce, sealed }: Sealed, key: Uint8Array, owner: string): Buffer | null {
-  const [bytes, start] = [Buffer.from(sealed, 'base64url'), Buffer.from(nonce, 'base64url')];
+  const bytes = Buffer.from(sealed, 'base64url');
+  const start = Buffer.from(nonce, 'base64url');
   if (bytes.length !== 32 + TAG_BYTES || start.length !== 12) return null;
   const decipher = createDecipheriv(CIPHER, key, start)
     .setAAD(Buffer.from(owner))

@@ -8,8 +8,21 @@ const INHERITED = ['PATH', 'HOME', 'USER', 'LANG', 'TZ', 'TMPDIR', 'TERM'];
 const INHERITED_PREFIX = 'LC_';
 /** Windows programs need these to start and to find their settings. */
 const INHERITED_WINDOWS = [
-  ...['SYSTEMROOT', 'SYSTEMDRIVE', 'WINDIR', 'COMSPEC', 'PATHEXT', 'TEMP', 'TMP', 'PROGRAMDATA', 'PROGRAMFILES'],
-  ...['USERNAME', 'USERPROFILE', 'HOMEDRIVE', 'HOMEPATH', 'APPDATA', 'LOCALAPPDATA'],
+  'SYSTEMROOT',
+  'SYSTEMDRIVE',
+  'WINDIR',
+  'COMSPEC',
+  'PATHEXT',
+  'TEMP',
+  'TMP',
+  'PROGRAMDATA',
+  'PROGRAMFILES',
+  'USERNAME',
+  'USERPROFILE',
+  'HOMEDRIVE',
+  'HOMEPATH',
+  'APPDATA',
+  'LOCALAPPDATA',
 ];
 /** An app launched from Finder has only the system folders on its PATH. */
 const HOMEBREW_FOLDERS = ['/opt/homebrew/bin', '/usr/local/bin'];

@@ -26,7 +26,8 @@ import { ESCROW_EVENT_TYPES } from '../../escrow/register/events.ts';
 export async function prepareAdoption(dataDir: string, kit: string, signal: AbortSignal | undefined): Promise<void> {
   if (readKitContents(kit) === null) return;
   readRegisterCopy(kit);
-  const [from, to] = [new SnapshotStore(kit), new SnapshotStore(dataDir)];
+  const from = new SnapshotStore(kit);
+  const to = new SnapshotStore(dataDir);
   for (const copy of addMissingLayers(from, to)) {
     signal?.throwIfAborted();
     await copyFile(...copy);
@@ -35,7 +36,8 @@ export async function prepareAdoption(dataDir: string, kit: string, signal: Abor
 
 /** The caller must hold the data folder lock. */
 export function adoptKit(journal: Journal, dataDir: string): void {
-  const [name, kit] = [activeKitName(dataDir), kitRoot(dataDir)];
+  const name = activeKitName(dataDir);
+  const kit = kitRoot(dataDir);
   if (name === null || readAdoption(journal, name) !== null) return;
   const contents = readKitContents(kit);
   if (contents === null) return;
@@ -66,7 +68,8 @@ function* addMissingLayers(from: SnapshotStore, to: SnapshotStore): Generator<[s
   const layers = listMissingLayers(from, to);
   if (layers.length === 0) return;
   const staging = createTemporaryFolder(incomingFolder(to.dataDir));
-  const [staged, folder] = [join(staging, 'layer'), join(to.images.folder, 'blobs', 'sha256')];
+  const staged = join(staging, 'layer');
+  const folder = join(to.images.folder, 'blobs', 'sha256');
   try {
     createPrivateFolder(folder);
     for (const digest of layers) {
@@ -89,7 +92,8 @@ function copySnapshots(from: SnapshotStore, to: SnapshotStore): void {
   try {
     for (const snapshot of snapshots) {
       if (to.find(snapshot.system, snapshot.id) !== null && to.hasIntactFiles(snapshot)) continue;
-      const [staged, parent] = [join(staging, snapshot.id), systemFolder(to.dataDir, snapshot.system)];
+      const staged = join(staging, snapshot.id);
+      const parent = systemFolder(to.dataDir, snapshot.system);
       createPrivateFolder(staged);
       for (const file of [MANIFEST_FILE, ...Object.values(SEALED_FILES)]) {
         copyFileSync(join(from.folderOf(snapshot), file), join(staged, file));

@@ -63,7 +63,11 @@ export function readImportedKit({ journal, dataDir }: Folder, now: number): KitS
         : '';
   const missing = contents?.missing ?? [];
   return {
-    ...{ number, made_at, is_locked, missing, opened_by: adopted?.opened_by ?? null },
+    number,
+    made_at,
+    is_locked,
+    missing,
+    opened_by: adopted?.opened_by ?? null,
     systems: contents?.systems.map(({ system }) => system) ?? [],
     summary: `Imported kit ${number} was made ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}.${state}${describeMissing(missing)}`,
   };
@@ -88,7 +92,13 @@ function readPackedKit(folder: Folder, current: CurrentSystems, now: number): Ki
           ? 'It is incomplete.'
           : 'Nothing has changed since.';
   return {
-    ...{ number, made_at, folder: last.folder, kept_at, lacks_key_shares, missing, changes },
+    number,
+    made_at,
+    folder: last.folder,
+    kept_at,
+    lacks_key_shares,
+    missing,
+    changes,
     summary: `Kit ${number} was packed ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}. ${state}${describeMissing(missing)}`,
   };
 }

@@ -57,11 +57,17 @@ export function raiseRotation(folder: RotationFolder, id: string): void {
   const secrets = all.filter(isNewTo(own));
   if (own.length > 0 && secrets.length === 0) return;
   const tasks = [...listTasks(secrets.filter(isNewTo(lists))), ...(is_complete || own.length > 0 ? [] : [FIND_OTHERS])];
-  const [owner, due] = [run.operator?.name ?? null, iso(options.clock.now()).slice(0, 10)];
+  const owner = run.operator?.name ?? null;
+  const due = iso(options.clock.now()).slice(0, 10);
   const events = actionItems.toRaisingEvents(
     tasks.map(({ title, action }): NewActionItem => ({
-      ...{ title: `${systemName(system)}: ${title}`, action, severity: 'high' as const },
-      ...{ run: id, by: owner ?? 'Blackstart', owner, due },
+      title: `${systemName(system)}: ${title}`,
+      action,
+      severity: 'high' as const,
+      run: id,
+      by: owner ?? 'Blackstart',
+      owner,
+      due,
     })),
   );
   const items = events.map(({ data }) => actionItemKey(runbook, z.string().parse(data['id'])));
@@ -83,7 +89,9 @@ function findSecrets(dataDir: string, run: Readonly<RunState>): { secrets: Resto
   // A data restore uses no snapshot, but the latest one shows what the old host held.
   const snapshot = catalog.find(system, values['snapshot_id'] ?? '') ?? catalog.latest(system);
   const secrets = listRestoredSecrets({
-    ...{ system, values, snapshot },
+    system,
+    values,
+    snapshot,
     runbooks: [...new Set([root, ...run.order.map(({ plan }) => runbookOf(run.plan, plan.scope))])],
     accounts: [...run.order.flatMap(listCreatedAccounts), ...run.createdRoles.map(({ name }) => name)],
   });

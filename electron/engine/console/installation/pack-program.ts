@@ -39,7 +39,8 @@ export async function packProgram(
 ): Promise<{ archive: string; script: string }> {
   const { installation } = place;
   const archive = archivePath(VERSION);
-  const [programs, partial] = [join(folder, 'program'), join(folder, `${archive}.part`)];
+  const programs = join(folder, 'program');
+  const partial = join(folder, `${archive}.part`);
   mkdirSync(programs, { recursive: true });
   try {
     await writeProgramArchive(partsOfInstallation(installation, findElectronFolder(place)), partial, signal);

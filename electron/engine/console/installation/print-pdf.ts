@@ -29,7 +29,8 @@ export function requirePdfPrinter(place: WindowContext): (html: string, signal?:
     for (const left of orphanedFolders(tmpdir(), PREFIX)) rmSync(left, { recursive: true, force: true });
     const folder = withDiskErrors('printing', () => makeOwnedFolder(tmpdir(), PREFIX));
     try {
-      const [page, pdf] = [join(folder, 'page.html'), join(folder, 'page.pdf')];
+      const page = join(folder, 'page.html');
+      const pdf = join(folder, 'page.pdf');
       withDiskErrors('printing', () => writeFileSync(page, html));
       const headless = process.platform === 'linux' ? ['--ozone-platform=headless'] : [];
       const { problem: failure } = await runQuietly(
@@ -43,7 +44,10 @@ export function requirePdfPrinter(place: WindowContext): (html: string, signal?:
           `--print-to=${pdf}`,
         ],
         {
-          ...{ cwd: folder, env: toolEnvironment(place.env, []), marker: 'pdf', timeoutMs: TIMEOUT_MS },
+          cwd: folder,
+          env: toolEnvironment(place.env, []),
+          marker: 'pdf',
+          timeoutMs: TIMEOUT_MS,
           ...(signal === undefined ? {} : { signal }),
         },
       );

@@ -16,7 +16,10 @@ export async function readNightlySystems(
   const reader = readSystems(options);
   try {
     return (await loadHome(reader, options.clock.now())).systems.map(({ system, verdict, because, prerequisites }) => ({
-      ...{ system, verdict, because, prerequisites },
+      system,
+      verdict,
+      because,
+      prerequisites,
       ...(work.get(system) ?? { refresh: null, rehearsal: null, problems: [] }),
     }));
   } finally {

@@ -105,7 +105,8 @@ export async function proveAll(folder: DataFolder, given: NightRequest): Promise
     for (const own of backupsOf(folder, runbook)) {
       if (known.some((other) => isSameBackup(own, other) && !isSkipped(other, skip))) continue;
       known.push(own);
-      const [id, check] = [own.runbook.front.id, own.check.id];
+      const id = own.runbook.front.id;
+      const check = own.check.id;
       if (isSkipped(own, skip)) skipped.push(`${id}/${check} (skipped with --skip)`);
       else if (signature.state !== 'altered') items.push(...(await proveBackup(folder, own, request)));
       else

@@ -99,16 +99,14 @@ async function rehearseInOwnFolder(
     acceptedKeys: createHostKeyReader(folder.journal),
   });
   const runs = new RunManager({
-    ...{
-      clock,
-      journal,
-      dataDir,
-      people,
-      nodePath,
-      blackstart: launcher,
-      processEnv: env,
-      keychain: folder.credentials,
-    },
+    clock,
+    journal,
+    dataDir,
+    people,
+    nodePath,
+    blackstart: launcher,
+    processEnv: env,
+    keychain: folder.credentials,
     runTool: endingWhenKilled(ssh.runTool),
     findRunbook(wanted) {
       const found = folder.library.find(wanted);

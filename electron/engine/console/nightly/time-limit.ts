@@ -11,7 +11,8 @@ export async function withTimeLimit(
   { clock, limitS, signal }: { clock: Clock; limitS: number; signal: AbortSignal },
   prove: (signal: AbortSignal) => Promise<NightlyResult>,
 ): Promise<NightlyResult> {
-  const [cancel, ended] = [new AbortController(), new AbortController()];
+  const cancel = new AbortController();
+  const ended = new AbortController();
   const why = (): string =>
     signal.aborted
       ? 'The nightly run was stopped before it finished.'

@@ -46,7 +46,8 @@ function renderScope({ systems }: PlanFacts): Element[] {
 function renderObjectives({ systems, rows }: PlanFacts): Element[] {
   const cells = systems.map(({ id, title }) => {
     const row = rows.get(id);
-    const [rto, rpo] = [formatObjective(row?.rto_s), formatObjective(row?.rpo_s)];
+    const rto = formatObjective(row?.rto_s);
+    const rpo = formatObjective(row?.rpo_s);
     return [title, row?.answer ?? 'Not checked', rto, describeRecoveryTime(row), rpo, describeDataLoss(row)];
   });
   return [

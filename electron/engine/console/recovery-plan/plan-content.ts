@@ -98,7 +98,8 @@ function planSteps(
   now: number,
 ): ScreenedSteps & Pick<PlannedSystem, 'stepsProblem'> {
   try {
-    const [steps, folders] = [readPrintedSteps(sources, runbooks, now), sources.folders.join('\n')];
+    const steps = readPrintedSteps(sources, runbooks, now);
+    const folders = sources.folders.join('\n');
     const known = SCREENED.get(steps);
     const screened = known?.folders === folders ? known.screened : screenSteps(steps.procedures, sources.folders);
     SCREENED.set(steps, { folders, screened });

@@ -43,7 +43,10 @@ function toShare({ slot, custody, state }: ShareRow): PlannedShare {
 
 function toVersion({ version, generation, until, threshold, total, kms, shares }: KeyVersionView): PlannedKeyVersion {
   return {
-    ...{ version, generation, threshold, total },
+    version,
+    generation,
+    threshold,
+    total,
     until: until?.slice(0, 10) ?? null,
     isInKms: kms !== null,
     shares: shares.map(toShare),

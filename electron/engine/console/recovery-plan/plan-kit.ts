@@ -46,7 +46,10 @@ function readImportedPlanKit(folder: KitSources, now: number): PlanKit | null {
   const contents = imported && readKitContents(kitRoot(folder.dataDir));
   if (imported === null || contents === null) return null;
   return {
-    ...{ number: imported.number, signed_at: imported.made_at, place: null, key: imported.opened_by?.key ?? null },
+    number: imported.number,
+    signed_at: imported.made_at,
+    place: null,
+    key: imported.opened_by?.key ?? null,
     lacksKeyShares: contents.recipient !== null && imported.opened_by === null,
     secrets: contents.secrets,
     missing: imported.missing,

@@ -50,7 +50,8 @@ function rankOf(context: Context, before: string, ahead: string): number | null 
 
 /** Opens or closes a context, and returns the number of characters that must stay together. */
 function scan(open: Context[], ahead: string): number {
-  const [context, character] = [open.at(-1) ?? 'plain', ahead[0]];
+  const context = open.at(-1) ?? 'plain';
+  const character = ahead[0];
   if (context === 'single') {
     if (character === "'") open.pop();
     return 1;
@@ -70,7 +71,8 @@ function listBreaks(characters: readonly string[]): Break[] {
   const breaks: Break[] = [];
   const open: Context[] = [];
   for (let at = 0; at < characters.length;) {
-    const [context, ahead] = [open.at(-1) ?? 'plain', characters.slice(at, at + LOOK_AHEAD).join('')];
+    const context = open.at(-1) ?? 'plain';
+    const ahead = characters.slice(at, at + LOOK_AHEAD).join('');
     if (UNTRACKED[context].test(ahead)) break;
     const rank = at === 0 ? null : rankOf(context, characters[at - 1] ?? '', ahead);
     if (rank !== null) breaks.push({ at, context, rank });
@@ -94,7 +96,8 @@ export function wrapCommand(command: string, columns: number): string[] {
   const characters = Array.from(command);
   const breaks = listBreaks(characters);
   const lines: string[] = [];
-  let [start, prefix] = [0, ''];
+  let start = 0;
+  let prefix = '';
   const widthTo = (end: number): number => prefix.length + widthOf(characters.slice(start, end));
   while (widthTo(characters.length) > columns) {
     const near = breaks.filter(({ at }) => at > start && at <= start + columns);

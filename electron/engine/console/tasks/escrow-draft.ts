@@ -141,7 +141,9 @@ export class EscrowDraft {
 
   /** Adds the shares to the register. Each share stays unverified until it is read back. */
   async enroll(): Promise<EnrolmentResult> {
-    const [host, { key, title, as, secret, backups }, { people, by }] = [this.#host, this.chosen, this.plan];
+    const host = this.#host;
+    const { key, title, as, secret, backups } = this.chosen;
+    const { people, by } = this.plan;
     const before = requireKeyForAction(host, this.chosen);
     const sets = (backups === null ? [] : [backups]).map(({ at, ...options }) =>
       checkBackupSet({ ...options, samples: at }, before?.sets),

@@ -40,7 +40,8 @@ type Document = PackIndex['documents'][number];
 export async function exportAuditPack(folder: DataFolder, period: ReportPeriod, path: string): Promise<ExportedPack> {
   const { journal, options } = folder;
   const at = iso(options.clock.now());
-  const [files, sign] = [new PackFiles(), batchSigner(journal, at)];
+  const files = new PackFiles();
+  const sign = batchSigner(journal, at);
   // The small file comes first, so a wrong folder fails before the slow part.
   const verifier = join(dirname(path), VERIFIER_NAME);
   writeReport(verifier, readFileSync(VERIFIER));

@@ -28,7 +28,9 @@ export async function offerSnapshots(
       .list(system)
       .toReversed()
       .map((snapshot) => ({
-        ...{ id: snapshot.id, taken_at: snapshot.taken_at, is_accepted: snapshot.id === accepted },
+        id: snapshot.id,
+        taken_at: snapshot.taken_at,
+        is_accepted: snapshot.id === accepted,
         ...(findSuspicion(suspicions, Date.parse(snapshot.taken_at)) && { is_suspect: true as const }),
         changes: changesSinceAccepted(catalog, snapshot),
       })),

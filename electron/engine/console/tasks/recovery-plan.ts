@@ -42,7 +42,8 @@ export async function buildRecoveryPlan(
       const now = options.clock.now();
       const read = await readPlanFacts(reader, now, viewPaperAlone(reader, now).warnings);
       const facts = { ...read, kit: kit ?? read.kit };
-      const [digests, gaps] = [digestPlan(facts), listGaps(facts)];
+      const digests = digestPlan(facts);
+      const gaps = listGaps(facts);
       const systems = facts.systems.map(({ id }) => id);
       return { id: digests.id, systems, gaps, digests, paper: planPaper(facts, digests.id, gaps) };
     });

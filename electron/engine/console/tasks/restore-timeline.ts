@@ -90,7 +90,12 @@ function listPoints({ copies }: CopySlot, ofArchive: readonly Suspicion[] | null
       // Signs at the end of an archive say nothing against a base backup from before the attack.
       const isEarlier = ofArchive !== null && findSuspicion(ofArchive, Date.parse(made_at)) === undefined;
       return {
-        ...{ name, value, size, made_at, newest_at, proven_at },
+        name,
+        value,
+        size,
+        made_at,
+        newest_at,
+        proven_at,
         ...(has_wal_archive === true ? { has_wal_archive } : {}),
         ...(copy.is_from_future === true ? { is_from_future: copy.is_from_future } : {}),
         note: isEarlier && copy.is_tampered === true ? '' : note,

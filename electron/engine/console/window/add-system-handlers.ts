@@ -19,8 +19,16 @@ import type { EventPublisher, Handlers } from './serve-page.ts';
 const PROGRESS_INTERVAL_MS = 250;
 
 const emptyView = (): AddView => ({
-  ...{ request: null, by: accountName(), work: null, error: null, host_key: null, candidates: [] },
-  ...{ proposal: null, settings: null, added: null, is_signed: false },
+  request: null,
+  by: accountName(),
+  work: null,
+  error: null,
+  host_key: null,
+  candidates: [],
+  proposal: null,
+  settings: null,
+  added: null,
+  is_signed: false,
 });
 
 export class AddSystemHandlers {
@@ -55,7 +63,8 @@ export class AddSystemHandlers {
       return {};
     },
     'add.backups': ({ source, item, passphrase }) => {
-      const [addition, resolved] = [this.#current(), source && resolveSource(source)];
+      const addition = this.#current();
+      const resolved = source && resolveSource(source);
       return this.#start({}, async (search) => {
         if (resolved !== null && item !== undefined) await addition.cover(item, resolved, { ...search, passphrase });
         else await addition.addBackups(resolved === null ? [] : [resolved], { ...search, passphrase });
@@ -95,7 +104,8 @@ export class AddSystemHandlers {
     this.#stop.abort();
     await this.#ended;
     this.#addition?.forget();
-    [this.#addition, this.#toSign] = [undefined, []];
+    this.#addition = undefined;
+    this.#toSign = [];
     this.#update(emptyView());
   }
 

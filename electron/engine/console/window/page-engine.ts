@@ -132,7 +132,9 @@ export class ConsoleEngine implements PageEngine {
     this.#prove = proveHandlers(this.#folders.real, this.#publisher);
     this.#addSystem = new AddSystemHandlers(this.#folders.real, this.#publisher);
     this.#conductor = new IncidentConductor(this.#folders.real, {
-      ...{ pace: 'step', isContinuous: true, extendsNamedIncident: true },
+      pace: 'step',
+      isContinuous: true,
+      extendsNamedIncident: true,
       onChange: () => this.#publisher.emit({ event: 'home.changed' }),
       onFault: (text) => this.#publisher.emit({ event: 'notice', level: 'alarm', text }),
     });
@@ -346,7 +348,8 @@ export class ConsoleEngine implements PageEngine {
         ...(await this.#homeFacts(withoutHiddenExamples(dataDir, all))),
         examples: { hidden: areExamplesHidden(dataDir), runbooks: examples },
       });
-      const [{ real }, now] = [this.#folders, this.#options.clock.now()];
+      const { real } = this.#folders;
+      const now = this.#options.clock.now();
       return { ...home, kit_status: await loadKitStatus(real, now), plan: await readPlanStatus(real, now) };
     });
   }

@@ -61,7 +61,8 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       return {};
     },
     'prove.keep': ({ id, checks, secret, name, into: typed, answers, rehearse, depends_on }) => {
-      const [proof, into] = [proofs.get(id), resolveTypedPath(typed)];
+      const proof = proofs.get(id);
+      const into = resolveTypedPath(typed);
       const knownSecret = secret && { ...secret, key_file: secret.key_file && resolveTypedPath(secret.key_file) };
       const request = { name, into, answers, rehearse, depends_on, backups: [{ proof, checks, knownSecret }] };
       checkKeepRequest(folder, request); // Reject a duplicate name while the form is still open.
@@ -133,7 +134,8 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       return { path };
     },
     'prove.starter': ({ id, name, into }) => {
-      const [{ by, backup }, starter] = [proofs.get(id), readStarter(name)];
+      const { by, backup } = proofs.get(id);
+      const starter = readStarter(name);
       const backups = takesBackup(starter, backup) ? backup.pattern : null;
       // A runbook saved from the same restore test may already use the template's default id and file name.
       const ownId = `${starter.name}-recovery`;

@@ -75,7 +75,11 @@ export class SheetHandlers {
     this.#idle.abort();
     this.#chosen?.secret.fill(0);
     this.#readBack?.forget();
-    [this.#chosen, this.#draft, this.#printed, this.#readBack, this.#isEnrolled] = [null, null, null, null, false];
+    this.#chosen = null;
+    this.#draft = null;
+    this.#printed = null;
+    this.#readBack = null;
+    this.#isEnrolled = false;
   }
 
   async #enroll() {
@@ -126,7 +130,9 @@ export class SheetHandlers {
   }
 
   #view(): EscrowSetupView {
-    const [chosen, draft, readBack] = [this.#chosen, this.#draft, this.#readBack];
+    const chosen = this.#chosen;
+    const draft = this.#draft;
+    const readBack = this.#readBack;
     return {
       chosen: chosen && {
         key: chosen.key,

@@ -16,7 +16,8 @@ export function watchOthers(folders: RealAndDemoFolders, publisher: EventPublish
       folders.entriesOfOthers,
       folders.all().map(({ runs }) => runs.idsActiveElsewhere()),
     ]);
-  let [state, reported] = [readState(), ''];
+  let state = readState();
+  let reported = '';
   const timer = setInterval(() => {
     try {
       folders.catchUp();

@@ -19,7 +19,12 @@ export function yearCsv({ requirements, tests, gaps, overdue }: YearReport): str
       test.not_counted === null ? [] : { ...test, test: test.title, result: `not counted: ${test.not_counted}` },
     ),
     ...overdue.map(({ system, title, severity, owner, due, reference }) => ({
-      ...{ kind: 'action item', system, test: title, by: owner, result: 'overdue', reference },
+      kind: 'action item',
+      system,
+      test: title,
+      by: owner,
+      result: 'overdue',
+      reference,
       detail: `Due ${due}${severity === null ? '' : `, severity ${severity}`}`,
     })),
   ];

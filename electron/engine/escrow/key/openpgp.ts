@@ -98,7 +98,8 @@ function secretParts(listing: string): SecretPart[] {
 function canBeUsed(gpg: TemporaryGpgHome, fingerprint: string, passphrase: Buffer | null): boolean {
   const secret = Buffer.from(removeFinalNewline(passphrase ?? Buffer.alloc(0)));
   const unlock = ['--pinentry-mode', 'loopback', '--passphrase-fd', '0', '--yes'];
-  const [plain, sealed] = [join(gpg.folder, 'plain'), join(gpg.folder, 'sealed')];
+  const plain = join(gpg.folder, 'plain');
+  const sealed = join(gpg.folder, 'sealed');
   writeFileSync(plain, 'proof of use', { mode: 0o600 });
   if (
     gpg.call(

@@ -112,14 +112,12 @@ function jwkOf(kind: string, key: Fields): JsonWebKey | null {
     return { kty: 'OKP', crv: 'Ed25519', x, d: key.bytes().subarray(0, 32).toString('base64url') };
   }
   if (kind === 'ssh-rsa') {
-    const [n, e, d, qi, p, q] = [
-      key.integer(),
-      key.integer(),
-      key.integer(),
-      key.integer(),
-      key.integer(),
-      key.integer(),
-    ];
+    const n = key.integer();
+    const e = key.integer();
+    const d = key.integer();
+    const qi = key.integer();
+    const p = key.integer();
+    const q = key.integer();
     return { kty: 'RSA', n, e, d, p, q, dp: crtExponent(d, p), dq: crtExponent(d, q), qi };
   }
   const curve = CURVES[kind.replace(/^ecdsa-sha2-/u, '')];

@@ -90,7 +90,8 @@ const STRENGTHS: readonly ProofStrength[] = ['none', 'structural', 'authenticate
 
 /** Every sample must decrypt, and an empty list fails. The overall strength is that of the weakest sample. */
 export function toKeyProof(verdicts: readonly SampleVerdict[]): Omit<KeyProof, 'sample_sha256'> {
-  const [samples, opened] = [verdicts.length, verdicts.filter(({ opens }) => opens === true).length];
+  const samples = verdicts.length;
+  const opened = verdicts.filter(({ opens }) => opens === true).length;
   if (samples === 0)
     return {
       verdict: 'refused',

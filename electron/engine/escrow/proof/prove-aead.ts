@@ -60,7 +60,9 @@ function aeadParts(answer: Aead, stored: Buffer): AeadParts | string {
   const bytes = decodeStrictly(value, answer.encoding ?? 'raw');
   if (bytes === null) return `the sample is not valid ${answer.encoding ?? 'raw'}`;
   const parts = splitLayout(bytes, answer.layout);
-  const [nonce, ct, tag] = [parts?.get('nonce'), parts?.get('ct'), parts?.get('tag')];
+  const nonce = parts?.get('nonce');
+  const ct = parts?.get('ct');
+  const tag = parts?.get('tag');
   if (nonce === undefined || ct === undefined || tag === undefined)
     return `the sample (${bytes.length} bytes) is too short for layout ${answer.layout}`;
   return { nonce, ct, tag, salt: parts?.get('salt') };

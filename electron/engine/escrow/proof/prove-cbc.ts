@@ -55,7 +55,8 @@ export function proveOpensslEnc(answer: OpensslEncAnswer, secret: Buffer, sample
  */
 export function deriveOpensslKey(answer: OpensslEncAnswer, secret: Buffer, salt: Buffer): { key: Buffer; iv: Buffer } {
   const info = getCipherInfo(answer.cipher);
-  const [keyBytes, ivBytes] = [info?.keyLength ?? 32, info?.ivLength ?? 16];
+  const keyBytes = info?.keyLength ?? 32;
+  const ivBytes = info?.ivLength ?? 16;
   const bytes =
     answer.kdf === 'pbkdf2'
       ? pbkdf2Sync(secret, salt, answer.iterations ?? 10_000, keyBytes + ivBytes, answer.digest)
@@ -108,7 +109,9 @@ export function proveCbcHmac(answer: CbcHmac, secret: Buffer, sample: EncryptedS
   if (problem !== null) return sampleUndecided(problem);
   const stored = decodeStrictly(sample.head, answer.encoding ?? 'raw');
   const parts = stored === null ? null : splitLayout(stored, layout);
-  const [iv, text, mac] = [parts?.get('iv'), parts?.get('ct'), parts?.get('mac')];
+  const iv = parts?.get('iv');
+  const text = parts?.get('ct');
+  const mac = parts?.get('mac');
   if (stored === null || iv?.length !== BLOCK || text === undefined || mac === undefined)
     return sampleRefused('the sample does not match the specified encoding and layout');
   if (mac.length < SHORTEST_MAC) return sampleUndecided(`a ${mac.length}-byte MAC is too short to verify the key`);
@@ -132,7 +135,8 @@ function openCbcHmac(
   { iv, text, mac, covered }: { iv: Buffer; text: Buffer; mac: Buffer; covered: Buffer },
 ): SampleVerdict {
   const half = key.length >= 48 ? key.length / 2 : 0;
-  const [macKey, cipherKey] = [half === 0 ? key : key.subarray(0, half), key.subarray(half)];
+  const macKey = half === 0 ? key : key.subarray(0, half);
+  const cipherKey = key.subarray(half);
   const cipher = `aes-${cipherKey.length * 8}-cbc`;
   if (getCipherInfo(cipher) === undefined) return sampleRefused(`a ${key.length}-byte key is not a valid AES key`);
   const code = createHmac(answer.digest ?? 'sha256', macKey)

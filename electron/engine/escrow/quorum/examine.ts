@@ -216,7 +216,8 @@ async function findQuorum<S extends Share>(
   passphrase: Buffer | null,
   commitment: KeyCommitment | null,
 ): Promise<Rebuilt | null> {
-  let [choices, tries] = [0, 0];
+  let choices = 0;
+  let tries = 0;
   for (const places of combinations(selected.usable.length, selected.threshold)) {
     if (++choices > MAX_COMBINATIONS) return null;
     const picked = places.flatMap((at) => selected.usable[at] ?? []);

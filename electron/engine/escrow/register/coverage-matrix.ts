@@ -167,7 +167,8 @@ function judge(
   now: number,
 ): Pick<CoverageCell, 'state' | 'words'> {
   const of = (which: SampleAttempt['which']): SampleAttempt | undefined => tried.find((one) => one.which === which);
-  const [oldest, newest] = [of('oldest'), of('newest')];
+  const oldest = of('oldest');
+  const newest = of('newest');
   const names = (opens: boolean): string =>
     tried
       .filter((one) => one.opens === opens)

@@ -82,7 +82,8 @@ export function renderEscrowDocument(
     case 'record':
       return `${JSON.stringify(readVerificationRecord(host.registerState(), host.journal, needed(which.id, 'a verification')), null, 2)}\n`;
     case 'report': {
-      const [id, format = 'html'] = [needed(which.id, 'a verification'), which.format];
+      const id = needed(which.id, 'a verification');
+      const format = which.format ?? 'html';
       return format === 'html'
         ? toHtml(verificationPaper(host, id))
         : renderVerificationReport(...readSignedRecord(host, id), format);

@@ -116,7 +116,8 @@ function wordsFor(threshold: number, total: number, verified: number, reachable:
 
 /** Returns the human-readable form of `words`, without the final full stop. */
 export function quorumSentences({ threshold, total, ...shares }: QuorumView): string {
-  const [verified, reachable] = [shares.verified.length, shares.reachable.length];
+  const verified = shares.verified.length;
+  const reachable = shares.reachable.length;
   if (shares.unchecked !== undefined) return describeUnchecked(threshold, total, shares.unchecked.length);
   if (total === 1)
     return verified === 1

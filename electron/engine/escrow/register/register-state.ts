@@ -386,8 +386,11 @@ function takeCopied(register: EscrowRegisterState, fact: CopiedFact, event: Jour
   const owner = version();
   const found = owner?.generations.find(({ generation }) => 'generation' in data && generation === data.generation);
   if (owner === null || found === undefined) return;
-  if (fact.type === 'escrow.enrolled')
-    [owner.quorumAt, found.shownToBe, found.copiedAt] = [quorumAt, fact.shown_to_be, event.wall];
+  if (fact.type === 'escrow.enrolled') {
+    owner.quorumAt = quorumAt;
+    found.shownToBe = fact.shown_to_be;
+    found.copiedAt = event.wall;
+  }
   for (const share of found.shares.values()) {
     const isNew = fact.type === 'escrow.shares' && fact.data.shares.some(({ commitment }) => commitment.x === share.x);
     if (isNew || fact.type === 'escrow.enrolled') share.last = null;

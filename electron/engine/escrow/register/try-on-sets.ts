@@ -77,7 +77,8 @@ export async function tryByContent(
   trials: readonly ContentTrial[],
   key: KeyToTry,
 ): Promise<{ proofs: SampleProof[]; warnings: string[] }> {
-  const [proofs, warnings] = [new Array<SampleProof>(), new Array<string>()];
+  const proofs = new Array<SampleProof>();
+  const warnings = new Array<string>();
   for (const { set, place, positions } of trials) {
     const tried = await backups.tryKey(place, positions, key);
     proofs.push(...tried.copies.map((copy) => ({ ...copy, set: set.id, sample_sha256: null })));

@@ -124,8 +124,11 @@ function locateAll<T>(
  * the error locations.
  */
 function shortestRecurrence<T>(field: FiniteField<T>, sequence: readonly T[]): T[] {
-  let [current, previous]: [T[], T[]] = [[field.one], [field.one]];
-  let [length, gap, lastDiscrepancy] = [0, 1, field.one];
+  let current: T[] = [field.one];
+  let previous: T[] = [field.one];
+  let length = 0;
+  let gap = 1;
+  let lastDiscrepancy = field.one;
   sequence.forEach((_, at) => {
     const discrepancy = current
       .slice(0, length + 1)
@@ -140,7 +143,10 @@ function shortestRecurrence<T>(field: FiniteField<T>, sequence: readonly T[]): T
       field.add(current[place] ?? field.zero, shifted[place] ?? field.zero),
     );
     if (2 * length <= at) {
-      [previous, length, lastDiscrepancy, gap] = [current, at + 1 - length, discrepancy, 1];
+      previous = current;
+      length = at + 1 - length;
+      lastDiscrepancy = discrepancy;
+      gap = 1;
     } else {
       gap++;
     }

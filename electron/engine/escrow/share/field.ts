@@ -83,8 +83,12 @@ export const degreeOf = (value: bigint): number => (value === 0n ? -1 : value.to
 
 /** Uses the extended Euclidean algorithm for polynomials. */
 function inverse(value: bigint, modulus: bigint): bigint {
-  let [a, b, u, v] = [value, modulus, 1n, 0n];
-  let [degreeA, degreeB] = [degreeOf(a), degreeOf(b)];
+  let a = value;
+  let b = modulus;
+  let u = 1n;
+  let v = 0n;
+  let degreeA = degreeOf(a);
+  let degreeB = degreeOf(b);
   while (degreeA > 0) {
     if (degreeA < degreeB) [a, b, u, v, degreeA, degreeB] = [b, a, v, u, degreeB, degreeA];
     const shift = BigInt(degreeA - degreeB);

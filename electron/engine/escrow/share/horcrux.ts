@@ -56,7 +56,8 @@ function parse(bytes: Buffer): readonly HorcruxShare[] | ShareFault {
       'encoding',
       'the file was corrupted by conversion to Windows line endings: copy the original file again',
     );
-  const [opening, middle] = ['\n-- HEADER --\n', '\n-- BODY --\n'];
+  const opening = '\n-- HEADER --\n';
+  const middle = '\n-- BODY --\n';
   const from = start.indexOf(opening);
   const to = start.indexOf(middle, from + opening.length);
   if (from < 0 || to < 0) return shareFault('structure', 'not a horcrux file, or its header is corrupt');

@@ -19,7 +19,8 @@ export function polynomialWithRoots<T>(field: FiniteField<T>, roots: readonly T[
 /** Returns the Lagrange basis weights for interpolating at `target`. The points must be distinct. */
 export function lagrangeWeights<T>(field: FiniteField<T>, points: readonly T[], target: T): T[] {
   return points.map((point, at) => {
-    let [above, below] = [field.one, field.one];
+    let above = field.one;
+    let below = field.one;
     points.forEach((other, place) => {
       if (place === at) return;
       above = field.mul(above, field.add(target, other));

@@ -5,7 +5,8 @@ export function fromHex(text: Buffer): Buffer | null {
   if (text.length === 0 || text.length % 2 !== 0) return null;
   const bytes = Buffer.alloc(text.length / 2);
   for (let at = 0; at < bytes.length; at++) {
-    const [high, low] = [hexDigit(text[2 * at]), hexDigit(text[2 * at + 1])];
+    const high = hexDigit(text[2 * at]);
+    const low = hexDigit(text[2 * at + 1]);
     if (high < 0 || low < 0) return null;
     bytes[at] = high * 16 + low;
   }
@@ -28,7 +29,9 @@ export function fromBase64(text: Buffer): Buffer | null {
   const padding = text.length - end;
   if (end === 0 || end % 4 === 1 || (padding > 0 && padding !== (4 - (end % 4)) % 4)) return null;
   const bytes = Buffer.alloc(Math.floor((end * 3) / 4));
-  let [bits, held, at] = [0, 0, 0];
+  let bits = 0;
+  let held = 0;
+  let at = 0;
   for (const byte of text.subarray(0, end)) {
     const value = BASE64_VALUE.get(byte);
     if (value === undefined) return null;

@@ -28,7 +28,8 @@ const CHECKSUM_WORDS = 3;
 const FEWEST_WORDS = 20;
 const WORD_BITS = 10;
 const DIGEST_BYTES = 4;
-const [DIGEST_POINT, SECRET_POINT] = [254, 255];
+const DIGEST_POINT = 254;
+const SECRET_POINT = 255;
 const ITERATIONS = 10_000;
 const ROUNDS = 4;
 
@@ -130,8 +131,10 @@ function shareOf(
   canonical: Buffer,
 ): readonly Slip39Share[] | ShareFault {
   const [first = 0, second = 0, third = 0, fourth = 0] = values;
-  const [group, member] = [third >> 6, (fourth >> 4) & 15];
-  const [groupThreshold, groups] = [((third >> 2) & 15) + 1, (((third & 3) << 2) | (fourth >> 8)) + 1];
+  const group = third >> 6;
+  const member = (fourth >> 4) & 15;
+  const groupThreshold = ((third >> 2) & 15) + 1;
+  const groups = (((third & 3) << 2) | (fourth >> 8)) + 1;
   if (groupThreshold > groups) return shareFault('structure', 'the group threshold exceeds the number of groups');
   const slot = groups === 1 ? `share ${member + 1}` : `group ${group + 1}, share ${member + 1}`;
   return [
@@ -171,7 +174,9 @@ function polymod(values: readonly number[]): number {
 /** Returns null unless the first `padding` bits are zero. */
 function bytesOf(words: readonly number[], padding: number): Buffer | null {
   const value = Buffer.alloc((WORD_BITS * words.length - padding) / 8);
-  let [bits, held, at] = [0, -padding, 0];
+  let bits = 0;
+  let held = -padding;
+  let at = 0;
   for (const word of words) {
     if (held < 0 && word >> (WORD_BITS + held) !== 0) return null;
     bits = (bits << WORD_BITS) | word;
@@ -206,7 +211,8 @@ function recover(points: readonly Point[]): Buffer | null {
     );
     return Buffer.from(columns.map((column) => weightedSum(BYTE_FIELD, factors, column)));
   };
-  const [secret, digest] = [at(SECRET_POINT), at(DIGEST_POINT)];
+  const secret = at(SECRET_POINT);
+  const digest = at(DIGEST_POINT);
   const expected = createHmac('sha256', digest.subarray(DIGEST_BYTES))
     .update(secret)
     .digest()
@@ -309,7 +315,8 @@ function decrypt(sealed: Buffer, passphrase: Buffer, share: Slip39Share): Buffer
   const half = sealed.length / 2;
   const id = Buffer.from([share.id >> 8, share.id & 0xff]);
   const salt = share.extendable === 1 ? Buffer.alloc(0) : Buffer.concat([Buffer.from('shamir'), id]);
-  let [left, right] = [Buffer.from(sealed.subarray(0, half)), Buffer.from(sealed.subarray(half))];
+  let left = Buffer.from(sealed.subarray(0, half));
+  let right = Buffer.from(sealed.subarray(half));
   for (let round = ROUNDS - 1; round >= 0; round--) {
     const mask = pbkdf2Sync(
       Buffer.concat([Buffer.from([round]), passphrase]),

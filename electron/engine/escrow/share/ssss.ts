@@ -147,7 +147,8 @@ const isText = (bytes: Buffer): boolean => bytes.every((byte) => byte >= 0x20 &&
  */
 function doubtOf(shares: readonly Share[], diffusion: boolean): string | null {
   if ((shares[0]?.canonical.length ?? 0) < TELLING_BYTES) return null;
-  const [taken, other] = [secretOf(shares, diffusion), secretOf(shares, !diffusion)];
+  const taken = secretOf(shares, diffusion);
+  const other = secretOf(shares, !diffusion);
   const doubtful = !isText(taken) && isText(other);
   taken.fill(0);
   other.fill(0);

@@ -34,7 +34,8 @@ export const isPictureFile = (path: string): boolean => PICTURE.test(startOf(pat
  * @throws EngineError `not-found` if zbarimg is missing, or `refused` if no code is readable or the file is PDF or HTML
  */
 export function readPicture(path: string): Buffer | null {
-  const [start, name] = [startOf(path), basename(path)];
+  const start = startOf(path);
+  const name = basename(path);
   const [, what, hint] = NOT_READ.find(([pattern]) => pattern.test(start)) ?? [];
   if (hint !== undefined)
     throw new EngineError('refused', `${name} is ${what ?? ''}, not an image of a share sheet.`, { hint });

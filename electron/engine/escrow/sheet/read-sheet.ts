@@ -51,7 +51,9 @@ export function readSheet(bytes: Uint8Array, asNumber?: number): ReadSheet | Sha
   if (typos.length > 0) return typoFault(typos);
   const codes = new Set(lines.flatMap((line) => SHARE_CODE.exec(line)?.[1] ?? []));
   if (codes.size > 1 || numbers.size > 1) return severalSheets();
-  const [digits, wrapped, key] = [joinRows(rows, ''), joinRows(rows, 'W'), joinRows(rows, 'K')];
+  const digits = joinRows(rows, '');
+  const wrapped = joinRows(rows, 'W');
+  const key = joinRows(rows, 'K');
   if (typeof digits !== 'string') return digits;
   if (typeof wrapped !== 'string') return wrapped;
   if (typeof key !== 'string') return key;

@@ -171,10 +171,12 @@ function shareSteps(
     },
     {
       runs: [
-        ...['Run ', { code: `ssss-combine -t ${threshold}` }],
+        'Run ',
+        { code: `ssss-combine -t ${threshold}` },
         ` and type each share on one line: its number, a hyphen, then lines 1 to ${lines}. Omit the spaces and the Check column. This share is `,
         { code: `${number}-${share.slice(0, 8)}…${share.slice(-4)}` },
-        ...['. To read it from a photo of the sheet instead: ', SCAN],
+        '. To read it from a photo of the sheet instead: ',
+        SCAN,
       ],
     },
     ...(wrapped === null

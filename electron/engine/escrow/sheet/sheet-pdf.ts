@@ -72,7 +72,8 @@ class SheetLayouter {
     const [size, side, columns] = isWide ? [9, 136, 49] : [12, 108, 24];
     const height = Math.max(side + 34, (rows.length + 1) * (size + 3) + 18);
     const top = this.take(height + 10) + 10;
-    const [digitsX, checkX] = [MARGIN + 36, MARGIN + 50 + columns * size * 0.6];
+    const digitsX = MARGIN + 36;
+    const checkX = MARGIN + 50 + columns * size * 0.6;
     const head = { label: 'Line', groups: heading, check: 'Check' };
     for (const [at, { label, groups, check }] of [head, ...rows].entries()) {
       const y = top + 17 + at * (size + 3);

@@ -5,7 +5,8 @@ import { AltName, BasicConstraints, Certificate, NameConstraints, type GeneralNa
 import { z } from 'zod';
 
 /** The name types that are checked. Email and directory names are irrelevant for a server. */
-const [DNS, IP] = [2, 7];
+const DNS = 2;
+const IP = 7;
 const OctetString = z.object({ valueBlock: z.object({ valueHexView: z.instanceof(Uint8Array) }) });
 
 /**
@@ -81,7 +82,8 @@ function isInSubtree(name: GeneralName, base: GeneralName): boolean {
   if (name.type !== base.type) return false;
   if (name.type === IP) return inRange(bytesOf(name), bytesOf(base));
   if (name.type !== DNS) return false;
-  const [own, suffix] = [String(name.value).toLowerCase(), String(base.value).toLowerCase()];
+  const own = String(name.value).toLowerCase();
+  const suffix = String(base.value).toLowerCase();
   return suffix === '' || own === suffix || own.endsWith(suffix.startsWith('.') ? suffix : `.${suffix}`);
 }
 

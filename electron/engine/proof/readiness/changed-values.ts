@@ -20,7 +20,8 @@ export function findChangedValues(
   const builtIns = { ...ofLaptop, runbook_dir: dirname(resolve(runbook.path)) };
   const valuesWith = (given: ValuesByName) =>
     new Map(resolveParams(asking, given, 'live', { builtIns }).questions.map(({ name, value }) => [name, value]));
-  const [now, byDefault] = [valuesWith(params), valuesWith({})];
+  const now = valuesWith(params);
+  const byDefault = valuesWith({});
   return Object.fromEntries(
     Object.keys(withRenamedValues(runbook, params)).flatMap((name) =>
       now.get(name) === byDefault.get(name) ? [] : [[name, now.get(name) ?? '']],

@@ -223,10 +223,8 @@ export class ReadinessChecks {
   ): ReadinessReport {
     const plan = this.plan(runbook, params);
     const checks = chooseChecks(plan, [name]);
-    const [by, reason] = [
-      required(word.by, 'The name of the person overriding the check'),
-      required(word.reason, 'A reason'),
-    ];
+    const by = required(word.by, 'The name of the person overriding the check');
+    const reason = required(word.reason, 'A reason');
     for (const check of checks) this.#append(check, 'readiness.override', `person/${by}`, { by, reason });
     return this.#changed(plan);
   }
@@ -433,11 +431,16 @@ async function runInParallel<T>(
 
 /** Adds an estimate of the remaining time, based on the throughput so far. */
 function progressReporter(runbook: string, check: string, deps: ReadinessDeps): ProbeContext['progress'] {
-  let [doingNow, since, reportedAt] = ['', 0, 0];
+  let doingNow = '';
+  let since = 0;
+  let reportedAt = 0;
   return (doing, done, total, unit) => {
     const now = deps.clock.uptime();
     if (doing === doingNow && done !== total && now - reportedAt < PROGRESS_MS) return;
-    if (doing !== doingNow) [doingNow, since] = [doing, now];
+    if (doing !== doingNow) {
+      doingNow = doing;
+      since = now;
+    }
     reportedAt = now;
     const passed = (now - since) / 1000;
     const left =

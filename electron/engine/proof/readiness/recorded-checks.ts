@@ -50,14 +50,18 @@ export function nameInRecord({
   const subjects = [subject, openSubject].flatMap(({ exact, ageless }) => [exact, ageless ?? []].flat());
   const sites = block.kind === 'backup' ? listSitesOfSystem([runbook]) : [];
   return {
-    ...{ runbook: runbook.front.id, sha256: runbook.sha256, check: block.id, subjects: [...new Set(subjects)] },
+    runbook: runbook.front.id,
+    sha256: runbook.sha256,
+    check: block.id,
+    subjects: [...new Set(subjects)],
     ...(sites.length === 0 ? {} : { sites }),
   };
 }
 
 /** Ignores other event types, so the entire journal can be passed in. */
 export function reduceReadinessEvents(events: Iterable<JournalEvent>, from = NOTHING_RECORDED): RecordedChecks {
-  const [results, overrides] = [new Map(from.results), new Map(from.overrides)];
+  const results = new Map(from.results);
+  const overrides = new Map(from.overrides);
   for (const event of events) {
     const { type, data, wall: at, seq } = event;
     if (type === 'check.result') {

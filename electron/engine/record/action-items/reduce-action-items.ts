@@ -188,7 +188,8 @@ function fromLesson(recorded: ActionItemHistory, origin: ItemOrigin, { data, wal
   const lesson = Lesson.safeParse(data).data;
   if (lesson === undefined) return;
   const key = actionItemKey(origin.runbook, origin.id);
-  const [title, owner] = [toItemLine(lesson.text), toItemLine(lesson.owner ?? '')];
+  const title = toItemLine(lesson.text);
+  const owner = toItemLine(lesson.owner ?? '');
   const [first, ...updates] = recorded.said.get(key)?.words ?? [];
   const change = { at: wall, by: lesson.by, reason: null, without_retest: null };
   const set = { title, owner: owner || null, due: lesson.due };
@@ -249,7 +250,8 @@ export function listActionItems(recorded: ActionItemHistory, runbooks: readonly 
     .flatMap((owner) => (owner.findings ?? []).map(({ id }) => actionItemKey(owner.id, id)));
   const keys = [...new Set([...ofFiles, ...recorded.said.keys()])];
   return keys.flatMap((key) => {
-    const [said, gap] = [recorded.said.get(key), known.get(key)];
+    const said = recorded.said.get(key);
+    const gap = known.get(key);
     const isRemovedGap =
       said?.own === true &&
       said.words.every(({ set }) => set.title === undefined) &&

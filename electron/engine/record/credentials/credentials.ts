@@ -69,7 +69,8 @@ export class Credentials implements Keychain {
     this.vault = openCredentialFile(dataDir, askVaultPassphrase);
     this.keyring = createKeyring(both);
     this.#keytar = createKeyring(both, 'keytar');
-    [this.#journal, this.#env] = [journal, env];
+    this.#journal = journal;
+    this.#env = env;
     this.kit = openKit?.(this);
   }
 

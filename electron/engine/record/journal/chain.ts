@@ -42,11 +42,16 @@ function readPastAcceptedDamage(
 ): JournalChain {
   const signed = folder.signed(device);
   const chain = startAt(table, null);
-  let [accepted, covered, broken] = [0, false, false];
+  let accepted = 0;
+  let covered = false;
+  let broken = false;
   for (const { seq, bytes } of table.rows()) {
     const event = parseEntry(bytes);
-    if (event?.type === 'record.damaged') [accepted, covered, broken] = [seq, false, false];
-    else broken ||= event?.prev !== chain.position.leaf || event.seq !== seq;
+    if (event?.type === 'record.damaged') {
+      accepted = seq;
+      covered = false;
+      broken = false;
+    } else broken ||= event?.prev !== chain.position.leaf || event.seq !== seq;
     chain.position = { seq, leaf: leafHash(bytes) };
     chain.frontier.append(chain.position.leaf);
     chain.last = event ?? chain.last;

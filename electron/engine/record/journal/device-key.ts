@@ -61,7 +61,8 @@ export interface DeviceKey {
  * @throws EngineError `refused` if the private and public key files do not match or one is missing
  */
 export function loadDeviceKey(folder: string): DeviceKey {
-  const [sealed, vkey] = [deviceKeyPath(folder), join(folder, 'device.vkey')];
+  const sealed = deviceKeyPath(folder);
+  const vkey = join(folder, 'device.vkey');
   if (!existsSync(sealed) && existsSync(vkey)) {
     throw new EngineError('refused', `The device key ${sealed} is missing, but its public key ${vkey} exists.`, {
       hint: 'Restore the key file from a backup, or use a new data folder.',

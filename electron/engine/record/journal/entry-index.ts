@@ -99,7 +99,8 @@ export class EntryIndex implements JournalIndex {
       addNewEntries(made, this.#table());
       this.#isForged = made.isChained && !isDeepStrictEqual(made.ranges, used.ranges);
       if (this.#isForged || !made.isChained) this.#folder.remove();
-      [this.#positions, this.#isFromFile] = [made, false];
+      this.#positions = made;
+      this.#isFromFile = false;
     }
     // The flag is never cleared, because this process may have cached data that it read through the forged index.
     if (this.#isForged)
@@ -111,7 +112,9 @@ export class EntryIndex implements JournalIndex {
   /** Deletes the index of a journal that is known to have been modified. */
   discard(): void {
     this.#folder.remove();
-    [this.#positions, this.#savedSize, this.#isFromFile] = [null, 0, false];
+    this.#positions = null;
+    this.#savedSize = 0;
+    this.#isFromFile = false;
   }
 
   #catchUp(): Positions {
@@ -123,7 +126,8 @@ export class EntryIndex implements JournalIndex {
   #load(): Positions {
     const file = this.#folder.read('entries', StoredRanges);
     if (file === null) return noPositions();
-    [this.#savedSize, this.#isFromFile] = [file.covers.seq, true];
+    this.#savedSize = file.covers.seq;
+    this.#isFromFile = true;
     return { ranges: new Map(file.content), last: file.covers, isChained: true };
   }
 }
@@ -161,11 +165,16 @@ function* readRanges(
   until: number,
 ): IterableIterator<EntryRow> {
   for (let done = after; done < until;) {
-    let [first, last] = [Infinity, Infinity];
+    let first = Infinity;
+    let last = Infinity;
     for (const ranges of lists) {
       const at = findRangeAfter(ranges, done);
-      const [from = Infinity, to = Infinity] = [ranges[at], ranges[at + 1]];
-      if (from < first) [first, last] = [from, to];
+      const from = ranges[at] ?? Infinity;
+      const to = ranges[at + 1] ?? Infinity;
+      if (from < first) {
+        first = from;
+        last = to;
+      }
     }
     if (first > until) return;
     yield* table.rows(Math.max(done, first - 1), Math.min(last, until));
@@ -175,7 +184,8 @@ function* readRanges(
 
 /** Returns the index of the first range that ends after `seq`, or the list's length if there is none. */
 function findRangeAfter(ranges: Ranges, seq: number): number {
-  let [low, high] = [0, ranges.length / 2];
+  let low = 0;
+  let high = ranges.length / 2;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     if ((ranges[2 * middle + 1] ?? Infinity) > seq) high = middle;

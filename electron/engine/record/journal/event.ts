@@ -99,7 +99,8 @@ export function readEntryLabel(bytes: Buffer): Pick<JournalEvent, 'prev' | 'run'
 export function clockChangeEvent(last: JournalEvent | null, clock: Clock): NewEvent | null {
   if (last === null) return null;
   const lastWall = Date.parse(last.wall);
-  const [wallDelta, upDelta] = [clock.now() - lastWall, clock.uptime() - last.up];
+  const wallDelta = clock.now() - lastWall;
+  const upDelta = clock.uptime() - last.up;
   if (last.boot !== clock.bootId()) {
     if (wallDelta >= 0) return null;
     return deviceEvent('clock.rollback', { last_wall: last.wall, behind_ms: -wallDelta });

@@ -117,7 +117,8 @@ function listMembers(
   note: string,
   reports: BundleRequest['reports'],
 ): Member[] {
-  const [keys, blobs] = [new Map<string, Member>(), new Map<string, Member>()];
+  const keys = new Map<string, Member>();
+  const blobs = new Map<string, Member>();
   const chunks: Buffer[] = [];
   let lines = '';
   for (const row of journal.rows(size)) {

@@ -58,7 +58,8 @@ export function toDeviceKeyView({ name, vkey, guards, locked }: Omit<DeviceIdent
 }
 
 function guardedBy(guards: readonly DeviceKeyGuard[]): string {
-  const [keyring, passphrase] = [guards.includes('keyring'), guards.includes('passphrase')];
+  const keyring = guards.includes('keyring');
+  const passphrase = guards.includes('passphrase');
   if (keyring && passphrase) return 'Protected by the system keyring and a passphrase. Either one unlocks the key.';
   if (keyring) return 'Protected by the system keyring. If the keyring is lost, the key is lost too.';
   if (passphrase) return 'Protected by a passphrase.';
@@ -74,7 +75,8 @@ export function describeDeviceKeyForReport(
   reader: Pick<JournalReader, 'events'>,
   entries: readonly Pick<JournalEvent, 'seq'>[],
 ): string {
-  const [first, last] = [entries[0]?.seq ?? 0, entries.at(-1)?.seq ?? 0];
+  const first = entries[0]?.seq ?? 0;
+  const last = entries.at(-1)?.seq ?? 0;
   const changes = [...reader.events({ types: ['device.locked', 'device.unlocked'] })];
   const locks = changes.flatMap((event, index) =>
     event.type === 'device.locked' ? [{ from: event, to: changes[index + 1] ?? null }] : [],

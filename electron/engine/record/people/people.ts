@@ -62,7 +62,8 @@ export function reducePeople(
     }
     if (event.type === 'person.endorsed') {
       const { id, by, note } = Endorsed.parse(event.data);
-      const [person, endorser] = [people.get(id), people.get(by)];
+      const person = people.get(id);
+      const endorser = people.get(by);
       if (
         person !== undefined &&
         endorser?.revoked_at === null &&

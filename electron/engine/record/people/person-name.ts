@@ -40,7 +40,8 @@ const nonLatinLetters = (name: string): string => nameKey(name).replace(/[\P{L}\
 /** Returns an ID that does not collide with a known person. `李 Wei` and `张 Wei` would otherwise both be `wei`. */
 export function personIdAmong(name: string, known: ReadonlyMap<string, { name: string }>): string {
   if (known.has(name)) return name;
-  const [id, full] = [personId(name), fullId(name)];
+  const id = personId(name);
+  const full = fullId(name);
   const holder = known.get(id);
   const isTaken = holder !== undefined && nonLatinLetters(holder.name) !== nonLatinLetters(name);
   return isTaken || known.has(full) ? full : id;

@@ -68,7 +68,8 @@ export class ApprovalReader {
     const { by, name, role, step, statement, signature } = data;
     const { name: enrolledName, roles, vkey } = this.#people.get(by) ?? {};
     const isEnrolled = enrolledName === name && Array.isArray(roles) && roles.includes(role);
-    const [note, shown] = [digestOf(signature), digestOf(statement)];
+    const note = digestOf(signature);
+    const shown = digestOf(statement);
     this.approvals.push({
       seq,
       run: run ?? '',

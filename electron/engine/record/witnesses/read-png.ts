@@ -34,7 +34,9 @@ export function readPng(bytes: Uint8Array): { width: number; height: number; dat
 /** Returns the file without any data after the last chunk, which the library would reject. */
 function checkSizes(file: Buffer): Buffer {
   const packed: Buffer[] = [];
-  let [pixels, at, type] = [0, SIGNATURE.length, ''];
+  let pixels = 0;
+  let at = SIGNATURE.length;
+  let type = '';
   while (type !== 'IEND') {
     type = file.toString('latin1', at + 4, at + 8);
     const data = file.subarray(at + 8, at + 8 + file.readUInt32BE(at));

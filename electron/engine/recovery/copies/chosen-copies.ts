@@ -21,7 +21,9 @@ export function asChosen({ name: slot, title, copies, chosen }: CopySlot): Chose
   const proven = newer.filter(({ proven_at }) => proven_at !== null);
   const suspect = newer.filter((one) => one.suspect !== undefined);
   const counts = {
-    ...{ newer: newer.length, newer_failed: failed.length, newer_proven: proven.length },
+    newer: newer.length,
+    newer_failed: failed.length,
+    newer_proven: proven.length,
     ...(suspect.length === 0 ? {} : { newer_suspect: suspect.length }),
   };
   const warning = warnOfNewerMatch({ title, copies }, chosen);

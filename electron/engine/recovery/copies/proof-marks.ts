@@ -125,14 +125,12 @@ function ofProof(proof: BackupProof | undefined): ProofMark | null {
   const [dataAt = null] = times.toSorted((a, b) => Date.parse(a) - Date.parse(b));
   return {
     ...toMark(evidence, { at, outcome, summary, check: null }),
-    ...{
-      path: copy.at ?? backup.source.at,
-      snapshot: copy.name,
-      size: copy.size,
-      made_at: copy.made_at,
-      proof: id,
-      runbook,
-    },
+    path: copy.at ?? backup.source.at,
+    snapshot: copy.name,
+    size: copy.size,
+    made_at: copy.made_at,
+    proof: id,
+    runbook,
     newest_at: findRecoverableAt(evidence, at) ?? dataAt,
     isDoubted: comparison !== undefined && needsAccepting(comparison),
   };

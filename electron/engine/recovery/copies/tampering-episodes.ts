@@ -34,10 +34,13 @@ export function findEpisodes(marks: readonly ProofMark[], recoveries: readonly n
   let tampered: TestedCopy[] = [];
   for (const [index, copy] of copies.entries()) {
     if (isTampered(copy)) tampered.push(copy);
-    else if (copy.isAccepted) [clean, tampered] = [copy, []];
-    else if (isProof(copy.mark) && !isInsideKnownAttack(copy, tampered, copies.slice(index + 1))) {
+    else if (copy.isAccepted) {
+      clean = copy;
+      tampered = [];
+    } else if (isProof(copy.mark) && !isInsideKnownAttack(copy, tampered, copies.slice(index + 1))) {
       episodes.push(...toEpisode(clean, tampered, [...recoveries, copy.at]));
-      [clean, tampered] = [copy, []];
+      clean = copy;
+      tampered = [];
     }
   }
   return [...episodes, ...toEpisode(clean, tampered, recoveries)];
@@ -53,7 +56,8 @@ function isInsideKnownAttack(copy: TestedCopy, before: readonly TestedCopy[], af
 
 /** @param ends Times at which the data was sound again. */
 function toEpisode(clean: TestedCopy | undefined, tampered: readonly TestedCopy[], ends: readonly number[]): Episode[] {
-  const [first, last] = [tampered[0], tampered.at(-1)];
+  const first = tampered[0];
+  const last = tampered.at(-1);
   if (first === undefined || last === undefined) return [];
   const until = Math.min(...ends.filter((at) => at > last.at));
   return [

@@ -59,7 +59,9 @@ class Bucket implements LockedBucket {
   readonly #signal: AbortSignal;
 
   constructor(connection: S3Connection, signal: AbortSignal) {
-    [this.facts, this.#connection, this.#signal] = [connection.facts, connection, signal];
+    this.facts = connection.facts;
+    this.#connection = connection;
+    this.#signal = signal;
   }
 
   async objectLock(): Promise<{ days: number } | null> {
@@ -165,7 +167,8 @@ class Bucket implements LockedBucket {
         throw thrown;
       }),
     );
-    const [mode, until] = [Retention?.Mode, Retention?.RetainUntilDate];
+    const mode = Retention?.Mode;
+    const until = Retention?.RetainUntilDate;
     return {
       ...head,
       lock:

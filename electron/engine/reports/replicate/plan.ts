@@ -88,7 +88,9 @@ function newSegments(journal: Source, segments: readonly JournalSegment[], size:
 
 function cut(journal: Source, from: number, to: number): JournalSegment[] {
   const pieces: JournalSegment[] = [];
-  let [start, bytes, digest] = [from, 0, createHash('sha256')];
+  let start = from;
+  let bytes = 0;
+  let digest = createHash('sha256');
   for (const event of journal.events({ after: from - 1, until: to })) {
     const line = Buffer.from(`${canonicalJson({ ...event })}\n`);
     digest.update(line);
@@ -115,7 +117,8 @@ function planBlobs(journal: Source, size: number): { objects: PlannedObject[]; m
     if (event.seq > size) break;
     for (const { sha256 } of blobReferencesIn(event.data)) named.add(sha256);
   }
-  const [objects, missing]: [PlannedObject[], string[]] = [[], []];
+  const objects: PlannedObject[] = [];
+  const missing: string[] = [];
   for (const sha256 of named) {
     const file = journal.blobs.path(sha256);
     const state = statSync(file, { throwIfNoEntry: false });
@@ -146,7 +149,8 @@ function planCheckpoints(dataDir: string, size: number): PlannedObject[] {
 
 /** Computes the SHA-256 (hex) and MD5 (base64) of the object's current local content. */
 export async function computeDigests({ content, size }: PlannedObject): Promise<{ sha256: string; md5: string }> {
-  const [sha256, md5] = [createHash('sha256'), createHash('md5')];
+  const sha256 = createHash('sha256');
+  const md5 = createHash('md5');
   for await (const chunk of 'bytes' in content
     ? [content.bytes()]
     : createReadStream(content.file, {

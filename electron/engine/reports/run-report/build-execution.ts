@@ -123,7 +123,8 @@ function stepVerdict(step: StepView): ReportStep['verdict'] {
 /** Returns the step's duration. Uses the monotonic clock if the system clock changed during the step. */
 function measureSeconds({ id, started_at, finished_at }: StepView, { readings }: RunFacts): number | null {
   if (started_at === null || finished_at === null) return null;
-  const [start, end] = [Date.parse(started_at), Date.parse(finished_at)];
+  const start = Date.parse(started_at);
+  const end = Date.parse(finished_at);
   const from = readings.get(id)?.find(({ wall }) => wall === start);
   const to = readings.get(id)?.findLast(({ wall }) => wall === end);
   return (end - start + (from === undefined || to === undefined ? 0 : clockSetBackMs(from, to))) / 1000;

@@ -66,7 +66,10 @@ function attemptBlocks({
       'Steps',
       ['', 'Step', 'Started', 'Ended', 'Result'],
       steps.map(({ number, title, state, started_at, finished_at, reason }) => [
-        ...[number, title, formatReportTime(started_at), formatReportTime(finished_at)],
+        number,
+        title,
+        formatReportTime(started_at),
+        formatReportTime(finished_at),
         `${state.replace('_', ' ')}${reason === undefined ? '' : `: ${reason}`}`,
       ]),
     ),

@@ -214,7 +214,8 @@ function planOf(run: string, created: Created, reader: JournalReader): PlannedTi
 
 /** Each step is reported with the block that it last ran, even if the runbook was edited later in the run. */
 function blocksOf(events: readonly JournalEvent[], { blobs }: JournalReader): StepBlocks {
-  const [newest, used] = [new Map<string, StepBlock>(), new Map<string, StepBlock>()];
+  const newest = new Map<string, StepBlock>();
+  const used = new Map<string, StepBlock>();
   for (const event of events.map(readRunEvent)) {
     if ((event?.type === 'run.created' || event?.type === 'run.edited') && event.data.snapshot !== null) {
       const text = readBlobText(blobs, event.data.snapshot.sha256);
@@ -230,7 +231,8 @@ function blocksOf(events: readonly JournalEvent[], { blobs }: JournalReader): St
 
 function recordFacts(record: ReportRecord, events: readonly JournalEvent[]): RecordFacts {
   const { reader, device } = record;
-  const [first, last] = [events[0]?.seq ?? 0, events.at(-1)?.seq ?? 0];
+  const first = events[0]?.seq ?? 0;
+  const last = events.at(-1)?.seq ?? 0;
   const { head } = reader;
   return {
     entries: head.size,

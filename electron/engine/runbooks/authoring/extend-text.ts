@@ -19,7 +19,8 @@ export function withEntries(given: string, field: string, entries: object): stri
   const pair = isMap(contents) ? contents.items.find(({ key }) => isScalar(key) && key.value === field) : undefined;
   if (pair === undefined || !isNode(pair.value)) return `${text}${formatYaml({ [field]: entries })}\n`;
   const [start, end] = pair.value.range;
-  const [before, after] = [text.slice(0, endOfLine(text, end)), text.slice(endOfLine(text, end))];
+  const before = text.slice(0, endOfLine(text, end));
+  const after = text.slice(endOfLine(text, end));
   if (isMap(pair.value) && pair.value.flow !== true) {
     const indent = ' '.repeat(start - text.lastIndexOf('\n', start) - 1);
     return `${before}${formatYaml(entries).replace(/^/gmu, indent)}\n${after}`;
@@ -63,7 +64,8 @@ export function withMap(given: string, field: string, change: (entries: Record<s
 /** Sets one field at any depth. Surrounding lines are preserved unless a parent map has to be created. */
 export function withField(text: string, path: readonly string[], value: string | number): string {
   const document = parseDocument(text);
-  const [node, parent] = [document.getIn(path, true), document.getIn(path.slice(0, -1), true)];
+  const node = document.getIn(path, true);
+  const parent = document.getIn(path.slice(0, -1), true);
   const written =
     typeof value === 'string' && !/^[a-z/][\w./@-]*$|^\d+[a-z]\w*$/u.test(value)
       ? JSON.stringify(value)
@@ -114,7 +116,8 @@ function withStepsInList(
     const next = list.items[where === 'before' ? index : index + 1];
     const at = next === undefined ? text.length : text.lastIndexOf('\n', next.range[0]) + 1;
     const fenced = (half: string): string => (half === '' ? '' : formatFence(info, half.trimEnd()));
-    const [above, below] = [lines.slice(0, line - 1).join('\n'), lines.slice(endLine).join('\n').trimStart()];
+    const above = lines.slice(0, line - 1).join('\n');
+    const below = lines.slice(endLine).join('\n').trimStart();
     return joinParagraphs([above, fenced(text.slice(0, at)), more, fenced(text.slice(at)), below]);
   }
   return null;

@@ -84,7 +84,8 @@ function formatDraft(
       line += text.split('\n').length + 1;
     }
   };
-  const [ids, lines] = [new Set<string>(), new Map<DraftStep, [number, number]>()];
+  const ids = new Set<string>();
+  const lines = new Map<DraftStep, [number, number]>();
   add(front, INTRODUCTION);
   if (notes.length > 0)
     add(
@@ -97,7 +98,8 @@ function formatDraft(
     if (index > 0 || phase.steps.length + phase.prose.length > 0)
       add(`## ${escapeMarkdown(phase.title)}`, ...phase.prose);
     for (const step of phase.steps) {
-      const [base, first] = [toId(step.title, 'step'), line];
+      const base = toId(step.title, 'step');
+      const first = line;
       let id = base;
       for (let count = 2; ids.has(id); count += 1) id = `${base}-${count}`;
       ids.add(id);
@@ -171,7 +173,8 @@ export function importRunbook(path: string, author: Author, withPlaces = false):
 }
 
 function importFile(path: string, author: Author, withPlaces: boolean): ImportedRunbook {
-  const [name, original] = [basename(path), readTextFile(path, { largest: SIZE_LIMITS.document }).text];
+  const name = basename(path);
+  const original = readTextFile(path, { largest: SIZE_LIMITS.document }).text;
   if (isRunbookText(original))
     throw new EngineError('refused', `The file ${name} is already a runbook.`, {
       hint: 'Add it with "blackstart runbook add".',

@@ -71,7 +71,8 @@ export function writeAllOrNone(files: readonly (readonly [path: string, text: st
 
 /** Lints and parses a runbook that is being edited. */
 export function checkRunbookText(text: string, path: string | null, at: Date): CheckedText {
-  const [bytes, file] = [Buffer.from(text), path ?? 'unsaved.runbook.md'];
+  const bytes = Buffer.from(text);
+  const file = path ?? 'unsaved.runbook.md';
   const { id, findings } = lintRunbook(bytes, file, { at });
   return { id, findings, runbook: parseRunbook(bytes, file).runbook };
 }
@@ -101,7 +102,8 @@ export function markReviewed(text: string, step: string): { text: string; sectio
 export function findFreeSystemFile(runbook: string, system: string): string | null {
   const { system: found, faults } = findSystem(system, readBesideOnDisk(runbook));
   if (found !== null || faults.length > 0) return null;
-  const [own, plain] = [join(dirname(runbook), `${system}.${SYSTEM_FILE}`), join(dirname(runbook), SYSTEM_FILE)];
+  const own = join(dirname(runbook), `${system}.${SYSTEM_FILE}`);
+  const plain = join(dirname(runbook), SYSTEM_FILE);
   return [plain, own].find((path) => !existsSync(path)) ?? null;
 }
 

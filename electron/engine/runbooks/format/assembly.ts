@@ -43,7 +43,8 @@ const STEP_KINDS = WrittenStep.options.map(({ shape }) => shape.kind.value).join
 const CHECK_KINDS = CheckKindName.options.join('|');
 /** Identifies a block by its `kind` line, regardless of the fence's info string. */
 const kindLine = (kinds: string): RegExp => new RegExp(`^kind: *["']?(?:${kinds})["']? *$`, 'mu');
-const [READS_LIKE_STEP, READS_LIKE_CHECK] = [kindLine(STEP_KINDS), kindLine(CHECK_KINDS)];
+const READS_LIKE_STEP = kindLine(STEP_KINDS);
+const READS_LIKE_CHECK = kindLine(CHECK_KINDS);
 
 /** Guesses the block type of a fence whose info string names none. Returns null for examples and other text. */
 function unnamedBlock({ info, text }: Fence, section: Section): 'step' | 'check' | null {

@@ -70,7 +70,8 @@ export function parseOutline(text: string): Outline {
     mdastExtensions: [frontmatterFromMarkdown(['yaml'])],
   });
   const lines = text.split('\n');
-  const [sections, nested] = [sectionsOf(root, lines), nestedFences(root)];
+  const sections = sectionsOf(root, lines);
+  const nested = nestedFences(root);
   return {
     lines,
     frontMatter: frontMatterOf(root),
@@ -113,7 +114,8 @@ function lostFences(
 /** The enclosing fence is an example if it has a different language, or a longer or different marker. */
 function isExample(around: Fence, lines: readonly string[], shown: string): boolean {
   const marks = (line: string): string => /[`~]+/u.exec(line)?.[0] ?? '';
-  const [outer, inner] = [marks(lines[around.line - 1] ?? ''), marks(shown)];
+  const outer = marks(lines[around.line - 1] ?? '');
+  const inner = marks(shown);
   return (
     (around.info !== '' && !around.info.startsWith('yaml ')) || outer.length > inner.length || outer[0] !== inner[0]
   );

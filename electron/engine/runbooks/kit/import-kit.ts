@@ -219,7 +219,8 @@ export function createProgressReporter(
 ): (path: string, bytes: number) => void {
   const total = files.reduce((sum, { size }) => sum + size, 0);
   const began = clock.uptime();
-  let [done, reportedAt] = [0, began - PROGRESS_MS];
+  let done = 0;
+  let reportedAt = began - PROGRESS_MS;
   return (path, bytes) => {
     done += bytes;
     const now = clock.uptime();

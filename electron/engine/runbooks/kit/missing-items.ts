@@ -217,6 +217,7 @@ export function compareKits(former: readonly HashedFile[], newer: readonly Hashe
 
 /** Returns the files that were removed. A renamed file does not count as removed. */
 export function findRemovedFiles(former: readonly KitFile[], newer: readonly KitFile[]): KitFile[] {
-  const [paths_, digests] = [new Set(newer.map(({ path }) => path)), new Set(newer.map(({ sha256 }) => sha256))];
+  const paths_ = new Set(newer.map(({ path }) => path));
+  const digests = new Set(newer.map(({ sha256 }) => sha256));
   return former.filter(({ path, sha256 }) => !paths_.has(path) && !digests.has(sha256));
 }

@@ -25,7 +25,8 @@ export function listAddedEntries(sources: AddedSources): LibraryEntry[] {
   for (const addition of readAdditions(sources.journal))
     for (const entry of entriesOfAddition(addition, sources)) {
       const original = originalPath(addition, entry.path, sources.dataDir);
-      const [own, other = own] = [{ entry, at: addition.at }, listed.get(original)];
+      const own = { entry, at: addition.at };
+      const other = listed.get(original) ?? own;
       const [older, newer] = other.at <= own.at ? [other, own] : [own, other];
       const staysSigned = older.entry.signature.state === 'signed' && older.entry.sha256 === newer.entry.sha256;
       listed.set(original, staysSigned && newer.entry.signature.state !== 'signed' ? older : newer);

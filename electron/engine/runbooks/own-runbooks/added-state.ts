@@ -34,7 +34,8 @@ export function readAdditions(journal: Pick<JournalReader, 'events'>): Addition[
     const from = z.string().parse(data['from']);
     if (type === RUNBOOKS_REMOVED) additions.delete(from);
     else {
-      const [added, former] = [AddedEvent.parse(data), additions.get(from)];
+      const added = AddedEvent.parse(data);
+      const former = additions.get(from);
       for (const other of added.supersedes ?? []) additions.delete(other);
       additions.set(from, { ...added, at: wall, replaces: former?.copy === added.copy ? former.files : null });
     }

@@ -21,7 +21,9 @@ export async function stageFiles(
   staging: string,
 ): Promise<void> {
   for (const { path } of files) {
-    const [source, target, content] = [join(from, path), join(staging, path), bytes.get(path)];
+    const source = join(from, path);
+    const target = join(staging, path);
+    const content = bytes.get(path);
     const { mode, atime, mtime } = await stat(source);
     await mkdir(dirname(target), { recursive: true });
     await (content === undefined ? copyFile(source, target) : writeFile(target, content));

@@ -24,7 +24,8 @@ export function finishCopy(journal: Source, dataDir: string, name: string): void
   const staging = join(addedFolder(dataDir), name);
   const addition = readAdditions(journal).find((one) => one.staging === name);
   if (addition !== undefined) {
-    const [files, folder] = [readRecordedFiles(journal, addition), folderOf(addition, dataDir)];
+    const files = readRecordedFiles(journal, addition);
+    const folder = folderOf(addition, dataDir);
     const former = addition.replaces === null ? [] : readRecordedFiles(journal, { files: addition.replaces });
     const kept = new Set(files.map(({ path }) => path));
     removeFiles(

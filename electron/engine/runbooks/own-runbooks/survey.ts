@@ -103,7 +103,8 @@ export function surveyFiles({ folder, file }: RunbookPlace, entries: readonly Li
   const files = [...all]
     .filter((absolute) => !secrets.has(absolute))
     .map((absolute): RecordedFile => {
-      const [path, { size }] = [relativePath(folder, absolute), statSync(absolute)];
+      const path = relativePath(folder, absolute);
+      const { size } = statSync(absolute);
       if (data.has(absolute)) return { path, size, sha256: null };
       total += size;
       if (total > MAX_SIGNED_BYTES)

@@ -12,7 +12,8 @@ import { failed, type Finding, needsRefresh, passed } from './finding.ts';
 const ALSO_RUNS: Readonly<Record<string, string>> = { amd64: '386', arm64: 'arm' };
 
 function runsOn(platform: string, host: string): boolean {
-  const [[os, processor], [hostOs, hostProcessor = '']] = [platform.split('/'), host.split('/')];
+  const [os, processor] = platform.split('/');
+  const [hostOs, hostProcessor = ''] = host.split('/');
   return os === hostOs && (processor === hostProcessor || processor === ALSO_RUNS[hostProcessor]);
 }
 

@@ -16,7 +16,8 @@ import {
 import { failed, type Finding, notChecked, passed, rankOf, warned } from './finding.ts';
 import { isRestored } from './judge-coverage.ts';
 
-const [FAIL_DAYS, WARN_DAYS] = [14, 30];
+const FAIL_DAYS = 14;
+const WARN_DAYS = 30;
 const NOT_NEEDED = 'If TLS ends elsewhere, give the reason under not_needed.tls in the system file.';
 
 type Stored = SnapshotCertificate & { leaf: X509Certificate; all: X509Certificate[]; names: string[] };

@@ -48,7 +48,8 @@ export async function judgeLockedKeys(
       `The snapshot key ${SNAPSHOT_CREDENTIAL} is not in the credential store. Provide it, and run the checks again.`,
       evidence,
     );
-  const [last, now] = [notes.read('keys'), fingerprintOf(snapshot, masterKey)];
+  const last = notes.read('keys');
+  const now = fingerprintOf(snapshot, masterKey);
   const isUnchanged =
     last?.settings === now.settings &&
     (last.private_digest === now.private_digest || (now.hints !== null && last.hints === now.hints));

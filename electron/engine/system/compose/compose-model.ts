@@ -130,7 +130,8 @@ export class ComposeModel {
       return { source: path, isNamed, isReadOnly, written: { text, folder } };
     };
     if (typeof mount !== 'string') {
-      const [type, text = ''] = [textAt(mount, 'type'), textAt(mount, 'source')];
+      const type = textAt(mount, 'type');
+      const text = textAt(mount, 'source') ?? '';
       const described = describe(this.expand(text), text, textAt(mount, 'read_only') === 'true', type === 'bind');
       return type === 'tmpfs' ? [] : [[this.expand(textAt(mount, 'target') ?? ''), described]];
     }
@@ -205,7 +206,8 @@ export function settingsOf(parts: readonly ComposePart[], field: string): Map<st
         const [, name, sign = '=', rest] = /^([\w.-]+)(?:(\s*[=:])(.*))?$/su.exec(textAt(line) ?? '') ?? [];
         const entries: [string, unknown][] = name === undefined ? entriesAt(line) : [[name, rest]];
         return entries.map(([written, given]): [string, ComposeSetting] => {
-          const [key, text] = [written.replace(/[^\w.-].*/su, ''), textAt(given)];
+          const key = written.replace(/[^\w.-].*/su, '');
+          const text = textAt(given);
           const isValid = key !== '' && key === written && sign === '=';
           return [key, { file, text: text ?? `\${${key}}`, isInherited: text === undefined, isValid }];
         });

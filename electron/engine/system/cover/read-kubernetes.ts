@@ -173,10 +173,12 @@ function readPod(scope: Scope, pod: unknown): void {
 function readContainer(scope: Scope, container: unknown): void {
   const { inventory, user, services } = scope;
   const id = objectIdOf(textAt(scope.value, 'apiVersion') ?? '', scope.kind, scope.name);
-  const [image, object] = [textAt(container, 'image'), { id, namespace: scope.namespace }];
+  const image = textAt(container, 'image');
+  const object = { id, namespace: scope.namespace };
   if (image !== undefined) inventory.add({ kind: 'image', name: image }, user);
   for (const variable of listAt(container, 'env')) {
-    const [key, value] = [textAt(variable, 'name') ?? '', textAt(variable, 'value') ?? ''];
+    const key = textAt(variable, 'name') ?? '';
+    const value = textAt(variable, 'value') ?? '';
     const name = qualified(scope, `${scope.name}/${key}`);
     if (value !== '' && isSecretVariable(key, value))
       inventory.add({ kind: 'secret', name, object, ...writtenIn(scope) }, user);

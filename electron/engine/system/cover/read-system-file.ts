@@ -172,7 +172,8 @@ function serverNamesOf(system: CoveredSystem, server: Place): string[] {
   if (server === 'laptop') return [];
   if ('pod' in server) return [fill(system, server.pod).replace(/^\w+\/|-\d+$/gu, '')];
   if (!('container' in server)) return [];
-  const [name, project] = [fill(system, server.container), parentOf(system, server)];
+  const name = fill(system, server.container);
+  const project = parentOf(system, server);
   return [project !== 'laptop' && 'compose' in project ? `${pathOf(system, project) ?? ''}#${name}` : name];
 }
 

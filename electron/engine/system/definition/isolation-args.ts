@@ -62,14 +62,18 @@ function temporaryFor({ name }: ResolvedPlace, scene: ResolvedTargets): Resolved
 }
 
 function dataArgs(live: ResolvedPlace, temporary: ResolvedPlace): string[] {
-  const [real, copy] = [live.behaviour.fields, temporary.behaviour.fields];
+  const real = live.behaviour.fields;
+  const copy = temporary.behaviour.fields;
   const machine = machineOf(live)?.behaviour.fields ?? {};
   const kind = kindOf(live.definition);
   if (kind === 'folder' || kind === 'sqlite')
     return ['--files', live.name, machine['container'] ?? '', real['path'] ?? '', copy['path'] ?? ''];
   const hosts = [live.name, real['host'], machine['container'], machine['host']?.replace(/^.*@/u, '')];
   return [
-    ...[`--${kind}`, real['database'] ?? '', real['port'] ?? '', copy['host'] ?? copy['options'] ?? ''],
+    `--${kind}`,
+    real['database'] ?? '',
+    real['port'] ?? '',
+    copy['host'] ?? copy['options'] ?? '',
     ...hosts.flatMap((host) => option('--host', host)),
     ...option('--instead-of', machine['container']),
   ];

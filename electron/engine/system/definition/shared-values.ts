@@ -22,10 +22,8 @@ export function withSharedFront(own: Record<string, unknown>, { definition, valu
   const shared: Record<string, unknown> = { ...SharedFront.strip().parse(definition), params: values };
   if (definition.snapshot !== undefined) shared['secrets'] = { [SNAPSHOT_KEY]: SNAPSHOT_SECRET, ...definition.secrets };
   const joined = JOINED.flatMap((field) => {
-    const [theirs, ours = {}] = [
-      shared[field],
-      field === 'params' ? withRehearsalValues(own[field], values) : own[field],
-    ];
+    const theirs = shared[field];
+    const ours = (field === 'params' ? withRehearsalValues(own[field], values) : own[field]) ?? {};
     return isRecord(theirs) && isRecord(ours) ? [[field, { ...theirs, ...ours }] as const] : [];
   });
   const front = { ...shared, ...own, ...Object.fromEntries(joined) };

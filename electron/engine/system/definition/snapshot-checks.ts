@@ -41,7 +41,10 @@ export function deriveSnapshotChecks(
     .filter((prerequisite) => system.not_needed?.[prerequisite] === undefined)
     .map((prerequisite) => {
       const block: CheckBlock = {
-        ...{ kind: 'snapshot', system: system.system, prerequisite, ...fields[prerequisite] },
+        kind: 'snapshot',
+        system: system.system,
+        prerequisite,
+        ...fields[prerequisite],
         id: `${SNAPSHOT_CHECK_PREFIX}${prerequisite}`,
         title: TITLES[prerequisite],
         severity: 'blocker',

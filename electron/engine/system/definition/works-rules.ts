@@ -67,7 +67,8 @@ function asksTheSame(live: Works, sandbox: Works, values: Values): boolean {
     ('http' in works ? works.http : works.run.join(' ')).replace(/\{\{(\w+)\}\}/gu, (_whole, name: string) =>
       String(values[name]?.[mode] ?? values[name]?.default ?? name),
     );
-  const [theirs, ours] = [fill(live, 'default'), fill(sandbox, 'rehearsal')];
+  const theirs = fill(live, 'default');
+  const ours = fill(sandbox, 'rehearsal');
   // On a remote target, the same command or a loopback address refers to that target's sandbox.
   const isElsewhere = (sandbox.on ?? THIS_LAPTOP) !== THIS_LAPTOP;
   const isShared = (host: string): boolean => !isElsewhere || !/^(?:localhost|127\.0\.0\.1)\b/u.test(host);

@@ -86,8 +86,17 @@ export function healthCheckPoll(works: Works) {
   const { http, status = 200, contains } = works;
   // Write the status code to stderr, so it cannot be confused with the response body.
   const run = [
-    ...['curl', '--disable', '--silent', '--show-error', '--globoff', '--max-time', '20'],
-    ...['--write-out', '%{stderr}HTTP %{http_code}', '--url', http],
+    'curl',
+    '--disable',
+    '--silent',
+    '--show-error',
+    '--globoff',
+    '--max-time',
+    '20',
+    '--write-out',
+    '%{stderr}HTTP %{http_code}',
+    '--url',
+    http,
   ];
   const expect: OutputAssertion[] = [
     { title: `The HTTP status is ${status}`, stderr: { matches: `HTTP ${status}$` } },

@@ -48,7 +48,8 @@ async function readArchivedName({ engine, path }: OpenedContent): Promise<string
 }
 
 export async function collectContents(into: BackupContents, opened: OpenedContent): Promise<void> {
-  const [{ engine, restored }, part] = [opened, partOf(opened)];
+  const { engine, restored } = opened;
+  const part = partOf(opened);
   const { dialect } = FORMATS[engine].content;
   if (restored?.files !== undefined)
     into.folders.push({ part, files: restored.files.list, texts: sampleFileNames(restored.files) });

@@ -190,11 +190,19 @@ function describeKept(
   const [proof, ...others] = backups.map((one) => one.proof);
   if (proof === undefined) throw new Error('A system was saved without a backup.');
   return {
-    ...{ id, path, untried, rehearsal, proof, other_proofs: others, title: runbook.front.title },
+    id,
+    path,
+    untried,
+    rehearsal,
+    proof,
+    other_proofs: others,
+    title: runbook.front.title,
     files: [join(dirname(path), systemFile), path].map((file) => ({ path: file, text: readFileSync(file, 'utf8') })),
     sign_path: signPathOf(folder, path),
     steps: runbook.steps.map(({ id: step, title, block }) => ({
-      ...{ id: step, title, command: commandsOf(block) },
+      id: step,
+      title,
+      command: commandsOf(block),
       tried: worked.has(step),
       took_ms: worked.get(step) ?? null,
     })),

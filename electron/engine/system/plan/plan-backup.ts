@@ -106,7 +106,11 @@ export function addBackup(
     at: proof.backup.pattern,
     key,
     database: listIn(proof, 'databases')[0],
-    ...{ max_age: questions.max_age, holds: questions.holds, rows, assert, check },
+    max_age: questions.max_age,
+    holds: questions.holds,
+    rows,
+    assert,
+    check,
     app_key: questions.key && { ...questions.key, secret: secret ?? APP_SECRET },
   };
   const entry = Backup.parse(fillNestedTemplates(texts, escapeTemplate));

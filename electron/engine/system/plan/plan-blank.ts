@@ -43,8 +43,11 @@ export function planBlank(answers: NewRunbookAnswers, author: Author, known: Kno
         hint: 'Remove the password.',
       },
     );
-  const [what, tell] = [shorten(tidy(answers.what), 150), tidy(answers.tell)];
-  const [backup, onto, works] = [tidy(answers.backup), tidy(answers.onto), tidy(answers.works)];
+  const what = shorten(tidy(answers.what), 150);
+  const tell = tidy(answers.tell);
+  const backup = tidy(answers.backup);
+  const onto = tidy(answers.onto);
+  const works = tidy(answers.works);
   const system = toId(what.replace(/^(?:the|our|my) /iu, ''), 'service');
   const plan = new SystemPlan(system, `${system}-restore`, author);
   // Simulate this in a rehearsal, where the production service would respond regardless of the restore.

@@ -105,12 +105,11 @@ function placeOf({ kind, to, owner: typed }: ChosenPart, on: string | undefined)
 
 function neverReplaces({ kind }: SystemPart, isWholeServer = false): string {
   const obstacles = {
-    ...{
-      postgres: 'the database already exists',
-      mysql: 'the database already exists',
-      mongodb: 'the collections already contain documents',
-    },
-    ...{ sqlite: 'the file already exists', folder: 'the folder is not empty' },
+    postgres: 'the database already exists',
+    mysql: 'the database already exists',
+    mongodb: 'the collections already contain documents',
+    sqlite: 'the file already exists',
+    folder: 'the folder is not empty',
   };
   return `To avoid overwriting data, this step fails if ${isWholeServer ? 'the server already contains data' : obstacles[kind]}.`;
 }
@@ -157,7 +156,8 @@ function isWholeServer(proof: BackupProof): boolean {
 }
 
 function newPlace(plan: SystemPlan, backup: PlannedBackup, part: SystemPart, name: string): Place {
-  const [{ system }, isFirst] = [plan, plan.steps.length === 0];
+  const { system } = plan;
+  const isFirst = plan.steps.length === 0;
   const shared = (wanted: string, param: Param): string => `{{${plan.share('values', wanted, param, name)}}}`;
   const own = (wanted: string, param: Param): string => `{{${plan.add('values', wanted, param, name)}}}`;
   if (part.kind === 'mongodb') return { mongodb: shared('server', { ...MONGODB_SERVER, default: part.usual_place }) };

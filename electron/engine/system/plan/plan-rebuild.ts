@@ -66,7 +66,8 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   const restores = planned.toSorted((a, b) => depthOf(a.item) - depthOf(b.item));
   const stepsOf = (isDatabase: boolean): Restore[] =>
     restores.filter(({ item }) => (item.kind === 'database') === isDatabase).map(({ step }) => step);
-  const [databases, files] = [stepsOf(true), stepsOf(false)];
+  const databases = stepsOf(true);
+  const files = stepsOf(false);
   const isFilesFirst = databases.length > 0 && restores.some(({ item }) => holdsDatabaseFiles(deployment, item));
   const order = { databases, files, isFilesFirst };
   const inPlace = planInPlace(request, places.application, restores, order);
@@ -111,20 +112,26 @@ function prepare({ runtime, images, database_servers: servers }: Deployment, has
     case 'systemd':
       // The files of a service belong to its accounts, so they cannot be installed before those exist.
       return {
-        ...{ title: 'Install the program', steps: ['install-programs'], install: ['install'] },
-        ...{ start: 'start-database', beforeDatabase: [], beforeVerifying: [] },
+        title: 'Install the program',
+        steps: ['install-programs'],
+        install: ['install'],
+        start: 'start-database',
+        beforeDatabase: [],
+        beforeVerifying: [],
       };
     case 'kubernetes': {
       const manual: StandardStep[] = runtime.operator_databases.length > 0 ? ['operator-database'] : [];
       return {
-        ...{ title: 'Load images', steps: ['push-first-images', 'push-images'] },
+        title: 'Load images',
+        steps: ['push-first-images', 'push-images'],
         // The installation tests with the first images under which names the cluster can pull.
         install: [
           { do: 'install', needs: ['load-database-images'] },
           ...manual.map((name) => ({ do: name, needs: ['install', 'load-images'] })),
         ],
         start: servers.some(({ placement }) => placement === undefined) ? 'start-database' : 'prepare-database',
-        ...{ beforeDatabase: manual, beforeVerifying: ['load-images', ...manual] },
+        beforeDatabase: manual,
+        beforeVerifying: ['load-images', ...manual],
       };
     }
   }
@@ -147,7 +154,8 @@ function buildStages(deployment: Deployment, { databases, files, isFilesFirst }:
       needs: index === 0 ? needs : undefined,
     }));
   const ends = ids([databases.at(-1), files.at(-1)].filter((step) => step !== undefined));
-  const [ofDatabases, ofFiles] = [[...start, ...listed(databases, undefined)], listed(files, ['install'])];
+  const ofDatabases = [...start, ...listed(databases, undefined)];
+  const ofFiles = listed(files, ['install']);
   const verify: ListedStep = {
     do: 'verify-data',
     needs: [...(ends.length === 0 ? ['install'] : ends), ...beforeVerifying],
@@ -181,7 +189,10 @@ function planInPlace(
   const around = (kind: 'stop' | 'start', title: string): PlannedStep[] =>
     what.length === 0 ? [] : [{ title, id: kind, kind, what, on }];
   const ofServers = (kind: 'stop' | 'start', title: string): PlannedStep => ({
-    ...{ title, id: `${kind}-database`, kind, on },
+    title,
+    id: `${kind}-database`,
+    kind,
+    on,
     what: needed.map(({ id }) => escapeTemplate(id)),
   });
   const final = (steps: readonly Restore[]): PlannedStep[] =>

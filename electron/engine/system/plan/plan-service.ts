@@ -46,10 +46,8 @@ export function shareHost(plan: SystemPlan, host: Place, name = 'server'): strin
 }
 
 function switchService(plan: SystemPlan, service: string, host: string | undefined): [PlannedStep, PlannedStep] {
-  const [stop, start] = [
-    { title: 'Stop the application', prose: 'Prevent writes while the data is being replaced.', id: 'stop' },
-    { title: 'Start the application', id: 'start' },
-  ];
+  const stop = { title: 'Stop the application', prose: 'Prevent writes while the data is being replaced.', id: 'stop' };
+  const start = { title: 'Start the application', id: 'start' };
   const [first, ...rest] = splitList(service).map(escapeTemplate);
   if (first === undefined)
     return [

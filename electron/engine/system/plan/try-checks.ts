@@ -100,7 +100,11 @@ export async function tryChecks(
     // The runbook must find its backups with the same pattern that was tested here.
     return {
       proof: { ...proof, backup: { ...proof.backup, pattern } },
-      ...{ asked: first, checks: ticked, appKey, passphrase, database: named },
+      asked: first,
+      checks: ticked,
+      appKey,
+      passphrase,
+      database: named,
       questions: { max_age, holds, assert: assert.length === 0 ? undefined : assert, key },
     };
   } finally {

@@ -94,7 +94,16 @@ export const checkTarget: RebuildTask = async (context) => {
   const note = join(context.runDir, `was-empty-${hash('sha256', JSON.stringify(target)).slice(0, 16)}`);
   const restorePoint = values['restore_point_at'] ?? '';
   const check = await checkRebuild({
-    ...{ store, settings, open, run, signal, system, args, values, env, snapshot: await context.measure() },
+    store,
+    settings,
+    open,
+    run,
+    signal,
+    system,
+    args,
+    values,
+    env,
+    snapshot: await context.measure(),
     hosts,
     defaults: context.defaults,
     now: context.clock.now(),
@@ -103,7 +112,9 @@ export const checkTarget: RebuildTask = async (context) => {
       const state = ServerState.safeParse(parseJson(values[stateCapture(place)] ?? '')).data;
       return state === undefined ? null : { ...state, hostKey: undefined };
     },
-    ...{ wasEmpty: existsSync(note), isQuick: false, isLive: context.isLive },
+    wasEmpty: existsSync(note),
+    isQuick: false,
+    isLive: context.isLive,
   });
   for (const finding of check.findings) print(`${LABELS[finding.outcome]}: ${describeFinding(finding)}`);
   if (check.old_site !== undefined) print(`Old site: ${check.old_site.text}`);

@@ -4,13 +4,18 @@ import type { RebuildFinding } from '../../../contract/rebuild.ts';
 type About = RebuildFinding['about'];
 
 export const passed = (about: About, text: string, brief?: string): RebuildFinding => ({
-  ...{ about, outcome: 'pass', text, fix: null },
+  about,
+  outcome: 'pass',
+  text,
+  fix: null,
   ...(brief === undefined ? {} : { brief }),
 });
 
 export const failed = (about: About, text: string, fix: string): RebuildFinding => ({
-  ...{ about, outcome: 'fail' },
-  ...{ text, fix },
+  about,
+  outcome: 'fail',
+  text,
+  fix,
 });
 
 export const warning = (about: About, text: string, fix: string): RebuildFinding => ({

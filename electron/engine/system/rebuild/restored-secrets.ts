@@ -28,7 +28,9 @@ const STORAGE = /^(?:(?:rest|s3):(?=https?:))?([a-z][a-z\d+]+:(?:\/\/)?)(?:.*@)?
 
 /** @param owner Whatever makes this name refer to one secret: a system, or a place that several systems share. */
 const secret = (kind: SecretKind, owner: string, name: string, where: string): RestoredSecret => ({
-  ...{ kind, name, where },
+  kind,
+  name,
+  where,
   key: JSON.stringify([owner, name]),
 });
 

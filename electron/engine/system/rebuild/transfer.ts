@@ -11,7 +11,8 @@ export async function* withProgress(
   stream: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
   const begun = clock.uptime();
-  let [sent, shown] = [0, begun];
+  let sent = 0;
+  let shown = begun;
   const show = (bytes: number): void => {
     shown = clock.uptime();
     print(formatTransfer(bytes, total, (shown - begun) / 1000));

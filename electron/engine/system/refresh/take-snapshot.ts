@@ -62,7 +62,12 @@ export async function trySnapshot(
     const isCurrent = outcome === 'unchanged' || outcome === 'stored';
     const confirmed = isCurrent ? iso(now) : store.history(system).confirmed[snapshot?.id ?? ''];
     return {
-      ...{ system, at: iso(now), outcome, changes, stored_bytes: 0, error: null },
+      system,
+      at: iso(now),
+      outcome,
+      changes,
+      stored_bytes: 0,
+      error: null,
       snapshot: snapshot && {
         id: snapshot.id,
         taken_at: snapshot.taken_at,

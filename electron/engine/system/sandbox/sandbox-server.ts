@@ -41,7 +41,10 @@ export class SandboxServer {
   #run(request: Pick<ToolRequest, 'stages' | 'onOutput' | 'timeoutMs'>): Promise<ToolOutcome> {
     return this.#laptop.runTool({
       ...request,
-      ...{ cwd: this.#laptop.dataDir, env: this.#laptop.env, marker: `sandbox/${randomUUID()}`, okExitCodes: [0] },
+      cwd: this.#laptop.dataDir,
+      env: this.#laptop.env,
+      marker: `sandbox/${randomUUID()}`,
+      okExitCodes: [0],
       redactor: createRedactor([]),
       output: { write() {}, ready: async () => {}, finish: async () => ({ sha256: '', size: 0 }) },
     });

@@ -193,7 +193,8 @@ export class SnapshotCatalog {
 
   /** Adds what another laptop knew about the system's snapshots. Where both know something, the later entry wins. */
   mergeHistory(system: string, other: SnapshotCatalog): void {
-    const [own, theirs] = [this.history(system), other.history(system)];
+    const own = this.history(system);
+    const theirs = other.history(system);
     const last = own.last === null || (theirs.last?.at ?? '') > own.last.at ? theirs.last : own.last;
     const times = [own, theirs].flatMap(({ confirmed }) => Object.entries(confirmed));
     const confirmed = Object.fromEntries(times.toSorted(([, a], [, b]) => Date.parse(a) - Date.parse(b)));

@@ -150,7 +150,8 @@ function compareAspect(
   );
   const names = new Set([...(before?.keys() ?? []), ...(after?.keys() ?? [])]);
   return [...names].flatMap((name) => {
-    const [old, now] = [before?.get(name), after?.get(name)];
+    const old = before?.get(name);
+    const now = after?.get(name);
     const isInBoth = old !== undefined && now !== undefined;
     if (JSON.stringify(old) === JSON.stringify(now) || (what === 'workload' && isInBoth)) return [];
     // A moved tag keeps its name, so only the id tells the two images apart.

@@ -33,7 +33,8 @@ function hashOf(values: unknown, files: readonly ConfigFile[]): Buffer {
 /** @param latest If nothing has changed since then, only one slow digest is computed. */
 export async function digestReading(reading: Reading, salt: Buffer, latest: Digests | null): Promise<Digests> {
   const { deployment, values } = reading;
-  const [files, secrets] = [sortedByPath(reading.files), sortedEntries(values.secrets)];
+  const files = sortedByPath(reading.files);
+  const secrets = sortedEntries(values.secrets);
   const workloads = sortedEntries(values.workloads);
   const slowly = async (fast: Buffer): Promise<string> => (await scryptKey(fast, salt, DIGEST_COST)).toString('hex');
   const ofTls = new Set(deployment.certificates.flatMap(({ path, key_path }) => [path, key_path]));

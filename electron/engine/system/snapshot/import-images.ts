@@ -122,7 +122,8 @@ async function unpack(
   archive: AsyncIterable<Uint8Array>,
   blobs: IncomingBlobs,
 ): Promise<(name: string) => Blob | undefined> {
-  const [files, links] = [new Map<string, Blob>(), new Map<string, string>()];
+  const files = new Map<string, Blob>();
+  const links = new Map<string, string>();
   let current: string | null = null;
   let count = 0;
   const finishCurrent = (): void => {

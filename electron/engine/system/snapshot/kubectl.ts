@@ -33,8 +33,13 @@ export function askLocally(
   { input = '', timeoutMs = TIMEOUT_MS } = {},
 ): Promise<Answer> {
   return runQuietly(argv, {
-    ...{ env, signal, timeoutMs, cwd: tmpdir(), keepBytes: LARGEST_ANSWER },
-    ...{ stdin: { bytes: Buffer.from(input) }, marker: `cluster/${crypto.randomUUID()}` },
+    env,
+    signal,
+    timeoutMs,
+    cwd: tmpdir(),
+    keepBytes: LARGEST_ANSWER,
+    stdin: { bytes: Buffer.from(input) },
+    marker: `cluster/${crypto.randomUUID()}`,
   });
 }
 

@@ -31,7 +31,8 @@ export function storeRegistryImage(image: SnapshotImage, blobs: IncomingBlobs): 
   const visit = (digest: string, depth: number): void => {
     if (manifests.has(digest)) return;
     const json = blobs.readJson(digest);
-    const [content, index] = [OciManifest.safeParse(json).data, Index.safeParse(json).data];
+    const content = OciManifest.safeParse(json).data;
+    const index = Index.safeParse(json).data;
     if (content === undefined && (index === undefined || depth > 1))
       throw refuse(`manifest ${hexOf(digest).slice(0, 12)} is missing, corrupt or of an unsupported type`);
     manifests.set(digest, content ?? null);
@@ -86,7 +87,8 @@ export function writeSkopeoFolder(images: ImageStore, snapshot: HasImages, id: s
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   writeFileSync(join(folder, 'version'), `${SKOPEO_FOLDER_VERSION}\n`);
   for (const { digest, name } of files) {
-    const [from, to] = [images.blobPath(digest), join(folder, name)];
+    const from = images.blobPath(digest);
+    const to = join(folder, name);
     // exFAT has no links.
     if (attempt(() => linkSync(from, to)) === null) copyFileSync(from, to);
   }

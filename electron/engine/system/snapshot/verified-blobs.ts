@@ -36,7 +36,8 @@ export class VerifiedBlobs {
 
   /** Returns the result of `verify`. The state is read first, so a write during the verification voids the entry. */
   async record(path: string, verify: () => Promise<boolean>): Promise<boolean> {
-    const [at, { state, changedAt }] = [Date.now(), stateOf(path)];
+    const at = Date.now();
+    const { state, changedAt } = stateOf(path);
     // If the disk cannot read the blob, `verify` throws, and the earlier entry must not outlive that.
     if (this.#entries.delete(basename(path))) this.#hasChanged = true;
     const isIntact = await verify().catch((thrown: unknown) => {

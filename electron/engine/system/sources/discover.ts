@@ -50,7 +50,8 @@ export async function discover(folder: SourceFolder, from: DiscoverFrom, signal:
   }
   return ProductionHost.use({ folder, place: from.host }, null, signal, async (host) => {
     const found = await Promise.all([discoverProjects(host), discoverServices(host)]);
-    const [candidates, problems] = [found.flatMap((one) => one.candidates), found.flatMap((one) => one.problems)];
+    const candidates = found.flatMap((one) => one.candidates);
+    const problems = found.flatMap((one) => one.problems);
     if (candidates.length > 0) return { candidates, problems };
     throw (
       problems[0] ??

@@ -65,7 +65,8 @@ function findRecoverableSystems(graph: DependencyGraph, assumed: Assumed): Set<S
 }
 
 export function judgePaperAlone(graph: DependencyGraph): PaperAlone {
-  const [atBest, surely] = [findRecoverableSystems(graph, {}), findRecoverableSystems(graph, { isStrict: true })];
+  const atBest = findRecoverableSystems(graph, {});
+  const surely = findRecoverableSystems(graph, { isStrict: true });
   const needy = graph.systems.filter(({ needs }) => needs.length > 0);
   return {
     systems: needy.map((one) => ({
@@ -191,7 +192,8 @@ function findSingleHolders(graph: DependencyGraph, back: ReadonlySet<SystemNeeds
 }
 
 function describeShares(key: PaperKey, lost: NeedSource): string {
-  const [there, all] = [sharesAt(key, lost), key.shares.length];
+  const there = sharesAt(key, lost);
+  const all = key.shares.length;
   if (all === 1) return `The only copy of key ${key.key} is`;
   if (there === all) return `All ${all} shares of key ${key.key} are`;
   return `Key ${key.key} requires ${key.threshold} of ${all} shares, and ${pluralize(there, 'share is', 'shares are')}`;

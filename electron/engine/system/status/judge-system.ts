@@ -109,7 +109,8 @@ function findFailure(facts: VerdictFacts, prerequisites: Prerequisites): Finding
   const { state, why, backups, snapshot, attempts, now } = facts;
   const name = systemName(facts.system);
   const notReady = (because: string, title: string, action: Fix['action'] = 'open'): Finding => ({
-    ...{ verdict: 'not-ready', because: because.trim() },
+    verdict: 'not-ready',
+    because: because.trim(),
     fix: snapshot?.latest === null ? refresh(name) : { title, action },
   });
   const failed = firstIn(prerequisites, 'failed');

@@ -68,7 +68,8 @@ export function readLaptopFacts(
     kitKey: judgeKitKey(escrowed, kit),
     lockedSystems: kit?.is_locked === true ? kit.systems : [],
     snapshotOf(system) {
-      const [latest, last] = [catalog.ids(system).at(-1) ?? null, missed.get(system)];
+      const latest = catalog.ids(system).at(-1) ?? null;
+      const last = missed.get(system);
       return {
         latest,
         isBehind: ['drifted', 'failed'].includes(catalog.history(system).last?.outcome ?? ''),

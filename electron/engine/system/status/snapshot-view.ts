@@ -17,7 +17,9 @@ export function viewSnapshot(dataDir: string, system: string, settings: Snapshot
   const before = catalog.find(system, catalog.ids(system).findLast((one) => one < id) ?? '');
   const drift: SnapshotChange[] = last?.outcome === 'drifted' ? last.changes : [];
   return {
-    ...{ id, taken_at, drift },
+    id,
+    taken_at,
+    drift,
     confirmed_at: host === null ? null : (confirmed[id] ?? taken_at),
     changes: before === null ? [] : compareSnapshots(before, snapshot),
     certificates: certificates.map(viewCertificate),
@@ -39,7 +41,9 @@ function viewCertificate({
   const leaf = attempt(() => new X509Certificate(chain));
   const oneLine = (name = ''): string => name.replaceAll('\n', ', ');
   return {
-    ...{ path, key_path, key_matches },
+    path,
+    key_path,
+    key_matches,
     names: leaf?.subjectAltName?.replace(/(?:DNS|IP Address):/gu, '') ?? oneLine(leaf?.subject),
     issuer: oneLine(leaf?.issuer),
     expires_at: leaf === null ? null : iso(Date.parse(leaf.validTo)),

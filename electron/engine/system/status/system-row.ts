@@ -66,7 +66,8 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
       return report === undefined ? [] : [withoutRepeatedChecks(report, runbook, runbooks)];
     })
     .sort((a, b) => WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state));
-  const [state, why] = [reports[0]?.state ?? 'NEEDS_VERIFICATION', summariseChecks(reports)];
+  const state = reports[0]?.state ?? 'NEEDS_VERIFICATION';
+  const why = summariseChecks(reports);
   const ids = withParts(runbooks).map(({ front }) => front.id);
   const runs = facts.runs.filter(({ runbook }) => ids.includes(runbook.id));
   const drill = lastDrill(withParts(runbooks), runs);
@@ -85,7 +86,13 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     ({ wrong_clock, checks }) => wrong_clock !== undefined && checks.some((one) => one.depends_on_clock),
   );
   const judged = judgeSystem({
-    ...{ system, state, why, backups, attempts, down, now },
+    system,
+    state,
+    why,
+    backups,
+    attempts,
+    down,
+    now,
     checks: distinctChecks(reports),
     notNeeded: inherited?.definition.not_needed ?? {},
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),

@@ -39,8 +39,19 @@ const FOLDER_FORMATS: readonly BackupEngine[] = ['folder', 'git-bare', 'mydumper
 
 const LAYER_OF_ENDING = new Map(
   Object.entries({
-    ...{ gz: 'gzip', tgz: 'gzip', zst: 'zstd', zstd: 'zstd', xz: 'xz', bz2: 'bzip2', lz4: 'lz4', lz: 'lzip' },
-    ...{ lzma: 'lzma', age: 'age', gpg: 'gpg', pgp: 'gpg', enc: 'openssl' },
+    gz: 'gzip',
+    tgz: 'gzip',
+    zst: 'zstd',
+    zstd: 'zstd',
+    xz: 'xz',
+    bz2: 'bzip2',
+    lz4: 'lz4',
+    lz: 'lzip',
+    lzma: 'lzma',
+    age: 'age',
+    gpg: 'gpg',
+    pgp: 'gpg',
+    enc: 'openssl',
   }),
 );
 
@@ -77,8 +88,15 @@ function shapeOf({ backup, copy, outcome, evidence, tree }: BackupProof): Tested
   const level = { ...named, isFolder, layers, cipher, evidence: { barman_cloud: isCloud, endpoint } };
   return [
     {
-      ...{ at: source.at, stanza: source.stanza, pattern, level, parts: tree?.parts ?? [], roots, databases },
-      ...{ isChained: chain.length > 0, hasPrivateKey: cipher?.kind === 'openpgp' && source.key_file !== undefined },
+      at: source.at,
+      stanza: source.stanza,
+      pattern,
+      level,
+      parts: tree?.parts ?? [],
+      roots,
+      databases,
+      isChained: chain.length > 0,
+      hasPrivateKey: cipher?.kind === 'openpgp' && source.key_file !== undefined,
     },
   ];
 }

@@ -59,8 +59,15 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
   const { url, port, wanted } = endpoint;
   const settingsOfCurl = [
     // A proxy would ask DNS, and reach the old site.
-    ...['silent', 'show-error', 'globoff', 'noproxy = "*"', 'max-time = 20'],
-    ...['retry = 60', 'retry-delay = 3', 'retry-all-errors', ...((works.status ?? 200) < 400 ? ['fail'] : [])],
+    'silent',
+    'show-error',
+    'globoff',
+    'noproxy = "*"',
+    'max-time = 20',
+    'retry = 60',
+    'retry-delay = 3',
+    'retry-all-errors',
+    ...((works.status ?? 200) < 400 ? ['fail'] : []),
     `header = "X-Forwarded-Proto: ${given.protocol.slice(0, -1)}"`,
   ].join('\n');
   list.say(
@@ -88,7 +95,9 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
     return;
   }
   const curl = [
-    ...['curl', '-K', procedure.file('curl.conf', () => `${settingsOfCurl}\n`)],
+    'curl',
+    '-K',
+    procedure.file('curl.conf', () => `${settingsOfCurl}\n`),
     ...(url.protocol === 'https:' ? ['--cacert', procedure.file('ca.pem', () => trustAnchorsOf(snapshot))] : []),
     ...(port === wanted && isIP(url.hostname.replace(/[[\]]/gu, '')) === 0
       ? ['--resolve', `${url.hostname}:${port}:${variable(ADDRESS)}`]

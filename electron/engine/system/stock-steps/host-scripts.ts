@@ -28,8 +28,14 @@ export const IS_STARTED = 'The services are running.';
 
 /** These tasks send an archive or its digests, or judge an output, so the scripts and the printed steps do their work. */
 const NOT_RECORDED = [
-  ...['files', 'files-in-data', 'compose-load', 'compose-loaded', 'compose-running'],
-  ...['systemd-programs', 'systemd-put-back', 'systemd-running'],
+  'files',
+  'files-in-data',
+  'compose-load',
+  'compose-loaded',
+  'compose-running',
+  'systemd-programs',
+  'systemd-put-back',
+  'systemd-running',
   'keep-files',
   'keep-files-in-data',
   'systemd-keep-programs',
@@ -45,7 +51,9 @@ export class HostScripts {
   constructor(rebuild: Rebuild) {
     const { procedure, system, settings, snapshot } = rebuild;
     const site: RebuildSite = {
-      ...{ system, databases: databasesOf(rebuild), host: procedure.scene.place(settings.on) },
+      system,
+      databases: databasesOf(rebuild),
+      host: procedure.scene.place(settings.on),
       placer: new StepPlacer(procedure.scene, settings.on, false),
       there: (argv) => [...argv],
     };
@@ -86,7 +94,8 @@ export class HostScripts {
 
   /** Its argument is the address of the new server. */
   afterConfig = async (open: OpenSnapshot): Promise<string> => {
-    const [rebuild, opened] = [this.#rebuild, await open()];
+    const rebuild = this.#rebuild;
+    const opened = await open();
     const { snapshot } = rebuild;
     const files = hostPlatformOf(rebuild).files(offlineContext(rebuild, {}), opened);
     const { runtime } = snapshot;

@@ -223,7 +223,8 @@ export class HostSteps implements SiteSteps {
   }
 
   releases(): { name: string; line: string }[] {
-    const [project, { snapshot, settings }] = [this.#project, this.#rebuild];
+    const project = this.#project;
+    const { snapshot, settings } = this.#rebuild;
     return this.#paused().map(({ name, release }) => ({
       name,
       line:

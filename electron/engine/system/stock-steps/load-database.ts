@@ -135,7 +135,8 @@ function loadPostgres(restore: Restore, { input, form, isWholeServer }: Dump): v
 
 function loadMysql(restore: Restore, { input }: Dump): void {
   const { procedure, list, opener, place, target, label } = restore;
-  const [on, client] = [clientOf(restore), mysqlClientOf(place)];
+  const on = clientOf(restore);
+  const client = mysqlClientOf(place);
   if (!procedure.isRebuild) {
     const dump = on(client === 'mysql' ? 'mysqldump' : 'mariadb-dump', '--hex-blob', '--routines', '--', target);
     const kept = `${procedure.runbook.front.system}-${place.name}-before`;
@@ -160,7 +161,8 @@ function loadServer(restore: Restore, dump: StockDump | undefined): void {
       'Copy the backup to the new database server, and restore it with the tool that created it.',
     );
   const { procedure, list, place, request } = restore;
-  const [on, client] = [clientOf(restore), mysqlClientOf(place)];
+  const on = clientOf(restore);
+  const client = mysqlClientOf(place);
   list.say(EMPTY_SERVER);
   if (request.into === 'postgres')
     list.run(procedure.line(feed(dump.input, on('psql', '-Xq', '-d', 'postgres', ...PSQL_LOAD))));

@@ -85,8 +85,10 @@ export class BackupOpener {
     const inKit = pem === null ? undefined : procedure.file(`${name}-ca.pem`, () => pem);
     this.#caForServer = isDataFolder(shape.level.engine) ? inKit : undefined;
     this.#source = {
-      ...{ at: reachable(shape.pattern), wal: wal && reachable(wal, `${name}-wal`) },
-      ...{ stanza: stanza ?? tested?.stanza, region: fill(backup.region) },
+      at: reachable(shape.pattern),
+      wal: wal && reachable(wal, `${name}-wal`),
+      stanza: stanza ?? tested?.stanza,
+      region: fill(backup.region),
       // The endpoint may have come with the credentials, where not every tool looks for it.
       endpoint: fill(backup.endpoint) ?? shape.level.evidence.endpoint ?? undefined,
       ca: this.#caForServer === undefined ? (inKit ?? ca) : `${PWD}/${name}-ca.pem`,
@@ -147,7 +149,9 @@ export class BackupOpener {
 
   /** Returns a folder that has the data directory `data`, with the WAL replayed. */
   #recover(list: StepList, opened: OpenLevel, folder: string): string {
-    const [procedure, { at, wal }, { engine }] = [this.#procedure, this.#source, opened.level];
+    const procedure = this.#procedure;
+    const { at, wal } = this.#source;
+    const { engine } = opened.level;
     const replay = procedure.line([procedure.define('replay_wal', () => REPLAY_WAL), folder]);
     const isElsewhere = wal !== undefined && JSON.stringify(storeOf(wal)) !== JSON.stringify(storeOf(at));
     const lines = [
@@ -219,7 +223,9 @@ export class BackupOpener {
   }
 
   #plan(): LastLevel {
-    const [{ at }, { level }, selected] = [this.#source, this.shape, variable(this.#selected)];
+    const { at } = this.#source;
+    const { level } = this.shape;
+    const selected = variable(this.#selected);
     if (repositoryOf(level.engine) !== null) return this.#planLevel({ ...level, name: selected }, at);
     if (level.layers.includes('split'))
       return this.#planLevel({ ...level, layers: level.layers.filter((one) => one !== 'split') }, selected);
@@ -243,7 +249,9 @@ export class BackupOpener {
   }
 
   #select(): StepList {
-    const [{ at, stanza }, { level }, { or_at: other }] = [this.#source, this.shape, this.#backup];
+    const { at, stanza } = this.#source;
+    const { level } = this.shape;
+    const { or_at: other } = this.#backup;
     const list = new StepList(`Select a restore point of ${this.#name}`);
     const isLocal = storeOf(at) === null;
     const second = this.#procedure.values.show(typeof other === 'string' ? other : (other?.at ?? ''));
@@ -277,7 +285,9 @@ export class BackupOpener {
   }
 
   #listFiles(): string {
-    const [procedure, { at }, folder] = [this.#procedure, this.#source, this.#folder];
+    const procedure = this.#procedure;
+    const { at } = this.#source;
+    const folder = this.#folder;
     switch (storeOf(at)?.kind) {
       case 's3':
         return procedure.line([...awsCommand(this.#source), 's3', 'ls', `${folder}/`]);
@@ -335,7 +345,8 @@ export class BackupOpener {
 
   /** These tools only take a passphrase from the environment. */
   #unlock(): string[] {
-    const [{ key }, { engine }] = [this.#backup, this.shape.level];
+    const { key } = this.#backup;
+    const { engine } = this.shape.level;
     if (key === undefined && engine === 'pgbackrest') return ['unset PGBACKREST_REPO1_CIPHER_TYPE'];
     if (key === undefined || !['borg', 'duplicity', 'pgbackrest'].includes(engine)) return [];
     return [`export ${engine === 'borg' ? 'BORG_' : ''}PASSPHRASE="$(cat ${quote(`${RAM}/${key}`)})"`];

@@ -47,15 +47,33 @@ export const CONFIGURE_BARMAN = [
 
 /** The backup's own settings could archive into the old backups, or subscribe to another server. */
 const SETTINGS = [
-  ...["listen_addresses = ''", 'port = 5432', 'hot_standby = off', 'autovacuum = off', "lc_messages = 'C'"],
-  ...['max_prepared_transactions = 200', 'max_replication_slots = 200', 'max_logical_replication_workers = 0'],
-  ...["restore_command = 'false'", 'recovery_target_action = promote'],
+  "listen_addresses = ''",
+  'port = 5432',
+  'hot_standby = off',
+  'autovacuum = off',
+  "lc_messages = 'C'",
+  'max_prepared_transactions = 200',
+  'max_replication_slots = 200',
+  'max_logical_replication_workers = 0',
+  "restore_command = 'false'",
+  'recovery_target_action = promote',
 ];
 
 /** An object store does not keep empty folders. */
 const EMPTY_FOLDERS = [
-  ...['pg_commit_ts', 'pg_dynshmem', 'pg_logical/mappings', 'pg_logical/snapshots', 'pg_notify', 'pg_replslot'],
-  ...['pg_serial', 'pg_snapshots', 'pg_stat', 'pg_stat_tmp', 'pg_subtrans', 'pg_tblspc', 'pg_twophase'],
+  'pg_commit_ts',
+  'pg_dynshmem',
+  'pg_logical/mappings',
+  'pg_logical/snapshots',
+  'pg_notify',
+  'pg_replslot',
+  'pg_serial',
+  'pg_snapshots',
+  'pg_stat',
+  'pg_stat_tmp',
+  'pg_subtrans',
+  'pg_tblspc',
+  'pg_twophase',
   'pg_wal/archive_status',
 ];
 

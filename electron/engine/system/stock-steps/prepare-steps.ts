@@ -9,7 +9,8 @@ import { StepList, type StockStep } from './stock-step.ts';
 
 export function prepareSteps(procedure: Procedure): StockStep[] {
   // An address can use a parameter, so the logins are filled before the parameters are listed.
-  const [logins, secrets] = [loginSteps(procedure), secretSteps(procedure)];
+  const logins = loginSteps(procedure);
+  const secrets = secretSteps(procedure);
   const asked = [...procedure.values.asked.values()];
   return [
     ...(procedure.hasFiles ? loadFunctions(procedure).steps : []),
@@ -40,7 +41,8 @@ function loginSteps(procedure: Procedure): StockStep[] {
       list.ask(variable, `the SSH login of the server that replaces ${old}`, 'root@203.0.113.20');
       continue;
     }
-    const [login, port] = [values.fill(place.ssh), values.fill(String(place.port ?? ''))];
+    const login = values.fill(place.ssh);
+    const port = values.fill(String(place.port ?? ''));
     list.run(`${variable}=${quote(port === '' ? login : `ssh://${login}:${port}`)}`);
   }
   list.run(...logins.map(([name]) => procedure.line(targets.on(scene.place(name), ['uname', '-n']))));

@@ -101,7 +101,8 @@ export class ProgramSteps {
 
   /** Adds the step's own command and its assertions, for each row of its table. */
   addCommands(): void {
-    const [step, { values }] = [this.#step, this.#procedure];
+    const step = this.#step;
+    const { values } = this.#procedure;
     const table = ('for_each' in step ? step.for_each : undefined) ?? [{}];
     const rows = table.map((row) =>
       Object.fromEntries(Object.entries(row).map(([column, cell]) => [`row.${column}`, values.fill(cell)])),
@@ -111,7 +112,8 @@ export class ProgramSteps {
   }
 
   #addOwn(row: Row): string[] {
-    const [step, list] = [this.#step, this.#list];
+    const step = this.#step;
+    const list = this.#list;
     if (step.kind === 'sql') list.run(this.#question({ sql: step.query }, row).line);
     if (step.kind !== 'run' && step.kind !== 'secret') return [];
     if ((step.run ?? (step.kind === 'run' ? step.pipe : undefined)) === undefined) return [];
@@ -124,7 +126,9 @@ export class ProgramSteps {
   }
 
   #addChecks(row: Row): string[] {
-    const [step, list, { values }] = [this.#step, this.#list, this.#procedure];
+    const step = this.#step;
+    const list = this.#list;
+    const { values } = this.#procedure;
     const own = 'expect' in step && step.expect !== undefined ? expectations(step.expect) : [];
     const sentences = own.map((one) => `${capitalize(values.show(describeAssertion(one)))}.`);
     const ask = (question: Question, frame: (expected: string) => string): void => {
@@ -144,7 +148,9 @@ export class ProgramSteps {
   }
 
   addStopOrStart(step: WrittenStepOf<'stop' | 'start'>): void {
-    const [procedure, list, place] = [this.#procedure, this.#list, this.#place];
+    const procedure = this.#procedure;
+    const list = this.#list;
+    const place = this.#place;
     const names = procedure.values.fillAll([step.what].flat());
     const there = (...argv: string[]): string => procedure.line(procedure.targets.on(place, argv));
     const definition = place?.definition ?? 'laptop';

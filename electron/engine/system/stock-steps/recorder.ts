@@ -23,7 +23,8 @@ export interface Rebuild {
 
 /** @throws NoStockCommand */
 export function requireSnapshot(procedure: Procedure): Rebuild {
-  const [{ system }, { snapshot }] = [procedure, procedure.facts];
+  const { system } = procedure;
+  const { snapshot } = procedure.facts;
   if (system?.snapshot !== undefined && snapshot !== null)
     return { procedure, system, settings: system.snapshot, snapshot };
   throw new NoStockCommand(
@@ -39,9 +40,22 @@ export function offlineContext(
   more: Partial<TaskContext>,
 ): TaskContext {
   return {
-    ...{ system, settings, store: procedure.facts.store, snapshot: () => snapshot, open: withoutKey },
-    ...{ args: {}, values: {}, defaults: {}, isLive: true, hosts: null, records: null, env: {}, runDir: '' },
-    ...{ clock: systemClock(), signal: new AbortController().signal, print: () => undefined },
+    system,
+    settings,
+    store: procedure.facts.store,
+    snapshot: () => snapshot,
+    open: withoutKey,
+    args: {},
+    values: {},
+    defaults: {},
+    isLive: true,
+    hosts: null,
+    records: null,
+    env: {},
+    runDir: '',
+    clock: systemClock(),
+    signal: new AbortController().signal,
+    print: () => undefined,
     run: async () => SUCCESS,
     findRestorePoint: async () => null,
     measure: async () => snapshot,

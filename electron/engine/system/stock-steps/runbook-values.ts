@@ -101,7 +101,8 @@ export class RunbookValues {
   }
 
   #valueOf(name: string): string {
-    const [secret, param] = [secretNameIn(name), this.#params.get(name)];
+    const secret = secretNameIn(name);
+    const param = this.#params.get(name);
     if (secret !== null) return this.secretFile(secret);
     if (name === 'run_dir') return PWD;
     if (name === 'runbook_dir')

@@ -9,8 +9,11 @@ export const variable = (name: string): string => `${MARK}${name}${MARK}`;
 
 export const hasVariable = (text: string): boolean => text.includes(MARK);
 
-export const [KIT, KEY, RAM] = [variable('KIT'), variable('KEY'), variable('RAM')];
-export const [PWD, ARGUMENTS] = [variable('PWD'), variable('@')];
+export const KIT = variable('KIT');
+export const KEY = variable('KEY');
+export const RAM = variable('RAM');
+export const PWD = variable('PWD');
+export const ARGUMENTS = variable('@');
 
 /** The kit's folder for the current runbook. */
 export const FILES = variable('R');

@@ -46,7 +46,14 @@ export interface StockFile {
 }
 
 export const stockStep = (title: string, fields: Partial<StockStep>): StockStep => ({
-  ...{ title, where: null, prose: '', text: [], commands: [], expect: null, variables: [], isGap: false },
+  title,
+  where: null,
+  prose: '',
+  text: [],
+  commands: [],
+  expect: null,
+  variables: [],
+  isGap: false,
   ...fields,
 });
 

@@ -36,7 +36,8 @@ interface Props extends FormProps {
 export function DataCard({ location, find, onStarted, ...form }: Props) {
   const { proposal, settings } = form;
   const [open, setOpen] = useState<Open | null>(null);
-  const [data, uncovered] = [neededData(proposal, settings), uncoveredData(proposal, settings)];
+  const data = neededData(proposal, settings);
+  const uncovered = uncoveredData(proposal, settings);
   const isSearched = hasSearched(proposal);
   const dialog = { onStarted, onClose: () => setOpen(null) };
   return (
@@ -119,7 +120,8 @@ export function DataCard({ location, find, onStarted, ...form }: Props) {
 
 function Cover({ item, settings, isSearched }: FormProps & { item: ProposedData; isSearched: boolean }) {
   const now = useNow();
-  const [choice, reason] = [choiceOf(item, settings), settings.exclude[item.id]];
+  const choice = choiceOf(item, settings);
+  const reason = settings.exclude[item.id];
   if (item.restored_from !== null) return <Flag tone="green">{DATA.existing(item.restored_from)}</Flag>;
   if (reason !== undefined) return <span className="t2">{DATA.excluded(reason)}</span>;
   if (choice === undefined)

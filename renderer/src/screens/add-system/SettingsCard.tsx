@@ -7,7 +7,9 @@ import { useQuery } from '../../engine-context.ts';
 import type { FormProps } from './form-props.ts';
 import { SETTINGS } from './texts.ts';
 
-const [OPEN, NONE, SECRET] = ['open', 'none', 'secret '];
+const OPEN = 'open';
+const NONE = 'none';
+const SECRET = 'secret ';
 
 type Props = FormProps & { kubeconfig: string };
 
@@ -49,7 +51,9 @@ export function SettingsCard({ proposal, settings, edit, kubeconfig }: Props) {
           value={settings.depends_on}
           onChange={(depends_on) => edit({ ...settings, depends_on })}
         />
-        {proposal.source === 'kubernetes' && <SandboxFields {...{ proposal, settings, edit, kubeconfig }} />}
+        {proposal.source === 'kubernetes' && (
+          <SandboxFields proposal={proposal} settings={settings} edit={edit} kubeconfig={kubeconfig} />
+        )}
         {change === 'new' && <TextField label={SETTINGS.into} mono {...field('into')} />}
       </div>
     </Card>

@@ -24,8 +24,14 @@ interface Props {
 }
 
 const EMPTY_REQUEST: ScanRequest = {
-  ...{ from: '', name: '', select: [], into: '' },
-  ...{ via: '', identity: '', sudo: false, kubeconfig: '' },
+  from: '',
+  name: '',
+  select: [],
+  into: '',
+  via: '',
+  identity: '',
+  sudo: false,
+  kubeconfig: '',
 };
 
 export function SourceForm({ route, view, onStarted }: Props & { route: ScreenParams['add-system'] }) {
@@ -35,7 +41,12 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
     source: route.source === 'own' ? 'ssh' : route.source,
     address: /^ssh:\/\/(.*)/u.exec(earlier)?.[1] ?? '',
     file: earlier.includes('://') ? '' : earlier,
-    ...{ via, identity, sudo, kubeconfig, context, namespace },
+    via,
+    identity,
+    sudo,
+    kubeconfig,
+    context,
+    namespace,
   });
   const [by, setBy] = useYourName(view.by);
   const kind = route.source === 'own' ? null : form.source;

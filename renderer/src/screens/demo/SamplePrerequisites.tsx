@@ -20,7 +20,7 @@ export function SamplePrerequisites({ demo: { prerequisites, broken }, checking,
         const running = { state: 'not-checked', summary: EXAMPLE_DEMO.checking(prerequisite) } as const;
         const result = prerequisite === checking ? running : prerequisites[prerequisite];
         return (
-          <PrerequisiteRow key={prerequisite} {...{ prerequisite, result }}>
+          <PrerequisiteRow key={prerequisite} prerequisite={prerequisite} result={result}>
             <Button
               disabled={checking !== null}
               label={isBroken ? EXAMPLE_DEMO.repairNamed(prerequisite) : BREAKS[prerequisite]}

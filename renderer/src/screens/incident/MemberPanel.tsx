@@ -114,7 +114,13 @@ export function MemberPanel({ incident, runs, member, idle, heading, isCovered, 
     </>
   );
   return (
-    <Frame title={describeMember(incident, member)} detail={member.title} {...{ heading, isCovered, actions }}>
+    <Frame
+      title={describeMember(incident, member)}
+      detail={member.title}
+      heading={heading}
+      isCovered={isCovered}
+      actions={actions}
+    >
       {failure !== undefined && retry.error === null && <Notice tone="red">{failure.text}</Notice>}
       <ErrorMessage error={retry.error} />
       {aborted !== undefined && <p className="prose">{MEMBER.abortReason(aborted)}</p>}

@@ -83,7 +83,14 @@ export function RunningIncident({ first, bar, ...shared }: RunningIncidentProps)
     <>
       {bar(isInterrupted ? undefined : known?.view)}
       {known !== undefined && !isInterrupted ? (
-        <MemberRun key={known.view.id} {...shared} {...{ known, idle, heading }} list={showsSteps ? undefined : list} />
+        <MemberRun
+          key={known.view.id}
+          {...shared}
+          known={known}
+          idle={idle}
+          heading={heading}
+          list={showsSteps ? undefined : list}
+        />
       ) : (
         <>
           <IncidentClocks incident={incident} runs={runs} />
@@ -93,7 +100,15 @@ export function RunningIncident({ first, bar, ...shared }: RunningIncidentProps)
           ) : member === undefined ? (
             <EmptyPanel {...panel} />
           ) : (
-            <MemberPanel key={member.runbook} {...panel} {...{ runs, member, idle, heading, reload }} />
+            <MemberPanel
+              key={member.runbook}
+              {...panel}
+              runs={runs}
+              member={member}
+              idle={idle}
+              heading={heading}
+              reload={reload}
+            />
           )}
         </>
       )}
@@ -163,7 +178,7 @@ function MemberRun(props: MemberRunProps) {
         </IncidentClocks>
       )}
       <RunPanes controls={controls} list={list} heading={heading} isCovered={isCovered} hasActions />
-      {onResumed !== null && <Resuming {...{ incident, runs, run, view }} onClose={resumed} />}
+      {onResumed !== null && <Resuming incident={incident} runs={runs} run={run} view={view} onClose={resumed} />}
     </>
   );
 }

@@ -54,7 +54,8 @@ function Row({ incident, runs, member, shown, onSelect }: SystemRowsProps & { me
   }, [isShown]);
   const view = runs.get(member.run?.id ?? '')?.view;
   const held = hasFailed(member) ? listHeld(incident, member) : [];
-  const [target, now] = [describeTarget(incident, member), describeMember(incident, member)];
+  const target = describeTarget(incident, member);
+  const now = describeMember(incident, member);
   const rto = readMemberRto(incident, member, view, useNow());
   const stage = view === undefined || view.finished_at !== null ? undefined : stageOf(view);
   return (

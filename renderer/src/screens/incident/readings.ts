@@ -68,7 +68,8 @@ export function readIncidentRpo(incident: IncidentView, views: readonly RunView[
   );
   const point = incident.restore_point === undefined ? null : formatDayTime(incident.restore_point, now);
   if (worst === undefined || worst.reading.used_s === null) {
-    const [label, value] = [RUN_CLOCKS.dataLoss, RUN_CLOCKS.notMeasured(false)];
+    const label = RUN_CLOCKS.dataLoss;
+    const value = RUN_CLOCKS.notMeasured(false);
     const reading = { label, value, used_s: null, note: CLOCKS.loss(null, point), met: null, alert: false } as const;
     return { target: worst?.target ?? null, reading };
   }

@@ -146,7 +146,8 @@ const toNotes = (lines: readonly string[]): string => lines.join('\n').slice(0, 
 
 /** Proposes the notes of a handover. */
 export function describeStatus(incident: IncidentView, runs: IncidentRuns): { done: string; running: string } {
-  const [done, running]: [string[], string[]] = [[], []];
+  const done: string[] = [];
+  const running: string[] = [];
   for (const member of incident.members) {
     const name = incident.members.length === 1 ? '' : `${systemName(member.system)}: `;
     const view = runs.get(member.run?.id ?? '')?.view;

@@ -39,12 +39,14 @@ export function OpenKitDialog({ kit, onClose }: { kit: NonNullable<KitStatus['im
   const { number, opened_by: key } = kit;
   const store = useCredentialFile();
   const [by, setBy] = useYourName();
-  const [held, whole] = [useHeldShares(), usePassphrase()];
+  const held = useHeldShares();
+  const whole = usePassphrase();
   const [opened, setOpened] = useState<OpenedKit | null>(null);
   const open = useAction(async () => {
     if (!(await store.open())) return;
     // The shares stay held, so that one bad sheet does not make the user type all of them again.
-    const [shares, bytes] = [held.copy(), new TextEncoder().encode(key === null ? whole.take() : '')];
+    const shares = held.copy();
+    const bytes = new TextEncoder().encode(key === null ? whole.take() : '');
     try {
       setOpened(await client.call('kit.open', { by, brought: key === null ? { whole: bytes } : { shares } }));
       held.wipe();

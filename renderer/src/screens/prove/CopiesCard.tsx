@@ -7,7 +7,8 @@ const MAX_BARS = 60;
 /** Charts the backup sizes, so that a sudden drop is visible before any restore. */
 export function CopiesCard({ backup }: { backup: RecognisedBackup }) {
   const shown = backup.copies.slice(0, MAX_BARS).reverse();
-  const [oldest, newest] = [shown[0], shown.at(-1)];
+  const oldest = shown[0];
+  const newest = shown.at(-1);
   if (oldest === undefined || newest === undefined) return null;
   const largest = Math.max(1, ...shown.map(({ size }) => size));
   return (

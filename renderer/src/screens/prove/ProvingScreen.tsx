@@ -42,7 +42,9 @@ function TableProgress({ tables }: Pick<ProofProgress, 'tables'>) {
 
 function Progress({ activity: { progress, stage, started_at } }: { activity: ProveActivity }) {
   const elapsed = Math.max(0, useNow() - started_at) / 1000;
-  const [left, done, total] = [progress?.left_ms ?? null, progress?.done_bytes ?? null, progress?.total_bytes ?? null];
+  const left = progress?.left_ms ?? null;
+  const done = progress?.done_bytes ?? null;
+  const total = progress?.total_bytes ?? null;
   return (
     <div className="card restore-progress">
       <div>

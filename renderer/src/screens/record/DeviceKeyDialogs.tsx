@@ -23,7 +23,8 @@ export function ProtectDialog({ view, onClose }: { view: DeviceKeyView; onClose(
   const hasNew = choice === 'both' || choice === 'passphrase';
   const needsCurrent = view.guards.includes('passphrase') && (view.locked !== null || !view.guards.includes('keyring'));
   const protect = useAction(async () => {
-    const [typed, now] = [hasNew ? passphrase.take() : null, takeBytes(current)];
+    const typed = hasNew ? passphrase.take() : null;
+    const now = takeBytes(current);
     setHasCurrent(false);
     try {
       if (hasNew && typed === null) return;

@@ -37,7 +37,8 @@ interface RowProps {
 function Row({ outage, attempts, onExport }: RowProps) {
   const now = useNow();
   const { id, mode, state, report_run: run } = outage;
-  const [title, since] = [outage.title, formatDayTime(outage.outage_at, now)];
+  const title = outage.title;
+  const since = formatDayTime(outage.outage_at, now);
   const last = attempts.at(-1);
   const { systems = [] } =
     last === undefined ? {} : summariseOutage(attempts, last.closing ?? null, toIncidentFacts(outage));

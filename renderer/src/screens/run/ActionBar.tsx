@@ -45,7 +45,8 @@ export function PrimaryAction({ run, action, answer, onPress }: PrimaryActionPro
 function moreItems({ view, step, tools, onDialog }: ActionBarProps, can: AllowedActions, attach: () => unknown) {
   const open = (dialog: RunDialog) => (): void => onDialog(dialog);
   const ask = (verb: ReasonedCommand) => open({ kind: 'reason', verb });
-  const [running, audience] = [step?.state === 'running', firstDue(view)];
+  const running = step?.state === 'running';
+  const audience = firstDue(view);
   return [
     ...tools,
     !running && { id: 'note', label: ACTIONS.note, letter: 'N', run: open({ kind: 'note' }) },

@@ -94,7 +94,8 @@ function AddDialog({ path, onClose }: { path: string; onClose(): void }) {
   const add = useCall('runbook.add', { ...request, sign: true }, onClose);
   const addUnsigned = useCall('runbook.add', { ...request, sign: false }, onClose);
   const busy = add.busy || addUnsigned.busy;
-  const [words, isSound] = [ADD.words[purposeOf(plan)], plan?.errors === 0];
+  const words = ADD.words[purposeOf(plan)];
+  const isSound = plan?.errors === 0;
   const checkAgain = (): void => {
     add.clear();
     addUnsigned.clear();

@@ -119,7 +119,8 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
     const path = await dialogs.chooseOpen(request);
     if (path !== null) setAdding([path]);
   });
-  const [addFile, addFolder] = [() => choose.run(RUNBOOKS.chooseFile), () => choose.run(RUNBOOKS.chooseFolder)];
+  const addFile = () => choose.run(RUNBOOKS.chooseFile);
+  const addFolder = () => choose.run(RUNBOOKS.chooseFolder);
   useShortcuts([
     { key: 'n', label: RUNBOOKS.create, run: () => go({ screen: 'new-runbook' }) },
     { key: 'a', label: RUNBOOKS.addFile, run: addFile },
@@ -127,10 +128,8 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
   ]);
   const added = own.result?.added ?? [];
   const rows = list.result?.runbooks ?? [];
-  const [mine, examples] = [
-    rows.filter(({ example }) => example !== true),
-    rows.filter(({ example }) => example === true),
-  ];
+  const mine = rows.filter(({ example }) => example !== true);
+  const examples = rows.filter(({ example }) => example === true);
   const signing = { added, onSign: (from: string) => setAdding([from]) };
   return (
     <Page>

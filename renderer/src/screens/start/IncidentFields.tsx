@@ -48,7 +48,7 @@ export function IncidentFields({ plan, draft, onChange }: IncidentFieldsProps) {
           label={JOIN.label(<b className="med">{offered.title}</b>, formatDayTime(offered.outage_at, now))}
         />
       )}
-      <EarlyStart {...{ plan, draft, onChange }} />
+      <EarlyStart plan={plan} draft={draft} onChange={onChange} />
     </section>
   );
 }

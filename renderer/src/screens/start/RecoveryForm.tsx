@@ -122,7 +122,7 @@ function PreparedForm({ plan, home, draft, onChange, children }: RecoveryFormPro
         <h2>{START.who}</h2>
         <div className="acks">
           {mode === 'live' && <Confirmations {...form} />}
-          <StartWarnings {...{ draft, onChange }} systems={runs} />
+          <StartWarnings draft={draft} onChange={onChange} systems={runs} />
           <OperatorPicker
             operator={operator}
             people={outlook.operators}
@@ -186,9 +186,14 @@ function useBegin(plan: PreparedPlan, draft: StartDraft, operator: OperatorChoic
       return go({ screen: 'run', run });
     }
     const { id } = await client.call('incident.start', {
-      ...{ ...request, ...reasonsOf(draft), ...takeOperator(operator) },
-      ...{ what: filled(draft.what.slice(0, 200)), is_attack: draft.isAttack ?? undefined, by: filled(draft.by) },
-      ...{ fenced: [...draft.fenced], reviewed: draft.reviewed },
+      ...request,
+      ...reasonsOf(draft),
+      ...takeOperator(operator),
+      what: filled(draft.what.slice(0, 200)),
+      is_attack: draft.isAttack ?? undefined,
+      by: filled(draft.by),
+      fenced: [...draft.fenced],
+      reviewed: draft.reviewed,
       old_site_reasons: Object.fromEntries(Object.entries(draft.oldSiteReasons).filter(([, why]) => why.trim() !== '')),
     });
     for (const { runbook } of systems) values.forget(runbook);

@@ -123,7 +123,16 @@ function Start(props: LoadedProps) {
     change({ confirmed: false, outage: draft.outage ?? '' });
   };
   return (
-    <RecoveryForm key={mode} {...{ selected, mode, rows, catalog, home, draft }} onChange={change}>
+    <RecoveryForm
+      key={mode}
+      selected={selected}
+      mode={mode}
+      rows={rows}
+      catalog={catalog}
+      home={home}
+      draft={draft}
+      onChange={change}
+    >
       <Button look="quiet" onPress={switchMode}>
         {MODES[OTHER_MODE[mode]].instead}
       </Button>

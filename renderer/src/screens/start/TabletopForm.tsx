@@ -35,7 +35,9 @@ export function TabletopForm({ runbook, rows, children }: TabletopFormProps) {
         {children}
       </PageHead>
       <ErrorMessage error={error} />
-      {shown !== null && <Questions {...{ runbook, values, reload }} run={values.withTyped(runbook, shown)} />}
+      {shown !== null && (
+        <Questions runbook={runbook} values={values} reload={reload} run={values.withTyped(runbook, shown)} />
+      )}
     </div>
   );
 }

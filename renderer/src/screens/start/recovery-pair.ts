@@ -17,7 +17,8 @@ export function findRecoveryPair(rows: readonly Row[], id: string): RecoveryPair
     const ids = own.filter((row) => (row.is_rebuild === true) === isRebuild).map((row) => row.id);
     return ids.length === 1 ? ids[0] : ids.find((one) => one === `${system ?? ''}-${verb}`);
   };
-  const [original, rebuild] = [pick(false, 'restore'), pick(true, 'rebuild')];
+  const original = pick(false, 'restore');
+  const rebuild = pick(true, 'rebuild');
   return original !== undefined && rebuild !== undefined && [original, rebuild].includes(id)
     ? { original, new: rebuild }
     : null;

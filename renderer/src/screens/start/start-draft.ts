@@ -37,10 +37,23 @@ export interface StartDraft {
 }
 
 export const EMPTY_START_DRAFT: StartDraft = {
-  ...{ outage: '', what: '', isAttack: null, point: null },
-  ...{ servers: {}, addresses: {}, fenced: [], oldSiteReasons: {}, reviewed: {} },
-  ...{ confirmed: false, withoutIsolation: false, despitePreflight: null, joins: true },
-  ...{ unsigned: '', notReady: '', despite: '', by: '' },
+  outage: '',
+  what: '',
+  isAttack: null,
+  point: null,
+  servers: {},
+  addresses: {},
+  fenced: [],
+  oldSiteReasons: {},
+  reviewed: {},
+  confirmed: false,
+  withoutIsolation: false,
+  despitePreflight: null,
+  joins: true,
+  unsigned: '',
+  notReady: '',
+  despite: '',
+  by: '',
 };
 
 export interface DraftProps {

@@ -100,8 +100,10 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const scope = { mode, restore_point: point ?? undefined };
   const [openedAt] = useState(Date.now);
   const requestWith = (paramsOf: (id: string) => ParamValues): IncidentRequest => ({
-    ...{ ...scope, ...describeTargets(systems, draft, paramsOf) },
-    ...{ outage_at: incident === undefined ? filled(outage) : undefined, incident: incident?.id },
+    ...scope,
+    ...describeTargets(systems, draft, paramsOf),
+    outage_at: incident === undefined ? filled(outage) : undefined,
+    incident: incident?.id,
   });
   const preview = useQuery('incident.prepare', isListed && isSettled ? requestWith(values.judgedOf) : null);
   const outlook = useLatest(preview.result);
@@ -122,8 +124,22 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
     preview.reload();
   };
   return {
-    ...{ mode, systems, values, timeline, proposed, point, restore, outlook, offered, incident, outage, since },
-    ...{ isOutageKept, isListed, reload, requestWith },
+    mode,
+    systems,
+    values,
+    timeline,
+    proposed,
+    point,
+    restore,
+    outlook,
+    offered,
+    incident,
+    outage,
+    since,
+    isOutageKept,
+    isListed,
+    reload,
+    requestWith,
     check: { ...check, isComplete: checked.length === systems.length, targets: targetsKey },
     error: listing.error ?? preview.error,
   };

@@ -86,7 +86,9 @@ export function DependenciesCard({ row, systems, isEditable, onSaved }: Props) {
           </div>
         )}
       </SmallCard>
-      {isEditing && <DependenciesDialog {...{ row, systems, onSaved }} onClose={() => setEditing(false)} />}
+      {isEditing && (
+        <DependenciesDialog row={row} systems={systems} onSaved={onSaved} onClose={() => setEditing(false)} />
+      )}
     </>
   );
 }

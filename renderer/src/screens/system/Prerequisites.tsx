@@ -29,7 +29,8 @@ function listActions(
   navigation: Navigation | null,
 ): MoreItem[] {
   const { row, snapshot, checks, has_system_file: hasFile } = view;
-  const [part, { state }] = [PARTS[prerequisite], row.prerequisites[prerequisite]];
+  const part = PARTS[prerequisite];
+  const { state } = row.prerequisites[prerequisite];
   const item = (label: string, run: () => void): MoreItem[] => [{ id: label, label, run }];
   const check = checks.some((one) => one.prerequisite === prerequisite)
     ? item(PREREQUISITES.check[prerequisite], () => void (isBusy || onCheck(prerequisite)))
@@ -57,7 +58,7 @@ function Row({ prerequisite, ...props }: PrerequisitesProps & { prerequisite: Pr
   const [first, ...others] = listActions(prerequisite, props, useContext(NavigationContext));
   const label = PREREQUISITE_LABELS[prerequisite];
   return (
-    <PrerequisiteRow {...{ prerequisite, result }}>
+    <PrerequisiteRow prerequisite={prerequisite} result={result}>
       {first !== undefined && (
         <Button label={`${first.label} (${label})`} onPress={first.run}>
           {first.label}

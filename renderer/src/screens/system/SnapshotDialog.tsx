@@ -77,7 +77,8 @@ function Contents({ part, snapshot, edit }: PartProps & { part: Exclude<Snapshot
     <>
       <Table columns={[...SNAPSHOT.columns[part], ...(mayExclude ? [{ hidden: SNAPSHOT.action }] : [])]}>
         {rows.slice(0, MOST_ROWS).map((cells, index) => {
-          const [item = '', reason = ''] = [cells[0], cells.at(-1)];
+          const item = cells[0] ?? '';
+          const reason = cells.at(-1) ?? '';
           return (
             <tr key={index}>
               {cells.map((cell, column) => (
@@ -110,7 +111,7 @@ function SnapshotContents({ part, snapshot, edit }: PartProps) {
   return (
     <div className="stack loose snapshot-contents" tabIndex={0}>
       <Changes title={SNAPSHOT.drift} changes={ofPart(snapshot.drift)} />
-      {part !== 'changes' && <Contents {...{ part, snapshot, edit }} />}
+      {part !== 'changes' && <Contents part={part} snapshot={snapshot} edit={edit} />}
       <Changes title={SNAPSHOT.sincePrevious} changes={ofPart(snapshot.changes)} />
       {part === 'changes' && snapshot.drift.length + snapshot.changes.length === 0 && <p>{SNAPSHOT.noChanges}</p>}
     </div>

@@ -98,7 +98,8 @@ export function SystemOverview({ view, runbooks, systems, isAssessed, isChecking
         {isAssessed && (
           <>
             <Prerequisites
-              {...{ view, edit }}
+              view={view}
+              edit={edit}
               isBusy={isChecking}
               onCheck={(prerequisite) => void actions.check.run(prerequisite)}
               onShow={setShown}
@@ -112,7 +113,7 @@ export function SystemOverview({ view, runbooks, systems, isAssessed, isChecking
         {view.fixed !== null && <p className="s13 t2">{view.fixed}</p>}
       </div>
       <div className="system-cards">
-        {view.row.source !== null && <SnapshotCard {...{ view, actions }} onShow={() => setShown('changes')} />}
+        {view.row.source !== null && <SnapshotCard view={view} actions={actions} onShow={() => setShown('changes')} />}
         {isAssessed && (
           <DependenciesCard
             row={view.row}

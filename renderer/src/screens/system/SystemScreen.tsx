@@ -82,7 +82,8 @@ function System({ system, first, runbooks, row, systems }: SystemProps) {
   const readiness = useReadiness(runbook, params);
   const query = useQuery('system.view', { system });
   useReloadOnHomeChange(query);
-  const [view, report] = [query.result, readiness.report];
+  const view = query.result;
+  const report = readiness.report;
   const actions = usePrerequisites(view, runbook, readiness);
   const isChecking = readiness.running.size > 0;
   const failed = view === null ? null : lastFailedProof(view.backups);
@@ -129,7 +130,11 @@ function System({ system, first, runbooks, row, systems }: SystemProps) {
       {isChecking && report !== null && <CheckProgressLine running={readiness.running} report={report} />}
       {view !== null && (
         <SystemOverview
-          {...{ view, runbooks, systems, isChecking, actions }}
+          view={view}
+          runbooks={runbooks}
+          systems={systems}
+          isChecking={isChecking}
+          actions={actions}
           isAssessed={row !== undefined}
           onChanged={reload}
         />

@@ -116,7 +116,9 @@ function StageRows({ stage, current, ...list }: Selecting & { stage: Stage; curr
 }
 
 export function InjectList({ view, exercise, ...list }: Selecting & { view: RunView; exercise: ExerciseView }) {
-  const [timed, hand, keys] = [timedInjects(exercise), manualInjects(exercise), injectsByNumberKey(exercise)];
+  const timed = timedInjects(exercise);
+  const hand = manualInjects(exercise);
+  const keys = injectsByNumberKey(exercise);
   const all = exercise.injects.filter(({ state }) => state !== 'withdrawn');
   const fired = all.filter(({ state }) => state === 'fired').length;
   const stages = stagesOf(view);

@@ -53,7 +53,8 @@ export function applyInjectDraft(inject: ExerciseInject, draft: InjectDraft): Ex
   } = inject;
   const at = parseTypedExerciseTime(draft.at);
   const asked = filledLines(draft.for.replaceAll(',', '\n'));
-  const [questions, hints] = [filledLines(draft.questions), filledLines(draft.hints)];
+  const questions = filledLines(draft.questions);
+  const hints = filledLines(draft.hints);
   const expect = draft.expect.filter(({ action }) => action.trim() !== '').map(toExpectation);
   return {
     ...kept,

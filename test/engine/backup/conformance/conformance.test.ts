@@ -132,13 +132,15 @@ function testSample(engine: string, sample: Sample): void {
   it('is restored into a folder, and nothing of a damaged one is', async () => {
     const restore = (folder: string, to: string) =>
       here.run('restore', folder, '--to', to, '--json', '--passphrase-env', 'PASSPHRASE');
-    const [before, to] = [fingerprint(made), newFolder()];
+    const before = fingerprint(made);
+    const to = newFolder();
     const sound = await restore(made, to);
     expect(sound.status, sound.stdout + sound.stderr).toBe(0);
     const { files, commands } = BackupRestore.parse(sound.json());
     expect([files?.count, fingerprint(made)]).toEqual([listFiles(to).length, before]);
     expect(Math.min(files?.bytes ?? 0, commands.length)).toBeGreaterThan(0);
-    const [cut, empty] = [damaged('cut'), newFolder()];
+    const cut = damaged('cut');
+    const empty = newFolder();
     if (cut !== null) expect([(await restore(cut, empty)).status, namesInFolder(empty)]).toEqual([1, []]);
   });
 

@@ -16,7 +16,8 @@ type BesideServer = (program: string, ...words: string[]) => Buffer;
  * @param settings returns extra lines for postgresql.conf
  */
 function withPostgres(back: (run: BesideServer, home: string) => void, settings = (_home: string) => ''): void {
-  const [bench, account] = [makeBench(), serverAccount()];
+  const bench = makeBench();
+  const account = serverAccount();
   const home = join(bench.folder, 'pg');
   chmodSync(bench.folder, 0o755);
   mkdirSync(home);

@@ -18,7 +18,11 @@ import {
 import { withoutEmptyOptions } from '../../../../electron/engine/runbooks/format/template.ts';
 
 const OWNED: OwnedDump = {
-  ...{ form: 'archive', database: null, encoding: 'UTF8', mainOwner: 'app', owners: ['app'] },
+  form: 'archive',
+  database: null,
+  encoding: 'UTF8',
+  mainOwner: 'app',
+  owners: ['app'],
   roles: new Map(Object.entries({ app: '', reader: '' })),
 };
 const WHOLE = { kind: 'database', file: 'database.sql', database: null, table: null } as const;

@@ -50,7 +50,8 @@ describe('an archive that our reader rejects', () => {
   });
 
   it('can then be restored into a database', async () => {
-    const [place, tar] = [commandFolder(), source.dump(['-Ft'])];
+    const place = commandFolder();
+    const tar = source.dump(['-Ft']);
     const path = write(tar.subarray(0, tar.lastIndexOf('PostgreSQL database dump complete')));
     const to = `postgres://postgres@/again?host=${source.server.host}`;
     await restoreIn(place, path, '--to', to).finally(() => place.remove());

@@ -93,7 +93,8 @@ describe('an archive of pg_dump', () => {
       })(),
       bench.context(),
     );
-    const [statements, taken]: [string[], Buffer[]] = [[], []];
+    const statements: string[] = [];
+    const taken: Buffer[] = [];
     for await (const group of found?.items ?? []) {
       for (const item of group) {
         if (item.type === 'rows') taken.push(item.bytes);

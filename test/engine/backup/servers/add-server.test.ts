@@ -52,7 +52,8 @@ async function publish(name: string, files: Record<string, string>): Promise<Pin
   zip.addBuffer(await archive(files), `pkg-${name}.tar.zst`);
   zip.addBuffer(await archive({ 'info/paths.json': JSON.stringify({ paths }) }), `info-${name}.tar.zst`);
   zip.end();
-  const [path, bytes] = [`linux-64/${name}.conda`, await buffer(zip.outputStream)];
+  const path = `linux-64/${name}.conda`;
+  const bytes = await buffer(zip.outputStream);
   published.set(path, bytes);
   return { path, size: bytes.length, sha256: createHash('sha256').update(bytes).digest('hex') };
 }
@@ -107,7 +108,8 @@ describe('a server that is added', () => {
   });
 
   it('is mirrored for another account without a change to the original', async () => {
-    const [added, mirror] = [await add(90), join(cli.folder, 'mirror')];
+    const added = await add(90);
+    const mirror = join(cli.folder, 'mirror');
     mirrorServer(added, mirror, ['postgres']);
     expect(readFileSync(join(mirror, 'bin/postgres'), 'utf8')).toBe(programIn(mirror));
     expect(readFileSync(join(added.folder, 'bin/postgres'), 'utf8')).toBe(programIn(added.folder));

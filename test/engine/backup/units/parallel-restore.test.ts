@@ -67,7 +67,8 @@ describe('a dump that is large enough for several sessions', () => {
   });
 
   it('passes its rows in order through a spool that is smaller than they are', async () => {
-    const [spool, rows] = [new RowSpool(join(bench.folder, 'spool'), 1000), randomBytes(7777)];
+    const spool = new RowSpool(join(bench.folder, 'spool'), 1000);
+    const rows = randomBytes(7777);
     const read = buffer(spool.read());
     for (const part of [rows.subarray(0, 300), rows.subarray(300)]) await spool.write(part);
     spool.end();
@@ -90,7 +91,8 @@ describe('a dump that is large enough for several sessions', () => {
     ['\t500x\tKim', 'the table data b small'],
     ['\t9002\tKim', 'foreign key'],
   ])('fails with the row %j', async (row, words) => {
-    const [dump, path] = [source.dump(['-Fc', '-Z0']), join(bench.folder, 'changed')];
+    const dump = source.dump(['-Fc', '-Z0']);
+    const path = join(bench.folder, 'changed');
     dump.write(row, dump.indexOf('\t5002\tKim'));
     writeFileSync(path, dump);
     expect(statSync(path).size).toBeGreaterThan(4 * 2 ** 20);

@@ -59,8 +59,12 @@ describe('the restore point for a time', () => {
     { name: 'early', size: 1, made_at: at('10:00') },
   ];
   const range = (copy: string, timeline: number, from: string, to: string): CoveredRange => ({
-    ...{ copy, timeline, from: at(from), to: at(to) },
-    ...{ end_lsn: 1, ends_at_gap: false },
+    copy,
+    timeline,
+    from: at(from),
+    to: at(to),
+    end_lsn: 1,
+    ends_at_gap: false,
   });
   // Timeline 2 was recovered from the early backup, and promoted at 14:00.
   const coverage = [

@@ -103,7 +103,9 @@ function testVersion(major: number | null): void {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {
         PATH: `${major === null ? source.programs.folder : join(place.data, `servers/postgres-${major}/bin`)}:${process.env['PATH']}`,
-        ...{ PGHOST: source.host, PGUSER: source.user, PGDATABASE: source.database },
+        PGHOST: source.host,
+        PGUSER: source.user,
+        PGDATABASE: source.database,
       },
     });
   const dump = (command: string, output: Output): string => {

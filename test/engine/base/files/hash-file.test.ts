@@ -10,7 +10,8 @@ it.each([0, 1, 1000, SMALL_FILE_BYTES - 1, SMALL_FILE_BYTES])(
   async (size) => {
     const folder = mkdtempSync(join(tmpdir(), 'hash-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    const [path, bytes] = [join(folder, 'file'), randomBytes(size)];
+    const path = join(folder, 'file');
+    const bytes = randomBytes(size);
     writeFileSync(path, bytes);
     for (const listed of [{}, { size }, { size: size + 1 }, { size: Math.max(0, size - 1) }])
       expect(await hashFile(path, listed)).toEqual({ sha256: hash('sha256', bytes), size });

@@ -86,7 +86,8 @@ describe('a note that is not right is refused', () => {
 
   it('one signature where two are needed, also when one key signs under two names', () => {
     const seed = generateSeed();
-    const [one, two] = [signerFromSeed('person/one', seed), signerFromSeed('person/two', seed)];
+    const one = signerFromSeed('person/one', seed);
+    const two = signerFromSeed('person/two', seed);
     const note = signNote('x\n', [one, two]);
     expect(refusal(() => openNote(note, [parseVerifier(one.vkey), parseVerifier(two.vkey)], { require: 2 }))).toBe(
       TEXTS.oneOfTwoSignatures,

@@ -61,7 +61,8 @@ describe('a flood of output', () => {
   });
 
   it('arrives unchanged at a store that takes its time over each chunk', async () => {
-    const [bytes, stored] = [randomBytes(2 * MEGABYTE), createHash('sha256')];
+    const bytes = randomBytes(2 * MEGABYTE);
+    const stored = createHash('sha256');
     const output: OutputSink = {
       write: (chunk) => void stored.update(chunk),
       ready: () => delay(1),

@@ -104,7 +104,8 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
 
     it('leaves a service alive that goes on printing after the step', async () => {
       const own = mkdtempSync(join(folder, 'service-'));
-      const [go, mark] = [join(own, 'go'), join(own, 'mark')];
+      const go = join(own, 'go');
+      const mark = join(own, 'mark');
       const service = `until test -e ${go}; do sleep 0.02; done; echo late; echo later && touch ${mark}`;
       const outcome = await createRunTool({ drainMs: 50 })(toolRequest(['sh', '-c', `(${service}) & echo started`]));
       writeFileSync(go, '');

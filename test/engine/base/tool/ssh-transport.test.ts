@@ -25,7 +25,12 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
   const open = (env: object = {}): SshTransport =>
     new SshTransport({ runTool: createRunTool(), processEnv: { HOME: lab.home, ...env }, acceptedKeys: () => [] });
   const there = (...words: string[]): string[] => [
-    ...['ssh', `${PLACE_OPTION}server`, '-p', String(host.port), '--', 'root@127.0.0.1'],
+    'ssh',
+    `${PLACE_OPTION}server`,
+    '-p',
+    String(host.port),
+    '--',
+    'root@127.0.0.1',
     words
       .map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`)
       .join(' ')
@@ -70,7 +75,8 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
   });
 
   it('sends a stream that needs no end marker, also from a reused buffer', async () => {
-    const [buffer, sent] = [Buffer.alloc(500_000), createHash('sha256')];
+    const buffer = Buffer.alloc(500_000);
+    const sent = createHash('sha256');
     async function* stream(): AsyncGenerator<Buffer> {
       for (let count = 0; count < 4; count += 1) {
         sent.update(buffer.fill(count));

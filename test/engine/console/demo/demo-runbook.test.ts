@@ -77,7 +77,8 @@ it('breaks and repairs in the window, and refuses a live run', { timeout: 120_00
   const options = { dataDir: here.data, clock: systemClock(), nodePath: node, launcher, runbookDirs: [runbooks] };
   const engine = openConsoleEngine({ ...options, env: {} });
   onTestFinished(() => engine.close().finally(() => here.remove()));
-  const [example, id] = ['kravn' as const, demoIdOf('kravn')];
+  const example = 'kravn' as const;
+  const id = demoIdOf('kravn');
   await callEngine(engine, 'demo.open', { example });
   const broken = await callEngine(engine, 'demo.break', { example, prerequisite: 'backups', is_broken: true });
   expect(broken).toMatchObject({ broken: ['backups'], prerequisites: { backups: { state: 'failed' } } });

@@ -135,7 +135,8 @@ describe('a runbook whose rehearsal runs on an emulation', () => {
     rehearsal_emulates: 'AWS',
     drills: [quarterly, { kind: 'tabletop', title: 'Talk it through', every: '1y' } as const],
   };
-  const [held, now] = ['2026-05-10T00:00:00.000Z', AT('2026-06-01T00:00:00Z')];
+  const held = '2026-05-10T00:00:00.000Z';
+  const now = AT('2026-06-01T00:00:00Z');
   const after = (mode: RunSummary['mode']) => {
     const finished = run('a', mode, 'succeeded', held);
     const rto = { ...finished.rto, achieved_s: 60, target_s: 3600 };

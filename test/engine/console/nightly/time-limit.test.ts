@@ -19,7 +19,8 @@ it('cancels a night at its limit, and gives a result although the proof never en
 });
 
 it('lets a night without a limit go on for days, until it is stopped', async () => {
-  const [clock, stop] = [steppedClock(), new AbortController()];
+  const clock = steppedClock();
+  const stop = new AbortController();
   const signals: AbortSignal[] = [];
   const night = withTimeLimit(
     { clock, limitS: Infinity, signal: stop.signal },

@@ -10,8 +10,14 @@ const FLOW = 'https://a.b.environment.api.powerplatform.com:443/powerautomate/au
 const NAME = '<!channel> @everyone ``` [R&D](x)';
 
 const item = (runbook: string, outcome: NightlyItem['outcome']): NightlyItem => ({
-  ...{ runbook, outcome, check: null, copy: 'newest', summary: 'private', brief: outcome },
-  ...{ made_at: null, duration_ms: null },
+  runbook,
+  outcome,
+  check: null,
+  copy: 'newest',
+  summary: 'private',
+  brief: outcome,
+  made_at: null,
+  duration_ms: null,
 });
 /** A result with many backups, of which only the last failed. */
 const NIGHT: NightlyResult = {

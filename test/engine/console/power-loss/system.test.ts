@@ -15,7 +15,9 @@ import {
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 
 /** Number of acknowledgements after which each stage is complete. */
-const [SAVED, ADDED, EDITED] = [1, 2, 3];
+const SAVED = 1;
+const ADDED = 2;
+const EDITED = 3;
 
 async function holdsOwnFiles({ disk, acknowledged }: Image): Promise<void> {
   const own = join(disk, 'own', 'redis');

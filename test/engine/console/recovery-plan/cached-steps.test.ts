@@ -10,7 +10,8 @@ import { storeSnapshot } from '../../../support/snapshots.ts';
 import { sampleShop, sampleShopFiles } from '../../system/rebuild/sample-shop.ts';
 
 it('generates the steps again only if something that they depend on has changed', async () => {
-  const [here, reading] = [commandFolder(), await sampleShop()];
+  const here = commandFolder();
+  const reading = await sampleShop();
   onTestFinished(() => here.remove());
   const folder = join(here.folder, 'shop');
   mkdirSync(folder);

@@ -105,7 +105,10 @@ it('sets and removes the sandbox, and keeps the other settings of a rehearsal', 
 it('plans a valid system file with the cluster and its sandbox', async () => {
   const { folder } = temporaryHome();
   const { plans } = planAddedSystem({
-    ...{ system: 'shop', systemPath: join(folder, 'shop.system.yaml'), existing: null, covers: [] },
+    system: 'shop',
+    systemPath: join(folder, 'shop.system.yaml'),
+    existing: null,
+    covers: [],
     host: { kubernetes: 'prod', namespace: 'shop' },
     snapshot: { kubernetes: 'shop', on: 'cluster' },
     deployment: (await sampleKubernetesReading()).deployment,

@@ -105,7 +105,8 @@ it('starts a run while a terminal proves a backup', async () => {
 });
 
 it('watches a run of a terminal without touching it, and may take it up when that is killed', async () => {
-  const [begun, done] = [join(cli.folder, 'begun'), join(cli.folder, 'never')];
+  const begun = join(cli.folder, 'begun');
+  const done = join(cli.folder, 'never');
   const wait = `kind: run\nrun: [sh, -c, "touch ${begun}; while [ -e ${begun} ] && [ ! -e ${done} ]; do sleep 1; done"]`;
   const terminal = startInTerminal(
     'run',

@@ -148,7 +148,8 @@ describe('a secret that a person gave for checks', () => {
   });
 
   it('is held as long as a window is there', async () => {
-    const [first, second] = [engine.subscribe(() => undefined), engine.subscribe(() => undefined)];
+    const first = engine.subscribe(() => undefined);
+    const second = engine.subscribe(() => undefined);
     await give();
     first();
     expect(await call('readiness.secrets', { id: 'live-lab' })).toEqual({ held: ['vault_key'] });

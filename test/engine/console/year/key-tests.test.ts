@@ -5,7 +5,12 @@ import { type KeyVerification, listKeyTests } from '../../../../electron/engine/
 function verified(minute: number, shares: number[], key = 'shop'): KeyVerification {
   const ok = shares.every((x) => x > 0);
   return {
-    ...{ id: `v${minute}`, key, version: 1, ok, result: ok ? 'Matches' : 'No match', people: ['Kim Lee'] },
+    id: `v${minute}`,
+    key,
+    version: 1,
+    ok,
+    result: ok ? 'Matches' : 'No match',
+    people: ['Kim Lee'],
     at: new Date(Date.UTC(2026, 2, 1, 23, 50 + minute)).toISOString(),
     shares: shares.map((x) => ({ x: Math.abs(x), result: x > 0 ? 'match' : 'no-match' })),
   };

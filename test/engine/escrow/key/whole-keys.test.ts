@@ -145,7 +145,8 @@ describe('a private key of openssl', () => {
   });
 
   it("whose public numbers are somebody else's is refused", async () => {
-    const [mine, theirs] = [jwkOf('ec.pem'), jwkOf('ec2.pem')];
+    const mine = jwkOf('ec.pem');
+    const theirs = jwkOf('ec2.pem');
     expect(typeof (await open('jwk', Buffer.from(JSON.stringify(mine))))).toBe('object');
     expect(await open('jwk', Buffer.from(JSON.stringify({ ...mine, d: theirs['d'] })))).toMatch(/corrupt/u);
   });
@@ -263,11 +264,9 @@ function withPbmac1(bytes: Buffer, password: string): Buffer {
       body,
     ]);
   };
-  const [sequence, octets, oid] = [
-    (...parts: Buffer[]) => der(0x30, ...parts),
-    (value: Buffer) => der(4, value),
-    (hex: string) => der(6, Buffer.from(hex, 'hex')),
-  ];
+  const sequence = (...parts: Buffer[]) => der(0x30, ...parts);
+  const octets = (value: Buffer) => der(4, value);
+  const oid = (hex: string) => der(6, Buffer.from(hex, 'hex'));
   const hmacSha256 = sequence(oid('2a864886f70d0209'), der(5));
   const data = oid('2a864886f70d010701'); // Followed by a tag and a string, each with a two-byte length.
   const content = bytes.subarray(bytes.indexOf(data) + data.length + 8);
@@ -384,7 +383,8 @@ describe('the vectors of age (C2SP CCTV)', () => {
           .split('\n')
           .map((line) => [line.slice(0, line.indexOf(': ')), line.slice(line.indexOf(': ') + 2)]),
       );
-      const [identity, passphrase] = [head.get('identity'), head.get('passphrase')];
+      const identity = head.get('identity');
+      const passphrase = head.get('passphrase');
       if (identity === undefined && passphrase === undefined) continue;
       const sealedFile =
         head.get('compressed') === 'zlib' ? inflateSync(vector.subarray(end + 2)) : vector.subarray(end + 2);

@@ -338,7 +338,8 @@ describe('a file of the real openssl', () => {
   });
 
   it('of 3 MB in base64 is read whole, judged and decrypted', async () => {
-    const [path, to] = [join(folder, 'large.b64'), join(folder, 'large')];
+    const path = join(folder, 'large.b64');
+    const to = join(folder, 'large');
     const large = Buffer.concat([gzip, Buffer.alloc(3_000_000, 200)]);
     writeFileSync(path, openssl(['-aes-256-cbc', '-pbkdf2', '-a'], large));
     const answer = KnownAnswer.parse({ kind: 'openssl-enc', magic: 'gzip', encoding: 'base64' });
@@ -359,7 +360,8 @@ describe('a file of the real openssl', () => {
   });
 
   it('is decrypted as a whole, or leaves nothing behind', async () => {
-    const [from, to] = [join(folder, 'dump.enc'), join(folder, 'dump')];
+    const from = join(folder, 'dump.enc');
+    const to = join(folder, 'dump');
     writeFileSync(from, openssl(['-aes-256-cbc', '-pbkdf2'], gzip));
     const answer = KnownAnswer.parse({ kind: 'openssl-enc' });
     expect(await decryptBackupFile({ answer, secret: Buffer.from(SECRET), from, to })).toBeNull();
@@ -429,7 +431,8 @@ describe('a file of the real age', () => {
   });
 
   it('of 3 MB in armor is read whole, judged and decrypted', async () => {
-    const [path, to] = [join(folder, 'armored.age'), join(folder, 'armored')];
+    const path = join(folder, 'armored.age');
+    const to = join(folder, 'armored');
     const plain = Buffer.alloc(3_000_000, 7);
     writeFileSync(path, seal(plain, ['-a']));
     const answer = KnownAnswer.parse({ kind: 'age' });
@@ -448,7 +451,8 @@ describe('a file of the real age', () => {
   });
 
   it('is decrypted as a whole by streaming', async () => {
-    const [from, to] = [join(folder, 'stream.age'), join(folder, 'stream')];
+    const from = join(folder, 'stream.age');
+    const to = join(folder, 'stream');
     const plain = Buffer.alloc(1_000_000, 42);
     writeFileSync(from, seal(plain));
     const answer = KnownAnswer.parse({ kind: 'age' });
@@ -488,7 +492,8 @@ describe('a private key', () => {
   };
 
   it('belongs to its certificate and to no other', async () => {
-    const [one, other] = [keys(), keys()];
+    const one = keys();
+    const other = keys();
     expect(await verdict({ kind: 'public-key-match' }, one.secret, one.certificate)).toBe('opens authenticated');
     expect(await verdict({ kind: 'public-key-match' }, other.secret, one.certificate)).toBe('refused none');
     expect(await verdict({ kind: 'public-key-match' }, 'no key', one.certificate)).toBe('refused none');

@@ -153,10 +153,8 @@ describe('enrolment', () => {
   });
 
   it('refuses shares of ssss that are read the wrong way', async () => {
-    const [spread, bare] = [
-      ssssShares('correct horse battery staple', 3, 2),
-      ssssShares('correct horse battery staple', 3, 2, ['-D']),
-    ];
+    const spread = ssssShares('correct horse battery staple', 3, 2);
+    const bare = ssssShares('correct horse battery staple', 3, 2, ['-D']);
     await expect(enrollShares({ ...setOf('ssss', bare, 2), method: null })).rejects.toThrow('they were split with -D');
     await expect(enrollShares({ ...setOf('ssss', spread, 2), diffusion: false, method: null })).rejects.toThrow(
       'they were split without -D',

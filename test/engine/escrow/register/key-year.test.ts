@@ -101,7 +101,9 @@ const markLost = (x: number | undefined, ...more: string[]) =>
   here.run('keys', 'mark-lost', '--key', 'k', '--share', String(x), '--reason', 'gone', '--json', ...more);
 
 it('links a key to the system whose backup it decrypts, until it changes', LONG, async () => {
-  const [first, second, other] = [await generateIdentity(), await generateIdentity(), await generateIdentity()];
+  const first = await generateIdentity();
+  const second = await generateIdentity();
+  const other = await generateIdentity();
   await backUp('shop', first);
   await addSystem('shop');
   const shares = await enroll('one', first);
@@ -137,7 +139,8 @@ async function keyGaps(...period: string[]): Promise<string[]> {
 }
 
 it('reports shares with an old password everywhere, until the key is rotated', LONG, async () => {
-  const [first, second] = [await generateIdentity(), await generateIdentity()];
+  const first = await generateIdentity();
+  const second = await generateIdentity();
   await backUp('shop', first);
   await addSystem('shop');
   await enroll('one', first, '--backups', 'nas');

@@ -108,7 +108,8 @@ describe('a set of backups', () => {
 
   it('is refused in the words of the command line', async () => {
     await engine.close();
-    const [answer, good] = [join(folder, 'a.yaml'), join(folder, 'b.yaml')];
+    const answer = join(folder, 'a.yaml');
+    const good = join(folder, 'b.yaml');
     writeFileSync(answer, WRONG);
     writeFileSync(good, 'kind: age\n');
     const said = async (...argv: string[]) =>
@@ -144,7 +145,9 @@ describe('a set of backups', () => {
   });
 
   it('shows what its samples are today: the oldest and the newest of the pattern, unless a file is named', async () => {
-    const [first, , last] = [file('b.enc', '2026-01-01'), file('a.enc', '2026-02-01'), file('c.enc', '2026-03-01')];
+    const first = file('b.enc', '2026-01-01');
+    file('a.enc', '2026-02-01');
+    const last = file('c.enc', '2026-03-01');
     file('a.enc.sha256', '2025-01-01');
     mkdirSync(join(folder, 'z.enc'));
     const asked = { samples: join(folder, '*.enc*'), oldest: null, newest: null, has_answer: true };

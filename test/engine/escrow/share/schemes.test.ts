@@ -228,7 +228,8 @@ describe('shares of ssss-split', () => {
 describe('the moduli of ssss', () => {
   /** Computes x^(2^k) mod f by repeated squaring. */
   function frobenius(degree: number, low: bigint, times: number): bigint {
-    const [size, mask] = [BigInt(degree), (1n << BigInt(degree)) - 1n];
+    const size = BigInt(degree);
+    const mask = (1n << BigInt(degree)) - 1n;
     let value = 2n;
     for (let round = 0; round < times; round++) {
       value = carrylessProduct(value, value);
@@ -279,7 +280,9 @@ describe('the moduli of ssss', () => {
 /** Splits with a monic polynomial of degree 3, as ssss does: y = x³ + c₂x² + c₁x + secret. */
 function splitHere(secret: Buffer, diffusion: boolean): Buffer[] {
   const degree = 8 * secret.length;
-  const [size, mask, low] = [BigInt(degree), (1n << BigInt(degree)) - 1n, pentanomial(degree)];
+  const size = BigInt(degree);
+  const mask = (1n << BigInt(degree)) - 1n;
+  const low = pentanomial(degree);
   const times = (a: bigint, b: bigint): bigint => {
     let value = carrylessProduct(a, b);
     for (let high = value >> size; high !== 0n; high = value >> size)
@@ -289,7 +292,9 @@ function splitHere(secret: Buffer, diffusion: boolean): Buffer[] {
   const spread = Buffer.from(secret);
   if (diffusion) diffuse(spread);
   const number = (bytes: Buffer): bigint => BigInt(`0x${bytes.toString('hex')}`);
-  const [c0, c1, c2] = [number(spread), number(randomBytes(secret.length)), number(randomBytes(secret.length))];
+  const c0 = number(spread);
+  const c1 = number(randomBytes(secret.length));
+  const c2 = number(randomBytes(secret.length));
   return [1n, 2n, 3n].map((x) => {
     const y = times(times(x ^ c2, x) ^ c1, x) ^ c0;
     return Buffer.from(`${x}-${y.toString(16).padStart(2 * secret.length, '0')}\n`);

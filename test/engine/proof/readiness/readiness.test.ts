@@ -68,7 +68,8 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'readiness-'));
   clock = setClock();
   journal = openJournal({ dataDir: join(folder, 'data'), clock });
-  [progress, changes] = [[], []];
+  progress = [];
+  changes = [];
   readiness = createReadinessChecks({
     clock,
     runTool,

@@ -182,7 +182,8 @@ describe('the vault', () => {
   });
 
   it('sees what another process has written meanwhile', async () => {
-    const [one, other] = [await open(), await open()];
+    const one = await open();
+    const other = await open();
     await one.write('blackstart', 'first', bytes('value-1'));
     await other.write('blackstart', 'second', bytes('value-2'));
     expect([await textOf(one, 'second'), await textOf(other, 'first')]).toEqual(['value-2', 'value-1']);

@@ -11,7 +11,8 @@ import { isFile } from '../../../../electron/engine/base/files/file-access.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';
 
-const [OLD, NEW] = ['four-words-at-first', 'four-others-later'];
+const OLD = 'four-words-at-first';
+const NEW = 'four-others-later';
 /** Spans several sectors so that a write can be torn. */
 const KEY = 'k'.repeat(3000);
 const CHANGES = ['set pg one', `set key ${KEY}`, 'set pg two', `passphrase ${NEW}`, 'remove key'];

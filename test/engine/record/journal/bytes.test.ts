@@ -82,7 +82,8 @@ describe('the Merkle tree', () => {
   ];
 
   it('has the published roots, in the writer and in the verifier', () => {
-    const [frontier, tree] = [new MerkleFrontier(), new MerkleTree()];
+    const frontier = new MerkleFrontier();
+    const tree = new MerkleTree();
     expect([frontier.root(), tree.root()]).toEqual([roots[0], roots[0]]);
     for (const [index, leaf] of leaves.entries()) {
       frontier.append(leafHash(Buffer.from(leaf, 'hex')));

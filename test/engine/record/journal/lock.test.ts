@@ -66,7 +66,8 @@ describe('the lock on a data folder', () => {
   });
 
   it('is waited for while it is held for a moment, and refused as soon as a run holds it', async () => {
-    const [window, command] = [new FolderLock(dir), new FolderLock(dir)];
+    const window = new FolderLock(dir);
+    const command = new FolderLock(dir);
     onTestFinished(() => [window, command].forEach((lock) => lock.close()));
     const endMoment = window.hold('moment');
     expect(command.tryHold('command')).toBeNull();

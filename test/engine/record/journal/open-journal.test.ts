@@ -133,7 +133,8 @@ describe('appending', () => {
 
   it('tells subscribers of every event once and in order, also when one of them appends', () => {
     const journal = open();
-    const [seen, alsoSeen]: [number[], number[]] = [[], []];
+    const seen: number[] = [];
+    const alsoSeen: number[] = [];
     journal.subscribe((events) => {
       seen.push(...events.map((event) => event.seq));
       if (events.some((event) => event.data['n'] === 1)) journal.append(said(2));

@@ -43,7 +43,8 @@ it('keeps every acknowledged entry of three processes in one chain that verifies
 });
 
 it('shows the entries of another process from the next look on, and reports each once', () => {
-  const [window, night] = [openShared(), openShared()];
+  const window = openShared();
+  const night = openShared();
   const heard: unknown[] = [];
   window.subscribeToOthers((events) => heard.push(...events.map(({ data }) => data['text'])));
   const texts = (): unknown[] => [...window.events({ types: ['test.note'] })].map(({ data }) => data['text']);

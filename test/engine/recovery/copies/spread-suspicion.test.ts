@@ -15,7 +15,9 @@ const corrupt = (hour: number) => tested(hour, 'fail', { fault: 'corrupt' });
 const accepted = (hour: number) => ({ ...clean(hour), isAccepted: true });
 const tampered = (hour: number, baseline: number | null = null) =>
   tested(hour, 'fail', {
-    ...{ level: 'restored', fault: 'ransomware', comparison: `id${hour}` },
+    level: 'restored',
+    fault: 'ransomware',
+    comparison: `id${hour}`,
     last_clean_at: baseline === null ? null : at(baseline),
   });
 
@@ -45,8 +47,13 @@ it('spreads to the systems of the same host only', () => {
   expect([...all.keys()]).toEqual(['shop', 'wiki']);
   expect(all.get('wiki')).toEqual([
     {
-      ...{ system: 'shop', backup: 'files', last_clean_at: at(2), first_sign_at: at(4), until: null },
-      ...{ text: '45 files are encrypted.', accept_id: 'id6' },
+      system: 'shop',
+      backup: 'files',
+      last_clean_at: at(2),
+      first_sign_at: at(4),
+      until: null,
+      text: '45 files are encrypted.',
+      accept_id: 'id6',
     },
   ]);
   expect(periods(history('shop', NIGHT, { sites: [] }), history('wiki', [], { sites: [] }))).toEqual([]);

@@ -69,11 +69,9 @@ async function confirm(run: string, id: string): Promise<void> {
 describe('an incident', () => {
   it('has one outage time, also after it is corrected in one of its runs', async () => {
     const { id } = open(['dns', 'shop', 'mail']);
-    const [dns, shop, apart] = [
-      await start('dns', { incident: id }),
-      await start('shop', { incident: id }),
-      await start('mail'),
-    ];
+    const dns = await start('dns', { incident: id });
+    const shop = await start('shop', { incident: id });
+    const apart = await start('mail');
     const now = new Date(Date.parse(OUTAGE) - 3_600_000).toISOString();
     data.runs.correctOutageTime({ run: dns.id, outage_at: now, by: BY, reason: 'First alert' });
     for (const view of [dns.view(), shop.view(), data.incidents.show(id)])

@@ -23,7 +23,9 @@ useCheapScryptStandIn();
 const ASK = { id: 'ask', kind: 'manual', confirm: 'Is it so?', budget: '1m' };
 const CONFIRM: RunCommand = { do: 'confirm', step: 'ask' };
 const WORKS = { id: 'works', kind: 'check', check: 'works', restores_service: true };
-const [OLD, NEW, OTHER] = ['127.0.0.2', '127.0.0.3', '127.0.0.4'];
+const OLD = '127.0.0.2';
+const NEW = '127.0.0.3';
+const OTHER = '127.0.0.4';
 
 function makeFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'bs-changed-'));
@@ -116,7 +118,8 @@ describe('the health check', () => {
 describe('another restore point', () => {
   function writeBackups(folder: string): string {
     for (const day of [1, 2]) {
-      const [path, made] = [join(folder, `files-2026-03-0${day}.tar`), new Date(`2026-03-0${day}T02:00:00Z`)];
+      const path = join(folder, `files-2026-03-0${day}.tar`);
+      const made = new Date(`2026-03-0${day}T02:00:00Z`);
       writeFileSync(join(folder, 'day.txt'), `day ${day}`);
       execFileSync('tar', ['-cf', path, '-C', folder, 'day.txt']);
       utimesSync(path, made, made);

@@ -326,7 +326,8 @@ it('both verifiers name the same entries that break the rules for commands and a
     const [{ actor, data: said } = expect.fail(`no ${type}`)] = data.journal.events({ run: run.id, types: [type] });
     return { type, actor, run: run.id, data: said };
   };
-  const [kept, started] = [again('command.kept'), again('command.started')];
+  const kept = again('command.kept');
+  const started = again('command.started');
   const { sha256, size } = data.journal.blobs.put(Buffer.from('something else'));
   data.journal.appendAll([
     again('command.ended'),

@@ -650,7 +650,8 @@ describe('the papers', () => {
     const plan = ExercisePlan.parse({ title: 'Ours', story: 'Our story', note: 'SECRET-PLAN', rules: ['No blame'] });
     await table.do({ act: 'plan', plan }, { act: 'withdraw', inject: 'by-hand', reason: 'Too much' });
     const source = paperSourceOf(table.live.view());
-    const [sheet, handout] = [htmlOf(exercisePaper('sheet', source)), htmlOf(exercisePaper('handout', source))];
+    const sheet = htmlOf(exercisePaper('sheet', source));
+    const handout = htmlOf(exercisePaper('handout', source));
     for (const words of [
       'SECRET-HINT',
       'SECRET-NOTE',

@@ -116,7 +116,8 @@ describe('a replication', () => {
 
   it('goes on where it ended, at whatever object it was cut off', { timeout: 120_000 }, async () => {
     const plain = await go({ to: 's3://other/laptops' });
-    const [objects, size] = [plain.objects ?? 0, store.versions.length];
+    const objects = plain.objects ?? 0;
+    const size = store.versions.length;
     expect(objects).toBeGreaterThan(8);
     for (let cut = 1; cut <= objects; cut += 1) {
       const stop = new AbortController();

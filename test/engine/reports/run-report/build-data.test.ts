@@ -50,7 +50,8 @@ describe('the backups of a report', () => {
 });
 
 describe('a backup that a rehearsal restored', () => {
-  const [madeAt, at] = ['2026-11-21T02:00:00.000Z', '2026-11-21T05:00:00.000Z'];
+  const madeAt = '2026-11-21T02:00:00.000Z';
+  const at = '2026-11-21T05:00:00.000Z';
   const copy = { step: 'restore', backup: 'db', copy: 'db.dump', source: '/nas/db.dump', made_at: madeAt };
   const view = runView({ restored: [{ ...copy, size: 1, sha256: 'aa', amount: '', kept: null }] });
   const tested = (evidence: Parameters<typeof toMark>[0], outcome: 'pass' | 'fail' = 'pass') =>

@@ -28,8 +28,12 @@ async function openIncident() {
       { [system]: runbookText(system, [ASK], { system }) },
     );
   const data = openDataFolder({
-    ...{ dataDir: join(folder, 'data'), runbookDirs: [join(folder, 'systems')], clock: systemClock() },
-    ...{ nodePath: process.execPath, launcher: 'blackstart', env: { ...process.env, HOME: folder } },
+    dataDir: join(folder, 'data'),
+    runbookDirs: [join(folder, 'systems')],
+    clock: systemClock(),
+    nodePath: process.execPath,
+    launcher: 'blackstart',
+    env: { ...process.env, HOME: folder },
   });
   onTestFinished(() => data.close());
   for (const name of ['Olga', 'Piet'])

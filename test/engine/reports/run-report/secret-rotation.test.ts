@@ -61,8 +61,12 @@ async function prepareCompany() {
   }
   const dataDir = join(folder, 'data');
   const data = openDataFolder({
-    ...{ dataDir, runbookDirs: [join(folder, 'systems')], clock: systemClock(), nodePath: process.execPath },
-    ...{ launcher: 'blackstart', env: { ...process.env, HOME: folder, SMTP_PASSWORD: 'the-smtp-password' } },
+    dataDir,
+    runbookDirs: [join(folder, 'systems')],
+    clock: systemClock(),
+    nodePath: process.execPath,
+    launcher: 'blackstart',
+    env: { ...process.env, HOME: folder, SMTP_PASSWORD: 'the-smtp-password' },
   });
   const conductor = new IncidentConductor(data, { pace: 'auto' });
   onTestFinished(async () => {
@@ -143,8 +147,10 @@ it('names the master key, the backup keys and the storage, without the credentia
     },
   };
   const restored = {
-    ...{ runbooks: [{ ...runbook, front, system: { ...system, definition } }], values: { owner: 'shop_owner' } },
-    ...{ accounts: ['reporting'], system: 'shop' },
+    runbooks: [{ ...runbook, front, system: { ...system, definition } }],
+    values: { owner: 'shop_owner' },
+    accounts: ['reporting'],
+    system: 'shop',
   };
   const named = (from: typeof snapshot | null): string[] =>
     listRestoredSecrets({ ...restored, snapshot: from }).map(({ kind, name }) => `${kind} ${name}`);

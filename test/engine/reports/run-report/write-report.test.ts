@@ -27,7 +27,8 @@ it('writes through a link', () => {
 });
 
 it.runIf(mayMount)('writes into a file that is mounted by itself, as in a container', () => {
-  const [outside, inside] = [join(folder, 'outside'), join(folder, 'inside')];
+  const outside = join(folder, 'outside');
+  const inside = join(folder, 'inside');
   for (const file of [outside, inside]) writeFileSync(file, 'old');
   execFileSync('mount', ['--bind', outside, inside]);
   try {

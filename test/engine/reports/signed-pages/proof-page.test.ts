@@ -9,7 +9,8 @@ import { commandFolder } from '../../../support/command-folder.ts';
 import { smallRunbook } from '../../../support/run-view.ts';
 import { SHOP_PROOF } from './shop-proof.ts';
 
-const [here, auditor] = [commandFolder(), commandFolder()];
+const here = commandFolder();
+const auditor = commandFolder();
 const journal = openJournal({ dataDir: here.data, clock: systemClock() });
 const pageOf = (changed: Partial<BackupProof> = {}): string =>
   signPaper(journal, proofPaper({ library: { runbooks: () => [] } }, { ...SHOP_PROOF, ...changed }));

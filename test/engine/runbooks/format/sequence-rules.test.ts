@@ -21,11 +21,10 @@ const replace = run('replace', 'kubectl exec pg-0 -- pg_restore --clean --dbname
 const dropAndLoad = run('drop', 'dropdb wiki') + run('load', 'psql --file=wiki.sql');
 const apply = run('apply', 'kubectl apply -k overlay');
 const certificate = run('wait', 'kubectl wait --for=condition=Ready certificate/wiki');
-const [job, jobDone] = [
-  run('job', 'kubectl create job load --image=pg'),
-  run('wait', 'kubectl wait --for=condition=Complete job/load'),
-];
-const [build, reach] = [run('build', 'terraform apply plan'), run('reach', 'kubectl --server={{api}} get nodes')];
+const job = run('job', 'kubectl create job load --image=pg');
+const jobDone = run('wait', 'kubectl wait --for=condition=Complete job/load');
+const build = run('build', 'terraform apply plan');
+const reach = run('reach', 'kubectl --server={{api}} get nodes');
 const proof = step('proof', 'restores_service: true');
 const jump = step(
   'choose',

@@ -58,14 +58,15 @@ interface Production {
 
 async function take({ server = {}, layers = [CONTRIB], variables = [], secrets = {} }: Production = {}) {
   const described: DatabaseServer = {
-    ...{
-      id: 'db',
-      engine: 'postgres',
-      version: `${source.server.programs.major}.1`,
-      administrator: 'postgres',
-      port: 5432,
-    },
-    ...{ available_extensions: ['citext', 'plpgsql'], databases: [], accounts: ['shop'], ...server },
+    id: 'db',
+    engine: 'postgres',
+    version: `${source.server.programs.major}.1`,
+    administrator: 'postgres',
+    port: 5432,
+    available_extensions: ['citext', 'plpgsql'],
+    databases: [],
+    accounts: ['shop'],
+    ...server,
   };
   const reading = await sampleReading({
     images: { db: await sampleImage('postgres:latest', layers, variables) },

@@ -18,7 +18,8 @@ import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 
 useCheapScryptStandIn();
 
-const [OLD, NEW] = ['the-key-before-the-rotation', 'the-key-after-the-rotation'];
+const OLD = 'the-key-before-the-rotation';
+const NEW = 'the-key-after-the-rotation';
 const withKey = (key: string, more = {}) => sampleReading({ secrets: { APP_KEY: key }, ...more });
 
 let shop: CheckedSystem;

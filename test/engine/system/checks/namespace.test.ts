@@ -62,7 +62,8 @@ it('names a new tag, an upgraded release, a rotated key and another cluster', as
     revision: 2,
   }));
   const after = await take({
-    ...{ web: 'registry.example.com/shop/web:1.5.0', masterKey: 'another-master-key-of-the-shop' },
+    web: 'registry.example.com/shop/web:1.5.0',
+    masterKey: 'another-master-key-of-the-shop',
     runtime: { releases, cluster_id: null },
   });
   const changes = compareSnapshots(before, after);

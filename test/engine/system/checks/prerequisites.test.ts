@@ -124,8 +124,14 @@ describe('Backups', () => {
   });
 
   const server: DatabaseServer = {
-    ...{ id: 'db', engine: 'postgres', version: '16.4', administrator: 'postgres', port: 5432 },
-    ...{ available_extensions: null, databases: [], accounts: [] },
+    id: 'db',
+    engine: 'postgres',
+    version: '16.4',
+    administrator: 'postgres',
+    port: 5432,
+    available_extensions: null,
+    databases: [],
+    accounts: [],
   };
   const data = [
     item('database', 'shop'),

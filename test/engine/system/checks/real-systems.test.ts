@@ -48,7 +48,8 @@ async function addSystem(host: Host, project: Project) {
   const { name: system, hostName } = project;
   const env = { ...lab.env, PATH: await pathWithCompose(), KEY: SAMPLE_KEY };
   const cli = commandFolder(env);
-  const [books, nas] = [join(cli.folder, system), join(cli.folder, 'nas')];
+  const books = join(cli.folder, system);
+  const nas = join(cli.folder, 'nas');
   mkdirSync(books);
   saveSnapshotRecipient(cli.data, SAMPLE_RECIPIENT);
   const options = { dataDir: cli.data, runbookDirs: [books], clock: systemClock(), nodePath: process.execPath };
@@ -57,7 +58,8 @@ async function addSystem(host: Host, project: Project) {
     await folder.close();
     cli.remove();
   });
-  const [places, settings] = [{ server: { ssh: `root@${host.address}` } }, { compose: system, on: 'server' }];
+  const places = { server: { ssh: `root@${host.address}` } };
+  const settings = { compose: system, on: 'server' };
   const store = new SnapshotStore(cli.data);
   const refresh = async () => {
     const source = openSource(folder, { settings, definition: { places }, baseDir: books });
@@ -71,7 +73,9 @@ async function addSystem(host: Host, project: Project) {
   const data = findUncovered(snapshot, [], []);
   const excluded = data.filter(({ name }) => name.startsWith('/var/backups'));
   const fields = {
-    ...{ system, places, works: { http: `https://${hostName}/` } },
+    system,
+    places,
+    works: { http: `https://${hostName}/` },
     snapshot: { ...settings, exclude: Object.fromEntries(excluded.map(({ id }) => [id, 'The backups themselves'])) },
     master_key: proposeMasterKey({ deployment: snapshot, ...(await store.open(snapshot, SAMPLE_KEY)) }) ?? undefined,
     backups: { db: { at: join(nas, `${system}-db-*`) }, files: { at: join(nas, `${system}-files-*`) } },

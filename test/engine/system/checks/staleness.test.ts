@@ -21,7 +21,12 @@ it('warns under Images of a new service in production', async () => {
     workloads: workloads.flatMap((one) => [one, { ...one, name: 'search' }]),
   });
   const last: RefreshResult = {
-    ...{ system: 'shop', at, outcome: 'drifted', changes, stored_bytes: 0, error: null },
+    system: 'shop',
+    at,
+    outcome: 'drifted',
+    changes,
+    stored_bytes: 0,
+    error: null,
     snapshot: { id, taken_at: at, confirmed_at: at },
   };
   expect(judgeFreshness(snapshot, { last, accepted: null, confirmed: {} }, 'images', Date.parse(at))).toMatchObject([

@@ -82,7 +82,10 @@ describe('a command at a place', () => {
   it('goes through every place that it lies on', () => {
     const [argv] = filled(sound([{ kind: 'run', on: 'web', run: ['ls', 'a b'] }]).steps[0]?.block);
     expect(argv?.slice(2)).toEqual([
-      ...['-J', 'jump.example.com', '--', 'root@shop.example.com'],
+      '-J',
+      'jump.example.com',
+      '--',
+      'root@shop.example.com',
       "env -C /srv/shop docker compose exec -T web ls 'a b'",
     ]);
   });

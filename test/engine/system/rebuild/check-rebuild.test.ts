@@ -31,14 +31,22 @@ const EMPTY_HOST = readFileSync(join(import.meta.dirname, 'empty-host.txt'), 'ut
 
 async function check(stdout: string, more: Partial<CheckRequest> = {}) {
   const result = await checkRebuild({
-    ...{ store, snapshot, settings: SHOP_SETTINGS, args: {}, values: {}, env: {} },
+    store,
+    snapshot,
+    settings: SHOP_SETTINGS,
+    args: {},
+    values: {},
+    env: {},
     system: { system: 'shop', works: { http: 'https://shop.example.com/' } },
     hosts: null,
     defaults: {},
     now: Date.now(),
     restorePoint: null,
     askServer: async () => null,
-    ...{ wasEmpty: false, isQuick: false, isLive: true, signal: new AbortController().signal },
+    wasEmpty: false,
+    isQuick: false,
+    isLive: true,
+    signal: new AbortController().signal,
     open: () => store.open(snapshot, SAMPLE_KEY),
     run: async () => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' }),
     ...more,
@@ -98,7 +106,8 @@ describe('the check of a target', () => {
   });
 
   it('asks before it overwrites a bound volume or a file outside the project', async () => {
-    const [disk, file] = [join(dataDir, "old disk's"), join(dataDir, 'proxy $HOME.conf')];
+    const disk = join(dataDir, "old disk's");
+    const file = join(dataDir, 'proxy $HOME.conf');
     const [volume = expect.fail()] = snapshot.data.filter(({ kind }) => kind === 'volume');
     const [like = expect.fail()] = snapshot.files;
     const own = { ...snapshot, data: [{ ...volume, path: disk }], files: [{ ...like, path: file }] };

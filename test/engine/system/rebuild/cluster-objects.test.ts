@@ -60,10 +60,25 @@ const settings = { kubernetes: 'shop', on: 'cluster' };
 const answer = (stdout: string) => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' });
 
 const contextOf = (more: Partial<TaskContext> = {}): TaskContext => ({
-  ...{ args: { context: 'dr', namespace: 'shop' }, values: {}, defaults: {}, isLive: true, system: { system: 'shop' } },
-  ...{ settings, hosts: null, store: snapshots, records: null, env: {}, runDir: home, clock: systemClock() },
-  ...{ signal: new AbortController().signal, print: () => undefined, findRestorePoint: async () => null },
-  ...{ snapshot: () => snapshot, measure: async () => snapshot, open: async () => opened, run: async () => answer('') },
+  args: { context: 'dr', namespace: 'shop' },
+  values: {},
+  defaults: {},
+  isLive: true,
+  system: { system: 'shop' },
+  settings,
+  hosts: null,
+  store: snapshots,
+  records: null,
+  env: {},
+  runDir: home,
+  clock: systemClock(),
+  signal: new AbortController().signal,
+  print: () => undefined,
+  findRestorePoint: async () => null,
+  snapshot: () => snapshot,
+  measure: async () => snapshot,
+  open: async () => opened,
+  run: async () => answer(''),
   ...more,
 });
 
@@ -98,15 +113,24 @@ describe('the objects of a rebuild', () => {
     const planned = await planObjects(contextOf());
     expect(planned.find(({ id }) => id === OPERATED)?.phase).toBe('database');
     expect(listPaused(contextOf(), planned, []).map(({ name }) => name)).toEqual([
-      ...['cronjob/report', 'helmrelease.helm.toolkit.fluxcd.io/shop', 'certificate.cert-manager.io/shop'],
-      ...['external-dns for service/edge', 'external-dns for ingress/shop'],
+      'cronjob/report',
+      'helmrelease.helm.toolkit.fluxcd.io/shop',
+      'certificate.cert-manager.io/shop',
+      'external-dns for service/edge',
+      'external-dns for ingress/shop',
     ]);
   });
 
   it('reach nothing outside the namespace in a rehearsal', async () => {
     const planned = Object.values(await plan({ isLive: false }));
     expect(planned.flatMap(({ kind, phase }) => (phase === 'never' ? kind : [])).toSorted()).toEqual([
-      ...['Certificate', 'Cluster', 'HelmRelease', 'Ingress', 'Middleware', 'Namespace', 'NetworkPolicy'],
+      'Certificate',
+      'Cluster',
+      'HelmRelease',
+      'Ingress',
+      'Middleware',
+      'Namespace',
+      'NetworkPolicy',
     ]);
     expect(planned.find(({ name }) => name === 'edge')?.content['spec']).toEqual({
       type: 'ClusterIP',
@@ -158,7 +182,8 @@ describe('the objects of a rebuild', () => {
     ]);
     expect(quiet?.wasArchiving).toBe(true);
     expect(JSON.stringify([...(quiet?.replacements ?? [])]).match(/archive_mode[ =']+\w+|pgbackrest/gu)).toEqual([
-      ...['archive_mode=off', "archive_mode = 'off"],
+      'archive_mode=off',
+      "archive_mode = 'off",
     ]);
   });
 });
@@ -201,7 +226,9 @@ describe("an operator's database", () => {
       runTask(
         'cluster-filled',
         contextOf({
-          ...{ args: { place: 'db' }, system: { system: 'shop', places }, run: async () => answer(tables) },
+          args: { place: 'db' },
+          system: { system: 'shop', places },
+          run: async () => answer(tables),
           snapshot: () => ({ ...snapshot, database_servers }),
         }),
       );

@@ -45,7 +45,9 @@ const restoresOf = ({ data }: Deployment) =>
 
 function parse(deployment: Deployment, verb = 'rebuild', restores = restoresOf(deployment), more = {}) {
   const fields = {
-    ...{ system: 'shop', targets: { rto: '4h', rpo: '24h' }, places: { cluster } },
+    system: 'shop',
+    targets: { rto: '4h', rpo: '24h' },
+    places: { cluster },
     backups: Object.fromEntries(restores.map(({ backup }) => [backup, { at: `/mnt/nas/${backup}-*` }])),
     snapshot: { kubernetes: 'shop', on: 'cluster' },
     works: { http: 'https://shop.example.com/products', contains: 'Teapot' },

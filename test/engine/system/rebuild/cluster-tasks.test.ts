@@ -48,10 +48,22 @@ async function rebuildOf(objects: KubernetesObject[] = [], runtime: Partial<Kube
     state.onPause();
   };
   const context: TaskContext = {
-    ...{ args: { context: 'dr', namespace: 'shop' }, values: {}, defaults: {}, isLive: true, hosts: null, store },
-    ...{ system: { system: 'shop' }, settings: { kubernetes: 'shop', on: 'cluster' }, records: null, runDir: home },
-    ...{ signal: new AbortController().signal, print: () => undefined, findRestorePoint: async () => null },
-    ...{ snapshot: () => snapshot, measure: async () => snapshot, open: async () => opened },
+    args: { context: 'dr', namespace: 'shop' },
+    values: {},
+    defaults: {},
+    isLive: true,
+    hosts: null,
+    store,
+    system: { system: 'shop' },
+    settings: { kubernetes: 'shop', on: 'cluster' },
+    records: null,
+    runDir: home,
+    signal: new AbortController().signal,
+    print: () => undefined,
+    findRestorePoint: async () => null,
+    snapshot: () => snapshot,
+    measure: async () => snapshot,
+    open: async () => opened,
     env: { PATH: `${home}:/usr/bin:/bin` },
     clock: { ...systemClock(), uptime: () => state.minutes * 60_000, sleep },
     async run(input) {
@@ -136,7 +148,8 @@ describe('the wait for the pods', () => {
 });
 
 describe('external-dns', () => {
-  const [OLD, NEW] = ['external-dns.alpha.kubernetes.io', 'external-dns.kubernetes.io'];
+  const OLD = 'external-dns.alpha.kubernetes.io';
+  const NEW = 'external-dns.kubernetes.io';
   const annotations = { [`${OLD}/hostname`]: 'db.example.com', [`${OLD}/controller`]: 'dns-controller' };
   const service = sampleObject('v1', 'Service', 'edge', { metadata: { name: 'edge', annotations } });
 
@@ -152,7 +165,9 @@ describe('external-dns', () => {
 
   it("gets production's annotations back at the hand-over", () => {
     expect(releaseDns(service)).toEqual([
-      ...[`${OLD}/hostname=db.example.com`, `${OLD}/controller=dns-controller`, `${NEW}/controller-`],
+      `${OLD}/hostname=db.example.com`,
+      `${OLD}/controller=dns-controller`,
+      `${NEW}/controller-`,
     ]);
     const unreleased = withoutDns(sampleObject('networking.k8s.io/v1', 'Ingress', 'shop'));
     expect(releaseDns(unreleased)).toEqual([`${OLD}/controller-`, `${NEW}/controller-`]);
@@ -180,7 +195,10 @@ it('the health check waits minutes for the address of the Ingress that serves it
   const rules = [{ host: 'shop.example.com', http: { paths: [{ path: '/api', pathType: 'Prefix' }] } }];
   const api = sampleObject('networking.k8s.io/v1', 'Ingress', 'api', { spec: { rules } });
   const hosts = ['shop', 'api'].map((name) => ({
-    ...{ name: 'shop.example.com', object: `ingress/${name}`, has_tls: false, addresses: [] },
+    name: 'shop.example.com',
+    object: `ingress/${name}`,
+    has_tls: false,
+    addresses: [],
   }));
   const { context, answerWith, state } = await rebuildOf([api], { hosts });
   answerWith([api], 'api');

@@ -49,19 +49,21 @@ it.each([
   ['127.0.0.1', 'f'],
   ['127.0.0.2', 't'],
 ])("Bitnami's MariaDB on %s has the state %s", async (address, state) => {
-  const [folder, { server, client }] = [bitnamiFolder(), requireMariaDb({ PATH: process.env['PATH'] ?? '' })];
+  const folder = bitnamiFolder();
+  const { server, client } = requireMariaDb({ PATH: process.env['PATH'] ?? '' });
   const probe = createServer().listen(0, address);
   await once(probe, 'listening');
   const bound = probe.address();
   await once(probe.close(), 'close');
   const common = ['--no-defaults', `--socket=${folder}/socket`];
   const options = [
-    ...[`--basedir=${folder}/mariadb`, `--datadir=${folder}`, '--skip-grant-tables', '--skip-innodb'],
-    ...[
-      '--default-storage-engine=Aria',
-      `--bind-address=${address}`,
-      `--port=${typeof bound === 'object' ? bound?.port : 0}`,
-    ],
+    `--basedir=${folder}/mariadb`,
+    `--datadir=${folder}`,
+    '--skip-grant-tables',
+    '--skip-innodb',
+    '--default-storage-engine=Aria',
+    `--bind-address=${address}`,
+    `--port=${typeof bound === 'object' ? bound?.port : 0}`,
   ];
   const child = spawn(...asServer([server, ...common, ...options]), { cwd: '/', stdio: 'ignore' });
   onTestFinished(() => void child.kill('SIGKILL'));

@@ -61,7 +61,14 @@ describe('the planned runbooks', () => {
     expect(before('start-database')).toEqual(expect.arrayContaining(['restore-certs', 'load-database-images']));
     expect(before('start')).toContain('restore-db');
     expect(sound(files, 'restore').steps.map(({ id }) => id)).toEqual([
-      ...['stop', 'stop-database', 'restore-data', 'restore-certs', 'start-database', 'restore-db', 'start', 'works'],
+      'stop',
+      'stop-database',
+      'restore-data',
+      'restore-certs',
+      'start-database',
+      'restore-db',
+      'start',
+      'works',
     ]);
     for (const verb of ['rebuild', 'restore'])
       expect(lintDraft(parse(files, verb).draft ?? expect.fail(), new Date())).toEqual([]);

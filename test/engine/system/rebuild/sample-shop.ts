@@ -5,8 +5,14 @@ import { rebuildFiles } from '../../../support/rebuild-files.ts';
 import { sampleImage, type SampleReading, sampleReading, sampleWorkload } from '../../../support/snapshots.ts';
 
 const item = (kind: DataItem['kind'], id: string, name: string): DataItem => ({
-  ...{ id, kind, name, path: kind === 'folder' ? name : null, workloads: [] },
-  ...{ owner: { uid: 1000, gid: 1000, mode: 0o750 }, size: 1_000_000, files_of: null },
+  id,
+  kind,
+  name,
+  path: kind === 'folder' ? name : null,
+  workloads: [],
+  owner: { uid: 1000, gid: 1000, mode: 0o750 },
+  size: 1_000_000,
+  files_of: null,
 });
 
 export async function sampleShop(
@@ -37,8 +43,14 @@ export async function sampleShop(
       ],
       database_servers: [
         {
-          ...{ id: 'db', engine, version: '15.4', administrator: engine === 'postgres' ? 'shop' : 'root' },
-          ...{ port: 5432, available_extensions: [], databases: [database], accounts: ['shop'] },
+          id: 'db',
+          engine,
+          version: '15.4',
+          administrator: engine === 'postgres' ? 'shop' : 'root',
+          port: 5432,
+          available_extensions: [],
+          databases: [database],
+          accounts: ['shop'],
         },
       ],
       ...options.deployment,

@@ -5,8 +5,17 @@ import { pausedUnits, releasedUnits, type Unit } from '../../../../electron/engi
 import type { ConfigFile } from '../../../../electron/engine/system/snapshot/source.ts';
 
 const unit = (name: string, role: Unit['role'], triggers: string[] = []): Unit => ({
-  ...{ name, role, triggers, is_enabled: true, is_packaged: false, is_running: true },
-  ...{ image: null, user: '', ports: [], mounts: [], privileges: [] },
+  name,
+  role,
+  triggers,
+  is_enabled: true,
+  is_packaged: false,
+  is_running: true,
+  image: null,
+  user: '',
+  ports: [],
+  mounts: [],
+  privileges: [],
 });
 
 function install(
@@ -38,9 +47,13 @@ function install(
 describe('a rebuild of systemd services', () => {
   it('pauses every timer and job, but not the application that a timer restarts', () => {
     const units = [
-      ...[unit('app.service', 'application'), unit('app-restart.timer', 'job', ['app.service'])],
-      ...[unit('app-mail.timer', 'job', ['app-mail.service']), unit('app-mail.service', 'job')],
-      ...[unit('app-worker.service', 'job'), unit('app-queue.service', 'job'), unit('app-new.service', 'job')],
+      unit('app.service', 'application'),
+      unit('app-restart.timer', 'job', ['app.service']),
+      unit('app-mail.timer', 'job', ['app-mail.service']),
+      unit('app-mail.service', 'job'),
+      unit('app-worker.service', 'job'),
+      unit('app-queue.service', 'job'),
+      unit('app-new.service', 'job'),
     ];
     const settings = { systemd: ['app'], on: 'server', paused: ['app-worker'], not_paused: ['app-queue'] };
     expect(pausedUnits(units, settings).map((one) => [one.unit.name, ...one.jobs])).toEqual([

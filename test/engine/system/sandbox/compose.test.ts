@@ -12,7 +12,9 @@ import { parseIsolationArgs } from '../../../../electron/engine/system/sandbox/a
 function project(service: string) {
   const folder = mkdtempSync(join(tmpdir(), 'compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [file, copy, text] = [join(folder, 'compose.yaml'), join(folder, 'copy'), `services:\n  web: ${service}\n`];
+  const file = join(folder, 'compose.yaml');
+  const copy = join(folder, 'copy');
+  const text = `services:\n  web: ${service}\n`;
   writeFileSync(file, text);
   mkdirSync(copy);
   const [web] = readComposeServices({ file, sha256: hash('sha256', text) }, new Map());

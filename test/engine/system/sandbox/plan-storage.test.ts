@@ -3,8 +3,14 @@ import type { DataItem } from '../../../../electron/contract/snapshot.ts';
 import { findMemoryShortage, planStorage } from '../../../../electron/engine/system/sandbox/plan-storage.ts';
 
 const item = (kind: DataItem['kind'], path: string): DataItem => ({
-  ...{ id: `${kind}:${path}`, kind, name: path, path },
-  ...{ workloads: [], owner: null, size: 3e9, files_of: null },
+  id: `${kind}:${path}`,
+  kind,
+  name: path,
+  path,
+  workloads: [],
+  owner: null,
+  size: 3e9,
+  files_of: null,
 });
 const file = (path: string) => ({ path, kind: 'file', uid: 0, gid: 0, mode: 0o600, size: 1, hint: '0000' }) as const;
 const VOLUME = '/var/lib/docker/volumes/shop_conf/_data';

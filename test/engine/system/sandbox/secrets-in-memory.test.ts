@@ -15,8 +15,14 @@ it("writes data to the laptop's disk, but no file of the snapshot", { timeout: 2
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
   const secrets = ['/var/www/.env', '/var/lib/shop/conf/key', '/srv/app/key', '/var/tmp/shop/key'];
   const data = ['/var/www/uploads', '/var/lib/shop', '/srv/app', '/srv/media'].map((path) => ({
-    ...{ id: `folder:${path}`, kind: 'folder' as const, name: path, path },
-    ...{ workloads: [], owner: null, size: 1_000, files_of: null },
+    id: `folder:${path}`,
+    kind: 'folder' as const,
+    name: path,
+    path,
+    workloads: [],
+    owner: null,
+    size: 1_000,
+    files_of: null,
   }));
   const files = secrets.map((path) => sampleFile(path, ''));
   await storeSnapshot(dataDir, await sampleReading({ files, deployment: { data } }));

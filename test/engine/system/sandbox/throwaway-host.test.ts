@@ -94,7 +94,8 @@ it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(0, 1))(
     expect(await tool('wget -qO- http://web:8080/passwd')).toContain('root:');
     expect(await inside('curl -sS http://192.0.2.10:443/passwd')).toContain('root:');
 
-    const [mail, sshd] = [`${lab.address} ${MAIL_PORT}`, `${server.address} 22`];
+    const mail = `${lab.address} ${MAIL_PORT}`;
+    const sshd = `${server.address} 22`;
     expect(await server.run(`echo >/dev/tcp/${mail.replace(' ', '/')} && echo reached`)).toBe('reached\n');
     expect(await tool(`for at in '${mail}' '${sshd}'; do echo QUIT | nc -w 2 $at || echo cut off; done`)).toBe(
       'cut off\ncut off\n',

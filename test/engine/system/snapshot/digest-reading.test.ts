@@ -4,7 +4,8 @@ import { digestReading } from '../../../../electron/engine/system/snapshot/diges
 import { sampleFile, sampleReading } from '../../../support/snapshots.ts';
 
 it('derives hints with scrypt, and reuses them only while nothing has changed', async () => {
-  const [salt, text] = [Buffer.alloc(32, 1), 'database_password = hunter2'];
+  const salt = Buffer.alloc(32, 1);
+  const text = 'database_password = hunter2';
   const reading = (content: string) => sampleReading({ secrets: {}, files: [sampleFile('/app.conf', content)] });
   const first = await digestReading(await reading(text), salt, null);
   expect(first.files[0]?.hint).toBe(

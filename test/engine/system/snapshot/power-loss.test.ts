@@ -34,7 +34,8 @@ const isIntact = (path: string): boolean => hash('sha256', readFileSync(path)) =
 
 async function holdsKey(image: Image): Promise<Uint8Array> {
   const keys = withKeyring(image.disk, { events: () => [].values() });
-  const [recipient, key] = [snapshotRecipient(keys.dataDir), (await readSnapshotKey(keys)) ?? new Uint8Array()];
+  const recipient = snapshotRecipient(keys.dataDir);
+  const key = (await readSnapshotKey(keys)) ?? new Uint8Array();
   for (const acknowledged of told(image, 'key')) expect(recipient, 'the public key is lost').toBe(acknowledged);
   if (recipient !== null) expect(await recipientOfKey(key), 'the private key is lost').toBe(recipient);
   return key;
@@ -42,7 +43,9 @@ async function holdsKey(image: Image): Promise<Uint8Array> {
 
 function holdsHistory(image: Image): void {
   const store = storeOf(image);
-  const [ids, stored, accepted] = [store.ids('shop'), told(image, 'stored'), told(image, 'accepted')];
+  const ids = store.ids('shop');
+  const stored = told(image, 'stored');
+  const accepted = told(image, 'accepted');
   const kept = stored.filter((id) => !told(image, 'pruning').includes(id));
   expect(ids, 'a snapshot is lost').toEqual(expect.arrayContaining(kept));
   for (const id of told(image, 'pruned')) expect(ids, 'a removed snapshot is back').not.toContain(id);
@@ -88,7 +91,8 @@ async function holdsSnapshots(image: Image): Promise<void> {
 
 const takesNextRefresh = (image: Image): Promise<void> =>
   afterRestart(image, async (folder) => {
-    const [store, keys] = [storeOf(image), withKeyring(image.disk, folder.journal)];
+    const store = storeOf(image);
+    const keys = withKeyring(image.disk, folder.journal);
     await ensureSnapshotKey(keys, BY);
     const snapshot = store.get('shop', await refreshShop(folder, 4));
     acceptSnapshot(folder, 'shop', snapshot.id, BY);

@@ -58,7 +58,10 @@ beforeEach(() => {
 
 const take = (from: SampleReading | SnapshotSource, more: { checkOnly?: boolean; system?: string } = {}) =>
   takeSnapshot(folder, {
-    ...{ system: 'shop', by: null, signal: new AbortController().signal, ...more },
+    system: 'shop',
+    by: null,
+    signal: new AbortController().signal,
+    ...more,
     source: 'read' in from ? from : standInSource(from),
   });
 const latest = () => store.get('shop', store.ids('shop').at(-1) ?? '');
@@ -77,7 +80,12 @@ it('keeps the time of the last match and warns, after an unexpected error or an 
   expect(result).toMatchObject({ outcome: 'failed', snapshot: stored.snapshot });
   const alarm = (refresh: typeof result, keys: 'ok' | 'not-checked') =>
     alarmOf({
-      ...{ system: 'shop', verdict: 'data-only', because: '', refresh, rehearsal: null, problems: [] },
+      system: 'shop',
+      verdict: 'data-only',
+      because: '',
+      refresh,
+      rehearsal: null,
+      problems: [],
       prerequisites: forEachPrerequisite((one) => ({ state: one === 'keys' ? keys : 'ok', summary: '' })),
     });
   expect([alarm(stored, 'ok'), alarm(result, 'ok'), alarm(stored, 'not-checked')]).toEqual(['pass', 'warn', 'warn']);
@@ -140,7 +148,8 @@ describe('a snapshot', () => {
 
   it('stores images that arrive in one reused buffer', async () => {
     const reading = await shopAt('1');
-    const [archive, buffer] = [await imageArchive(reading.images), Buffer.alloc(333)];
+    const archive = await imageArchive(reading.images);
+    const buffer = Buffer.alloc(333);
     await take({
       ...standInSource(reading),
       async *fetchImages() {

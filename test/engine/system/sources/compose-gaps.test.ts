@@ -27,8 +27,13 @@ async function read(services: Record<string, Running>, compose: string, programs
     const labels = { service, 'project.working_dir': root, 'project.config_files': 'compose.yaml' };
     const Labels = Object.fromEntries(Object.entries(labels).map(([key, text]) => [`com.docker.compose.${key}`, text]));
     return {
-      ...{ Id: String(index).repeat(64), Image: 'a'.repeat(64), State: { Running: true }, Mounts: mounts },
-      ...{ Config: { Image: image, Env: env, Labels }, HostConfig: {}, NetworkSettings: {} },
+      Id: String(index).repeat(64),
+      Image: 'a'.repeat(64),
+      State: { Running: true },
+      Mounts: mounts,
+      Config: { Image: image, Env: env, Labels },
+      HostConfig: {},
+      NetworkSettings: {},
     };
   });
   writeFileSync(join(root, 'containers.json'), JSON.stringify(containers));

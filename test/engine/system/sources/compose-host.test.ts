@@ -86,7 +86,8 @@ it('reads a project twice with the same result, and changes nothing', SLOW, asyn
 
 it('gives SQL that recreates roles with any name, and can be repeated', SLOW, async () => {
   const psql = (input: string) => host.run('docker exec -i shop-db-1 psql -XqU shop -v ON_ERROR_STOP=1', { input });
-  const [role, database] = [`"o'dd $do$ \\ ""x"""`, `"my db='x' %"`];
+  const role = `"o'dd $do$ \\ ""x"""`;
+  const database = `"my db='x' %"`;
   await psql(`CREATE ROLE ${role} LOGIN PASSWORD 'made-up'; CREATE DATABASE ${database}; GRANT pg_monitor TO ${role};
     ALTER ROLE ${role} SET search_path = "$user", app; ALTER ROLE ${role} IN DATABASE ${database} SET work_mem = '9MB';
     GRANT CREATE ON DATABASE ${database} TO ${role};`);
@@ -179,7 +180,8 @@ volumes: { tls: }
     cp /srv/shop/certs/fullchain.pem $to/shop.crt; cp /srv/shop/certs/privkey.pem $to/shop.key`);
   const client = 'docker exec -i -e MYSQL_PWD=made-up maria-db-1 mariadb -uroot';
   await host.run(retried(`${client} -h127.0.0.1 -e 'DO 0'`));
-  const [user, table] = ["`o'dd x`@'%'", 'CREATE TABLE app.t (a int);\n'];
+  const user = "`o'dd x`@'%'";
+  const table = 'CREATE TABLE app.t (a int);\n';
   await host.run(client, {
     input: `${table}CREATE ROLE reader; GRANT SELECT ON app.* TO reader; CREATE USER ${user} IDENTIFIED BY 'made-up';
       GRANT reader TO ${user}; GRANT UPDATE ON app.t TO ${user};`,

@@ -96,7 +96,8 @@ describe.runIf(process.platform === 'linux')('requests to a host', () => {
 });
 
 describe.runIf(process.platform === 'linux')('the forced command', () => {
-  const [own, other] = [join(root, 'shop'), join(root, 'shop-other')];
+  const own = join(root, 'shop');
+  const other = join(root, 'shop-other');
   for (const folder of [own, other]) mkdirSync(folder);
   writeFileSync(join(own, 'file'), 'OWN');
   writeFileSync(join(other, 'file'), 'FOREIGN');

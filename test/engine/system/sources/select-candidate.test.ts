@@ -4,7 +4,11 @@ import type { Candidate } from '../../../../electron/engine/system/sources/candi
 import { selectCandidate } from '../../../../electron/engine/system/sources/select-candidate.ts';
 
 const service = (name: string): Candidate => ({
-  ...{ kind: 'systemd', name, detail: '', isRunning: true, workloads: [`${name}.service`, `${name}-worker.service`] },
+  kind: 'systemd',
+  name,
+  detail: '',
+  isRunning: true,
+  workloads: [`${name}.service`, `${name}-worker.service`],
   settings: { systemd: [`${name}.service`], paused: [`${name}-worker.service`], on: 'server' },
 });
 

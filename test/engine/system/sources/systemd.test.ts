@@ -113,8 +113,14 @@ describe('what a service refers to', () => {
 
   it('reports a rotated secret that the process does not have, and credentials that are bound to the host', () => {
     const service: Service = {
-      ...{ ...BILLING, role: 'application', isScheduled: false, settings: new Properties('NeedDaemonReload=no') },
-      ...{ commands: [], writtenFiles: [], endpoints: [], gaps: [] },
+      ...BILLING,
+      role: 'application',
+      isScheduled: false,
+      settings: new Properties('NeedDaemonReload=no'),
+      commands: [],
+      writtenFiles: [],
+      endpoints: [],
+      gaps: [],
       directives: parseDirectives(
         '[Service]\nLoadCredentialEncrypted=\\\n  key:/etc/key.cred\nRootImage=/a\nRootImage=\n',
       ),

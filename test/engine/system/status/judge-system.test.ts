@@ -13,19 +13,24 @@ import { runView } from '../../../support/run-view.ts';
 import { REBUILT, RESTORED } from '../../../support/system-row.ts';
 
 const NOW = Date.parse('2026-09-22T08:00:00Z');
-const [OLD, NEW] = ['20260901T020000Z-00000001', '20260920T020000Z-00000002'];
+const OLD = '20260901T020000Z-00000001';
+const NEW = '20260920T020000Z-00000002';
 
 const check = (kind: string, more: Partial<CheckResult> = {}): CheckResult => ({
-  ...{ id: kind, title: kind, kind, severity: 'blocker', outcome: 'pass', expired: false, summary: 'Found it.' },
-  ...{
-    evidence: {},
-    checked_at: iso(NOW),
-    expires_at: null,
-    duration_ms: 1,
-    remedy: null,
-    suspects: [],
-    override: null,
-  },
+  id: kind,
+  title: kind,
+  kind,
+  severity: 'blocker',
+  outcome: 'pass',
+  expired: false,
+  summary: 'Found it.',
+  evidence: {},
+  checked_at: iso(NOW),
+  expires_at: null,
+  duration_ms: 1,
+  remedy: null,
+  suspects: [],
+  override: null,
   ...more,
 });
 const BACKUP = check('backup', { evidence: { level: 'restored' } });
@@ -44,8 +49,15 @@ const failure = (daysAgo: number, snapshot: string | null, more: Partial<RunSumm
 function judge(checks: CheckResult[], runs: RunSummary[] = [], more: Partial<VerdictFacts> = {}) {
   const hasSnapshots = checks.some(({ kind }) => kind === 'snapshot');
   return judgeSystem({
-    ...{ system: 'shop', checks, state: readinessStateOf(checks), why: 'Disk: full.', now: NOW, down: null },
-    ...{ notNeeded: {}, isFromLocalFile: false, recoveryTime: chooseRecoveryTime(runs, []) },
+    system: 'shop',
+    checks,
+    state: readinessStateOf(checks),
+    why: 'Disk: full.',
+    now: NOW,
+    down: null,
+    notNeeded: {},
+    isFromLocalFile: false,
+    recoveryTime: chooseRecoveryTime(runs, []),
     lacksSandbox: false,
     backups: { lostSeconds: 60, latest: 'It is a minute old.', problem: null },
     snapshot: hasSnapshots ? { latest: OLD, isBehind: false } : undefined,
@@ -90,7 +102,8 @@ describe('a prerequisite', () => {
   });
 
   it('is not needed if a person says so, unless a check of it fails', () => {
-    const [others, notNeeded] = [five().filter(({ id }) => id !== 'snapshot-tls'), { tls: 'It ends at the balancer' }];
+    const others = five().filter(({ id }) => id !== 'snapshot-tls');
+    const notNeeded = { tls: 'It ends at the balancer' };
     expect(judge(others, [run(1)], { notNeeded })).toMatchObject({
       verdict: 'ready',
       prerequisites: { tls: { state: 'not-needed', summary: 'It ends at the balancer.' } },
@@ -103,7 +116,10 @@ describe('the verdict', () => {
   it('is "Data only" without a snapshot, and names a target that was never reached', () => {
     const target = check('command', { id: 'place-server', severity: 'warning', outcome: 'unknown', checked_at: null });
     expect(judge([BACKUP, target], [run(1, RESTORED)])).toMatchObject({
-      ...{ verdict: 'data-only', answer: 'Data only', recoverable: 'yes', fix: { action: 'add' } },
+      verdict: 'data-only',
+      answer: 'Data only',
+      recoverable: 'yes',
+      fix: { action: 'add' },
       because: 'Backups restore, but only to an existing server. Target server is not checked.',
     });
   });

@@ -19,22 +19,26 @@ it.each([
   {
     name: 'age',
     make: `mkdir nas; ${ARCHIVE} | age -r ${SAMPLE_RECIPIENT} > nas/shop-2026-10-01.tar.gz.age`,
-    ...{ at: 'nas/shop-*.tar.gz.age', secret: SAMPLE_KEY, option: '--key-file', chosen: '"$(ls "$KIT"/../nas/*)"' },
+    at: 'nas/shop-*.tar.gz.age',
+    secret: SAMPLE_KEY,
+    option: '--key-file',
+    chosen: '"$(ls "$KIT"/../nas/*)"',
   },
   {
     name: 'gpg',
     make: `mkdir nas; ${ARCHIVE} | gpg --batch --no-keyring --no-symkey-cache --no-random-seed-file --s2k-count=65536 --pinentry-mode=loopback --passphrase-file key -c > nas/shop-2026-10-01.tar.gz.gpg`,
-    ...{
-      at: 'nas/shop-*.tar.gz.gpg',
-      secret: PASSPHRASE,
-      option: '--passphrase-file',
-      chosen: '"$(ls "$KIT"/../nas/*)"',
-    },
+    at: 'nas/shop-*.tar.gz.gpg',
+    secret: PASSPHRASE,
+    option: '--passphrase-file',
+    chosen: '"$(ls "$KIT"/../nas/*)"',
   },
   {
     name: 'Borg',
     make: 'export BORG_PASSPHRASE="$(cat key)"; borg init -e repokey nas; cd source; borg create ../nas::monday .',
-    ...{ at: 'nas', secret: PASSPHRASE, option: '--passphrase-file', chosen: 'monday' },
+    at: 'nas',
+    secret: PASSPHRASE,
+    option: '--passphrase-file',
+    chosen: 'monday',
   },
 ])('restores a folder and the latest SQLite file from $name', { timeout: 240_000 }, async (row) => {
   const cli = commandFolder();
@@ -60,7 +64,10 @@ it.each([
     places: { db: { sqlite: at('live/shop.db') }, uploads: { folder: at('live/uploads') } },
   };
   const restores = [{ on: 'db' }, { on: 'uploads', only: 'uploads' }].map((one) => ({
-    ...{ id: `restore-${one.on}`, kind: 'restore', backup: 'all', point_of_no_return: true },
+    id: `restore-${one.on}`,
+    kind: 'restore',
+    backup: 'all',
+    point_of_no_return: true,
     ...one,
   }));
   const steps = stepsIn(

@@ -79,7 +79,8 @@ function laptop(env: Readonly<Record<string, string>> = {}) {
     await run('prove', backup.at, ...options, '--no-save');
     const fields = {
       ...('key' in backup ? { secrets: { backup_key: { sources: [{ file: at('key') }] } } } : {}),
-      ...{ backups: { all: backup }, places: { live: place } },
+      backups: { all: backup },
+      places: { live: place },
     };
     const restore = { id: 'restore', kind: 'restore', backup: 'all', on: 'live', point_of_no_return: true };
     const folder = writeSystem(at('shop'), fields, { 'shop-restore': runbookText('shop-restore', [restore]) });
@@ -112,7 +113,11 @@ function laptop(env: Readonly<Record<string, string>> = {}) {
   }
 
   return {
-    ...{ at, shell, recover, home: home.folder, write: cli.write },
+    at,
+    shell,
+    recover,
+    home: home.folder,
+    write: cli.write,
     invoice: (): string => readFileSync(at('live/invoice.txt'), 'utf8'),
   };
 }
@@ -129,7 +134,8 @@ const backUpWithRestic = (repository: string): string =>
 
 describe('files', { timeout: DOWNLOAD_MS }, () => {
   it('come from a dated folder in a bucket with a private CA', async () => {
-    const [{ at, shell, write, recover, invoice }, store] = [laptop(), await openBucket('steps-files')];
+    const { at, shell, write, recover, invoice } = laptop();
+    const store = await openBucket('steps-files');
     shell('tar -czf files.tgz -C source .');
     const Body = readFileSync(at('files.tgz'));
     await store.client.send(new PutObjectCommand({ Bucket: 'steps-files', Key: `my shop/2026-10-01/${NAME}`, Body }));
@@ -163,7 +169,8 @@ describe('files', { timeout: DOWNLOAD_MS }, () => {
   it.each(isLongRun ? REMOTE : REMOTE.slice(0, 1))(
     'come from $kind over SFTP',
     async ({ make, path, fields, kind: _, ...choice }) => {
-      const [{ at, home, shell, write, recover, invoice }, lab] = [laptop(), new SshLab()];
+      const { at, home, shell, write, recover, invoice } = laptop();
+      const lab = new SshLab();
       onTestFinished(() => lab.close());
       const host = await lab.onLoopback();
       shell(`${make}; cd '${at()}'; mkdir bin '${home}/.ssh'`);
@@ -274,7 +281,8 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
   }
 
   it('becomes a data directory from an encrypted pgBackRest repository, up to a time', async () => {
-    const [server, own] = [newServer(), laptop()];
+    const server = newServer();
+    const own = laptop();
     const cipher = ['repo1-cipher-type=aes-256-cbc', `repo1-cipher-pass=${PASSPHRASE}`];
     const made = withPgBackRest(server, [`repo1-path=${server.at('repo')}`, ...cipher]);
     const recovery = {
@@ -288,15 +296,24 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
     'becomes a database from pgBackRest in a bucket over %s',
     async (scheme) => {
       const bucket = `steps-backrest-${scheme}`;
-      const [server, own, store] = [newServer(), laptop(), await openBucket(bucket)];
+      const server = newServer();
+      const own = laptop();
+      const store = await openBucket(bucket);
       const { chosen } = withPgBackRest(server, [
-        ...['repo1-type=s3', 'repo1-path=/repo', `repo1-s3-bucket=${bucket}`, 'repo1-s3-uri-style=path'],
-        ...['repo1-s3-region=us-east-1', `repo1-s3-key=${store.keys.id}`, `repo1-s3-key-secret=${store.keys.secret}`],
-        ...['repo1-s3-endpoint=127.0.0.1', `repo1-storage-port=${new URL(store.tlsEndpoint).port}`],
+        'repo1-type=s3',
+        'repo1-path=/repo',
+        `repo1-s3-bucket=${bucket}`,
+        'repo1-s3-uri-style=path',
+        'repo1-s3-region=us-east-1',
+        `repo1-s3-key=${store.keys.id}`,
+        `repo1-s3-key-secret=${store.keys.secret}`,
+        'repo1-s3-endpoint=127.0.0.1',
+        `repo1-storage-port=${new URL(store.tlsEndpoint).port}`,
         `repo1-storage-ca-file=${own.write('ca.pem', readFileSync(store.authority, 'utf8'))}`,
       ]);
       const backup = {
-        ...{ at: `s3://${bucket}/repo`, credentials: own.write('s3.env', store.lines) },
+        at: `s3://${bucket}/repo`,
+        credentials: own.write('s3.env', store.lines),
         ...(scheme === 'https' ? { endpoint: store.tlsEndpoint, ca: store.authority } : { endpoint: store.endpoint }),
       };
       expect(await intoDatabase(own, { backup, chosen, env: { PGBACKREST_LOCK_PATH: own.at('lock') } })).toBe(
@@ -307,22 +324,19 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
 
   it('becomes a data directory from Barman, whose configuration is lost', async () => {
     const server = newServer();
-    const [repository, login] = [server.at('barman/shop'), `host=${server.home} user=postgres`];
+    const repository = server.at('barman/shop');
+    const login = `host=${server.home} user=postgres`;
     const settings = [
-      ...[
-        '[barman]',
-        'barman_user=postgres',
-        `barman_home=${server.at('barman')}`,
-        `log_file=${server.at('barman.log')}`,
-      ],
-      ...[
-        '[shop]',
-        `conninfo=${login}`,
-        'backup_method=postgres',
-        'archiver=on',
-        'immediate_checkpoint=true',
-        'compression=gzip',
-      ],
+      '[barman]',
+      'barman_user=postgres',
+      `barman_home=${server.at('barman')}`,
+      `log_file=${server.at('barman.log')}`,
+      '[shop]',
+      `conninfo=${login}`,
+      'backup_method=postgres',
+      'archiver=on',
+      'immediate_checkpoint=true',
+      'compression=gzip',
     ];
     writeFileSync(server.at('barman.conf'), `${settings.join('\n')}\n`);
     const barman = 'barman -c barman.conf';
@@ -336,7 +350,9 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
   });
 
   it('becomes a database from barman-cloud, up to a time', async () => {
-    const [server, own, store] = [newServer(), laptop(), await openBucket('steps-barman')];
+    const server = newServer();
+    const own = laptop();
+    const store = await openBucket('steps-barman');
     const ca = own.write('ca.pem', readFileSync(store.authority, 'utf8'));
     const cloud = (tool: string): string =>
       `${store.inEnv} AWS_EC2_METADATA_DISABLED=true AWS_CA_BUNDLE=${ca} barman-cloud-${tool} --endpoint-url ${store.tlsEndpoint} s3://steps-barman/pg shop`;
@@ -355,7 +371,8 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
     { form: 'tar archives and a compressed WAL archive', options: '-Ft -z -R', hasArchive: true, orders: '1 2 3' },
     { form: 'plain files', options: '-R', hasArchive: false, orders: '1' },
   ])('becomes a data directory from pg_basebackup with $form', async ({ options, hasArchive, orders }) => {
-    const [server, own] = [newServer(), laptop()];
+    const server = newServer();
+    const own = laptop();
     server.run('mkdir', 'wal');
     takeOrders(server, 'gzip < %p > ../wal/%f.gz', `pg_basebackup -c fast -N ${options} -D base`);
     const backup = { at: server.at('base'), ...(hasArchive ? { wal: server.at('wal') } : {}) };
@@ -369,7 +386,8 @@ it.each([
   { form: 'the folder of one database', dump: '--out=nas/dump', path: 'nas/dump/shop' },
 ])('loads MongoDB from $form', { timeout: DOWNLOAD_MS }, async ({ dump, path }) => {
   const env = { PATH: await installPrograms('mongodb=8.3', 'mongo-tools=100.13') };
-  const [{ at, shell, recover }, port] = [laptop(env), await freePort()];
+  const { at, shell, recover } = laptop(env);
+  const port = await freePort();
   const options = [`--dbpath=${at('source')}`, `--logpath=${at('log')}`, `--port=${port}`, '--bind_ip=127.0.0.1'];
   const server = spawn('mongod', [...options, '--nounixsocket', '--wiredTigerCacheSizeGB=0.25'], {
     env,

@@ -162,7 +162,11 @@ describe('the kit', () => {
     });
     const fields = { backups: { logs: login('logs'), files: login('files') }, places: { files: { folder: '/srv' } } };
     const restores = ['logs', 'files'].map((backup) => ({
-      ...{ id: backup, kind: 'restore', backup, on: 'files', point_of_no_return: true },
+      id: backup,
+      kind: 'restore',
+      backup,
+      on: 'files',
+      point_of_no_return: true,
     }));
     const lines = flatSteps(printed(fields, restores).procedures[0]).flatMap(({ commands }) => commands);
     const storage = [
@@ -223,7 +227,8 @@ describe('a rebuild', () => {
   });
 
   it('prints the same steps for a newer snapshot, and has secrets only in encrypted files', async () => {
-    const [first, second] = [await store('1.0', Date.now() - 60_000), await store('2.0', Date.now())];
+    const first = await store('1.0', Date.now() - 60_000);
+    const second = await store('2.0', Date.now());
     expect(second.steps.procedures).toEqual(first.steps.procedures);
     expect(second.steps.snapshot).toBe(second.id);
     const files = await second.steps.files(SAMPLE_KEY);
@@ -252,15 +257,18 @@ describe('the filter for a dump', () => {
   it('takes one database from pg_dumpall, and leaves its rows alone', () => {
     const rows = ['COPY public.notes (text) FROM stdin;', 'CREATE DATABASE kept;', String.raw`\.`];
     const dump = [
-      ...['CREATE ROLE shop;', 'CREATE DATABASE other;', String.raw`\connect other`, 'CREATE TABLE a ();', ...rows],
-      ...[
-        'CREATE DATABASE shop;',
-        String.raw`\connect shop`,
-        String.raw`\restrict x`,
-        'CREATE TABLE notes ();',
-        ...rows,
-      ],
-      ...[String.raw`\connect shop2`, 'CREATE TABLE b ();'],
+      'CREATE ROLE shop;',
+      'CREATE DATABASE other;',
+      String.raw`\connect other`,
+      'CREATE TABLE a ();',
+      ...rows,
+      'CREATE DATABASE shop;',
+      String.raw`\connect shop`,
+      String.raw`\restrict x`,
+      'CREATE TABLE notes ();',
+      ...rows,
+      String.raw`\connect shop2`,
+      'CREATE TABLE b ();',
     ];
     expect(sed(postgresFilter('shop'), dump)).toEqual(['CREATE TABLE notes ();', ...rows]);
   });
@@ -268,7 +276,9 @@ describe('the filter for a dump', () => {
   it('never lets a MySQL dump select or drop a database', () => {
     const ofDatabase = (name: string): string[] => [
       `/*!40000 DROP DATABASE IF EXISTS \`${name}\`*/;`,
-      ...[`CREATE DATABASE \`${name}\`;`, `USE \`${name}\`;`, `CREATE TABLE of_${name} ();`],
+      `CREATE DATABASE \`${name}\`;`,
+      `USE \`${name}\`;`,
+      `CREATE TABLE of_${name} ();`,
     ];
     const dump = ['SET NAMES utf8mb4;', ...['mysql', 'shop', 'wiki'].flatMap(ofDatabase)];
     expect(sed(mysqlFilter('shop'), dump)).toEqual(['SET NAMES utf8mb4;', 'CREATE TABLE of_shop ();']);

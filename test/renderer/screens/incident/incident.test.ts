@@ -30,9 +30,21 @@ const ABORTED = { state: 'ended', run: { ...RUN, state: 'aborted', finished_at: 
 
 function member(system: string, fields: Partial<IncidentMember> = {}): IncidentMember {
   return {
-    ...{ runbook: system, title: system, system, after: [], lacking: [], run: null, earlier: [] },
-    ...{ target_s: null, achieved_s: null, met: null, slack_s: null, despite: null },
-    ...{ recovered_at: null, forecast_at: null, begins_at: null },
+    runbook: system,
+    title: system,
+    system,
+    after: [],
+    lacking: [],
+    run: null,
+    earlier: [],
+    target_s: null,
+    achieved_s: null,
+    met: null,
+    slack_s: null,
+    despite: null,
+    recovered_at: null,
+    forecast_at: null,
+    begins_at: null,
     state: 'blocked',
     ...fields,
   };
@@ -41,7 +53,13 @@ function member(system: string, fields: Partial<IncidentMember> = {}): IncidentM
 function incident(...members: IncidentMember[]): IncidentView {
   const total = { target_s: null, achieved_s: null, forecast_s: null, forecast_at: null, met: null };
   return {
-    ...{ id: 'i', title: 'Fire', outage_at: OUTAGE, declared_at: OUTAGE, closed: null, members, critical: [] },
+    id: 'i',
+    title: 'Fire',
+    outage_at: OUTAGE,
+    declared_at: OUTAGE,
+    closed: null,
+    members,
+    critical: [],
     mode: 'live',
     state: 'open',
     opened: { by: 'Nina', at: OUTAGE },

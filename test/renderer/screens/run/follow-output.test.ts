@@ -135,7 +135,8 @@ class Play {
         this.#faults -= 1;
         become('starting');
         this.#questions.length = 0;
-        [this.#happened, this.#sent] = [EVENTS.length, EVENTS.length];
+        this.#happened = EVENTS.length;
+        this.#sent = EVENTS.length;
         become('connected');
     }
   }

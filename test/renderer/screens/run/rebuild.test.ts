@@ -27,8 +27,10 @@ it('expects the next input after the transfer has ended', () => {
   const step = (id: string, needs: string[], start: number, end: number): StepView =>
     stepView({ id, number: 1, needs, forecast: { start: at(start), end: at(end) } });
   const steps = [
-    ...[step('load', [], 0, 5), step('restore', [], 0, 15)],
-    ...[step('verify', ['load', 'restore'], 15, 17), step('cutover', ['verify'], 17, 32)],
+    step('load', [], 0, 5),
+    step('restore', [], 0, 15),
+    step('verify', ['load', 'restore'], 15, 17),
+    step('cutover', ['verify'], 17, 32),
   ];
   const cutoverWith = (transferred: number): string | undefined => {
     const left = secondsLeftIn(formatTransfer(transferred, 41e9, 60)) ?? expect.fail('no time left');

@@ -15,7 +15,8 @@ const health = stepView({ id: 'health', number: 2, restores_service: true });
 
 describe('the two clocks', () => {
   const rto = (part: Partial<RunView>, minutes = 0) => {
-    const [view, now] = [runView({ steps: [health], ...part }), START + minutes * 60_000];
+    const view = runView({ steps: [health], ...part });
+    const now = START + minutes * 60_000;
     return readRto(view, runClocks(view, now, now), now);
   };
   const running = {

@@ -40,7 +40,14 @@ export interface Cluster extends ClusterOptions {
 }
 
 const PACKAGES = [
-  ...['containerd', 'runc', 'iptables', 'ipset', 'containernetworking-plugins', 'etcd-server', 'inotify-tools', 'jq'],
+  'containerd',
+  'runc',
+  'iptables',
+  'ipset',
+  'containernetworking-plugins',
+  'etcd-server',
+  'inotify-tools',
+  'jq',
 ];
 const ADMIN = '/etc/kubernetes/super-admin.conf';
 const AdminConfig = z.object({
@@ -80,7 +87,9 @@ export async function startCluster(lab: HostLab, options: ClusterOptions): Promi
     return runProgram(['env', '-i', ...variables, join(KUBERNETES_PROGRAMS, program), ...args], streams);
   };
   const cluster: Cluster = {
-    ...{ ...options, host, env },
+    ...options,
+    host,
+    env,
     kubectl: (args, streams) => run('kubectl', [`--context=${context}`, ...args], streams),
     helm: (args, streams) => run('helm', [`--kube-context=${context}`, ...args], streams),
     async apply(...items) {
@@ -103,20 +112,27 @@ export async function startCluster(lab: HostLab, options: ClusterOptions): Promi
 async function startAddOns(cluster: Cluster): Promise<void> {
   const { host, storageClass = 'standard', ingressClass, enforcesNetworkPolicy = false } = cluster;
   const storage = {
-    ...{ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass' },
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
     metadata: { name: storageClass, annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
-    ...{ provisioner: 'kubernetes.io/host-path', volumeBindingMode: 'WaitForFirstConsumer' },
+    provisioner: 'kubernetes.io/host-path',
+    volumeBindingMode: 'WaitForFirstConsumer',
   };
   const ingress = {
-    ...{ apiVersion: 'networking.k8s.io/v1', kind: 'IngressClass', metadata: { name: ingressClass } },
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'IngressClass',
+    metadata: { name: ingressClass },
     spec: { controller: 'traefik.io/ingress-controller' },
   };
   await cluster.apply(storage, ...(ingressClass === undefined ? [] : [ingress]));
   if (enforcesNetworkPolicy) await host.startDaemon('network-policy', 'network-policy-stand-in watch');
   if (ingressClass === undefined) return;
   const flags = [
-    ...['--entrypoints.web.address=:80', '--entrypoints.websecure.address=:443', '--entrypoints.websecure.http.tls'],
-    ...['--global.checknewversion=false', `--providers.kubernetesingress.ingressendpoint.ip=${host.address}`],
+    '--entrypoints.web.address=:80',
+    '--entrypoints.websecure.address=:443',
+    '--entrypoints.websecure.http.tls',
+    '--global.checknewversion=false',
+    `--providers.kubernetesingress.ingressendpoint.ip=${host.address}`,
   ];
   await host.startDaemon('traefik', `env KUBECONFIG=${ADMIN} traefik ${flags.join(' ')}`);
 }

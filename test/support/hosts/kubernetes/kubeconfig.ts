@@ -15,7 +15,9 @@ export function addContext(lab: HostLab, name: string, { cluster, user }: { clus
     existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {},
   );
   const settings = {
-    ...{ apiVersion: 'v1', kind: 'Config', 'current-context': contexts[0]?.name ?? name },
+    apiVersion: 'v1',
+    kind: 'Config',
+    'current-context': contexts[0]?.name ?? name,
     clusters: [...clusters, { name, cluster }],
     users: [...users, { name, user }],
     contexts: [...contexts, { name, context: { cluster: name, user: name } }],

@@ -8,22 +8,28 @@ export const LEDGER = 'ledger';
 const metadata = (name: string) => ({ name, namespace: LEDGER });
 
 const POSTGRES = {
-  ...{ apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', metadata: metadata(LEDGER) },
+  apiVersion: 'postgresql.cnpg.io/v1',
+  kind: 'Cluster',
+  metadata: metadata(LEDGER),
   spec: { instances: 1, storage: { size: '1Gi' }, bootstrap: { initdb: { database: LEDGER, owner: LEDGER } } },
 };
 
 export const MONGODB = {
-  ...{ apiVersion: 'mongodbcommunity.mongodb.com/v1', kind: 'MongoDBCommunity', metadata: metadata('events') },
+  apiVersion: 'mongodbcommunity.mongodb.com/v1',
+  kind: 'MongoDBCommunity',
+  metadata: metadata('events'),
   spec: { members: 1 },
 };
 
 export async function installOperatorDefinitions(cluster: Cluster): Promise<void> {
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
   const definitions = [POSTGRES, MONGODB].map(({ apiVersion, kind }) => {
-    const [group, plural] = [apiVersion.replace('/v1', ''), `${kind.toLowerCase()}s`];
+    const group = apiVersion.replace('/v1', '');
+    const plural = `${kind.toLowerCase()}s`;
     const versions = [{ name: 'v1', served: true, storage: true, schema }];
     return {
-      ...{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' },
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
       metadata: { name: `${plural}.${group}` },
       spec: { group, scope: 'Namespaced', names: { kind, plural }, versions },
     };
@@ -39,7 +45,8 @@ export async function reconcileAsOperatorStandIn(cluster: Cluster, image: string
   const uid = await kubectl('get', `cluster.postgresql.cnpg.io/${LEDGER}`, '--output=jsonpath={.metadata.uid}');
   const labels = { 'cnpg.io/cluster': LEDGER };
   const owned = (name: string) => ({
-    ...{ ...metadata(name), labels },
+    ...metadata(name),
+    labels,
     ownerReferences: [{ apiVersion, kind, name: LEDGER, uid, controller: true }],
   });
   const env = Object.entries({ POSTGRES_DB: LEDGER, POSTGRES_PASSWORD: 'made-up' }).map(([name, value]) => ({
@@ -72,7 +79,10 @@ export async function addOperatorDatabases(cluster: Cluster, { address, login }:
   await cluster.apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: LEDGER } });
   await installOperatorDefinitions(cluster);
   await cluster.apply(POSTGRES, MONGODB, {
-    ...{ apiVersion: 'v1', kind: 'Secret', metadata: metadata('registry'), type: 'kubernetes.io/dockerconfigjson' },
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: metadata('registry'),
+    type: 'kubernetes.io/dockerconfigjson',
     stringData: { '.dockerconfigjson': JSON.stringify({ auths }) },
   });
   await reconcileAsOperatorStandIn(cluster, `${address}/library/postgres:15`);

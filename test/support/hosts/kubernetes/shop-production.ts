@@ -35,8 +35,17 @@ export async function startShopProduction(lab: HostLab): Promise<ShopProduction>
   await shop.backUp(laptop.nas);
   const { stdout, stderr } = await laptop.add(
     { url: `kubernetes://prod-reader/${NAMESPACE}` },
-    ...['--backups', PGBACKREST.url, '--endpoint', database.bucket.endpoint, '--ca', lab.authority],
-    ...['--passphrase-env', 'BACKUP_PASSPHRASE', '--backup-for', `uploads=${laptop.nas}`, '--no-rehearse'],
+    '--backups',
+    PGBACKREST.url,
+    '--endpoint',
+    database.bucket.endpoint,
+    '--ca',
+    lab.authority,
+    '--passphrase-env',
+    'BACKUP_PASSPHRASE',
+    '--backup-for',
+    `uploads=${laptop.nas}`,
+    '--no-rehearse',
   );
   return { cluster, database, shop, laptop, output: stdout + stderr };
 }

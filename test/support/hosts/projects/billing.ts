@@ -37,8 +37,10 @@ export async function installBilling(lab: HostLab, host: Host): Promise<Project>
   await host.write('/usr/local/bin/billing-mail', await readFile(supportFile('layers', 'shop', 'shop-mail')), '755');
   await installCertificate(lab, host, { hostName, folder: `${config}/tls` });
   await writeEnvFile(host, `${config}/billing.env`, {
-    ...{ GITEA_WORK_DIR: state, BILLING_API_TOKEN: BILLING.apiToken },
-    ...{ MAIL_HOST: lab.address, MAIL_PORT },
+    GITEA_WORK_DIR: state,
+    BILLING_API_TOKEN: BILLING.apiToken,
+    MAIL_HOST: lab.address,
+    MAIL_PORT,
   });
   await host.run(
     `groupadd --gid ${uid} billing; useradd --uid ${uid} --gid ${uid} --home-dir ${state} --shell /bin/bash billing

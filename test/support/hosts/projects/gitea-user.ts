@@ -16,7 +16,8 @@ export async function fillGitea(lab: HostLab, browse: Browser): Promise<void> {
   const api = (path: string, ...options: string[]) =>
     browse(`/api/v1/${path}`, '--user', `${USER.name}:${USER.password}`, ...options);
   const json = (value: object): string[] => ['--json', JSON.stringify(value)];
-  const [repository, file] = [`repos/${USER.name}/plans`, join(lab.folder, 'invoice.txt')];
+  const repository = `repos/${USER.name}/plans`;
+  const file = join(lab.folder, 'invoice.txt');
   writeFileSync(file, ATTACHMENT);
   await api('user/repos', ...json({ name: PUBLIC_REPOSITORY }));
   await api('user/repos', ...json({ name: 'plans', private: true, auto_init: true }));

@@ -59,12 +59,15 @@ export async function installHelmShop(lab: HostLab, cluster: Cluster, outside?: 
   const inWeb = (argv: readonly string[], streams?: Streams): Promise<string> =>
     kubectl(['exec', '--stdin', 'deployment/web', '--container=web', '--', ...argv], streams);
   const values = {
-    ...{ global: { registry: registry.address }, database: { host: outside?.host.address ?? '' } },
-    ...{ storageClass: cluster.storageClass, ingressClass: cluster.ingressClass },
+    global: { registry: registry.address },
+    database: { host: outside?.host.address ?? '' },
+    storageClass: cluster.storageClass,
+    ingressClass: cluster.ingressClass,
     mail: { host: lab.address, port: MAIL_PORT },
   };
   const shop: HelmShop = {
-    ...{ registry, kubectl },
+    registry,
+    kubectl,
     async changeChart(script) {
       const chart = join(lab.folder, 'shop.tgz');
       await git.run(`cd /srv/chart; ${script}; git add --all; git commit --message Deploy`);

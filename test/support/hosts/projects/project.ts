@@ -66,9 +66,24 @@ export function openBrowser(lab: HostLab, hostName: string, address: string): Br
   const cookies = join(lab.folder, `cookies-${crypto.randomUUID()}`);
   return (path, ...options) =>
     runProgram([
-      ...['curl', '--silent', '--show-error', '--fail-with-body', '--noproxy', '*', '--max-time', '120'],
-      ...['--cacert', lab.authority, '--resolve', `${hostName}:443:${address}`, '-b', cookies, '-c', cookies],
-      ...[...options, `https://${hostName}${path}`],
+      'curl',
+      '--silent',
+      '--show-error',
+      '--fail-with-body',
+      '--noproxy',
+      '*',
+      '--max-time',
+      '120',
+      '--cacert',
+      lab.authority,
+      '--resolve',
+      `${hostName}:443:${address}`,
+      '-b',
+      cookies,
+      '-c',
+      cookies,
+      ...options,
+      `https://${hostName}${path}`,
     ]);
 }
 

@@ -45,7 +45,8 @@ export function compareRows(
   const index = (from: CountedCopy | undefined, to: CountedCopy | undefined): TablesById =>
     new Map((from && to ? match(from, to) : []).map(({ path, table }) => [idOf(path, table), table]));
   const readSeries = () => {
-    const [trusted, previous] = [past.trusted(), past.previous()];
+    const trusted = past.trusted();
+    const previous = past.previous();
     const steps = trusted.slice(1).map((copy, at) => ({
       tables: index(trusted[at], copy),
       spanMs: copy.madeMs - (trusted[at]?.madeMs ?? 0),
@@ -66,7 +67,8 @@ export function compareRows(
       sincePrevious: since.get(id)?.measure() ?? null,
     };
   };
-  const [changes, notCompared]: [CopyChange[], string[]] = [[], []];
+  const changes: CopyChange[] = [];
+  const notCompared: string[] = [];
   for (const { path, table } of match(before, now)) {
     const measured = table.measure();
     let history: TableHistory | undefined;

@@ -38,7 +38,8 @@ export async function digestRows(database: SampledDatabase, key: Buffer, signal:
   const { dialect, query, rows } = database;
   if (![...rows.values()].some((count) => count > 0)) return [];
   const derive = (purpose: string): string => createHmac('sha256', key).update(purpose).digest('hex');
-  const [salt, secret] = [Number.parseInt(derive('row sample').slice(0, 8), 16), derive('row digest')];
+  const salt = Number.parseInt(derive('row sample').slice(0, 8), 16);
+  const secret = derive('row digest');
   const unlessAborted = (): null => (signal.throwIfAborted(), null);
   const digest = async (tables: readonly PlannedTable[]): Promise<TableDigests[]> => {
     const digests = await query(samplingQuery(dialect, tables, salt))
@@ -62,13 +63,15 @@ export async function digestRows(database: SampledDatabase, key: Buffer, signal:
 }
 
 function* inBatches(tables: readonly PlannedTable[]): Generator<PlannedTable[]> {
-  let [batch, cells]: [PlannedTable[], number] = [[], 0];
+  let batch: PlannedTable[] = [];
+  let cells: number = 0;
   for (const table of tables) {
     batch.push(table);
     cells += table.cells;
     if (cells < CELLS_PER_QUERY && batch.length < TABLES_PER_QUERY) continue;
     yield batch;
-    [batch, cells] = [[], 0];
+    batch = [];
+    cells = 0;
   }
   if (batch.length > 0) yield batch;
 }

@@ -48,7 +48,9 @@ export function matchTables(before: DatabaseCounts, now: DatabaseCounts): Matche
   const isNamed = [before, now].some(({ tables }) => tables.some(({ database }) => database !== tables[0]?.database));
   const byName = <Table extends { database: string; name: string }>(tables: readonly Table[] = []) =>
     new Map(tables.map((table) => [isNamed ? `${table.database}.${table.name}` : table.name, table]));
-  const [counted, had, has] = [byName(now.tables), byName(before.digests), byName(now.digests)];
+  const counted = byName(now.tables);
+  const had = byName(before.digests);
+  const has = byName(now.digests);
   return [...byName(before.tables)].flatMap(([name, table]) => {
     const rows = counted.get(name)?.rows;
     if (rows === undefined || table.rows < FEWEST_ROWS || !isComparedTable(table.name)) return [];

@@ -23,8 +23,13 @@ export const MARIADB_CLIENT: ServerClient = {
   find: (program, env) => findProgramPath(program, env) ?? findProgramPath(program.replace('mariadb', 'mysql'), env),
   installAdvice: mariaDbAdvice,
   ask: (options, database) => [
-    ...['mariadb', ...options, '--default-character-set=utf8mb4'],
-    ...['--batch', '--raw', '--skip-column-names', '--connect-timeout=30'],
+    'mariadb',
+    ...options,
+    '--default-character-set=utf8mb4',
+    '--batch',
+    '--raw',
+    '--skip-column-names',
+    '--connect-timeout=30',
     ...(database === null ? [] : [`--database=${database}`]),
   ],
   beforeCounting: '',
@@ -40,7 +45,10 @@ export const MARIADB_CLIENT: ServerClient = {
     .join(' UNION '),
   useDatabase: (name) => `USE ${mysqlName(name)};`,
   dump: (database, table) => [
-    ...['mariadb-dump', '--skip-add-drop-table', '--hex-blob', '--no-tablespaces'],
+    'mariadb-dump',
+    '--skip-add-drop-table',
+    '--hex-blob',
+    '--no-tablespaces',
     ...(table === null ? ['--routines', '--events', '--', database] : ['--skip-triggers', '--', database, table]),
   ],
   complaint(printed) {

@@ -26,7 +26,8 @@ export interface ScratchMongoDb {
 
 export function findMongoDb(env: Readonly<Record<string, string>>): typeof IN_IMAGE | null {
   const PATH = [env['PATH'] ?? '', '/opt/homebrew/bin', '/usr/local/bin'].join(delimiter);
-  const [server, restorer] = [findProgramPath('mongod', { PATH }), findProgramPath('mongorestore', { PATH })];
+  const server = findProgramPath('mongod', { PATH });
+  const restorer = findProgramPath('mongorestore', { PATH });
   // mongod does not support Unix sockets on Windows.
   return server === null || restorer === null || process.platform === 'win32' ? null : { server, restorer };
 }
@@ -49,7 +50,8 @@ export async function startScratchMongoDb(
   const account = serverAccount('MongoDB', ['mongodb', 'nobody']);
   removeLeftoverScratchFolders(context.scratchDir);
   const folder = makeScratchFolder(account, context.scratchDir, 'bs-mo');
-  const [socket, env] = [join(folder.socketDir, 'm.sock'), { HOME: folder.base, LC_ALL: 'C', TZ: 'UTC' }];
+  const socket = join(folder.socketDir, 'm.sock');
+  const env = { HOME: folder.base, LC_ALL: 'C', TZ: 'UTC' };
   const log = (): string => readServerLog(folder.log);
   let runtime = ON_LAPTOP;
   let server: ScratchServer | undefined;

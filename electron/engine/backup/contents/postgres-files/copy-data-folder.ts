@@ -18,7 +18,8 @@ export async function copyDataFolder(dataDir: string, to: string, signal: AbortS
   rmSync(join(folder, 'postgresql.auto.conf'), { force: true });
   writeFileSync(join(folder, 'postgresql.auto.conf'), `${NO_ARCHIVING}\n`, { mode: 0o600 });
   for (const oid of namesInFolder(join(dataDir, 'pg_tblspc'))) {
-    const [link, own] = [join(folder, 'pg_tblspc', oid), join(folder, 'tablespaces', oid)];
+    const link = join(folder, 'pg_tblspc', oid);
+    const own = join(folder, 'tablespaces', oid);
     mkdirSync(own, { recursive: true, mode: 0o700 });
     await copyTree(realpathSync(join(dataDir, 'pg_tblspc', oid)), own, signal);
     rmSync(link, { recursive: true });

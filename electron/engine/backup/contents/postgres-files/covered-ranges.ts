@@ -24,7 +24,9 @@ export const endOfRanges = (ranges: readonly CoveredRange[]): number =>
 export function describeCoverage(ranges: readonly CoveredRange[]): string {
   const spans: { from: number; to: number }[] = [];
   for (const range of ranges.toSorted((a, b) => Date.parse(a.from) - Date.parse(b.from))) {
-    const [from, to, last] = [Date.parse(range.from), Date.parse(range.to), spans.at(-1)];
+    const from = Date.parse(range.from);
+    const to = Date.parse(range.to);
+    const last = spans.at(-1);
     if (last === undefined || from > last.to) spans.push({ from, to });
     else last.to = Math.max(last.to, to);
   }

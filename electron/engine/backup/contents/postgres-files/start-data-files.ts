@@ -26,8 +26,13 @@ import { RESTART_MS, runRecovery } from './run-recovery.ts';
 
 /** Configuration files, and state that belongs to the source server's processes and standbys. */
 const NOT_TAKEN_OVER = [
-  ...['postgresql.auto.conf', 'recovery.conf', 'recovery.signal', 'standby.signal'],
-  ...['postmaster.pid', 'postmaster.opts', 'tablespace_map'],
+  'postgresql.auto.conf',
+  'recovery.conf',
+  'recovery.signal',
+  'standby.signal',
+  'postmaster.pid',
+  'postmaster.opts',
+  'tablespace_map',
 ];
 /**
  * These run in single-user mode, where role settings and login triggers do not apply. The first statement is allowed to

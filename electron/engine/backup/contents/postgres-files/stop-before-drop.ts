@@ -31,7 +31,8 @@ export async function withStopBeforeDrop(wal: WalReader, target: CoveredTarget):
 
 /** Returns the index after the last segment whose timestamps are all up to this time. */
 async function findFirstAfter(wal: WalReader, segments: readonly string[], at: number): Promise<number> {
-  let [low, high] = [0, segments.length];
+  let low = 0;
+  let high = segments.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     const end = await wal.findEnd(segments.slice(0, middle + 1));

@@ -40,7 +40,8 @@ export function walFileOf(fileName: string): string | null {
 
 export function follows(before: string, after: string): boolean {
   const half = (segment: string, at: number): number => Number.parseInt(segment.slice(at, at + 8), 16);
-  const [logs, next] = [half(after, 8) - half(before, 8), half(before, 16) + 1];
+  const logs = half(after, 8) - half(before, 8);
+  const next = half(before, 16) + 1;
   return logs === 0 ? half(after, 16) === next : logs === 1 && half(after, 16) === 0 && SEGMENTS_PER_LOG.includes(next);
 }
 

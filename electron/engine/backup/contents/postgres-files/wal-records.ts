@@ -17,8 +17,12 @@ export interface WalSegment {
   lastDropLsn: number | null;
 }
 
-const [LONG_PAGE_HEADER, PAGE_HEADER, RECORD_HEADER] = [40, 24, 24];
-const [XLOG, TRANSACTION, DATABASE] = [0, 1, 4];
+const LONG_PAGE_HEADER = 40;
+const PAGE_HEADER = 24;
+const RECORD_HEADER = 24;
+const XLOG = 0;
+const TRANSACTION = 1;
+const DATABASE = 4;
 /** The record that drops a database got a new number in PostgreSQL 15, whose WAL has this magic number. */
 const MAGIC_OF_15 = 0xd110;
 const CHECKPOINTS = [0x00, 0x10];
@@ -37,7 +41,9 @@ export const hasWalMagic = (head: Buffer): boolean => head[1] === 0xd0 || head[1
 /** Returns null unless this is a complete segment. Reading stops at the first invalid record. */
 export function parseWalSegment(bytes: Buffer): WalSegment | null {
   if (bytes.length < LONG_PAGE_HEADER || !hasWalMagic(bytes)) return null;
-  const [start, size, page] = [lsnAt(bytes, 8), bytes.readUInt32LE(32), bytes.readUInt32LE(36)];
+  const start = lsnAt(bytes, 8);
+  const size = bytes.readUInt32LE(32);
+  const page = bytes.readUInt32LE(36);
   if (size !== bytes.length || page < 1024 || size % page !== 0) return null;
   const stream = withoutPageHeaders(bytes, start, page);
   const lsnOf = (offset: number): number => {
@@ -80,7 +86,8 @@ function withoutPageHeaders(bytes: Buffer, start: number, page: number): Buffer 
 }
 
 function timeOf(record: Buffer): number | null {
-  const [info, manager] = [record.readUInt8(16) & 0xf0, record.readUInt8(17)];
+  const info = record.readUInt8(16) & 0xf0;
+  const manager = record.readUInt8(17);
   const isCheckpoint = manager === XLOG && CHECKPOINTS.includes(info);
   const startsWithTime =
     (manager === XLOG && RESTORE_POINT_AND_PROMOTION.includes(info)) ||

@@ -62,7 +62,9 @@ async function writeTable(
       'not-exported',
       `${table} is a TimescaleDB hypertable, which pg_dump cannot export on its own. Restore the whole database.`,
     );
-  const [archive, list, text] = [join(folder, 'dump'), join(folder, 'list'), join(folder, 'text')];
+  const archive = join(folder, 'dump');
+  const list = join(folder, 'list');
+  const text = join(folder, 'text');
   await run([...dump, ...tables, '--format=custom', '--compress=0', `--file=${archive}`]);
   const entries = (await run(['pg_restore', '--list', archive])).split('\n');
   writeFileSync(list, entries.filter((entry) => !LEADS_ELSEWHERE.test(entry)).join('\n'));

@@ -39,7 +39,10 @@ export const POSTGRES_CLIENT: ServerClient = {
       .replaceAll('"', '""')
       .replace(/\p{Cc}/gu, ' ')}'"`,
   dump: (database, table, { keepsOwners } = { keepsOwners: false }) => [
-    ...['pg_dump', ...(keepsOwners ? [] : ['--no-owner', '--no-privileges']), '--no-tablespaces', '--no-subscriptions'],
+    'pg_dump',
+    ...(keepsOwners ? [] : ['--no-owner', '--no-privileges']),
+    '--no-tablespaces',
+    '--no-subscriptions',
     ...(table === null ? [] : [`--table=${table.replace(/[^.]*[^a-z\d_.][^.]*/gu, '"$&"')}`]),
     database,
   ],

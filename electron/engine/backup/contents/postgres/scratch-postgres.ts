@@ -126,7 +126,8 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
  * sandbox.
  */
 function linkSocketOutsideSandbox({ base, socketDir }: ScratchFolder): string {
-  const [outside, name] = [join(base, 'c'), `.s.PGSQL.${SOCKET_PORT}`];
+  const outside = join(base, 'c');
+  const name = `.s.PGSQL.${SOCKET_PORT}`;
   mkdirSync(outside, { mode: 0o700 });
   linkSync(join(socketDir, name), join(outside, name));
   return outside;

@@ -32,10 +32,12 @@ function cloudCommands({ input, copy, folder, evidence, source }: StockCommandIn
   const { endpoint, region, ca } = source;
   const server = [
     ...(endpoint === undefined ? [] : [`--endpoint-url=${endpoint}`]),
-    ...[posix.dirname(input.file), posix.basename(input.file)],
+    posix.dirname(input.file),
+    posix.basename(input.file),
   ];
   const variables = {
-    ...{ AWS_ACCESS_KEY_ID: 'ACCESS_KEY_ID', AWS_SECRET_ACCESS_KEY: 'SECRET_ACCESS_KEY' },
+    AWS_ACCESS_KEY_ID: 'ACCESS_KEY_ID',
+    AWS_SECRET_ACCESS_KEY: 'SECRET_ACCESS_KEY',
     ...(region === undefined ? {} : { AWS_DEFAULT_REGION: region }),
     ...(ca === undefined ? {} : { AWS_CA_BUNDLE: ca }),
   };

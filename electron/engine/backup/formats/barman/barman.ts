@@ -115,7 +115,8 @@ async function readServer(given: ReadTask): Promise<Verdict | null> {
       emptyBackupFacts(spec, path),
     );
   const wal = listWal(path);
-  const [reader, at] = [openWalFolder(wal.files, context), targetTimeOf(spec)];
+  const reader = openWalFolder(wal.files, context);
+  const at = targetTimeOf(spec);
   const target =
     at === undefined
       ? undefined

@@ -114,7 +114,8 @@ async function listArchives(run: BorgRunner, shadow: string): Promise<Repository
  */
 async function openArchive(run: BorgRunner, archive: string, home: string): Promise<OpenedSnapshot> {
   const listed = await run(['list', '--format', '{type} {size} {health} {path}{NUL}', archive]);
-  const [links, specials] = [new Set<string>(), new Array<string>()];
+  const links = new Set<string>();
+  const specials = new Array<string>();
   let size = 0;
   for (const [, type = '', bytes, health, path = ''] of listed.matchAll(/(\S) (\d+) (\w*) ([^\0]*)\0/gu)) {
     if (health === 'broken')

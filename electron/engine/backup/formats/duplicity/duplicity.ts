@@ -48,9 +48,12 @@ export const duplicity: RepositoryFormat = {
   stockCommands: ({ input, copy, folder, keyFile }) => [
     {
       run: [
-        ...['duplicity', 'restore', ...(keyFile === null ? ['--no-encryption'] : [])],
+        'duplicity',
+        'restore',
+        ...(keyFile === null ? ['--no-encryption'] : []),
         `--time=${copy.replace(/^.*(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z.*$/u, '$1-$2-$3T$4:$5:$6Z')}`,
-        ...[`file://${input.file}`, folder],
+        `file://${input.file}`,
+        folder,
       ],
     },
   ],

@@ -9,7 +9,8 @@ export const BOLT_MARK = /^\0{8}\x04\0.{6}\xed\xda\x0c\xed/su;
 const HEADER_BYTES = 16;
 const ELEMENT_BYTES = 16;
 const META_BYTES = 80;
-const [BRANCH, LEAF] = [1, 2];
+const BRANCH = 1;
+const LEAF = 2;
 const DEEPEST = 64;
 
 export interface BoltEntry {
@@ -53,7 +54,8 @@ export class BoltFile {
   /** Yields the entries in key order. A small bucket stores its only page inline in its value. */
   entries(bucket: Buffer): Generator<BoltEntry> {
     if (bucket.length < HEADER_BYTES) throw damaged();
-    const [root, seen] = [Number(bucket.readBigUInt64LE(0)), new Set<number>()];
+    const root = Number(bucket.readBigUInt64LE(0));
+    const seen = new Set<number>();
     return this.#walk(root === 0 ? bucket.subarray(HEADER_BYTES) : this.#page(root, seen), seen, 0);
   }
 
@@ -68,7 +70,8 @@ export class BoltFile {
 
   *#walk(page: Buffer, seen: Set<number>, depth: number): Generator<BoltEntry> {
     if (page.length < HEADER_BYTES || depth > DEEPEST) throw damaged();
-    const [type, end] = [page.readUInt16LE(8), HEADER_BYTES + page.readUInt16LE(10) * ELEMENT_BYTES];
+    const type = page.readUInt16LE(8);
+    const end = HEADER_BYTES + page.readUInt16LE(10) * ELEMENT_BYTES;
     if ((type !== BRANCH && type !== LEAF) || end > page.length) throw damaged();
     for (let at = HEADER_BYTES; at < end; at += ELEMENT_BYTES) {
       if (type === BRANCH) {

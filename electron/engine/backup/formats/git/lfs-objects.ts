@@ -45,7 +45,8 @@ export async function checkLfsObjects(
   const around = (await list?.()) ?? [];
   const sizes = listLfsObjects(around);
   const isMissing = ({ oid, size }: LfsPointer): boolean => !own.has(oid) && sizes.get(oid) !== size;
-  const [needed, missing] = [current.filter(isMissing).length, all.filter(isMissing).length];
+  const needed = current.filter(isMissing).length;
+  const missing = all.filter(isMissing).length;
   if (missing === 0) return null;
   // GitLab stores LFS objects in a separate archive, which is checked against its database.
   if (around.some(({ name }) => PACKED_STORE.test(name)))

@@ -41,7 +41,8 @@ export const litestream: FileFormat = {
 
   restore: (path, context) =>
     restoreSqlite(context, 'to the latest transaction', async (folder) => {
-      const [chain, copy] = [findChain(path), join(folder, 'copy.sqlite')];
+      const chain = findChain(path);
+      const copy = join(folder, 'copy.sqlite');
       if ('fault' in chain) throw new RestoreFailed(chain.detail, chain.fault);
       await (chain.layout === 'wal' ? replayLogs(chain, copy, context) : restoreByProgram(chain.files, copy, context));
       return { copy };

@@ -132,7 +132,8 @@ export class DocumentStream {
   readonly #between: (bytes: Buffer) => number;
 
   constructor(take: (document: Buffer) => void, between: (bytes: Buffer) => number = () => 0) {
-    [this.#take, this.#between] = [take, between];
+    this.#take = take;
+    this.#between = between;
   }
 
   /** Throws BsonFault if a document is invalid. */

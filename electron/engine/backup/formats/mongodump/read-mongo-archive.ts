@@ -133,7 +133,8 @@ export class MongoArchive {
   }
 
   #namespaceOf(header: Map<string, BsonValue>): Namespace {
-    const [database, collection] = [header.get('db'), header.get('collection')];
+    const database = header.get('db');
+    const collection = header.get('collection');
     if (typeof database !== 'string' || typeof collection !== 'string')
       throw new BsonFault('a header has no collection name');
     const name = `${database}.${collection}`;

@@ -27,7 +27,9 @@ export const mysqldump: FileFormat = {
   origin: originBy(/^-- (?:Server version:?|Adminer\S* \S+ \w+)\s+(\d[\w.-]*)/mu),
   content: MYSQL_TABLES,
   ...loadedByClient(({ input }) => ({
-    ...{ into: 'mysql', form: 'sql', input },
+    into: 'mysql',
+    form: 'sql',
+    input,
     caution: 'A dump with a USE statement overwrites the database named in that statement.',
   })),
   async writeAllDatabases(path, file, context) {

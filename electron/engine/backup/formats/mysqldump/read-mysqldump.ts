@@ -141,8 +141,10 @@ export class MysqlNotes {
   }
 
   #read(): void {
-    const [line, last] = [this.#line.trimEnd(), this.#last.trimEnd()];
-    [this.#line, this.#last] = ['', ''];
+    const line = this.#line.trimEnd();
+    const last = this.#last.trimEnd();
+    this.#line = '';
+    this.#last = '';
     this.#number += 1;
     if (line === '') return;
     // A final slash can close a comment, but xorm writes none after its first line.

@@ -20,12 +20,18 @@ export function pgBackRestCommands(inputs: StockCommandInputs): StockCommand[] {
     ...(stop?.why ?? []),
     {
       run: [
-        ...['pgbackrest', '--no-config', ...(isInBucket ? bucketOptions(inputs) : [`--repo1-path=${input.file}`])],
-        ...[`--stanza=${source.stanza ?? ''}`, `--set=${copy}`],
-        ...[`--pg1-path=${folder}/data`, `--tablespace-map-all=${folder}/tablespaces`],
+        'pgbackrest',
+        '--no-config',
+        ...(isInBucket ? bucketOptions(inputs) : [`--repo1-path=${input.file}`]),
+        `--stanza=${source.stanza ?? ''}`,
+        `--set=${copy}`,
+        `--pg1-path=${folder}/data`,
+        `--tablespace-map-all=${folder}/tablespaces`,
         ...(stop === null ? [] : [`--type=${stop.type}`, `--target=${stop.value}`, '--target-action=promote']),
         ...(evidence.timeline === undefined ? [] : [`--target-timeline=${evidence.timeline}`]),
-        ...['--archive-mode=off', '--log-level-file=off', 'restore'],
+        '--archive-mode=off',
+        '--log-level-file=off',
+        'restore',
       ],
     },
     ...startCommands(`${folder}/data`),
@@ -36,8 +42,11 @@ function bucketOptions({ input, source: { endpoint, region = 'us-east-1', ca } }
   const { bucket, key } = readS3Address(input.file);
   const { hostname, port } = new URL(endpoint ?? `https://s3.${region}.amazonaws.com`);
   return [
-    ...['--repo1-type=s3', `--repo1-s3-bucket=${bucket}`, `--repo1-path=/${key.replace(/\/+$/u, '')}`],
-    ...[`--repo1-s3-endpoint=${hostname}`, `--repo1-s3-region=${region}`],
+    '--repo1-type=s3',
+    `--repo1-s3-bucket=${bucket}`,
+    `--repo1-path=/${key.replace(/\/+$/u, '')}`,
+    `--repo1-s3-endpoint=${hostname}`,
+    `--repo1-s3-region=${region}`,
     ...(endpoint === undefined ? [] : ['--repo1-s3-uri-style=path']),
     ...(port === '' ? [] : [`--repo1-storage-port=${port}`]),
     ...(ca === undefined ? [] : [`--repo1-storage-ca-file=${ca}`]),

@@ -105,7 +105,8 @@ export function parsePgBackRestInfo(
     wal: walOf(backup),
     walMax: archive?.max ?? null,
     bases: found.backup.toReversed().flatMap((one) => {
-      const [wal, archiveId] = [walOf(one), archiveOf(one)?.id ?? ''];
+      const wal = walOf(one);
+      const archiveId = archiveOf(one)?.id ?? '';
       return wal === null ? [] : [{ name: one.label, endedMs: one.timestamp.stop * 1000, wal, archiveId }];
     }),
   };

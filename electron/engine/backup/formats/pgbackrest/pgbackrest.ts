@@ -147,7 +147,8 @@ async function withWalReader<T>(
     const paths = listWal(repository, stanza, archiveId);
     // `archive-get` requires a data directory. `repo-get` decrypts a file but does not decompress it.
     const locate = async (name: string): Promise<string | null> => {
-      const [stored = '', decrypted] = [paths.get(name), join(folder.socketDir, 'decrypted')];
+      const stored = paths.get(name) ?? '';
+      const decrypted = join(folder.socketDir, 'decrypted');
       await context.fetchFiles?.([stored]);
       const get = [...program, `--stanza=${stanza}`, 'repo-get', relative(path, stored)];
       const argv = runAsAccount(account, ['/bin/sh', '-c', 'exec "$@" >"$0"', decrypted, ...get]);
@@ -181,7 +182,8 @@ async function selectBackup(
   repository: Repository,
 ): Promise<{ info: RepositoryInfo | FoundFault; target?: RecoveryTarget }> {
   const { spec } = repository;
-  const [at, info] = [targetTimeOf(spec), await askInfo(repository)];
+  const at = targetTimeOf(spec);
+  const info = await askInfo(repository);
   if (at === undefined || 'fault' in info) return { info };
   const target = isElsewhere(repository, info) ? { at, range: null } : await findTarget(repository, info, at);
   const set = target.range?.copy ?? spec.restore?.set ?? info.bases.find(({ endedMs }) => endedMs < at)?.name;

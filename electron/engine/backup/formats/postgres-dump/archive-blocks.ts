@@ -144,7 +144,8 @@ async function* readTar(
       members.destroy(error);
     })
     .pipe(members);
-  const [listed, seen] = [new Set<string>(), new Set<string>()];
+  const listed = new Set<string>();
+  const seen = new Set<string>();
   let entries: readonly ArchiveEntry[] | null = null;
   for await (const member of fed) {
     const { name } = member.header;

@@ -86,7 +86,8 @@ export class ArchiveBytes {
         size += count;
         if (size < wanted) continue;
         yield held;
-        [held, size] = [[], 0];
+        held = [];
+        size = 0;
       }
     }
     if (size > 0) yield held;
@@ -102,7 +103,8 @@ export class ArchiveBytes {
    * Returns a reader that restarts from the beginning. Consumed bytes are buffered until this or `forget` is called.
    */
   again(): ArchiveBytes {
-    const [read, chunks] = [this.#read ?? [], this.#chunks];
+    const read = this.#read ?? [];
+    const chunks = this.#chunks;
     this.#read = null;
     return new ArchiveBytes(
       (async function* () {

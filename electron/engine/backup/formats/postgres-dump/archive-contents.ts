@@ -44,13 +44,15 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
   const hasDumper = (await bytes.takeInt()) !== 0;
   await bytes.takeText(); // Catalog table OID and object OID on the source server.
   await bytes.takeText();
-  const [name, type] = [await text(), await text()];
+  const name = await text();
+  const type = await text();
   if (id <= 0 || type === null) throw new DumpDamaged('the table of contents is corrupt');
   if (version >= 11) await bytes.takeInt(); // Section, which the entry order already implies.
   const sql = (await bytes.takeText()) ?? EMPTY;
   await bytes.takeText(); // DROP statement.
   const copy = (await bytes.takeText()) ?? EMPTY;
-  const [schema, tablespace] = [await text('latin1'), await text('latin1')];
+  const schema = await text('latin1');
+  const tablespace = await text('latin1');
   const accessMethod = version >= 14 ? await text('latin1') : null;
   if (version >= 16) await bytes.takeInt(); // relkind.
   const owner = await text('latin1');

@@ -31,7 +31,8 @@ const COMPRESSIONS = ['none', 'zlib', 'lz4', 'zstd'] as const;
 export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Promise<ArchiveHead | null> {
   if ((await bytes.peek(5)).toString('latin1') !== 'PGDMP') return null;
   await bytes.take(5);
-  const [major, stated] = [await bytes.takeByte(), await bytes.takeByte()];
+  const major = await bytes.takeByte();
+  const stated = await bytes.takeByte();
   if (major !== 1 || stated > NEWEST_ARCHIVE_MINOR)
     throw new UnknownLayout(
       `The dump format is too new for this version of Blackstart (archive version ${major}.${stated}). Upgrade Blackstart, or restore the dump with a matching pg_restore.`,
@@ -51,7 +52,9 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
     version >= 15 ? COMPRESSIONS[await bytes.takeByte()] : (await bytes.takeInt()) === 0 ? 'none' : 'zlib';
   if (compression === undefined) throw new DumpDamaged('the dump header is corrupt: unknown compression method');
   const madeAt = await readLocalTime(bytes);
-  const [database, server, writer] = [await bytes.takeText(), await bytes.takeText(), await bytes.takeText()];
+  const database = await bytes.takeText();
+  const server = await bytes.takeText();
+  const writer = await bytes.takeText();
   return {
     version,
     offsetSize,

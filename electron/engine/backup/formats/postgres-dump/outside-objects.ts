@@ -103,7 +103,8 @@ function findNeededExtension(
 ): { name: string; schema: string } | null {
   const mentioned = new Set(message.split(/\W+/u));
   for (const [place, { value }] of words.entries()) {
-    const [schema, dot] = [words[place - 2], words[place - 1]];
+    const schema = words[place - 2];
+    const dot = words[place - 1];
     if (schema === undefined || dot?.value !== '.' || schema.kind === 'sign' || schema.kind === 'text') continue;
     if (code === '42P01' || !mentioned.has(code === '3F000' ? schema.value : value)) continue;
     const name = Object.entries(EXTENSION_OBJECTS).find(([, objects]) => objects.test(value))?.[0];

@@ -85,7 +85,9 @@ async function* readOutput(program: string, args: readonly string[], context: Ba
 async function isComplete(pgRestore: PgRestore): Promise<boolean> {
   try {
     const list = await text(Readable.from(pgRestore('--list')));
-    const [splitter, notes, data] = [new SqlSplitter(), new SqlDumpNotes(), new ScriptData()];
+    const splitter = new SqlSplitter();
+    const notes = new SqlDumpNotes();
+    const data = new ScriptData();
     for await (const chunk of pgRestore('--file=-'))
       for (const piece of splitter.push(chunk)) {
         notes.take(piece);

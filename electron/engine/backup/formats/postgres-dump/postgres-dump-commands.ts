@@ -17,7 +17,9 @@ export const ARCHIVE_COMMANDS = loadedByClient(({ input, isFolder }) =>
 const WITHOUT_DROPS = ['sed', '-E', '1,/^CREATE /{/^(DROP|ALTER .* DROP) /d;}'];
 
 export const SQL_COMMANDS = loadedByClient(({ input, evidence }) => ({
-  ...{ into, caution, form: 'sql' },
+  into,
+  caution,
+  form: 'sql',
   input: evidence.drops_first === true ? through(input, WITHOUT_DROPS) : input,
 }));
 
@@ -32,7 +34,9 @@ const FOR_NEW_SERVER = [
 ];
 
 export const SERVER_COMMANDS = loadedByClient(({ input }) => ({
-  ...{ into, form: 'sql', isWholeServer: true },
+  into,
+  form: 'sql',
+  isWholeServer: true,
   caution: 'The dump specifies its own database names and would overwrite those databases. Use an empty server.',
   input: through(input, FOR_NEW_SERVER),
 }));

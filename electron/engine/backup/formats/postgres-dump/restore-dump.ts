@@ -218,7 +218,8 @@ class DumpRestore {
     const batch = this.#batch;
     if (batch.length === 0) return;
     await this.#finishParallelWork();
-    [this.#batch, this.#batchBytes] = [[], 0];
+    this.#batch = [];
+    this.#batchBytes = 0;
     await this.#runner.programs.beforeRows(batch.length);
     if (batch.length > 1 && !this.#cluster.session.isInTransaction) {
       const { fault } = await this.#cluster.session.run(Buffer.concat(batch.flatMap(({ sql }) => [sql, SEPARATOR])));

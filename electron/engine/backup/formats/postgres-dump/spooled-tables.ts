@@ -88,7 +88,8 @@ export class SpooledTables {
    * tables.
    */
   async #independentTable(sql: Buffer): Promise<string | null> {
-    const [table, { session }] = [copiedTable(sql), this.#cluster];
+    const table = copiedTable(sql);
+    const { session } = this.#cluster;
     if (table === null || this.#needsOrder || session.isInTransaction) return null;
     const { text } = await session.run(
       `SELECT oid FROM pg_catalog.pg_class WHERE oid = pg_catalog.to_regclass('${table}') AND relkind = 'r' AND relpersistence <> 't' AND NOT relhastriggers`,

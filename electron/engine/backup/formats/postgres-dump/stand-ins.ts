@@ -15,7 +15,8 @@ function findClause(words: readonly SqlToken[], keyword: string): number {
   return words.findIndex(({ kind, value }, place) => {
     if (kind === 'sign') depth += Number(value === '(') - Number(value === ')');
     if (kind !== 'word' || value !== keyword || depth > 0) return false;
-    const [before, after] = [words[place - 1], words[place + 1]];
+    const before = words[place - 1];
+    const after = words[place + 1];
     return after?.kind !== 'sign' && !/^(?:\.|returns|setof)$/u.test(before?.raw.toLowerCase() ?? '');
   });
 }

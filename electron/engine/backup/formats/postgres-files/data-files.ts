@@ -102,7 +102,8 @@ const BYTES_AT_ONCE = 8 * 1024 * 1024;
 async function readFolderPiece({ path, into }: DataPiece, context: BackupContext, read: DataFileReader): Promise<void> {
   const files = listFiles(path);
   const total = files.reduce((sum, { size }) => sum + size, 0);
-  let [done, reported] = [0, 0];
+  let done = 0;
+  let reported = 0;
   for (const file of files) {
     const take = read(`${into}${toSlashes(relative(path, file.path))}`, file.size);
     for (const chunk of take === null ? [] : readChunks(file.path)) {

@@ -11,7 +11,9 @@ const CONTROL_FILE = 'global/pg_control';
 const METADATA_FILES = new Set(['PG_VERSION', 'backup_label', CONTROL_FILE]);
 const CONTROL_BYTES = 8192;
 /** Values of `DBState` in pg_control.h. */
-const [SHUT_DOWN, SHUT_DOWN_AS_STANDBY, IN_PRODUCTION] = [1, 2, 6];
+const SHUT_DOWN = 1;
+const SHUT_DOWN_AS_STANDBY = 2;
+const IN_PRODUCTION = 6;
 
 export interface DataFolderFacts {
   major: number;
@@ -71,7 +73,9 @@ export class MetadataFiles {
     const firstSegment = firstSegmentIn(labelText);
     if (firstSegment === null && this.#chunks.has('backup_label')) throw new FaultError('backup_label is corrupt');
     // The offsets of these pg_control fields have not changed since PostgreSQL 9.
-    const [catalog, state, seconds] = [control.readUInt32LE(12), control.readUInt32LE(16), control.readUInt32LE(24)];
+    const catalog = control.readUInt32LE(12);
+    const state = control.readUInt32LE(16);
+    const seconds = control.readUInt32LE(24);
     const isDated = state === SHUT_DOWN || (state === IN_PRODUCTION && firstSegment !== null);
     return {
       major,
@@ -95,12 +99,14 @@ export async function inspectDataFiles(
   const manifest = manifestPath === null ? null : new ManifestCheck(manifestPath);
   const telling = new MetadataFiles();
   const ownSegments: string[] = [];
-  let [files, size] = [0, 0];
+  let files = 0;
+  let size = 0;
   const isChecksummed = await readDataFiles(
     pieces,
     context,
     telling.before((name, bytes) => {
-      [files, size] = [files + 1, size + bytes];
+      files = files + 1;
+      size = size + bytes;
       if (name.startsWith('pg_wal/')) ownSegments.push(name.slice('pg_wal/'.length));
       return manifest?.read(name, bytes) ?? null;
     }),

@@ -38,7 +38,8 @@ async function readLevels(task: ReadTask, path: string, paths: WalPaths): Promis
   const pieces = await findPieces(path, context);
   const found = await inspectDataFiles(pieces, manifestIn(path), context);
   const { firstSegment: first, major } = found;
-  const [wal, at] = [openWalFolder(paths, context), targetTimeOf(spec)];
+  const wal = openWalFolder(paths, context);
+  const at = targetTimeOf(spec);
   const base = first === null ? null : await describeBaseBackup(wal, reading.label, first);
   const bases = base === null ? [] : [base];
   const target =
@@ -51,7 +52,8 @@ async function readLevels(task: ReadTask, path: string, paths: WalPaths): Promis
   if (gap !== null || base === null)
     throw new FaultError(gap?.detail ?? `WAL segment ${first} in the archive is corrupt or not readable`);
   const { endedMs } = base;
-  const [needed, newest] = [neededWal(paths, first), wal.segments.at(-1) ?? null];
+  const needed = neededWal(paths, first);
+  const newest = wal.segments.at(-1) ?? null;
   if (reading.wants('intact') && !reading.wants('restored')) await verifyWal(needed, context);
   reading.note({ data_files: true, dumped_from: `PostgreSQL ${major}`, wal_max: newest });
   reading.note({ made_at: iso(endedMs), age_s: ageSeconds(endedMs, context.clock.now()), dated_by: 'its WAL' });

@@ -38,7 +38,8 @@ export async function loadIntoRedis(
   const account = serverAccount('Redis', ['nobody']);
   removeLeftoverScratchFolders(context.scratchDir);
   const folder = makeScratchFolder(account, context.scratchDir, 'bs-re');
-  const [socket, copy] = [join(folder.socketDir, 'r.sock'), join(folder.dataDir, 'dump.rdb')];
+  const socket = join(folder.socketDir, 'r.sock');
+  const copy = join(folder.dataDir, 'dump.rdb');
   const options = { port: '0', unixsocket: socket, dir: folder.dataDir, save: '', databases: String(DATABASES) };
   const argv = [program, ...Object.entries(options).flatMap(([name, value]) => [`--${name}`, value])];
   try {

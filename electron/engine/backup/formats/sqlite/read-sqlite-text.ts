@@ -16,7 +16,8 @@ const SOURCE_DAMAGED =
 
 /** Returns the number of tables that the dump creates. Throws FaultError if the dump is invalid or truncated. */
 export function readSqliteText(path: string, take: (statement: TextStatement) => void = () => {}): number {
-  let [tables, isInTransaction] = [0, false];
+  let tables = 0;
+  let isInTransaction = false;
   for (const statement of splitSqliteText(path)) {
     const { before, sql, line } = statement;
     if (DUMP_ERROR.test(before) || /^ROLLBACK\b/iu.test(sql)) throw new FaultError(SOURCE_DAMAGED);

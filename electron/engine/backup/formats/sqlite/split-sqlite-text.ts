@@ -40,7 +40,11 @@ export function* splitSqliteText(path: string): Generator<TextStatement> {
 }
 
 const codeOf = (character: string): number => character.charCodeAt(0);
-const [NEW_LINE, SEMICOLON, DASH, SLASH, STAR] = [codeOf('\n'), codeOf(';'), codeOf('-'), codeOf('/'), codeOf('*')];
+const NEW_LINE = codeOf('\n');
+const SEMICOLON = codeOf(';');
+const DASH = codeOf('-');
+const SLASH = codeOf('/');
+const STAR = codeOf('*');
 /** Maps each opening quote byte to its closing byte. A doubled quote closes and reopens the literal. */
 const CLOSERS = new Uint8Array(256);
 for (const [opens = '', closes = ''] of ["''", '""', '``', '[]']) CLOSERS[codeOf(opens)] = codeOf(closes);
@@ -50,20 +54,29 @@ function* splitAtSemicolons(path: string): Generator<TextStatement> {
   let held: Buffer[] = [];
   /** The byte that closes the current literal or comment, or 0 if none is open. */
   let closer = 0;
-  let [heldBytes, previous, line, firstLine] = [0, 0, 1, 1];
+  let heldBytes = 0;
+  let previous = 0;
+  let line = 1;
+  let firstLine = 1;
   for (const chunk of readChunks(path)) {
     let from = 0;
     for (let at = 0; at < chunk.length; at += 1) {
-      const [byte, last] = [chunk[at] ?? 0, previous];
+      const byte = chunk[at] ?? 0;
+      const last = previous;
       previous = byte;
       if (byte === NEW_LINE) line += 1;
       if (closer !== 0) {
         if (byte === closer && (closer !== SLASH || last === STAR)) closer = previous = 0;
       } else if (byte === DASH && last === DASH) closer = NEW_LINE;
-      else if (byte === STAR && last === SLASH) [closer, previous] = [SLASH, 0];
-      else if (byte === SEMICOLON) {
+      else if (byte === STAR && last === SLASH) {
+        closer = SLASH;
+        previous = 0;
+      } else if (byte === SEMICOLON) {
         yield toStatement(Buffer.concat([...held, chunk.subarray(from, at + 1)]), firstLine, true);
-        [held, heldBytes, from, firstLine] = [[], 0, at + 1, line];
+        held = [];
+        heldBytes = 0;
+        from = at + 1;
+        firstLine = line;
       } else closer = CLOSERS[byte] ?? 0;
     }
     held.push(Buffer.from(chunk.subarray(from)));

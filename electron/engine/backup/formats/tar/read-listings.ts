@@ -75,13 +75,15 @@ export async function readListings(path: string, context: BackupContext): Promis
 
 /** Each entry consists of a control code, a name and a NUL byte. */
 function parseListing(folder: string, { packed, omitted, renames }: Listings): (chunk: Buffer) => void {
-  let [rest, from] = [Buffer.alloc(0), ''];
+  let rest = Buffer.alloc(0);
+  let from = '';
   // An empty name refers to the temporary directory that tar uses to swap two names.
   const renamed = (name: string): string => (name === '' ? '\0' : (plainPath(name) ?? '\0'));
   return (chunk) => {
     rest = Buffer.concat([rest, chunk]);
     for (let end = rest.indexOf(0); end >= 0; end = rest.indexOf(0)) {
-      const [code, name] = [rest.toString('latin1', 0, 1), rest.toString('utf8', 1, end)];
+      const code = rest.toString('latin1', 0, 1);
+      const name = rest.toString('utf8', 1, end);
       rest = rest.subarray(end + 1);
       const path = folder === '' ? name : `${folder}/${name}`;
       if (code === 'Y') packed.add(path);

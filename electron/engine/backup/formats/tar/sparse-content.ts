@@ -14,7 +14,10 @@ export function placeSparseContent(
   sink: ContentSink,
 ): (chunk: Buffer) => void {
   const leading = new LeadingMap();
-  let [pieces, index, done, end] = [map, 0, 0, 0];
+  let pieces = map;
+  let index = 0;
+  let done = 0;
+  let end = 0;
   return (chunk) => {
     let rest = chunk;
     if (pieces === null) [pieces, rest] = leading.take(chunk);
@@ -26,7 +29,11 @@ export function placeSparseContent(
       sink(taken, offset + done);
       rest = rest.subarray(taken.length);
       done += taken.length;
-      if (done >= length) [index, done, end] = [index + 2, 0, offset + length];
+      if (done >= length) {
+        index = index + 2;
+        done = 0;
+        end = offset + length;
+      }
     }
   };
 }

@@ -38,7 +38,9 @@ const SPARSE_MAP = 'GNU.sparse.map';
  * @param visit Called for each member. It can return a sink for the content.
  */
 export async function readMembers(source: ByteSource, visit: (member: Member) => ContentSink | null): Promise<TarEnd> {
-  let [empty, global, records] = [0, NO_RECORDS, NO_RECORDS];
+  let empty = 0;
+  let global = NO_RECORDS;
+  let records = NO_RECORDS;
   for (let block = await takeBlock(source); block !== null; block = await takeBlock(source)) {
     if (block.equals(EMPTY_BLOCK)) {
       empty += 1;
@@ -233,10 +235,8 @@ function paxRecords(bytes: Buffer): Map<string, string> {
     const equals = bytes.indexOf(0x3d, at);
     if (space < 0 || !Number.isInteger(length) || length < 5 || at + length > bytes.length || equals < 0)
       throw new TarFault('a pax record is malformed');
-    const [key, value] = [
-      bytes.toString('utf8', space + 1, equals),
-      bytes.toString('utf8', equals + 1, at + length - 1),
-    ];
+    const key = bytes.toString('utf8', space + 1, equals);
+    const value = bytes.toString('utf8', equals + 1, at + length - 1);
     // Sparse format 0.0 repeats two keys, whereas 0.1 uses a single list.
     if (key === 'GNU.sparse.offset' || key === 'GNU.sparse.numbytes')
       records.set(SPARSE_MAP, records.has(SPARSE_MAP) ? `${records.get(SPARSE_MAP)},${value}` : value);

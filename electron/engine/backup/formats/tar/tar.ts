@@ -76,7 +76,8 @@ async function restore(path: string, links: readonly TarLink[], context: BackupC
   };
   try {
     const state = await read();
-    const [target, earlier] = [join(folder, 'restored'), join(folder, 'earlier')];
+    const target = join(folder, 'restored');
+    const earlier = join(folder, 'earlier');
     await unpack(path, target, folder, state, context);
     for (const link of state.earlier) {
       await unpack(link.path, earlier, folder, link.reading, context);

@@ -30,7 +30,8 @@ export async function prepareFiles(
   const { top, names } = chooseContent(staged, request);
   const owners: FileOwners = (staged.kind === 'files' ? staged.owners : undefined) ?? new Map();
   const main = mainOwnerOf(owners, top);
-  const [users, groups] = [parseIdMap(request.new_ids?.users ?? ''), parseIdMap(request.new_ids?.groups ?? '')];
+  const users = parseIdMap(request.new_ids?.users ?? '');
+  const groups = parseIdMap(request.new_ids?.groups ?? '');
   // A backup that only root owns has usually lost its owners.
   const isTranslated = main !== undefined && main.uid !== 0 && users.has(main.uid);
   const ownerOf = (name: string, mode: number): FileOwner => {

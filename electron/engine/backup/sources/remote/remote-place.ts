@@ -31,7 +31,9 @@ export class RemotePlace implements BackupLocation {
         'tool-missing',
         "Reading a backup over SFTP or from another remote requires rclone. Install it, or add it to the kit's toolbox.",
       );
-    [this.#credentials, this.#context, this.#program] = [credentials, context, program];
+    this.#credentials = credentials;
+    this.#context = context;
+    this.#program = program;
   }
 
   async list(address: string, { depth } = { depth: DEEPEST }): Promise<ListedFile[]> {
@@ -56,9 +58,11 @@ export class RemotePlace implements BackupLocation {
   }
 
   async copyBeginning(at: string, bytes: number, to: string): Promise<void> {
-    const [program, context] = [this.#program, this.#context];
+    const program = this.#program;
+    const context = this.#context;
     const { target, env } = readRemoteAddress(at, this.#credentials, context);
-    const [args, run] = [['cat', `--head=${bytes}`, target], { cwd: context.scratchDir, env, host: context }];
+    const args = ['cat', `--head=${bytes}`, target];
+    const run = { cwd: context.scratchDir, env, host: context };
     async function* read(): AsyncGenerator<Buffer> {
       const end = yield* pipeThroughProgram({ next: async () => null }, program, args, run);
       if (end.exitCode !== 0) throw explain(end.words);

@@ -16,7 +16,9 @@ export function findKeyPair(text: string): KeyPair | null {
   const values = namedValues(text);
   const valueOf = (name: RegExp, not?: RegExp): string | undefined =>
     values.findLast(([key, value]) => value !== '' && name.test(key) && not?.test(key) !== true)?.[1];
-  const [accessKeyId, secretAccessKey, sessionToken] = [valueOf(ID, SECRET), valueOf(SECRET), valueOf(TOKEN)];
+  const accessKeyId = valueOf(ID, SECRET);
+  const secretAccessKey = valueOf(SECRET);
+  const sessionToken = valueOf(TOKEN);
   if (accessKeyId !== undefined && secretAccessKey !== undefined)
     return { accessKeyId, secretAccessKey, ...(sessionToken === undefined ? {} : { sessionToken }) };
   const bare = text.split('\n').filter((line) => line.trim() !== '' && !/^\s*[#;]/u.test(line));

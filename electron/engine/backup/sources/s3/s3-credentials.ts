@@ -132,7 +132,8 @@ function fromEnvironment(env: Env, context: AsksStore): S3Access {
   if (stored.some((answer) => 'handle' in answer && (answer.entry !== KIT_ENTRY || prefersKit(env))))
     return fromStored(context, env);
   const profile = env['AWS_PROFILE'] ?? 'default';
-  const [tokenFile, roleArn] = [env['AWS_WEB_IDENTITY_TOKEN_FILE'], env['AWS_ROLE_ARN']];
+  const tokenFile = env['AWS_WEB_IDENTITY_TOKEN_FILE'];
+  const roleArn = env['AWS_ROLE_ARN'];
   if (env['AWS_PROFILE'] === undefined && isSet(tokenFile) && isSet(roleArn)) {
     const login: S3Login = {
       by: 'token',

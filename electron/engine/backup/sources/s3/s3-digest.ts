@@ -43,17 +43,20 @@ function ofCrc32(): Digest {
 /** Computes a multipart ETag: the MD5 of the part MD5s, followed by the part count. */
 function ofParts(size: number): Digest {
   const parts: Buffer[] = [];
-  let [hash, filled] = [createHash('md5'), 0];
+  let hash = createHash('md5');
+  let filled = 0;
   const close = (): void => {
     parts.push(hash.digest());
-    [hash, filled] = [createHash('md5'), 0];
+    hash = createHash('md5');
+    filled = 0;
   };
   return {
     update(bytes) {
       for (let at = 0; at < bytes.length;) {
         const taken = Math.min(bytes.length - at, size - filled);
         hash.update(bytes.subarray(at, at + taken));
-        [at, filled] = [at + taken, filled + taken];
+        at = at + taken;
+        filled = filled + taken;
         if (filled === size) close();
       }
     },
@@ -71,7 +74,8 @@ function ofParts(size: number): Digest {
 export function computeS3Digests(question: DigestRequest, tell: (done: number) => void): Digests {
   const whole = question.algorithms.map((algorithm) => ({ algorithm, digest: DIGESTS[algorithm]() }));
   const parts = question.parts.map((size) => ({ size, digest: ofParts(size) }));
-  let [done, reportedAt] = [0, 0];
+  let done = 0;
+  let reportedAt = 0;
   for (const bytes of readChunks(question.path)) {
     for (const { digest } of [...whole, ...parts]) digest.update(bytes);
     done += bytes.length;

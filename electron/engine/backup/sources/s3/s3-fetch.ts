@@ -59,7 +59,7 @@ export async function fetchObject(
 async function fetchWithResume(store: S3Store, head: ObjectHead, to: string, context: BackupContext): Promise<void> {
   const what = `s3://${store.bucket}/${head.key}`;
   if (head.size === 0) return writeFileSync(to, '', { mode: 0o600 });
-  for (let [tries, done] = [0, sizeOf(to)]; done < head.size;) {
+  for (let tries = 0, done = sizeOf(to); done < head.size;) {
     try {
       await stream(store, head, to, done, context);
       if (sizeOf(to) < head.size)

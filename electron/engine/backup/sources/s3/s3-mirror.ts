@@ -49,7 +49,8 @@ export async function mirrorObjects(
   { choose, open }: MirrorOptions,
 ): Promise<LevelResult> {
   const folder = prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`;
-  const [waiting, proofs] = [[...objects], new Array<LevelResult>()];
+  const waiting = [...objects];
+  const proofs = new Array<LevelResult>();
   let wrong: LevelResult | null = null;
   const work = async (): Promise<void> => {
     for (let object = waiting.shift(); object !== undefined && wrong === null; object = waiting.shift()) {

@@ -156,7 +156,9 @@ export class S3Store {
     this.access = facts.access;
     this.endpoint = facts.endpoint;
     this.region = facts.region;
-    [this.#sdk, this.#client, this.#signal] = [sdk, client, signal];
+    this.#sdk = sdk;
+    this.#client = client;
+    this.#signal = signal;
   }
 
   async *list(prefix: string): AsyncGenerator<StoredObject> {

@@ -57,7 +57,8 @@ export async function breakSample(folder: string, prerequisite: Prerequisite, de
   if (listBroken(folder).includes(prerequisite)) return;
   const { file, change } = DAMAGES[prerequisite];
   const name = file(folder);
-  const [path, aside] = [join(folder, name), join(asideFolder(folder, prerequisite), name)];
+  const path = join(folder, name);
+  const aside = join(asideFolder(folder, prerequisite), name);
   const damaged = await change(readFileSync(path), demo);
   mkdirSync(dirname(aside), { recursive: true });
   renameWithRetry(path, aside);

@@ -68,7 +68,9 @@ class StepPlanner {
   #hasGap = false;
 
   constructor(source: Runbook, demo: DemoFile, backup: Backup, laptop: DemoLaptop) {
-    [this.#source, this.#demo, this.#laptop] = [source, demo, laptop];
+    this.#source = source;
+    this.#demo = demo;
+    this.#laptop = laptop;
     const { format, database } = demo.backup;
     const system: SystemFile = {
       blackstart: 1,

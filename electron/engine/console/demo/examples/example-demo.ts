@@ -69,7 +69,8 @@ async function checkExample(folder: DataFolder, example: Example, only?: Prerequ
 }
 
 function listFacts({ demo, sample, missing }: DerivedDemo, path: string): ExampleDemo['facts'] {
-  const [made, wanted] = [SAMPLE_FORMATS[sample.format].title, SAMPLE_FORMATS[demo.backup.format].title];
+  const made = SAMPLE_FORMATS[sample.format].title;
+  const wanted = SAMPLE_FORMATS[demo.backup.format].title;
   const instead = made === wanted ? '' : ` The example uses ${wanted}, which this laptop has no program to create.`;
   const lacking =
     missing.length === 0 ? '' : ` So are those that need ${joinWithAnd(missing)}, which this laptop lacks.`;

@@ -84,11 +84,21 @@ function asPlainDump(sql: string): string {
 
 async function backUpWithPgBackRest(host: ScratchHost, server: ScratchPostgres, path: string): Promise<void> {
   const folder = server.makeFolder('pgbackrest');
-  const [config, repository] = [join(folder, 'conf'), join(folder, 'repo')];
+  const config = join(folder, 'conf');
+  const repository = join(folder, 'repo');
   const lines = [
-    ...['[global]', `repo1-path=${repository}`, 'repo1-bundle=y', 'repo1-retention-full=1', 'compress-level=1'],
-    ...[`lock-path=${join(folder, 'lock')}`, 'log-level-file=off', 'start-fast=y', `[${server.database}]`],
-    ...[`pg1-path=${join(dirname(folder), 'data')}`, `pg1-socket-path=${server.host}`, `pg1-user=${server.user}`],
+    '[global]',
+    `repo1-path=${repository}`,
+    'repo1-bundle=y',
+    'repo1-retention-full=1',
+    'compress-level=1',
+    `lock-path=${join(folder, 'lock')}`,
+    'log-level-file=off',
+    'start-fast=y',
+    `[${server.database}]`,
+    `pg1-path=${join(dirname(folder), 'data')}`,
+    `pg1-socket-path=${server.host}`,
+    `pg1-user=${server.user}`,
   ];
   writeFileSync(config, `${lines.join('\n')}\n`, { mode: 0o644 });
   const program = ['pgbackrest', `--config=${config}`, `--stanza=${server.database}`];

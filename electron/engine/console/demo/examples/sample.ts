@@ -55,7 +55,8 @@ export async function createSample(options: DataFolderOptions, example: Example,
     const { sql, encrypted } = createSampleTables(demo, Buffer.from(masterKey), now);
     writeSecret(join(folder, SAMPLE.masterKey), masterKey);
     writeFileSync(join(folder, SAMPLE.encryptedValue), encrypted);
-    const [format, { database }] = [chooseFormat(demo, options), demo.backup];
+    const format = chooseFormat(demo, options);
+    const { database } = demo.backup;
     const backup = `backup/${database}${SAMPLE_FORMATS[format].ending}`;
     await writeSampleBackup(options, { format, database, sql, path: join(folder, backup) });
     await writeCertificates(join(folder, SAMPLE.tls), { names: [demo.hostname], addresses: [], now });

@@ -33,7 +33,9 @@ export function simulateStep({ system, checks }: Runbook, step: Step, provenBy: 
   switch (block.kind) {
     case 'run': {
       const actions = block.actions?.map(({ title, run, pipe, wait_until, env }) => ({
-        ...{ title, pipe, env },
+        title,
+        pipe,
+        env,
         run: pipe === undefined ? (run ?? wait_until?.run) : undefined,
       }));
       return {

@@ -101,7 +101,8 @@ export class FoundBackups {
     if (search.passphrase !== undefined) this.#passphrases.push(search.passphrase);
     // An earlier passphrase would take precedence over the key that the source names.
     let last = search.passphrase ?? (namesKey(given) ? undefined : this.#passphrases.at(-1));
-    const [sources, patterns] = [[given], new Array<string>()];
+    const sources = [given];
+    const patterns = new Array<string>();
     for (const source of sources) {
       const seen: RecognisedBackup[] = [];
       try {
@@ -165,7 +166,10 @@ export class FoundBackups {
       return void this.#found.set(keyOf(source), { name, source, needs, problem: toSentence(summary) });
     const contents: BackupContents = { folders: [], databases: [] };
     const { proof } = await proveBackup(this.#folder, {
-      ...{ backup, passphrase, by: search.by, signal: search.signal },
+      backup,
+      passphrase,
+      by: search.by,
+      signal: search.signal,
       onProgress: (progress) => search.onProgress({ ...progress, doing: `Testing ${name}: ${progress.doing}` }),
       onOpened: (opened) => collectContents(contents, opened),
     });
@@ -185,7 +189,8 @@ export class FoundBackups {
     for (const [{ proof, passphrase }, own] of Map.groupBy(offers, ({ tested }) => tested)) {
       const results: boolean[] = [];
       const onOpened = async (opened: OpenedContent): Promise<void> => {
-        const [{ dialect }, files] = [FORMATS[opened.engine].content, opened.restored?.files];
+        const { dialect } = FORMATS[opened.engine].content;
+        const files = opened.restored?.files;
         const at = partOf(opened);
         const isUsed = (offer: OfferedBackup): boolean => at === offer.part || isInside(at, offer);
         for (const offer of own.filter(isUsed)) {
@@ -216,7 +221,8 @@ export class FoundBackups {
 /** A private key that is binary or has a passphrase can only be passed as a file. `secret` is then that passphrase. */
 function keyAccessOf(runbook: Runbook, key = ''): { key_file: string | undefined; secret: string } {
   const { secrets = {} } = runbook.front;
-  const [spec, secret] = [secrets[key], `${key}_passphrase`];
+  const spec = secrets[key];
+  const secret = `${key}_passphrase`;
   const file = spec?.sources.find((source) => typeof source === 'object' && 'file' in source)?.file;
   if (file === undefined || (spec?.binary !== true && secrets[secret] === undefined))
     return { key_file: undefined, secret: key };

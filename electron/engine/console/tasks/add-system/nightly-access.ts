@@ -61,7 +61,8 @@ export async function saveSessionCredentials(
 ): Promise<string[]> {
   const wanted = new Map<string, Uint8Array | string>();
   for (const backup of backups) {
-    const [passphrase, keys] = [passphraseOf(backup, env), storeKeysOf(backup, env)];
+    const passphrase = passphraseOf(backup, env);
+    const keys = storeKeysOf(backup, env);
     const sources = secrets[backup.passphraseFor ?? '']?.sources ?? [];
     const entry = sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
     if (entry !== undefined && passphrase !== undefined) wanted.set(entry, passphrase);

@@ -92,7 +92,11 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
   const sandbox = sandboxOf(existing?.definition);
   const usual = proposeAnswers(chosenOffers(offers, covers).map(({ offer }) => offer.tested.proof));
   return {
-    ...{ name: title ?? capitalize(scan.name), into: scan.into, url: health.url, text: health.text, covers },
+    name: title ?? capitalize(scan.name),
+    into: scan.into,
+    url: health.url,
+    text: health.text,
+    covers,
     exclude: Object.fromEntries(Object.entries(exclude).filter(([id]) => !(id in covers))),
     paused:
       snapshot === undefined
@@ -184,7 +188,11 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
       .filter(({ id }) => !deployment.workloads.some(({ image }) => image?.id === id))
       .map(sizeOf),
     data: listData(deployment).map((item) => ({
-      ...{ id: item.id, name: item.name, type: typeOf(deployment, item), size: item.size, services: item.workloads },
+      id: item.id,
+      name: item.name,
+      type: typeOf(deployment, item),
+      size: item.size,
+      services: item.workloads,
       restored_from: restores.find((one) => one.item === item.id)?.backup ?? null,
       choices: (offers.get(item.id) ?? []).map(({ id, backup, title, made_at, evidence, is_match }) => ({
         id,

@@ -32,7 +32,8 @@ interface Confirmed extends Pick<AddedSystemRequest, 'covers' | 'sandbox'> {
 
 /** @returns `typed` has the passphrases that the user entered, keyed by their names in the system file. */
 export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work: BackupSearch) {
-  const [{ scan, settings, covers, sandbox }, { by, signal }] = [confirmed, work];
+  const { scan, settings, covers, sandbox } = confirmed;
+  const { by, signal } = work;
   const system = scan.existing?.definition.system ?? systemIdOf(settings.name);
   const source = openSource(folder, {
     ...scan.source,
@@ -134,7 +135,8 @@ export async function checkSystem(
   work: BackupSearch,
 ) {
   const { signal } = work;
-  const [secrets, snapshots] = [createSecretStore(), new SnapshotChecks(folder.dataDir)];
+  const secrets = createSecretStore();
+  const snapshots = new SnapshotChecks(folder.dataDir);
   for (const [name, value] of Object.entries(typed)) secrets.put(name, Buffer.from(value), 'prompt');
   const runbooks = findExisting(folder, added.system)?.runbooks ?? [];
   report(work, 'Running the checks');

@@ -181,7 +181,8 @@ export class SystemAddition {
 
   /** @throws EngineError `not-found` if no kubeconfig has the context of the sandbox. */
   findSandbox(): PlaceOf<'kubernetes'> | null {
-    const [{ host, existing }, { sandbox }] = [this.#scan, this.settings];
+    const { host, existing } = this.#scan;
+    const { sandbox } = this.settings;
     if (sandbox === '' || typeof host !== 'object' || !('kubernetes' in host)) return null;
     const own = sandboxOf(existing?.definition);
     if (own?.kubernetes === sandbox) return own;
@@ -232,11 +233,13 @@ export class SystemAddition {
    * @throws EngineError, with the reason `unverified-text` if the health check needs the user's consent.
    */
   async add(search: BackupSearch): Promise<AddedSystem> {
-    const [{ settings }, proposal] = [this, this.proposal()];
+    const { settings } = this;
+    const proposal = this.proposal();
     const problem = settingsProblem(proposal, settings);
     if (problem !== null)
       throw new EngineError('usage', 'A setting is invalid, so nothing was added.', { hint: problem });
-    const [sandbox, depends_on] = [this.findSandbox(), this.findDependencies()];
+    const sandbox = this.findSandbox();
+    const depends_on = this.findDependencies();
     const doubt = await this.healthProblem(search);
     if (doubt !== null && !settings.accepts_unverified_text)
       throw new EngineError('refused', doubt, {

@@ -132,7 +132,8 @@ async function collectStorage(
   { runbook, backup, store }: { runbook: Runbook; backup: NamedBackup; store: SecretStore },
   collected: CollectedSecrets,
 ): Promise<void> {
-  const [{ system }, { at }] = [runbook.front, backup];
+  const { system } = runbook.front;
+  const { at } = backup;
   const path = storageSecretPath(system, at);
   if (path === null || collected.storage.some((one) => one.system === system && one.at === at)) return;
   const access = await readStorageAccess(folder, { backup, store, base: runbookFolder(runbook) });

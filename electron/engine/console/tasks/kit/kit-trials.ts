@@ -47,7 +47,10 @@ export async function recordSealedCopy(
   if (registered === undefined || currentGeneration(currentVersion(registered)).enrolled.sheets?.share_lines !== 0)
     return;
   const { findings } = await examineEnrolledKey(host, {
-    ...{ key, brought: { whole: sheet }, purpose: 'transfer', operator: by },
+    key,
+    brought: { whole: sheet },
+    purpose: 'transfer',
+    operator: by,
     trials: await planKitTrials(folder, contents, key),
     network: inspectNetwork(host.clock.now()),
   });

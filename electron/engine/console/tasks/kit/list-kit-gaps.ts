@@ -9,12 +9,15 @@ import type { PackedEntry, SelectedRunbooks } from './select-runbooks.ts';
 export function listRunbookGaps({ leftOut, unsigned }: Pick<SelectedRunbooks, 'leftOut' | 'unsigned'>): KitGap[] {
   return [
     ...leftOut.map(({ from, why }): KitGap => ({
-      ...{ kind: 'runbook', system: null },
+      kind: 'runbook',
+      system: null,
       text: `Skipped ${from}. ${why ?? 'It is not signed, or has changed since. Review it, then sign it.'}`,
       command: why === null ? ['runbook', 'add', from, '--sign'] : null,
     })),
     ...unsigned.map((system): KitGap => ({
-      ...{ kind: 'runbook', system, command: null },
+      kind: 'runbook',
+      system,
+      command: null,
       text: `Nobody has signed the files of ${system}. Another laptop trusts them because this kit is signed, so review them.`,
     })),
   ];
@@ -56,7 +59,8 @@ export function listServerGaps(dataDir: string, kit: string): KitGap[] {
       .map(({ version }) => seriesOf(name, version))
       .filter((series) => !inKit.includes(`${name}@${series}`))
       .map((series): KitGap => ({
-        ...{ kind: 'server', system: null },
+        kind: 'server',
+        system: null,
         text: `${SERVERS[name].title} ${series} is not in the kit. Add it while online, then pack the kit again.`,
         command: ['kit', 'add', `${name}@${series}`, '--save', join(kit, 'servers')],
       })),

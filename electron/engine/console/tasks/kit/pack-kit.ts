@@ -204,8 +204,13 @@ async function writeKit(
     secrets: contents.secrets.map(({ system, name, file }) => ({ system, name, file })),
   };
   const described = {
-    ...{ number, signed_at: iso(clock.now()), place: keptAt, ...carried },
-    ...{ lacksKeyShares, missing: contents.missing, changes: [] },
+    number,
+    signed_at: iso(clock.now()),
+    place: keptAt,
+    ...carried,
+    lacksKeyShares,
+    missing: contents.missing,
+    changes: [],
   };
   if (canSign) draft.written.set(KIT_PATHS.plan, (await signRecoveryPlan(folder, { kit: described })).html);
   addReadme(draft, { ...contents, kit, withProgram, packedAt: described.signed_at });
@@ -236,8 +241,12 @@ async function writeKit(
     ? await signKit(kit, { signer: journal.deviceSigner(), number, now: clock.now(), signal, onBytes })
     : null;
   const packed: KitPacked = {
-    ...{ folder: kit, number, root: signed?.root ?? null, kept_at: keptAt },
-    ...{ lacks_key_shares: lacksKeyShares, ...carried },
+    folder: kit,
+    number,
+    root: signed?.root ?? null,
+    kept_at: keptAt,
+    lacks_key_shares: lacksKeyShares,
+    ...carried,
     sources: { ...journal.blobs.put(Buffer.from(JSON.stringify(sources))) },
   };
   journal.appendAll([
@@ -248,9 +257,14 @@ async function writeKit(
   ]);
   const gaps = [...result.gaps, ...tools.left_out.map(toToolGap), ...listServerGaps(dataDir, kit)];
   return {
-    ...{ ...result, program, people, copied_bytes },
-    ...{ kit: signed && summariseKit(signed), signer: journal.device.vkey },
-    ...{ opened_by: contents.opened_by, kept_at: keptAt },
+    ...result,
+    program,
+    people,
+    copied_bytes,
+    kit: signed && summariseKit(signed),
+    signer: journal.device.vkey,
+    opened_by: contents.opened_by,
+    kept_at: keptAt,
     gaps: [...new Map(gaps.map((gap) => [gap.text, gap])).values()],
   };
 }

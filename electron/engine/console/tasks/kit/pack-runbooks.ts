@@ -41,7 +41,9 @@ export function withoutSecretFiles(
     group: { ...group, survey: { ...survey, files } },
     refusal: text === undefined ? null : `${basename(text)} contains a secret in plain text. Remove it from that file.`,
     gaps: leaking.map((path) => ({
-      ...{ kind: 'secret', system: entries[0]?.runbook.front.system ?? null, command: null },
+      kind: 'secret',
+      system: entries[0]?.runbook.front.system ?? null,
+      command: null,
       text: `${join(original, path)} is not in the kit, because it contains a secret in plain text. If a recovery needs the file, declare it under secrets.`,
     })),
   };
@@ -63,7 +65,8 @@ export function listSourceFiles(groups: readonly RunbookGroup[], system: string)
         .filter(({ runbook }) => (runbook.front.system === system) === isOwn)
         .flatMap(listTextFiles)
         .map((path) => relative(folder, path));
-    const [own, others] = [pathsOf(true), pathsOf(false)];
+    const own = pathsOf(true);
+    const others = pathsOf(false);
     return survey.files
       .filter(({ path, sha256 }) => own.length > 0 && sha256 !== null && (own.includes(path) || !others.includes(path)))
       .map(({ path, sha256 }) => toSourceFile(join(folder, path), sha256));

@@ -20,13 +20,17 @@ export async function addSnapshots(
   systems: readonly { system: string; needsSnapshot: boolean }[],
   signal: AbortSignal,
 ): Promise<{ snapshots: Snapshot[]; gaps: KitGap[] }> {
-  const [snapshots, gaps]: [Snapshot[], KitGap[]] = [[], []];
+  const snapshots: Snapshot[] = [];
+  const gaps: KitGap[] = [];
   for (const { system, needsSnapshot } of systems) {
     const ids = store.ids(system);
     // A fault in an older snapshot does not stop a rebuild from the latest backup.
     const report = (text: string, id?: string): number =>
       gaps.push({
-        ...{ kind: 'snapshot', system, text, command: ['system', 'refresh', system] },
+        kind: 'snapshot',
+        system,
+        text,
+        command: ['system', 'refresh', system],
         ...(id === ids.at(-1) ? { missing: `a complete snapshot of ${system}` } : {}),
       });
     if (needsSnapshot && ids.length === 0) report(`${system} has no snapshot yet, so the kit cannot rebuild it.`);

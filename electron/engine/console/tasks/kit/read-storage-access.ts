@@ -61,8 +61,12 @@ const missing = (why: string): StorageAccess => ({ ...leftOut(why), isUnreadable
 export async function readStorageAccess(folder: DataFolder, request: Request): Promise<StorageAccess> {
   const { backup, store, base } = request;
   const given = {
-    ...{ secrets: store, keychain: folder.credentials, redactor: createRedactor([]) },
-    ...{ env: {}, credentialsEnv: folder.options.env, resolve: (path: string) => resolve(base, path) },
+    secrets: store,
+    keychain: folder.credentials,
+    redactor: createRedactor([]),
+    env: {},
+    credentialsEnv: folder.options.env,
+    resolve: (path: string) => resolve(base, path),
   };
   const { kind, name = '' } = storeOf(backup.at) ?? {};
   try {
@@ -83,7 +87,8 @@ function readS3(
   bucket: string,
   context: Parameters<typeof findS3Access>[1],
 ): StorageAccess {
-  const [own, text] = [findS3Access(named, context), readFromKit(context)];
+  const own = findS3Access(named, context);
+  const text = readFromKit(context);
   const carried = text === null ? null : parseKitAccess(text);
   const isTemporary = own.login !== undefined || own.credentials?.sessionToken !== undefined;
   const access = isTemporary ? carried : own;

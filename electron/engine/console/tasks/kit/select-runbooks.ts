@@ -71,7 +71,9 @@ function listCandidates({ journal, dataDir, library }: DataFolder): Candidate[] 
   const ofKit = listed.filter(({ path }) => path.startsWith(`${kitRoot(dataDir)}${sep}`));
   const added = readAdditions(journal)
     .map((addition) => ({
-      ...{ from: addition.from, file: addition.file, folder: folderOf(addition, dataDir) },
+      from: addition.from,
+      file: addition.file,
+      folder: folderOf(addition, dataDir),
       original: folderOf({ ...addition, copy: null }, dataDir),
       entries: entriesOfAddition(addition, sources),
     }))
@@ -110,7 +112,9 @@ function addToGroup(
   const fresh = valid.filter(({ id }) => !packed.some((entry) => entry.id === id));
   if (fresh.length === 0) return valid.length === 0 ? 'It has no valid runbook.' : null;
   const group: RunbookGroup = groups.find((one) => one.folder === folder) ?? {
-    ...{ from, folder, original },
+    from,
+    folder,
+    original,
     entries: [],
     survey: { files: [], bytes: new Map() },
   };

@@ -54,7 +54,8 @@ export interface UnknownSigner {
  * fingerprint. Returns null if the signer is trusted, or if the kit names none; the import then reports the key.
  */
 export function findUnknownSigner({ dataDir }: Pick<DataFolder, 'dataDir'>, kit: string): UnknownSigner | null {
-  const [note, file] = [readKitManifestNote(kit), join(kit, KIT_PATHS.signer)];
+  const note = readKitManifestNote(kit);
+  const file = join(kit, KIT_PATHS.signer);
   const trusted = readTrustedKeys(dataDir, readDeviceVkey(dataDir));
   if (attempt(() => openKitManifest(note, trusted)) !== null || !existsSync(file)) return null;
   const key = parseVerifier(readTextFile(file, { largest: SIZE_LIMITS.short }).text.trim());
@@ -96,7 +97,9 @@ export async function setUpKit(folder: DataFolder, request: Parameters<KitManage
   const listed = new Set(folder.library.list().map(({ path }) => path));
   const own = options.withKit === false ? [] : listAddedEntries({ journal, dataDir });
   return {
-    ...{ kit, people, servers: builds.map(({ name, version }) => ({ title: SERVERS[name].title, version })) },
+    kit,
+    people,
+    servers: builds.map(({ name, version }) => ({ title: SERVERS[name].title, version })),
     overridden: own.flatMap(({ id, path }) => (id === null || listed.has(path) ? [] : id)),
   };
 }
@@ -115,7 +118,8 @@ export interface OpenRequest {
 export async function openKit(folder: DataFolder, { by, brought }: OpenRequest): Promise<OpenedKit> {
   const { journal, dataDir } = folder;
   try {
-    const [contents, number] = [readKitContents(kitRoot(dataDir)), readKitState(journal).inPlace?.number];
+    const contents = readKitContents(kitRoot(dataDir));
+    const number = readKitState(journal).inPlace?.number;
     if (contents?.recipient == null || number === undefined)
       throw new EngineError('not-found', 'This laptop has no imported kit with encrypted content.', {
         hint: 'To import a kit, run: blackstart kit setup FOLDER',
@@ -138,7 +142,9 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     if (opener !== null && snapshotRecipient(dataDir) === recipient) await addKeySample(folder, opener.key, by);
     journal.append({ type: KIT_OPENED, run: null, actor: 'engine', data: { number, recipient, by } });
     return {
-      ...{ number, systems: contents.systems.map(({ system }) => system), bad_shares: badShares },
+      number,
+      systems: contents.systems.map(({ system }) => system),
+      bad_shares: badShares,
       secrets: new Set([...contents.secrets, ...contents.storage].map(({ file }) => file)).size,
     };
   } finally {
@@ -186,7 +192,8 @@ async function obtainKitKey(
   { by, brought }: OpenRequest,
   stored: readonly string[],
 ): Promise<{ key: Uint8Array; badShares: string[]; sealedCopy?: Uint8Array }> {
-  const [{ host }, opener] = [folder.escrow, contents.opened_by];
+  const { host } = folder.escrow;
+  const opener = contents.opened_by;
   if (brought === null) return { key: Buffer.from(stored.join('\n')), badShares: [] };
   const shares = 'whole' in brought ? [{ label: 'key', bytes: brought.whole }] : joinPages(brought.shares);
   for (const { bytes } of shares) {

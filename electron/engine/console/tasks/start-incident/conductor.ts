@@ -100,7 +100,9 @@ export class IncidentConductor {
       .filter((run) => runs.live(run.id) === null)
       .map(async (run) => {
         const live = await runs.resume(run.id, {
-          ...{ operator: incident.mode === 'live' ? operator?.id : named, pace, isContinuous },
+          operator: incident.mode === 'live' ? operator?.id : named,
+          pace,
+          isContinuous,
           answers: answersOf?.(run.created.system) ?? {},
           runbook: runs.view(run.id).edited === undefined ? undefined : runbook,
         });
@@ -211,7 +213,8 @@ export class IncidentConductor {
   #learn(entry: JournalEvent): void {
     const live = this.#folder.runs.live(entry.run ?? '');
     const id = live?.runState.created.incident?.id ?? '';
-    const [inputs, event] = [this.#conducted.get(id), readRunEvent(entry)];
+    const inputs = this.#conducted.get(id);
+    const event = readRunEvent(entry);
     if (live === null || inputs === undefined || event === null) return;
     inputs.remember(live, event);
     if (event.type === 'step.confirmed' || event.type === 'step.overridden')
@@ -291,10 +294,17 @@ export class IncidentConductor {
 function toStartRequest({ id, mode, what, operator }: IncidentRecord, plan: PlanRecord): StartRequest {
   const { params, acknowledge_unsigned, proceed_not_ready, despite_dependencies } = plan;
   return {
-    ...{ id: plan.path ?? plan.runbook, mode, params, incident: id, what: plan.what ?? what, by: plan.by },
+    id: plan.path ?? plan.runbook,
+    mode,
+    params,
+    incident: id,
+    what: plan.what ?? what,
+    by: plan.by,
     // The operator of a rehearsal need not be enrolled, and is then only known by name.
     operator: mode === 'live' ? operator?.id : operator?.name,
-    ...{ acknowledge_unsigned, proceed_not_ready, despite_dependencies },
+    acknowledge_unsigned,
+    proceed_not_ready,
+    despite_dependencies,
   };
 }
 

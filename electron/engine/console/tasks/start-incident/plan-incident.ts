@@ -73,7 +73,10 @@ export async function planIncident(
       after: one.depends_on.filter((name) => known.has(name)),
       assumed_up: one.depends_on.filter((name) => !known.has(name)),
     })),
-    ...{ joined, outage_at, restore_point, tampering },
+    joined,
+    outage_at,
+    restore_point,
+    tampering,
     is_attack: request.is_attack ?? (tampering !== null || joined?.is_attack === true),
   };
 }

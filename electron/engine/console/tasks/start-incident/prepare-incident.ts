@@ -37,7 +37,15 @@ async function preview(folder: DataFolder, request: IncidentRequest, listings: C
       const end = ends.get(system)?.to ?? null;
       const rto_s = targets?.rto === undefined ? null : durationSeconds(targets.rto);
       return {
-        ...{ system, runbook: id, title, is_rebuild: isRebuild(runbook), site, target, after, assumed_up, params },
+        system,
+        runbook: id,
+        title,
+        is_rebuild: isRebuild(runbook),
+        site,
+        target,
+        after,
+        assumed_up,
+        params,
         ...(await prepareSystem(folder, request, one, listings)),
         rto_s,
         forecast_at: iso(end),
@@ -54,7 +62,9 @@ async function preview(folder: DataFolder, request: IncidentRequest, listings: C
     ),
     systems,
     sites: listSites(plan, request),
-    ...{ restore_point: plan.restore_point, is_attack: plan.is_attack, tampering: plan.tampering },
+    restore_point: plan.restore_point,
+    is_attack: plan.is_attack,
+    tampering: plan.tampering,
     outage: describeJoined(folder, plan),
     operators: folder.people.list().filter(({ revoked_at }) => revoked_at === null),
     needs: [...new Set(systems.flatMap(({ run }) => run?.needs ?? []))],
@@ -80,7 +90,11 @@ async function prepareSystem(
 
 function forecastEnds({ runs, options }: DataFolder, { mode }: IncidentRequest, { systems }: IncidentPlan) {
   const nodes = systems.map(({ system, locator, after }) => ({
-    ...{ runbook: system, system, after, begun: null, end: null },
+    runbook: system,
+    system,
+    after,
+    begun: null,
+    end: null,
     expected: nullIfRefused(() => runs.expectedRecoveryMs(locator, mode)),
   }));
   return scheduleNodes(nodes, options.clock.now());

@@ -136,7 +136,8 @@ async function validateSystem(
   const given = { acknowledge_unsigned, proceed_not_ready };
   const run: StartRequest = { id: planned.locator, mode, params: planned.params, outage_at, declared_at, operator };
   const params = await runs.validate({ ...run, ...given }, answers, listings);
-  const [isAlone, reviewed] = [request.systems.length === 1, request.reviewed?.[planned.system]];
+  const isAlone = request.systems.length === 1;
+  const reviewed = request.reviewed?.[planned.system];
   const prepared = isAlone && reviewed === undefined ? null : await runs.prepare({ ...run, params }, listings);
   // A reason that was given for one system must not put a warning into the reports of the others.
   const needs = isAlone ? undefined : prepared?.needs;
@@ -243,7 +244,12 @@ function toSystemPlan(
     runbook: front.id,
     path: locator === front.id ? undefined : locator,
     earlier_runs: joined === undefined ? 0 : runsOfMember(joined, front.id, runs.incidentStates()).length,
-    ...{ site, target, params, assumed_up, reviewed, what: readWhatHappened({ what }) },
+    site,
+    target,
+    params,
+    assumed_up,
+    reviewed,
+    what: readWhatHappened({ what }),
     namespace: mode === 'live' ? namespaceOfRun(runbook, params) : undefined,
     services: services.length === 0 ? undefined : services,
     ...reasons,

@@ -38,7 +38,8 @@ export class SharedInputs {
       this.#hostKeys.set(data.host, { ...data, runs: runs.add(live.id) });
     }
     if (type !== 'step.secret') return;
-    const [step, secret] = [live.runState.steps.get(data.step), live.secrets.get(data.name)];
+    const step = live.runState.steps.get(data.step);
+    const secret = live.secrets.get(data.name);
     const id = step === undefined ? null : identify(live, step, data.name);
     if (id === null || secret === null) return;
     const known = this.#secrets.get(id);
@@ -63,7 +64,8 @@ export class SharedInputs {
   #giveSecret(live: LiveRun, step: StepState, name: string): RepeatedAnswer | null {
     const id = identify(live, step, name) ?? '';
     const holder = holderOf(live, step.plan.path);
-    const [secret, holders] = [this.#secrets.get(id), this.#holders.get(id)];
+    const secret = this.#secrets.get(id);
+    const holders = this.#holders.get(id);
     if (secret === null || holders === undefined || holders.has(holder)) return null;
     holders.add(holder);
     const { source } = secret;

@@ -88,8 +88,16 @@ async function check(
     {};
   const defaults = defaultsOf(runbook.front);
   return checkRebuild({
-    ...{ store, snapshot, settings, system, env, values: known, signal: context.signal },
-    ...{ isLive: true, wasEmpty: false, isQuick: true },
+    store,
+    snapshot,
+    settings,
+    system,
+    env,
+    values: known,
+    signal: context.signal,
+    isLive: true,
+    wasEmpty: false,
+    isQuick: true,
     args: Object.fromEntries(
       Object.entries(args).map(([name, text]) => [name, fillTemplate(text, known, { in: 'text' })]),
     ),

@@ -55,7 +55,8 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
     Promise.all(
       [...new Set([...logins.keys(), ...targets.keys()])].map(async (name): Promise<PlaceTest> => {
         const place = scene.place(name);
-        const [title, orders] = [fill(describePlace(place)), targets.get(name) ?? []];
+        const title = fill(describePlace(place));
+        const orders = targets.get(name) ?? [];
         // Values that only exist during a run, such as the run folder, are still unresolved.
         const mayLook = isReached(place) && !title.includes('{{');
         const { findings = [], disk } = mayLook ? await inspectTarget(place, orders, ask) : {};

@@ -73,7 +73,8 @@ function judgeImage(entries: Entries, { Config, Layers, LayerSources }: SavedIma
   const named = /([0-9a-f]{64})/u.exec(Config)?.[1];
   if (named !== undefined && named !== digest) throw new ImageFault('the config is corrupt or was modified');
   const config = parseImageJson(bytes, ImageConfig, 'the config');
-  const [layers, contents] = [Layers ?? [], config.rootfs.diff_ids];
+  const layers = Layers ?? [];
+  const contents = config.rootfs.diff_ids;
   if (contents.length !== layers.length) throw new ImageFault('the config and the manifest list different layers');
   const absent = layers.filter(
     (name, number) => !isThere(entries, name, contents[number] ?? '', LayerSources ?? {}),

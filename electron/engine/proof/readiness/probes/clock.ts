@@ -98,7 +98,8 @@ async function timeDaemon(context: ProbeContext): Promise<TimeSource[]> {
  */
 export function parseChronyTracking(line: string): TimeSource[] {
   const fields = line.trim().split(',');
-  const [offset, leap] = [Number(fields[4]), fields.at(-1)];
+  const offset = Number(fields[4]);
+  const leap = fields.at(-1);
   return fields.length < 13 || Number.isNaN(offset) || leap === 'Not synchronised'
     ? []
     : [{ name: "chrony's time servers", skew_s: offset }];

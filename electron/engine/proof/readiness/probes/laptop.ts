@@ -18,7 +18,8 @@ const LITTLE_BATTERY = 20;
 /** Checks free space on the file system that contains the path. Space reserved for root is excluded. */
 export const probeDisk: ProbeRunner<'disk'> = async (probe, context) => {
   const path = nearestExisting(context.resolve(probe.path));
-  const [free, wanted] = [freeBytes(path), sizeBytes(probe.free)];
+  const free = freeBytes(path);
+  const wanted = sizeBytes(probe.free);
   const evidence: Evidence = { path, free, wanted };
   return free >= wanted
     ? pass(`${formatBytes(free)} free at ${path}.`, evidence)
@@ -27,7 +28,8 @@ export const probeDisk: ProbeRunner<'disk'> = async (probe, context) => {
 
 /** This is a point-in-time reading. Other processes may claim the memory later. */
 export const probeMemory: ProbeRunner<'memory'> = async (probe) => {
-  const [free, wanted] = [availableMemory(), sizeBytes(probe.free)];
+  const free = availableMemory();
+  const wanted = sizeBytes(probe.free);
   const evidence: Evidence = { free, wanted };
   if (process.platform === 'darwin' && free < wanted && wanted < totalmem())
     return checkYourself(`macOS does not report whether it can free ${formatBytes(wanted)} of memory.`, evidence);

@@ -143,7 +143,8 @@ async function judgeLock(
       `${name} is locked in ${lock.mode} mode, which a privileged account can bypass; expected COMPLIANCE.`,
       evidence,
     );
-  const [now, least] = [context.clock.now(), probe.lock.min_left];
+  const now = context.clock.now();
+  const least = probe.lock.min_left;
   const left = lock.untilMs - now;
   if (left <= 0) return fail(`The lock on ${name} expired ${formatDuration(-left / 1000)} ago.`, evidence);
   if (least === undefined || addPeriod(new Date(now), least).getTime() <= lock.untilMs) return null;

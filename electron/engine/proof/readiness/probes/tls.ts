@@ -50,7 +50,8 @@ export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
       'The certificate is only valid for client authentication. Clients will reject a server that uses it.',
       evidence,
     );
-  const [chain, anchors] = [await certificatesAt(probe.chain, context), await certificatesAt(probe.ca, context)];
+  const chain = await certificatesAt(probe.chain, context);
+  const anchors = await certificatesAt(probe.ca, context);
   if (typeof chain === 'string') return fail(chain, evidence);
   if (typeof anchors === 'string') return fail(anchors, evidence);
   const sent = [...own, ...chain];

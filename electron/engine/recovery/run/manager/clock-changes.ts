@@ -55,6 +55,7 @@ export function clockEventsDuring(
   journal: Pick<JournalReader, 'events'>,
   events: readonly JournalEvent[],
 ): JournalEvent[] {
-  const [first, last] = [events[0]?.seq ?? 0, events.at(-1)?.seq ?? 0];
+  const first = events[0]?.seq ?? 0;
+  const last = events.at(-1)?.seq ?? 0;
   return [...journal.events({ after: first, types: CLOCK_EVENT_TYPES })].filter(({ seq }) => seq < last);
 }

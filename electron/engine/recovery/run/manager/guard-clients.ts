@@ -65,7 +65,9 @@ function guardPsql(
 
 /** Replaces the first file option with one that reads stdin, and removes the others. */
 function takeFiles(given: readonly string[]): { files: string[]; args: string[] } {
-  const [files, args, rest] = [new Array<string>(), new Array<string>(), [...given]];
+  const files = new Array<string>();
+  const args = new Array<string>();
+  const rest = [...given];
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
     const option = FILE_OPTION.exec(arg)?.groups;
     if (option === undefined) {

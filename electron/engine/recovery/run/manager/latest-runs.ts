@@ -3,7 +3,8 @@ import { isMeasuredRecovery, type RunSummary } from '../../../../contract/run/su
 
 /** Returns the last started and last finished run for each combination of runbook, mode, snapshot and result. */
 export function selectLatestRuns(finished: Iterable<RunSummary>): RunSummary[] {
-  const [begun, ended] = [new Map<string, RunSummary>(), new Map<string, RunSummary>()];
+  const begun = new Map<string, RunSummary>();
+  const ended = new Map<string, RunSummary>();
   for (const run of finished) {
     const kind = [
       run.runbook.id,

@@ -52,7 +52,8 @@ async function judgeRunbook(
     );
   }
   // Do not start servers that only the omitted steps use.
-  const [named, needed] = [placesIn(steps), placesIn(steps.filter(isCarriedOut))];
+  const named = placesIn(steps);
+  const needed = placesIn(steps.filter(isCarriedOut));
   const scratch = Object.entries(runbook.front.scratch ?? {}).filter(([name]) => needed.has(name) || !named.has(name));
   return {
     ...frozen,

@@ -311,7 +311,8 @@ export class RunManager {
 
   /** Starts the sandbox resources first, because a rehearsal cannot run without them. */
   async #startLiveRun(live: LiveRun): Promise<void> {
-    const [unlock, allowSleep] = [this.#deps.journal.lock.hold('run'), this.#deps.inhibitSleep?.(live.id)];
+    const unlock = this.#deps.journal.lock.hold('run');
+    const allowSleep = this.#deps.inhibitSleep?.(live.id);
     this.#releases.set(live.id, () => {
       unlock();
       allowSleep?.();

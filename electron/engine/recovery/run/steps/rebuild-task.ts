@@ -46,8 +46,16 @@ export async function executeTaskAction(
   const snapshot: TaskContext['snapshot'] = () =>
     (selected ??= store.get(system.system, fillWithVariables('{{snapshot_id}}', names, 'text')));
   const task: TaskContext = {
-    ...{ system, settings, store, snapshot, isLive, signal },
-    ...{ values: names.values, defaults, clock: context.clock, runDir: context.runDir },
+    system,
+    settings,
+    store,
+    snapshot,
+    isLive,
+    signal,
+    values: names.values,
+    defaults,
+    clock: context.clock,
+    runDir: context.runDir,
     env: context.toolEnvironment(step.plan.scope),
     args: Object.fromEntries(Object.entries(args).map(([key, text]) => [key, fillWithVariables(text, names, 'text')])),
     hosts: isLive ? hostsOf(system, defaults, names.values) : null,

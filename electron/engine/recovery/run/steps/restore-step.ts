@@ -185,7 +185,11 @@ export function restoreEvents({ runState }: RunContext, { plan }: StepState): Ru
   const restored: RunEventBody = {
     type: 'backup.restored',
     data: {
-      ...{ step, backup: order.name, copy: fact('copy'), source: fact('source'), made_at: fact('made_at') },
+      step,
+      backup: order.name,
+      copy: fact('copy'),
+      source: fact('source'),
+      made_at: fact('made_at'),
       ...(isOfOlderPart ? { part_made_at: fact('newest_at') } : {}),
       size: Number(fact('bytes')),
       sha256: fact('sha256') === '' ? null : fact('sha256'),

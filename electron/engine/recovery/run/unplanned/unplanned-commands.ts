@@ -112,7 +112,8 @@ export class UnplannedCommands {
 
   keep(number: number, actor: Actor): void {
     const { runState, journal } = this.#context;
-    const [command, whole] = [runState.commands[number - 1], this.#outputs.get(number)?.whole];
+    const command = runState.commands[number - 1];
+    const whole = this.#outputs.get(number)?.whole;
     if (command?.end == null || whole == null)
       throw refused(
         `The full output of command ${number} is not available.`,

@@ -133,8 +133,10 @@ function readInject(section: Section, below: readonly Section[], minutes: number
     at: at_ms === null ? 'manual' : formatExerciseTime(at_ms, 'never'),
     title: limit({ ...heading, text: title }, 'The title', LONGEST.title),
   };
-  const [who, see] = [readWho(takeField(section, FIELDS.for)), takeField(section, FIELDS.see)?.text ?? ''];
-  const [text, note] = [readText(section), readText(parts.get('note'))];
+  const who = readWho(takeField(section, FIELDS.for));
+  const see = takeField(section, FIELDS.see)?.text ?? '';
+  const text = readText(section);
+  const note = readText(parts.get('note'));
   const expect = readItems(parts.get('expect'), 10).map(readExpectation);
   if (who.length > 0) inject.for = who;
   if (see !== '') inject.see = see;

@@ -33,7 +33,8 @@ export function verdictOf({ exercise, identity }: TabletopReport): ReportSheet['
 
 /** Returns a line such as `Nordkai · 2026-10-06, 09:00 to 10:04 UTC · 64 min on the exercise clock`. */
 export function describeOccasion({ exercise: { plan, clock, ended }, activation }: TabletopReport): string {
-  const [from, to] = [clock.started_at ?? activation.declared_at, ended?.at ?? activation.finished_at];
+  const from = clock.started_at ?? activation.declared_at;
+  const to = ended?.at ?? activation.finished_at;
   const time = (at: string): string => formatUtcTime(at).slice(0, 5);
   const dayAndTime = (at: string): string => `${at.slice(0, 10)}, ${time(at)}`;
   const end = to === null ? '' : ` to ${to.slice(0, 10) === from?.slice(0, 10) ? time(to) : dayAndTime(to)}`;

@@ -32,7 +32,8 @@ function readCell(meta: string, front: string): Partial<CommandPiece> {
   const flag = ['background', 'excludeFromRunAll', 'ignore'].find((name) => attribute(meta, name) === 'true');
   const interpreter = attribute(meta, 'interpreter') ?? attribute(front, 'shell') ?? 'sh';
   const special = flag ?? (SHELL_LANGUAGES.has(interpreter.split('/').at(-1) ?? '') ? undefined : interpreter);
-  const [base, own] = [attribute(front, 'cwd'), attribute(meta, 'cwd')];
+  const base = attribute(front, 'cwd');
+  const own = attribute(meta, 'cwd');
   return {
     runsIn: 'cell',
     title: attribute(meta, 'name'),
@@ -74,7 +75,8 @@ class PageReader {
   }
 
   #readText(node: RootContent, isStep: boolean): void {
-    const [plain, line] = [toString(node), lineOf(node)];
+    const plain = toString(node);
+    const line = lineOf(node);
     const isCode = node.type === 'paragraph' && node.children.length === 1 && node.children[0]?.type === 'inlineCode';
     if (isCode && looksLikeCommands(plain)) {
       this.source.pieces.push({ kind: 'commands', text: plain, line, language: 'sh', runsIn: 'terminal' });

@@ -67,7 +67,8 @@ function formatFields(fields: Fields): string {
 }
 
 function readOption(source: Source, option: Fields): void {
-  const [name, value] = [textOf(option['name']) ?? '', textOf(option['value'])];
+  const name = textOf(option['name']) ?? '';
+  const value = textOf(option['value']);
   const isSecret = option['secure'] === 'true' || isSecretName(name) || findSecrets(value ?? '').length > 0;
   if (isSecret && value !== undefined)
     source.notes.push({ kind: 'secret', line: null, message: `Option ${name}: ${SECRET_NOTE}` });

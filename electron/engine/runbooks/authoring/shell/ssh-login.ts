@@ -20,7 +20,8 @@ export function readSshLogin(node: Statement | Statement['command']): SshPlace |
     if (VALUED.has(word)) options.set(word, rest.shift() ?? '');
     else if (!/^-tt?$/u.test(word)) operands.push(word);
   const [host = ''] = operands;
-  const [user, port = '22'] = [options.get('-l'), options.get('-p')];
+  const user = options.get('-l');
+  const port = options.get('-p') ?? '22';
   const ssh = user === undefined ? host : `${user}@${host}`;
   if (operands.length > 1 || !/^(?:\w[\w.-]*@)?\w[\w.-]*$/u.test(ssh) || !/^[1-9]\d{0,3}$/u.test(port)) return null;
   return { ssh, via: options.get('-J'), port: port === '22' ? undefined : Number(port), identity: options.get('-i') };

@@ -150,7 +150,8 @@ export class ShellTranslator {
     const { text } = piece;
     const results: Translated[] = [];
     const add = (outcome: Outcome, from: number, to?: number): void => {
-      const [own, last] = [unmarkPlaceholders(text.slice(from, to)).trim(), results.at(-1)];
+      const own = unmarkPlaceholders(text.slice(from, to)).trim();
+      const last = results.at(-1);
       if (outcome.kind === 'by-hand' && last?.kind === 'by-hand' && last.reason === outcome.reason) {
         last.text += `${/^\s*&&/u.test(text.slice(end, from)) ? ' && ' : '\n'}${own}`;
         last.context = [...new Set([...last.context, ...outcome.context])];
@@ -163,7 +164,8 @@ export class ShellTranslator {
       // A trailing comment belongs to this command, not to the next one.
       const stop =
         endOf(node) + (/^(?: *\|\| *exit\b *\d*)?(?:[ \t]+#.*)?/u.exec(text.slice(endOf(node)))?.[0].length ?? 0);
-      const [own, next] = [text.slice(node.pos, endOf(node)), nodes[index + 1]];
+      const own = text.slice(node.pos, endOf(node));
+      const next = nodes[index + 1];
       const following = next === undefined ? later.slice(0, 200) : text.slice(next.pos, next.end);
       const outcome =
         this.#changeMachine(node, own, piece) ??
@@ -198,15 +200,14 @@ export class ShellTranslator {
     }
     const place = this.#withPlaces && runsIn === 'terminal' && sessions.canLogIn ? readSshLogin(node) : null;
     if (place === null) return null;
-    const [cwd, options, assigned, functions] = [
-      this.#cwd,
-      this.#options,
-      [...variables.assigned],
-      [...this.#functions],
-    ];
+    const cwd = this.#cwd;
+    const options = this.#options;
+    const assigned = [...variables.assigned];
+    const functions = [...this.#functions];
     this.#returnHome = () => {
       this.#clearShell();
-      [this.#cwd, this.#options] = [cwd, options];
+      this.#cwd = cwd;
+      this.#options = options;
       for (const [name, one] of assigned) variables.assigned.set(name, one);
       for (const [name, one] of functions) this.#functions.set(name, one);
     };
@@ -222,7 +223,8 @@ export class ShellTranslator {
   }
 
   #clearShell(): void {
-    [this.#cwd, this.#options] = [undefined, []];
+    this.#cwd = undefined;
+    this.#options = [];
     this.#functions.clear();
     this.variables.assigned.clear();
   }

@@ -62,10 +62,8 @@ async function judgeServer(
       `The dump of ${into.name} needs the ${missing.length === 1 ? 'extension' : 'extensions'} ${listSome(missing)}, which ${software} does not have. ${fix}`,
       { missing_extensions: missing },
     );
-  const [has, needs] = [
-    seriesOf(versionOf(snapshot, server, host) ?? '', server.engine),
-    seriesOf(dumpedFrom, server.engine),
-  ];
+  const has = seriesOf(versionOf(snapshot, server, host) ?? '', server.engine);
+  const needs = seriesOf(dumpedFrom, server.engine);
   const product = `${PRODUCTS[server.engine]} ${has.join('.')}`;
   if (has.length === 0)
     return notChecked(

@@ -44,7 +44,8 @@ function shaCrypt(password: Buffer, salt: Buffer, rounds: number): string {
   let digest = sha256(password, salt, Buffer.alloc(password.length, alternate), ...byLength);
   const stretch = (bytes: Buffer, times: number): Buffer =>
     Buffer.alloc(bytes.length, sha256(Buffer.alloc(bytes.length * times, bytes)));
-  const [key, spice] = [stretch(password, password.length), stretch(salt, 16 + digest.readUInt8(0))];
+  const key = stretch(password, password.length);
+  const spice = stretch(salt, 16 + digest.readUInt8(0));
   for (let round = 0; round < rounds; round++) {
     const middle = [...(round % 3 === 0 ? [] : [spice]), ...(round % 7 === 0 ? [] : [key])];
     digest = round % 2 === 1 ? sha256(key, ...middle, digest) : sha256(digest, ...middle, key);

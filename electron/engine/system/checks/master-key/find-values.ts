@@ -23,7 +23,8 @@ export interface EncryptedValues {
 }
 
 const QUERY_COLUMN = 'master_key.query';
-const [SHORTEST, LONGEST] = [24, 4_000];
+const SHORTEST = 24;
+const LONGEST = 4_000;
 const VALUES_PER_END = 5;
 const MOST_QUERIED = 100;
 const MOST_COLUMNS = 200;

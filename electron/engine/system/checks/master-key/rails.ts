@@ -25,7 +25,8 @@ export const RAILS: Scheme = {
       secret === undefined
         ? []
         : ['sha256', 'sha1'].map((digest) => pbkdf2Sync(secret, saltOf(key) ?? '', ROUNDS, 32, digest));
-    const [primary, deterministic] = [derive(key.value), derive(secretLike(key, /DETERMINISTIC_KEY$/u))];
+    const primary = derive(key.value);
+    const deterministic = derive(secretLike(key, /DETERMINISTIC_KEY$/u));
     return (value) => {
       const message = Message.safeParse(parseJson(value)).data;
       // With envelope encryption, `k` holds a separate key for each value.

@@ -42,7 +42,11 @@ export function postgres(place: PlaceOf<'postgres'>, { parent }: PlaceSetting): 
   const isInPod = typeof parent?.definition === 'object' && 'pod' in parent.definition;
   const ofSuperuser = isInPod && user === 'postgres' ? ['POSTGRES_POSTGRES_PASSWORD'] : [];
   const ask = (statements: readonly string[]): string[] => [
-    ...['psql', '--no-psqlrc', '--no-align', '--tuples-only', '--set=ON_ERROR_STOP=1'],
+    'psql',
+    '--no-psqlrc',
+    '--no-align',
+    '--tuples-only',
+    '--set=ON_ERROR_STOP=1',
     ...statements.map((sql) => `--command=${withQuotedValues(sql, { "'": 'sql', '"': 'sqlname' })}`),
   ];
   return {
@@ -96,7 +100,9 @@ export function mysql(place: PlaceOf<'mysql'>): PlaceBehaviour {
   const takes = (argv: readonly string[]): boolean =>
     /^(?:mariadb|mysql)(?:-?(?:dump|admin|check))?$/u.test(programOf(argv));
   const run = (statements: readonly string[]): string[] => [
-    ...[client, '--batch', '--skip-column-names'],
+    client,
+    '--batch',
+    '--skip-column-names',
     `--execute=${statements.map((sql) => withQuotedValues(sql, { "'": 'mysql', '`': 'mysqlname' })).join('; ')}`,
   ];
   return {

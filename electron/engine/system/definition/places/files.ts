@@ -37,7 +37,9 @@ export function sqlite(place: PlaceOf<'sqlite'>, setting: PlaceSetting): PlaceBe
     test,
     // With mode=rw, a missing file causes an error instead of being created.
     ask: (statements) => [
-      ...['sqlite3', '-bail', `file:${path}?mode=rw`],
+      'sqlite3',
+      '-bail',
+      `file:${path}?mode=rw`,
       ...statements.map((sql) => withQuotedValues(sql, { "'": 'sql', '"': 'sqlname' })),
     ],
     temporary: (scratch) => ({ spec: TEMPORARY_FOLDER, place: { sqlite: `{{${scratch}.path}}/database.sqlite` } }),

@@ -15,7 +15,10 @@ export const PINNED_FIELDS = ['context', 'address', 'kubeconfig'] as const;
 
 /** Prints the context and its server address. Only reads the kubeconfig. */
 export const ASK_CLUSTER = [
-  ...['kubectl', 'config', 'view', '--minify'],
+  'kubectl',
+  'config',
+  'view',
+  '--minify',
   String.raw`--output=jsonpath={.current-context}{"\n"}{.clusters[0].cluster.server}`,
 ];
 

@@ -34,7 +34,8 @@ export function clusterArgs({ name, definition, parent }: ResolvedPlace): Record
   const { kubernetes, namespace, kubeconfig = '' } = definition;
   if (namespace === undefined)
     throw new TargetError(`Target ${name} has no namespace.`, 'Add namespace to it in the system file.');
-  const [context, kubeconfigs] = [`{{place.${name}.context}}`, `{{place.${name}.kubeconfig}}`];
+  const context = `{{place.${name}.context}}`;
+  const kubeconfigs = `{{place.${name}.kubeconfig}}`;
   // Commands only name the pinned context. `requested` makes the step depend on the parameter that selects it.
   return { context, namespace, kubeconfig, kubeconfigs, requested: kubernetes };
 }

@@ -89,7 +89,9 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
   const servers = site.databases.flatMap(({ name }) => restoredTargetOf(system, name)?.server ?? []).join(' ');
   const own = (name: string): Pick<StepAction, 'task'> => task(`cluster-${name}`, { ...args, servers });
   const apply = (title: string, name: string, byHand: string): StepAction => ({
-    ...{ title, run: there(APPLY, true), by_hand: byHand },
+    title,
+    run: there(APPLY, true),
+    by_hand: byHand,
     ...own(name),
   });
   const look = (title: string, name: string, byHand: string): StepAction => ({ title, by_hand: byHand, ...own(name) });

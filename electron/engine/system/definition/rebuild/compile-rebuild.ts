@@ -54,7 +54,9 @@ export function compileRebuild(verb: CommandVerb, placer: StepPlacer): StepActio
   const { system, settings } = requireSnapshots(placer.scene.system);
   const host = placer.place();
   const site: RebuildSite = {
-    ...{ system, placer, host },
+    system,
+    placer,
+    host,
     databases: listDatabaseServers(placer.scene, host.name),
     there: (argv, readsInput) => placer.at(host, argv, { readsInput }),
   };

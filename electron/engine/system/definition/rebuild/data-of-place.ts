@@ -49,7 +49,8 @@ export function findServer(
   system: Places,
   name: string,
 ): DatabaseServer | undefined {
-  const [place, target] = [system.places?.[name], restoredTargetOf(system, name)];
+  const place = system.places?.[name];
+  const target = restoredTargetOf(system, name);
   if (place === undefined || target === null) return undefined;
   const parent = system.places?.[parentNameOf(place) ?? ''];
   const service = typeof parent === 'object' && 'pod' in parent ? parent.pod.replace(/^service\//u, '') : null;

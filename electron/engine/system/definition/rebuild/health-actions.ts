@@ -41,9 +41,23 @@ export function requestAction(
   { name, args }: SnapshotTask,
 ): StepAction {
   const curl = [
-    ...['curl', '--disable', '--silent', '--show-error', '--globoff', '--noproxy', '*', '--max-time', '20'],
-    ...['--connect-to', '::{{health_endpoint}}', '--header', 'X-Forwarded-Proto: {{health_scheme}}'],
-    ...['--write-out', '%{stderr}HTTP %{http_code}', '--url', '{{health_url}}'],
+    'curl',
+    '--disable',
+    '--silent',
+    '--show-error',
+    '--globoff',
+    '--noproxy',
+    '*',
+    '--max-time',
+    '20',
+    '--connect-to',
+    '::{{health_endpoint}}',
+    '--header',
+    'X-Forwarded-Proto: {{health_scheme}}',
+    '--write-out',
+    '%{stderr}HTTP %{http_code}',
+    '--url',
+    '{{health_url}}',
   ];
   return {
     title: 'Request the page from the new site',

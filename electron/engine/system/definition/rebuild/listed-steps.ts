@@ -14,7 +14,10 @@ const OVERWRITE =
 const OPERATOR = 'These databases run, and were created through their operators: {{operator_instructions}}';
 
 const automated = (verb: RebuildVerb, title: string, more: { when?: string } = {}): TitledStep => ({
-  ...{ title, id: verb, kind: 'rebuild', do: verb },
+  title,
+  id: verb,
+  kind: 'rebuild',
+  do: verb,
   ...more,
 });
 
@@ -46,7 +49,8 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
   'hand-over': automated('hand-over', 'List DNS changes and paused services', { when: LIVE }),
   cutover: {
     ...manual('cutover', 'Switch users to the new site', 'Users reach the new site.', LIVE),
-    ...{ budget: '15m', restores_service: true },
+    budget: '15m',
+    restores_service: true,
   },
   'update-system-file': automated('update-system-file', 'Point the system file at the new site', { when: LIVE }),
 };

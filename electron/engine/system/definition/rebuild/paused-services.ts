@@ -14,8 +14,14 @@ const RUN_REST = 'shift 2; exec "$@"';
 
 /** The arguments are the project and its paused services. Prints the folder of the marks. */
 export const MARK_PAUSED = [
-  ...['set -e', 'umask 022', FIND_MARKS, 'shift', 'mkdir -p -- "$d"', 'rm -f -- "$d"/*.paused'],
-  ...['for service; do : > "$d/$service.paused"; done', 'echo "$d"'],
+  'set -e',
+  'umask 022',
+  FIND_MARKS,
+  'shift',
+  'mkdir -p -- "$d"',
+  'rm -f -- "$d"/*.paused',
+  'for service; do : > "$d/$service.paused"; done',
+  'echo "$d"',
 ];
 
 type Guard = (service: string, command: readonly string[]) => string[];

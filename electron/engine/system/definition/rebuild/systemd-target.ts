@@ -6,7 +6,8 @@ import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures 
 import { keepFiles } from './keep-files.ts';
 
 /** The captures that translate the old host's ids to the new host's, such as `0=0,1500=998`. */
-export const [USER_MAP, GROUP_MAP] = ['uid_map', 'gid_map'];
+export const USER_MAP = 'uid_map';
+export const GROUP_MAP = 'gid_map';
 
 /**
  * While this drop-in exists, nothing can start the unit: neither a unit that depends on it, nor its package, nor a

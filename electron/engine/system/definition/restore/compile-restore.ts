@@ -48,7 +48,13 @@ export function compileRestore(
   const { definition } = place;
   const isNewHost = step.new_host === true && !place.isTemporary;
   const loadTarget: LoadTarget = {
-    ...{ into, mode, owner, named, name: target, isTemporary: place.isTemporary, isNewHost },
+    into,
+    mode,
+    owner,
+    named,
+    name: target,
+    isTemporary: place.isTemporary,
+    isNewHost,
     mysqlClient: typeof definition === 'object' && 'mysql' in definition ? definition.client : undefined,
     client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
     withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],

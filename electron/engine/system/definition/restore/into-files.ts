@@ -42,7 +42,8 @@ const COUNT_FILE = [
 /** Moves the contents rather than the folder, which may be a mount point or be mounted into a container. */
 export function intoFolder(target: LoadTarget): StepAction[] {
   const { name: path, named, fact, onMachine: there } = target;
-  const [fresh, kept] = [`{{${named('room')}}}${fact('new')}`, `{{${named('room')}}}${fact('kept')}`];
+  const fresh = `{{${named('room')}}}${fact('new')}`;
+  const kept = `{{${named('room')}}}${fact('kept')}`;
   const form = (is: string): StepAction['only_if'] => ({ name: named('form'), is });
   const others = ['!', '-name', 'lost+found', '!', '-name', '.blackstart-*'];
   const remove = there(['rm', '-rf', fresh]);
@@ -156,7 +157,8 @@ const REPLACE_THE_FILE = [
 
 export function intoSqlite(target: LoadTarget): StepAction[] {
   const { name: path, owner = '', fact, onMachine: there } = target;
-  const [fresh, kept] = [`${path}.${fact('new')}`, `${path}.${fact('kept')}`];
+  const fresh = `${path}.${fact('new')}`;
+  const kept = `${path}.${fact('kept')}`;
   const incomplete = {
     run: there(['rm', '-f', '--', fresh, ...['', '-wal', '-shm', '-journal'].map((end) => `${kept}${end}`)]),
     left: `The incomplete file ${fresh} may still exist. Delete it.`,

@@ -40,7 +40,13 @@ function commandsOf(target: LoadTarget) {
     copy: (from: string, to: string): string[][] => [
       target.client([
         ...(client === 'mysql' ? ['mysqldump', '--loose-set-gtid-purged=OFF'] : ['mariadb-dump']),
-        ...[UTF8, '--max-allowed-packet=1G', '--hex-blob', '--no-tablespaces', '--routines', '--', from],
+        UTF8,
+        '--max-allowed-packet=1G',
+        '--hex-blob',
+        '--no-tablespaces',
+        '--routines',
+        '--',
+        from,
       ]),
       loading(to),
     ],
@@ -108,7 +114,8 @@ function loadAllDatabases(target: LoadTarget): StepAction[] {
 function loadAndReplace(target: LoadTarget): StepAction[] {
   const { name: live, named, fact } = target;
   const { ask, copy, load, count } = commandsOf(target);
-  const [fresh, kept] = [fact('new'), fact('kept')];
+  const fresh = fact('new');
+  const kept = fact('kept');
   const create = (database: string): string => `CREATE DATABASE ${name(database)} {{${named('options')}}}`;
   const renew = (database: string): string[] => ask(drop(database), create(database));
   const isThere = { name: named('present'), is: '1' };
@@ -161,7 +168,8 @@ function grantToOwner(target: LoadTarget, ask: (...statements: string[]) => stri
   // A temporary server has no accounts.
   if (owner === undefined || isTemporary === true) return [];
   const isGiven = { name: named('owners'), is: 'place' };
-  const [given, accounts] = [text(owner), `{{${named('accounts')}}}`];
+  const given = text(owner);
+  const accounts = `{{${named('accounts')}}}`;
   const missing = `concat(quote(substring_index(${given}, '@', 1)), '@', quote(if(instr(${given}, '@'), substring_index(${given}, '@', -1), 'localhost')))`;
   const ofOwner = `FROM mysql.user WHERE ${given} IN (user, concat(user, '@', host))`;
   const present = "group_concat(concat(quote(user), '@', quote(host)))";

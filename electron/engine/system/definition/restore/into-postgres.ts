@@ -61,7 +61,8 @@ export const SWAP = inOneLine(`DO $$ BEGIN FOR try IN 1..5 LOOP BEGIN
 
 /** Uses the options of the existing database. If it was lost, only the encoding is available from the dump. */
 export function askOptions({ name, owner = '', fact }: LoadTarget): string {
-  const [live, encoding] = [text(name), `nullif(${text(fact('encoding'))}, '')`];
+  const live = text(name);
+  const encoding = `nullif(${text(fact('encoding'))}, '')`;
   return inOneLine(`SELECT format('OWNER %I ', coalesce(nullif(${text(owner)}, ''), CASE WHEN datname = ${live} THEN pg_get_userbyid(datdba) END,
       nullif(${text(fact('main_owner'))}, ''), current_user))
     || CASE WHEN datname <> ${live} AND pg_char_to_encoding(${encoding}) <> encoding THEN format('ENCODING %L LC_COLLATE %2$L LC_CTYPE %2$L', ${encoding}, 'C')

@@ -54,7 +54,8 @@ export async function proposeHealthCheck(evidence: HealthEvidence): Promise<Prop
     const found = known ?? (front && (await findText(front, evidence, readPage)));
     if (found !== null) return { ...found, note: 'The text is on the live page and in the backup.' };
   }
-  const [[origin], [known]] = [origins, pages];
+  const [origin] = origins;
+  const [known] = pages;
   if (reached !== null) return { url: reached, text: '', note: 'No text from the backup was found on the live site.' };
   if (origin === undefined) return { url: '', text: '', note: 'No published port or Ingress host was found.' };
   if (known === undefined) return { url: `${origin}/`, text: '', note: 'The live site was not read.' };

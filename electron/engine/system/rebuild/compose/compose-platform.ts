@@ -34,7 +34,8 @@ function runningServices({ snapshot, settings }: TaskContext): string[] {
 
 const selectServices: RebuildTask = async (context) => {
   const snapshot = context.snapshot();
-  const [running, paused] = [runningServices(context), pausedServices(snapshot, context.settings)];
+  const running = runningServices(context);
+  const paused = pausedServices(snapshot, context.settings);
   const needed = oneShotServices(snapshot, await context.open(), running);
   const started = serviceImages(snapshot)
     .map(({ service }) => service)
@@ -83,7 +84,8 @@ const verifyRunning: RebuildTask = async (context) => {
   if (!result.ok) return resultOf(result);
   const snapshot = context.snapshot();
   const containers = result.stdout.split('\n').map((line) => line.split(' '));
-  const [running, paused] = [runningServices(context), pausedServices(snapshot, context.settings)];
+  const running = runningServices(context);
+  const paused = pausedServices(snapshot, context.settings);
   const problems = serviceImages(snapshot).flatMap(({ service, id }) => {
     const own = containers.filter(([, name]) => name === service);
     if (own.length === 0) return running.includes(service) ? [`${service} is not running. Check its log.`] : [];

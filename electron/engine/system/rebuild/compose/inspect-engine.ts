@@ -67,7 +67,8 @@ const majorOf = (version: string): number => Number(/\d+/u.exec(version)?.[0] ??
 function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
   const { engine, engine_version: before } = projectOf(snapshot);
   const [name, plugin] = engine === 'docker' ? ['Docker', 'the Docker Compose plugin'] : ['Podman', 'podman-compose'];
-  const [version, compose] = [facts.text('engine'), facts.text('compose')];
+  const version = facts.text('engine');
+  const compose = facts.text('compose');
   const findings: RebuildFinding[] = [];
   if (facts.all('installed').length === 0)
     findings.push(failed('software', `${name} is not installed.`, `Install ${name}. Production ran ${before}.`));
@@ -141,7 +142,8 @@ function imageBytes({ snapshot, store }: Inspected): number {
 export function judgeEngine(inspected: Inspected): PlatformReport {
   const { snapshot, settings, facts } = inspected;
   const volumes = volumesOf(snapshot);
-  const [files, bound] = [replacedFiles(snapshot), boundFolders(snapshot)];
+  const files = replacedFiles(snapshot);
+  const bound = boundFolders(snapshot);
   const containers = facts.all('container');
   const dataBytes = snapshot.data
     .filter(({ id, kind, files_of }) => kind !== 'folder' && files_of === null && settings.exclude?.[id] === undefined)

@@ -17,7 +17,10 @@ export function volumesOf(snapshot: Snapshot): (ComposeProject['volumes'][number
   return [
     ...volumes.map((volume) => ({ ...volume, item: volume.key })),
     ...anonymousVolumes(snapshot).map(({ service, path, key }) => ({
-      ...{ key, name: `${project}_${key}`, is_external: false, item: service + path },
+      key,
+      name: `${project}_${key}`,
+      is_external: false,
+      item: service + path,
     })),
   ];
 }

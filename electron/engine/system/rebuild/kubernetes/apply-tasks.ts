@@ -132,7 +132,8 @@ export const startDatabase: RebuildTask = async (context) => {
 };
 
 export const startWorkloads: RebuildTask = async (context) => {
-  const [original, planned] = [await planObjects(context), await planQuietly(context)];
+  const original = await planObjects(context);
+  const planned = await planQuietly(context);
   const paused = pausedServices(context.snapshot(), context.settings);
   const workloads = inPhase(planned, 'workload').map(({ id, content }) =>
     paused.includes(id) ? asStopped(content) : content,

@@ -61,7 +61,8 @@ export function quietDatabases(context: TaskContext, planned: readonly PlannedOb
       ({ kind, name }) => ['ConfigMap', 'Secret'].includes(kind) && template.includes(`ame":${JSON.stringify(name)}`),
     );
     const content = turnOff(workload.content);
-    const [spec, main = {}] = [podSpecOf(content), mainContainerOf(context, id, content)];
+    const spec = podSpecOf(content);
+    const main = mainContainerOf(context, id, content) ?? {};
     const isKept = (one: Fields): boolean =>
       one === main || !BACKUP_SIDECAR.test(`${textAt(one, 'name')} ${posix.basename(textAt(one, 'image') ?? '')}`);
     spec['containers'] = recordsAt(spec, 'containers').filter(isKept);

@@ -49,7 +49,8 @@ export function chooseClasses(
   const defaults = (offered ?? []).filter(isDefault).map(nameOf);
   const obvious = [defaults, options].find(({ length }) => length === 1)?.[0] ?? null;
   const choices = [...new Set(needed)].map((old) => ({
-    ...{ old, options },
+    old,
+    options,
     new: chosen.get(old) ?? (offered === null || options.includes(old) ? old : obvious),
   }));
   const judge = ({ old, new: now }: ClassChoice): RebuildFinding => {

@@ -56,7 +56,9 @@ export function databasePodObjects(
   const metadata = { name, labels: { 'blackstart/database': engine } };
   const env = passwords.map((variable) => ({ name: variable, value: hash('sha256', runDir) }));
   const ports = [...new Set(servers.map(({ port }) => port || targetPort))].map((port) => ({
-    ...{ name: `port-${port}`, port, targetPort },
+    name: `port-${port}`,
+    port,
+    targetPort,
   }));
   const containers = [{ name: 'database', image, env }];
   return [

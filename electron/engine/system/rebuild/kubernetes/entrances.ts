@@ -74,11 +74,13 @@ function matchPaths(object: Fields, { hostname, pathname }: URL): { prefix: stri
     .filter((rule) => matchesHost(textAt(rule, 'host') ?? hostname, hostname))
     .flatMap((rule) => [
       ...recordsAt(rule, 'http', 'paths').map((one) => ({
-        ...{ prefix: textAt(one, 'path') ?? '/', isExact: one['pathType'] === 'Exact' },
+        prefix: textAt(one, 'path') ?? '/',
+        isExact: one['pathType'] === 'Exact',
         backends: recordsAt(one, 'backend', 'service'),
       })),
       ...recordsAt(rule, 'matches').map((one) => ({
-        ...{ prefix: textAt(one, 'path', 'value') ?? '/', isExact: textAt(one, 'path', 'type') === 'Exact' },
+        prefix: textAt(one, 'path', 'value') ?? '/',
+        isExact: textAt(one, 'path', 'type') === 'Exact',
         backends: recordsAt(rule, 'backendRefs'),
       })),
     ])

@@ -26,7 +26,8 @@ const typeOf = (address: string): SiteHandover['dns'][number]['type'] =>
   isIP(address) === 6 ? 'AAAA' : address === '' || isIP(address) === 4 ? 'A' : 'CNAME';
 
 async function listDnsRecords(context: TaskContext): Promise<SiteHandover['dns']> {
-  const [cluster, snapshot] = [new Cluster(context), context.snapshot()];
+  const cluster = new Cluster(context);
+  const snapshot = context.snapshot();
   const { hosts } = namespaceOf(snapshot);
   const found = new Map<string, string>();
   for (const id of new Set(hosts.map(({ object }) => object)))

@@ -19,11 +19,9 @@ function withNewClasses(value: unknown, context: TaskContext, key = ''): unknown
 
 function secretOf(context: TaskContext, { record }: StoredRelease): Fields {
   const { name, version } = record;
-  const [old, { namespace }, localise] = [
-    namespaceOf(context.snapshot()).namespace,
-    new Cluster(context),
-    localiser(context),
-  ];
+  const old = namespaceOf(context.snapshot()).namespace;
+  const { namespace } = new Cluster(context);
+  const localise = localiser(context);
   const rename = (line: string, field: string, found: string): string =>
     found === old ? `${field}${JSON.stringify(namespace)}` : line;
   const adapt = (manifest: string): string =>
@@ -40,7 +38,9 @@ function secretOf(context: TaskContext, { record }: StoredRelease): Fields {
   };
   const labels = { name, owner: 'helm', status: 'deployed', version: String(version) };
   return {
-    ...{ apiVersion: 'v1', kind: 'Secret', type: 'helm.sh/release.v1' },
+    apiVersion: 'v1',
+    kind: 'Secret',
+    type: 'helm.sh/release.v1',
     metadata: { name: `sh.helm.release.v1.${name}.v${version}`, labels },
     data: { release: btoa(gzipSync(JSON.stringify(release)).toString('base64')) },
   };

@@ -56,7 +56,8 @@ export function registryOf({ values }: Pick<TaskContext, 'values'>): Registry {
 
 export const pushImages: RebuildTask = async (context) => {
   const { args, values, store, system, print } = context;
-  const [snapshot, registry] = [context.snapshot(), registryOf(context)];
+  const snapshot = context.snapshot();
+  const registry = registryOf(context);
   const isFirst = args['which'] === 'database';
   const tool = isFirst && hasClaims(system) ? (await findClaimImage(store, snapshot))?.id : values['tool_image'];
   const servers = (args['servers'] ?? '').split(' ');
@@ -91,7 +92,8 @@ export const pushImages: RebuildTask = async (context) => {
 /** A tag that exists is never moved, because the registry may serve others too. */
 async function findTargets(context: TaskContext, registry: Registry, image: SnapshotImage) {
   const snapshot = context.snapshot();
-  const [targets, taken] = [new Set<string>(), new Set<string>()];
+  const targets = new Set<string>();
+  const taken = new Set<string>();
   const isSample = samplesOf(snapshot).some(({ id }) => id === image.id);
   for (const name of namesOf(image)) {
     const repository = repositoryOf(registry, name);

@@ -73,7 +73,8 @@ export async function inspectCluster(request: CheckRequest, files: SnapshotFiles
 
 async function checkCluster(request: CheckRequest, files: SnapshotFiles) {
   const { snapshot, args, isLive } = request;
-  const [cluster, runtime] = [new Cluster(request), namespaceOf(snapshot)];
+  const cluster = new Cluster(request);
+  const runtime = namespaceOf(snapshot);
   // Anyone may read the version, so only the second request tests the login.
   const [version, versions] = await Promise.all([
     cluster.ask(['get', '--raw=/version']),

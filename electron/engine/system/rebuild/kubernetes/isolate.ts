@@ -35,7 +35,9 @@ const dnsPorts = (port: number): Fields[] => ['UDP', 'TCP'].map((protocol) => ({
 
 /** The pods reach each other and the cluster's DNS, and nothing else. */
 const POLICY = {
-  ...{ apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name: POLICY_NAME } },
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  metadata: { name: POLICY_NAME },
   spec: {
     podSelector: {},
     policyTypes: ['Ingress', 'Egress'],
@@ -50,7 +52,9 @@ const POLICY = {
 };
 
 export const isolateNamespace: RebuildTask = async (context) => {
-  const [cluster, snapshot, registry] = [new Cluster(context), context.snapshot(), registryOf(context)];
+  const cluster = new Cluster(context);
+  const snapshot = context.snapshot();
+  const registry = registryOf(context);
   // The kubeconfig may have changed since the namespace was created.
   await refuseProduction(cluster, context.store, snapshot.system);
   const probe = snapshot.images.find(({ id }) => id === context.values['probe_image']);

@@ -43,7 +43,8 @@ export const replicasOf = (object: Fields): number => Number(textAt(object, 'spe
 export function isPodOf(pod: Fields, workload: string): boolean {
   const [owner] = recordsAt(pod, 'metadata', 'ownerReferences');
   if (owner === undefined) return workload === `pod/${nameOf(pod)}`;
-  const [kind, name] = [textAt(owner, 'kind')?.toLowerCase(), textAt(owner, 'name') ?? ''];
+  const kind = textAt(owner, 'kind')?.toLowerCase();
+  const name = textAt(owner, 'name') ?? '';
   if (workload === objectIdOf(textAt(owner, 'apiVersion') ?? '', kind ?? '', name)) return true;
   if (kind === 'job') return workload === `cronjob/${/^(.+)-\d+$/u.exec(name)?.[1]}`;
   const stem = name.replace(/-[^-]+$/u, '');

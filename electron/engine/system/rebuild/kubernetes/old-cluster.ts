@@ -17,7 +17,9 @@ function openOldCluster({ system, settings, defaults, env, signal }: ProbeReques
   const place = system.places?.[settings.on];
   if (typeof place !== 'object' || !('kubernetes' in place)) return null;
   const fill = (text = ''): string => fillTemplate(text, defaults, { in: 'text' });
-  const [context, namespace, kubeconfig] = [fill(place.kubernetes), fill(place.namespace), fill(place.kubeconfig)];
+  const context = fill(place.kubernetes);
+  const namespace = fill(place.namespace);
+  const kubeconfig = fill(place.kubeconfig);
   return new Cluster({ env, signal, args: { context, namespace, kubeconfig, kubeconfigs: kubeconfig } });
 }
 

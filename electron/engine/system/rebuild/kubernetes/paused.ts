@@ -59,7 +59,9 @@ export function heldSecret(id: string, versions: Readonly<Record<string, readonl
   const encode = (objects: readonly Fields[]): string =>
     Buffer.from(JSON.stringify(listOf(objects), null, 2)).toString('base64');
   return {
-    ...{ apiVersion: 'v1', kind: 'Secret', metadata: { name: heldName(id), labels: { [TEMPORARY_LABEL]: 'held' } } },
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: heldName(id), labels: { [TEMPORARY_LABEL]: 'held' } },
     data: Object.fromEntries(Object.entries(versions).map(([key, objects]) => [key, encode(objects)])),
   };
 }
@@ -84,7 +86,9 @@ export function listPaused(
   planned: readonly PlannedObject[],
   databases: readonly QuietDatabase[],
 ): SiteHandover['paused'] {
-  const [cluster, snapshot, { system, values }] = [new Cluster(context), context.snapshot(), context];
+  const cluster = new Cluster(context);
+  const snapshot = context.snapshot();
+  const { system, values } = context;
   const kubectl = (...args: string[]): string => `${cluster.commandLine} ${args.map(shellWord).join(' ')}`;
   const patch = (id: string, spec: object): string => kubectl('patch', id, `--patch=${JSON.stringify({ spec })}`);
   const paused = pausedServices(snapshot, context.settings).filter((id) =>

@@ -38,18 +38,24 @@ const LAST =
 const EARLY_CUSTOM = /^(?:objectstore\.barmancloud\.cnpg\.io|secretproviderclass\.secrets-store\.csi\.x-k8s\.io)\//u;
 const HELD_GROUPS = [
   // These would sync from Git, start workers, request certificates or replace the restored Secrets.
-  ...['fluxcd.io', 'keda.sh', 'cert-manager.io', 'external-secrets.io', 'bitnami.com'],
+  'fluxcd.io',
+  'keda.sh',
+  'cert-manager.io',
+  'external-secrets.io',
+  'bitnami.com',
   // These would write into the old backups.
-  ...['velero.io', 'k8up.io', 'volsync.backube', 'stash.appscode.com', 'kasten.io'],
+  'velero.io',
+  'k8up.io',
+  'volsync.backube',
+  'stash.appscode.com',
+  'kasten.io',
   // These would take over the DNS records, load balancers and cloud resources of the old site.
-  ...[
-    'externaldns.k8s.io',
-    'elbv2.k8s.aws',
-    'services.k8s.aws',
-    'cnrm.cloud.google.com',
-    'crossplane.io',
-    'upbound.io',
-  ],
+  'externaldns.k8s.io',
+  'elbv2.k8s.aws',
+  'services.k8s.aws',
+  'cnrm.cloud.google.com',
+  'crossplane.io',
+  'upbound.io',
 ];
 const HELD_KINDS = /Backup|Restore|Schedule|Workflow|Job$|Run$|^Application(?:Set)?$/u;
 

@@ -61,7 +61,8 @@ export const inPhase = (all: readonly PlannedObject[], ...phases: Phase[]): Plan
 
 /** @param hasCluster If false, no cluster is asked, and every object of a release is assumed to be supported. */
 export async function planObjects(context: TaskContext, hasCluster = true): Promise<PlannedObject[]> {
-  const [snapshot, { settings, isLive }] = [context.snapshot(), context];
+  const snapshot = context.snapshot();
+  const { settings, isLive } = context;
   const { objects, releases } = readNamespace(namespaceOf(snapshot), await context.open());
   const paused = pausedServices(snapshot, settings);
   const rank = ({ kind }: Entry): number => FIRST_KINDS.indexOf(kind) + 1 || FIRST_KINDS.length + 1;
@@ -151,7 +152,8 @@ async function findRenderedOnly(
 }
 
 function adaptNamespace({ content, kind }: PlannedObject, { snapshot, args }: TaskContext): void {
-  const [old, now] = [namespaceOf(snapshot()).namespace, args['namespace']];
+  const old = namespaceOf(snapshot()).namespace;
+  const now = args['namespace'];
   const metadata = fieldsAt(content, 'metadata');
   removeFields(metadata, 'namespace');
   removeFields(

@@ -95,7 +95,9 @@ async function tryPulls(
 }
 
 export const testPulls: RebuildTask = async (context) => {
-  const [snapshot, registry, planned] = [context.snapshot(), registryOf(context), await planObjects(context)];
+  const snapshot = context.snapshot();
+  const registry = registryOf(context);
+  const planned = await planObjects(context);
   const own = inPhase(planned, 'config').filter(({ content }) =>
     /^kubernetes\.io\/docker/u.test(textAt(content, 'type') ?? ''),
   );
@@ -104,8 +106,10 @@ export const testPulls: RebuildTask = async (context) => {
   );
   const login = findLogin(context, registry);
   const open = new Map(samplesOf(snapshot).map((sample) => [sample.name.registry, sample]));
-  const [renamed, tried] = [new Array<string>(), new Set<string>()];
-  let [needsLogin, last] = [false, ''];
+  const renamed = new Array<string>();
+  const tried = new Set<string>();
+  let needsLogin = false;
+  let last = '';
   const rounds = (login === null ? [false] : [false, true]).flatMap((withLogin) =>
     [false, true].map((isRenamed) => ({ withLogin, isRenamed })),
   );
@@ -142,6 +146,9 @@ export const testPulls: RebuildTask = async (context) => {
 };
 
 export const loginSecret = (login: string): Fields => ({
-  ...{ apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/dockerconfigjson', metadata: { name: LOGIN_SECRET } },
+  apiVersion: 'v1',
+  kind: 'Secret',
+  type: 'kubernetes.io/dockerconfigjson',
+  metadata: { name: LOGIN_SECRET },
   data: { '.dockerconfigjson': Buffer.from(login).toString('base64') },
 });

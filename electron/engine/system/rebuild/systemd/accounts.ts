@@ -42,13 +42,15 @@ export const createAccounts: RebuildTask = (context) =>
     USER_MAP,
     'account',
     servicesOf(context.snapshot()).accounts.map(({ name, uid, group, groups, home, shell }) => ({
-      ...{ name, id: uid },
+      name,
+      id: uid,
       more: [group, groups.join(','), home, shell],
     })),
   );
 
 export function withNewOwners({ values }: Pick<TaskContext, 'values'>, files: readonly ConfigFile[]): ConfigFile[] {
-  const [users, groups] = [parseIdMap(values[USER_MAP] ?? ''), parseIdMap(values[GROUP_MAP] ?? '')];
+  const users = parseIdMap(values[USER_MAP] ?? '');
+  const groups = parseIdMap(values[GROUP_MAP] ?? '');
   return files.map((file) => ({
     ...file,
     uid: users.get(file.uid) ?? file.uid,

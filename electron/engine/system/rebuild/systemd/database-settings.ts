@@ -34,7 +34,11 @@ const serverSections = (text: string): string[] =>
   text.split(/^(?=\[)/mu).filter((section) => /^\[(?:mysqld|mariadbd?|server)\]/u.test(section));
 
 const generated = (path: string, lines: readonly string[]): ConfigFile => ({
-  ...{ path, kind: 'file', uid: 0, gid: 0, mode: 0o644 },
+  path,
+  kind: 'file',
+  uid: 0,
+  gid: 0,
+  mode: 0o644,
   content: Buffer.from(`${[NOTE, ...lines].join('\n')}\n`),
 });
 

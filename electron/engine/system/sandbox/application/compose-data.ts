@@ -61,7 +61,8 @@ function restoredAt(path: string | undefined, spec: IsolationSpec): { from: stri
   return onMachines(spec)
     .toSorted((a, b) => a.live.length - b.live.length)
     .flatMap(({ live, copy }) => {
-      const [within, below] = [relativePathWithin(live, path), relativePathWithin(path, live)];
+      const within = relativePathWithin(live, path);
+      const below = relativePathWithin(path, live);
       if (within !== null) return [{ from: pathInCopy(copy, within), below: '' }];
       const outer = spec.files.find((other) => (relativePathWithin(other.copy, copy) ?? '') !== '') ?? { copy };
       return below === null

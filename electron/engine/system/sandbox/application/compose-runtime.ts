@@ -138,14 +138,24 @@ export class ComposeRuntime implements AppRuntime {
     ];
     const [program = '', ...args] = entrypoint ?? [];
     return [
-      ...[...this.#enter, 'docker', 'run', `--name=${PREFIX}-${name}`, '--network=host', '--pull=never'],
-      ...['--security-opt=no-new-privileges', '--log-driver=none', `--env-file=/run/${name}.env`],
+      ...this.#enter,
+      'docker',
+      'run',
+      `--name=${PREFIX}-${name}`,
+      '--network=host',
+      '--pull=never',
+      '--security-opt=no-new-privileges',
+      '--log-driver=none',
+      `--env-file=/run/${name}.env`,
       ...volumes.map((volume) => `--volume=${volume}`),
       ...service.tmpfs.map((path) => `--tmpfs=${path}`),
       ...(entrypoint ? [`--entrypoint=${program}`] : []),
       ...(user === undefined ? [] : [`--user=${user}`]),
       ...(workingDir === undefined ? [] : [`--workdir=${workingDir}`]),
-      ...['--', image, ...args, ...(command ?? [])],
+      '--',
+      image,
+      ...args,
+      ...(command ?? []),
     ];
   }
 

@@ -6,9 +6,22 @@ import { MissingPrerequisiteError } from '../throwaway-host.ts';
 
 /** Maps each option to the number of arguments that it takes. */
 const OPTIONS: Readonly<Record<string, number>> = {
-  ...{ '--in': 1, '--address': 1, '--port': 1, '--host': 1, '--instead-of': 1, '--http': 0, '--service': 1 },
-  ...{ '--files': 4, '--postgres': 3, '--mysql': 3, '--compose': 2, '--project': 1 },
-  ...{ '--user': 1, '--cwd': 1, '--reads': 1, '--program': 1 },
+  '--in': 1,
+  '--address': 1,
+  '--port': 1,
+  '--host': 1,
+  '--instead-of': 1,
+  '--http': 0,
+  '--service': 1,
+  '--files': 4,
+  '--postgres': 3,
+  '--mysql': 3,
+  '--compose': 2,
+  '--project': 1,
+  '--user': 1,
+  '--cwd': 1,
+  '--reads': 1,
+  '--program': 1,
 };
 
 export interface RestoredFiles {

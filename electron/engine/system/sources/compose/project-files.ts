@@ -135,7 +135,8 @@ function wantMounted(
       entriesAt(part.value, section).map(([name, spec]) => [name, { part, spec }] as const),
     );
     for (const [name, { part, spec }] of [...new Map(entries)].filter(([one]) => used.has(`${section}/${one}`))) {
-      const [file, variable] = [textAt(spec, 'file'), textAt(spec, 'environment')];
+      const file = textAt(spec, 'file');
+      const variable = textAt(spec, 'environment');
       if (file !== undefined) want(model.path(part, file));
       if (file !== undefined && section === 'secrets') secretFiles.push({ name, path: model.path(part, file) });
       if (file !== undefined || textAt(spec, 'content') !== undefined || variables.has(variable ?? '')) continue;

@@ -41,7 +41,8 @@ function pairsOf({ model, variables }: ProjectFiles, config: ConfigFiles, servic
   if (service.container === null) return [];
   const { Config } = service.container;
   const parts = model.services.get(service.name) ?? [];
-  const [image, command] = [lastText(parts, 'image'), lastList(parts, 'command')];
+  const image = lastText(parts, 'image');
+  const command = lastList(parts, 'command');
   const written = settingsOf(parts, 'environment');
   // A line with only a name passes that variable on.
   const passed = model
@@ -80,7 +81,8 @@ function pairsOf({ model, variables }: ProjectFiles, config: ConfigFiles, servic
 function solve(written: string, actual: string, known: ReadonlyMap<string, string>): [string, string][] {
   const names: string[] = [];
   const escape = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/gu, '\\$&');
-  let [pattern, end] = ['', 0];
+  let pattern = '';
+  let end = 0;
   for (const { 0: whole, 1: bare, 2: braced, 3: rest = '', index } of written.matchAll(VARIABLE)) {
     const name = bare ?? braced;
     const isUnknown = name !== undefined && !known.has(name) && !/^:?\+/u.test(rest);

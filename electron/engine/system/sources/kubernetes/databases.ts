@@ -57,15 +57,27 @@ export const isReplica = ({ containers: [main] }: LiveWorkload): boolean =>
 function serverOfWorkload({ id, family, services, containers: [main] }: LiveWorkload): Server {
   const variables = main?.environment ?? new Map<string, string>();
   return {
-    ...{ id, family: family ?? '', services, variables, command: main?.command ?? [], clients: [] },
+    id,
+    family: family ?? '',
+    services,
+    variables,
+    command: main?.command ?? [],
+    clients: [],
     isMariadb: main?.image.includes('mariadb') === true,
     declared: [settingOf(variables, 'DB', 'DATABASE') ?? []].flat(),
   };
 }
 
 const otherServer = (id: string, family: string, placement: Server['placement']): Server => ({
-  ...{ id, family, placement, isMariadb: id.includes('mariadb') },
-  ...{ services: [], declared: [], variables: new Map(), command: [], clients: [] },
+  id,
+  family,
+  placement,
+  isMariadb: id.includes('mariadb'),
+  services: [],
+  declared: [],
+  variables: new Map(),
+  command: [],
+  clients: [],
 });
 
 /** Accepts NAME, POD.NAME, and either of them with NAMESPACE, NAMESPACE.svc or the whole cluster domain. */
@@ -155,7 +167,8 @@ function accountsOf(server: Server, databases: readonly string[], administrator:
   const logins = clients.filter(({ user, password }) => PLAIN_NAME.test(user) && password !== '');
   return [...Map.groupBy(placement === 'operator' ? [] : logins, ({ user }) => user)]
     .map(([user, all]) => ({
-      ...{ user, password: all[0]?.password ?? '' },
+      user,
+      password: all[0]?.password ?? '',
       databases: databases.filter((name) => all.some(({ database }) => database === name || database === '')),
     }))
     .filter(({ user, password }) => (user === own.user ? password === own.password : user !== administrator))

@@ -90,7 +90,13 @@ export async function describeNamespace(
   return {
     deployment: {
       runtime: {
-        ...{ kind: 'kubernetes', context, namespace, server, cluster_id: clusterId, version, platforms },
+        kind: 'kubernetes',
+        context,
+        namespace,
+        server,
+        cluster_id: clusterId,
+        version,
+        platforms,
         releases: helm.releases.map(({ summary }) => summary),
         objects: stored.map(({ entry }) => entry),
         needs: findNeeds(objects, listing.resources),
@@ -100,8 +106,12 @@ export async function describeNamespace(
         gitops: findGitOps(objects, namespace),
       },
       host: {
-        ...{ address: formatClusterAddress(context, namespace), name: context, platform, os: 'Kubernetes' },
-        ...{ host_keys: [], ip_addresses: distinct(objects.flatMap(addressesOf)).filter((one) => isIP(one) !== 0) },
+        address: formatClusterAddress(context, namespace),
+        name: context,
+        platform,
+        os: 'Kubernetes',
+        host_keys: [],
+        ip_addresses: distinct(objects.flatMap(addressesOf)).filter((one) => isIP(one) !== 0),
       },
       workloads: workloads.map((workload) =>
         describeWorkload(workload, stripObject(workload.object, live), (container) =>

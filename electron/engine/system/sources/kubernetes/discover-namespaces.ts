@@ -27,7 +27,10 @@ export async function discoverNamespaces(
     .map(([name, objects]): Candidate => {
       const workloads = objects.filter((one) => !isKind(one, 'Pod') || controllerOf(one) === undefined).map(idOf);
       return {
-        ...{ kind: 'kubernetes', name, workloads, detail: pluralize(workloads.length, 'workload', 'workloads') },
+        kind: 'kubernetes',
+        name,
+        workloads,
+        detail: pluralize(workloads.length, 'workload', 'workloads'),
         isRunning: objects.some((one) => textAt(one, 'status', 'phase') === 'Running'),
         settings: { kubernetes: name, on: CLUSTER_TARGET },
       };

@@ -64,7 +64,8 @@ export function readReleases(
   namespace: string,
   isExcluded: (id: string) => boolean,
 ): { releases: LiveRelease[]; gaps: SnapshotGap[] } {
-  const [releases, gaps]: [LiveRelease[], SnapshotGap[]] = [[], []];
+  const releases: LiveRelease[] = [];
+  const gaps: SnapshotGap[] = [];
   const histories = Map.groupBy(objects.filter(isHelmStorage), (one) => labelOf(one, 'name'));
   for (const [name, history] of [...histories].sort(([a], [b]) => compareCodeUnits(a, b))) {
     const revisions = history.toSorted((a, b) => Number(labelOf(b, 'version')) - Number(labelOf(a, 'version')));

@@ -96,7 +96,10 @@ export async function listNamespace(
   ]);
   const [inside, ...outside] = listings;
   return {
-    ...{ context: kubectl.context, server: kubectl.server, version: version.gitVersion, platform: version.platform },
+    context: kubectl.context,
+    server: kubectl.server,
+    version: version.gitVersion,
+    platform: version.platform,
     resources,
     items: inside.items,
     outside: outside.flatMap(({ items }) => items),

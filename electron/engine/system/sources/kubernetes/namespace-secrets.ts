@@ -47,7 +47,8 @@ export function listSecrets(
       containers.toReversed().map((one) => [one.id, Object.fromEntries(one.environment)]),
     ),
     files: containers.flatMap(({ files }) => [...files].map(([path, text]) => ({ path, text }))),
-    ...{ envFiles: [], secretFiles: [] },
+    envFiles: [],
+    secretFiles: [],
   });
   const known = new Set(stored.map(({ value }) => value));
   const all = [
@@ -68,7 +69,8 @@ export function listCertificates(objects: readonly LiveObject[]): {
   const found = objects
     .filter((object) => isKind(object, 'Secret'))
     .map((object) => {
-      const [id, path] = [idOf(object), objectPath(idOf(object))];
+      const id = idOf(object);
+      const path = objectPath(idOf(object));
       const files = dataOf(object).map(([key, bytes]) => ({
         path: `${id}/${key}`,
         text: bytes.toString(),

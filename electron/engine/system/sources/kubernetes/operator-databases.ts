@@ -65,7 +65,10 @@ export function findOperatorDatabases(objects: readonly LiveObject[], live: Live
     const mounted = claimsMountedBy(workloadsOf(object, live).filter(({ role }) => role !== 'job'));
     const owned = parts.filter((part) => isKind(part, 'PersistentVolumeClaim')).map(({ metadata }) => metadata.name);
     return {
-      ...{ id: idOf(object), object, family, operator: known?.operator ?? groupOf(object.apiVersion) },
+      id: idOf(object),
+      object,
+      family,
+      operator: known?.operator ?? groupOf(object.apiVersion),
       databases: declaredDatabases(object),
       claims: [...new Set([...owned, ...mounted])],
     };

@@ -45,9 +45,13 @@ function referenceIn(holder: unknown, fields: [string, string]): { id: string; s
 
 export function readContainer(workload: LiveObject, spec: unknown, live: LiveObjects): Container {
   const container: Container = {
-    ...{ name: textAt(spec, 'name') ?? '', image: textAt(spec, 'image') ?? '' },
+    name: textAt(spec, 'name') ?? '',
+    image: textAt(spec, 'image') ?? '',
     command: [...textsAt(spec, 'command'), ...textsAt(spec, 'args')],
-    ...{ environment: new Map(), mounts: [], files: new Map(), required: [] },
+    environment: new Map(),
+    mounts: [],
+    files: new Map(),
+    required: [],
   };
   const entriesOf: EntriesOf = (reference) => {
     if (reference === undefined) return new Map();

@@ -24,14 +24,14 @@ const RBAC = 'rbac.authorization.k8s.io';
 /** The role has no `get`, because that verb also permits exec and port-forward over WebSockets. */
 export function manifestOfRole(namespace: string): string {
   const labels = { 'app.kubernetes.io/name': READER };
-  const [inside, outside] = [
-    { name: READER, namespace, labels },
-    { name: `${READER}-${namespace}`, labels },
-  ];
+  const inside = { name: READER, namespace, labels };
+  const outside = { name: `${READER}-${namespace}`, labels };
   const grant = (kind: string, metadata: { name: string }, rules: object[]): object[] => [
     { apiVersion: `${RBAC}/v1`, kind, metadata, rules },
     {
-      ...{ apiVersion: `${RBAC}/v1`, kind: `${kind}Binding`, metadata },
+      apiVersion: `${RBAC}/v1`,
+      kind: `${kind}Binding`,
+      metadata,
       roleRef: { apiGroup: RBAC, kind, name: metadata.name },
       subjects: [{ kind: 'ServiceAccount', name: READER, namespace }],
     },
@@ -65,14 +65,19 @@ export async function prepareReadOnlyRole(
   const identity =
     access.identity === undefined ? join(dataDir, 'kubeconfigs', system) : kubeconfigPath(access, access.identity);
   const template = JSON.stringify({
-    ...{ apiVersion: 'v1', kind: 'Config', 'current-context': context },
+    apiVersion: 'v1',
+    kind: 'Config',
+    'current-context': context,
     clusters: [{ name: 'cluster', cluster: { server, 'certificate-authority-data': '{{index .data `ca.crt`}}' } }],
     users: [{ name: READER, user: { token: '{{base64decode .data.token}}' } }],
     contexts: [{ name: context, context: { cluster: 'cluster', user: READER, namespace } }],
   });
   const print = kubectl(`--namespace=${namespace}`, 'get', 'secret', READER, `--output=go-template=${template}`);
   return {
-    ...{ namespace, identity, manifest: manifestOfRole(namespace), is_configured: access.identity !== undefined },
+    namespace,
+    identity,
+    manifest: manifestOfRole(namespace),
+    is_configured: access.identity !== undefined,
     apply: kubectl('apply', `--filename=${READER}.yaml`),
     create_kubeconfig: `(umask 077 && mkdir -p ${shellWord(dirname(identity))} && ${print} > ${shellWord(identity)})`,
   };

@@ -11,7 +11,8 @@ export const distinct = (texts: readonly string[]): string[] => [...new Set(text
 const annotation = ({ metadata }: LiveObject, name: string): string[] => [metadata.annotations?.[name] ?? []].flat();
 
 function outsideObjectsOf(object: LiveObject): string[] {
-  const [spec, pod] = [object['spec'], valueAt(templateOf(object), 'spec')];
+  const spec = object['spec'];
+  const pod = valueAt(templateOf(object), 'spec');
   const ids = (type: string, names: readonly string[]): string[] => names.map((name) => `${type}/${name}`);
   const nameIf = (kind: string, field: string): string[] =>
     textAt(spec, field, 'kind') === kind ? textsAt(spec, field, 'name') : [];
@@ -63,7 +64,8 @@ export const addressesOf = (object: LiveObject): string[] =>
 type Hosts = KubernetesNamespace['hosts'];
 
 function hostsOf(object: LiveObject, objects: readonly LiveObject[]): Hosts {
-  const [id, spec] = [idOf(object), object['spec']];
+  const id = idOf(object);
+  const spec = object['spec'];
   const entries = (names: readonly string[], hasTls: (name: string) => boolean, addresses: string[] = []): Hosts =>
     distinct(names).map((name) => ({ name, object: id, has_tls: hasTls(name), addresses }));
   switch (id.slice(0, id.indexOf('/'))) {
@@ -106,7 +108,8 @@ const ARGO_CD = /^application(?:set)?\.argoproj\.io\//u;
 /** A controller marks what it applies, which shows the ones whose own objects are in another namespace. */
 export function findGitOps(objects: readonly LiveObject[], namespace: string): KubernetesNamespace['gitops'] {
   const all = objects.flatMap((object): KubernetesNamespace['gitops'] => {
-    const [id, { name, labels = {} }] = [idOf(object), object.metadata];
+    const id = idOf(object);
+    const { name, labels = {} } = object.metadata;
     const ofFlux = ['kustomize', 'helm'].flatMap((controller) => {
       const [own, at] = ['name', 'namespace'].map((field) => labels[`${controller}.toolkit.fluxcd.io/${field}`]);
       return own === undefined || at === namespace ? [] : `${at ?? ''}/${own}`;

@@ -78,7 +78,11 @@ export async function resolveImages(
   }
   const distinct = (texts: string[]): string[] => [...new Set(texts)].sort(compareCodeUnits);
   const images = [...Map.groupBy(found.values(), ({ at }) => at.digest)].map(([id, uses]): SnapshotImage => ({
-    ...{ id, kind: 'image', platform: access.platform, size: 0, from: 'registry' },
+    id,
+    kind: 'image',
+    platform: access.platform,
+    size: 0,
+    from: 'registry',
     names: distinct(uses.map(({ name }) => name)),
     repo_digests: distinct(uses.map(({ at }) => formatImageName({ ...at, tag: null }))),
   }));

@@ -37,8 +37,14 @@ export function describeClaims(
     const sources = database !== undefined && isReplica(database) ? workloads : [database];
     const server = sources.find((one) => one?.family === database?.family && servers.includes(one?.id ?? ''));
     return {
-      ...{ id: `volume:${name}`, kind: 'volume', name, path: null, owner: null, size: null },
-      ...{ workloads: users.map(({ id }) => id), files_of: server?.id ?? null },
+      id: `volume:${name}`,
+      kind: 'volume',
+      name,
+      path: null,
+      owner: null,
+      size: null,
+      workloads: users.map(({ id }) => id),
+      files_of: server?.id ?? null,
     };
   });
 }
@@ -55,7 +61,8 @@ export function findOutsideMounts(workload: LiveWorkload, isExcluded: (id: strin
   const ofVolumes = volumesOf(object).flatMap((volume) => {
     const type = outsideTypeOf(volume);
     if (textAt(volume, 'csi', 'driver') === 'secrets-store.csi.k8s.io') return secrets('a Secrets Store CSI volume');
-    const [path, own] = [textAt(volume, 'hostPath', 'path'), `volume:${id}/${textAt(volume, 'name') ?? ''}`];
+    const path = textAt(volume, 'hostPath', 'path');
+    const own = `volume:${id}/${textAt(volume, 'name') ?? ''}`;
     if (type === undefined || valueAt(volume, type, 'readOnly') === true || isExcluded(own)) return [];
     if (path !== undefined && (NODE_FILES.test(path) || !isWritten(path))) return [];
     const text = `${id} writes to a ${type} volume, which a rebuild cannot fill. Move the data to a claim, or add "${own}" to "snapshot.exclude".`;

@@ -26,7 +26,8 @@ export function familyServedBy({ image, command, mounts }: Container): string | 
 }
 
 export function readWorkload(object: LiveObject, live: LiveObjects): LiveWorkload | null {
-  const [id, template] = [idOf(object), templateOf(object)];
+  const id = idOf(object);
+  const template = templateOf(object);
   if (template === undefined)
     return isSchedule(object) ? { id, object, role: 'job', family: null, containers: [], services: [] } : null;
   const all = containersOf(template).map((spec) => readContainer(object, spec, live));

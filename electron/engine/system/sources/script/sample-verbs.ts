@@ -5,8 +5,17 @@ export const SAMPLE_BYTES = 200_000;
 export const PAGE_BYTES = 1_000_000;
 /** The certificate has a check of its own, and no credential is sent. */
 export const PAGE_OPTIONS = [
-  ...['--disable', '--silent', '--include', '--insecure', '--globoff'],
-  ...['--proto', '=http,https', '--connect-timeout', '5', '--max-time', '30'],
+  '--disable',
+  '--silent',
+  '--include',
+  '--insecure',
+  '--globoff',
+  '--proto',
+  '=http,https',
+  '--connect-timeout',
+  '5',
+  '--max-time',
+  '30',
 ];
 
 export const SAMPLE_VERBS = sh`

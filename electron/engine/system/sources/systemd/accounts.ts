@@ -41,7 +41,10 @@ export async function readAccounts(
   );
   const accounts = rowsOf(passwd.stdout)
     .map(([name = '', uid, gid, home = '', shell = '']) => ({
-      ...{ name, uid: Number(uid), home, shell },
+      name,
+      uid: Number(uid),
+      home,
+      shell,
       group: known.find((one) => one.gid === Number(gid))?.name ?? name,
       groups: [
         ...new Set(

@@ -90,7 +90,9 @@ export async function readService(
     );
   return {
     ...member,
-    ...{ settings, gaps, directives: parseDirectives(text.stdout.toString()) },
+    settings,
+    gaps,
+    directives: parseDirectives(text.stdout.toString()),
     commands: COMMANDS.flatMap((kind) => settings.all(kind)).flatMap((value) => {
       const [, path, words = ''] = /^\{ path=(.*?) ; argv\[\]=(.*) ; ignore_errors=/u.exec(value) ?? [];
       return path === undefined

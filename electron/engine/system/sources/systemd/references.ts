@@ -50,8 +50,15 @@ export function valuesOf({ directives }: Service, name: string): string[] {
 export function credentialsOf(service: Service): { name: string; path: string }[] {
   const instance = /@(.*)\.\w+$/u.exec(service.name)?.[1] ?? '';
   const specifiers: Readonly<Record<string, string>> = {
-    ...{ n: service.name, N: service.name.replace(/\.\w+$/u, ''), p: stemOf(service.name), i: instance, I: instance },
-    ...{ E: '/etc', S: '/var/lib', t: '/run', '%': '%' },
+    n: service.name,
+    N: service.name.replace(/\.\w+$/u, ''),
+    p: stemOf(service.name),
+    i: instance,
+    I: instance,
+    E: '/etc',
+    S: '/var/lib',
+    t: '/run',
+    '%': '%',
   };
   return valuesOf(service, 'LoadCredential').map((value) => {
     const [name = '', path = name] = value

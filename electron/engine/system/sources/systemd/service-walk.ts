@@ -136,11 +136,11 @@ export class ServiceWalk {
     // The workers of a packaged server drop to an account that its unit does not name.
     const isRoot = service.user === '' && service.package === null && service.settings.text('DynamicUser') !== 'yes';
     const subject: Subject = {
-      ...{ name: service.name, isScheduled: service.isScheduled, cwd: cwd && realOf(cwd) },
-      ...{
-        uid: isRoot ? 0 : (accounts.find(({ name, uid }) => [name, String(uid)].includes(service.user))?.uid ?? null),
-        gids: groups.map(({ gid }) => gid),
-      },
+      name: service.name,
+      isScheduled: service.isScheduled,
+      cwd: cwd && realOf(cwd),
+      uid: isRoot ? 0 : (accounts.find(({ name, uid }) => [name, String(uid)].includes(service.user))?.uid ?? null),
+      gids: groups.map(({ gid }) => gid),
       without: [...NOT_STORED, ...(sites?.foreign ?? [])],
       isOwnFile: (path) => own?.includes(path) ?? true,
     };

@@ -140,7 +140,9 @@ async function readServices(
     ...cron,
   ];
   const units = services.map(({ name, isEnabled, package: owner, triggers }) => ({
-    ...{ name, is_enabled: isEnabled, is_packaged: owner !== null },
+    name,
+    is_enabled: isEnabled,
+    is_packaged: owner !== null,
     triggers: triggers.filter((one) => names.includes(one)),
   }));
   const extensions = await findPackages(
@@ -195,7 +197,11 @@ async function listDataFolders({ footprint, files }: ServiceWalk, measures: bool
     paths.map(async (path): Promise<DataItem> => {
       const { target } = traceOf(path);
       return {
-        ...{ id: `folder:${path}`, kind: 'folder', name: path, path, files_of: null },
+        id: `folder:${path}`,
+        kind: 'folder',
+        name: path,
+        path,
+        files_of: null,
         workloads: [...(footprint.data.get(path) ?? [])].sort(),
         owner: 'uid' in target ? { uid: target.uid, gid: target.gid, mode: target.mode } : null,
         size: measures ? await files.size(path) : null,
@@ -259,7 +265,10 @@ function toWorkload(service: Service, programs: readonly Program[], { footprint 
   );
   const program = own.findLast(({ request }) => isInside(process?.program ?? '', request.path)) ?? own[0];
   return {
-    ...{ name, role, user, mounts: [] },
+    name,
+    role,
+    user,
+    mounts: [],
     is_running: service.isActive && !service.isScheduled,
     image: program === undefined ? null : { id: program.image.id, name: program.request.path },
     ports: portsAmong(service.endpoints),

@@ -113,9 +113,11 @@ export function TabletopPlanner({ scenarios, company, now, onChanged, children }
       {dialog === 'write' && <Editing id={null} first={NEW_SCENARIO} onDone={close} />}
       {dialog === 'remove' && <RemoveDialog entry={entry} onClose={() => close()} />}
       {scenario !== null && dialog === 'edit' && <Editing id={id} first={scenario} onDone={close} />}
-      {scenario !== null && dialog === 'facts' && <FactsDialog {...{ scenario, company }} onClose={() => close()} />}
+      {scenario !== null && dialog === 'facts' && (
+        <FactsDialog scenario={scenario} company={company} onClose={() => close()} />
+      )}
       {scenario !== null && dialog === 'invite' && (
-        <InviteDialog {...{ id, scenario, company }} onClose={() => close()} />
+        <InviteDialog id={id} scenario={scenario} company={company} onClose={() => close()} />
       )}
     </>
   );

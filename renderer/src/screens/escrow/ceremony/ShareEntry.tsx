@@ -65,7 +65,8 @@ export function ShareEntry({
   const total = ceremony.share_characters;
   useShortcuts([{ key: 'o', ctrl: true, label: ENTRY.readShortcut, run: () => picker.current?.click() }]);
   const check = useAction(async () => {
-    const [bytes, secret] = [input.take(), takeBytes(passphrase)];
+    const bytes = input.take();
+    const secret = takeBytes(passphrase);
     try {
       onView(
         await client.call('escrow.ceremony.share', {

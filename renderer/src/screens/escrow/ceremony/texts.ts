@@ -276,7 +276,8 @@ const WHOLE_KEY_VERDICTS: typeof QUORUM_VERDICTS = {
 export function verdictOfUnopened(all: readonly SampleProof[]): { title: string; state: StatusLabel } | null {
   const proofs = withoutRepeats(all);
   const count = (wanted: SampleProof['verdict']): number => proofs.filter(({ verdict }) => verdict === wanted).length;
-  const [shut, untried] = [count('refused'), count('cannot-tell')];
+  const shut = count('refused');
+  const untried = count('cannot-tell');
   const backups = pluralize(proofs.length, 'backup', 'backups');
   if (shut > 0)
     return {

@@ -71,7 +71,8 @@ export function missingToEnrol(form: Enrolment): string | undefined {
   if (entries.length === 0) return ENROL_KEY.needFiles(isWhole);
   if (isWhole && entries.length > 1) return ENROL_KEY.onlyOneFile;
   if (!isWhole) {
-    const [threshold, total] = [wholeNumber(form.threshold), wholeNumber(form.total)];
+    const threshold = wholeNumber(form.threshold);
+    const total = wholeNumber(form.total);
     if (threshold < 1) return ENROL_KEY.needThreshold;
     if (total < threshold) return ENROL_KEY.thresholdTooHigh;
     if (entries.length < threshold) return ENROL_KEY.tooFewFiles(threshold, entries.length);

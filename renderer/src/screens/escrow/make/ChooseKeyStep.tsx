@@ -75,7 +75,8 @@ export function ChooseKeyStep({ way, as, before, isForKit, onDone }: Props) {
     source: sources.find((one) => isForKit && one === 'snapshots') ?? sources[0],
     isUnused: false,
   });
-  const [typed, repeated] = [usePassphrase(), usePassphrase()];
+  const typed = usePassphrase();
+  const repeated = usePassphrase();
   const [file, setFile] = useState<File | null>(null);
   const system = useSystemBackup(form.backups, (backups) => put({ backups }));
   const old = useHeldShares();
@@ -95,17 +96,16 @@ export function ChooseKeyStep({ way, as, before, isForKit, onDone }: Props) {
           as === 'reshare' && version?.sheets !== undefined ? 'passphrase' : 'raw',
         ),
       };
-    const [first, second] = [typed.take(), repeated.take()];
+    const first = typed.take();
+    const second = repeated.take();
     if (first !== second) throw new EngineError('usage', CHOOSE_KEY.differs[0], { hint: CHOOSE_KEY.differs[1] });
     return { given: new TextEncoder().encode(first) };
   };
   const choose = useAction(async () => {
     if (isForSnapshots && !(await store.open())) return;
-    const [from, at, title] = [
-      await take(),
-      emptyToNull(form.backups),
-      isForSnapshots ? null : emptyToNull(form.title),
-    ];
+    const from = await take();
+    const at = emptyToNull(form.backups);
+    const title = isForSnapshots ? null : emptyToNull(form.title);
     const backups = at === null ? null : { at, ...system.options };
     const about = { key: id, as, backups, is_unused: form.isUnused };
     try {

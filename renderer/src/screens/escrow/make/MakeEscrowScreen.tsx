@@ -64,7 +64,11 @@ function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { ke
   if ((route.as === 'finish' || making.draft?.is_enrolled === true) && key !== null && version?.sheets !== undefined) {
     const { threshold, total, shares, sheets } = version;
     const way: WizardState = {
-      ...{ title: key.title, threshold, total, leave, leaveLabel: MAKE.later },
+      title: key.title,
+      threshold,
+      total,
+      leave,
+      leaveLabel: MAKE.later,
       people: shares.flatMap(({ custody }) => custody?.custodian ?? []),
       printedAt: formatDayTime(making.draft?.printed?.at ?? sheets.printed_at, now),
       unread: sheets.unread.length,
@@ -81,7 +85,11 @@ function Steps({ route, keys }: Pick<ScreenProps<'make-escrow'>, 'route'> & { ke
     );
   }
   const way: WizardState = {
-    ...{ ...plan, leave, leaveLabel: MAKE.cancel, printedAt: null, unread: null },
+    ...plan,
+    leave,
+    leaveLabel: MAKE.cancel,
+    printedAt: null,
+    unread: null,
     title: making.chosen?.title ?? null,
     people: making.draft?.people ?? [],
     done: BEFORE_PAPER.slice(0, BEFORE_PAPER.indexOf(asked)),

@@ -81,7 +81,10 @@ export function ReadBackSteps(props: Props) {
       <ReadSheet
         key={share.x}
         {...props}
-        {...{ share, list, needed, isScan }}
+        share={share}
+        list={list}
+        needed={needed}
+        isScan={isScan}
         onScan={setScan}
         onAbsent={() => setAbsent([...absent, share.x])}
       />

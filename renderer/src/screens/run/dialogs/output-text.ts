@@ -48,7 +48,8 @@ export async function searchOutput(
 ): Promise<string[]> {
   const wanted = words.toLowerCase();
   const found: string[] = [];
-  let [offset, number] = [0, 1];
+  let offset = 0;
+  let number = 1;
   while (!signal.aborted && found.length < MOST_MATCHES) {
     const { bytes, size } = await read(offset);
     const [, to] = wholeLines(bytes, { start: false, end: offset + bytes.length < size });

@@ -102,7 +102,7 @@ export function Parameters({ plan, systems, by, draft, onChange }: ParametersPro
             name={isSeveral ? systemName(system.system) : undefined}
             suspects={suspectParams(plan, system)}
             isBrief={isSeveral && !showsAll}
-            more={hasOverrides ? <Overrides {...{ plan, system, by }} /> : null}
+            more={hasOverrides ? <Overrides plan={plan} system={system} by={by} /> : null}
           />
         ))}
         {isConfirmed && (

@@ -117,7 +117,10 @@ export function RestorePointCard({ plan, lost, by, onSelect, onInvalid }: Restor
       {isTyping && <TimeField timeline={timeline} onSelect={onSelect} onInvalid={onInvalid} />}
       {point !== null && (
         <Timeline
-          {...{ points, systems, lost, onSelect }}
+          points={points}
+          systems={systems}
+          lost={lost}
+          onSelect={onSelect}
           selected={restore.at}
           lastClean={timeline.signs.length > 0 ? timeline.last_clean : null}
           outage={filled(plan.outage) ?? null}

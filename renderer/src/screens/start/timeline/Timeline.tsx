@@ -26,8 +26,14 @@ export interface TimelineProps {
 type Cell = Pick<RestorePoint['systems'][number], 'status' | 'is_own'>;
 
 const KEY_STEPS: Readonly<Record<string, number>> = {
-  ...{ ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 },
-  ...{ PageDown: -COLUMNS, PageUp: COLUMNS, Home: -Infinity, End: Infinity },
+  ArrowLeft: -1,
+  ArrowDown: -1,
+  ArrowRight: 1,
+  ArrowUp: 1,
+  PageDown: -COLUMNS,
+  PageUp: COLUMNS,
+  Home: -Infinity,
+  End: Infinity,
 };
 
 function Mark({ cell, isSelected }: { cell: Cell | undefined; isSelected: boolean }) {
@@ -98,7 +104,7 @@ export function Timeline({ points, systems, selected, lastClean, outage, lost, o
   const page = (by: number): void => setView({ selected, first: clamp(first + by * (COLUMNS - 1)) });
   return (
     <div className={`points${rows.length > 4 ? ' dense' : ''}`}>
-      <RowNames {...{ systems, rows, isExpanded }} onToggle={() => setExpanded(!isExpanded)} />
+      <RowNames systems={systems} rows={rows} isExpanded={isExpanded} onToggle={() => setExpanded(!isExpanded)} />
       <button
         type="button"
         className="iconbtn"

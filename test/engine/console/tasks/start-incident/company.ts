@@ -36,7 +36,8 @@ export function createCompany(home?: string) {
 
   function backUp(system: string, day: number): void {
     cli.write('source/day.txt', `day ${day}`);
-    const [path, made] = [at(`backups/${system}-2026-03-0${day}.tar`), new Date(`2026-03-0${day}T02:00:00Z`)];
+    const path = at(`backups/${system}-2026-03-0${day}.tar`);
+    const made = new Date(`2026-03-0${day}T02:00:00Z`);
     execFileSync('tar', ['-cf', path, '-C', at('source'), 'day.txt']);
     utimesSync(path, made, made);
   }
@@ -55,7 +56,9 @@ export function createCompany(home?: string) {
       { system, pace: 'lines' },
     );
     const definition = {
-      ...{ system, title: system, targets: { rto: '3650d', rpo: '3650d' } },
+      system,
+      title: system,
+      targets: { rto: '3650d', rpo: '3650d' },
       backups: { files: { at: at(`backups/${system}-*.tar`) } },
       places: { live: { folder: at('live', system) } },
       ...fields,

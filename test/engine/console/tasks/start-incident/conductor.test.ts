@@ -80,7 +80,8 @@ it('shows a start that failed and a run that was aborted, and starts each again'
   const { folder, conductor, member, runOf, recovered } = await open();
   const { id } = await conductor.start({ ...START, systems: ['login', 'shop'] });
   await waitFor(() => member('login')?.needs_operator?.step === 'look');
-  const [name, value] = ['copy_of_files', 'login-2026-03-01.tar'];
+  const name = 'copy_of_files';
+  const value = 'login-2026-03-01.tar';
   const change = { name, value, reason: 'The later one is bad', step: null, repeat: [] };
   await folder.runs.executeCommand(runOf('login').id, { do: 'change', ...change });
   await folder.runs.executeCommand(runOf('login').id, { do: 'abort', reason: 'Wrong server' });
@@ -94,7 +95,9 @@ it('shows a start that failed and a run that was aborted, and starts each again'
   renameSync(at('books', 'shop'), at('away'));
   await folder.runs.executeCommand(member('login')?.needs_operator?.run ?? '', { do: 'confirm', step: 'look' });
   expect(await waitFor(() => member('shop')?.needs_operator)).toMatchObject({
-    ...{ kind: 'failed-start', code: 'not-found', run: null },
+    kind: 'failed-start',
+    code: 'not-found',
+    run: null,
     text: expect.stringContaining('shop-restore'),
   });
   renameSync(at('away'), at('books', 'shop'));

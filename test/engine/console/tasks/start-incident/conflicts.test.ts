@@ -61,7 +61,8 @@ it('adds up the space that the systems need on each disk', async () => {
 
 it('is only ready when every target has answered and passed', () => {
   const system = (...findings: Omit<PlaceFinding, 'words'>[]) => ({
-    ...{ system: 'shop', rebuild: null },
+    system: 'shop',
+    rebuild: null,
     targets: findings.map((finding) => ({ title: 'server', findings: [{ ...finding, words: '' }] })),
   });
   const good = system({ about: 'login', outcome: 'pass' });
@@ -77,7 +78,9 @@ it('is only ready when every target has answered and passed', () => {
 });
 
 it('takes turns for one key, also after a failure, and lets cancelled work leave the queue', async () => {
-  const [takeTurn, begun, first] = [createTurns(), new Array<string>(), Promise.withResolvers<void>()];
+  const takeTurn = createTurns();
+  const begun = new Array<string>();
+  const first = Promise.withResolvers<void>();
   const note = (name: string) => async () => void begun.push(name);
   const failing = takeTurn('host', () => first.promise);
   const cancelled = takeTurn('host', note('cancelled'), AbortSignal.abort());

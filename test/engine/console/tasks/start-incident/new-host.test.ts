@@ -116,7 +116,8 @@ describe.runIf(CAN_RUN_SSHD)('one new host', () => {
     const check = await checkIncident(folder, request);
     expect(check.host_keys).toMatchObject([{ fingerprint: host.fingerprint() }]);
     expect(judgePreflight(check).state).toBe('unanswered');
-    const [stdin, stderr] = [new PassThrough(), new PassThrough()];
+    const stdin = new PassThrough();
+    const stderr = new PassThrough();
     const questions = new Questions(z.custom<ProcessContext>().parse({ stdin, stderr, env: {}, cwd: at() }));
     stderr.on('data', (text) => String(text).includes('Start anyway? [y/N]') && stdin.write('\n'));
     const afterDecliningKey = askToBegin({ questions }, await prepareIncident(folder, request), check);

@@ -6,7 +6,10 @@ import { openDataFolder } from '../../../../../electron/engine/console/data-fold
 import { IncidentConductor } from '../../../../../electron/engine/console/tasks/start-incident/conductor.ts';
 
 const Settings = z.object({
-  ...{ dataDir: z.string(), runbookDirs: z.array(z.string()), nodePath: z.string(), launcher: z.string() },
+  dataDir: z.string(),
+  runbookDirs: z.array(z.string()),
+  nodePath: z.string(),
+  launcher: z.string(),
   env: z.record(z.string(), z.string()),
 });
 

@@ -288,7 +288,8 @@ describe('known-answer by gpg', () => {
   });
 
   it('opens with the private key that it was made for', async () => {
-    const [ours, theirs] = [home('ours'), home('theirs')];
+    const ours = home('ours');
+    const theirs = home('theirs');
     for (const one of [ours, theirs])
       gpg(one, ['--passphrase', '', '--quick-gen-key', 'dr@ampora.example', 'default', 'default']);
     writeFileSync(

@@ -82,7 +82,8 @@ describe('file', () => {
 
 describe('dir', () => {
   it('checks every line of the sums, and names the file that does not hold', async () => {
-    const [one, two] = [write('kit/a', 'rope'), write('kit/b/c', 'lamp')];
+    const one = write('kit/a', 'rope');
+    const two = write('kit/b/c', 'lamp');
     write('kit/SHA256SUMS', `${one}  a\n${two}  b/c\n`);
     const probe = { kind: 'dir', path: 'kit', sums: 'kit/SHA256SUMS' } as const;
     expect(await bench.probe(probe)).toMatchObject({ outcome: 'pass', evidence: { files: 3, checked: 2 } });

@@ -5,7 +5,8 @@ import { RecentOutput } from '../../../../../electron/engine/recovery/run/manage
 const MIB = 2 ** 20;
 
 it.each([65_521, 3 * MIB])('keeps the last MiB of output that comes in chunks of %i bytes', (chunk) => {
-  const [recent, all] = [new RecentOutput(), randomBytes(2.5 * MIB)];
+  const recent = new RecentOutput();
+  const all = randomBytes(2.5 * MIB);
   for (let at = 0; at < all.length; at += chunk) recent.add('run', 'step', at, all.subarray(at, at + chunk));
   const part = recent.read('run', 'step', 0, 2 * MIB);
   recent.add('run', 'step', all.length, Buffer.alloc(MIB)); // Must not change data that was already read.

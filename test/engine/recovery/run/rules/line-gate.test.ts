@@ -75,7 +75,8 @@ describe('a line', () => {
   });
 
   it('runs what was approved at once, and stops at the next destructive command', () => {
-    const [b, c] = [run('b', { run: DROP }), run('c', { run: DROP })];
+    const b = run('b', { run: DROP });
+    const c = run('c', { run: DROP });
     expect(work(open([GATE, b, c]), { do: 'approve', step: 'gate', proof })).toEqual(['b']);
     expect(work(open([{ ...b, approve: { by: ['head'] } }, c]), { do: 'approve', step: 'b', proof })).toEqual(['b']);
   });

@@ -17,9 +17,14 @@ const fixture = (name: string): unknown =>
 const Objects = z.array(LiveObject);
 export const CAPTURED = z
   .object({
-    ...{ context: z.string(), server: z.string(), version: z.string(), platform: z.string() },
+    context: z.string(),
+    server: z.string(),
+    version: z.string(),
+    platform: z.string(),
     resources: z.array(z.object({ name: z.string(), apiVersion: z.string(), kind: z.string() })),
-    ...{ items: Objects, outside: Objects, refused: z.array(z.string()) },
+    items: Objects,
+    outside: Objects,
+    refused: z.array(z.string()),
   })
   .parse(fixture('shop'));
 
@@ -39,7 +44,8 @@ const registryStandIn: ResolveImages = async (wanted, { platform }) => {
   const images = [...names].sort(([a], [b]) => a.localeCompare(b));
   return {
     images: images.map(([id, name]) => ({ id, kind: 'image', names: [name], repo_digests: [], platform, size: 0 })),
-    ...{ idOf, gaps: [] },
+    idOf,
+    gaps: [],
   };
 };
 
@@ -50,7 +56,11 @@ export async function readCaptured(changes: Partial<typeof CAPTURED> = {}, more:
   const runtime = KubernetesNamespace.parse(deployment.runtime);
   const { objects, releases } = readNamespace(runtime, reading);
   return {
-    ...{ ...deployment, reading, runtime, releases, values: reading.values },
+    ...deployment,
+    reading,
+    runtime,
+    releases,
+    values: reading.values,
     ids: objects.map(({ id }) => id),
     object: (id: string) => objects.find((one) => one.id === id)?.content,
     gaps: deployment.gaps.map(({ prerequisite, severity, text }) => `${prerequisite} ${severity}: ${text}`),

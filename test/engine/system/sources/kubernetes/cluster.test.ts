@@ -127,7 +127,9 @@ it('reads the same with the read-only role, and reports each change', SLOW, asyn
 it('reports an API group that does not answer, and an expired login', SLOW, async () => {
   const service = { name: 'missing', namespace: 'shop' };
   await cluster.apply({
-    ...{ apiVersion: 'apiregistration.k8s.io/v1', kind: 'APIService', metadata: { name: 'v1.widgets.example.com' } },
+    apiVersion: 'apiregistration.k8s.io/v1',
+    kind: 'APIService',
+    metadata: { name: 'v1.widgets.example.com' },
     spec: { group: 'widgets.example.com', version: 'v1', groupPriorityMinimum: 100, versionPriority: 100, service },
   });
   const texts = async (): Promise<string> => (await read('prod')).deployment.gaps.map(({ text }) => text).join();

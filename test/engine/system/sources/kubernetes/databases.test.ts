@@ -123,7 +123,9 @@ describe("an operator's database", () => {
     });
     const volumeClaimTemplates = [{ metadata: { name: 'data' } }];
     const items = [
-      ...[cluster, liveObject('PersistentVolumeClaim', 'data-pg-0'), liveObject('Service', 'pg-rw', {}, made)],
+      cluster,
+      liveObject('PersistentVolumeClaim', 'data-pg-0'),
+      liveObject('Service', 'pg-rw', {}, made),
       liveObject('StatefulSet apps/v1', 'pg', { spec: { template, volumeClaimTemplates } }, made),
       liveSecret('pg-app', { password: 'made-by-the-operator' }, made),
       client({ DB_HOST: 'pg-rw', DB_NAME: 'orders' }),
@@ -143,7 +145,9 @@ describe("an operator's database", () => {
       const server = liveObject('StatefulSet apps/v1', 'kv', { spec }, ownedBy(owner));
       return readCaptured({ items: [owner, server, liveObject('PersistentVolumeClaim', 'data-kv-0')] });
     };
-    const [id, redis, mongo] = ['store.unknown.example.com/kv', await read('redis:7'), await read('mongo:7')];
+    const id = 'store.unknown.example.com/kv';
+    const redis = await read('redis:7');
+    const mongo = await read('mongo:7');
     expect(redis.runtime).toMatchObject({ operator_databases: [], operator_claims: [{ id, claim: 'data-kv-0' }] });
     expect(redis.data.map((one) => one.id)).toEqual(['volume:data-kv-0']);
     expect([mongo.runtime.operator_databases[0]?.id, mongo.runtime.operator_claims]).toEqual([id, undefined]);

@@ -39,9 +39,17 @@ describe('objects', () => {
     const { ids, object, reading, runtime, gaps } = await readWith(headless);
     expect(gaps).toEqual([]);
     expect(ids.filter((id) => !/^(?:service|configmap|deployment)\//u.test(id))).toEqual([
-      ...['namespace/shop', 'cluster.postgresql.cnpg.io/ledger', 'cronjob/reminders', 'endpoints/archive'],
-      ...['horizontalpodautoscaler/notices', 'ingress/shop', 'persistentvolumeclaim/data-db-0'],
-      ...['persistentvolumeclaim/uploads', 'secret/registry', 'secret/shop-secrets', 'statefulset/db'],
+      'namespace/shop',
+      'cluster.postgresql.cnpg.io/ledger',
+      'cronjob/reminders',
+      'endpoints/archive',
+      'horizontalpodautoscaler/notices',
+      'ingress/shop',
+      'persistentvolumeclaim/data-db-0',
+      'persistentvolumeclaim/uploads',
+      'secret/registry',
+      'secret/shop-secrets',
+      'statefulset/db',
     ]);
     expect(ids).not.toContain('configmap/kube-root-ca.crt');
     const stored = reading.files.filter(({ path }) => path.includes('/objects/')).map(({ content }) => String(content));
@@ -74,7 +82,8 @@ describe('objects', () => {
     });
     const job = { spec: { selector: {}, template: podTemplate('once', {}, { restartPolicy: 'Never' }) } };
     const { ids, workloads, runtime, object } = await readWith(
-      ...[issuer, liveSecret('made', { password: 'only-copy' }, ownedBy(issuer))],
+      issuer,
+      liveSecret('made', { password: 'only-copy' }, ownedBy(issuer)),
       liveObject('ConfigMap', 'made', {}, ownedBy(issuer)),
       liveObject('Backup postgresql.cnpg.io/v1', 'yesterday', { spec: {} }),
       liveObject('ScheduledBackup postgresql.cnpg.io/v1', 'daily', { spec: { schedule: '0 0 0 * * *' } }),
@@ -83,7 +92,10 @@ describe('objects', () => {
     );
     const before = (await readCaptured()).ids;
     expect(ids.filter((id) => !before.includes(id))).toEqual([
-      ...['certificate.cert-manager.io/api', 'job/busy', 'scheduledbackup.postgresql.cnpg.io/daily', 'secret/made'],
+      'certificate.cert-manager.io/api',
+      'job/busy',
+      'scheduledbackup.postgresql.cnpg.io/daily',
+      'secret/made',
     ]);
     expect(workloads.filter(({ role }) => role === 'job')).toHaveLength(3);
     expect(object('job/busy')).not.toHaveProperty('spec.selector');

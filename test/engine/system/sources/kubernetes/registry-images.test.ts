@@ -59,8 +59,15 @@ async function startRegistry(): Promise<{ address: string; stop(): Promise<unkno
 
 const push = (folder: string, name: string): Promise<unknown> =>
   promisify(execFile)('skopeo', [
-    ...['--insecure-policy', 'copy', '--quiet', '--all', '--preserve-digests', '--dest-tls-verify=false'],
-    ...['--dest-creds=puller:pull-password', `dir:${folder}`, `docker://${name}`],
+    '--insecure-policy',
+    'copy',
+    '--quiet',
+    '--all',
+    '--preserve-digests',
+    '--dest-tls-verify=false',
+    '--dest-creds=puller:pull-password',
+    `dir:${folder}`,
+    `docker://${name}`,
   ]);
 
 /** Pushes an image for two processors in Docker's format, and returns its digest. */
@@ -73,7 +80,8 @@ async function pushImage(name: string, files: Record<string, string>): Promise<s
   const json = (value: object): Buffer => Buffer.from(JSON.stringify(value, null, 3));
   const manifests = [];
   for (const architecture of ['arm64', 'amd64']) {
-    const [layer, platform] = [await tarOf({ ...files, architecture }), { os: 'linux', architecture }];
+    const layer = await tarOf({ ...files, architecture });
+    const platform = { os: 'linux', architecture };
     const rootfs = { type: 'layers', diff_ids: [`sha256:${hash('sha256', layer)}`] };
     const mediaType = 'distribution.manifest.v2+json';
     const config = add('container.image.v1+json', json({ ...platform, rootfs }));
@@ -88,7 +96,8 @@ async function pushImage(name: string, files: Record<string, string>): Promise<s
 }
 
 function laptopFor(address: string) {
-  const [dataDir, home] = [temporaryFolder(), temporaryFolder()];
+  const dataDir = temporaryFolder();
+  const home = temporaryFolder();
   mkdirSync(join(home, '.config/containers'), { recursive: true });
   writeFileSync(
     join(home, '.config/containers/registries.conf'),
@@ -110,7 +119,8 @@ function laptopFor(address: string) {
 
 it('keeps the running digest of a moved tag, and pushes it unchanged after the registry is lost', async () => {
   const [old, fresh] = await Promise.all([startRegistry(), startRegistry()]);
-  const [web, job] = [`${old.address}/shop/web:1`, `${old.address}/tools/job:2`];
+  const web = `${old.address}/shop/web:1`;
+  const job = `${old.address}/tools/job:2`;
   const running = await pushImage(web, { 'app/web': 'first' });
   await pushImage(web, { 'app/web': 'second' });
   const ofJob = await pushImage(job, { 'bin/sh': 'sh', 'usr/bin/tar': 'tar' });
@@ -151,7 +161,8 @@ it('reports an image that the registry lacks or refuses as a gap', async () => {
 
 it("tries the other pull secrets and this laptop's login after one that has expired", async () => {
   const { address } = await startRegistry();
-  const [name, { access }] = [`${address}/web:1`, laptopFor(address)];
+  const name = `${address}/web:1`;
+  const { access } = laptopFor(address);
   const digest = await pushImage(name, { web: 'web' });
   const loginWith = (auth: string): string => JSON.stringify({ auths: { [address]: { auth } } });
   const stale = loginWith(btoa('puller:expired'));
