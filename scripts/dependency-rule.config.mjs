@@ -1,29 +1,32 @@
 // Import rules for dependency-cruiser. Paths are relative to the repository root.
 
 /**
- * The engine's folders, lowest first. A folder may only import folders listed before it. `system/` spans several
- * layers: the runbook parser needs its definition, runs need its snapshots, and its tasks need the data folder.
- * @type {[room: string, folders: string][]}
+ * The engine's layers and their folders, lowest first. A folder may only import folders listed before it.
+ * @type {[layer: string, folders: string][]}
  */
 const LAYERS = [
   ['base', 'platform signed-note files secrets document shell tool assertion'],
-  ['record', 'verify journal people credentials outage witnesses action-items'],
+  ['audit-log', 'verify journal people credentials service-status witnesses action-items'],
+  ['databases', ''],
   // A runbook and its system file are parsed together.
-  ['(runbooks/format|system/definition)', ''],
-  ['runbooks', 'kit own-runbooks authoring'],
-  ['escrow', ''],
-  ['backup', 'servers names core stock layers file-types contents sources streamed formats copies recognise'],
-  ['backup', 'applications parts together comparison tree read judge open verify plan restore key-trial'],
-  ['proof', 'readiness prove'],
-  ['system', 'compose snapshot checks sandbox rebuild'],
-  ['recovery', 'incident comms copies tabletop run/rules run/steps run/unplanned run/manager'],
+  ['runbooks', '(format|system-file) kit own-runbooks authoring'],
+  ['keys', ''],
+  ['backups', 'servers names core commands layers file-types contents sources streamed formats restore-points'],
+  ['backups', 'recognise applications parts consistency comparison tree read judge open verify plan restore key-trial'],
+  ['checks', 'readiness restore-test'],
+  ['snapshots', 'compose-file store checks inventory sources'],
+  ['sandbox', ''],
+  ['rebuild', ''],
+  ['platforms', ''],
+  ['recovery', 'run/state incident comms point-selection tabletop run/rules run/steps run/ad-hoc run/manager'],
   ['reports', 'signed-pages run-report imported-runs replicate'],
-  ['console', 'installation data-folder drill'],
-  ['system', 'cover sources refresh plan status stock-steps'],
-  ['console', 'recovery-plan nightly demo year audit-pack tasks window'],
+  ['data-folder', 'installation open exercises'],
+  ['features', 'coverage refresh system-plan status printed-steps recovery-plan nightly demo year audit-pack'],
+  ['features', 'tasks test-targets add-system kit start-incident plan-tabletop'],
+  ['window-api', ''],
 ];
-export const FLOORS = LAYERS.flatMap(([room, folders]) =>
-  folders === '' ? room : folders.split(' ').map((folder) => `${room}/${folder}`),
+export const FLOORS = LAYERS.flatMap(([layer, folders]) =>
+  folders === '' ? layer : folders.split(' ').map((folder) => `${layer}/${folder}`),
 );
 
 const CONTRACT = 'electron/contract/';
@@ -46,16 +49,16 @@ const PARTS = {
 const PACKAGES = {
   electron: ['electron', [SHELL, 'scripts/']],
   processes: ['(execa|@lydell/node-pty)', [`${ENGINE}base/tool/`]],
-  sqlite: ['(@types/)?better-sqlite3', [`${ENGINE}(record/journal|record/verify|backup)/`]],
-  s3: ['(@aws-sdk|@smithy)/[^/]+', [`${ENGINE}(backup|proof|reports/replicate)/`]],
+  sqlite: ['(@types/)?better-sqlite3', [`${ENGINE}(audit-log/journal|audit-log/verify|backups)/`]],
+  s3: ['(@aws-sdk|@smithy)/[^/]+', [`${ENGINE}(backups|checks|reports/replicate)/`]],
 };
 
 /** Files outside `base/tool/` that may spawn processes, with the reason for each. */
 const STARTS_PROGRAMS = {
-  'record/verify/verify-in-child.ts': 'The verifier shares no code with the rest of the engine.',
-  'escrow/child/call-key-child.ts':
+  'audit-log/verify/verify-in-child.ts': 'The verifier shares no code with the rest of the engine.',
+  'keys/child/call-key-child.ts':
     'Keys pass through its pipes, so they must not be masked and must be wiped afterwards.',
-  'backup/contents/scratch-server.ts':
+  'backups/contents/scratch-server.ts':
     'The server runs until it receives its own stop signal, and writes directly to its log.',
 };
 
@@ -91,15 +94,15 @@ export const config = {
     ),
     rule(
       'hosts-share-tasks',
-      'Code shared by the CLI and the window belongs in console/tasks.',
+      'Code shared by the CLI and the window belongs in features/.',
       { path: at(['electron/cli/']) },
-      { path: at([`${ENGINE}console/window/`]) },
+      { path: at([`${ENGINE}window-api/`]) },
     ),
     rule(
       'verifier-is-independent',
       'The verifier must not share code with the journal writer.',
-      { path: at([`${ENGINE}record/verify/`]) },
-      { path: at([ENGINE]), pathNot: at([`${ENGINE}(record/verify|base/signed-note)/`]) },
+      { path: at([`${ENGINE}audit-log/verify/`]) },
+      { path: at([ENGINE]), pathNot: at([`${ENGINE}(audit-log/verify|base/signed-note)/`]) },
     ),
     rule(
       'no-node-in-the-page',

@@ -10,8 +10,8 @@ const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const source = (file: string): string => normalizePath(resolve(ROOT, 'electron', file));
 
 const MAIN = source('cli/main.ts');
-const WINDOW = source('engine/console/window/engine-host.ts');
-const SERVE_SHELL = source('engine/console/window/serve-shell.ts');
+const WINDOW = source('engine/window-api/engine-host.ts');
+const SERVE_SHELL = source('engine/window-api/serve-shell.ts');
 const NO_EVAL = source('contract/no-eval.ts');
 
 /** What is loaded at startup, in stages. A module belongs to the first stage that imports it statically. */
@@ -20,7 +20,7 @@ const STAGES = [
   { name: 'session', roots: [source('cli/command-line.ts'), source('cli/session.ts')] },
   { name: 'runs', roots: [source('cli/commands/status.ts')] },
   { name: 'systems', roots: [source('cli/show-systems.ts')] },
-  { name: 'escrow', roots: [source('engine/system/status/read-escrowed-keys.ts')] },
+  { name: 'escrow', roots: [source('engine/features/status/read-escrowed-keys.ts')] },
   { name: 'data-folder', roots: [source('cli/session-folder.ts')] },
   { name: 'window', roots: [WINDOW, SERVE_SHELL] },
 ];

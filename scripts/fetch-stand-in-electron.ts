@@ -6,11 +6,11 @@
 import { chmodSync, renameSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { errorMessage } from '../electron/engine/base/platform/attempt.ts';
-import { CONDA_FORGE, findConda } from '../electron/engine/backup/servers/download-by-conda.ts';
-import { fetchPackage, type FetchContext } from '../electron/engine/backup/servers/fetch-package.ts';
-import { splitPackageName, type PinnedPackage } from '../electron/engine/backup/servers/pinned-builds.ts';
-import { putInPlace } from '../electron/engine/backup/servers/put-in-place.ts';
-import { unpackPackage } from '../electron/engine/backup/servers/unpack-package.ts';
+import { CONDA_FORGE, findConda } from '../electron/engine/backups/servers/download-by-conda.ts';
+import { fetchPackage, type FetchContext } from '../electron/engine/backups/servers/fetch-package.ts';
+import { splitPackageName, type PinnedPackage } from '../electron/engine/backups/servers/pinned-builds.ts';
+import { putInPlace } from '../electron/engine/backups/servers/put-in-place.ts';
+import { unpackPackage } from '../electron/engine/backups/servers/unpack-package.ts';
 
 const PINNED: PinnedPackage = {
   path: 'linux-64/pgadmin4-desktop-9.11-h123220d_1.conda',

@@ -18,7 +18,7 @@ import { dirname, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { listFiles } from '../electron/engine/base/files/file-access.ts';
 import { appLayout } from '../electron/engine/base/platform/app-layout.ts';
-import { desktopEntry } from '../electron/engine/console/installation/first-install.ts';
+import { desktopEntry } from '../electron/engine/data-folder/installation/first-install.ts';
 import { ROOT } from './places.mjs';
 
 const PLACE = '/opt/Blackstart';

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { shellCommand } from '../electron/contract/quoting.ts';
 import { systemClock } from '../electron/engine/base/platform/clock.ts';
 import { findDataDir } from '../electron/engine/base/platform/data-dir.ts';
-import { demoDataDir } from '../electron/engine/console/demo/sample-data.ts';
-import { openJournalReader } from '../electron/engine/record/journal/read-journal.ts';
+import { demoDataDir } from '../electron/engine/features/demo/sample-data.ts';
+import { openJournalReader } from '../electron/engine/audit-log/journal/read-journal.ts';
 import { readRunSummaries } from '../electron/engine/recovery/run/manager/read-runs.ts';
 
 interface OpenRun {

@@ -43,6 +43,6 @@ for (const [platform, subdir] of Object.entries(PLATFORMS)) {
 }
 if (Object.keys(table).length === 0) stop('no packages could be resolved, so the table was not updated');
 writeFileSync(
-  join(ROOT, `electron/engine/backup/servers/${name}-packages.json`),
+  join(ROOT, `electron/engine/backups/servers/${name}-packages.json`),
   `${JSON.stringify(table, null, 2)}\n`,
 );

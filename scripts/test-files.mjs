@@ -18,9 +18,15 @@ export const PORTABLE = [
   'contract',
   'renderer',
   'systems',
-  ...'base/files base/platform base/signed-note record/witnesses recovery/comms console/demo console/drill console/nightly'
-    .split(' ')
-    .map((folder) => `engine/${folder}`),
+  'engine/base/files',
+  'engine/base/platform',
+  'engine/base/signed-note',
+  'engine/audit-log/witnesses',
+  'engine/recovery/comms',
+  'engine/recovery/run/state',
+  'engine/data-folder/exercises',
+  'engine/features/demo',
+  'engine/features/nightly',
 ];
 
 /** The only reasons to keep a file out of CI. */

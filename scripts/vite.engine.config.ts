@@ -100,7 +100,7 @@ export default defineConfig({
       input: {
         blackstart: resolve(ROOT, 'electron/cli/main.ts'),
         'command-line': resolve(ROOT, 'electron/cli/command-line.ts'),
-        'engine-host': resolve(ROOT, 'electron/engine/console/window/engine-host.ts'),
+        'engine-host': resolve(ROOT, 'electron/engine/window-api/engine-host.ts'),
         ...programs(),
       },
       preserveEntrySignatures: 'allow-extension',

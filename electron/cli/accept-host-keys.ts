@@ -3,8 +3,8 @@ import { Fingerprint, HostKey } from '../contract/host-key.ts';
 import { EngineError } from '../contract/errors.ts';
 import type { CheckResult } from '../contract/readiness.ts';
 import type { Answers } from '../engine/recovery/run/manager/answers.ts';
-import { acceptHostKey } from '../engine/record/journal/host-keys.ts';
-import type { Journal } from '../engine/record/journal/journal.ts';
+import { acceptHostKey } from '../engine/audit-log/journal/host-keys.ts';
+import type { Journal } from '../engine/audit-log/journal/journal.ts';
 
 interface NamedKey {
   /** Null matches any host that presents this fingerprint. */

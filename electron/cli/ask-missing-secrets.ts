@@ -1,7 +1,7 @@
 /** Prompts for secrets that checks could not obtain. Without a terminal, it only prints how to provide them. */
 import type { CheckResult } from '../contract/readiness.ts';
 import type { Runbook } from '../contract/runbook.ts';
-import { storeSecret } from '../engine/record/credentials/obtain-secret.ts';
+import { storeSecret } from '../engine/audit-log/credentials/obtain-secret.ts';
 import type { SecretStore } from '../engine/base/secrets/secret.ts';
 import { askSecret } from './secret-input.ts';
 import type { Session } from './session.ts';

@@ -1,8 +1,8 @@
 /** Implements `runbook new --from EXAMPLE --as NAME`. */
 import { join } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
-import { currentAuthor } from '../engine/console/tasks/runbooks.ts';
-import { SYSTEM_FILE } from '../engine/system/definition/read-system.ts';
+import { currentAuthor } from '../engine/features/tasks/runbooks.ts';
+import { SYSTEM_FILE } from '../engine/runbooks/system-file/read-system.ts';
 import {
   copyExample,
   type ExampleCopy,
@@ -12,8 +12,8 @@ import {
   planCopy,
   requireFreeFolder,
   setValue,
-} from '../engine/system/plan/templates/copy-example.ts';
-import { savePlan } from '../engine/system/plan/save-plan.ts';
+} from '../engine/features/system-plan/templates/copy-example.ts';
+import { savePlan } from '../engine/features/system-plan/save-plan.ts';
 import { QuestionCancelled } from './question-cancelled.ts';
 import { Questions } from './run-in-terminal/questions.ts';
 import type { Session } from './session.ts';

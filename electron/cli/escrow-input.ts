@@ -6,11 +6,11 @@ import { basename } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import type { EscrowFormat, ShareScheme } from '../contract/escrow.ts';
 import { SIZE_LIMITS } from '../contract/limits.ts';
-import { readShareFile } from '../engine/escrow/quorum/ask-quorum.ts';
-import type { ShareInput } from '../engine/escrow/quorum/quorum.ts';
-import { readShareFiles, shareFilesIn } from '../engine/escrow/register/escrow-access.ts';
-import { readKnownAnswer } from '../engine/escrow/register/known-answer-file.ts';
-import type { SampleTrial } from '../engine/escrow/register/trials.ts';
+import { readShareFile } from '../engine/keys/quorum/ask-quorum.ts';
+import type { ShareInput } from '../engine/keys/quorum/quorum.ts';
+import { readShareFiles, shareFilesIn } from '../engine/keys/register/escrow-access.ts';
+import { readKnownAnswer } from '../engine/keys/register/known-answer-file.ts';
+import type { SampleTrial } from '../engine/keys/register/trials.ts';
 import type { Session } from './session.ts';
 import { typeShareOrSheet } from './type-sheet.ts';
 import { hintForMissing } from '../engine/base/files/path-hint.ts';
@@ -19,7 +19,7 @@ import { readStdinSecret, readVariable } from './secret-input.ts';
 import { askHidden } from './run-in-terminal/questions.ts';
 import { readAt, withFile } from '../engine/base/files/file-access.ts';
 import { attempt } from '../engine/base/platform/attempt.ts';
-import { describeLockedFile, LOCKED_FILE_HEAD } from '../engine/escrow/key/locked-file.ts';
+import { describeLockedFile, LOCKED_FILE_HEAD } from '../engine/keys/key/locked-file.ts';
 import { typeEntries, typeKey } from './type-from-paper.ts';
 
 /**

@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type { RunView, StepView } from '../contract/run.ts';
-import type { DataFolder } from '../engine/console/data-folder/open-data-folder.ts';
+import type { DataFolder } from '../engine/data-folder/open/open-data-folder.ts';
 import type { Answers } from '../engine/recovery/run/manager/answers.ts';
 import { mergeAnswers, listPendingInputs, type PendingInput } from '../engine/recovery/run/manager/pending-inputs.ts';
 import { indent } from './run-in-terminal/terminal-prompt.ts';

@@ -35,7 +35,7 @@ async function handOverToChosenVersion(argv: readonly string[]): Promise<void> {
  * than the tools themselves.
  */
 async function runAsDemoTool(io: ProcessContext): Promise<ExitStatus> {
-  const { runDemoTool } = await import('../engine/console/demo/demo-tool.ts');
+  const { runDemoTool } = await import('../engine/features/demo/demo-tool.ts');
   try {
     await runDemoTool(io.argv.slice(2), (text) => void io.stdout.write(text));
     return EXIT.good;
@@ -52,7 +52,7 @@ async function runAsDemoTool(io: ProcessContext): Promise<ExitStatus> {
 
 /** Exits explicitly, so processes started by the tool do not keep this one alive. */
 async function runAsIsolatedTool(io: ProcessContext): Promise<never> {
-  const { runIsolatedTool } = await import('../engine/system/sandbox/application/isolated-tool.ts');
+  const { runIsolatedTool } = await import('../engine/sandbox/application/isolated-tool.ts');
   const { status, stdout, stderr } = await runIsolatedTool(io.argv.slice(1), io.env);
   await new Promise((resolve) => process.stdout.write(stdout, resolve));
   await new Promise((resolve) => process.stderr.write(stderr, resolve));

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import type { Runbook } from '../contract/runbook.ts';
 import { isRebuild } from '../contract/step.ts';
-import { withExposedParams } from '../engine/system/definition/open-values.ts';
-import { siteParamsOf } from '../engine/system/definition/rebuild/host-params.ts';
+import { withExposedParams } from '../engine/runbooks/system-file/open-values.ts';
+import { siteParamsOf } from '../engine/runbooks/system-file/rebuild/host-params.ts';
 
 export interface RebuildOptions {
   to?: string[];

@@ -1,7 +1,7 @@
 /** Gives a session access to the whole data folder. Importing this module loads most of the engine. */
 import { EngineError, describeError } from '../contract/errors.ts';
-import { openDataFolder, type DataFolder } from '../engine/console/data-folder/open-data-folder.ts';
-import { readDataFolder } from '../engine/console/data-folder/read-data-folder.ts';
+import { openDataFolder, type DataFolder } from '../engine/data-folder/open/open-data-folder.ts';
+import { readDataFolder } from '../engine/data-folder/open/read-data-folder.ts';
 import { renderUnsigned, signPaper } from '../engine/reports/signed-pages/paper.ts';
 import type { Terminal } from './terminal.ts';
 import type { BasicSession, Session } from './session.ts';

@@ -1,9 +1,9 @@
 /** `status` for systems. It is imported on demand, because the status of a run does not need the runbook parser. */
 import type { ExitStatus } from '../contract/exit-codes.ts';
-import { readSystems } from '../engine/console/data-folder/systems-reader.ts';
-import { loadKitStatus } from '../engine/console/recovery-plan/load-kit-status.ts';
-import { readPlanStatus } from '../engine/console/recovery-plan/plan-status.ts';
-import { loadHome } from '../engine/system/status/collect-home.ts';
+import { readSystems } from '../engine/data-folder/open/systems-reader.ts';
+import { loadKitStatus } from '../engine/features/recovery-plan/load-kit-status.ts';
+import { readPlanStatus } from '../engine/features/recovery-plan/plan-status.ts';
+import { loadHome } from '../engine/features/status/collect-home.ts';
 import { printSystem, printSystems } from './print-systems.ts';
 import type { BasicSession } from './session.ts';
 import { requireSystem } from './system-argument.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
 import { type ExitStatus, EXIT } from '../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../contract/limits.ts';
-import { readDeviceVkey, readTrustedKeys } from '../engine/console/data-folder/trusted-keys.ts';
+import { readDeviceVkey, readTrustedKeys } from '../engine/data-folder/open/trusted-keys.ts';
 import { type Signer, parseSigningKey, type Verifier, parseVerifier } from '../engine/base/signed-note/note.ts';
 import type { Session } from './session.ts';
 import type { Terminal } from './terminal.ts';

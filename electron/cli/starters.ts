@@ -3,14 +3,19 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import type { BackupProof } from '../contract/prove.ts';
-import { listStarters, readStarter, starterFor, takesBackup } from '../engine/system/plan/templates/starters.ts';
-import { savePlan } from '../engine/system/plan/save-plan.ts';
-import { planStarter } from '../engine/system/plan/templates/plan-starter.ts';
+import {
+  listStarters,
+  readStarter,
+  starterFor,
+  takesBackup,
+} from '../engine/features/system-plan/templates/starters.ts';
+import { savePlan } from '../engine/features/system-plan/save-plan.ts';
+import { planStarter } from '../engine/features/system-plan/templates/plan-starter.ts';
 import { newRunbookPath } from './runbook-file.ts';
 import type { Session } from './session.ts';
 import { isProven } from '../contract/nightly.ts';
-import { currentAuthor } from '../engine/console/tasks/runbooks.ts';
-import { listExamples } from '../engine/system/plan/templates/copy-example.ts';
+import { currentAuthor } from '../engine/features/tasks/runbooks.ts';
+import { listExamples } from '../engine/features/system-plan/templates/copy-example.ts';
 
 export function printStarters(session: Session): void {
   const starters = listStarters();

@@ -13,7 +13,7 @@ import {
   typedSheetText,
   nameTypedEntry,
 } from '../contract/sheet-lines.ts';
-import { isPictureFile, readPicture } from '../engine/escrow/sheet/read-picture.ts';
+import { isPictureFile, readPicture } from '../engine/keys/sheet/read-picture.ts';
 import { askLine } from './ask-line.ts';
 import { askHidden, Questions } from './run-in-terminal/questions.ts';
 import type { Session } from './session.ts';

@@ -7,7 +7,7 @@ import { closeSync, fsyncSync, mkdtempSync, openSync, rmSync, writeSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
 
 const events = Number(process.argv[2] ?? 2000);
 const dir = mkdtempSync(join(tmpdir(), 'append-bench-'));

@@ -8,8 +8,8 @@ import Database from 'better-sqlite3';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
-import { verifyRecord } from '../../electron/engine/record/verify/verify-record.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
+import { verifyRecord } from '../../electron/engine/audit-log/verify/verify-record.ts';
 import {
   benchSize,
   makeBenchFolder,

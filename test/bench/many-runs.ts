@@ -11,12 +11,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { METHODS } from '../../electron/contract/methods.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import type { DataFolderOptions } from '../../electron/engine/console/data-folder/folder-options.ts';
-import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
+import type { DataFolderOptions } from '../../electron/engine/data-folder/open/folder-options.ts';
+import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
-import { openConsoleEngine, type ConsoleEngine } from '../../electron/engine/console/window/page-engine.ts';
+import { openConsoleEngine, type ConsoleEngine } from '../../electron/engine/window-api/page-engine.ts';
 import { runWithAnswers } from '../../electron/engine/recovery/run/manager/run-with-answers.ts';
-import { callHandler } from '../../electron/engine/console/window/serve-page.ts';
+import { callHandler } from '../../electron/engine/window-api/serve-page.ts';
 import { repeatRun } from '../support/record/repeat-run.ts';
 
 const EVENTS = 100;

@@ -13,10 +13,10 @@ import {
 } from '../../electron/contract/restore-timeline.ts';
 import { DAY_MS, iso } from '../../electron/contract/wording.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
-import { prepareIncident } from '../../electron/engine/console/tasks/start-incident/prepare-incident.ts';
-import { readRestoreTimeline } from '../../electron/engine/console/tasks/restore-timeline.ts';
-import type { NewEvent } from '../../electron/engine/record/journal/journal.ts';
+import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import { prepareIncident } from '../../electron/engine/features/start-incident/prepare-incident.ts';
+import { readRestoreTimeline } from '../../electron/engine/features/tasks/restore-timeline.ts';
+import type { NewEvent } from '../../electron/engine/audit-log/journal/journal.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 
 const [systems = 30, days = 90] = process.argv.slice(2).map(Number);

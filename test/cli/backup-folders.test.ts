@@ -7,9 +7,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { BackupProof } from '../../electron/contract/prove.ts';
 import { DAY_MS, iso } from '../../electron/contract/wording.ts';
-import { splitIntoSeries } from '../../electron/engine/backup/names/successors.ts';
+import { splitIntoSeries } from '../../electron/engine/backups/names/successors.ts';
 import { RestoreBench } from '../support/restore-step.ts';
-import { inAllTiers } from '../../electron/engine/backup/names/rotation.ts';
+import { inAllTiers } from '../../electron/engine/backups/names/rotation.ts';
 
 const MADE = Date.now() - 600_000;
 const stamp = (ms: number): string => iso(ms).replace(/[-:]|\.\d+/gu, '');

@@ -10,7 +10,7 @@ import { Report } from '../../electron/contract/report.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { LintReport } from '../../electron/contract/runbook.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
 import type { CommandResult } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 

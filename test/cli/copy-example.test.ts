@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
-import { listExamples } from '../../electron/engine/system/plan/templates/copy-example.ts';
+import { listExamples } from '../../electron/engine/features/system-plan/templates/copy-example.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
 
 let cli: CommandFolder;

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { demoIdOf, type Example } from '../../electron/contract/demo.ts';
 import { type Prerequisite, PREREQUISITE_LABELS } from '../../electron/contract/prerequisites.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
-import { readDemoFile } from '../../electron/engine/console/demo/examples/demo-file.ts';
+import { readDemoFile } from '../../electron/engine/features/demo/examples/demo-file.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';

@@ -10,7 +10,7 @@ import { z } from 'zod';
 import { EscrowView, SampleProof } from '../../electron/contract/escrow-register.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import { findProgramPath } from '../../electron/engine/base/tool/find-program.ts';
-import { LAMPS_SQL, runIn } from '../engine/backup/conformance/sample.ts';
+import { LAMPS_SQL, runIn } from '../engine/backups/conformance/sample.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';

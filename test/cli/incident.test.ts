@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { IncidentReport } from '../../electron/contract/incident.ts';
+import { IncidentReport } from '../../electron/engine/recovery/incident/incident-schema.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { IncidentView } from '../../electron/contract/incident-view.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';

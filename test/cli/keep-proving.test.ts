@@ -12,10 +12,10 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 import { z } from 'zod';
 import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
 import { listFiles } from '../../electron/engine/base/files/file-access.ts';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
-import { postWebhook } from '../../electron/engine/console/nightly/webhook.ts';
-import { composeRequest } from '../../electron/engine/console/nightly/webhook-services.ts';
-import { killedRunResult } from '../../electron/engine/console/nightly/time-limit.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
+import { postWebhook } from '../../electron/engine/features/nightly/webhook.ts';
+import { composeRequest } from '../../electron/engine/features/nightly/webhook-services.ts';
+import { killedRunResult } from '../../electron/engine/features/nightly/time-limit.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { ENDLESS_QUERY, nightlyRunbook } from '../support/nightly-runbook.ts';

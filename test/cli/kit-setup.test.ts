@@ -6,8 +6,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { createPeople } from '../../electron/engine/record/people/people.ts';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { createPeople } from '../../electron/engine/audit-log/people/people.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';

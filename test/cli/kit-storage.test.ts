@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { CheckResult } from '../../electron/contract/readiness.ts';
-import { decryptWithKey } from '../../electron/engine/system/snapshot/key.ts';
+import { decryptWithKey } from '../../electron/engine/snapshots/store/key.ts';
 import { wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { freshLaptop, pack } from '../support/second-laptop.ts';
 import { filesWith } from '../support/secret-traces.ts';

@@ -8,9 +8,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
-import { INDEX_EVERY_ENTRIES, type Journal, type JournalReader } from '../../electron/engine/record/journal/journal.ts';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
-import { openJournalReader } from '../../electron/engine/record/journal/read-journal.ts';
+import {
+  INDEX_EVERY_ENTRIES,
+  type Journal,
+  type JournalReader,
+} from '../../electron/engine/audit-log/journal/journal.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
+import { openJournalReader } from '../../electron/engine/audit-log/journal/read-journal.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import {
   readRunDocuments,
@@ -19,7 +23,7 @@ import {
   readRunViews,
 } from '../../electron/engine/recovery/run/manager/read-runs.ts';
 import { RunIndex } from '../../electron/engine/recovery/run/manager/run-index.ts';
-import { toRunDocument } from '../../electron/contract/run/run-document.ts';
+import { toRunDocument } from '../../electron/engine/recovery/run/state/run-document.ts';
 import { ensureBuilt } from '../../scripts/build.mjs';
 import { BUILD } from '../../scripts/places.mjs';
 import { commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';

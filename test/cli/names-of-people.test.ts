@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { Report } from '../../electron/contract/report.ts';
-import { personId } from '../../electron/engine/record/people/person-name.ts';
+import { personId } from '../../electron/engine/audit-log/people/person-name.ts';
 import {
   attendanceOf,
   isTabletopReport,

@@ -11,7 +11,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { quoteForShell } from '../../electron/cli/own-command.ts';
 import { toPrintableLines, withColour } from '../../electron/cli/printable.ts';
 import { sqlName } from '../../electron/contract/quoting.ts';
-import { toDisplayName } from '../../electron/engine/backup/contents/count-tables.ts';
+import { toDisplayName } from '../../electron/engine/backups/contents/count-tables.ts';
 import { commandFolder, errorOf, type CommandFolder } from '../support/command-folder.ts';
 
 const RAW = /[\0-\u0008\u000b-\u001f\u007f-\u009f\u200f\u2028-\u202e\u2066-\u2069]|^FORGED/mu;

@@ -9,10 +9,10 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { z } from 'zod';
 import { PlanGap, PlanStatus } from '../../electron/contract/recovery-plan.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
-import { readPlanStatus } from '../../electron/engine/console/recovery-plan/plan-status.ts';
-import { signRecoveryPlan } from '../../electron/engine/console/tasks/recovery-plan.ts';
-import { keyFingerprint } from '../../electron/engine/record/journal/hash-to-words.ts';
-import { recordNightlyRehearsal } from '../../electron/engine/system/status/rehearsals.ts';
+import { readPlanStatus } from '../../electron/engine/features/recovery-plan/plan-status.ts';
+import { signRecoveryPlan } from '../../electron/engine/features/tasks/recovery-plan.ts';
+import { keyFingerprint } from '../../electron/engine/audit-log/journal/hash-to-words.ts';
+import { recordNightlyRehearsal } from '../../electron/engine/features/status/rehearsals.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { addCompany, linkSystem, PLANTED, runWell, SHOP_TITLE } from '../support/planned-company.ts';
 import { tarOf } from '../support/snapshots.ts';

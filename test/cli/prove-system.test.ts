@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { answerProblem, splitCommand, targetProblem } from '../../electron/contract/system-answers.ts';
-import { findRoots } from '../../electron/engine/backup/contents/find-roots.ts';
+import { findRoots } from '../../electron/engine/backups/contents/find-roots.ts';
 import { withEntries } from '../../electron/engine/runbooks/authoring/extend-text.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';

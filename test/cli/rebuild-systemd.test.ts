@@ -8,7 +8,7 @@ import { parseDocument, stringify } from 'yaml';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { RefreshResult, type Snapshot } from '../../electron/contract/snapshot.ts';
-import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
+import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';

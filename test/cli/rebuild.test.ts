@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { RunDocument } from '../../electron/contract/run.ts';
-import { sampleShop, sampleShopFiles } from '../engine/system/rebuild/sample-shop.ts';
+import { sampleShop, sampleShopFiles } from '../engine/rebuild/sample-shop.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { IncidentView } from '../../electron/contract/incident-view.ts';
 import { POINT_STATUS_LABELS } from '../../electron/contract/restore-timeline.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
-import { createCompany, KIM } from '../engine/console/tasks/start-incident/company.ts';
+import { createCompany, KIM } from '../engine/features/start-incident/company.ts';
 import type { CommandResult } from '../integration/command-line.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';

@@ -3,12 +3,12 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { SystemPlan } from '../../electron/contract/incident.ts';
+import { SystemPlan } from '../../electron/engine/recovery/incident/incident-schema.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { type DataFolder, openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
-import { listLivePlans } from '../../electron/engine/console/tasks/start-incident/cluster-plans.ts';
-import { IncidentConductor } from '../../electron/engine/console/tasks/start-incident/conductor.ts';
-import { prepareIncident } from '../../electron/engine/console/tasks/start-incident/prepare-incident.ts';
+import { type DataFolder, openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import { listLivePlans } from '../../electron/engine/features/start-incident/cluster-plans.ts';
+import { IncidentConductor } from '../../electron/engine/features/start-incident/conductor.ts';
+import { prepareIncident } from '../../electron/engine/features/start-incident/prepare-incident.ts';
 import { toEntry } from '../../electron/engine/recovery/incident/incidents.ts';
 import { readIncidents } from '../../electron/engine/recovery/incident/read-incidents.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';

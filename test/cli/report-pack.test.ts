@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { ExportedPack, PackVerification } from '../../electron/contract/audit-pack.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
 import { inspectFile } from '../../electron/verifier/inspect-file.ts';
 import { decideVerdict } from '../../electron/verifier/verdict.ts';
 import { FINGERPRINT, unzip } from '../support/audit-pack.ts';

@@ -9,8 +9,8 @@ import { KeptRunbook } from '../../electron/contract/proposed-check.ts';
 import {
   requirePostgres,
   startScratchPostgres,
-} from '../../electron/engine/backup/contents/postgres/scratch-postgres.ts';
-import { baseBackupSample, pgBackRestSample } from '../engine/backup/conformance/server-samples.ts';
+} from '../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
+import { baseBackupSample, pgBackRestSample } from '../engine/backups/conformance/server-samples.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { DOWNLOAD_MS, installPrograms } from '../support/conda-programs.ts';
 import { startMariaDbSource } from '../support/mariadb.ts';

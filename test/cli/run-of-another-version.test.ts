@@ -1,7 +1,7 @@
 /** The audit log may contain a run that this version cannot read. Everything else must keep working. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 

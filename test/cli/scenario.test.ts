@@ -9,7 +9,7 @@ import { Facts } from '../../electron/contract/scenario/facts.ts';
 import { ExercisePlan } from '../../electron/contract/tabletop/plan.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
-import { openConsoleEngine } from '../../electron/engine/console/window/page-engine.ts';
+import { openConsoleEngine } from '../../electron/engine/window-api/page-engine.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { callEngine } from '../support/call-engine.ts';
 import { type CommandFolder, commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';

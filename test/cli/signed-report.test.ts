@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RecordMatch } from '../../electron/contract/record.ts';
 import { ReportStatus, ReportVerification } from '../../electron/contract/report-signature.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
 import type { CommandResult } from '../integration/command-line.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { PYTHON } from '../support/python.ts';

@@ -7,10 +7,10 @@ import { holdCopies, warnOfNewerMatch } from '../../electron/contract/copies.ts'
 import { listFindings } from '../../electron/contract/place-tests.ts';
 import { parseDatabase, withDatabaseLogin } from '../../electron/contract/system-answers.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
-import { proveOfferedCopy } from '../../electron/engine/console/tasks/prove-offered-copy.ts';
-import { testPlaces } from '../../electron/engine/console/tasks/test-places/test-places.ts';
-import type { CopyListings } from '../../electron/engine/recovery/copies/offer-copies.ts';
+import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import { proveOfferedCopy } from '../../electron/engine/features/tasks/prove-offered-copy.ts';
+import { testPlaces } from '../../electron/engine/features/test-targets/test-places.ts';
+import type { CopyListings } from '../../electron/engine/recovery/point-selection/offer-copies.ts';
 import { type CommandFolder, errorOf } from '../support/command-folder.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
 import { isLongRun } from '../support/property-seed.ts';

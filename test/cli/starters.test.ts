@@ -6,7 +6,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { z } from 'zod';
 import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
-import { listStarters, starterFor } from '../../electron/engine/system/plan/templates/starters.ts';
+import { listStarters, starterFor } from '../../electron/engine/features/system-plan/templates/starters.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 
 let here: CommandFolder;

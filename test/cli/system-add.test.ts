@@ -9,8 +9,8 @@ import { AddedSystem, SystemProposal } from '../../electron/contract/add-system.
 import { actionsOf } from '../../electron/contract/step.ts';
 import { readBesideOnDisk } from '../../electron/engine/runbooks/format/includes.ts';
 import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
-import { withExposedParams } from '../../electron/engine/system/definition/open-values.ts';
-import { hostAddressOf, paramsOfAddress } from '../../electron/engine/system/definition/rebuild/host-params.ts';
+import { withExposedParams } from '../../electron/engine/runbooks/system-file/open-values.ts';
+import { hostAddressOf, paramsOfAddress } from '../../electron/engine/runbooks/system-file/rebuild/host-params.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { addSmallSystem } from '../support/small-systems.ts';
 

@@ -10,13 +10,13 @@ import {
   formatMessage,
   formatSubject,
   toWebhookDocument,
-} from '../../electron/engine/console/nightly/format-result.ts';
-import { editSystem } from '../../electron/engine/console/tasks/edit-system.ts';
-import { SnapshotCatalog } from '../../electron/engine/system/snapshot/catalog.ts';
-import { readSystems } from '../../electron/engine/console/data-folder/systems-reader.ts';
-import { loadHome } from '../../electron/engine/system/status/collect-home.ts';
-import { viewSystem } from '../../electron/engine/system/status/system-view.ts';
-import { recordNightlyRehearsal } from '../../electron/engine/system/status/rehearsals.ts';
+} from '../../electron/engine/features/nightly/format-result.ts';
+import { editSystem } from '../../electron/engine/features/tasks/edit-system.ts';
+import { SnapshotCatalog } from '../../electron/engine/snapshots/store/catalog.ts';
+import { readSystems } from '../../electron/engine/data-folder/open/systems-reader.ts';
+import { loadHome } from '../../electron/engine/features/status/collect-home.ts';
+import { viewSystem } from '../../electron/engine/features/status/system-view.ts';
+import { recordNightlyRehearsal } from '../../electron/engine/features/status/rehearsals.ts';
 import type { CommandFolder } from '../support/command-folder.ts';
 import { sampleReading, storeSnapshot } from '../support/snapshots.ts';
 import { REBUILT } from '../support/system-row.ts';

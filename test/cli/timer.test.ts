@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { dryRunSchedule } from '../../electron/engine/console/nightly/try-night.ts';
+import { dryRunSchedule } from '../../electron/engine/features/nightly/try-night.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { nightlyRunbook } from '../support/nightly-runbook.ts';
 

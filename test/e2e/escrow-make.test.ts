@@ -11,10 +11,10 @@ import { join } from 'node:path';
 import type { Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { OLD_SHEETS_STILL_WORK } from '../../electron/contract/escrow-sheets.ts';
-import { sheetContent } from '../../electron/engine/escrow/sheet/sheet-content.ts';
-import { sheetsAsHtml } from '../../electron/engine/escrow/sheet/sheet-html.ts';
-import { splitKey } from '../../electron/engine/escrow/sheet/split-key.ts';
-import { describeStockRestore } from '../../electron/engine/backup/restore/stock-restore.ts';
+import { sheetContent } from '../../electron/engine/keys/sheet/sheet-content.ts';
+import { sheetsAsHtml } from '../../electron/engine/keys/sheet/sheet-html.ts';
+import { splitKey } from '../../electron/engine/keys/sheet/split-key.ts';
+import { describeStockRestore } from '../../electron/engine/backups/restore/stock-restore.ts';
 import {
   CHOOSE_KEY,
   COUNT,

@@ -12,10 +12,10 @@ import { Encrypter, generateIdentity, identityToRecipient } from 'age-encryption
 import type { Locator, Page } from 'playwright';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
-import { defineBackupSet } from '../../electron/engine/escrow/register/backup-sets.ts';
-import { setCustody } from '../../electron/engine/escrow/register/custodians.ts';
-import { enrollFromShares, enrollKmsKey, enrollWholeKey } from '../../electron/engine/escrow/register/enroll.ts';
+import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import { defineBackupSet } from '../../electron/engine/keys/register/backup-sets.ts';
+import { setCustody } from '../../electron/engine/keys/register/custodians.ts';
+import { enrollFromShares, enrollKmsKey, enrollWholeKey } from '../../electron/engine/keys/register/enroll.ts';
 import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { enterUntil, primaryLabel, signAll, tabTo } from '../support/drive-console.ts';

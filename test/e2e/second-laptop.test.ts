@@ -20,7 +20,7 @@ import {
 import { FIRST_STEPS, GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 import { IMPORT, KIT, OPEN, PACK, PACKED, STATUS, TRUST } from '../../renderer/src/screens/kit/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
-import { sampleShop, sampleShopFiles } from '../engine/system/rebuild/sample-shop.ts';
+import { sampleShop, sampleShopFiles } from '../engine/rebuild/sample-shop.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { enterUntil, tabTo } from '../support/drive-console.ts';
 import { answerSaveDialogs, launchConsole, type LaunchedConsole } from '../support/electron.ts';

@@ -1,5 +1,5 @@
 // @needs hosts, postgres
-// @long variant of test/engine/system/sources/kubernetes/cluster.test.ts
+// @long variant of test/engine/platforms/kubernetes/read/cluster.test.ts
 /** Changes a namespace as people do. The next nightly run must show each change. The tests run in order. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -5,7 +5,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isNetworkVariable } from '../../electron/contract/network-environment.ts';
+import { isNetworkVariable } from '../../electron/engine/base/platform/network-environment.ts';
 import { CACHE } from '../../scripts/places.mjs';
 
 export const canMakeRoots = process.platform === 'linux' && process.getuid?.() === 0;

@@ -7,7 +7,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { sealValue } from '../../electron/engine/console/demo/seal-value.ts';
+import { sealValue } from '../../electron/engine/features/demo/seal-value.ts';
 import {
   missingForLab,
   paramOptions,

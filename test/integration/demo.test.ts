@@ -9,12 +9,12 @@ import { Decrypter, Encrypter, identityToRecipient } from 'age-encryption';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { DEMO_APPROVER, DEMO_OPERATOR, DEMO_PASSPHRASE } from '../../electron/contract/demo.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
-import { enrollDemoKey } from '../../electron/engine/console/demo/enroll-demo-key.ts';
-import { prepareSampleData } from '../../electron/engine/console/demo/sample-data.ts';
-import { sealValue } from '../../electron/engine/console/demo/seal-value.ts';
+import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import { enrollDemoKey } from '../../electron/engine/features/demo/enroll-demo-key.ts';
+import { prepareSampleData } from '../../electron/engine/features/demo/sample-data.ts';
+import { sealValue } from '../../electron/engine/features/demo/seal-value.ts';
 import { findInstallation } from '../../electron/engine/base/tool/installation.ts';
-import { sampleOptions, makeMaterial, RUNBOOK_DIR, type Material } from '../engine/console/demo/sample-data.ts';
+import { sampleOptions, makeMaterial, RUNBOOK_DIR, type Material } from '../engine/features/demo/sample-data.ts';
 import { blackstart, ReadyAnswer, RunAnswer, stepOf } from './command-line.ts';
 import { isLongRun } from '../support/property-seed.ts';
 

@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { networkVariablesOf, proxyAddresses } from '../../electron/contract/network-environment.ts';
+import { networkVariablesOf, proxyAddresses } from '../../electron/engine/base/platform/network-environment.ts';
 import { KUBERNETES_PROGRAMS } from '../support/kubernetes-programs.ts';
 import { asLabAccount } from './lab-account.ts';
 

@@ -1,6 +1,6 @@
 /** No command prints the content of a snapshot, so this reads it through the engine. */
 import { hash } from 'node:crypto';
-import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
+import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 
 /** Verifies and decrypts each snapshot of a system, and describes everything in it. */
 export async function readSnapshotContents(dataDir: string, system: string, key: string): Promise<object[]> {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { compareTitles } from '../../electron/contract/compare-titles.ts';
+import { compareTitles } from '../../electron/engine/runbooks/format/compare-titles.ts';
 import { systemName } from '../../electron/contract/wording.ts';
-import { listExamples } from '../../electron/engine/system/plan/templates/copy-example.ts';
+import { listExamples } from '../../electron/engine/features/system-plan/templates/copy-example.ts';
 import { formatEvidence } from '../../renderer/src/screens/readiness/texts.ts';
 
 it('spells each example as its system file does', () => {

@@ -6,9 +6,9 @@ import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'no
 import { delimiter, dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ReadinessReport } from '../../electron/contract/readiness.ts';
-import { writeOciLayout } from '../../electron/engine/console/demo/oci-layout.ts';
-import { filesBelow, sumsOf, writeCertificates } from '../../electron/engine/console/demo/sample-folder.ts';
-import { prerequisiteOf } from '../../electron/engine/system/status/system-checks.ts';
+import { writeOciLayout } from '../../electron/engine/features/demo/oci-layout.ts';
+import { filesBelow, sumsOf, writeCertificates } from '../../electron/engine/features/demo/sample-folder.ts';
+import { prerequisiteOf } from '../../electron/engine/features/status/system-checks.ts';
 import { commandFolder } from '../support/command-folder.ts';
 
 const HOSTNAME = 'app.example.test';

@@ -19,7 +19,7 @@ beforeEach(() => {
   mkdirSync(join(root, 'scripts'));
   plant('electron/contract/word.ts', 'export type Word = string;\n');
   plant(
-    'electron/engine/record/journal/write.ts',
+    'electron/engine/audit-log/journal/write.ts',
     "import type { Word } from '../../../contract/word.ts';\nexport type Row = Word;\n",
   );
   plant(
@@ -28,7 +28,7 @@ beforeEach(() => {
   );
   plant(
     'test/a.test.ts',
-    "import type { Row } from '../electron/engine/record/journal/write.ts';\nexport const row: Row = '';\n",
+    "import type { Row } from '../electron/engine/audit-log/journal/write.ts';\nexport const row: Row = '';\n",
   );
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
@@ -41,28 +41,28 @@ describe('the dependency rule', () => {
   });
 
   const BREACHES = [
-    ['part-contract', 'electron/contract/a.ts', '../engine/record/journal/write.ts'],
+    ['part-contract', 'electron/contract/a.ts', '../engine/audit-log/journal/write.ts'],
     ['no-node-in-the-page', 'electron/contract/a.ts', 'node:fs'],
     ['part-engine', 'electron/engine/recovery/run/manager/a.ts', '../../../../main.ts'],
-    ['part-engine', 'electron/engine/console/window/a.ts', '../../../../test/a.test.ts'],
+    ['part-engine', 'electron/engine/window-api/a.ts', '../../../test/a.test.ts'],
     ['part-cli', 'electron/cli/a.ts', '../main.ts'],
-    ['hosts-share-tasks', 'electron/cli/a.ts', '../engine/console/window/serve.ts'],
+    ['hosts-share-tasks', 'electron/cli/a.ts', '../engine/window-api/serve.ts'],
     ['part-cli', 'electron/cli/a.ts', '../../renderer/src/page.tsx'],
-    ['part-renderer', 'renderer/src/a.tsx', '../../electron/engine/record/journal/write.ts'],
+    ['part-renderer', 'renderer/src/a.tsx', '../../electron/engine/audit-log/journal/write.ts'],
     ['no-node-in-the-page', 'renderer/src/a.tsx', 'node:fs'],
-    ['part-shell', 'electron/a.ts', './engine/record/journal/write.ts'],
-    ['floor-base/tool', 'electron/engine/base/tool/a.ts', '../../record/journal/write.ts'],
+    ['part-shell', 'electron/a.ts', './engine/audit-log/journal/write.ts'],
+    ['floor-base/tool', 'electron/engine/base/tool/a.ts', '../../audit-log/journal/write.ts'],
     ['floor-recovery/run/rules', 'electron/engine/recovery/run/rules/a.ts', '../steps/execute.ts'],
-    ['floor-missing', 'electron/engine/a.ts', './record/journal/write.ts'],
-    ['package-electron', 'electron/engine/console/window/a.ts', 'electron'],
+    ['floor-missing', 'electron/engine/a.ts', './audit-log/journal/write.ts'],
+    ['package-electron', 'electron/engine/window-api/a.ts', 'electron'],
     ['package-processes', 'electron/engine/recovery/run/steps/a.ts', 'execa'],
     ['package-processes', 'electron/engine/recovery/run/steps/a.ts', '@lydell/node-pty'],
-    ['starts-programs', 'electron/engine/escrow/child/a.ts', 'node:child_process'],
+    ['starts-programs', 'electron/engine/keys/child/a.ts', 'node:child_process'],
     ['starts-programs', 'electron/cli/a.ts', 'child_process'],
     ['screens-by-table', 'renderer/src/app/a.tsx', '../screens/home/HomeScreen.tsx'],
     ['package-sqlite', 'electron/engine/recovery/run/steps/a.ts', 'better-sqlite3'],
     ['package-s3', 'electron/engine/recovery/run/steps/a.ts', '@aws-sdk/client-s3'],
-    ['verifier-is-independent', 'electron/engine/record/verify/a.ts', '../../base/files/read.ts'],
+    ['verifier-is-independent', 'electron/engine/audit-log/verify/a.ts', '../../base/files/read.ts'],
   ] as const;
 
   // One analysis serves all breaches, because validating the rules takes a second.
@@ -71,7 +71,7 @@ describe('the dependency rule', () => {
       'main',
       'engine/recovery/run/steps/execute',
       'engine/base/files/read',
-      'engine/console/window/serve',
+      'engine/window-api/serve',
     ])
       plant(`electron/${file}.ts`, 'export const one = 1;\n');
     plant('renderer/src/screens/home/HomeScreen.tsx', 'export const one = 1;\n');
@@ -88,8 +88,8 @@ describe('the dependency rule', () => {
   });
 
   it('catches a circle', async () => {
-    plant('electron/engine/console/window/a.ts', "import { b } from './b.ts';\nexport const a = (): number => b();\n");
-    plant('electron/engine/console/window/b.ts', "import { a } from './a.ts';\nexport const b = (): number => a();\n");
+    plant('electron/engine/window-api/a.ts', "import { b } from './b.ts';\nexport const a = (): number => b();\n");
+    plant('electron/engine/window-api/b.ts', "import { a } from './a.ts';\nexport const b = (): number => a();\n");
     const { violations } = await checkDependencies(root);
     expect(violations.map(({ rule }) => rule)).toContain('no-circles');
   });

@@ -8,7 +8,7 @@ import { findSubcommand } from '../../electron/cli/cli-command.ts';
 import { loadProgram } from '../../electron/cli/command-line.ts';
 import { BackupEngine, CheckBlock } from '../../electron/contract/check.ts';
 import { StepBlock } from '../../electron/contract/step.ts';
-import { ESCROW_EVENTS } from '../../electron/engine/escrow/register/events.ts';
+import { ESCROW_EVENTS } from '../../electron/engine/keys/register/events.ts';
 import { parseAnswers } from '../../electron/engine/recovery/run/manager/answers.ts';
 import { FLOORS } from '../../scripts/dependency-rule.config.mjs';
 import { PICTURES } from '../../scripts/manual-pictures.mjs';

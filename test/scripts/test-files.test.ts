@@ -16,7 +16,7 @@ describe('areas', () => {
   it('select every unit, command line and window test whose path contains the word', () => {
     const escrow = pathsOf(filesOfArea('escrow', FILES));
     expect(escrow).toEqual(expect.arrayContaining(['test/cli/escrow.test.ts', 'test/e2e/escrow.test.ts']));
-    expect(escrow.some((path) => path.startsWith('test/engine/escrow/'))).toBe(true);
+    expect(escrow.some((path) => path.startsWith('test/engine/keys/'))).toBe(true);
     expect(escrow.some((path) => path.startsWith('test/shipping/'))).toBe(false);
     expect(filesOfArea('no-such-thing', FILES)).toEqual([]);
   });
@@ -77,7 +77,7 @@ describe('npm test', () => {
 
   it('includes backups, runs, escrow and the journal, even with no optional program installed', () => {
     const plain = pathsOf(basic.filter(({ needs }) => needs.length === 0));
-    for (const area of ['engine/backup', 'engine/recovery/run', 'engine/escrow', 'engine/record/journal', 'cli'])
+    for (const area of ['engine/backups', 'engine/recovery/run', 'engine/keys', 'engine/audit-log/journal', 'cli'])
       expect(plain.filter((path) => path.startsWith(`test/${area}/`)).length, area).toBeGreaterThan(4);
   });
 

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { openPromise } from 'yauzl';
 import { ZipFile, type Options } from 'yazl';
 import { signerFromSeed, signNote, type Signer } from '../../electron/engine/base/signed-note/note.ts';
-import { keyFingerprint } from '../../electron/engine/record/journal/hash-to-words.ts';
+import { keyFingerprint } from '../../electron/engine/audit-log/journal/hash-to-words.ts';
 import { formatManifest, MANIFEST_PATH } from '../../electron/verifier/manifest.ts';
 
 export type ZipEntry = readonly [path: string, content: string | Buffer, options?: Partial<Options>];

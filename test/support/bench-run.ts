@@ -1,8 +1,8 @@
 /** Runs a rehearsal in the real engine, for the benchmarks in test/bench. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
-import { createPeople } from '../../electron/engine/record/people/people.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
+import { createPeople } from '../../electron/engine/audit-log/people/people.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { RunManager } from '../../electron/engine/recovery/run/manager/run-manager.ts';
 import { runWithAnswers } from '../../electron/engine/recovery/run/manager/run-with-answers.ts';

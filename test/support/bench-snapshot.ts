@@ -1,7 +1,7 @@
 /** Sets up the snapshot benchmarks: a Compose project with large images, added as a system. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { imagesFolder, systemsFolder } from '../../electron/engine/system/snapshot/paths.ts';
+import { imagesFolder, systemsFolder } from '../../electron/engine/snapshots/store/paths.ts';
 import { type Measurement, measureCommand } from './bench-proof.ts';
 import type { HostLab } from './hosts/host-lab.ts';
 import type { Host } from './hosts/host.ts';

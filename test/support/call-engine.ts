@@ -1,7 +1,7 @@
 /** Makes renderer calls to an in-process engine, and parses each result the way the renderer does. */
 import { METHODS, type MethodName, type MethodParams, type MethodResult } from '../../electron/contract/methods.ts';
-import type { ConsoleEngine } from '../../electron/engine/console/window/page-engine.ts';
-import { callHandler } from '../../electron/engine/console/window/serve-page.ts';
+import type { ConsoleEngine } from '../../electron/engine/window-api/page-engine.ts';
+import { callHandler } from '../../electron/engine/window-api/serve-page.ts';
 
 export async function callEngine<M extends MethodName>(
   engine: Pick<ConsoleEngine, 'handlers' | 'around'>,

@@ -8,12 +8,9 @@ import { SNAPSHOT_KEY, type Snapshot } from '../../electron/contract/snapshot.ts
 import { HOUR_MS } from '../../electron/contract/wording.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { createSecretStore } from '../../electron/engine/base/secrets/secret-store.ts';
-import type { DataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
-import {
-  type CheckRequest,
-  runReadinessChecks,
-} from '../../electron/engine/console/data-folder/run-readiness-checks.ts';
-import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
+import type { DataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import { type CheckRequest, runReadinessChecks } from '../../electron/engine/data-folder/open/run-readiness-checks.ts';
+import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 import { commandFolder } from './command-folder.ts';
 import { loadRunbook } from './load-runbook.ts';
 import { SAMPLE_KEY, type SampleReading, storeSnapshot } from './snapshots.ts';

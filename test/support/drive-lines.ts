@@ -11,7 +11,7 @@ import { END } from '../../renderer/src/screens/incident/end/texts.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { typeHere } from './drive-console.ts';
 import type { LaunchedConsole } from './electron.ts';
-import { personId } from '../../electron/engine/record/people/person-name.ts';
+import { personId } from '../../electron/engine/audit-log/people/person-name.ts';
 
 /** A point at which the run waited for user input. */
 export interface Stop {

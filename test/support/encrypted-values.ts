@@ -1,5 +1,5 @@
 /** Values that real applications have encrypted. The keys protect nothing. */
-import type { MasterKeyValue } from '../../electron/engine/system/checks/master-key/scheme.ts';
+import type { MasterKeyValue } from '../../electron/engine/snapshots/checks/master-key/scheme.ts';
 
 export const LARAVEL_KEY = 'base64:a2tra2tra2tra2tra2tra2tra2tra2tra2tra2tra2s=';
 const FERNET_KEY = 'ZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmY=';

@@ -1,6 +1,6 @@
 /** Imports a kit, so that a test can kill it partway through. Usage: `import-child.ts DATA DRIVE VKEY`. */
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
 import { importKit } from '../../electron/engine/runbooks/kit/import-kit.ts';
 import { parseVerifier } from '../../electron/engine/base/signed-note/note.ts';
 

@@ -2,15 +2,15 @@
 import { hash } from 'node:crypto';
 import { stringify } from 'yaml';
 import type { Deployment, KubernetesNamespace } from '../../electron/contract/snapshot.ts';
-import { parseImageName } from '../../electron/engine/system/snapshot/image-name.ts';
+import { parseImageName } from '../../electron/engine/snapshots/store/image-name.ts';
 import {
   filesOfRelease,
   type KubernetesObject,
   storeObject,
-} from '../../electron/engine/system/snapshot/kubernetes-files.ts';
-import { MEDIA_TYPES } from '../../electron/engine/system/snapshot/oci.ts';
-import { CLAIM_PROGRAMS } from '../../electron/engine/system/snapshot/tool-image.ts';
-import { assumedDatabase } from '../../electron/engine/system/sources/databases/read-database.ts';
+} from '../../electron/engine/snapshots/store/kubernetes-files.ts';
+import { MEDIA_TYPES } from '../../electron/engine/snapshots/store/oci.ts';
+import { CLAIM_PROGRAMS } from '../../electron/engine/snapshots/store/tool-image.ts';
+import { assumedDatabase } from '../../electron/engine/snapshots/sources/databases/read-database.ts';
 import { SAMPLE_APP_KEY, type SampleImage, sampleImage, type SampleReading, sampleWorkload } from './snapshots.ts';
 
 const digestOf = (bytes: Buffer): string => `sha256:${hash('sha256', bytes)}`;

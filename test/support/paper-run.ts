@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { readRunEvent, type RunEventBody } from '../../electron/contract/run/events.ts';
-import { applyEvent, createRunState } from '../../electron/contract/run/reduce-run.ts';
+import { applyEvent, createRunState } from '../../electron/engine/recovery/run/state/reduce-run.ts';
 import type { RunState } from '../../electron/contract/run/state.ts';
 import { planRun } from '../../electron/contract/run/plan.ts';
 import { RunSnapshot } from '../../electron/contract/run/snapshot.ts';
@@ -17,7 +17,7 @@ import {
 } from '../../electron/engine/recovery/run/rules/next-actions.ts';
 import { decideCommand, type Actor } from '../../electron/engine/recovery/run/rules/decide-command.ts';
 import type { ResolvedCommand } from '../../electron/engine/recovery/run/rules/resolved-command.ts';
-import type { CommandDecision } from '../../electron/contract/run/command-decision.ts';
+import type { CommandDecision } from '../../electron/engine/recovery/run/state/command-decision.ts';
 
 export const KIM: Actor = { id: 'kim', name: 'Kim' };
 const BLOB = { sha256: 'e'.repeat(64), size: 0 };

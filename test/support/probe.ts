@@ -6,13 +6,13 @@ import type { z } from 'zod';
 import { Probe } from '../../electron/contract/check.ts';
 import type { ProbeResult } from '../../electron/contract/readiness.ts';
 import { systemClock, type Clock } from '../../electron/engine/base/platform/clock.ts';
-import { withToolbox } from '../../electron/engine/proof/readiness/readiness.ts';
-import { runProbe } from '../../electron/engine/proof/readiness/run-probe.ts';
+import { withToolbox } from '../../electron/engine/checks/readiness/readiness.ts';
+import { runProbe } from '../../electron/engine/checks/readiness/run-probe.ts';
 import { createSecretStore } from '../../electron/engine/base/secrets/secret-store.ts';
 import { createRedactor } from '../../electron/engine/base/secrets/create-redactor.ts';
 import { toolEnvironment } from '../../electron/engine/base/tool/environment.ts';
 import { runTool } from '../../electron/engine/base/tool/run-tool.ts';
-import type { ProbeContext } from '../../electron/engine/proof/readiness/probe.ts';
+import type { ProbeContext } from '../../electron/engine/checks/readiness/probe.ts';
 
 /** Allows `as const` literals where the format expects arrays. */
 type Written<T> = T extends readonly (infer One)[]

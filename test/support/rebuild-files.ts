@@ -2,10 +2,10 @@
 import type { Deployment } from '../../electron/contract/snapshot.ts';
 import type { SystemFile } from '../../electron/contract/system.ts';
 import { formatYaml } from '../../electron/engine/runbooks/authoring/runbook-text.ts';
-import { formatStages } from '../../electron/engine/system/plan/format-stages.ts';
-import { planRebuild, type RebuildRequest } from '../../electron/engine/system/plan/plan-rebuild.ts';
-import { type PlannedRunbook, SystemPlan } from '../../electron/engine/system/plan/system-plan.ts';
-import { writePlan } from '../../electron/engine/system/plan/write-plan.ts';
+import { formatStages } from '../../electron/engine/features/system-plan/format-stages.ts';
+import { planRebuild, type RebuildRequest } from '../../electron/engine/features/system-plan/plan-rebuild.ts';
+import { type PlannedRunbook, SystemPlan } from '../../electron/engine/features/system-plan/system-plan.ts';
+import { writePlan } from '../../electron/engine/features/system-plan/write-plan.ts';
 
 /**
  * Returns the contents of the files, keyed by name.

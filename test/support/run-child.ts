@@ -4,8 +4,8 @@
  */
 import { writeSync } from 'node:fs';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
-import { createPeople } from '../../electron/engine/record/people/people.ts';
+import { openJournal } from '../../electron/engine/audit-log/journal/open-journal.ts';
+import { createPeople } from '../../electron/engine/audit-log/people/people.ts';
 import { loadRunbook } from './load-runbook.ts';
 import { runWithAnswers } from '../../electron/engine/recovery/run/manager/run-with-answers.ts';
 import { RunManager } from '../../electron/engine/recovery/run/manager/run-manager.ts';

@@ -4,12 +4,12 @@ import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
 import type { Deployment, Snapshot, SnapshotImage, Workload } from '../../electron/contract/snapshot.ts';
 import { createTemporaryFolder, removeAfter } from '../../electron/engine/base/tool/temporary-folder.ts';
-import { describeReading } from '../../electron/engine/system/snapshot/describe-reading.ts';
-import { saveSnapshotRecipient } from '../../electron/engine/system/snapshot/key.ts';
-import { incomingFolder } from '../../electron/engine/system/snapshot/paths.ts';
-import type { ConfigFile, Reading, SnapshotSource } from '../../electron/engine/system/snapshot/source.ts';
-import { SnapshotStore } from '../../electron/engine/system/snapshot/store.ts';
-import { stageSnapshot } from '../../electron/engine/system/snapshot/write-snapshot.ts';
+import { describeReading } from '../../electron/engine/snapshots/store/describe-reading.ts';
+import { saveSnapshotRecipient } from '../../electron/engine/snapshots/store/key.ts';
+import { incomingFolder } from '../../electron/engine/snapshots/store/paths.ts';
+import type { ConfigFile, Reading, SnapshotSource } from '../../electron/engine/snapshots/store/source.ts';
+import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
+import { stageSnapshot } from '../../electron/engine/snapshots/store/write-snapshot.ts';
 
 export const SAMPLE_KEY = 'AGE-SECRET-KEY-1SYJYJ66KU8Y25DX9PHKR4UYHXAANTX0S97JL96XY672X8TRUKL3Q4UFV3M';
 export const SAMPLE_RECIPIENT = 'age10v6q4k6dugsm2l9xn20ujwd9vct2w57dwu95tduh34cuj84md56ssvvdd7';

@@ -1,4 +1,4 @@
-import type { SourceFolder } from '../../electron/engine/system/sources/host-access.ts';
+import type { SourceFolder } from '../../electron/engine/snapshots/sources/host-access.ts';
 
 /** Stands in for a data folder in which no host key has been accepted. */
 export function sourceFolder(env: Readonly<Record<string, string>>, dataDir = '/nonexistent'): SourceFolder {

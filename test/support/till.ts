@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
-import { type DataFolder, openDataFolder } from '../../electron/engine/console/data-folder/open-data-folder.ts';
-import { runReadinessChecks } from '../../electron/engine/console/data-folder/run-readiness-checks.ts';
+import { type DataFolder, openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import { runReadinessChecks } from '../../electron/engine/data-folder/open/run-readiness-checks.ts';
 import { type CommandFolder, commandFolder } from './command-folder.ts';
 
 const RUNBOOK = `---

@@ -2,8 +2,8 @@ import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { appLayout, fromResources, PROGRAM_FOLDER } from '../../electron/engine/base/platform/app-layout.ts';
 import { findProgramsDir } from '../../electron/engine/base/platform/data-dir.ts';
-import { hasDisplay } from '../../electron/engine/console/installation/find-window.ts';
-import { installScript } from '../../electron/engine/console/installation/first-install.ts';
+import { hasDisplay } from '../../electron/engine/data-folder/installation/find-window.ts';
+import { installScript } from '../../electron/engine/data-folder/installation/first-install.ts';
 
 describe.each(['linux', 'darwin', 'win32'] as const)('the app on %s', (platform) => {
   const layout = appLayout(platform);

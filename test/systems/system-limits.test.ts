@@ -3,8 +3,8 @@ import {
   fileSystemLimit,
   requireStorableName,
   scratchServerLimit,
-} from '../../electron/engine/backup/core/system-limits.ts';
-import { InconclusiveError } from '../../electron/engine/backup/core/outcome.ts';
+} from '../../electron/engine/backups/core/system-limits.ts';
+import { InconclusiveError } from '../../electron/engine/backups/core/outcome.ts';
 
 it('a scratch server is refused on Windows like one that is missing, with the way out', () => {
   expect([scratchServerLimit('MariaDB', 'linux'), scratchServerLimit('MariaDB', 'darwin')]).toEqual([null, null]);

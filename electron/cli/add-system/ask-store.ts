@@ -1,7 +1,7 @@
 /** Asks for the settings of an object store, each only when it turns out to be missing. */
 import { EngineError } from '../../contract/errors.ts';
-import { InconclusiveError } from '../../engine/backup/core/outcome.ts';
-import { isS3Address } from '../../engine/backup/sources/s3/s3-address.ts';
+import { InconclusiveError } from '../../engine/backups/core/outcome.ts';
+import { isS3Address } from '../../engine/backups/sources/s3/s3-address.ts';
 import type { Dialog } from '../prove/dialog.ts';
 import type { Draft } from './draft.ts';
 

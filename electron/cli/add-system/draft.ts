@@ -1,7 +1,7 @@
 /** A system that is being added in the terminal, and the locations that were searched for its backups. */
 import type { AddSettings, SystemProposal } from '../../contract/add-system.ts';
-import type { BackupSearch } from '../../engine/console/tasks/add-system/found-backups.ts';
-import type { SystemAddition } from '../../engine/console/tasks/add-system/system-addition.ts';
+import type { BackupSearch } from '../../engine/features/add-system/found-backups.ts';
+import type { SystemAddition } from '../../engine/features/add-system/system-addition.ts';
 import { sourceOf, type SourceOptions } from '../prove/open-backup.ts';
 import type { Session } from '../session.ts';
 import type { AddOptions } from './options.ts';

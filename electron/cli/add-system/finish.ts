@@ -8,9 +8,9 @@ import {
 } from '../../contract/add-system.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { joinWithAnd } from '../../contract/wording.ts';
-import { findExisting } from '../../engine/console/tasks/add-system/scan-production.ts';
-import { planSigning, signFiles } from '../../engine/system/plan/save-plan.ts';
-import { loadHome } from '../../engine/system/status/collect-home.ts';
+import { findExisting } from '../../engine/features/add-system/scan-production.ts';
+import { planSigning, signFiles } from '../../engine/features/system-plan/save-plan.ts';
+import { loadHome } from '../../engine/features/status/collect-home.ts';
 import { printRow, printSinglePoints } from '../print-systems.ts';
 import { offerSigning } from '../prove/print-kept.ts';
 import type { AddContext } from './ask-source.ts';

@@ -14,7 +14,7 @@ import {
   createImprovementPlan,
   findActionItem,
   readActionItems,
-} from '../../engine/record/action-items/action-items.ts';
+} from '../../engine/audit-log/action-items/action-items.ts';
 import { hasUserHiddenExamples } from '../../engine/runbooks/format/examples.ts';
 
 export function actionItemsCommand(): CliCommand {

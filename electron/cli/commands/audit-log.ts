@@ -3,14 +3,14 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import { pluralize, formatUtcDateTime } from '../../contract/wording.ts';
-import { readPrintedCheckpoint } from '../../engine/record/witnesses/read-paper.ts';
+import { readPrintedCheckpoint } from '../../engine/audit-log/witnesses/read-paper.ts';
 import { systemClock } from '../../engine/base/platform/clock.ts';
-import { acceptDamage } from '../../engine/record/journal/accept-damage.ts';
-import { readDeviceVkey, readTrustedKeys } from '../../engine/console/data-folder/trusted-keys.ts';
+import { acceptDamage } from '../../engine/audit-log/journal/accept-damage.ts';
+import { readDeviceVkey, readTrustedKeys } from '../../engine/data-folder/open/trusted-keys.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
-import { verifyBundle } from '../../engine/record/verify/verify-bundle.ts';
-import { withIndexChecked } from '../../engine/console/data-folder/check-index.ts';
-import { verifyRecordInChild } from '../../engine/record/verify/verify-in-child.ts';
+import { verifyBundle } from '../../engine/audit-log/verify/verify-bundle.ts';
+import { withIndexChecked } from '../../engine/data-folder/open/check-index.ts';
+import { verifyRecordInChild } from '../../engine/audit-log/verify/verify-in-child.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { readPassphrase } from '../passphrase.ts';
@@ -20,9 +20,9 @@ import type { Terminal } from '../terminal.ts';
 import type { RecordMatch, RecordVerification } from '../../contract/record.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
-import { openDeviceKey } from '../../engine/record/journal/inspect-device-key.ts';
+import { openDeviceKey } from '../../engine/audit-log/journal/inspect-device-key.ts';
 import { createSystemKeychain } from '../../engine/base/secrets/keychain.ts';
-import { personId } from '../../engine/record/people/person-name.ts';
+import { personId } from '../../engine/audit-log/people/person-name.ts';
 
 export function auditLogCommand(): CliCommand {
   return new CliCommand('audit-log')

@@ -5,8 +5,8 @@ import {
   type CredentialsView,
 } from '../../contract/credentials.ts';
 import { EngineError } from '../../contract/errors.ts';
-import { toActorId } from '../../engine/record/people/people.ts';
-import type { DataFolderReader } from '../../engine/console/data-folder/read-data-folder.ts';
+import { toActorId } from '../../engine/audit-log/people/people.ts';
+import type { DataFolderReader } from '../../engine/data-folder/open/read-data-folder.ts';
 import { normalizeSecret } from '../../engine/base/files/typed-secret.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { askSecret, readNamedSecret } from '../secret-input.ts';

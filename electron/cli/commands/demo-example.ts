@@ -2,8 +2,8 @@
 import { BREAKS, type Example, type ExampleDemo } from '../../contract/demo.ts';
 import { Prerequisite } from '../../contract/prerequisites.ts';
 import { systemName } from '../../contract/wording.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { openExample, setBroken } from '../../engine/console/demo/examples/example-demo.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import { openExample, setBroken } from '../../engine/features/demo/examples/example-demo.ts';
 import { printPrerequisites } from '../print-systems.ts';
 import { chooseFrom } from '../run-in-terminal/choose-from.ts';
 import { Questions, requireAnswer } from '../run-in-terminal/questions.ts';

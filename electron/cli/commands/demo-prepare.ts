@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { enrollReleasedApprover, openDemo } from '../../engine/console/demo/open-demo.ts';
+import { enrollReleasedApprover, openDemo } from '../../engine/features/demo/open-demo.ts';
 import { CliCommand } from '../cli-command.ts';
 
 /** @param isReleased Set for `drill prepare`, which scripts use together with answers files from earlier releases. */

@@ -3,16 +3,16 @@ import { DEMO_CARD, DEMO_MISTAKE, DEMO_OPERATOR, DEMO_ID, demoIdOf, Example } fr
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { Prerequisite } from '../../contract/prerequisites.ts';
-import { type DataFolder, openDataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
-import { scriptAnswers } from '../../engine/console/demo/examples/example-demo.ts';
+import { type DataFolder, openDataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import { runReadinessChecks } from '../../engine/data-folder/open/run-readiness-checks.ts';
+import { scriptAnswers } from '../../engine/features/demo/examples/example-demo.ts';
 import {
   DEMO_ENVIRONMENT,
   demoFolderOptions,
   enrollReleasedApprover,
   prepareDemo,
-} from '../../engine/console/demo/open-demo.ts';
-import { exportReport } from '../../engine/console/tasks/export-report.ts';
+} from '../../engine/features/demo/open-demo.ts';
+import { exportReport } from '../../engine/features/tasks/export-report.ts';
 import { type Answers, parseAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import { CliCommand } from '../cli-command.ts';
 import { printCommand } from '../how-to-resume.ts';

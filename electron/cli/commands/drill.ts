@@ -1,8 +1,8 @@
 import { describeEmulation } from '../../contract/drill.ts';
-import { DEMO_TOOLS, runDemoTool } from '../../engine/console/demo/demo-tool.ts';
-import { createDrillCalendar, listDrillDates } from '../../engine/console/drill/calendar.ts';
-import { renderDrillCalendar } from '../../engine/console/drill/calendar-file.ts';
-import { listDueDrills } from '../../engine/console/drill/due-drills.ts';
+import { DEMO_TOOLS, runDemoTool } from '../../engine/features/demo/demo-tool.ts';
+import { createDrillCalendar, listDrillDates } from '../../engine/data-folder/exercises/calendar.ts';
+import { renderDrillCalendar } from '../../engine/data-folder/exercises/calendar-file.ts';
+import { listDueDrills } from '../../engine/data-folder/exercises/due-drills.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { drillFirstCommand } from './demo.ts';

@@ -13,11 +13,11 @@ import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { withDiskErrors, writeSecretDurably } from '../../engine/base/files/durable-file.ts';
 import { isFolder } from '../../engine/base/files/file-access.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { chooseEscrowKey, type ChosenKey, requireKeyForAction } from '../../engine/console/tasks/choose-escrow-key.ts';
-import { draftEscrow, type EscrowDraft, requireThreshold } from '../../engine/console/tasks/escrow-draft.ts';
-import { SheetReadBack } from '../../engine/escrow/register/read-back.ts';
-import { requireSplitProgram } from '../../engine/escrow/sheet/split-key.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import { chooseEscrowKey, type ChosenKey, requireKeyForAction } from '../../engine/features/tasks/choose-escrow-key.ts';
+import { draftEscrow, type EscrowDraft, requireThreshold } from '../../engine/features/tasks/escrow-draft.ts';
+import { SheetReadBack } from '../../engine/keys/register/read-back.ts';
+import { requireSplitProgram } from '../../engine/keys/sheet/split-key.ts';
 import {
   askBackups,
   askKeyId,

@@ -9,7 +9,7 @@ import {
   revokeCustodian,
   setCustody,
   type CustodyChange,
-} from '../../engine/escrow/register/custodians.ts';
+} from '../../engine/keys/register/custodians.ts';
 import { actorName } from '../escrow-input.ts';
 import { wholeNumber, BY_OPTION, parseDayOption, parseValue } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';

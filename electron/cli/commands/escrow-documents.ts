@@ -2,13 +2,13 @@
 import { EngineError } from '../../contract/errors.ts';
 import type { EscrowKeyView, EscrowView } from '../../contract/escrow-register.ts';
 import { pluralize } from '../../contract/wording.ts';
-import { inspectNetwork } from '../../engine/escrow/register/network.ts';
-import { renderEscrowDocument } from '../../engine/escrow/register/escrow-documents.ts';
-import { quorumSentences } from '../../engine/escrow/register/quorum-view.ts';
-import { signVerification } from '../../engine/escrow/register/record-verification.ts';
-import { requireVerification } from '../../engine/escrow/register/register.ts';
+import { inspectNetwork } from '../../engine/keys/register/network.ts';
+import { renderEscrowDocument } from '../../engine/keys/register/escrow-documents.ts';
+import { quorumSentences } from '../../engine/keys/register/quorum-view.ts';
+import { signVerification } from '../../engine/keys/register/record-verification.ts';
+import { requireVerification } from '../../engine/keys/register/register.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
-import { viewPaperAlone } from '../../engine/console/tasks/paper-alone.ts';
+import { viewPaperAlone } from '../../engine/features/tasks/paper-alone.ts';
 import { printPaperAlone } from './escrow-kept.ts';
 import { passphraseFromVariable } from '../escrow-input.ts';
 import { readPassphrase } from '../passphrase.ts';
@@ -17,7 +17,7 @@ import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { wholeNumber } from '../option-values.ts';
-import { formatRegisterForDisplay } from '../../engine/escrow/register/view-register.ts';
+import { formatRegisterForDisplay } from '../../engine/keys/register/view-register.ts';
 import { systemClock } from '../../engine/base/platform/clock.ts';
 
 export function escrowStatusCommand(): CliCommand {

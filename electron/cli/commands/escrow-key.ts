@@ -7,9 +7,9 @@ import {
   FORMATS_WITH_PASSPHRASE,
   ShareScheme,
 } from '../../contract/escrow.ts';
-import { commitmentToWords } from '../../engine/escrow/quorum/ask-quorum.ts';
-import { combineKeyToFile } from '../../engine/escrow/register/combine.ts';
-import { requireEnrollable } from '../../engine/escrow/register/enroll.ts';
+import { commitmentToWords } from '../../engine/keys/quorum/ask-quorum.ts';
+import { combineKeyToFile } from '../../engine/keys/register/combine.ts';
+import { requireEnrollable } from '../../engine/keys/register/enroll.ts';
 import { actorName, passphraseFromVariable, readKeyInput, readOrTypeShares, readShareInputs } from '../escrow-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
@@ -21,8 +21,8 @@ import {
   requireBackups,
   type EnrolmentRequest,
   type FinishedEnrolment,
-} from '../../engine/console/tasks/escrow.ts';
-import type { ShareInput } from '../../engine/escrow/quorum/quorum.ts';
+} from '../../engine/features/tasks/escrow.ts';
+import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
 import { SIZE_LIMITS } from '../../contract/limits.ts';
 import { Questions, requireAnswer } from '../run-in-terminal/questions.ts';
 import { askSecret } from '../secret-input.ts';

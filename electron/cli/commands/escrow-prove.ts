@@ -2,9 +2,9 @@
 import { Option } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import { KeyFormat } from '../../contract/escrow.ts';
-import { detectKeyFormat } from '../../engine/escrow/key/recognise-format.ts';
-import { proveKey } from '../../engine/escrow/quorum/ask-quorum.ts';
-import { loadSampleTrial, toSampleProof, type SampleTrial } from '../../engine/escrow/register/trials.ts';
+import { detectKeyFormat } from '../../engine/keys/key/recognise-format.ts';
+import { proveKey } from '../../engine/keys/quorum/ask-quorum.ts';
+import { loadSampleTrial, toSampleProof, type SampleTrial } from '../../engine/keys/register/trials.ts';
 import { toPlainUtf8, passphraseVariants, normalizeSecret } from '../../engine/base/files/typed-secret.ts';
 import { readKnownAnswers, passphraseFromVariable, readKeyInput } from '../escrow-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';

@@ -6,9 +6,9 @@ import type { VerificationRecord } from '../../contract/escrow-register.ts';
 import { isEscrowFinished } from '../../contract/escrow-sheets.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { capitalize, pluralize, toSentence } from '../../contract/wording.ts';
-import type { ShareInput } from '../../engine/escrow/quorum/quorum.ts';
-import { defineBackupSet } from '../../engine/escrow/register/backup-sets.ts';
-import { SheetReadBack, type SheetReading } from '../../engine/escrow/register/read-back.ts';
+import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
+import { defineBackupSet } from '../../engine/keys/register/backup-sets.ts';
+import { SheetReadBack, type SheetReading } from '../../engine/keys/register/read-back.ts';
 import { askLine, untilAccepted } from '../ask-line.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName, listShareFiles, readShareInputs } from '../escrow-input.ts';
@@ -16,8 +16,8 @@ import { BY_OPTION } from '../option-values.ts';
 import type { Session } from '../session.ts';
 import { typeSheet } from '../type-sheet.ts';
 import type { ShareScheme } from '../../contract/escrow.ts';
-import { joinPages } from '../../engine/escrow/sheet/join-pages.ts';
-import { readShareFiles } from '../../engine/escrow/register/escrow-access.ts';
+import { joinPages } from '../../engine/keys/sheet/join-pages.ts';
+import { readShareFiles } from '../../engine/keys/register/escrow-access.ts';
 import { TYPED_SHEET } from '../../contract/sheet-lines.ts';
 
 interface ReadBackOptions {

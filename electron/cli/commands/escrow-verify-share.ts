@@ -4,12 +4,12 @@
 import { EngineError } from '../../contract/errors.ts';
 import type { VerifiedShare } from '../../contract/escrow-register.ts';
 import type { ShareScheme } from '../../contract/escrow.ts';
-import { verifyShares } from '../../engine/escrow/quorum/ask-quorum.ts';
-import type { ShareInput } from '../../engine/escrow/quorum/quorum.ts';
-import { readCommitments } from '../../engine/escrow/register/commitments-file.ts';
-import { currentVersion } from '../../engine/escrow/register/register-state.ts';
-import { requireKey } from '../../engine/escrow/register/register.ts';
-import { toShareSet, verifyKey } from '../../engine/escrow/register/verify.ts';
+import { verifyShares } from '../../engine/keys/quorum/ask-quorum.ts';
+import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
+import { readCommitments } from '../../engine/keys/register/commitments-file.ts';
+import { currentVersion } from '../../engine/keys/register/register-state.ts';
+import { requireKey } from '../../engine/keys/register/register.ts';
+import { toShareSet, verifyKey } from '../../engine/keys/register/verify.ts';
 import { parseVerifier } from '../../engine/base/signed-note/note.ts';
 import { readShareInput } from '../escrow-input.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
@@ -17,7 +17,7 @@ import { SIZE_LIMITS } from '../../contract/limits.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
-import { joinPages } from '../../engine/escrow/sheet/join-pages.ts';
+import { joinPages } from '../../engine/keys/sheet/join-pages.ts';
 
 interface ShareOptions {
   key?: string;

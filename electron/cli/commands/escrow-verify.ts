@@ -3,26 +3,26 @@ import { EngineError } from '../../contract/errors.ts';
 import { VerificationPurpose } from '../../contract/escrow-register.ts';
 import { ShareScheme } from '../../contract/escrow.ts';
 import { capitalize } from '../../contract/wording.ts';
-import type { ShareInput } from '../../engine/escrow/quorum/quorum.ts';
-import { requireDualControl } from '../../engine/escrow/register/require-people.ts';
-import { newEscrowRecordId } from '../../engine/escrow/register/enroll.ts';
-import { currentGeneration } from '../../engine/escrow/register/register-state.ts';
-import { inspectNetwork } from '../../engine/escrow/register/network.ts';
-import { signVerification } from '../../engine/escrow/register/record-verification.ts';
+import type { ShareInput } from '../../engine/keys/quorum/quorum.ts';
+import { requireDualControl } from '../../engine/keys/register/require-people.ts';
+import { newEscrowRecordId } from '../../engine/keys/register/enroll.ts';
+import { currentGeneration } from '../../engine/keys/register/register-state.ts';
+import { inspectNetwork } from '../../engine/keys/register/network.ts';
+import { signVerification } from '../../engine/keys/register/record-verification.ts';
 import {
   toEscrowEvent,
   requireKey,
   requireKeyVersion,
   type EscrowRegisterHost,
-} from '../../engine/escrow/register/register.ts';
-import type { SampleTrial } from '../../engine/escrow/register/trials.ts';
-import { verifyKey, type VerificationOutcome } from '../../engine/escrow/register/verify.ts';
+} from '../../engine/keys/register/register.ts';
+import type { SampleTrial } from '../../engine/keys/register/trials.ts';
+import { verifyKey, type VerificationOutcome } from '../../engine/keys/register/verify.ts';
 import { readKnownAnswers, passphraseFromVariable, readKeyInput, readOrTypeShares } from '../escrow-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
 import { wholeNumber, parseChoice } from '../option-values.ts';
-import { recordCeremonyStart } from '../../engine/escrow/register/ceremony.ts';
+import { recordCeremonyStart } from '../../engine/keys/register/ceremony.ts';
 import { readVariable } from '../secret-input.ts';
 import { describeCopy, TRIAL_VERDICTS, withoutRepeats } from '../../contract/tried-copies.ts';
 import { readSealedCopy } from '../type-sheet.ts';

@@ -1,4 +1,4 @@
-import { toRunDocument } from '../../contract/run/run-document.ts';
+import { toRunDocument } from '../../engine/recovery/run/state/run-document.ts';
 import { CliCommand } from '../cli-command.ts';
 import { printResult } from '../run-text.ts';
 

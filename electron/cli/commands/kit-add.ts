@@ -1,12 +1,12 @@
 import { EngineError } from '../../contract/errors.ts';
 import { formatBytes } from '../../contract/wording.ts';
-import { addImage, type ImageServer } from '../../engine/backup/servers/add-image.ts';
-import { mariaDbAdvice, mongoDbAdvice, postgresAdvice } from '../../engine/backup/servers/install-advice.ts';
+import { addImage, type ImageServer } from '../../engine/backups/servers/add-image.ts';
+import { mariaDbAdvice, mongoDbAdvice, postgresAdvice } from '../../engine/backups/servers/install-advice.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { parseSource } from '../package-source.ts';
 import type { Session } from '../session.ts';
-import { type ServerName, SERVERS } from '../../engine/backup/servers/pinned-builds.ts';
+import { type ServerName, SERVERS } from '../../engine/backups/servers/pinned-builds.ts';
 
 interface AddOptions {
   from?: string;
@@ -35,7 +35,7 @@ export function kitAddCommand(): CliCommand {
       if ((options.container ?? options.image) !== undefined || /^(?:maria|mongo)/iu.test(server))
         return addAsImage(session, server, options);
       const { terminal, dataDir, io } = session;
-      const { addServer, requirePinnedBuild } = await import('../../engine/backup/servers/add-server.ts');
+      const { addServer, requirePinnedBuild } = await import('../../engine/backups/servers/add-server.ts');
       const build = requirePinnedBuild(...parseServer(server));
       const { title } = SERVERS[build.name];
       const from = parseSource(session, options.from ?? io.env['BLACKSTART_PACKAGES'] ?? '', 'BLACKSTART_PACKAGES');

@@ -1,9 +1,9 @@
 /** `kit pack` writes and signs a complete recovery kit. */
 import { IMAGES_NOT_ENCRYPTED, type PackedKit } from '../../contract/kit.ts';
 import { formatBytes, pluralize } from '../../contract/wording.ts';
-import { findWindowContext, findWindowProblem } from '../../engine/console/installation/find-window.ts';
-import { packKit } from '../../engine/console/tasks/kit/pack-kit.ts';
-import { keyFingerprint } from '../../engine/record/journal/hash-to-words.ts';
+import { findWindowContext, findWindowProblem } from '../../engine/data-folder/installation/find-window.ts';
+import { packKit } from '../../engine/features/kit/pack-kit.ts';
+import { keyFingerprint } from '../../engine/audit-log/journal/hash-to-words.ts';
 import { CliCommand } from '../cli-command.ts';
 import { actorName } from '../escrow-input.ts';
 import { interruptible } from '../interruptible.ts';

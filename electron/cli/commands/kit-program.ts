@@ -1,6 +1,6 @@
 /** Commands that test, activate or roll back the Blackstart version in a kit. */
 import { EngineError } from '../../contract/errors.ts';
-import { listEventTypes } from '../../engine/record/journal/event-types.ts';
+import { listEventTypes } from '../../engine/audit-log/journal/event-types.ts';
 import type { Program } from '../../engine/base/platform/chosen-program.ts';
 import { VERSION } from '../../engine/base/platform/version.ts';
 import {
@@ -8,9 +8,9 @@ import {
   rollBackProgram,
   updateProgram,
   type ProgramChange,
-} from '../../engine/console/installation/change-program.ts';
-import { findWindowContext } from '../../engine/console/installation/find-window.ts';
-import { describeWaitingUpdate } from '../../engine/console/installation/program-rows.ts';
+} from '../../engine/data-folder/installation/change-program.ts';
+import { findWindowContext } from '../../engine/data-folder/installation/find-window.ts';
+import { describeWaitingUpdate } from '../../engine/data-folder/installation/program-rows.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION } from '../option-values.ts';

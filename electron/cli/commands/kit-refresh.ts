@@ -2,7 +2,7 @@
 import { EngineError } from '../../contract/errors.ts';
 import type { InstalledKit, MissingItem, KitImportProgress } from '../../contract/kit.ts';
 import { pluralize, formatBytes, formatDuration } from '../../contract/wording.ts';
-import { keyFingerprint } from '../../engine/record/journal/hash-to-words.ts';
+import { keyFingerprint } from '../../engine/audit-log/journal/hash-to-words.ts';
 import { readKitFile, requireFilesMatchList } from '../../engine/runbooks/kit/kit-files.ts';
 import { createProgressReporter } from '../../engine/runbooks/kit/import-kit.ts';
 import {
@@ -14,7 +14,7 @@ import {
 } from '../../engine/runbooks/kit/kit-manifest.ts';
 import { signKit } from '../../engine/runbooks/kit/sign-kit.ts';
 import type { Verifier } from '../../engine/base/signed-note/note.ts';
-import { describeWaitingUpdate } from '../../engine/console/installation/program-rows.ts';
+import { describeWaitingUpdate } from '../../engine/data-folder/installation/program-rows.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import type { Terminal } from '../terminal.ts';
@@ -24,7 +24,7 @@ import { readVerifierKey, readSigner, readVerifiers, printRefusal } from '../sig
 import { wholeNumber, BY_OPTION, requireFolder, TRUST_OPTION } from '../option-values.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { isSignedByPack, nextKitNumber } from '../../engine/runbooks/kit/kits.ts';
-import { readImportedKit } from '../../engine/console/data-folder/kit-status.ts';
+import { readImportedKit } from '../../engine/data-folder/open/kit-status.ts';
 
 export function kitSignCommand(): CliCommand {
   return new CliCommand('sign')

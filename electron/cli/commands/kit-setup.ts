@@ -2,13 +2,13 @@
 import { homedir } from 'node:os';
 import { dirname, delimiter } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
-import { addTrustedKey } from '../../engine/console/data-folder/trusted-keys.ts';
+import { addTrustedKey } from '../../engine/data-folder/open/trusted-keys.ts';
 import { parseVerifier } from '../../engine/base/signed-note/note.ts';
 import { compareVersions, type Program } from '../../engine/base/platform/chosen-program.ts';
 import { VERSION } from '../../engine/base/platform/version.ts';
-import { updateProgram } from '../../engine/console/installation/change-program.ts';
-import { findImportedProgram } from '../../engine/console/installation/find-kit-program.ts';
-import { addCommand } from '../../engine/console/installation/first-install.ts';
+import { updateProgram } from '../../engine/data-folder/installation/change-program.ts';
+import { findImportedProgram } from '../../engine/data-folder/installation/find-kit-program.ts';
+import { addCommand } from '../../engine/data-folder/installation/first-install.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { BY_OPTION, requireFolder, TRUST_OPTION } from '../option-values.ts';
@@ -20,7 +20,7 @@ import { readVerifierKey } from '../signing-keys.ts';
 import { changeProgram, describeUpdate } from './kit-program.ts';
 import { createProgressPrinter, printImported, printLockedKit } from './kit-refresh.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
-import { findUnknownSigner, type KitSetup, setUpKit } from '../../engine/console/tasks/kit/set-up-kit.ts';
+import { findUnknownSigner, type KitSetup, setUpKit } from '../../engine/features/kit/set-up-kit.ts';
 import { openImportedKit, SHARES_OPTION } from './kit-open.ts';
 
 interface Options {

@@ -1,7 +1,7 @@
 import type { KitOverview, KitRow, KitRowState } from '../../contract/kit.ts';
-import { loadKitStatus } from '../../engine/console/recovery-plan/load-kit-status.ts';
+import { loadKitStatus } from '../../engine/features/recovery-plan/load-kit-status.ts';
 import { pinTools } from '../../engine/runbooks/kit/pins.ts';
-import { withToolbox } from '../../engine/proof/readiness/readiness.ts';
+import { withToolbox } from '../../engine/checks/readiness/readiness.ts';
 import { toolEnvironment } from '../../engine/base/tool/environment.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Colour, Terminal } from '../terminal.ts';

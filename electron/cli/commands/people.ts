@@ -1,7 +1,7 @@
 import { EngineError } from '../../contract/errors.ts';
 import { readNewPassphrase, readPassphrase } from '../passphrase.ts';
 import { closestWord } from '../../engine/base/files/lint-finding.ts';
-import { listKnownRoles } from '../../engine/record/people/known-roles.ts';
+import { listKnownRoles } from '../../engine/audit-log/people/known-roles.ts';
 import { CliCommand } from '../cli-command.ts';
 
 export function peopleCommand(): CliCommand {

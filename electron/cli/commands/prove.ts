@@ -29,13 +29,13 @@ import type { Session } from '../session.ts';
 import { offerStarters } from '../starters.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import { isProven } from '../../contract/nightly.ts';
-import { otherSources, proveBackup, type ProveRequest } from '../../engine/console/tasks/prove.ts';
-import { ProvenSystem } from '../../engine/proof/prove/proven-system.ts';
+import { otherSources, proveBackup, type ProveRequest } from '../../engine/features/tasks/prove.ts';
+import { ProvenSystem } from '../../engine/checks/restore-test/proven-system.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
-import { hasSystemDumpName, mayBeEmpty } from '../../engine/backup/contents/system-dumps.ts';
+import { hasSystemDumpName, mayBeEmpty } from '../../engine/backups/contents/system-dumps.ts';
 import { findAlarm } from '../../contract/comparison.ts';
 import { parseRecoveryTimeOption, TIME_OPTION } from '../option-values.ts';
-import { describeNearest } from '../../engine/backup/recognise/select-for-time.ts';
+import { describeNearest } from '../../engine/backups/recognise/select-for-time.ts';
 
 interface Options extends SourceOptions, KeepOptions, KeepProvingOptions, CompareOptions {
   restorePoint?: string;

@@ -1,15 +1,15 @@
 import type { CheckResult, ReadinessReport } from '../../contract/readiness.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { formatElapsed, formatEstimate, pluralize, formatBytes } from '../../contract/wording.ts';
-import { valuesFor, runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import { valuesFor, runReadinessChecks } from '../../engine/data-folder/open/run-readiness-checks.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import { isReadyToRun, type ReadinessState } from '../../contract/vocabulary.ts';
-import { findWindowContext, findWindowProblem } from '../../engine/console/installation/find-window.ts';
-import { findMissingPrograms } from '../../engine/proof/readiness/missing-programs.ts';
+import { findWindowContext, findWindowProblem } from '../../engine/data-folder/installation/find-window.ts';
+import { findMissingPrograms } from '../../engine/checks/readiness/missing-programs.ts';
 import { parseAnswers, type Answers } from '../../engine/recovery/run/manager/answers.ts';
-import type { EscrowAccess } from '../../engine/record/credentials/escrow-access.ts';
-import { storeSecret } from '../../engine/record/credentials/obtain-secret.ts';
+import type { EscrowAccess } from '../../engine/audit-log/credentials/escrow-access.ts';
+import { storeSecret } from '../../engine/audit-log/credentials/obtain-secret.ts';
 import { createSecretStore } from '../../engine/base/secrets/secret-store.ts';
 import type { SecretStore } from '../../engine/base/secrets/secret.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
@@ -28,16 +28,16 @@ import {
   checksNamed,
   chooseChecks,
   withCalledSecrets,
-} from '../../engine/proof/readiness/plan-checks.ts';
+} from '../../engine/checks/readiness/plan-checks.ts';
 import { formatParamOptions } from '../../engine/runbooks/format/invalid-params.ts';
-import { withCurrentCheckIds } from '../../contract/current-check-id.ts';
+import { withCurrentCheckIds } from '../../engine/checks/readiness/current-check-id.ts';
 import { acceptNamedKeys, readNamedKeys } from '../accept-host-keys.ts';
 import { HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 import { factsOf } from '../../contract/backup-facts.ts';
 import { FAILED_BACKUP, isFailedBackup } from '../../contract/failed-backup.ts';
 import { describeAlarm, findAlarm } from '../../contract/comparison.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
-import { compareClockIfDue } from '../../engine/system/refresh/compare-clock.ts';
+import { compareClockIfDue } from '../../engine/features/refresh/compare-clock.ts';
 
 interface Options {
   param?: Record<string, string>;

@@ -1,5 +1,5 @@
 import { EngineError } from '../../contract/errors.ts';
-import { toActorId } from '../../engine/record/people/people.ts';
+import { toActorId } from '../../engine/audit-log/people/people.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';

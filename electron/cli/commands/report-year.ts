@@ -2,12 +2,12 @@ import { EngineError } from '../../contract/errors.ts';
 import type { PeriodRequest } from '../../contract/year.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { signPaper } from '../../engine/reports/signed-pages/paper.ts';
-import { readSummary } from '../../engine/console/year/read-summary.ts';
-import { resolvePeriod } from '../../engine/console/year/report-period.ts';
-import { NO_CLAIM } from '../../engine/console/year/requirements.ts';
-import { yearCsv } from '../../engine/console/year/year-csv.ts';
-import { readYearSources } from '../../engine/console/year/year-sources.ts';
-import { nameSystems, summariseYear, yearPaper } from '../../engine/console/year/year-page.ts';
+import { readSummary } from '../../engine/features/year/read-summary.ts';
+import { resolvePeriod } from '../../engine/features/year/report-period.ts';
+import { NO_CLAIM } from '../../engine/features/year/requirements.ts';
+import { yearCsv } from '../../engine/features/year/year-csv.ts';
+import { readYearSources } from '../../engine/features/year/year-sources.ts';
+import { nameSystems, summariseYear, yearPaper } from '../../engine/features/year/year-page.ts';
 import { CliCommand } from '../cli-command.ts';
 
 export function withPeriod(command: CliCommand): CliCommand {

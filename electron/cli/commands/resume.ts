@@ -1,7 +1,7 @@
 import type { ExitStatus } from '../../contract/exit-codes.ts';
 import type { IncidentView } from '../../contract/incident-view.ts';
 import type { RunView } from '../../contract/run.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { runInTerminal, paceAtTerminal } from '../run-in-terminal.ts';
 import { printCommand } from '../how-to-resume.ts';
 import { askResumingOperator } from '../recover/ask-operator.ts';

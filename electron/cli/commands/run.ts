@@ -4,7 +4,7 @@ import { EngineError } from '../../contract/errors.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
 import type { Mode } from '../../contract/vocabulary.ts';
 import { isBlankYaml } from '../../engine/base/files/read-yaml.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
 import type { StartRequest } from '../../engine/recovery/run/manager/start.ts';
 import { CliCommand } from '../cli-command.ts';

@@ -15,9 +15,9 @@ import { CliCommand } from '../cli-command.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import { newRunbookPath, OUT_OPTION } from '../runbook-file.ts';
-import { currentAuthor, importDraft } from '../../engine/console/tasks/runbooks.ts';
-import { planImport } from '../../engine/system/plan/plan-import.ts';
-import { savePlan } from '../../engine/system/plan/save-plan.ts';
+import { currentAuthor, importDraft } from '../../engine/features/tasks/runbooks.ts';
+import { planImport } from '../../engine/features/system-plan/plan-import.ts';
+import { savePlan } from '../../engine/features/system-plan/save-plan.ts';
 
 export function runbookImportCommand(): CliCommand {
   return new CliCommand('import')

@@ -9,9 +9,9 @@ import { newRunbookPath, OUT_OPTION } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
 import { copyStarter, printStarters } from '../starters.ts';
 import { parseTypedPath } from '../../engine/base/files/typed-path.ts';
-import { composeRunbook } from '../../engine/console/tasks/runbooks.ts';
-import { savePlan } from '../../engine/system/plan/save-plan.ts';
-import { listExamples } from '../../engine/system/plan/templates/copy-example.ts';
+import { composeRunbook } from '../../engine/features/tasks/runbooks.ts';
+import { savePlan } from '../../engine/features/system-plan/save-plan.ts';
+import { listExamples } from '../../engine/features/system-plan/templates/copy-example.ts';
 import { copyExampleSystem, type CopyOptions } from '../copy-example.ts';
 import { appendParam } from '../option-values.ts';
 

@@ -1,4 +1,4 @@
-import { toRunDocument } from '../../contract/run/run-document.ts';
+import { toRunDocument } from '../../engine/recovery/run/state/run-document.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
 import { compareCodeUnits } from '../../contract/compare-code-units.ts';
 import { CliCommand } from '../cli-command.ts';

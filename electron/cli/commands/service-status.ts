@@ -4,7 +4,7 @@ import { printDependent } from '../print-dependency.ts';
 import type { Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { incidentCorrectCommand } from './incident-correct.ts';
-import { markOutage, viewOutage } from '../../engine/console/tasks/outage.ts';
+import { markOutage, viewOutage } from '../../engine/features/tasks/outage.ts';
 
 export function serviceStatusCommand(): CliCommand {
   return new CliCommand('service-status')

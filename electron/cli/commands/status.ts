@@ -1,9 +1,9 @@
-import { toRunDocument } from '../../contract/run/run-document.ts';
+import { toRunDocument } from '../../engine/recovery/run/state/run-document.ts';
 import type { RunView } from '../../contract/run.ts';
-import { readOwnOrImported } from '../../engine/console/tasks/own-or-imported.ts';
+import { readOwnOrImported } from '../../engine/features/tasks/own-or-imported.ts';
 import { printStages, printRun } from '../run-text.ts';
 import { CliCommand } from '../cli-command.ts';
-import { readRuns } from '../../engine/console/data-folder/runs-reader.ts';
+import { readRuns } from '../../engine/data-folder/open/runs-reader.ts';
 import type { BasicSession } from '../session.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 
@@ -46,7 +46,7 @@ async function findRun({ folderOptions, keep }: BasicSession, name: string): Pro
   const own = (): FoundRun => ({ view: folder.runs.view(name), isOwn: true });
   if (!folder.hasImportedRuns()) return own();
   return readOwnOrImported(own, async () => {
-    const { readDataFolder } = await import('../../engine/console/data-folder/read-data-folder.ts');
+    const { readDataFolder } = await import('../../engine/data-folder/open/read-data-folder.ts');
     return { view: await keep(readDataFolder(folderOptions)).imported.view(name), isOwn: false };
   });
 }

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { shellWord } from '../../contract/quoting.ts';
-import type { ReadOnlyRole } from '../../engine/system/sources/kubernetes/read-only-role.ts';
-import { prepareReadOnlyAccess, type ReadOnlyAccess } from '../../engine/system/sources/read-only-access.ts';
+import type { ReadOnlyRole } from '../../engine/platforms/kubernetes/read/read-only-role.ts';
+import { prepareReadOnlyAccess, type ReadOnlyAccess } from '../../engine/platforms/read-only-access.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { requireOwnSystem } from '../system-argument.ts';

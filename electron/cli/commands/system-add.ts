@@ -3,8 +3,8 @@ import { type AddedSystem, settingsProblem, uncoveredData } from '../../contract
 import { describeError, EngineError } from '../../contract/errors.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
-import type { BackupSearch } from '../../engine/console/tasks/add-system/found-backups.ts';
-import { SystemAddition } from '../../engine/console/tasks/add-system/system-addition.ts';
+import type { BackupSearch } from '../../engine/features/add-system/found-backups.ts';
+import { SystemAddition } from '../../engine/features/add-system/system-addition.ts';
 import {
   acceptsUnverified,
   askBackups,

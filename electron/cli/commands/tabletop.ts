@@ -5,8 +5,8 @@ import { AskedFact, GivenFacts } from '../../contract/scenario/facts.ts';
 import { listUsedFacts } from '../../contract/scenario/fill-scenario.ts';
 import { fillText } from '../../contract/scenario/fill-text.ts';
 import { SCENARIO_SUFFIX } from '../../contract/scenario/scenario.ts';
-import { readCompany } from '../../engine/console/tasks/plan-tabletop/company-facts.ts';
-import { createUnattendedTabletop, planTabletop } from '../../engine/console/tasks/plan-tabletop/start-tabletop.ts';
+import { readCompany } from '../../engine/features/plan-tabletop/company-facts.ts';
+import { createUnattendedTabletop, planTabletop } from '../../engine/features/plan-tabletop/start-tabletop.ts';
 import { createScenarioExercise, toPaperSource } from '../../engine/recovery/tabletop/scenario/scenario-exercise.ts';
 import {
   findScenario,
@@ -22,7 +22,7 @@ import { runInTerminal } from '../run-in-terminal.ts';
 import type { Session } from '../session.ts';
 import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-papers.ts';
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
-import { findSystem, listSystems } from '../../engine/console/tasks/find-system.ts';
+import { findSystem, listSystems } from '../../engine/features/tasks/find-system.ts';
 import { RUNBOOK_SUFFIX, runbooksIn } from '../../engine/runbooks/format/library.ts';
 import { type RunOptions, withRunOptions } from '../run-options.ts';
 import { startExercise } from './run.ts';

@@ -2,18 +2,23 @@ import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { NIGHT_OVERDUE_MS, TimerSystem, WEBHOOK_SERVICE_NAMES } from '../../contract/nightly.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
-import { readLastResult } from '../../engine/console/nightly/deliver-result.ts';
-import { warnOfLingering } from '../../engine/console/nightly/lingering.ts';
-import type { TimerPlan } from '../../engine/console/nightly/timer-files.ts';
-import { hasLauncher, isTimerActive, previewTimer, removeTimer } from '../../engine/console/nightly/timer.ts';
-import { readTimer } from '../../engine/console/data-folder/read-timer.ts';
-import { readWebhook } from '../../engine/console/nightly/webhook.ts';
+import { readLastResult } from '../../engine/features/nightly/deliver-result.ts';
+import { warnOfLingering } from '../../engine/features/nightly/lingering.ts';
+import type { TimerPlan } from '../../engine/features/nightly/timer-files.ts';
+import { hasLauncher, isTimerActive, previewTimer, removeTimer } from '../../engine/features/nightly/timer.ts';
+import { readTimer } from '../../engine/data-folder/open/read-timer.ts';
+import { readWebhook } from '../../engine/features/nightly/webhook.ts';
 import { CliCommand } from '../cli-command.ts';
 import { formatForShell } from '../own-command.ts';
 import { withNightlyOptions } from '../prove/nightly-options.ts';
 import { isNightlyRunSuccessful, outcomeSign, printNightlyResult } from '../prove/print-night.ts';
 import type { Session } from '../session.ts';
-import { composeTimer, resolveChannels, setNightlyTimer, type TimerRequest } from '../../engine/console/tasks/timer.ts';
+import {
+  composeTimer,
+  resolveChannels,
+  setNightlyTimer,
+  type TimerRequest,
+} from '../../engine/features/tasks/timer.ts';
 
 interface SetOptions extends TimerRequest {
   print?: boolean;

@@ -7,7 +7,7 @@ import {
   hasDisplay,
   listWindowArguments,
   type WindowContext,
-} from '../../engine/console/installation/find-window.ts';
+} from '../../engine/data-folder/installation/find-window.ts';
 import { toolEnvironment } from '../../engine/base/tool/environment.ts';
 import { findInstallation } from '../../engine/base/tool/installation.ts';
 import { replaceProcess } from '../../engine/base/tool/replace-process.ts';
@@ -91,7 +91,7 @@ async function download(
   options: SetupOptions,
 ): Promise<void> {
   const { addElectron, ELECTRON_RELEASES, requirePinnedElectron } =
-    await import('../../engine/console/installation/add-electron.ts');
+    await import('../../engine/data-folder/installation/add-electron.ts');
   const pinned = requirePinnedElectron();
   const from =
     parseSource(session, options.from ?? env['ELECTRON_MIRROR'] ?? '', 'ELECTRON_MIRROR') ?? new URL(ELECTRON_RELEASES);

@@ -7,7 +7,7 @@ import {
   type ProposedCheck,
 } from '../../contract/proposed-check.ts';
 import { type BackupProof, ownTables, unitsOf } from '../../contract/prove.ts';
-import type { BackupToKeep } from '../../engine/system/plan/try-checks.ts';
+import type { BackupToKeep } from '../../engine/features/system-plan/try-checks.ts';
 import type { Dialog } from './dialog.ts';
 
 /** @param location a table, `TABLE.COLUMN` or a file path */

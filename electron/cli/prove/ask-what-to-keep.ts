@@ -19,12 +19,12 @@ import {
   type TextAnswer,
   usualDatabaseLogin,
 } from '../../contract/system-answers.ts';
-import { listOtherSystems } from '../../engine/console/data-folder/system-dependencies.ts';
-import { isPartOf } from '../../engine/system/plan/choose-parts.ts';
-import type { KeepRequest } from '../../engine/system/plan/keep-proof.ts';
-import { offerParts, proposeSystemName } from '../../engine/system/plan/offer-parts.ts';
-import { listOwnSystems, placeSystem, systemIdOf } from '../../engine/system/plan/own-systems.ts';
-import { isRehearsalUnisolated } from '../../engine/system/plan/rehearse-saved.ts';
+import { listOtherSystems } from '../../engine/data-folder/open/system-dependencies.ts';
+import { isPartOf } from '../../engine/features/system-plan/choose-parts.ts';
+import type { KeepRequest } from '../../engine/features/system-plan/keep-proof.ts';
+import { offerParts, proposeSystemName } from '../../engine/features/system-plan/offer-parts.ts';
+import { listOwnSystems, placeSystem, systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
+import { isRehearsalUnisolated } from '../../engine/features/system-plan/rehearse-saved.ts';
 import { askDependencies } from '../ask-dependencies.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';

@@ -3,12 +3,12 @@ import { describeError, EngineError, type ErrorEnvelope, toEnvelope } from '../.
 import { isProven } from '../../contract/nightly.ts';
 import type { KeptRunbook, KnownSecret, ProposedCheck } from '../../contract/proposed-check.ts';
 import type { BackupProof } from '../../contract/prove.ts';
-import { saveProofsAsSystem, type KeepRequest } from '../../engine/system/plan/keep-proof.ts';
-import { isServersOwn, offerParts } from '../../engine/system/plan/offer-parts.ts';
-import { proposeChecks, proposeRowCount } from '../../engine/system/plan/propose-checks.ts';
-import { isRehearsalUnisolated } from '../../engine/system/plan/rehearse-saved.ts';
-import type { BackupToKeep } from '../../engine/system/plan/try-checks.ts';
-import { requireTable } from '../../engine/console/tasks/prove.ts';
+import { saveProofsAsSystem, type KeepRequest } from '../../engine/features/system-plan/keep-proof.ts';
+import { isServersOwn, offerParts } from '../../engine/features/system-plan/offer-parts.ts';
+import { proposeChecks, proposeRowCount } from '../../engine/features/system-plan/propose-checks.ts';
+import { isRehearsalUnisolated } from '../../engine/features/system-plan/rehearse-saved.ts';
+import type { BackupToKeep } from '../../engine/features/system-plan/try-checks.ts';
+import { requireTable } from '../../engine/features/tasks/prove.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { findBackupContaining } from './ask-checks.ts';

@@ -8,7 +8,7 @@ import type { CliCommand } from '../cli-command.ts';
 import { askSecret, readNamedSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
 import { quoteForShell } from '../own-command.ts';
-import { isS3Address } from '../../engine/backup/sources/s3/s3-address.ts';
+import { isS3Address } from '../../engine/backups/sources/s3/s3-address.ts';
 
 const TRIES = 3;
 const KEY_QUESTION = 'Key file path, or the key itself (input hidden): ';

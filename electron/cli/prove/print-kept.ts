@@ -6,7 +6,7 @@ import { describeError, EngineError } from '../../contract/errors.ts';
 import { describeTried, type KeptRunbook } from '../../contract/proposed-check.ts';
 import { isProven } from '../../contract/nightly.ts';
 import { formatElapsed, formatUtcDateTime } from '../../contract/wording.ts';
-import { planSigning, signFiles } from '../../engine/system/plan/save-plan.ts';
+import { planSigning, signFiles } from '../../engine/features/system-plan/save-plan.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { printIsolation } from '../run-text.ts';
 import type { Session } from '../session.ts';

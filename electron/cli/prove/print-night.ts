@@ -1,6 +1,6 @@
 import { isProven, type NightlyItem, type NightlySystem } from '../../contract/nightly.ts';
-import type { DeliveredResult } from '../../engine/console/nightly/deliver-result.ts';
-import { nameItem } from '../../engine/console/nightly/format-result.ts';
+import type { DeliveredResult } from '../../engine/features/nightly/deliver-result.ts';
+import { nameItem } from '../../engine/features/nightly/format-result.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { VERDICT_LABELS } from '../../contract/prerequisites.ts';
 import { describeRefresh } from '../../contract/snapshot-changes.ts';

@@ -17,7 +17,7 @@ import {
   formatDuration,
   formatUtcDateTime,
 } from '../../contract/wording.ts';
-import type { AmendedProof } from '../../engine/proof/prove/proven-system.ts';
+import type { AmendedProof } from '../../engine/checks/restore-test/proven-system.ts';
 import type { Session } from '../session.ts';
 import type { Colour, Terminal } from '../terminal.ts';
 import { describeNodeOutcome, flattenTree, type ProofNode, partDisplayName } from '../../contract/proof-tree.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import type { BackupProof } from '../../contract/prove.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { createPrivateFolder, withDiskErrors } from '../../engine/base/files/durable-file.ts';
 import { signPaper } from '../../engine/reports/signed-pages/paper.ts';
 import { proofPaper } from '../../engine/reports/signed-pages/proof-page.ts';

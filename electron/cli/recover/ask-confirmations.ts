@@ -16,7 +16,7 @@ import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
 import { runUnchecked } from './run-unchecked.ts';
 import type { StartDraft } from './start-draft.ts';
 import { howToSign } from '../../engine/runbooks/own-runbooks/how-to-sign.ts';
-import { selectSystems } from '../../engine/console/tasks/start-incident/select-systems.ts';
+import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
 
 const REASON_PROMPT = 'Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ';
 /** They do not run unasked, because restoring a large backup on the laptop would delay the recovery by hours. */

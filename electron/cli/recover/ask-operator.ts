@@ -1,6 +1,6 @@
 /** Selects and authenticates the operator of a live recovery. */
 import { EngineError } from '../../contract/errors.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { failIfCancelled } from '../run-in-terminal/before-start.ts';
 import { chooseFrom } from '../run-in-terminal/choose-from.ts';
 import { Questions } from '../run-in-terminal/questions.ts';

@@ -22,7 +22,7 @@ import {
 } from '../../contract/restore-timeline.ts';
 import { parseTypedTime } from '../../contract/typed-time.ts';
 import { iso } from '../../contract/wording.ts';
-import { proveOfferedCopy } from '../../engine/console/tasks/prove-offered-copy.ts';
+import { proveOfferedCopy } from '../../engine/features/tasks/prove-offered-copy.ts';
 import { chooseCopy } from '../run-in-terminal/choose-copy.ts';
 import { describePoint, describeSelection, describeSigns } from './restore-point-text.ts';
 import type { StartDraft } from './start-draft.ts';

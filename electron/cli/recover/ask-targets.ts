@@ -3,7 +3,7 @@ import { describeHostKey, type HostKey, hostKeyAdvice } from '../../contract/hos
 import { type IncidentCheck, judgePreflight } from '../../contract/incident-check.ts';
 import type { IncidentOutlook, SiteOutlook } from '../../contract/incident-start.ts';
 import { systemName } from '../../contract/wording.ts';
-import { acceptHostKey } from '../../engine/record/journal/host-keys.ts';
+import { acceptHostKey } from '../../engine/audit-log/journal/host-keys.ts';
 import { chooseFrom } from '../run-in-terminal/choose-from.ts';
 import { printTargetTests } from '../run-in-terminal/print-target-tests.ts';
 import type { StartDraft } from './start-draft.ts';

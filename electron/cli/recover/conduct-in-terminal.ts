@@ -2,8 +2,8 @@
 import { describeError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { IncidentView } from '../../contract/incident-view.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { IncidentConductor } from '../../engine/console/tasks/start-incident/conductor.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import { IncidentConductor } from '../../engine/features/start-incident/conductor.ts';
 import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
 import { type DrivenRun, reportRun } from '../run-in-terminal.ts';
 import { type AttendOptions, attendRuns } from '../run-in-terminal/attend-runs.ts';

@@ -1,15 +1,15 @@
 /** Lets a later start in the same incident keep what was decided: the new servers, the restore point and corrections. */
 import { withoutNamespace } from '../../contract/cluster-address.ts';
 import type { IncidentStart } from '../../contract/incident-start.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import {
   listClusterParams,
   listLivePlans,
   type MemberPlan,
   withOwnNamespace,
-} from '../../engine/console/tasks/start-incident/cluster-plans.ts';
-import { type SelectedSystem, siteKeyOf } from '../../engine/console/tasks/start-incident/select-systems.ts';
-import { paramsOfTarget } from '../../engine/console/tasks/start-incident/target-params.ts';
+} from '../../engine/features/start-incident/cluster-plans.ts';
+import { type SelectedSystem, siteKeyOf } from '../../engine/features/start-incident/select-systems.ts';
+import { paramsOfTarget } from '../../engine/features/start-incident/target-params.ts';
 import { findIncident } from '../../engine/recovery/incident/incidents.ts';
 import { isRecovered, paramsOfNextAttempt } from '../../engine/recovery/incident/next-starts.ts';
 import { readIncidents } from '../../engine/recovery/incident/read-incidents.ts';

@@ -1,9 +1,9 @@
 /** Turns the arguments and options of `recover` into the start of an incident. */
 import { EngineError } from '../../contract/errors.ts';
 import { type IncidentStart, LATEST } from '../../contract/incident-start.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { listChoices, selectSystems, siteKeyOf } from '../../engine/console/tasks/start-incident/select-systems.ts';
-import { refuseSimulatedInLiveRun } from '../../engine/record/outage/outage.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import { listChoices, selectSystems, siteKeyOf } from '../../engine/features/start-incident/select-systems.ts';
+import { refuseSimulatedInLiveRun } from '../../engine/audit-log/service-status/outage.ts';
 import { refuseStrayClusterOptions } from '../rebuild-options.ts';
 import { readRunParams, readStartFields, type RunOptions } from '../run-options.ts';
 import type { Session } from '../session.ts';

@@ -2,8 +2,8 @@
 import { EngineError } from '../../contract/errors.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
 import { blocksStart } from '../../contract/incident-check.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { selectSystems } from '../../engine/console/tasks/start-incident/select-systems.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
 import { askParam, failIfCancelled } from '../run-in-terminal/before-start.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
@@ -26,7 +26,7 @@ import { isForSeveral, readRequest, type RecoverOptions } from './read-request.t
 import { StartDraft } from './start-draft.ts';
 import { readSystemAnswers } from './system-answers.ts';
 import { START_UNSIGNED } from '../../engine/recovery/run/manager/validate-start.ts';
-import { judgeClock } from '../../engine/record/journal/judge-clock.ts';
+import { judgeClock } from '../../engine/audit-log/journal/judge-clock.ts';
 import { warnOfClock } from '../../contract/wrong-clock.ts';
 
 export async function recoverSystems(

@@ -1,7 +1,7 @@
 /** Runs the readiness checks that have no result on this laptop, before a recovery starts. */
 import type { SystemOutlook } from '../../contract/incident-start.ts';
-import { runReadinessChecks } from '../../engine/console/data-folder/run-readiness-checks.ts';
-import { selectSystems } from '../../engine/console/tasks/start-incident/select-systems.ts';
+import { runReadinessChecks } from '../../engine/data-folder/open/run-readiness-checks.ts';
+import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
 import { interruptible } from '../interruptible.ts';
 import type { StartDraft } from './start-draft.ts';
 

@@ -4,7 +4,7 @@ import { describeDnsChanges } from '../../contract/rebuild.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { systemName } from '../../contract/wording.ts';
 import { createTurns } from '../../engine/base/platform/turns.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import type { Answers } from '../../engine/recovery/run/manager/answers.ts';
 import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
 import { type RunOutcome, runWithAnswers } from '../../engine/recovery/run/manager/run-with-answers.ts';

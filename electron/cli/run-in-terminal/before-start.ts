@@ -2,8 +2,8 @@
 import { EngineError } from '../../contract/errors.ts';
 import { NOT_ISOLATED } from '../../contract/isolation.ts';
 import type { ParamQuestion } from '../../contract/run-methods.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import type { CopyListings } from '../../engine/recovery/copies/offer-copies.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import type { CopyListings } from '../../engine/recovery/point-selection/offer-copies.ts';
 import type { StartRequest } from '../../engine/recovery/run/manager/start.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';

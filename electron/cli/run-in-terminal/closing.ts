@@ -6,8 +6,8 @@ import { listRebuildItems, listRolesToFix } from '../../contract/outage-summary.
 import { describeFigures, describeOutage } from '../../contract/outage-words.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
 import { systemName } from '../../contract/wording.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import { closeOutage } from '../../engine/console/tasks/close-outage.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import { closeOutage } from '../../engine/features/tasks/close-outage.ts';
 import type { Session } from '../session.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from './questions.ts';

@@ -1,5 +1,5 @@
 /** Prints each command, its output and its result while a stage runs. */
-import type { StepProgress } from '../../contract/run/view-step.ts';
+import type { StepProgress } from '../../engine/recovery/run/state/view-step.ts';
 import { plainText } from '../../engine/base/tool/terminal-text.ts';
 import { formatStepLines } from '../run-text.ts';
 import { indent, showCommands, type TerminalPrompt } from './terminal-prompt.ts';

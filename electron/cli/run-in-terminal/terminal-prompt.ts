@@ -1,6 +1,6 @@
 /** Context shared by all prompts during a run. */
 import type { RunCommand, StepView } from '../../contract/run.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import type { Actor } from '../../engine/recovery/run/rules/decide-command.ts';
 import { formatForShell } from '../own-command.ts';
 import type { Terminal } from '../terminal.ts';

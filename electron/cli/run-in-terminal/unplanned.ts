@@ -11,7 +11,7 @@ import type { CommandTarget, ValueView } from '../../contract/run/unplanned.ts';
 import { parseTypedDuration } from '../../contract/typed-duration.ts';
 import { durationSeconds } from '../../contract/scalars.ts';
 import { iso, toSentence } from '../../contract/wording.ts';
-import { testPlaces } from '../../engine/console/tasks/test-places/test-places.ts';
+import { testPlaces } from '../../engine/features/test-targets/test-places.ts';
 import { attachTerminal } from './attach-terminal.ts';
 import { chooseCopy } from './choose-copy.ts';
 import { printTargetTests } from './print-target-tests.ts';

@@ -1,11 +1,11 @@
 /** Prints the progress of the runs that this process executes. */
 import type { RunStepDocument } from '../../contract/run.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
-import { hasLines } from '../../contract/run/line-pace.ts';
+import { hasLines } from '../../engine/recovery/run/state/line-pace.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { systemName } from '../../contract/wording.ts';
-import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
-import type { JournalEvent } from '../../engine/record/journal/journal.ts';
+import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
+import type { JournalEvent } from '../../engine/audit-log/journal/journal.ts';
 import { listOpenWarnings } from '../../engine/recovery/run/rules/open-warnings.ts';
 import { toJsonLine, toOneLine } from '../printable.ts';
 import { formatStepLines } from '../run-text.ts';

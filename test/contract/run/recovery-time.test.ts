@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { measureRto } from '../../../electron/contract/run/clocks.ts';
-import { applyEvent } from '../../../electron/contract/run/reduce-run.ts';
+import { applyEvent } from '../../../electron/engine/recovery/run/state/reduce-run.ts';
 import { simulatedRun } from '../../support/paper-run.ts';
 
 const MINUTE = 60_000;

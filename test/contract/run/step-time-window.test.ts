@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { viewRun } from '../../../electron/contract/run/view.ts';
+import { viewRun } from '../../../electron/engine/recovery/run/state/view.ts';
 import type { RunView } from '../../../electron/contract/run.ts';
 import { simulatedRun, type SimulatedRun } from '../../support/paper-run.ts';
 

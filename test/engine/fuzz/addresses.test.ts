@@ -3,16 +3,16 @@ import { describe, expect, it } from 'vitest';
 import { formatClusterAddress, parseClusterAddress } from '../../../electron/contract/cluster-address.ts';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { formatHostAddress, parseHostAddress } from '../../../electron/contract/host-address.ts';
-import { formatIdMap, parseIdMap } from '../../../electron/contract/id-map.ts';
+import { formatIdMap, parseIdMap } from '../../../electron/engine/backups/restore/id-map.ts';
 import { parseRecoveryTime } from '../../../electron/contract/point-in-time.ts';
 import { Timestamp } from '../../../electron/contract/scalars.ts';
 import { iso } from '../../../electron/contract/wording.ts';
-import { parsePostgresTime } from '../../../electron/engine/backup/contents/postgres-files/postgres-time.ts';
-import { parseTarget } from '../../../electron/engine/backup/restore/restore-target.ts';
-import { parseDatabaseAddress } from '../../../electron/engine/system/checks/data/database-address.ts';
-import { formatAddressMap, parseHostMap, replaceAddresses } from '../../../electron/engine/system/rebuild/addresses.ts';
-import { parseRegistry } from '../../../electron/engine/system/rebuild/kubernetes/registry.ts';
-import { formatImageName, parseImageName } from '../../../electron/engine/system/snapshot/image-name.ts';
+import { parsePostgresTime } from '../../../electron/engine/backups/contents/postgres-files/postgres-time.ts';
+import { parseTarget } from '../../../electron/engine/backups/restore/restore-target.ts';
+import { parseDatabaseAddress } from '../../../electron/engine/snapshots/checks/data/database-address.ts';
+import { formatAddressMap, parseHostMap, replaceAddresses } from '../../../electron/engine/rebuild/addresses.ts';
+import { parseRegistry } from '../../../electron/engine/platforms/kubernetes/rebuild/registry.ts';
+import { formatImageName, parseImageName } from '../../../electron/engine/snapshots/store/image-name.ts';
 import { damagedText, expectNoStrayValue, fuzz } from '../../support/fuzz.ts';
 
 const mistyped = (...samples: string[]): fc.Arbitrary<string> =>

@@ -3,11 +3,11 @@ import { Binary, BSONRegExp, Code, Decimal128, Long, ObjectId, serialize } from 
 import fc from 'fast-check';
 import { pack } from 'tar-stream';
 import { describe, expect, it } from 'vitest';
-import { BsonFault, readDocument } from '../../../electron/engine/backup/formats/mongodump/bson.ts';
-import { ByteSource } from '../../../electron/engine/backup/layers/byte-source.ts';
-import { MongoArchive } from '../../../electron/engine/backup/formats/mongodump/read-mongo-archive.ts';
-import { TarFault } from '../../../electron/engine/backup/formats/tar/tar-fault.ts';
-import { readMembers } from '../../../electron/engine/backup/formats/tar/tar-members.ts';
+import { BsonFault, readDocument } from '../../../electron/engine/backups/formats/mongodump/bson.ts';
+import { ByteSource } from '../../../electron/engine/backups/layers/byte-source.ts';
+import { MongoArchive } from '../../../electron/engine/backups/formats/mongodump/read-mongo-archive.ts';
+import { TarFault } from '../../../electron/engine/backups/formats/tar/tar-fault.ts';
+import { readMembers } from '../../../electron/engine/backups/formats/tar/tar-members.ts';
 import { chunksOf, damaged, fuzz, streamOf } from '../../support/fuzz.ts';
 import { mongoArchive } from '../../support/mongo-dump.ts';
 

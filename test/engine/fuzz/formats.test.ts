@@ -6,22 +6,22 @@ import Database from 'better-sqlite3';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { BackupEngine } from '../../../electron/contract/check.ts';
-import { FaultError } from '../../../electron/engine/backup/core/fault.ts';
-import type { BackupInspection } from '../../../electron/engine/backup/formats/format.ts';
-import { FORMATS } from '../../../electron/engine/backup/formats/formats.ts';
-import { BoltFile } from '../../../electron/engine/backup/formats/etcd/bolt-file.ts';
-import { readXbstream } from '../../../electron/engine/backup/formats/mariabackup/read-xbstream.ts';
-import { readEntryKey } from '../../../electron/engine/backup/formats/protobuf.ts';
-import { readSqliteText } from '../../../electron/engine/backup/formats/sqlite/read-sqlite-text.ts';
-import { splitSqliteText } from '../../../electron/engine/backup/formats/sqlite/split-sqlite-text.ts';
-import { hasLostCommits } from '../../../electron/engine/backup/formats/sqlite/sqlite-log.ts';
-import { TarFault } from '../../../electron/engine/backup/formats/tar/tar-fault.ts';
-import { readMembers } from '../../../electron/engine/backup/formats/tar/tar-members.ts';
-import { listArchive } from '../../../electron/engine/backup/formats/zip/seven-zip.ts';
-import { ByteSource } from '../../../electron/engine/backup/layers/byte-source.ts';
+import { FaultError } from '../../../electron/engine/backups/core/fault.ts';
+import type { BackupInspection } from '../../../electron/engine/backups/formats/format.ts';
+import { FORMATS } from '../../../electron/engine/backups/formats/formats.ts';
+import { BoltFile } from '../../../electron/engine/backups/formats/etcd/bolt-file.ts';
+import { readXbstream } from '../../../electron/engine/backups/formats/mariabackup/read-xbstream.ts';
+import { readEntryKey } from '../../../electron/engine/backups/formats/protobuf.ts';
+import { readSqliteText } from '../../../electron/engine/backups/formats/sqlite/read-sqlite-text.ts';
+import { splitSqliteText } from '../../../electron/engine/backups/formats/sqlite/split-sqlite-text.ts';
+import { hasLostCommits } from '../../../electron/engine/backups/formats/sqlite/sqlite-log.ts';
+import { TarFault } from '../../../electron/engine/backups/formats/tar/tar-fault.ts';
+import { readMembers } from '../../../electron/engine/backups/formats/tar/tar-members.ts';
+import { listArchive } from '../../../electron/engine/backups/formats/zip/seven-zip.ts';
+import { ByteSource } from '../../../electron/engine/backups/layers/byte-source.ts';
 import { damaged, fuzz, oneDamaged, readSample, STRAY_VALUE, streamOf } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';
-import { InconclusiveError } from '../../../electron/engine/backup/core/outcome.ts';
+import { InconclusiveError } from '../../../electron/engine/backups/core/outcome.ts';
 
 const bench = makeBench();
 afterAll(() => bench.remove());
@@ -122,7 +122,7 @@ describe('damaged SQL text', () => {
     ['gitea-mysql', 'mysqldump', WHOLE_LAST_STATEMENT],
     ['gitea-postgres', 'postgres-plain', WHOLE_LAST_STATEMENT],
   ] as const)('of %s is whole only with the mark of an end, if it has its first line', async (name, engine, end) => {
-    const sample = readFileSync(new URL(`../backup/sql-exports/${name}.sql`, import.meta.url));
+    const sample = readFileSync(new URL(`../backups/sql-exports/${name}.sql`, import.meta.url));
     expect((await inspect(engine, write('export.sql', sample))).listed.ok).toBe(true);
     await fuzz(damaged(sample, SQL_WORDS), { rounds: 20, refusals }, async (bytes) => {
       const { listed } = await inspect(engine, write('export.sql', bytes));
@@ -134,7 +134,7 @@ describe('damaged SQL text', () => {
     ['gitea-mysql', 'mysqldump'],
     ['gitea-postgres', 'postgres-plain'],
   ] as const)('of %s is truncated if it ends at a slash in a value', async (name, engine) => {
-    const sample = readFileSync(new URL(`../backup/sql-exports/${name}.sql`, import.meta.url));
+    const sample = readFileSync(new URL(`../backups/sql-exports/${name}.sql`, import.meta.url));
     const cut = Buffer.concat([sample, Buffer.from("INSERT INTO webhook VALUES (1,'https://")]);
     expect((await inspect(engine, write('export.sql', cut))).listed).toMatchObject({ ok: false, fault: 'cut-off' });
   });

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';
-import { InconclusiveError } from '../../../electron/engine/backup/core/outcome.ts';
-import { findKnownHost } from '../../../electron/engine/backup/sources/remote/known-hosts.ts';
+import { InconclusiveError } from '../../../electron/engine/backups/core/outcome.ts';
+import { findKnownHost } from '../../../electron/engine/backups/sources/remote/known-hosts.ts';
 import {
   formatRemotes,
   readRemotes,
   remotesAsVariables,
-} from '../../../electron/engine/backup/sources/remote/rclone-config.ts';
-import { parseKitAccess } from '../../../electron/engine/backup/sources/s3/s3-credentials.ts';
-import { parseRegisterCopy, planRegisterCopy } from '../../../electron/engine/escrow/register/copy-register.ts';
-import { reduceRegisterEvents } from '../../../electron/engine/escrow/register/register-state.ts';
-import { escrowView } from '../../../electron/engine/escrow/register/view-register.ts';
-import type { JournalEvent } from '../../../electron/engine/record/journal/journal.ts';
+} from '../../../electron/engine/backups/sources/remote/rclone-config.ts';
+import { parseKitAccess } from '../../../electron/engine/backups/sources/s3/s3-credentials.ts';
+import { parseRegisterCopy, planRegisterCopy } from '../../../electron/engine/keys/register/copy-register.ts';
+import { reduceRegisterEvents } from '../../../electron/engine/keys/register/register-state.ts';
+import { escrowView } from '../../../electron/engine/keys/register/view-register.ts';
+import type { JournalEvent } from '../../../electron/engine/audit-log/journal/journal.ts';
 import {
   findSecretFile,
   findStorageFile,

@@ -7,14 +7,14 @@ import { KubernetesNamespace, type Snapshot } from '../../../electron/contract/s
 import { textAt } from '../../../electron/engine/base/files/foreign-yaml.ts';
 import { parseJson } from '../../../electron/engine/base/platform/attempt.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
-import { planObjects } from '../../../electron/engine/system/rebuild/kubernetes/planned-objects.ts';
-import { parseObjects, parseResources } from '../../../electron/engine/system/snapshot/kubectl.ts';
-import { readNamespace } from '../../../electron/engine/system/snapshot/kubernetes-files.ts';
-import type { OpenedSnapshot } from '../../../electron/engine/system/snapshot/source.ts';
-import { SnapshotStore } from '../../../electron/engine/system/snapshot/store.ts';
-import { describeNamespace } from '../../../electron/engine/system/sources/kubernetes/describe-namespace.ts';
-import { isHelmStorage, readReleases } from '../../../electron/engine/system/sources/kubernetes/helm-releases.ts';
-import { LiveObject } from '../../../electron/engine/system/sources/kubernetes/kubectl.ts';
+import { planObjects } from '../../../electron/engine/platforms/kubernetes/rebuild/planned-objects.ts';
+import { parseObjects, parseResources } from '../../../electron/engine/snapshots/store/kubectl.ts';
+import { readNamespace } from '../../../electron/engine/snapshots/store/kubernetes-files.ts';
+import type { OpenedSnapshot } from '../../../electron/engine/snapshots/store/source.ts';
+import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
+import { describeNamespace } from '../../../electron/engine/platforms/kubernetes/read/describe-namespace.ts';
+import { isHelmStorage, readReleases } from '../../../electron/engine/platforms/kubernetes/read/helm-releases.ts';
+import { LiveObject } from '../../../electron/engine/platforms/kubernetes/read/kubectl.ts';
 import {
   damaged,
   damagedText,
@@ -25,7 +25,7 @@ import {
   withOtherJson,
 } from '../../support/fuzz.ts';
 import { sampleReading, storeSnapshot } from '../../support/snapshots.ts';
-import { CAPTURED, readCaptured } from '../system/sources/kubernetes/captured-namespace.ts';
+import { CAPTURED, readCaptured } from '../platforms/kubernetes/read/captured-namespace.ts';
 
 const settings = { kubernetes: 'shop', on: 'cluster' };
 const storage = CAPTURED.items.findLast(isHelmStorage) ?? expect.fail();

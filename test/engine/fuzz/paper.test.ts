@@ -3,11 +3,11 @@ import { hash } from 'node:crypto';
 import { afterAll, describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { checkGroupOf, KEY_LINE_DIGITS, SHARE_LINE_DIGITS } from '../../../electron/contract/sheet-lines.ts';
-import { openBorgKey } from '../../../electron/engine/escrow/key/borg-key.ts';
-import { restorePaperkey } from '../../../electron/engine/escrow/key/paperkey.ts';
-import { isShareFault } from '../../../electron/engine/escrow/share/share.ts';
-import { inPieces, readSheet } from '../../../electron/engine/escrow/sheet/read-sheet.ts';
-import { readPng } from '../../../electron/engine/record/witnesses/read-png.ts';
+import { openBorgKey } from '../../../electron/engine/keys/key/borg-key.ts';
+import { restorePaperkey } from '../../../electron/engine/keys/key/paperkey.ts';
+import { isShareFault } from '../../../electron/engine/keys/share/share.ts';
+import { inPieces, readSheet } from '../../../electron/engine/keys/sheet/read-sheet.ts';
+import { readPng } from '../../../electron/engine/audit-log/witnesses/read-png.ts';
 import { damaged, fuzz, readSample, STRAY_VALUE } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';
 

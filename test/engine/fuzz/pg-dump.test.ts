@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { DumpDamaged, type DumpItems } from '../../../electron/engine/backup/formats/postgres-dump/dump-item.ts';
-import { openArchive } from '../../../electron/engine/backup/formats/postgres-dump/read-archive.ts';
-import { readSqlDump } from '../../../electron/engine/backup/formats/postgres-dump/read-sql.ts';
-import { SqlDumpNotes } from '../../../electron/engine/backup/formats/postgres-dump/sql-dump-notes.ts';
+import { DumpDamaged, type DumpItems } from '../../../electron/engine/backups/formats/postgres-dump/dump-item.ts';
+import { openArchive } from '../../../electron/engine/backups/formats/postgres-dump/read-archive.ts';
+import { readSqlDump } from '../../../electron/engine/backups/formats/postgres-dump/read-sql.ts';
+import { SqlDumpNotes } from '../../../electron/engine/backups/formats/postgres-dump/sql-dump-notes.ts';
 import { damaged, fuzz, oneDamaged, streamOf } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';
-import { InconclusiveError } from '../../../electron/engine/backup/core/outcome.ts';
+import { InconclusiveError } from '../../../electron/engine/backups/core/outcome.ts';
 
 const SAMPLES = fileURLToPath(new URL('../../fixtures/pg-dump', import.meta.url));
 const sample = (...name: string[]): Buffer => readFileSync(join(SAMPLES, ...name));

@@ -5,35 +5,35 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { AbsolutePath, DatabaseServer, SnapshotImage, Workload } from '../../../electron/contract/snapshot.ts';
-import { InconclusiveError } from '../../../electron/engine/backup/core/outcome.ts';
+import { InconclusiveError } from '../../../electron/engine/backups/core/outcome.ts';
 import { parseMountTable } from '../../../electron/engine/base/files/mount-table.ts';
-import { judgeTls } from '../../../electron/engine/system/checks/judge-tls.ts';
-import { HostFacts } from '../../../electron/engine/system/rebuild/host-facts.ts';
-import { comparePackages } from '../../../electron/engine/system/snapshot/packages.ts';
-import { findCertificates } from '../../../electron/engine/system/sources/certificates.ts';
+import { judgeTls } from '../../../electron/engine/snapshots/checks/judge-tls.ts';
+import { HostFacts } from '../../../electron/engine/rebuild/host-facts.ts';
+import { comparePackages } from '../../../electron/engine/snapshots/store/packages.ts';
+import { findCertificates } from '../../../electron/engine/snapshots/sources/certificates.ts';
 import {
   describeImage,
   parseContainers,
   parseImages,
   parseSubnets,
   parseVolumes,
-} from '../../../electron/engine/system/sources/compose/inspect.ts';
+} from '../../../electron/engine/platforms/compose/read/inspect.ts';
 import {
   openLocalProject,
   readLocalProject,
-} from '../../../electron/engine/system/sources/compose/read-local-project.ts';
-import { declaredService, roleOf, runningService } from '../../../electron/engine/system/sources/compose/services.ts';
-import { findShellVariables } from '../../../electron/engine/system/sources/compose/shell-variables.ts';
-import { parseMysql } from '../../../electron/engine/system/sources/databases/mysql.ts';
-import { parsePostgres } from '../../../electron/engine/system/sources/databases/postgres.ts';
-import { parseEntries } from '../../../electron/engine/system/sources/host-files.ts';
-import { proposeServices } from '../../../electron/engine/system/sources/systemd/discover-services.ts';
-import { listPackages } from '../../../electron/engine/system/sources/systemd/packages.ts';
-import { findSites } from '../../../electron/engine/system/sources/systemd/proxies.ts';
-import { parseDirectives, parseEnvironmentFile } from '../../../electron/engine/system/sources/systemd/read-service.ts';
-import { pathsIn } from '../../../electron/engine/system/sources/systemd/references.ts';
-import { parseListen, parseListeners, portsAmong } from '../../../electron/engine/system/sources/systemd/sockets.ts';
-import { parseUnits } from '../../../electron/engine/system/sources/systemd/units.ts';
+} from '../../../electron/engine/platforms/compose/read/read-local-project.ts';
+import { declaredService, roleOf, runningService } from '../../../electron/engine/platforms/compose/read/services.ts';
+import { findShellVariables } from '../../../electron/engine/platforms/compose/read/shell-variables.ts';
+import { parseMysql } from '../../../electron/engine/snapshots/sources/databases/mysql.ts';
+import { parsePostgres } from '../../../electron/engine/snapshots/sources/databases/postgres.ts';
+import { parseEntries } from '../../../electron/engine/snapshots/sources/host-files.ts';
+import { proposeServices } from '../../../electron/engine/platforms/systemd/read/discover-services.ts';
+import { listPackages } from '../../../electron/engine/platforms/systemd/read/packages.ts';
+import { findSites } from '../../../electron/engine/platforms/systemd/read/proxies.ts';
+import { parseDirectives, parseEnvironmentFile } from '../../../electron/engine/platforms/systemd/read/read-service.ts';
+import { pathsIn } from '../../../electron/engine/platforms/systemd/read/references.ts';
+import { parseListen, parseListeners, portsAmong } from '../../../electron/engine/platforms/systemd/read/sockets.ts';
+import { parseUnits } from '../../../electron/engine/platforms/systemd/read/units.ts';
 import {
   damaged,
   damagedText,

@@ -7,8 +7,12 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { ZipFile } from 'yazl';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { openNote, parseVerifier, signerFromSeed, signNote } from '../../../electron/engine/base/signed-note/note.ts';
-import { checkSignature, readPublicKey, readSignedText } from '../../../electron/engine/record/verify/signed-text.ts';
-import { verifyBundle } from '../../../electron/engine/record/verify/verify-bundle.ts';
+import {
+  checkSignature,
+  readPublicKey,
+  readSignedText,
+} from '../../../electron/engine/audit-log/verify/signed-text.ts';
+import { verifyBundle } from '../../../electron/engine/audit-log/verify/verify-bundle.ts';
 import { unzip } from '../../support/audit-pack.ts';
 import { damaged, fuzz, oneDamaged } from '../../support/fuzz.ts';
 

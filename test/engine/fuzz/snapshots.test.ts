@@ -10,17 +10,17 @@ import { EngineError } from '../../../electron/contract/errors.ts';
 import { AbsolutePath, type SnapshotImage, SnapshotManifest } from '../../../electron/contract/snapshot.ts';
 import { describeChange } from '../../../electron/contract/snapshot-changes.ts';
 import { parseJson } from '../../../electron/engine/base/platform/attempt.ts';
-import { ownAddresses } from '../../../electron/engine/system/rebuild/addresses.ts';
-import { snapshotIdOf } from '../../../electron/engine/system/snapshot/catalog.ts';
-import { compareSnapshots } from '../../../electron/engine/system/snapshot/changes.ts';
-import { archiveOf, filesOfArchive } from '../../../electron/engine/system/snapshot/files-archive.ts';
-import { importImages } from '../../../electron/engine/system/snapshot/import-images.ts';
-import { IncomingBlobs } from '../../../electron/engine/system/snapshot/incoming-blobs.ts';
-import { encryptTo } from '../../../electron/engine/system/snapshot/key.ts';
-import { MEDIA_TYPES, OciManifest } from '../../../electron/engine/system/snapshot/oci.ts';
-import { findUnneededSnapshots } from '../../../electron/engine/system/snapshot/retention.ts';
-import { describeFault, faultOf } from '../../../electron/engine/system/snapshot/skopeo-answers.ts';
-import { SnapshotStore } from '../../../electron/engine/system/snapshot/store.ts';
+import { ownAddresses } from '../../../electron/engine/rebuild/addresses.ts';
+import { snapshotIdOf } from '../../../electron/engine/snapshots/store/catalog.ts';
+import { compareSnapshots } from '../../../electron/engine/snapshots/store/changes.ts';
+import { archiveOf, filesOfArchive } from '../../../electron/engine/snapshots/store/files-archive.ts';
+import { importImages } from '../../../electron/engine/snapshots/store/import-images.ts';
+import { IncomingBlobs } from '../../../electron/engine/snapshots/store/incoming-blobs.ts';
+import { encryptTo } from '../../../electron/engine/snapshots/store/key.ts';
+import { MEDIA_TYPES, OciManifest } from '../../../electron/engine/snapshots/store/oci.ts';
+import { findUnneededSnapshots } from '../../../electron/engine/snapshots/store/retention.ts';
+import { describeFault, faultOf } from '../../../electron/engine/snapshots/store/skopeo-answers.ts';
+import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
 import {
   damaged,
   damagedText,

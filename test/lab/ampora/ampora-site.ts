@@ -7,8 +7,8 @@ import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { writeOciLayout } from '../../../electron/engine/console/demo/oci-layout.ts';
-import { sealValue } from '../../../electron/engine/console/demo/seal-value.ts';
+import { writeOciLayout } from '../../../electron/engine/features/demo/oci-layout.ts';
+import { sealValue } from '../../../electron/engine/features/demo/seal-value.ts';
 import { asksPostgres, type EndpointInput } from '../endpoints.ts';
 import { giveToLab, runInLab } from '../lab-account.ts';
 import { makeAgentPki, makeKubeconfig, makeServerTls } from '../lab-certificates.ts';

@@ -3,7 +3,7 @@
  * hash chains fork once.
  */
 import { createHash } from 'node:crypto';
-import { sealValue } from '../../../electron/engine/console/demo/seal-value.ts';
+import { sealValue } from '../../../electron/engine/features/demo/seal-value.ts';
 
 export type Dialect = 'postgres' | 'mysql' | 'sqlite';
 

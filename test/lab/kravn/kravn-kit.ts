@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { sealValue } from '../../../electron/engine/console/demo/seal-value.ts';
+import { sealValue } from '../../../electron/engine/features/demo/seal-value.ts';
 import { labEnv } from '../daemon.ts';
 import { giveToLab } from '../lab-account.ts';
 import { mariadb, mariadbDump, mariadbPassword, MARIADB_PORT, MARIADB_USER } from '../units/mariadb.ts';

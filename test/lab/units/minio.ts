@@ -5,11 +5,11 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { findConda } from '../../../electron/engine/backup/servers/download-by-conda.ts';
-import { fetchPackage } from '../../../electron/engine/backup/servers/fetch-package.ts';
-import { splitPackageName, type PinnedPackage } from '../../../electron/engine/backup/servers/pinned-builds.ts';
-import { putInPlace } from '../../../electron/engine/backup/servers/put-in-place.ts';
-import { unpackPackage } from '../../../electron/engine/backup/servers/unpack-package.ts';
+import { findConda } from '../../../electron/engine/backups/servers/download-by-conda.ts';
+import { fetchPackage } from '../../../electron/engine/backups/servers/fetch-package.ts';
+import { splitPackageName, type PinnedPackage } from '../../../electron/engine/backups/servers/pinned-builds.ts';
+import { putInPlace } from '../../../electron/engine/backups/servers/put-in-place.ts';
+import { unpackPackage } from '../../../electron/engine/backups/servers/unpack-package.ts';
 import { daemonRuns, labEnv, startDaemon, stopDaemon, until } from '../daemon.ts';
 import { labPlace, unitFolder } from '../place.ts';
 import { S3_KEY, S3_SECRET } from '../s3/client.ts';

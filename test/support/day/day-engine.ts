@@ -5,8 +5,8 @@
  */
 import { readdirSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { openConsoleEngine } from '../../../electron/engine/console/window/page-engine.ts';
-import { servePage } from '../../../electron/engine/console/window/serve-page.ts';
+import { openConsoleEngine } from '../../../electron/engine/window-api/page-engine.ts';
+import { servePage } from '../../../electron/engine/window-api/serve-page.ts';
 import { findInstallation } from '../../../electron/engine/base/tool/installation.ts';
 import { steppedClock } from '../stepped-clock.ts';
 import { ToEngine, type DayEngineCommand, type Usage } from './messages.ts';

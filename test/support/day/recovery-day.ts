@@ -12,16 +12,13 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import type { EscrowKeyView } from '../../../electron/contract/escrow-register.ts';
-import { viewEscrowKey } from '../../../electron/engine/escrow/register/register.ts';
+import { viewEscrowKey } from '../../../electron/engine/keys/register/register.ts';
 import type { Report } from '../../../electron/contract/report.ts';
 import type { RecordVerification } from '../../../electron/contract/record.ts';
 import type { RunView, StepView } from '../../../electron/contract/run.ts';
-import {
-  readDataFolder,
-  type DataFolderReader,
-} from '../../../electron/engine/console/data-folder/read-data-folder.ts';
+import { readDataFolder, type DataFolderReader } from '../../../electron/engine/data-folder/open/read-data-folder.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
-import { verifyRecord } from '../../../electron/engine/record/verify/verify-record.ts';
+import { verifyRecord } from '../../../electron/engine/audit-log/verify/verify-record.ts';
 import type { EngineClient } from '../../../renderer/src/engine-client.ts';
 import { wikiRunbook, wikiStep } from '../command-folder.ts';
 import { mountSmallDisk, type SmallDisk } from '../small-disk.ts';

@@ -8,8 +8,8 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { verifyBundle } from '../../../electron/engine/record/verify/verify-bundle.ts';
-import { verifyRecord } from '../../../electron/engine/record/verify/verify-record.ts';
+import { verifyBundle } from '../../../electron/engine/audit-log/verify/verify-bundle.ts';
+import { verifyRecord } from '../../../electron/engine/audit-log/verify/verify-record.ts';
 
 const [, , kind = '', folder = '', name = '', from = '0', to = '0', step = '1'] = process.argv;
 const path = join(folder, name);

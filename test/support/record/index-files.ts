@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { IndexFileName } from '../../../electron/engine/record/journal/journal.ts';
+import type { IndexFileName } from '../../../electron/engine/audit-log/journal/journal.ts';
 
 /** Modifies a file's JSON and updates its checksum to match. */
 export function forgeIndexFile(dataDir: string, name: IndexFileName, change: (json: string) => string): void {

@@ -3,8 +3,8 @@
  * writer.
  */
 import { z } from 'zod';
-import type { Journal, NewEvent } from '../../../electron/engine/record/journal/journal.ts';
-import { createRunId } from '../../../electron/engine/record/journal/run-id.ts';
+import type { Journal, NewEvent } from '../../../electron/engine/audit-log/journal/journal.ts';
+import { createRunId } from '../../../electron/engine/audit-log/journal/run-id.ts';
 
 const RUNS_IN_COMMIT = 20;
 const EventType = z.custom<NewEvent['type']>();

@@ -9,8 +9,8 @@ import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../electron/contract/errors.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
-import type { Journal, JournalEvent, NewEvent } from '../../../electron/engine/record/journal/journal.ts';
-import { openJournal } from '../../../electron/engine/record/journal/open-journal.ts';
+import type { Journal, JournalEvent, NewEvent } from '../../../electron/engine/audit-log/journal/journal.ts';
+import { openJournal } from '../../../electron/engine/audit-log/journal/open-journal.ts';
 
 const [, , dataDir = '', steps = '10', effectKib = '64'] = process.argv;
 /** If WRITER_SHARES is set, the writer shares the journal with other processes, each using its own run ID. */

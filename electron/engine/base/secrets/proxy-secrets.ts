@@ -2,7 +2,7 @@
  * Extracts credentials from proxy URLs. Tools print these URLs in errors, so the credentials are masked like any other
  * secret.
  */
-import { proxyAddresses } from '../../../contract/network-environment.ts';
+import { proxyAddresses } from '../platform/network-environment.ts';
 import { attempt } from '../platform/attempt.ts';
 import { MIN_SECRET_BYTES } from './mask-forms.ts';
 import { createSecretStore } from './secret-store.ts';

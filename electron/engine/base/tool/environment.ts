@@ -1,6 +1,6 @@
 /** Builds the environment for tools from a short allowlist, excluding variables that can inject code. */
 import { EngineError } from '../../../contract/errors.ts';
-import { isNetworkVariable } from '../../../contract/network-environment.ts';
+import { isNetworkVariable } from '../platform/network-environment.ts';
 import { pathRules } from '../platform/paths.ts';
 
 /** Every tool inherits these and the network settings, if set. The runbook's `env_pass` extends the list. */

@@ -11,7 +11,7 @@ import {
   readContacts,
   findContactProblem,
   DEFAULT_VERIFICATION_DAYS,
-} from '../../record/people/read-contacts.ts';
+} from '../../audit-log/people/read-contacts.ts';
 import { DAY_MS, DAY_S } from '../../../contract/wording.ts';
 
 /** Resolves a reference such as `contacts.yaml#executives` relative to the runbook folder. */

@@ -3,7 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { RunState } from '../../../contract/run/state.ts';
 import type { RunIncident } from '../../../contract/run/summary.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
-import type { JournalReader } from '../../record/journal/journal.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { requireOpenIncident } from './incidents.ts';
 import type { IncidentRecord } from './read-incidents.ts';
 import { systemName } from '../../../contract/wording.ts';

@@ -1,5 +1,5 @@
 /** Builds the JSON that `incident report` exports. */
-import type { IncidentReport } from '../../../contract/incident.ts';
+import type { IncidentReport } from './incident-schema.ts';
 import { pluralize, formatDuration } from '../../../contract/wording.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import { VERSION } from '../../base/platform/version.ts';

@@ -1,12 +1,12 @@
 /** Reads and updates the incidents in a data folder, and combines them with their runs. */
 import { hostname } from 'node:os';
-import type { IncidentReport } from '../../../contract/incident.ts';
+import type { IncidentReport } from './incident-schema.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import type { Journal, JournalEvent, JournalReader } from '../../record/journal/journal.ts';
+import type { Journal, JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import { createIncidentReport } from './create-incident-report.ts';
 import {
   addToIncident,

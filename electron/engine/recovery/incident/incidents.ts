@@ -1,7 +1,7 @@
 /** Opens, updates and closes incidents. Each change is journaled before it takes effect. */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import type { IncidentEvent } from '../../../contract/incident.ts';
+import type { IncidentEvent } from './incident-schema.ts';
 import { findCycle, refuseCycle } from '../../../contract/recovery-order.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -9,9 +9,9 @@ import { durationSeconds } from '../../../contract/scalars.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import type { IncidentMode, IncidentView } from '../../../contract/incident-view.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import type { Journal, JournalEvent, JournalReader, NewEvent } from '../../record/journal/journal.ts';
+import type { Journal, JournalEvent, JournalReader, NewEvent } from '../../audit-log/journal/journal.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
-import { createRunId } from '../../record/journal/run-id.ts';
+import { createRunId } from '../../audit-log/journal/run-id.ts';
 import { parseIncidentTime } from './incident-times.ts';
 import { readIncidents, type IncidentRecord } from './read-incidents.ts';
 import { viewIncident } from './view-incident.ts';

@@ -4,7 +4,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { RunState } from '../../../contract/run/state.ts';
 import { systemName } from '../../../contract/wording.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import type { Journal, JournalReader } from '../../record/journal/journal.ts';
+import type { Journal, JournalReader } from '../../audit-log/journal/journal.ts';
 import { hasRecoveredSystem } from './admit-run.ts';
 import { parseIncidentTimes } from './incident-times.ts';
 import { addToIncident, openIncident } from './incidents.ts';

@@ -1,8 +1,8 @@
 /** Replays incident events from the journal. The runs of an incident are read separately. */
 import type { ErrorCode } from '../../../contract/errors.ts';
-import { IncidentEvent, type SystemPlan } from '../../../contract/incident.ts';
+import { IncidentEvent, type SystemPlan } from './incident-schema.ts';
 import type { IncidentMode, Tampering } from '../../../contract/incident-view.ts';
-import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
+import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import type { OutageCorrection } from '../../../contract/outage-correction.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
 

@@ -6,7 +6,7 @@ import type { RunEventBody } from '../../../contract/run/events.ts';
 import { approvalRequirement, approvers, type RunState } from '../../../contract/run/state.ts';
 import type { ClockReading } from '../../../contract/run/clock-reading.ts';
 import { expectationsOf } from '../../../contract/runbook.ts';
-import { SCHEDULER_ACTOR } from '../../../contract/tabletop/reduce-exercise.ts';
+import { SCHEDULER_ACTOR } from '../run/state/tabletop/reduce-exercise.ts';
 import {
   type FacilitatorAction,
   type ExerciseInject,
@@ -20,11 +20,11 @@ import {
   pendingTimedInjects,
   exerciseClockAt,
 } from '../../../contract/tabletop/state.ts';
-import { defaultExercisePlan } from '../../../contract/tabletop/view-exercise.ts';
+import { defaultExercisePlan } from '../run/state/tabletop/view-exercise.ts';
 import { createInjectEvents, InjectEffects, presenceEvent } from './inject-effects.ts';
-import { type CommandDecision, reject, accept } from '../../../contract/run/command-decision.ts';
+import { type CommandDecision, reject, accept } from '../run/state/command-decision.ts';
 import { toSentence } from '../../../contract/wording.ts';
-import { parsePersonName, personIdAmong } from '../../record/people/person-name.ts';
+import { parsePersonName, personIdAmong } from '../../audit-log/people/person-name.ts';
 
 /** An action whose references to a library inject or an earlier exercise have been resolved. */
 export type ResolvedAct =

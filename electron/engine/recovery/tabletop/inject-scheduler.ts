@@ -2,7 +2,7 @@
  * Fires each timed inject exactly once when the exercise clock reaches its time, regardless of pauses, jumps or speed
  * changes.
  */
-import { SCHEDULER_ACTOR } from '../../../contract/tabletop/reduce-exercise.ts';
+import { SCHEDULER_ACTOR } from '../run/state/tabletop/reduce-exercise.ts';
 import { pendingTimedInjects, exerciseClockAt } from '../../../contract/tabletop/state.ts';
 import type { RunEventBody } from '../../../contract/run/events.ts';
 import type { ExerciseRun } from './exercise-run.ts';

@@ -4,11 +4,11 @@
  */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BundleVerification } from '../../../contract/record.ts';
-import { parseEntry } from '../../record/journal/event.ts';
-import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
-import { BundleFiles, DEFAULT_LIMITS } from '../../record/verify/bundle-files.ts';
-import { Problems } from '../../record/verify/problems.ts';
-import { verifyBundle } from '../../record/verify/verify-bundle.ts';
+import { parseEntry } from '../../audit-log/journal/event.ts';
+import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
+import { BundleFiles, DEFAULT_LIMITS } from '../../audit-log/verify/bundle-files.ts';
+import { Problems } from '../../audit-log/verify/problems.ts';
+import { verifyBundle } from '../../audit-log/verify/verify-bundle.ts';
 
 /** Larger outputs are not loaded. A view needs the snapshot, messages and assertions, not gigabytes of logs. */
 const LARGEST_OUTPUT = 4 * 1024 * 1024;

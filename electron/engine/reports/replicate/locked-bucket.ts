@@ -7,7 +7,7 @@ import { createReadStream, openSync, readSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import type { PutObjectCommandInput } from '@aws-sdk/client-s3';
 import { withFile } from '../../base/files/file-access.ts';
-import { toS3Fault, throwS3Fault } from '../../backup/sources/s3/s3-faults.ts';
+import { toS3Fault, throwS3Fault } from '../../backups/sources/s3/s3-faults.ts';
 import {
   connectS3,
   toObjectHead,
@@ -15,7 +15,7 @@ import {
   type S3Connection,
   type S3Context,
   type S3Location,
-} from '../../backup/sources/s3/s3-store.ts';
+} from '../../backups/sources/s3/s3-store.ts';
 import { computeDigests, type PlannedObject } from './plan.ts';
 
 const PAGE = 1_000;

@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { canonicalJson } from '../../record/journal/canonical.ts';
-import { blobReferencesIn } from '../../record/journal/blob-text.ts';
-import type { Journal } from '../../record/journal/journal.ts';
+import { canonicalJson } from '../../audit-log/journal/canonical.ts';
+import { blobReferencesIn } from '../../audit-log/journal/blob-text.ts';
+import type { Journal } from '../../audit-log/journal/journal.ts';
 import { blobKey, partKey, readmeObject, parseSegmentKey, segmentKey, type JournalSegment } from './layout.ts';
 
 /** S3 limits a single upload to 5 GiB, and an interrupted upload must be resent in full. */

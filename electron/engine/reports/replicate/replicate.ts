@@ -9,12 +9,12 @@ import { addPeriod } from '../../../contract/scalars.ts';
 import { errorMessage } from '../../base/platform/attempt.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { toDiskError } from '../../base/files/durable-file.ts';
-import type { Journal } from '../../record/journal/journal.ts';
-import { toActorId } from '../../record/people/people.ts';
-import { readS3Address } from '../../backup/sources/s3/s3-address.ts';
-import { NoSuchBucket } from '../../backup/sources/s3/s3-faults.ts';
-import type { S3Context } from '../../backup/sources/s3/s3-store.ts';
-import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
+import type { Journal } from '../../audit-log/journal/journal.ts';
+import { toActorId } from '../../audit-log/people/people.ts';
+import { readS3Address } from '../../backups/sources/s3/s3-address.ts';
+import { NoSuchBucket } from '../../backups/sources/s3/s3-faults.ts';
+import type { S3Context } from '../../backups/sources/s3/s3-store.ts';
+import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
@@ -23,7 +23,7 @@ import { LocalBlobDamaged, openLockedBucket, type LockedBucket } from './locked-
 import { planCopy, type PlannedObject } from './plan.ts';
 import { readReplications, REPLICATION_DONE, REPLICATION_FAILED, REPLICATION_STARTED } from './replications.ts';
 import { mapInParallel, verifyCopy } from './verify-copy.ts';
-import { InconclusiveError } from '../../backup/core/outcome.ts';
+import { InconclusiveError } from '../../backups/core/outcome.ts';
 
 /** The default retention is kept short, because a COMPLIANCE lock cannot be removed. */
 export const DEFAULT_RETENTION = '1y';

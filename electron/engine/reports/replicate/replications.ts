@@ -1,7 +1,7 @@
 /** Reads the replication history from the journal. Each replication has a start event and an end event. */
 import { z } from 'zod';
 import { Replication } from '../../../contract/replication.ts';
-import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
+import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 
 export const REPLICATION_STARTED = 'replication.started';
 export const REPLICATION_DONE = 'replication.done';

@@ -2,7 +2,7 @@
  * Verifies a replica: every object must exist, its first version must be unchanged and locked, and none may be hidden.
  */
 import { createHash } from 'node:crypto';
-import type { ObjectHead } from '../../backup/sources/s3/s3-store.ts';
+import type { ObjectHead } from '../../backups/sources/s3/s3-store.ts';
 import type { LockedBucket, StoredObjectVersion } from './locked-bucket.ts';
 import { computeDigests, type PlannedObject } from './plan.ts';
 

@@ -1,12 +1,12 @@
 /** Verifies the signature of each approval in a run. */
 import type { ApprovalSignature } from '../../../contract/report.ts';
-import type { JournalEvent } from '../../record/journal/journal.ts';
+import type { JournalEvent } from '../../audit-log/journal/journal.ts';
 import {
   ApprovalReader,
   isApprovalSigned,
   matchesApproval,
   type RecordedApproval,
-} from '../../record/verify/approvals.ts';
+} from '../../audit-log/verify/approvals.ts';
 
 export interface CheckedApproval {
   step: string;

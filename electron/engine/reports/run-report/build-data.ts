@@ -8,8 +8,14 @@ import { ProofLevel } from '../../../contract/vocabulary.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
-import { isRestoredLevel } from '../../backup/core/ladder.ts';
-import { isFaulty, isProof, madeAtOfMark, type ProofMark, SAME_TIME_MS } from '../../recovery/copies/proof-marks.ts';
+import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import {
+  isFaulty,
+  isProof,
+  madeAtOfMark,
+  type ProofMark,
+  SAME_TIME_MS,
+} from '../../recovery/point-selection/proof-marks.ts';
 
 type Backup = Report['data']['backups'][number];
 

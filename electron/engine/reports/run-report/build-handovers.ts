@@ -2,7 +2,7 @@
 import type { Report } from '../../../contract/report.ts';
 import type { Person } from '../../../contract/record.ts';
 import { HandoverNotes } from '../../../contract/run/events.ts';
-import { verifyHandover } from '../../record/people/people.ts';
+import { verifyHandover } from '../../audit-log/people/people.ts';
 import type { RunFacts } from './run-facts.ts';
 
 const MISSING: HandoverNotes = {

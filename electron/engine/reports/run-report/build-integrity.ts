@@ -4,7 +4,7 @@ import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Report } from '../../../contract/report.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { JournalEvent } from '../../record/journal/journal.ts';
+import type { JournalEvent } from '../../audit-log/journal/journal.ts';
 import type { RunFacts } from './run-facts.ts';
 import { isAuditLogSource } from '../../../contract/time-sources.ts';
 

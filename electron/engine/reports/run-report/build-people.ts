@@ -3,9 +3,9 @@ import type { Person } from '../../../contract/record.ts';
 import type { ReportPerson } from '../../../contract/report.ts';
 import type { ReportRole, ReportFacts } from '../../../contract/report-facts.ts';
 import type { RunView } from '../../../contract/run.ts';
-import { ON_OTHER_LAPTOP } from '../../../contract/run/take-over.ts';
+import { ON_OTHER_LAPTOP } from '../../recovery/run/state/take-over.ts';
 import type { RunFacts } from './run-facts.ts';
-import { nameKey } from '../../record/people/person-name.ts';
+import { nameKey } from '../../audit-log/people/person-name.ts';
 
 const PARTS: Readonly<Record<string, ReportRole>> = {
   operator: 'operator',

@@ -6,10 +6,10 @@ import type { RunView } from '../../../contract/run.ts';
 import { readRunEvent } from '../../../contract/run/events.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { Clock } from '../../base/platform/clock.ts';
-import { readActionItems } from '../../record/action-items/action-items.ts';
-import { readSecretLists, toRotation } from '../../record/action-items/listed-secrets.ts';
-import { actionItemKey, listActionItems } from '../../record/action-items/reduce-action-items.ts';
-import type { JournalReader } from '../../record/journal/journal.ts';
+import { readActionItems } from '../../audit-log/action-items/action-items.ts';
+import { readSecretLists, toRotation } from '../../audit-log/action-items/listed-secrets.ts';
+import { actionItemKey, listActionItems } from '../../audit-log/action-items/reduce-action-items.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { findIncident, viewIncidentByName } from '../../recovery/incident/incidents.ts';
 
 interface Source {

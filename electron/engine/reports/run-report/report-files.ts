@@ -6,9 +6,9 @@
 import { hash } from 'node:crypto';
 import type { Report } from '../../../contract/report.ts';
 import type { RunView } from '../../../contract/run.ts';
-import { readBlobText } from '../../record/journal/blob-text.ts';
-import type { Journal } from '../../record/journal/journal.ts';
-import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
+import { readBlobText } from '../../audit-log/journal/blob-text.ts';
+import type { Journal } from '../../audit-log/journal/journal.ts';
+import { keyFingerprint } from '../../audit-log/journal/hash-to-words.ts';
 import { type Paper, renderPaper } from '../../base/document/paper.ts';
 import { signBytes } from '../signed-pages/signed-page.ts';
 import { addFileSignature, type SignableFormat } from './file-signature.ts';

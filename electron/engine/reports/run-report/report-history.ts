@@ -8,7 +8,7 @@ import {
   type Attribution,
 } from '../../../contract/report-facts.ts';
 import type { ReportSignature, RevisionSignatures } from '../../../contract/report-signature.ts';
-import type { JournalEvent } from '../../record/journal/journal.ts';
+import type { JournalEvent } from '../../audit-log/journal/journal.ts';
 
 const Blob = z.object({ sha256: z.string(), size: z.int() });
 /** `facts` references a blob that contains `ReportFacts` as JSON. */

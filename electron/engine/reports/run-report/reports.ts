@@ -7,9 +7,9 @@ import type { Report } from '../../../contract/report.ts';
 import { REPORT_FACT_FIELDS, REPORT_FACT_NAMES, ReportFacts } from '../../../contract/report-facts.ts';
 import type { ReportStatus } from '../../../contract/report-signature.ts';
 import type { RunView } from '../../../contract/run.ts';
-import type { Journal } from '../../record/journal/journal.ts';
+import type { Journal } from '../../audit-log/journal/journal.ts';
 import { signNote, toNoteLine } from '../../base/signed-note/note.ts';
-import { revokedRefusal, type EnrolledPerson, type People } from '../../record/people/people.ts';
+import { revokedRefusal, type EnrolledPerson, type People } from '../../audit-log/people/people.ts';
 import { bytesToSign, formatStatement } from './canonical-report.ts';
 import { toCanonicalJson } from '../../base/files/canonical-json.ts';
 import {
@@ -24,7 +24,7 @@ import { storeSignedFiles } from './report-files.ts';
 import { toRevisionSignatures, type ReportRevision } from './report-history.ts';
 import { readRunFacts } from './run-facts.ts';
 import { signerTitle } from './trust-parts.ts';
-import { nameKey } from '../../record/people/person-name.ts';
+import { nameKey } from '../../audit-log/people/person-name.ts';
 
 export interface ReportCompletion {
   /** The name of the person who adds the details. */

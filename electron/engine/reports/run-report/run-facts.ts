@@ -6,7 +6,7 @@ import type { Report, ReportMessage } from '../../../contract/report.ts';
 import type { ClockReading } from '../../../contract/run/clock-reading.ts';
 import { type RunEventOf, readRunEvent, type RunEvent } from '../../../contract/run/events.ts';
 import type { TakeoverOrigin } from '../../../contract/run/summary.ts';
-import type { JournalEvent } from '../../record/journal/journal.ts';
+import type { JournalEvent } from '../../audit-log/journal/journal.ts';
 import { describeClockEvent } from '../../recovery/run/manager/clock-changes.ts';
 
 export interface RunFacts {

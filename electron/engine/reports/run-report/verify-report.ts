@@ -13,7 +13,7 @@ import {
   type RevisionSignatures,
 } from '../../../contract/report-signature.ts';
 import { openNote, parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
-import { isApprovalSigned } from '../../record/verify/approvals.ts';
+import { isApprovalSigned } from '../../audit-log/verify/approvals.ts';
 import { reportDigest, formatStatement } from './canonical-report.ts';
 import { REPORT_META } from '../../base/document/paper.ts';
 import { splitSignedFile, type SignableFormat } from './file-signature.ts';

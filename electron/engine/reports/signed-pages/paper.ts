@@ -5,8 +5,8 @@ import { h } from 'hastscript';
 import { EngineError } from '../../../contract/errors.ts';
 import { type DeviceSeal, type Paper, renderPaper } from '../../base/document/paper.ts';
 import { toNoteLine } from '../../base/signed-note/note.ts';
-import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
-import type { Journal } from '../../record/journal/journal.ts';
+import { keyFingerprint } from '../../audit-log/journal/hash-to-words.ts';
+import type { Journal } from '../../audit-log/journal/journal.ts';
 import { addPageSignature, signBytes } from './signed-page.ts';
 
 /**

@@ -17,13 +17,13 @@ import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { renderPairs, renderStatus, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Paper } from '../../base/document/paper.ts';
-import { isRestoredLevel } from '../../backup/core/ladder.ts';
+import { isRestoredLevel } from '../../backups/core/ladder.ts';
 import { section, SIGN_BY_HAND } from './paper.ts';
 import { describeNodeOutcome, flattenTree, partDisplayName } from '../../../contract/proof-tree.ts';
 import { formatCompared } from '../../../contract/comparison.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import { describeLeftOut } from '../../../contract/comparison.ts';
-import { describeRecovery } from '../../backup/contents/postgres-files/recovery-target.ts';
+import { describeRecovery } from '../../backups/contents/postgres-files/recovery-target.ts';
 
 /** Maximum rows for checks and tables combined, so that the report fits on one page. */
 const MOST_ROWS = 10;

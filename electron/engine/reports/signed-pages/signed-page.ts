@@ -5,8 +5,8 @@
 import { hash } from 'node:crypto';
 import { nullIfRefused } from '../../../contract/errors.ts';
 import { type ReportVerification, UNKNOWN_KEY } from '../../../contract/report-signature.ts';
-import type { Journal } from '../../record/journal/journal.ts';
-import { keyFingerprint } from '../../record/journal/hash-to-words.ts';
+import type { Journal } from '../../audit-log/journal/journal.ts';
+import { keyFingerprint } from '../../audit-log/journal/hash-to-words.ts';
 import { PAGE_META } from '../../base/document/paper.ts';
 import { openNote, parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
 

@@ -2,7 +2,7 @@
 import { isMap, isNode, isScalar, isSeq, parseDocument, stringify } from 'yaml';
 import { ListedStep } from '../../../contract/listed-step.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
-import { expandListed } from '../../system/definition/rebuild/listed-steps.ts';
+import { expandListed } from '../system-file/rebuild/listed-steps.ts';
 import { type Outline, parseOutline } from '../format/outline.ts';
 import { formatFence, formatYaml } from './runbook-text.ts';
 

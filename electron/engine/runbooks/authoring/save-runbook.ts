@@ -12,7 +12,7 @@ import { lintRunbook } from '../format/lint.ts';
 import { parseOutline } from '../format/outline.ts';
 import { parseRunbook } from '../format/parse.ts';
 import { readBesideOnDisk } from '../format/includes.ts';
-import { findSystem, SYSTEM_FILE } from '../../system/definition/read-system.ts';
+import { findSystem, SYSTEM_FILE } from '../system-file/read-system.ts';
 
 /**
  * @param replaces Digest of the file when it was opened, or null for a new file.

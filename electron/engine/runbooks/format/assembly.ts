@@ -22,10 +22,10 @@ import { validateBlock } from '../../base/files/validate.ts';
 import { type ParsedBlock, parseBlock } from '../../base/files/yaml-block.ts';
 import { judgeLost, judgeLostHeading, crowdedAssertions } from './outline-findings.ts';
 import type { ReadBeside } from './includes.ts';
-import { SystemJoiner } from '../../system/definition/join-system.ts';
-import { expandListed, listedIds } from '../../system/definition/rebuild/listed-steps.ts';
-import { findSystem, type SystemLookup } from '../../system/definition/read-system.ts';
-import { withSharedFront } from '../../system/definition/shared-values.ts';
+import { SystemJoiner } from '../system-file/join-system.ts';
+import { expandListed, listedIds } from '../system-file/rebuild/listed-steps.ts';
+import { findSystem, type SystemLookup } from '../system-file/read-system.ts';
+import { withSharedFront } from '../system-file/shared-values.ts';
 
 export interface Assembled {
   /** The blocks that could be parsed, or null if the front matter is invalid. */

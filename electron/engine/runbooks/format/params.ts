@@ -21,9 +21,9 @@ import { closestWord } from '../../base/files/lint-finding.ts';
 import { orderBackups } from '../../base/files/order-backups.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { fillTemplate, variablesIn } from './template.ts';
-import { withRenamedValues } from '../../system/definition/shared-values.ts';
+import { withRenamedValues } from '../system-file/shared-values.ts';
 import { shownParams } from '../../../contract/shown-params.ts';
-import { defaultsOf, followHost } from '../../system/definition/works-address.ts';
+import { defaultsOf, followHost } from '../system-file/works-address.ts';
 import { parseRecoveryTime, RECOVERY_TIME, RECOVERY_TIME_EXAMPLES } from '../../../contract/point-in-time.ts';
 
 export interface ParamContext {

@@ -16,7 +16,7 @@ import { noSteps } from './outline-findings.ts';
 import { readPart } from './parts.ts';
 import { repeated } from './rules/identity-rules.ts';
 import { STRUCTURE_RULES } from './rules/structure-rules.ts';
-import { withSystemNames } from '../../system/definition/shared-values.ts';
+import { withSystemNames } from '../system-file/shared-values.ts';
 
 export interface RunbookReadResult {
   runbook: Runbook | null;

@@ -4,7 +4,7 @@ import type { LintFinding, Part, Runbook, Step } from '../../../contract/runbook
 import { closestWord, errorAt } from '../../base/files/lint-finding.ts';
 import type { FieldLocator, RunbookDraft } from './draft.ts';
 import { STRUCTURE_RULES } from './rules/structure-rules.ts';
-import { asOptionalParam } from '../../system/definition/shared-values.ts';
+import { asOptionalParam } from '../system-file/shared-values.ts';
 
 /** @param whole A runbook without errors. */
 export function readPart(

@@ -18,7 +18,7 @@ import {
   withDiskErrors,
   writeFileDurably,
 } from '../../base/files/durable-file.ts';
-import type { EventData, Journal, NewEvent } from '../../record/journal/journal.ts';
+import type { EventData, Journal, NewEvent } from '../../audit-log/journal/journal.ts';
 import type { Verifier } from '../../base/signed-note/note.ts';
 import { MANIFEST_FILE } from '../format/manifest.ts';
 import { KIT_IMPORT_FAILED, KIT_IMPORTED, KIT_IMPORTING, readKitState, type KitImport } from './kit-state.ts';

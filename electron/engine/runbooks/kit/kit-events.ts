@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import { KitKey } from '../../../contract/kit.ts';
 import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
-import { CREDENTIAL_CHANGE_FINISHED } from '../../record/credentials/credentials-state.ts';
-import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
+import { CREDENTIAL_CHANGE_FINISHED } from '../../audit-log/credentials/credentials-state.ts';
+import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 
 type Events = Pick<JournalReader, 'events'>;
 

@@ -3,7 +3,7 @@
  * by `recover-import.ts`.
  */
 import { z } from 'zod';
-import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
+import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 
 export const KIT_IMPORTING = 'kit.importing';
 export const KIT_IMPORTED = 'kit.imported';

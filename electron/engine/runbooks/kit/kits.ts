@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
 import type { KitFile, InstalledKit, KitImportPlan, KitSummary } from '../../../contract/kit.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { JournalReader } from '../../record/journal/journal.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { parseVerifier, splitNote, type Verifier } from '../../base/signed-note/note.ts';
 import { listRunbooks, type LibraryOptions } from '../format/library.ts';
 import { readKitState, type KitImport } from './kit-state.ts';

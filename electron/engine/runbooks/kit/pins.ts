@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { PinnedTool } from '../../../contract/kit.ts';
-import type { Journal, JournalEvent, JournalReader } from '../../record/journal/journal.ts';
+import type { Journal, JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { hashFile } from '../../base/files/hash-file.ts';
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
-import type { Journal, NewEvent } from '../../record/journal/journal.ts';
+import type { Journal, NewEvent } from '../../audit-log/journal/journal.ts';
 import { KIT_IMPORT_FAILED, KIT_IMPORTED, readKitState } from './kit-state.ts';
 import { kitsFolder, leftoverKits, activeKitName, activateKit, removeKit } from '../../base/files/kit-place.ts';
 

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
-import { readBlobText } from '../../record/journal/blob-text.ts';
-import type { JournalReader } from '../../record/journal/journal.ts';
+import { readBlobText } from '../../audit-log/journal/blob-text.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { openNote } from '../../base/signed-note/note.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { entryOf, type LibraryEntry, type LibraryOptions } from '../format/library.ts';

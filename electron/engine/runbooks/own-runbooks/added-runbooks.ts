@@ -8,7 +8,7 @@ import { isFinalRunStatus } from '../../../contract/run/final-status.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { createPrivateFolder, toDiskError, withDiskErrors } from '../../base/files/durable-file.ts';
-import type { Journal } from '../../record/journal/journal.ts';
+import type { Journal } from '../../audit-log/journal/journal.ts';
 import { type Signer, signNote } from '../../base/signed-note/note.ts';
 import { NOT_SIGNED } from '../format/manifest.ts';
 import { entriesOfAddition } from './added-entries.ts';

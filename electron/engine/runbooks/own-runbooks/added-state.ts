@@ -1,8 +1,8 @@
 /** Derives the list of added runbooks from the journal. */
 import { dirname, join, relative } from 'node:path';
 import { z } from 'zod';
-import { readBlobText } from '../../record/journal/blob-text.ts';
-import type { JournalReader } from '../../record/journal/journal.ts';
+import { readBlobText } from '../../audit-log/journal/blob-text.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
 
 export const RUNBOOKS_ADDED = 'runbooks.added';
 export const RUNBOOKS_REMOVED = 'runbooks.removed';

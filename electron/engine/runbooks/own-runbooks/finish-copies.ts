@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { namesInFolder } from '../../base/files/file-access.ts';
-import type { JournalReader } from '../../record/journal/journal.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { addedFolder, folderOf, readAdditions, readRecordedFiles } from './added-state.ts';
 import { moveFiles, removeFiles } from './copy-files.ts';

@@ -2,7 +2,7 @@
 import { dirname, join, sep } from 'node:path';
 import { shellWord } from '../../../contract/quoting.ts';
 import { kitRoot } from '../../base/files/kit-place.ts';
-import type { JournalReader } from '../../record/journal/journal.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { folderOf, readAdditions } from './added-state.ts';
 import { findManifestFolder } from '../format/manifest.ts';
 

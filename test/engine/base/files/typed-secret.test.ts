@@ -1,7 +1,7 @@
 // @integration
 import { hash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { openWrappedKey } from '../../../../electron/engine/record/journal/wrap-device-key.ts';
+import { openWrappedKey } from '../../../../electron/engine/audit-log/journal/wrap-device-key.ts';
 import {
   passphraseVariants,
   normalizeSecret,

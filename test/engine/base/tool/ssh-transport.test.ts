@@ -10,8 +10,8 @@ import { createRunTool } from '../../../../electron/engine/base/tool/run-tool.ts
 import { PLACE_OPTION } from '../../../../electron/contract/ssh-place.ts';
 import { SshTransport } from '../../../../electron/engine/base/tool/ssh/ssh-transport.ts';
 import type { ToolRequest } from '../../../../electron/engine/base/tool/tool.ts';
-import { writeSecretFile } from '../../../../electron/engine/record/credentials/secret-file.ts';
-import { storeSecret } from '../../../../electron/engine/record/credentials/obtain-secret.ts';
+import { writeSecretFile } from '../../../../electron/engine/audit-log/credentials/secret-file.ts';
+import { storeSecret } from '../../../../electron/engine/audit-log/credentials/obtain-secret.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 import { CAN_RUN_SSHD, type SshHost, SshLab } from '../../../support/ssh-host.ts';
 import { pidsWithEnv, toolRequest } from '../../../support/tool-request.ts';

@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { JournalEvent } from '../../../../electron/engine/record/journal/journal.ts';
-import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
+import type { JournalEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
 import { finish, openLab, step, type RunLab } from '../../../support/run-lab.ts';
 import {
   mayMount,

@@ -16,7 +16,7 @@ import type { LiveRun } from '../../../../electron/engine/recovery/run/manager/l
 import {
   createImprovementPlan,
   readActionItems,
-} from '../../../../electron/engine/record/action-items/action-items.ts';
+} from '../../../../electron/engine/audit-log/action-items/action-items.ts';
 import { openLab, type RunLab, step } from '../../../support/run-lab.ts';
 import { type SteppedClock, steppedClock } from '../../../support/stepped-clock.ts';
 import { TEXTS } from '../../../support/texts.ts';

@@ -19,9 +19,9 @@ import {
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Replication, ReplicationProgress } from '../../../../electron/contract/replication.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
-import type { Journal } from '../../../../electron/engine/record/journal/journal.ts';
-import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
-import { leafHash, MerkleFrontier } from '../../../../electron/engine/record/journal/merkle.ts';
+import type { Journal } from '../../../../electron/engine/audit-log/journal/journal.ts';
+import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
+import { leafHash, MerkleFrontier } from '../../../../electron/engine/audit-log/journal/merkle.ts';
 import { parseSegmentKey } from '../../../../electron/engine/reports/replicate/layout.ts';
 import { replicate } from '../../../../electron/engine/reports/replicate/replicate.ts';
 import { startFaultyProxy, openObjectStore, type ObjectStore } from '../../../support/object-store.ts';

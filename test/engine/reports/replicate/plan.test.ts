@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
-import type { Journal } from '../../../../electron/engine/record/journal/journal.ts';
-import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
+import type { Journal } from '../../../../electron/engine/audit-log/journal/journal.ts';
+import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
 import {
   deviceFolder,
   prefixFolder,

@@ -3,8 +3,8 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { blobReferencesIn } from '../../../../electron/engine/record/journal/blob-text.ts';
-import { parseEntry } from '../../../../electron/engine/record/journal/event.ts';
+import { blobReferencesIn } from '../../../../electron/engine/audit-log/journal/blob-text.ts';
+import { parseEntry } from '../../../../electron/engine/audit-log/journal/event.ts';
 import { blobKey } from '../../../../electron/engine/reports/replicate/layout.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { afterRestart, traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';

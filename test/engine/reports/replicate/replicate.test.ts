@@ -8,8 +8,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import type { Replication, ReplicationProgress } from '../../../../electron/contract/replication.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
-import type { Journal } from '../../../../electron/engine/record/journal/journal.ts';
-import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
+import type { Journal } from '../../../../electron/engine/audit-log/journal/journal.ts';
+import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
 import { deviceFolder, parseSegmentKey } from '../../../../electron/engine/reports/replicate/layout.ts';
 import {
   replicate,

@@ -2,10 +2,10 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { DataFolder } from '../../../../electron/engine/console/data-folder/open-data-folder.ts';
+import type { DataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import { isFile } from '../../../../electron/engine/base/files/file-access.ts';
 import { attempt } from '../../../../electron/engine/base/platform/attempt.ts';
-import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
 import { wikiRunbook, wikiStep } from '../../../support/command-folder.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { afterRestart, traceKeeper, type Image, type PowerCuts } from '../../../support/record/power-cuts.ts';

@@ -2,7 +2,7 @@ import { VERSION } from '../../../../electron/engine/base/platform/version.ts';
 import { describe, expect, it } from 'vitest';
 import { Report } from '../../../../electron/contract/report.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
-import type { JournalEvent } from '../../../../electron/engine/record/journal/journal.ts';
+import type { JournalEvent } from '../../../../electron/engine/audit-log/journal/journal.ts';
 import { runView, smallRunbook, stepView } from '../../../support/run-view.ts';
 import { buildReport } from '../../../../electron/engine/reports/run-report/build-report.ts';
 import { renderReport } from '../../../../electron/engine/reports/run-report/render-report.ts';

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { afterAll, expect, test } from 'vitest';
 import type { BackupProof } from '../../../../electron/contract/prove.ts';
-import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
+import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
 import { signPaper } from '../../../../electron/engine/reports/signed-pages/paper.ts';
 import { proofPaper } from '../../../../electron/engine/reports/signed-pages/proof-page.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';

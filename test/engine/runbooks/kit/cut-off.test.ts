@@ -8,12 +8,12 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
-import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
+import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
 import { readKitState } from '../../../../electron/engine/runbooks/kit/kit-state.ts';
 import { judgeKitRunbooks } from '../../../../electron/engine/runbooks/kit/judge-kit.ts';
 import { recoverImport } from '../../../../electron/engine/runbooks/kit/recover-import.ts';
 import { parseVerifier } from '../../../../electron/engine/base/signed-note/note.ts';
-import { verifyRecord } from '../../../../electron/engine/record/verify/verify-record.ts';
+import { verifyRecord } from '../../../../electron/engine/audit-log/verify/verify-record.ts';
 import { countStrayKitEntries, diskFolder, kitFiles, makeStick, type KitStick } from '../../../support/kit-stick.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 

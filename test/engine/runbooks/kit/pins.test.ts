@@ -2,10 +2,10 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openJournal } from '../../../../electron/engine/record/journal/open-journal.ts';
-import type { Journal } from '../../../../electron/engine/record/journal/journal.ts';
+import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
+import type { Journal } from '../../../../electron/engine/audit-log/journal/journal.ts';
 import { pinTools, readPinnedTools } from '../../../../electron/engine/runbooks/kit/pins.ts';
-import { createReadinessChecks, type ReadinessChecks } from '../../../../electron/engine/proof/readiness/readiness.ts';
+import { createReadinessChecks, type ReadinessChecks } from '../../../../electron/engine/checks/readiness/readiness.ts';
 import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 import { createRedactor } from '../../../../electron/engine/base/secrets/create-redactor.ts';

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readTrustedKeys } from '../../../../electron/engine/console/data-folder/trusted-keys.ts';
+import { readTrustedKeys } from '../../../../electron/engine/data-folder/open/trusted-keys.ts';
 import { kitRoot, leftoverKits } from '../../../../electron/engine/base/files/kit-place.ts';
 import { readKitState } from '../../../../electron/engine/runbooks/kit/kit-state.ts';
 import { generateSigner } from '../../../../electron/engine/base/signed-note/note.ts';
@@ -15,7 +15,7 @@ import {
   type Image,
   type PowerCuts,
 } from '../../../support/record/power-cuts.ts';
-import { viewKit } from '../../../../electron/engine/console/data-folder/kit-facts.ts';
+import { viewKit } from '../../../../electron/engine/data-folder/open/kit-facts.ts';
 
 describe('a kit import after a power cut at any instant', { timeout: 1_200_000 }, () => {
   const signer = generateSigner('kit-maker');

@@ -1,6 +1,6 @@
 /** The Helm shop with pgBackRest in S3, and a laptop that has added it with the read-only role. */
-import { manifestOfRole } from '../../../../electron/engine/system/sources/kubernetes/read-only-role.ts';
-import { READER } from '../../../../electron/engine/system/sources/kubernetes/select-objects.ts';
+import { manifestOfRole } from '../../../../electron/engine/platforms/kubernetes/read/read-only-role.ts';
+import { READER } from '../../../../electron/engine/platforms/kubernetes/read/select-objects.ts';
 import { BUCKET_KEYS } from '../bucket.ts';
 import { PGBACKREST } from '../database-host.ts';
 import type { HostLab } from '../host-lab.ts';

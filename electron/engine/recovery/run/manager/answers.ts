@@ -9,9 +9,9 @@ import { parseYamlOrThrow } from '../../../base/files/read-yaml.ts';
 import { ExerciseAnswers } from '../../tabletop/exercise-answers.ts';
 import { currentStepPath } from './former-ids.ts';
 import { runbooksIn } from '../../../../contract/run/snapshot.ts';
-import { currentCheckId } from '../../../../contract/current-check-id.ts';
+import { currentCheckId } from '../../../checks/readiness/current-check-id.ts';
 import { Fingerprint } from '../../../../contract/host-key.ts';
-import { parsePersonName, personId } from '../../../record/people/person-name.ts';
+import { parsePersonName, personId } from '../../../audit-log/people/person-name.ts';
 
 /** Approvers do not authenticate in a tabletop exercise, so the credential is optional. */
 const Approval = z.strictObject({ by: z.string(), credential_env: z.string().optional() });

@@ -2,11 +2,11 @@
 import type { ChosenCopy } from '../../../../contract/copies.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
-import { accept, type CommandDecision } from '../../../../contract/run/command-decision.ts';
+import { accept, type CommandDecision } from '../state/command-decision.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
-import { asChosen } from '../../copies/chosen-copies.ts';
+import { asChosen } from '../../point-selection/chosen-copies.ts';
 import { changeValue } from '../rules/change-value.ts';
 import { type Actor, decideCommand } from '../rules/decide-command.ts';
 import { listRunValues, type RunValue } from '../rules/run-values.ts';

@@ -3,7 +3,7 @@
  */
 import type { RunState } from '../../../../contract/run/state.ts';
 import { formatDuration, formatUtcDateTime } from '../../../../contract/wording.ts';
-import type { JournalEvent, JournalReader } from '../../../record/journal/journal.ts';
+import type { JournalEvent, JournalReader } from '../../../audit-log/journal/journal.ts';
 
 /** These events apply to the whole laptop and have no run ID. */
 const CLOCK_EVENT_TYPES: readonly string[] = ['clock.jump', 'clock.rollback'];

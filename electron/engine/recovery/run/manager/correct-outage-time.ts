@@ -4,9 +4,9 @@ import type { OutageCorrectionRequest, OutageTimeChange } from '../../../../cont
 import type { RunState } from '../../../../contract/run/state.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { parseIncidentTime } from '../../incident/incident-times.ts';
-import type { NewEvent } from '../../../record/journal/journal.ts';
+import type { NewEvent } from '../../../audit-log/journal/journal.ts';
 import { toNoteLine } from '../../../base/signed-note/note.ts';
-import { type People, revokedRefusal } from '../../../record/people/people.ts';
+import { type People, revokedRefusal } from '../../../audit-log/people/people.ts';
 
 const LONGEST_TEXT = 500;
 

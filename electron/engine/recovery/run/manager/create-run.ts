@@ -2,7 +2,7 @@
  * Creates a run: validates the request, snapshots the runbook and journals the run with its selected restore points.
  */
 import type { RunPace } from '../../../../contract/run/events.ts';
-import type { NewEvent } from '../../../record/journal/journal.ts';
+import type { NewEvent } from '../../../audit-log/journal/journal.ts';
 import { type Answers, checkAnswers } from './answers.ts';
 import {
   type FoundRunbook,
@@ -16,19 +16,19 @@ import { validateStart } from './validate-start.ts';
 import { planRun } from '../../../../contract/run/plan.ts';
 import { packageDigest } from '../../../base/tool/installation.ts';
 import type { AdmittedRun } from '../../incident/admit-run.ts';
-import { findDownAtStart, readOutageStatus } from '../../../record/outage/outage.ts';
+import { findDownAtStart, readOutageStatus } from '../../../audit-log/service-status/outage.ts';
 import { VERSION } from '../../../base/platform/version.ts';
 import { createRunDir } from '../steps/programs.ts';
 import { runDirPath } from './read-runs.ts';
-import { createRunId } from '../../../record/journal/run-id.ts';
+import { createRunId } from '../../../audit-log/journal/run-id.ts';
 import { parseIncidentTimes } from '../../incident/incident-times.ts';
 import { runbooksIn, type RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { freezeRehearsal } from './throwaway-hosts.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
-import { asChosen } from '../../copies/chosen-copies.ts';
-import type { CopyListings, CopyOffer } from '../../copies/offer-copies.ts';
+import { asChosen } from '../../point-selection/chosen-copies.ts';
+import type { CopyListings, CopyOffer } from '../../point-selection/offer-copies.ts';
 import { judgeStart } from './judge-start.ts';
 import type { Entering } from './outage-of-run.ts';
 

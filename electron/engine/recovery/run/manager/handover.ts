@@ -4,7 +4,7 @@
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { HandoverNotes } from '../../../../contract/run/events.ts';
-import { signHandover, type People } from '../../../record/people/people.ts';
+import { signHandover, type People } from '../../../audit-log/people/people.ts';
 import type { Signer } from '../../../base/signed-note/note.ts';
 import type { LiveRun } from './live-run.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';

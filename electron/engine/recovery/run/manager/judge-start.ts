@@ -6,10 +6,10 @@ import type { StartOutlook } from '../../../../contract/run-methods.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { checksNamed } from '../../../proof/readiness/plan-checks.ts';
-import { judgeByCopies, pinnedValues } from '../../copies/chosen-copies.ts';
-import type { RunToRestore } from '../../copies/copy-uses.ts';
-import type { CopyListings, CopyOffer } from '../../copies/offer-copies.ts';
+import { checksNamed } from '../../../checks/readiness/plan-checks.ts';
+import { judgeByCopies, pinnedValues } from '../../point-selection/chosen-copies.ts';
+import type { RunToRestore } from '../../point-selection/copy-uses.ts';
+import type { CopyListings, CopyOffer } from '../../point-selection/offer-copies.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import {
   createRunSnapshot,

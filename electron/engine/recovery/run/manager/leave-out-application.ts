@@ -8,7 +8,7 @@ import type { Step } from '../../../../contract/runbook.ts';
 import type { StepOf } from '../../../../contract/step.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { runQuietly } from '../../../base/tool/run-quietly.ts';
-import { withToolbox } from '../../../proof/readiness/readiness.ts';
+import { withToolbox } from '../../../checks/readiness/readiness.ts';
 import { fillForDisplay, showArgv } from '../rules/template-variables.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 

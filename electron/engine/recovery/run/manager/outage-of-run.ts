@@ -2,7 +2,7 @@
 import type { RunView } from '../../../../contract/run.ts';
 import type { RunState } from '../../../../contract/run/state.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
-import type { JournalEvent } from '../../../record/journal/journal.ts';
+import type { JournalEvent } from '../../../audit-log/journal/journal.ts';
 import { admitRun, type AdmittedRun } from '../../incident/admit-run.ts';
 import { parseIncidentTime } from '../../incident/incident-times.ts';
 import { closeIncident, findIncident } from '../../incident/incidents.ts';

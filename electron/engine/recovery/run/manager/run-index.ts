@@ -6,14 +6,14 @@
 import { z } from 'zod';
 import { EngineError } from '../../../../contract/errors.ts';
 import { type BlobReference, type RunEvent, readRunEvent } from '../../../../contract/run/events.ts';
-import { applyEvent } from '../../../../contract/run/reduce-run.ts';
+import { applyEvent } from '../state/reduce-run.ts';
 import { planRun, type RunPlan } from '../../../../contract/run/plan.ts';
 import { RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { RunState } from '../../../../contract/run/state.ts';
-import { createRunStateWithTakeover } from '../../../../contract/run/take-over.ts';
-import { summariseRun } from '../../../../contract/run/view.ts';
+import { createRunStateWithTakeover } from '../state/take-over.ts';
+import { summariseRun } from '../state/view.ts';
 import { RunSummary } from '../../../../contract/run/summary.ts';
-import { INDEX_EVERY_ENTRIES, type JournalEvent, type JournalReader } from '../../../record/journal/journal.ts';
+import { INDEX_EVERY_ENTRIES, type JournalEvent, type JournalReader } from '../../../audit-log/journal/journal.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { selectLatestRuns } from './latest-runs.ts';
 import { readTakenOverEvents } from './taken-over-events.ts';

@@ -1,19 +1,19 @@
 import type { ObservedFault } from '../../../../contract/suspect.ts';
 import type { Inject, Runbook } from '../../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
-import type { Journal } from '../../../record/journal/journal.ts';
-import type { People } from '../../../record/people/people.ts';
-import type { EscrowAccess } from '../../../record/credentials/escrow-access.ts';
+import type { Journal } from '../../../audit-log/journal/journal.ts';
+import type { People } from '../../../audit-log/people/people.ts';
+import type { EscrowAccess } from '../../../audit-log/credentials/escrow-access.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
 import type { FindRunbook } from './start.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
 import type { RunTool } from '../../../base/tool/tool.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
-import type { CheckPlan } from '../../../proof/readiness/plan-checks.ts';
-import type { RebuildRecords } from '../../../system/rebuild/task.ts';
-import type { RunToRestore } from '../../copies/copy-uses.ts';
-import type { CopyListings, CopyOffer } from '../../copies/offer-copies.ts';
+import type { CheckPlan } from '../../../checks/readiness/plan-checks.ts';
+import type { RebuildRecords } from '../../../rebuild/task.ts';
+import type { RunToRestore } from '../../point-selection/copy-uses.ts';
+import type { CopyListings, CopyOffer } from '../../point-selection/offer-copies.ts';
 
 type Params = Readonly<Record<string, string>>;
 

@@ -6,7 +6,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 import type { RunStatus } from '../../../../contract/vocabulary.ts';
-import type { People } from '../../../record/people/people.ts';
+import type { People } from '../../../audit-log/people/people.ts';
 import { type Answers, checkAnswers } from './answers.ts';
 import { executeCommand } from './execute-command.ts';
 import type { LiveRun } from './live-run.ts';

@@ -6,11 +6,11 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ScratchSpec } from '../../../../contract/front-matter.ts';
 import type { RunSnapshot } from '../../../../contract/run/snapshot.ts';
-import { findSandbox } from '../../../backup/contents/isolation.ts';
-import { restrictToOrdinaryRole } from '../../../backup/formats/postgres-dump/restricted-role.ts';
-import { startScratchPostgres } from '../../../backup/contents/postgres/scratch-postgres.ts';
-import { startScratchMariaDb } from '../../../backup/contents/mariadb/scratch-mariadb.ts';
-import type { ScratchHost } from '../../../backup/contents/scratch-server.ts';
+import { findSandbox } from '../../../backups/contents/isolation.ts';
+import { restrictToOrdinaryRole } from '../../../backups/formats/postgres-dump/restricted-role.ts';
+import { startScratchPostgres } from '../../../backups/contents/postgres/scratch-postgres.ts';
+import { startScratchMariaDb } from '../../../backups/contents/mariadb/scratch-mariadb.ts';
+import type { ScratchHost } from '../../../backups/contents/scratch-server.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { scheduleRemovalOnKill } from '../../../base/tool/remove-when-killed.ts';
 import {
@@ -18,7 +18,7 @@ import {
   removeLeftoverFolders,
   removeRestoredFolder,
 } from '../../../base/tool/temporary-folder.ts';
-import { withToolbox } from '../../../proof/readiness/readiness.ts';
+import { withToolbox } from '../../../checks/readiness/readiness.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { discardOutput } from '../steps/run-helper.ts';
@@ -161,7 +161,7 @@ async function startNamespace(
   context: RunContext,
   spec: Extract<ScratchSpec, { kind: 'namespace' }>,
 ): Promise<Resource> {
-  const { startSandboxNamespace } = await import('../../../system/rebuild/kubernetes/sandbox-namespace.ts');
+  const { startSandboxNamespace } = await import('../../../platforms/kubernetes/rebuild/sandbox-namespace.ts');
   const fill = (text: string, as: 'text' | 'path' = 'text'): string =>
     fillWithVariables(text, context.templateVariables(''), as);
   const namespace = fill(spec.namespace);

@@ -9,8 +9,8 @@ import type { Person } from '../../../../contract/record.ts';
 import type { RunbookSnapshot, RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { Runbook, SignatureState } from '../../../../contract/runbook.ts';
 import { isReadyToRun, type Mode, type ReadinessState } from '../../../../contract/vocabulary.ts';
-import { type People } from '../../../record/people/people.ts';
-import { listCopyUses, type RunToRestore } from '../../copies/copy-uses.ts';
+import { type People } from '../../../audit-log/people/people.ts';
+import { listCopyUses, type RunToRestore } from '../../point-selection/copy-uses.ts';
 import { readTemplateFile } from '../steps/programs.ts';
 import { requireValidParams } from '../../../runbooks/format/invalid-params.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
@@ -18,15 +18,15 @@ import { valuesFilledInto, variablesIn } from '../../../runbooks/format/template
 import { pathInScope } from '../../../../contract/run/plan.ts';
 import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { runbookForMode } from '../../../system/definition/for-mode.ts';
-import { withRenamedValues, withValuesOfCalled } from '../../../system/definition/shared-values.ts';
-import { withParamsOfMode } from '../../../system/definition/open-values.ts';
-import { WORKS_ADDRESS } from '../../../system/definition/works-address.ts';
-import { parsePersonName } from '../../../record/people/person-name.ts';
+import { runbookForMode } from '../../../runbooks/system-file/for-mode.ts';
+import { withRenamedValues, withValuesOfCalled } from '../../../runbooks/system-file/shared-values.ts';
+import { withParamsOfMode } from '../../../runbooks/system-file/open-values.ts';
+import { WORKS_ADDRESS } from '../../../runbooks/system-file/works-address.ts';
+import { parsePersonName } from '../../../audit-log/people/person-name.ts';
 import type { HostParams } from '../../../../contract/host-address.ts';
 import { isRebuild, stageRequestOf } from '../../../../contract/step.ts';
 import type { ClusterParams } from '../../../../contract/cluster-address.ts';
-import { siteParamsOf } from '../../../system/definition/rebuild/host-params.ts';
+import { siteParamsOf } from '../../../runbooks/system-file/rebuild/host-params.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 
 export interface FoundRunbook {

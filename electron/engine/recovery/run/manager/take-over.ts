@@ -9,16 +9,12 @@ import { readRunEvent, type BlobReference, type RunPace, type RunEventBody } fro
 import { planRun } from '../../../../contract/run/plan.ts';
 import type { RunSnapshot, RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { RunState } from '../../../../contract/run/state.ts';
-import {
-  createRunStateWithTakeover,
-  inheritedStepEvents,
-  unresolvedOutcomeEvents,
-} from '../../../../contract/run/take-over.ts';
+import { createRunStateWithTakeover, inheritedStepEvents, unresolvedOutcomeEvents } from '../state/take-over.ts';
 import type { Runbook, SignatureState } from '../../../../contract/runbook.ts';
 import type { RunIncident } from '../../../../contract/run/summary.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
-import { blobReferencesIn } from '../../../record/journal/blob-text.ts';
-import type { Journal, JournalReader, NewEvent } from '../../../record/journal/journal.ts';
+import { blobReferencesIn } from '../../../audit-log/journal/blob-text.ts';
+import type { Journal, JournalReader, NewEvent } from '../../../audit-log/journal/journal.ts';
 import { variablesIn } from '../../../runbooks/format/template.ts';
 import { VERSION } from '../../../base/platform/version.ts';
 import type { Answers } from './answers.ts';
@@ -26,7 +22,7 @@ import { type StartContext, freezeRunbook } from './start.ts';
 import { readTakenOverEvents, serializeEvents } from './taken-over-events.ts';
 import { asEventData } from './live-run.ts';
 import { replayRun } from './run-index.ts';
-import { withParamsOfMode } from '../../../system/definition/open-values.ts';
+import { withParamsOfMode } from '../../../runbooks/system-file/open-values.ts';
 
 /** A run from another laptop whose bundle has just been verified. */
 export interface TakeOverSource {

@@ -1,8 +1,8 @@
 /** Serialises the entries of a run taken over from another laptop, one per line, preserving their exact bytes. */
 import type { BlobReference } from '../../../../contract/run/events.ts';
-import { canonicalJson } from '../../../record/journal/canonical.ts';
-import { parseEntry } from '../../../record/journal/event.ts';
-import type { JournalEvent, JournalReader } from '../../../record/journal/journal.ts';
+import { canonicalJson } from '../../../audit-log/journal/canonical.ts';
+import { parseEntry } from '../../../audit-log/journal/event.ts';
+import type { JournalEvent, JournalReader } from '../../../audit-log/journal/journal.ts';
 
 export function serializeEvents(events: Iterable<JournalEvent>): Buffer {
   return Buffer.from([...events].map((event) => `${canonicalJson({ ...event })}\n`).join(''));

@@ -2,10 +2,10 @@
 import type { RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
-import { withToolbox } from '../../../proof/readiness/readiness.ts';
-import { withoutThrowawayHost } from '../../../system/definition/for-mode.ts';
-import type { HostSpec } from '../../../system/sandbox/rebuild-host.ts';
-import { MissingPrerequisiteError, type ThrowawayHost } from '../../../system/sandbox/throwaway-host.ts';
+import { withToolbox } from '../../../checks/readiness/readiness.ts';
+import { withoutThrowawayHost } from '../../../runbooks/system-file/for-mode.ts';
+import type { HostSpec } from '../../../sandbox/rebuild-host.ts';
+import { MissingPrerequisiteError, type ThrowawayHost } from '../../../sandbox/throwaway-host.ts';
 import { showArgv, type TemplateVariables } from '../rules/template-variables.ts';
 import { simulateUnstartableApplications } from './leave-out-application.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
@@ -21,7 +21,7 @@ export async function startSystemHost(
   isTrial = false,
 ): Promise<ThrowawayHost> {
   const { dataDir, processEnv, runTool } = laptop;
-  const { startHostFor } = await import('../../../system/sandbox/rebuild-host.ts');
+  const { startHostFor } = await import('../../../sandbox/rebuild-host.ts');
   const env = withToolbox(toolEnvironment(processEnv, []), dataDir);
   return startHostFor({ ...spec, on: spec.on && showArgv(spec.on, names) }, { dataDir, runTool, env }, isTrial);
 }

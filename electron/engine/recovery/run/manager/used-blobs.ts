@@ -3,7 +3,7 @@
  * index.
  */
 import { z } from 'zod';
-import type { JournalReader } from '../../../record/journal/journal.ts';
+import type { JournalReader } from '../../../audit-log/journal/journal.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 
 type Blobs = JournalReader['blobs'];

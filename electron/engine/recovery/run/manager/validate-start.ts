@@ -20,7 +20,7 @@ import {
 } from './start.ts';
 import { type CopySlot, recommendCopy, warnOfSuspectSlot } from '../../../../contract/copies.ts';
 import { findUnchecked } from './judge-start.ts';
-import type { CopyOffer } from '../../copies/offer-copies.ts';
+import type { CopyOffer } from '../../point-selection/offer-copies.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import { findSuspicion } from '../../../../contract/suspicion.ts';
 import { howToSign } from '../../../runbooks/own-runbooks/how-to-sign.ts';

@@ -2,9 +2,9 @@
 import { factsOf } from '../../../../contract/backup-facts.ts';
 import { warnOfSuspectSlot } from '../../../../contract/copies.ts';
 import type { CheckResult, ReadinessReport } from '../../../../contract/readiness.ts';
-import { readinessStateOf } from '../../../proof/readiness/build-readiness-report.ts';
-import type { CopyOffer } from '../../copies/offer-copies.ts';
-import { SAME_TIME_MS } from '../../copies/proof-marks.ts';
+import { readinessStateOf } from '../../../checks/readiness/build-readiness-report.ts';
+import type { CopyOffer } from '../../point-selection/offer-copies.ts';
+import { SAME_TIME_MS } from '../../point-selection/proof-marks.ts';
 
 /**
  * @param report The report for the selected restore points.

@@ -1,15 +1,15 @@
 /** Pure rules for changing a parameter during a run. */
 import { isDeepStrictEqual } from 'node:util';
-import { accept, type CommandDecision, reject } from '../../../../contract/run/command-decision.ts';
+import { accept, type CommandDecision, reject } from '../state/command-decision.ts';
 import type { RunEventBody, RunEventOf } from '../../../../contract/run/events.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
-import { hasLines } from '../../../../contract/run/line-pace.ts';
+import { hasLines } from '../state/line-pace.ts';
 import { approvalRequirement, approvers, type RunState, type StepState } from '../../../../contract/run/state.ts';
 import { valuesForCall } from './passed-values.ts';
 import { labelOf, listRunValues, presentValue, type RunValue, whyUnchangeable } from './run-values.ts';
 import { evaluateCondition, type TemplateVariables } from './template-variables.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
-import { followHost, WORKS_ADDRESS } from '../../../system/definition/works-address.ts';
+import { followHost, WORKS_ADDRESS } from '../../../runbooks/system-file/works-address.ts';
 
 export interface ValueChangeRequest {
   value: RunValue;

@@ -11,7 +11,7 @@ import {
   siblingPath,
 } from '../../../../contract/run/state.ts';
 import { canBeDoneByHand } from '../../../../contract/run/by-hand.ts';
-import { hasLines } from '../../../../contract/run/line-pace.ts';
+import { hasLines } from '../state/line-pace.ts';
 import { applyExerciseAct } from '../../tabletop/exercise-rules.ts';
 import { isTeardownStep } from './next-actions.ts';
 import { isStepOver, isSettled } from '../../../../contract/run/final-status.ts';
@@ -25,7 +25,7 @@ import {
   recordFailedContact,
   recordStepNotification,
 } from './notification-rules.ts';
-import { type CommandDecision, accept, reject } from '../../../../contract/run/command-decision.ts';
+import { type CommandDecision, accept, reject } from '../state/command-decision.ts';
 import { type RunEventBody, type RunEventOf } from '../../../../contract/run/events.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 

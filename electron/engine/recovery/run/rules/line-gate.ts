@@ -1,5 +1,5 @@
 /** Pure rules that decide where a staged run pauses for the operator, apart from approvals and prompts. */
-import { goesByLines, isLineRunning } from '../../../../contract/run/line-pace.ts';
+import { goesByLines, isLineRunning } from '../state/line-pace.ts';
 import { attestationOf, runbookOf } from '../../../../contract/run/plan.ts';
 import { type RunState, type StepState, requireStep, valuesInScope } from '../../../../contract/run/state.ts';
 import { commandLinesOf, destructiveEffectOfKind, destructiveEffectOfLine } from '../../../runbooks/format/commands.ts';

@@ -2,7 +2,7 @@
 import { type RunState, type StepState, siblingPath } from '../../../../contract/run/state.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { activeInjects } from '../../../../contract/tabletop/state.ts';
-import { stepsAffectedBy, injectTargetNames } from '../../../../contract/tabletop/view-exercise.ts';
+import { stepsAffectedBy, injectTargetNames } from '../state/tabletop/view-exercise.ts';
 
 export type ModeRule =
   | { do: 'run'; instead: readonly (readonly string[])[] | null }

@@ -24,7 +24,7 @@ import {
   findSimulatedOutcome,
 } from './mode-rules.ts';
 import { isStepOver } from '../../../../contract/run/final-status.ts';
-import { hasAttendedLines, isLineRunning, goesByLines } from '../../../../contract/run/line-pace.ts';
+import { hasAttendedLines, isLineRunning, goesByLines } from '../state/line-pace.ts';
 import { waitsForStageStart } from './line-gate.ts';
 import { emptyResult } from './common-events.ts';
 import type { ConditionResult } from './template-variables.ts';

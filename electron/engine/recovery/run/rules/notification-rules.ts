@@ -3,7 +3,7 @@ import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import { viewChannels, skippedChannels } from '../../../../contract/run/audiences.ts';
 import type { Audience } from '../../../../contract/runbook.ts';
 import { type ResolvedCommand, notAsked } from './resolved-command.ts';
-import { type CommandDecision, accept, reject } from '../../../../contract/run/command-decision.ts';
+import { type CommandDecision, accept, reject } from '../state/command-decision.ts';
 
 export function recordStepNotification(
   runState: RunState,

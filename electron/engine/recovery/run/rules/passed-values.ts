@@ -1,7 +1,12 @@
 /** Pure functions that compute the parameters that a call passes to the called runbook. */
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
-import { type Call, passedTemplates, sharedNames, writtenValues } from '../../../system/definition/passed-templates.ts';
+import {
+  type Call,
+  passedTemplates,
+  sharedNames,
+  writtenValues,
+} from '../../../runbooks/system-file/passed-templates.ts';
 import { fillForDisplay, fillWithVariables, findFrozenRunbook, type TemplateVariables } from './template-variables.ts';
 
 function describeCall(runState: RunState, { plan: { scope, path, block } }: StepState): Call {

@@ -4,7 +4,7 @@ import type { BlobReference, PastedOutput } from '../../../../contract/run/event
 import type { StepState } from '../../../../contract/run/state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import type { ResolvedAct } from '../../tabletop/exercise-rules.ts';
-import { type CommandDecision, reject } from '../../../../contract/run/command-decision.ts';
+import { type CommandDecision, reject } from '../state/command-decision.ts';
 
 export interface ApprovalProof {
   id: string;

@@ -9,11 +9,11 @@ import {
   valuesInScope,
 } from '../../../../contract/run/state.ts';
 import type { ValueView } from '../../../../contract/run/unplanned.ts';
-import { findCopyValues } from '../../copies/copy-values.ts';
+import { findCopyValues } from '../../point-selection/copy-values.ts';
 import { valuesFilledInto } from '../../../runbooks/format/template.ts';
 import { templatesForCall } from './passed-values.ts';
 import { findFrozenRunbook } from './template-variables.ts';
-import { hostsFollowed, WORKS_ADDRESS } from '../../../system/definition/works-address.ts';
+import { hostsFollowed, WORKS_ADDRESS } from '../../../runbooks/system-file/works-address.ts';
 
 export interface RunValue {
   scope: string;

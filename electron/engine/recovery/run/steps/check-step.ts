@@ -9,14 +9,14 @@ import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { ObservedFault } from '../../../../contract/suspect.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 import { parseCapturedValue } from '../../../base/assertion/capture.ts';
-import { recordProofOfRun } from '../../../escrow/register/record-proof-of-run.ts';
-import { viewEscrowKey } from '../../../escrow/register/register.ts';
+import { recordProofOfRun } from '../../../keys/register/record-proof-of-run.ts';
+import { viewEscrowKey } from '../../../keys/register/register.ts';
 import { readPinnedTools } from '../../../runbooks/kit/pins.ts';
-import { pickStoreVariables } from '../../../proof/readiness/readiness.ts';
-import { probeOf, runProbe } from '../../../proof/readiness/run-probe.ts';
+import { pickStoreVariables } from '../../../checks/readiness/readiness.ts';
+import { probeOf, runProbe } from '../../../checks/readiness/run-probe.ts';
 import { withoutEmptyLimits } from '../../../runbooks/format/empty-limits.ts';
 import { fillAroundSecretFiles, secretFilesIn } from '../../../runbooks/format/template.ts';
-import { SnapshotChecks } from '../../../system/checks/snapshot-checks.ts';
+import { SnapshotChecks } from '../../../snapshots/checks/snapshot-checks.ts';
 import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
 import { fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
@@ -28,9 +28,9 @@ import { describeFailures, createFinalEvents, createJudgedResult } from './step-
 import { HostKeyNeeded } from './ssh-problems.ts';
 import { HostKey } from '../../../../contract/host-key.ts';
 import { factsOf } from '../../../../contract/backup-facts.ts';
-import { blameClock } from '../../../proof/readiness/blame-clock.ts';
-import { isBlamedOnClock } from '../../../proof/readiness/with-clock-status.ts';
-import { judgeClock } from '../../../record/journal/judge-clock.ts';
+import { blameClock } from '../../../checks/readiness/blame-clock.ts';
+import { isBlamedOnClock } from '../../../checks/readiness/with-clock-status.ts';
+import { judgeClock } from '../../../audit-log/journal/judge-clock.ts';
 
 export async function executeCheckStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;

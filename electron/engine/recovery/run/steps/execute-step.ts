@@ -14,7 +14,7 @@ import { isSecretMissing } from './obtain-secrets.ts';
 import { storeOutput } from './run-helper.ts';
 import { executeCheckStep } from './check-step.ts';
 import { executeSecretStep } from './secret-step.ts';
-import { leadingRestore } from '../../../system/rebuild/select-snapshot.ts';
+import { leadingRestore } from '../../../rebuild/select-snapshot.ts';
 import { rowStepsOf } from './row-steps.ts';
 import { executeTableStep, underRowName } from './table-step.ts';
 import { executeServiceStep } from './service-step.ts';

@@ -7,7 +7,7 @@ import { delimiter, join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import type { PinnedPlace } from '../../../../contract/runbook.ts';
-import { lastErrorLine } from '../../../backup/core/run-program.ts';
+import { lastErrorLine } from '../../../backups/core/run-program.ts';
 import { fillWithVariables, findPin, showArgv } from '../rules/template-variables.ts';
 import { fillArgv } from './programs.ts';
 import type { RunContext, StepExecution } from './run-context.ts';

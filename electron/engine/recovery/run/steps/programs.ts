@@ -8,7 +8,7 @@ import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { withoutUnsetSshOptions } from '../../../../contract/ssh-place.ts';
 import { actionsOf, ownPrograms, stageRequestOf, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { secretNameIn, variablesIn, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
-import { secretForEnvironment } from '../../../record/credentials/secret-file.ts';
+import { secretForEnvironment } from '../../../audit-log/credentials/secret-file.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
 import { readBytesWithLimit, TooLargeError } from '../../../base/files/read-text-file.ts';
 import type { SecretStore, SecretHandle } from '../../../base/secrets/secret.ts';

@@ -3,13 +3,13 @@ import { describeError, EngineError } from '../../../../contract/errors.ts';
 import type { SnapshotTask } from '../../../../contract/rebuild.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
-import { requireSnapshots } from '../../../system/definition/rebuild/compile-rebuild.ts';
-import { defaultsOf } from '../../../system/definition/works-address.ts';
-import { hostsOf } from '../../../system/definition/rebuild/host-params.ts';
-import { toCommandResult } from '../../../system/rebuild/command-result.ts';
-import { withRestoredSizes } from '../../../system/rebuild/restored-sizes.ts';
-import type { TaskContext, TaskResult } from '../../../system/rebuild/task.ts';
-import { SnapshotStore } from '../../../system/snapshot/store.ts';
+import { requireSnapshots } from '../../../runbooks/system-file/rebuild/compile-rebuild.ts';
+import { defaultsOf } from '../../../runbooks/system-file/works-address.ts';
+import { hostsOf } from '../../../runbooks/system-file/rebuild/host-params.ts';
+import { toCommandResult } from '../../../rebuild/command-result.ts';
+import { withRestoredSizes } from '../../../rebuild/restored-sizes.ts';
+import type { TaskContext, TaskResult } from '../../../rebuild/task.ts';
+import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
 import { type Attempt, runPreparedProgram } from './program-step.ts';
@@ -31,7 +31,7 @@ export async function executeTaskAction(
   { name, args }: SnapshotTask,
   { attempt, print }: { attempt: Attempt; print: (text: string) => void },
 ): Promise<ResultData> {
-  const { runTask } = await import('../../../system/rebuild/tasks.ts');
+  const { runTask } = await import('../../../platforms/tasks.ts');
   const { step, signal } = execution;
   const runbook = runbookOf(context.runState.plan, step.plan.scope);
   const { system, settings } = requireSnapshots(runbook.system?.definition ?? null);

@@ -4,13 +4,13 @@ import type { RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
-import type { Journal } from '../../../record/journal/journal.ts';
-import type { EscrowAccess } from '../../../record/credentials/escrow-access.ts';
+import type { Journal } from '../../../audit-log/journal/journal.ts';
+import type { EscrowAccess } from '../../../audit-log/credentials/escrow-access.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
 import type { Redactor } from '../../../base/secrets/redactor.ts';
 import type { RunTool } from '../../../base/tool/tool.ts';
-import type { RebuildRecords } from '../../../system/rebuild/task.ts';
+import type { RebuildRecords } from '../../../rebuild/task.ts';
 import type { TemplateVariables } from '../rules/template-variables.ts';
 
 export interface RunContext {

@@ -1,5 +1,5 @@
 /** Writes secrets to temporary files that exist only while the step runs. */
-import { writeSecretFile, type SecretFile } from '../../../record/credentials/secret-file.ts';
+import { writeSecretFile, type SecretFile } from '../../../audit-log/credentials/secret-file.ts';
 import type { RunContext } from './run-context.ts';
 
 export interface SecretFiles {

@@ -7,7 +7,7 @@ import type { ExerciseNoteView } from '../../../../contract/tabletop/view.ts';
 import { formatUtcTime, pluralize } from '../../../../contract/wording.ts';
 import { statusMark, type StatusMark } from '../../../base/document/block.ts';
 import type { ReportSheet } from '../../../base/document/sheet.ts';
-import { nameKey } from '../../../record/people/person-name.ts';
+import { nameKey } from '../../../audit-log/people/person-name.ts';
 
 export type TabletopReport = Report & { exercise: ReportedExercise };
 

@@ -2,7 +2,7 @@
 import { dirname, join, resolve } from 'node:path';
 import type { LintFinding, Runbook } from '../../../../contract/runbook.ts';
 import { isFile } from '../../../base/files/file-access.ts';
-import { readContacts } from '../../../record/people/read-contacts.ts';
+import { readContacts } from '../../../audit-log/people/read-contacts.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { errorAt, closestWord, warningAt, type TextPosition } from '../../../base/files/lint-finding.ts';
 import { readTextFile } from '../../../base/files/read-text-file.ts';

@@ -1,7 +1,7 @@
 /** Lint rules for the runbook as a whole: time budgets, review dates, lost dependencies and check coverage. */
 import type { LintFinding, Runbook, Step } from '../../../../contract/runbook.ts';
 import { addPeriod, durationSeconds } from '../../../../contract/scalars.ts';
-import { parseSchedule } from '../../../../contract/schedule.ts';
+import { parseSchedule } from '../schedule.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { warningAt } from '../../../base/files/lint-finding.ts';
 import { ancestorsOf } from '../rules/order-rules.ts';

@@ -8,7 +8,7 @@ import { type FieldPath, errorAt, closestWord } from '../../../base/files/lint-f
 import { BUILT_IN_VARIABLES, SCRATCH_FIELDS, parseTemplate, secretNameIn } from '../template.ts';
 import { tableOf } from '../table-rows.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
-import { PINNED_FIELDS } from '../../../system/definition/places/kubernetes.ts';
+import { PINNED_FIELDS } from '../../system-file/targets/kubernetes.ts';
 
 /** Fields that do not support templates. Ids, enums and durations are already rejected by their schemas. */
 const NO_TEMPLATES: ReadonlySet<string> = new Set([

@@ -1,7 +1,7 @@
 // @integration
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { verifyHandover } from '../../../../../electron/engine/record/people/people.ts';
+import { verifyHandover } from '../../../../../electron/engine/audit-log/people/people.ts';
 import { readRunFacts } from '../../../../../electron/engine/reports/run-report/run-facts.ts';
 import { buildHandovers } from '../../../../../electron/engine/reports/run-report/build-handovers.ts';
 import { HandoverNotes } from '../../../../../electron/contract/run/events.ts';

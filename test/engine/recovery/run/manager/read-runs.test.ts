@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { systemClock } from '../../../../../electron/engine/base/platform/clock.ts';
-import type { Journal } from '../../../../../electron/engine/record/journal/journal.ts';
-import { openJournal } from '../../../../../electron/engine/record/journal/open-journal.ts';
+import type { Journal } from '../../../../../electron/engine/audit-log/journal/journal.ts';
+import { openJournal } from '../../../../../electron/engine/audit-log/journal/open-journal.ts';
 import { readRunViews } from '../../../../../electron/engine/recovery/run/manager/read-runs.ts';
 import { RunIndex } from '../../../../../electron/engine/recovery/run/manager/run-index.ts';
-import { toRunSummary } from '../../../../../electron/contract/run/run-document.ts';
+import { toRunSummary } from '../../../../../electron/engine/recovery/run/state/run-document.ts';
 import type { RunSummary } from '../../../../../electron/contract/run/summary.ts';
 import { finish, openLab, step } from '../../../../support/run-lab.ts';
 

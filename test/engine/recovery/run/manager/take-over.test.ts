@@ -10,12 +10,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { systemClock } from '../../../../../electron/engine/base/platform/clock.ts';
-import {
-  openDataFolder,
-  type DataFolder,
-} from '../../../../../electron/engine/console/data-folder/open-data-folder.ts';
+import { openDataFolder, type DataFolder } from '../../../../../electron/engine/data-folder/open/open-data-folder.ts';
 import type { TakeOverRequest } from '../../../../../electron/engine/recovery/run/manager/take-over.ts';
-import { verifyBundle } from '../../../../../electron/engine/record/verify/verify-bundle.ts';
+import { verifyBundle } from '../../../../../electron/engine/audit-log/verify/verify-bundle.ts';
 import { step } from '../../../../support/run-lab.ts';
 import { PYTHON } from '../../../../support/python.ts';
 import { renderReport } from '../../../../../electron/engine/reports/run-report/render-report.ts';

@@ -1,0 +1,146 @@
+/** Runs Borg with an isolated home directory and classifies its errors. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { runProgram } from '../../core/run-program.ts';
+import { FaultError } from '../../core/fault.ts';
+import { BACKUP_SECRET } from '../../core/spec.ts';
+import type { FilePass } from '../../core/file-pass.ts';
+import { streamTarOutput } from '../tar/printed-tar.ts';
+import { capitalize } from '../../../../contract/wording.ts';
+import { isBorgPaperKey, openBorgKey } from '../../../keys/key/borg-key.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+/** Large enough for a listing of several million files. */
+const MOST_LISTED_BYTES = 400 * 1024 * 1024;
+const DAMAGE =
+  /integrity ?error|checksum mismatch|mismatch|not found in repository|missing|no manifest|not a valid repository|valid configuration|problems found|errors found|check needed|inconsisten|FileNotFoundError|corrupt/iu;
+
+export interface BorgRunner {
+  /** Returns stdout. Throws FaultError or InconclusiveError if Borg fails. */
+  (args: readonly string[], host?: BackupContext, cwd?: string): Promise<string>;
+  passOver(archive: string): FilePass;
+  /**
+   * Imports the secret if it is a Borg paper key. It overrides any key in the repository, so the test uses the printed
+   * key.
+   */
+  importPaperKey(): Promise<void>;
+}
+
+/** Escapes braces, because Borg expands placeholders such as {now} in its arguments. */
+export const withoutPlaceholders = (text: string): string => text.replace(/[{}]/gu, '$&$&');
+
+/**
+ * The secret is either the passphrase or the key (exported or printed). The passphrase of a key is read from
+ * NAME_passphrase.
+ * @param hidden A private directory.
+ */
+export function borgRunner(repository: string, home: string, hidden: string, context: BackupContext): BorgRunner {
+  const program = findProgramPath('borg', context.env);
+  if (program === null)
+    throw new InconclusiveError(
+      'tool-missing',
+      "The backup is a Borg repository, but borg is not installed on this laptop. Install the borgbackup package, or add borg to the kit's toolbox.",
+    );
+  const name = context.passwordSecret ?? BACKUP_SECRET;
+  const secret = context.secrets.get(name)?.bytes();
+  const paper =
+    secret === undefined ? null : paperKeyAnswers(Buffer.from(secret.buffer, secret.byteOffset, secret.length));
+  const isFile = secret !== undefined && Buffer.from(secret.subarray(0, 9)).toString('latin1') === 'BORG_KEY ';
+  const isKey = isFile || paper !== null;
+  const passphrase = isKey ? context.secrets.get(`${name}_passphrase`)?.bytes() : secret;
+  if (isFile) writeFileSync(join(hidden, 'key'), secret, { mode: 0o600 });
+  writeFileSync(join(hidden, 'passphrase'), passphrase ?? '', { mode: 0o600 });
+  const env = {
+    BORG_REPO: withoutPlaceholders(repository),
+    BORG_BASE_DIR: home,
+    BORG_PASSPHRASE_FD: '0',
+    BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK: 'yes',
+    ...(isKey ? { BORG_KEY_FILE: join(hidden, 'key') } : {}),
+    TMPDIR: home,
+    TZ: 'UTC',
+    LC_ALL: 'C.UTF-8',
+  };
+  const run = async (args: readonly string[], host = context, cwd = home): Promise<string> => {
+    const { ok, stdout, stderr } = await runProgram(host, {
+      argv: [program, ...args],
+      cwd,
+      env,
+      stdin: { file: join(hidden, 'passphrase') },
+      keepBytes: MOST_LISTED_BYTES,
+    });
+    if (stdout.truncated) throw new InconclusiveError('unsupported', 'The archive contains too many files to list.');
+    if (ok) return stdout.text;
+    throw classifyBorgError(stderr.text, { name, hasPassphrase: passphrase !== undefined, isKey }, args[0] ?? '');
+  };
+  const passOver = (archive: string): FilePass =>
+    streamTarOutput({ program, words: ['export-tar', archive, '-'], cwd: home, env, stdin: passphrase });
+  const importPaperKey = async (): Promise<void> => {
+    if (paper === null) return;
+    writeFileSync(join(hidden, 'paper'), paper, { mode: 0o600 });
+    const argv = [program, 'key', 'import', '--paper'];
+    const { ok, stderr } = await runProgram(context, { argv, cwd: home, env, stdin: { file: join(hidden, 'paper') } });
+    if (!ok) throw classifyBorgError(stderr.text, { name, hasPassphrase: true, isKey }, 'key import');
+  };
+  return Object.assign(run, { passOver, importPaperKey });
+}
+
+/**
+ * Returns the input for the prompts of `borg key import --paper`: the key lines without their numbers. Returns null if
+ * the secret is not a paper key.
+ */
+function paperKeyAnswers(secret: Buffer): string | null {
+  if (!isBorgPaperKey(secret)) return null;
+  const key = openBorgKey(secret);
+  if (typeof key === 'string') throw new InconclusiveError('secret-missing', `${capitalize(key)}.`);
+  return key.secret.toString('latin1').replace(/^BORG.*\n|^ *\w+: /gmu, '');
+}
+
+/** The error never includes file names, because they may be sensitive. */
+function classifyBorgError(
+  text: string,
+  key: { name: string; hasPassphrase: boolean; isKey: boolean },
+  command: string,
+): Error {
+  if (saysDiskFull(text)) return diskFull();
+  if (/passphrase supplied .* is incorrect/iu.test(text))
+    return key.hasPassphrase
+      ? new FaultError('the passphrase is incorrect', 'wrong-key')
+      : new InconclusiveError(
+          'secret-missing',
+          `The secret ${key.name} is not available, so the repository cannot be opened.`,
+          { missing_secret: key.name },
+        );
+  if (
+    /No key file for repository|No key entry found|Mismatch between repository and key file|for a different backup repository/iu.test(
+      text,
+    )
+  )
+    return key.isKey
+      ? new FaultError('the key belongs to a different repository', 'wrong-key')
+      : new InconclusiveError(
+          'secret-missing',
+          'The key is not stored in this repository. Provide the file created by `borg key export`.',
+          { missing_secret: key.name, needs: 'key' },
+        );
+  if (/PermissionError|Permission denied/u.test(text))
+    return new InconclusiveError(
+      'no-permission',
+      'Permission denied for some files in the repository. Grant your account read access, or run as root.',
+    );
+  if (
+    /version is not supported|unsupported (?:repository|payload|manifest)|newer version|unrecognized arguments/iu.test(
+      text,
+    )
+  )
+    return new InconclusiveError(
+      'unsupported',
+      'The installed Borg version cannot read this repository. Blackstart requires Borg 1.x (1.2 or later) and a Borg 1 repository.',
+    );
+  const found = DAMAGE.exec(text)?.[0];
+  return found === undefined
+    ? new InconclusiveError('unsupported', `Borg failed on this laptop. For details, run: borg ${command}`)
+    : new FaultError(`the repository is corrupt: borg ${command} reports "${found}"`);
+}

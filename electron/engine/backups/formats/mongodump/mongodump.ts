@@ -1,0 +1,175 @@
+/**
+ * The `mongodump` format: an archive, or a directory with one subdirectory per database, optionally gzipped. Structure
+ * and checksums are validated without a server.
+ */
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import { pluralize } from '../../../../contract/wording.ts';
+import { listFiles } from '../../../base/files/file-access.ts';
+import { mongoSeries, restoreMongodump, folderOptions } from './restore-mongodump.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { BsonFault, DocumentStream, readDocument } from './bson.ts';
+import { levelVerified, levelUnverified } from '../../core/ladder.ts';
+import { type CollectionReading, type MongoReading, MongoArchive } from './read-mongo-archive.ts';
+import { dataFileNames, parseMongoMetadata, type MongoMetadata } from './mongo-metadata.ts';
+import {
+  intactByCompression,
+  readOrDescribeFault,
+  readCompressed,
+  type CompressionFacts,
+} from '../../layers/read-compressed.ts';
+import { type BackupInspection, notListed, type FileFormat, originBy } from '../format.ts';
+import { faultCorrupt, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
+import { MONGO_COLLECTIONS } from '../../contents/content.ts';
+import type { BackupFacts } from '../../../../contract/backup-facts.ts';
+import { writeMongodump } from './write-mongodump.ts';
+import { loadedByClient } from '../../commands/load-commands.ts';
+
+const CAUTION = 'The dump specifies its own database names and adds to any existing data. Use an empty server.';
+const ARCHIVE = loadedByClient(({ input }) => ({ into: 'mongodb', form: 'archive', input, caution: CAUTION }));
+
+const PART = /\.(?:bson|metadata\.json)(?:\.gz)?$/u;
+/** Metadata files are only a few kilobytes, so a huge file cannot be metadata. */
+const METADATA_BYTES = 16 * 1024 * 1024;
+/** mongodump writes these files without metadata. */
+const BARE = /(?:^|\/)(?:oplog|system\.[^/]*|\$admin[^/]*)\.bson/u;
+
+export const mongodump: FileFormat = {
+  title: ({ series }) => `MongoDB ${series} dump`,
+  marks: {
+    bytes: /^\x6d\xe2\x99\x81/u,
+    folder: /\/[^/]+\/[^/]+\.metadata\.json(?:\.gz)?$/u,
+    folderOfCheck: /\/(?:oplog\.bson|[^/]+\/(?!oplog\.bson)[^/]+\.(?:bson|metadata\.json))(?:\.gz)?$/u,
+    members: /\.[bj]son(?:\.gz)?$/u,
+    likeness(names) {
+      if (names.some((name) => /\.bson(?:\.gz)?$/u.test(name))) return 'sure';
+      return names.every((name) => /(?:\.metadata|prelude)\.json(?:\.gz)?$/u.test(name)) ? 'doubtful' : 'chance';
+    },
+  },
+  mayHoldDatabases: true,
+  origin: originBy(/server_version\0.{4}([\w.-]+)/su),
+  content: MONGO_COLLECTIONS,
+  stockCommands: (places) =>
+    places.isFolder
+      ? [{ comment: CAUTION }, { run: ['mongorestore', ...folderOptions(places.input.file)] }]
+      : ARCHIVE.stockCommands(places),
+  writeAllDatabases: writeMongodump,
+
+  inspect: (path, context) =>
+    statSync(path).isDirectory() ? inspectFolder(path, context) : inspectArchive(path, context),
+
+  restore: restoreMongodump,
+};
+
+async function inspectArchive(path: string, context: BackupContext): Promise<BackupInspection> {
+  const archive = new MongoArchive();
+  const read = await readDump(async () => {
+    const wrapped = await readCompressed(path, { take: (chunk) => archive.push(chunk) }, context);
+    return { wrapped, reading: archive.end() };
+  }, context);
+  if ('fault' in read) return notListed(read);
+  const { wrapped, reading } = read;
+  return listedOf(reading, () =>
+    reading.checksummed
+      ? levelVerified('CRC-64', 'all collections match the CRC-64 recorded by mongodump')
+      : intactByCompression(wrapped, 'this archive has no checksums'),
+  );
+}
+
+async function inspectFolder(path: string, context: BackupContext): Promise<BackupInspection> {
+  const reading: MongoReading = { collections: new Map(), checksummed: true, version: null };
+  const files = listFiles(path).filter((file) => PART.test(file.path));
+  for (const file of files) {
+    const name = relative(path, file.path).replaceAll('\\', '/');
+    if (!/\.bson(?:\.gz)?$/u.test(name)) {
+      const read = await readDump(async () => ({ metadata: await readMetadata(file.path, context) }), context);
+      if ('fault' in read) return notListed(prefixFault(name, read));
+      const collection = basename(name).replace(/\.metadata\.json(?:\.gz)?$/u, '');
+      const places = dataFileNames(collection, read.metadata).flatMap((one) =>
+        ['.bson', '.bson.gz'].map((end) => join(dirname(file.path), `${one}${end}`)),
+      );
+      if (places.length > 0 && !places.some((place) => existsSync(place)))
+        return notListed(
+          faultCorrupt(
+            `the dump is incomplete: the documents of ${name.replace(/\.metadata.*$/u, '').replace('/', '.')} are missing`,
+          ),
+          'metadata',
+        );
+      continue;
+    }
+    if (
+      !BARE.test(name) &&
+      !['', '.gz'].some((end) => existsSync(file.path.replace(/\.bson(?:\.gz)?$/u, `.metadata.json${end}`)))
+    )
+      return notListed(faultCorrupt(`the dump is incomplete: the metadata file for ${name} is missing`), 'metadata');
+    const read = await readDump(() => readCollection(file.path, file.size, context), context);
+    if ('fault' in read) return notListed(prefixFault(name, read));
+    reading.collections.set(name.replace(/\.bson(?:\.gz)?$/u, '').replace('/', '.'), read.collection);
+    if (!read.wrapped.checksummed && file.size > 0) reading.checksummed = false;
+  }
+  const bare = levelUnverified(
+    'the format',
+    'BSON has no checksum, so corruption could go undetected; set `sums`, or dump with --gzip or --archive',
+  );
+  return listedOf(reading, () =>
+    reading.checksummed ? levelVerified('gzip checksum', 'all gzip checksums match') : bare,
+  );
+}
+
+function listedOf(reading: MongoReading, intact: () => NonNullable<BackupInspection['intact']>): BackupInspection {
+  const collections = [...reading.collections.values()];
+  const documents = collections.reduce((sum, one) => sum + one.documents, 0);
+  const facts: BackupFacts = {
+    collections: collections.length,
+    documents,
+    mongodb: reading.version,
+    judged: 'structure and checksums only',
+  };
+  const counted = pluralize(collections.length, 'collection', 'collections');
+  if (collections.length === 0)
+    return { ...notListed(faultEmpty('the dump is empty: it contains no collections')), facts };
+  if (documents === 0) return { ...notListed(faultEmpty(`the dump is empty: ${counted}, no documents`)), facts };
+  const listed = levelVerified('every document read', `${counted}, ${pluralize(documents, 'document', 'documents')}`);
+  return { listed, intact: intact(), facts, dumpedFrom: { name: 'MongoDB', series: mongoSeries(reading.version) } };
+}
+
+async function readCollection(
+  path: string,
+  size: number,
+  context: BackupContext,
+): Promise<{ wrapped: CompressionFacts; collection: CollectionReading }> {
+  const collection: CollectionReading = { documents: 0, bytes: 0 };
+  if (size === 0) return { wrapped: { wrapping: 'none', checksummed: false }, collection };
+  const stream = new DocumentStream((document) => {
+    readDocument(document);
+    collection.documents += 1;
+    collection.bytes += document.length;
+  });
+  const wrapped = await readCompressed(path, { take: (chunk) => stream.push(chunk) }, context);
+  stream.end();
+  return { wrapped, collection };
+}
+
+async function readMetadata(path: string, context: BackupContext): Promise<MongoMetadata> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  const take = (chunk: Buffer): void => {
+    size += chunk.length;
+    if (size > METADATA_BYTES) throw new BsonFault('a metadata file is too large');
+    chunks.push(chunk);
+  };
+  await readCompressed(path, { take }, context);
+  const metadata = parseMongoMetadata(Buffer.concat(chunks).toString('utf8'));
+  if (metadata === null) throw new BsonFault(`${basename(path)} is not valid JSON`);
+  return metadata;
+}
+
+async function readDump<T>(read: () => Promise<T>, context: BackupContext): Promise<T | FoundFault> {
+  try {
+    return await readOrDescribeFault(read, context.signal);
+  } catch (thrown) {
+    if (thrown instanceof BsonFault)
+      return prefixFault(`the dump is ${thrown.fault === 'cut-off' ? 'truncated' : 'corrupt'}`, thrown);
+    throw thrown;
+  }
+}

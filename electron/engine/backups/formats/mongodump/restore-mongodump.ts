@@ -1,0 +1,85 @@
+/** Restores a dump into a temporary MongoDB server with mongorestore, including indexes, views and time series. */
+import { basename } from 'node:path';
+import { z } from 'zod';
+import { isFolder, listFiles, namesInFolder } from '../../../base/files/file-access.ts';
+import { withUnpackedFile } from '../../layers/read-compressed.ts';
+import type { RestoreOptions } from '../format.ts';
+import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { mongoCommands } from '../../contents/mongodb/mongo-command.ts';
+import { queryMongo } from '../../contents/mongodb/mongo-query.ts';
+import { startScratchMongoDb } from '../../contents/mongodb/scratch-mongodb.ts';
+import { MONGORESTORE_OPTIONS as OPTIONS } from '../../../databases/core/clients.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { RestoreFailed, type RestoredBackup } from '../../core/restored.ts';
+
+/** Returns the release series, such as "7.0" for "7.0.14". */
+export const mongoSeries = (version: string | null): string | null => /^\d+\.\d+/u.exec(version ?? '')?.[0] ?? null;
+
+export async function restoreMongodump(
+  path: string,
+  context: BackupContext,
+  { dumpedFrom }: RestoreOptions,
+): Promise<RestoredBackup> {
+  context.progress('starting a temporary server');
+  const scratch = await startScratchMongoDb(context, isFolder(path) ? [path] : []);
+  try {
+    const command = mongoCommands(scratch.socket, context.signal);
+    const series = mongoSeries(
+      z.object({ version: z.string() }).parse(await command('admin', { buildInfo: 1 })).version,
+    );
+    context.progress('restoring into a temporary server');
+    const { ok, stderr } = await (isFolder(path)
+      ? scratch.mongorestore(folderOptions(path))
+      : withUnpackedFile(path, context, (plain) =>
+          scratch.mongorestore([...OPTIONS, '--archive'], { stdin: { file: plain.path } }),
+        ));
+    if (!ok && saysDiskFull(scratch.log())) throw diskFull();
+    if (!ok) throw explainFailure(stderr.text, series, dumpedFrom?.series ?? null);
+    // mongorestore skips unexpected files and still exits with 0.
+    if (/\s0 document\(s\) restored|don't know what to do with file .*\.bson\b/u.test(stderr.text))
+      throw new InconclusiveError(
+        'unsupported',
+        'mongorestore skipped some documents. Specify the folder exactly as mongodump wrote it, with either all files gzipped or none.',
+      );
+    return {
+      query: (question) => queryMongo(command, question),
+      stop: scratch.stop,
+      isIsolated: scratch.isIsolated,
+      detail: `into a temporary MongoDB ${series} server`,
+    };
+  } catch (thrown) {
+    await scratch.stop();
+    throw thrown;
+  }
+}
+
+/** Returns the database name if the directory holds a single database, or null if it is the root of a dump. */
+export function soleDatabaseOf(path: string): string | null {
+  const isOneDatabase = namesInFolder(path).some((name) => /\.metadata\.json(?:\.gz)?$/u.test(name));
+  return isOneDatabase ? basename(path).replace(/[\s."$]/gu, '_') : null;
+}
+
+export function folderOptions(path: string): string[] {
+  const database = soleDatabaseOf(path);
+  return [
+    ...OPTIONS,
+    `--dir=${path}`,
+    ...(isFolder(path) && listFiles(path).some((file) => file.path.endsWith('.bson.gz')) ? ['--gzip'] : []),
+    ...(database === null ? [] : [`--db=${database}`]),
+  ];
+}
+
+/** Cuts the message at the first brace, because the rest contains document data. */
+export const mongoErrorMessage = (printed: string): string =>
+  /(?:Failed|error connecting to host): ([^{\n]*)/u.exec(printed)?.[1]?.replace(/[\s:]+$/u, '') ?? 'no error message';
+
+/** Only a duplicate key error indicates a bad dump regardless of the server version. */
+function explainFailure(printed: string, laptop: string | null, dump: string | null): Error {
+  const why = mongoErrorMessage(printed);
+  const duplicate = /E11000 .*?(?= dup key|$)/u.exec(why)?.[0];
+  if (duplicate !== undefined) return new RestoreFailed(`MongoDB rejected the dump: ${duplicate}`);
+  const advice =
+    dump === null || dump === laptop ? 'Try mongorestore on a test server' : `Install MongoDB ${dump} and try again`;
+  return new InconclusiveError('refused', `mongorestore failed on MongoDB ${laptop}: ${why.slice(0, 250)}. ${advice}.`);
+}

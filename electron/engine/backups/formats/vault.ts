@@ -1,0 +1,124 @@
+/**
+ * The `vault` format: the output of `vault operator raft snapshot save`. It is a gzipped tar archive that contains:
+ *
+ *   meta.json           metadata, including the size of the state
+ *   state.bin           the entries, with plain-text keys and encrypted values
+ *   SHA256SUMS          checksums of those two files
+ *   SHA256SUMS.sealed   the same checksums, encrypted; Vault requires this file for a restore
+ */
+import { createGzip } from 'node:zlib';
+import { createHash, type Hash } from 'node:crypto';
+import { z } from 'zod';
+import { countOf } from '../../../contract/wording.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import type { BackupContext } from '../core/context.ts';
+import { countByPrefix, keyContent, queryKeyCounts } from '../contents/keys.ts';
+import { faultCorrupt, type FoundFault } from '../core/fault.ts';
+import { type FileFormat, notListed } from './format.ts';
+import { levelVerified } from '../core/ladder.ts';
+import { readDelimited, readEntryKey } from './protobuf.ts';
+import { describeTarFault, readTarOrFault } from './tar/read-tar.ts';
+import { withPlainFile } from '../commands/stock-command.ts';
+import { readCompressed } from '../layers/read-compressed.ts';
+import { RestoreFailed } from '../core/restored.ts';
+
+const SUMMED = ['meta.json', 'state.bin'] as const;
+const MEMBERS = [...SUMMED, 'SHA256SUMS', 'SHA256SUMS.sealed'];
+/** Far above Vault's entry size limit and the size of the metadata files. */
+const LARGEST_BYTES = 64 * 1024 * 1024;
+const Meta = z.looseObject({ Size: z.int() });
+
+const SEALED = {
+  reason: 'sealed',
+  message:
+    'The snapshot is complete and matches its checksums. Its values were not decrypted, because that requires a Vault server and the unseal keys, which are not in the snapshot.',
+};
+
+export const vault: FileFormat = {
+  title: () => 'Vault snapshot',
+  marks: { bytes: /^meta\.json\0.{502}\{"Version":\d+,"ID":"bolt-snapshot"/su },
+  content: keyContent({ group: 'path', item: 'sealed value' }),
+  stockCommands: (places) => [
+    { comment: 'This replaces all data in the Vault at VAULT_ADDR. The original unseal keys are required afterwards.' },
+    ...withPlainFile(places, (file) => [{ run: ['vault', 'operator', 'raft', 'snapshot', 'restore', '-force', file] }]),
+  ],
+  ownLayer: 'gzip',
+  async writeOut(path, { folder, name }, context) {
+    await readCompressed(path, { unpackTo: `${folder}/${name}`, change: createGzip() }, context);
+    return name;
+  },
+
+  async inspect(path, context) {
+    const state = await readSnapshot(path, context);
+    if ('fault' in state) return notListed(state);
+    const entries = [...state.counts.values()].reduce((sum, count) => sum + count, 0);
+    return {
+      listed: levelVerified('reading to the end', countOf(entries, 'sealed value', 'sealed values')),
+      intact: levelVerified('SHA256SUMS', "the snapshot's checksums match"),
+    };
+  },
+
+  async restore(path, context) {
+    const state = await readSnapshot(path, context);
+    if ('fault' in state) throw new RestoreFailed(state.detail, state.fault);
+    const detail = 'entries counted, not restored into Vault';
+    return { query: queryKeyCounts(state.counts), stop: async () => {}, detail, unproven: SEALED };
+  },
+};
+
+async function readSnapshot(path: string, context: BackupContext): Promise<State | FoundFault> {
+  const state = new State();
+  const read = new Map<string, { hash: Hash; chunks: Buffer[] }>();
+  const reading = await readTarOrFault(path, context, (name, size) => {
+    if (!MEMBERS.includes(name)) return null;
+    const member = { hash: createHash('sha256'), chunks: new Array<Buffer>() };
+    read.set(name, member);
+    return (chunk) => {
+      member.hash.update(chunk);
+      if (name === 'state.bin') state.take(chunk);
+      else if (size <= LARGEST_BYTES) member.chunks.push(chunk);
+    };
+  });
+  if ('fault' in reading) return reading;
+  const fault = describeTarFault(reading);
+  if (fault !== null) return fault;
+  const missing = MEMBERS.find((name) => (reading.files.get(name) ?? 0) === 0);
+  if (missing !== undefined)
+    return faultCorrupt(`${missing} is missing from the snapshot, so Vault will not restore it`);
+  const textOf = (name: string): string => Buffer.concat(read.get(name)?.chunks ?? []).toString('utf8');
+  const sums = textOf('SHA256SUMS').split('\n');
+  const changed = SUMMED.find((name) => !sums.includes(`${read.get(name)?.hash.digest('hex') ?? ''}  ${name}`));
+  if (changed !== undefined)
+    return faultCorrupt(`the snapshot is corrupt: ${changed} does not match its checksum in SHA256SUMS`);
+  if (Meta.safeParse(parseJson(textOf('meta.json'))).data?.Size !== reading.files.get('state.bin') || !state.isWhole)
+    return faultCorrupt('the snapshot is corrupt: state.bin is incomplete or does not match meta.json');
+  return state.hasKeyring
+    ? state
+    : faultCorrupt('the snapshot has no keyring (core/keyring), so it cannot be decrypted');
+}
+
+/** Counts the entries of state.bin as it is streamed. */
+class State {
+  readonly counts = new Map<string, number>();
+  hasKeyring = false;
+  #pending: Buffer = Buffer.alloc(0);
+  #isBroken = false;
+
+  get isWhole(): boolean {
+    return !this.#isBroken && this.#pending.length === 0;
+  }
+
+  take(chunk: Buffer): void {
+    if (this.#isBroken) return;
+    let bytes = Buffer.concat([this.#pending, chunk]);
+    for (let at = readDelimited(bytes, 0); at !== null && at.end <= bytes.length; at = readDelimited(bytes, 0)) {
+      const key = readEntryKey(bytes.subarray(at.start, at.end))?.toString('utf8');
+      if (key === undefined) this.#isBroken = true;
+      else countByPrefix(this.counts, key);
+      this.hasKeyring ||= key === 'core/keyring';
+      bytes = bytes.subarray(at.end);
+    }
+    this.#pending = bytes;
+    this.#isBroken ||= bytes.length > LARGEST_BYTES;
+  }
+}

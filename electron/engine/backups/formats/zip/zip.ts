@@ -1,0 +1,95 @@
+/** The `zip` and `7z` formats: optionally encrypted archives, read or extracted by 7-Zip. Symlinks are skipped. */
+import { countOf, formatBytes } from '../../../../contract/wording.ts';
+import { type BackupContext, requireSecret } from '../../core/context.ts';
+import { FILES } from '../../contents/content.ts';
+import { restoreIntoFolder } from '../../contents/restore-into-folder.ts';
+import { faultEmpty, type FoundFault } from '../../core/fault.ts';
+import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
+import { levelVerified } from '../../core/ladder.ts';
+import { BACKUP_SECRET } from '../../core/spec.ts';
+import { NotStreamable } from '../../streamed/entry-tree.ts';
+import { streamSevenZipOutput } from './printed-files.ts';
+import { type Archive, type ArchiveListing, faultOfSevenZip, listArchive, runSevenZip } from './seven-zip.ts';
+import { withPlainFile } from '../../commands/stock-command.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+
+/** A wrong password fails within the first bytes, so a large file does not have to be read in full. */
+const PASSWORD_TRY_MS = 3000;
+
+export const zip = archiveFormat('zip', /^PK(?:\x03\x04|\x05\x06)/u);
+export const sevenZip = archiveFormat('7z', /^7z\xbc\xaf\x27\x1c/u);
+
+function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
+  const archiveAt = (path: string, { secrets, passwordSecret = BACKUP_SECRET }: BackupContext): Archive => ({
+    type,
+    path,
+    password: secrets.get(passwordSecret)?.bytes(),
+  });
+  return {
+    title: () => `${type} archive`,
+    marks: { bytes },
+    content: FILES,
+    stockCommands: (places) => withPlainFile(places, (file) => [{ run: ['7zz', 'x', `-o${places.folder}`, file] }]),
+    noteOnFolder: `Symlinks in a ${type} archive are not restored, because they could point outside the folder.`,
+    mayHavePassword: true,
+    needsPlainFile: true,
+    isArchiveLayer: true,
+    tryPassword: (path, context) => tryPassword(archiveAt(path, context), context),
+    async preview(path, context) {
+      const inspection = await inspectList(archiveAt(path, context), context);
+      return inspection.listed.ok === true ? inspection : null;
+    },
+    async inspect(path, context) {
+      const inspection = await inspectList(archiveAt(path, context), context);
+      if (inspection.listed.ok === false) return inspection;
+      context.progress('reading the backup');
+      const outcome = await runSevenZip(archiveAt(path, context), ['t'], context);
+      return outcome.ok ? inspection : notListed(faultOfSevenZip(outcome));
+    },
+    stream(path) {
+      let listing: ArchiveListing | FoundFault | null = null;
+      return async (visit, context) => {
+        listing ??= await listArchive(archiveAt(path, context), context);
+        if ('fault' in listing) throw new NotStreamable(listing.detail);
+        await streamSevenZipOutput(archiveAt(path, context), listing.entries, visit, context);
+        return inspectListing(type, listing);
+      };
+    },
+    restore: (path, context) =>
+      restoreIntoFolder(context, async (target) => {
+        const outcome = await runSevenZip(archiveAt(path, context), ['x', '-snl-', `-o${target}`], context);
+        if (outcome.ok) return;
+        const { detail, fault } = faultOfSevenZip(outcome);
+        throw new RestoreFailed(detail, fault);
+      }),
+  };
+}
+
+/** Returns the inspection result that applies if 7-Zip then reads all files without errors. */
+async function inspectList(archive: Archive, context: BackupContext): Promise<BackupInspection> {
+  const listing = await listArchive(archive, context);
+  const isLocked = 'fault' in listing ? listing.fault === 'wrong-key' : listing.firstLocked !== null;
+  if (isLocked) requireSecret(context, context.passwordSecret ?? BACKUP_SECRET, 'the archive cannot be decrypted');
+  return 'fault' in listing ? notListed(listing) : inspectListing(archive.type, listing);
+}
+
+function inspectListing(type: Archive['type'], { files, bytes }: ArchiveListing): BackupInspection {
+  if (files === 0) return notListed(faultEmpty('the archive is empty: it contains no files'));
+  return {
+    listed: levelVerified('reading to the end', `${countOf(files, 'file', 'files')}, ${formatBytes(bytes)}`),
+    intact: levelVerified(`${type} checksums`, 'all file checksums match'),
+    restoredSize: bytes,
+    facts: { files },
+  };
+}
+
+async function tryPassword(archive: Archive, context: BackupContext): Promise<FoundFault | null> {
+  const listing = await listArchive(archive, context);
+  if ('fault' in listing) return listing;
+  if (listing.firstLocked === null) return null;
+  const outcome = await runSevenZip(archive, ['t'], context, {
+    members: [listing.firstLocked],
+    timeoutMs: PASSWORD_TRY_MS,
+  });
+  return outcome.ok || outcome.how === 'timed-out' ? null : faultOfSevenZip(outcome);
+}

@@ -1,0 +1,99 @@
+/** Finds the backups at a location for key verification. Nothing is decrypted here. */
+import type { BackupEngine } from '../../../contract/check.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { BackupInSet } from '../../../contract/escrow-register.ts';
+import type { BackupPlace } from '../../keys/register/backup-access.ts';
+import type { BackupContext } from '../core/context.ts';
+import { findCopies, type FoundCopy } from '../restore-points/find-copies.ts';
+import { type CopySeries, groupSeries } from '../restore-points/group-series.ts';
+import { warnOfMissingCopies } from '../restore-points/missing-copies.ts';
+import { isUnfinishedOf } from '../restore-points/passed-over.ts';
+import type { RepositoryFormat } from '../formats/format.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { withoutGrowingCopies } from '../recognise/recognise.ts';
+import type { BackupLocation } from '../sources/place.ts';
+import { nameEncryption } from './try-file.ts';
+import { hasBackupName } from '../names/endings.ts';
+
+const MOST_BACKUPS = 20;
+const MOST_LOOKED_AT = 500;
+
+export interface FoundBackup extends CopySeries {
+  oldest: FoundCopy;
+  encryption: string | null;
+  repository: { engine: BackupEngine; format: RepositoryFormat } | null;
+}
+
+export interface FoundBackups {
+  backups: FoundBackup[];
+  /** Reasons why the list may be incomplete, without a trailing full stop. */
+  obstacles: string[];
+  /** Warnings that a newer backup may be missing. */
+  warnings: string[];
+}
+
+/**
+ * Notes and scripts are skipped.
+ * @throws EngineError `not-found` if there is no backup
+ */
+export async function findBackups(
+  { at, isOneBackup }: BackupPlace,
+  place: BackupLocation,
+  context: BackupContext,
+): Promise<FoundBackups> {
+  const found = await withoutGrowingCopies(await findCopies(at, place), place);
+  const [newest] = found.copies;
+  const all =
+    isOneBackup === true && newest !== undefined && !found.isNamedAlone
+      ? [{ pattern: at, newest, copies: found.copies }]
+      : await groupSeries(found, place);
+  const closed = found.others.filter((file) => file.closed !== undefined).map(({ name }) => name);
+  const obstacles = closed.length === 0 ? [] : [`Blackstart could not read ${closed.slice(0, 3).join(', ')}`];
+  const backups = new Array<FoundBackup>();
+  const warnings = new Array<string>();
+  for (const [index, series] of (found.isNamedAlone ? all.slice(0, 1) : all).entries()) {
+    if (backups.length === MOST_BACKUPS || index === MOST_LOOKED_AT) {
+      obstacles.push(`Too many backup series at ${at}. Select one with a pattern, such as 'shop-*'`);
+      break;
+    }
+    const backup = await lookAtSeries(series, place, context);
+    if (!found.isNamedAlone && isOneBackup !== true && !isBackup(backup)) continue;
+    backups.push(backup);
+    const unfinished = found.unfinished.filter((file) => isUnfinishedOf(file, series.newest));
+    if (!found.isNamedAlone) warnings.push(...(await warnOfMissingCopies(series, unfinished, [], place)));
+  }
+  if (backups.length === 0 && obstacles.length === 0)
+    throw new EngineError('not-found', `No backup found at ${at}.`, {
+      hint: 'Check the path and make sure that the disk or share is mounted.',
+    });
+  return { backups, obstacles, warnings };
+}
+
+const isBackup = ({ encryption, newest, copies }: FoundBackup): boolean =>
+  encryption !== null || newest.folder !== undefined || copies.length > 1 || hasBackupName(newest.name);
+
+async function lookAtSeries(series: CopySeries, place: BackupLocation, context: BackupContext): Promise<FoundBackup> {
+  const { newest, copies } = series;
+  const oldest = copies.at(-1) ?? newest;
+  const engine = newest.folder?.engine ?? null;
+  const format = engine === null ? null : FORMATS[engine];
+  if (engine !== null && format !== null && 'repository' in format)
+    return { ...series, oldest, encryption: format.repository.title, repository: { engine, format } };
+  return { ...series, oldest, encryption: await nameEncryption(newest, place, context), repository: null };
+}
+
+export function viewBackup({ encryption, repository, copies, oldest, newest }: FoundBackup): BackupInSet {
+  const view = ({ name, at, size, madeMs }: FoundCopy): BackupInSet['newest'] => ({
+    name,
+    at,
+    size,
+    made_at: new Date(madeMs).toISOString(),
+  });
+  return {
+    encryption,
+    is_repository: repository !== null,
+    copies: copies.length,
+    oldest: view(oldest),
+    newest: view(newest),
+  };
+}

@@ -1,0 +1,98 @@
+/** Tests whether a key decrypts the backups at a location. Nothing is restored, and these functions never throw. */
+import type { BackupsInSet } from '../../../contract/escrow-register.ts';
+import { sampleUndecided } from '../../keys/verify/judge-plain.ts';
+import type { BackupPlace, CopyPosition, TriedCopy } from '../../keys/register/backup-access.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { BackupLocation } from '../sources/place.ts';
+import { normalizeAddress, withPlace } from '../restore-points/with-place.ts';
+import { findBackups, type FoundBackup, type FoundBackups, viewBackup } from './find-backups.ts';
+import { tryKeyOnFile } from './try-file.ts';
+import { type CopyVerdict, tryKeyOnRepository } from './try-repository.ts';
+import { describeObstacle } from './try-spellings.ts';
+import { locationOf } from '../../../contract/prove.ts';
+
+export interface KeyTrial {
+  positions: readonly CopyPosition[];
+  /** Names of the key's alternative encodings in the context's secrets. */
+  secrets: readonly string[];
+}
+
+export interface TriedBackups {
+  backups: { pattern: string; newestAt: string; copies: TriedCopy[] }[];
+  /** Backups that could not be reached. */
+  missed: TriedCopy[];
+  warnings: string[];
+}
+
+async function withBackups<T>(
+  given: BackupPlace,
+  context: BackupContext,
+  work: (found: FoundBackups, place: BackupLocation) => Promise<T>,
+): Promise<T> {
+  const source = { ...given, at: normalizeAddress(given.at) };
+  return withPlace(source, context, async (place) => work(await findBackups(source, place, context), place));
+}
+
+export function viewBackupsAt(source: BackupPlace, context: BackupContext): Promise<BackupsInSet> {
+  return withBackups(source, context, async ({ backups, obstacles }) => ({
+    backups: backups.map(viewBackup),
+    obstacles,
+  })).catch((thrown: unknown) => ({ backups: [], obstacles: [describeObstacle(thrown, context)] }));
+}
+
+export function missPlace(at: string, positions: readonly CopyPosition[], why: string): TriedCopy[] {
+  return positions.map((which) => toTriedCopy({ ...sampleUndecided(why), which, name: at }, 'none'));
+}
+
+export function tryKeyAt(source: BackupPlace, trial: KeyTrial, context: BackupContext): Promise<TriedBackups> {
+  const miss = (why: string, at = source.at): TriedCopy[] => missPlace(at, trial.positions, why);
+  return withBackups(source, context, async (found, place) => {
+    const backups: TriedBackups['backups'] = [];
+    for (const backup of found.backups) {
+      const copies = await tryBackup(backup, source, place, trial, context).catch((thrown: unknown) =>
+        miss(describeObstacle(thrown, context), backup.newest.name),
+      );
+      backups.push({ pattern: backup.pattern, newestAt: backup.newest.at, copies });
+    }
+    const warnings = found.warnings.map((text) => text.replace(/\.$/u, ''));
+    return { backups, missed: found.obstacles.flatMap((why) => miss(why)), warnings };
+  }).catch((thrown: unknown) => ({ backups: [], missed: miss(describeObstacle(thrown, context)), warnings: [] }));
+}
+
+async function tryBackup(
+  backup: FoundBackup,
+  location: BackupPlace,
+  place: BackupLocation,
+  trial: KeyTrial,
+  context: BackupContext,
+): Promise<TriedCopy[]> {
+  const { repository, newest, oldest } = backup;
+  if (repository !== null) {
+    const source = { ...locationOf(location), at: newest.at };
+    const found = { ...repository, source, marks: newest.folder?.marks ?? [] };
+    const verdicts = await tryKeyOnRepository(found, { ...trial, place, context });
+    return verdicts.map((verdict) => toTriedCopy(verdict, repository.engine));
+  }
+  const copies: TriedCopy[] = [];
+  for (const which of trial.positions) {
+    const [same] = oldest === newest ? copies : [];
+    if (same !== undefined) return [same, { ...same, which }];
+    const { name, size, madeMs } = backup[which];
+    const { kind, ...verdict } = await tryKeyOnFile(backup[which], place, trial.secrets, context);
+    copies.push(toTriedCopy({ ...verdict, which, name, size, madeMs }, kind));
+  }
+  return copies;
+}
+
+function toTriedCopy({ which, name, opens, strength, detail, size, madeMs }: CopyVerdict, kind: string): TriedCopy {
+  return {
+    which,
+    name,
+    kind,
+    verdict: opens === null ? 'cannot-tell' : opens ? 'opens' : 'refused',
+    strength,
+    detail,
+    ...(size === undefined ? {} : { size }),
+    ...(madeMs === undefined ? {} : { made_at: new Date(madeMs).toISOString() }),
+  };
+}

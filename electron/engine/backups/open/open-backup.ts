@@ -1,0 +1,195 @@
+/**
+ * Opens a backup and all nested backups once, into a tree. It collects counts and query results, which `judge` then
+ * evaluates.
+ */
+import type { QueryAssertion } from '../../../contract/assertion.ts';
+import type { CountedTable } from '../../../contract/prove.ts';
+import type { Tally } from '../comparison/tally.ts';
+import { SQLITE_TABLES } from '../contents/content.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
+import { fileReadBy } from '../contents/folder-query.ts';
+import type { BackupContext } from '../core/context.ts';
+import { isAtLeast } from '../core/ladder.ts';
+import type { RestoredFiles } from '../core/restored-files.ts';
+import type { RestoredContent } from '../core/restored.ts';
+import type { BackupSpec } from '../core/spec.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { withUnusedArchive } from '../formats/postgres-files/unused-archive.ts';
+import { judgeParts } from '../judge/judge-parts.ts';
+import { judgeNode } from '../judge/judge-node.ts';
+import type { WantedPaths } from '../judge/judge-demands.ts';
+import { findGapsInFiles } from '../parts/gaps-in-files.ts';
+import { checkMainFiles } from '../parts/main-files.ts';
+import { readCopy } from '../read/read-copy.ts';
+import { InventoryTaker } from '../consistency/inventory-taker.ts';
+import type { Inventory } from '../consistency/inventory.ts';
+import type { BackupNode, NodeContent, PartNode, QueryAnswer, QueryResult } from '../tree/node.ts';
+import { askQuery } from './ask-queries.ts';
+import { chooseDatabase } from './choose-database.ts';
+import { countContent } from './count-content.ts';
+import { isSubjectAbsent } from './later-checks.ts';
+import { openParts, type PartOpener } from './open-parts.ts';
+import { tryKey } from './try-key.ts';
+
+const BLOCK_BYTES = 4096;
+
+export interface RestoredQuestions {
+  /** Defaults to the spec's assertions, if its level requires them. */
+  assert?: readonly QueryAssertion[] | undefined;
+  /** The subset of `assert` that is newer than the backup. These are skipped if the queried data does not exist. */
+  laterChecks?: readonly QueryAssertion[] | undefined;
+  /** Called while the backup can be queried. Its results are treated like those of `assert`. */
+  whileRestored?:
+    | ((
+        query: RestoredContent['query'],
+        tables: readonly CountedTable[],
+        files?: RestoredFiles,
+      ) => Promise<readonly QueryResult[] | void>)
+    | undefined;
+}
+
+export interface OpenRequest extends RestoredQuestions {
+  /** Display name of the backup. Defaults to its address. */
+  name?: string | undefined;
+  /** A runbook check must specify the database if the backup has several. */
+  isCheck?: boolean | undefined;
+  /**
+   * True if other backups are tested along with this one, so the inventory needs the file names and keys from its rows.
+   */
+  isOneOfSeveral?: boolean | undefined;
+  /** Collects the counts for the comparison with the previous backup. */
+  tally?: Tally | undefined;
+  /** Receives every file path at every nesting depth. */
+  wantedPaths?: WantedPaths | undefined;
+}
+
+export interface OpenedBackup {
+  tree: BackupNode;
+  /** Contains file names, values and keys, so it must never be persisted. */
+  inventory: Inventory;
+}
+
+interface Nesting extends Pick<PartOpener, 'depth' | 'opened'> {
+  /** Path of this part within the outermost backup, with a trailing slash. */
+  above: string;
+  /** Creation time of the outermost backup. */
+  madeMs?: number;
+}
+
+interface Opening extends Nesting {
+  spec: BackupSpec;
+  context: BackupContext;
+  request: OpenRequest;
+  assertions: readonly QueryAssertion[];
+  taker: InventoryTaker;
+  madeMs: number;
+}
+
+/** Never throws. Errors are recorded in the tree. */
+export async function openBackup(
+  spec: BackupSpec,
+  given: BackupContext,
+  request: OpenRequest = {},
+  nesting: Nesting = { depth: 1, opened: { count: 0 }, above: '' },
+): Promise<OpenedBackup> {
+  const context = { ...withUnusedArchive(spec, given), passwordSecret: spec.cipher?.secret ?? given.passwordSecret };
+  const assertions = request.assert ?? (isAtLeast(spec.level, 'asserted') ? spec.assert : undefined) ?? [];
+  const taker = new InventoryTaker(request.name ?? spec.at, request.isOneOfSeveral !== true);
+  let content: NodeContent | null = null;
+  const node = await readCopy({
+    spec,
+    context,
+    isPart: nesting.depth > 1,
+    wantedFiles: new Set([...assertions, spec.key ?? []].flat().map(({ query }) => fileReadBy(query))),
+    async use({ path, restored }, reading) {
+      if (restored === null) return;
+      const madeMs = nesting.madeMs ?? reading.timing?.at ?? context.clock.now();
+      if (restored.files !== undefined) reading.note({ files_bytes: diskSpaceOf(restored.files) });
+      content = await examine({ ...nesting, spec, context, request, assertions, taker, madeMs }, restored);
+      const name = nesting.above === '' ? (request.name ?? spec.at) : nesting.above.slice(0, -1);
+      await context.onOpened?.({
+        name,
+        isPart: nesting.depth > 1,
+        engine: spec.engine,
+        path,
+        restored,
+        madeMs,
+        dumpedFrom: reading.facts.dumped_from,
+      });
+    },
+  });
+  const isComplete = node.state === 'opened' && node.levels.restored !== undefined;
+  return { tree: isComplete ? { ...node, content } : node, inventory: taker.inventory };
+}
+
+const diskSpaceOf = ({ list }: RestoredFiles): number =>
+  list.reduce((sum, { size }) => sum + Math.ceil(size / BLOCK_BYTES) * BLOCK_BYTES, 0);
+
+async function examine(opening: Opening, whole: RestoredContent): Promise<NodeContent> {
+  const { spec, context, request, assertions, taker, madeMs } = opening;
+  const { content } = FORMATS[spec.engine];
+  const { files, databases = [], unproven } = whole;
+  const start = context.clock.uptime();
+  context.tracker?.begin('asserted');
+  const choice = { wanted: spec.database, hasQueries: assertions.length > 0, mustBeClear: request.isCheck === true };
+  const name = chooseDatabase(databases, choice);
+  const { query } = databases.find((one) => one.name === name) ?? whole;
+  const chosen = name === undefined ? null : { name, isNamed: spec.database !== undefined };
+  const counts = await countContent({ content, restored: { ...whole, query }, chosen, madeMs }, context);
+  const tables = 'error' in counts ? [] : counts.tables;
+  if (files === undefined && !('error' in counts)) request.tally?.noteTables(content, tables, name);
+  await request.tally?.noteRows(content, { query, databases }, context.signal);
+  const { answers, leftOut } = await askQueries(opening, query);
+  answers.push(...((await request.whileRestored?.(query, tables, files)) ?? []));
+  const cut = await taker.takeDatabase(content, { query, databases }, tables);
+  const parts = files === undefined ? [] : await openInner(opening, files);
+  const gaps = files === undefined ? [] : await findGapsInFiles(files, context);
+  const tested = parts.map(({ found }) => found.name);
+  const mainFiles = files && (await checkMainFiles(files, tested, context));
+  const ms = Math.round(context.clock.uptime() - start);
+  const mayTryKey = isAtLeast(spec.level, 'asserted') && answers.every(({ ok }) => ok);
+  const key = spec.key !== undefined && mayTryKey ? await tryKey(spec.key, query, context) : null;
+  return { name: request.name ?? spec.at, counts, answers, leftOut, cut, key, gaps, mainFiles, parts, unproven, ms };
+}
+
+async function askQueries(
+  { context, request, assertions, madeMs }: Opening,
+  query: RestoredContent['query'],
+): Promise<Pick<NodeContent, 'answers' | 'leftOut'>> {
+  const answers: QueryAnswer[] = [];
+  const leftOut: string[] = [];
+  for (const [index, assertion] of assertions.entries()) {
+    context.progress('checking the restored data', index, assertions.length, 'items');
+    if (request.laterChecks?.includes(assertion) === true && (await isSubjectAbsent(assertion, query)))
+      leftOut.push(assertion.title ?? assertion.query);
+    else answers.push(await askQuery(assertion, query, madeMs, context));
+  }
+  return { answers, leftOut };
+}
+
+async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNode[]> {
+  const { context, request, taker, depth, opened, above, madeMs } = opening;
+  const { tally, wantedPaths } = request;
+  wantedPaths?.see(files.list, above);
+  const list = async () => [...files.list, ...((await context.lfsStore?.list()) ?? [])];
+  const open: PartOpener['open'] = async (spec, { name, mtimeMs }) => {
+    const { tree, inventory } = await openBackup(
+      spec,
+      { ...context, hidesData: true, streamsFiles: true, lfsStore: { isPart: true, list } },
+      { name, isOneOfSeveral: true, tally: tally?.part(context.redactor.text(toDisplayName(name))), wantedPaths },
+      { depth: depth + 1, opened, above: `${above}${name}/`, madeMs },
+    );
+    taker.inventory.addPart(inventory, name, mtimeMs);
+    return tree;
+  };
+  const parts = await openParts(files, await taker.takeFiles(files, context.signal), { depth, opened, open }, context);
+  const { listed } = judgeParts(parts, judgeNode);
+  const names = listed.flatMap(({ found, shown }) => (found.role === 'listed' ? [] : shown.name));
+  // A zero-byte database is not opened, but must still be reported as emptied if it had rows before.
+  for (const { found, name, node } of listed)
+    if (found.mayBeUnused && node.state === 'broken' && node.fault === 'empty')
+      tally?.part(name).noteTables(SQLITE_TABLES, []);
+  await tally?.noteFiles(files, names);
+  await taker.takeParts(files, listed);
+  return parts;
+}

@@ -1,0 +1,173 @@
+/** Opens the dumps, databases and archives inside a backup, using the same code as for the outer backup. */
+import type { FoundLayout } from '../applications/find-layouts.ts';
+import { toDisplayName } from '../contents/count-tables.ts';
+import { checkUnopened } from '../restore-points/check-unopened.ts';
+import { type IdentifiedCopy, identifyCopy, resultOfUnopened } from '../restore-points/identify-copy.ts';
+import { THIS_LAPTOP } from '../restore-points/this-laptop.ts';
+import type { BackupContext } from '../core/context.ts';
+import { faultCorrupt } from '../core/fault.ts';
+import { verdictFromError } from '../core/finding-of.ts';
+import { firstFailed } from '../core/ladder.ts';
+import { unknown, type Verdict } from '../core/outcome.ts';
+import type { RestoredFiles } from '../core/restored-files.ts';
+import { BACKUP_SECRET, type BackupSpec, specFor } from '../core/spec.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { findParts, type FoundPart } from '../parts/find-parts.ts';
+import { type BackupNode, closedNode, type PartNode } from '../tree/node.ts';
+import { hasOwnKey, specsOfRepository } from './open-repository.ts';
+import { pluralize } from '../../../contract/wording.ts';
+import { BACKUP_WORD } from '../names/part-names.ts';
+import { isDated } from '../names/series.ts';
+import { MOST_SHARE } from '../parts/role-of-part.ts';
+
+/** Maximum nesting depth, including the backup itself. */
+const DEEPEST = 6;
+/** Maximum number of parts per backup, across all depths. */
+const MOST_PARTS = 100;
+/** Unopened dumps beyond this limit are counted but not listed. */
+const MOST_LISTED = 20;
+
+export interface PartOpener {
+  /** Depth of the backup that contains the parts, where 1 is the outermost. */
+  depth: number;
+  /** Number of parts opened so far. */
+  opened: { count: number };
+  open(spec: BackupSpec, part: FoundPart): Promise<BackupNode>;
+}
+
+/** A part with a known format that can be opened. */
+export interface IdentifiedPart extends Omit<PartNode, 'node'> {
+  spec: BackupSpec;
+  layers: IdentifiedCopy['layers'];
+  cipher: IdentifiedCopy['cipher'];
+}
+
+/** Parts are opened sequentially, so that only one needs disk space at a time. */
+export async function openParts(
+  files: RestoredFiles,
+  layouts: readonly FoundLayout[],
+  opener: PartOpener,
+  context: BackupContext,
+): Promise<PartNode[]> {
+  const opened: PartNode[] = [];
+  for await (const part of identifyParts(files, layouts, opener, context))
+    opened.push(
+      'node' in part
+        ? part
+        : await openPart(part, opener).catch((thrown: unknown) => ({
+            ...closedPart(part.found, verdictFromError(thrown, context.signal)),
+            name: part.name,
+          })),
+    );
+  return opened;
+}
+
+/** Yields a closed node for each part that cannot be opened. */
+export async function* identifyParts(
+  files: RestoredFiles,
+  layouts: readonly FoundLayout[],
+  limits: Pick<PartOpener, 'depth' | 'opened'>,
+  context: BackupContext,
+): AsyncGenerator<IdentifiedPart | PartNode> {
+  const masked = <Part extends { name: string }>(part: Part): Part => ({
+    ...part,
+    name: context.redactor.text(part.name),
+  });
+  const all = await findParts(files, layouts);
+  for (const found of all.filter(({ role }) => role !== 'listed')) {
+    const parts = await identifyPart(found, limits, context).catch((thrown: unknown) => [
+      closedPart(found, verdictFromError(thrown, context.signal)),
+    ]);
+    yield* parts.map((part) => masked(part));
+    context.signal.throwIfAborted();
+  }
+  yield* listOnly(all.filter(({ role }) => role === 'listed')).map((part) => masked(part));
+}
+
+function listOnly(all: readonly FoundPart[]): PartNode[] {
+  const why =
+    'The file looks like a dump, but is stored among user or application files. To test it, restore it and then test it directly.';
+  return all.slice(0, MOST_LISTED).map((found, index) => {
+    const more = index === MOST_LISTED - 1 ? all.length - MOST_LISTED : 0;
+    const rest = more === 0 ? '' : ` The same applies to ${pluralize(more, 'smaller file', 'smaller files')}.`;
+    return closedPart(found, unknown('incidental', why + rest), 'Dump');
+  });
+}
+
+async function openPart(part: IdentifiedPart, opener: PartOpener): Promise<PartNode> {
+  const { found, name, title, looksLikeDatabase, spec } = part;
+  const node = await opener.open(spec, found);
+  // For Duplicity, a wrong key is only detected when the chain is restored.
+  const isLocked =
+    'repository' in FORMATS[spec.engine] && node.state === 'opened' && firstFailed(node.levels)?.fault === 'wrong-key';
+  return isLocked
+    ? { ...closedPart(found, hasOwnKey(), title), name }
+    : { found, name, title, looksLikeDatabase, node };
+}
+
+/**
+ * Returns no parts if the file turns out not to be a backup, and several for a repository with several backup series.
+ */
+async function identifyPart(
+  found: FoundPart,
+  opener: Pick<PartOpener, 'depth' | 'opened'>,
+  context: BackupContext,
+): Promise<(IdentifiedPart | PartNode)[]> {
+  if (found.layout?.isLocked === true) {
+    const { name } = found.layout.application;
+    const why = `${name} encrypted this part in its own format. To test it, download an unencrypted backup from ${name}.`;
+    return [closedPart(found, unknown('unsupported', why), 'Encrypted archive')];
+  }
+  // The backup's key is also tried on its parts.
+  const secret = context.passwordSecret ?? BACKUP_SECRET;
+  const kind = await identifyCopy(found, THIS_LAPTOP, context, secret);
+  const { engine, title, layers, cipher } = kind;
+  if (!isReported(found, kind)) return [];
+  if (opener.depth >= DEEPEST)
+    return [closedPart(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} levels of nested archives.`))];
+  if (opener.opened.count >= MOST_PARTS)
+    return [closedPart(found, unknown('too-many', `Blackstart opens at most ${MOST_PARTS} parts per backup.`))];
+  if (engine === null || FORMATS[engine].content.isNumerous !== true) opener.opened.count += 1;
+  if (kind.needs !== undefined) return [closedPart(found, hasOwnKey(), title)];
+  if (engine === null)
+    return [withoutFormat(found, await checkUnopened(kind, found, { place: THIS_LAPTOP, context, isPart: true }))];
+  const format = FORMATS[engine];
+  const source = { at: found.at };
+  const specs: BackupSpec[] | Verdict =
+    'repository' in format
+      ? await specsOfRepository({ source, engine, format, marks: found.folder?.marks ?? [] }, context, secret)
+      : [{ ...specFor(source, engine), level: 'restored', cipher: cipher && { secret, answer: cipher } }];
+  const looksLikeDatabase = format.content.isFiles !== true;
+  if (!Array.isArray(specs)) return [closedPart(found, specs, title, looksLikeDatabase)];
+  return specs.map((spec) => {
+    const name = toDisplayName(specs.length === 1 ? found.name : `${found.name} (${spec.stanza ?? ''})`);
+    return { found, name, title, looksLikeDatabase, spec, layers, cipher };
+  });
+}
+
+/** A text file or deeply nested file is not a part by name alone. Its content must show a known format or a fault. */
+function isReported(found: FoundPart, { engine, advice, needs, fault }: IdentifiedCopy): boolean {
+  const { name, role, named, layout, sniffed, share } = found;
+  if (engine !== null || advice !== undefined || needs !== undefined || layout !== undefined) return true;
+  if (fault !== undefined) return named !== null;
+  const isOfJob = share > MOST_SHARE || BACKUP_WORD.test(name) || isDated(name);
+  return role === 'main' && named !== null && (sniffed !== 'text' || isOfJob);
+}
+
+/** Applications write their parts in known formats, so an unrecognised part is corrupt. */
+function withoutFormat(found: FoundPart, kind: IdentifiedCopy): PartNode {
+  const isOdd = found.layout !== undefined && kind.advice === undefined;
+  const fault =
+    kind.fault ?? (isOdd ? faultCorrupt('the file is corrupt: its header is invalid for this file type') : undefined);
+  return closedPart(
+    found,
+    resultOfUnopened({ ...kind, fault }, { ...found, name: null }),
+    found.size === 0 ? 'Empty file' : kind.title,
+    kind.isDatabase,
+  );
+}
+
+function closedPart(found: FoundPart, why: Verdict, title = 'Not opened', isDatabase = false): PartNode {
+  const looksLikeDatabase = isDatabase || found.named === 'dump' || found.named === 'database';
+  return { found, name: toDisplayName(found.name), title, looksLikeDatabase, node: closedNode(why) };
+}

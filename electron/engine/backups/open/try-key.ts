@@ -1,0 +1,66 @@
+/** Tests the application's key against encrypted values in a restored backup. */
+import { proveKnownAnswer, toSample } from '../../keys/verify/known-answer.ts';
+import type { BackupContext } from '../core/context.ts';
+import { faultUnproven, NOT_SHOWN } from '../core/fault.ts';
+import { levelFailed, levelVerified, levelUnverified } from '../core/ladder.ts';
+import { withShownDetail } from '../core/reading.ts';
+import { QueryFailed, type RestoredContent } from '../core/restored.ts';
+import type { BackupSpec } from '../core/spec.ts';
+import type { KeyTrial } from '../tree/node.ts';
+import { answerOrError } from './ask-queries.ts';
+
+/** More samples add no confidence, and each one costs a key derivation. */
+const MOST_SAMPLES = 1_000;
+const BY = 'test decryption';
+
+type Key = NonNullable<BackupSpec['key']>;
+
+export async function tryKey(key: Key, query: RestoredContent['query'], context: BackupContext): Promise<KeyTrial> {
+  context.tracker?.begin('key-proven');
+  const start = context.clock.uptime();
+  const { result, facts = {} } = await decryptSamples(key, query, context);
+  const shown = withShownDetail(result, context);
+  const detail = context.redactor.text(shown.detail);
+  return { result: { ...shown, detail }, facts, ms: Math.round(context.clock.uptime() - start) };
+}
+
+async function decryptSamples(
+  key: Key,
+  query: RestoredContent['query'],
+  context: BackupContext,
+): Promise<Pick<KeyTrial, 'result'> & Partial<KeyTrial>> {
+  const secret = context.secrets.get(key.secret);
+  if (secret === null)
+    return {
+      result: levelUnverified(BY, `the secret ${key.secret} is not available`),
+      facts: { key_missing: key.secret },
+    };
+  const answer = await answerOrError(query, key.query);
+  if (answer instanceof QueryFailed) {
+    const failed = 'the query for an encrypted value failed';
+    const detailWithData = `${failed}: ${answer.message}`;
+    return { result: levelFailed(BY, { ...faultUnproven(`${failed}: ${NOT_SHOWN}`), detailWithData }) };
+  }
+  const values = answer.split('\n').filter((value) => value !== '' && value !== '\\N');
+  if (values.length === 0)
+    return {
+      result: levelFailed(BY, faultUnproven('the query returned no encrypted values, so the key was not tested')),
+    };
+  context.progress('testing the key on an encrypted value');
+  const samples = values.slice(0, MOST_SAMPLES).map((value) => toSample(Buffer.from(value, 'utf8')));
+  const proof = await proveKnownAnswer(
+    { answer: key.answer, secret: secret.bytes(), samples, now: context.clock.now() },
+    { nodePath: context.nodePath, signal: context.signal },
+  );
+  const facts = { key: { secret: key.secret, strength: proof.strength, samples: proof.samples, opened: proof.opened } };
+  switch (proof.verdict) {
+    case 'opens':
+      return { result: levelVerified(`${BY}, ${proof.strength}`, proof.detail), facts };
+    case 'refused': {
+      const detail = `the key ${key.secret} does not decrypt this backup: ${proof.detail}`;
+      return { result: levelFailed(BY, { fault: 'wrong-key', detail }), facts };
+    }
+    case 'cannot-tell':
+      return { result: levelUnverified(BY, proof.detail), facts };
+  }
+}

@@ -1,0 +1,160 @@
+/** Finds the restored files that are themselves dumps, databases or archives, and assigns each a role. */
+import { posix } from 'node:path';
+import { toSlashes } from '../../base/platform/paths.ts';
+import { type FoundLayout, isRebuilt, layoutOfPart } from '../applications/find-layouts.ts';
+import type { FoundCopy } from '../restore-points/find-copies.ts';
+import { type JoinedItem, joinFolders } from '../restore-points/join-folders.ts';
+import { possiblePieces } from '../restore-points/split-file.ts';
+import { commonFolder, type RestoredFile, type RestoredFiles } from '../core/restored-files.ts';
+import { FORMATS, repositoryOf } from '../formats/formats.ts';
+import { isOfWorkingCopy } from '../formats/git/scratch-repository.ts';
+import { endsIn, hasBackupName, kindOfEnding } from '../names/endings.ts';
+import { FOREIGN_FOLDERS } from '../names/folders.ts';
+import { BACKUP_WORD, marksProject, MAY_BE_PART, UNNAMED_DUMP } from '../names/part-names.ts';
+import { isChecksumList } from '../core/sums-beside.ts';
+import { isNearTop, mayBeUnused, MOST_SHARE, type PartRole, type PartSigns, roleOfPart } from './role-of-part.ts';
+import { type Sniffed, sniffPart } from './sniff-part.ts';
+import { dateParts, type PartDates } from './date-parts.ts';
+
+export interface FoundPart extends FoundCopy, PartDates, Pick<PartSigns, 'named' | 'share'> {
+  role: PartRole;
+  sniffed: Sniffed;
+  /** True if having no rows is not a fault. */
+  mayBeUnused: boolean;
+  /** Layout of the application that declares this part. */
+  layout?: FoundLayout | undefined;
+}
+
+/** Returns true if a fault in this part fails the backup. */
+export const isEssential = ({ role, mayBeUnused: isOptional }: FoundPart): boolean => role === 'main' && !isOptional;
+
+/** Returns true for an older dump or database of a series. An older archive may be the base of a later one. */
+export const isSuperseded = ({ rank, named }: FoundPart): boolean =>
+  rank > 0 && (named === 'dump' || named === 'database');
+
+/** A top-level folder with more entries is treated as a collection of user files. */
+const MOST_AT_TOP = 50;
+/** Number of large files with inconclusive names whose first bytes are sniffed. */
+const MOST_SNIFFED = 200;
+const SOURCE_FILE = endsIn('source');
+
+type UndatedPart = Omit<FoundPart, keyof PartDates>;
+type Item = JoinedItem & Pick<FoundPart, 'name' | 'sniffed' | 'named'>;
+
+/** Writes all parts except the `listed` ones to disk, and returns the parts, latest and largest first. */
+export async function findParts(files: RestoredFiles, layouts: readonly FoundLayout[]): Promise<FoundPart[]> {
+  const names = files.list.map(({ name }) => name);
+  // Pieces of a split file can only be distinguished from numbered backups by their content.
+  const root = toSlashes(await files.onDisk(possiblePieces(names)));
+  const parts = chooseParts(files, root, layouts);
+  const chosen = new Set(parts.flatMap(({ name, role }) => (role === 'listed' ? [] : name)));
+  const folders = new Set([...chosen].map((name) => posix.dirname(name)));
+  const isListBeside = (name: string): boolean => isChecksumList(name) && folders.has(posix.dirname(name));
+  if (chosen.size > 0) await files.onDisk(names.filter((name) => belongsTo(chosen, name) || isListBeside(name)));
+  // Only a limited number of parts is opened, and the latest of each series must be among them.
+  return dateParts(parts, files).toSorted((a, b) => a.rank - b.rank);
+}
+
+function chooseParts(restored: RestoredFiles, root: string, layouts: readonly FoundLayout[]): UndatedPart[] {
+  const { list } = restored;
+  const common = commonFolder(list);
+  const placed = list.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
+  const all = joinFolders(placed, root, { isInsideBackup: true }).toSorted((a, b) => b.size - a.size);
+  const items = all.flatMap((item, rank): Item[] => {
+    const name = item.at.slice(root.length + 1) || '.';
+    const mayBePart = rank < MOST_SNIFFED || item.folder !== undefined || MAY_BE_PART.test(name.slice(common.length));
+    if ((!mayBePart && layoutOfPart(layouts, name) === undefined) || isRebuilt(layouts, name)) return [];
+    const sniffed = sniffPart(item, name, restored);
+    return [{ ...item, name, sniffed, named: nameSays({ ...item, name, sniffed }) }];
+  });
+  const bytes = list.reduce((sum, { size }) => sum + size, 0);
+  const shareOf = (size: number): number => (bytes === 0 ? 1 : size / bytes);
+  const atTop = all.filter(({ at }) => !at.includes('/', root.length + 1 + common.length)).length;
+  const packed = items.filter(({ name, named }) => named !== null && isNearTop(name.slice(common.length)));
+  const isBundle = shareOf(packed.reduce((sum, { size }) => sum + size, 0)) > MOST_SHARE;
+  const top = atTop > MOST_AT_TOP || FOREIGN_FOLDERS.test(common) ? 'collection' : isBundle ? 'bundle' : 'other';
+  const withSql = Map.groupBy(items.filter(isWrittenSql), ({ name }) => posix.dirname(name));
+  let sourceTrees: SourceTrees | undefined;
+  return items.flatMap((item): UndatedPart[] => {
+    const { name, sniffed, named } = item;
+    const layout = layoutOfPart(layouts, name);
+    const isAlone = all.length === 1 && (hasBackupName(name) || !posix.basename(name).includes('.'));
+    if (named === null && (sniffed === 'text' || sniffed === 'other') && layout === undefined && !isAlone) return [];
+    sourceTrees ??= findSourceTrees(list);
+    const signs: PartSigns = {
+      sniffed,
+      named,
+      top,
+      path: name.slice(common.length),
+      share: shareOf(item.size),
+      isInSourceTree: isInSourceTree(name, sourceTrees),
+      isAmongSql: withSql.get(posix.dirname(name))?.some((other) => other !== item) === true,
+    };
+    const isCertain = layout !== undefined || (isAlone && !isDoubtful(item));
+    const role = isCertain ? 'main' : item.folder === undefined ? roleOfPart(signs) : roleOfFolder(item, signs);
+    if (role === null) return [];
+    const found = { ...item, madeMs: item.mtimeMs, share: signs.share, layout };
+    return [{ ...found, role, mayBeUnused: !isCertain && mayBeUnused(signs) }];
+  });
+}
+
+const isDoubtful = ({ folder }: Item): boolean => folder?.unopened?.isDoubtful === true;
+const isWrittenSql = ({ named, sniffed }: Item): boolean => named === 'dump' && sniffed === 'text';
+
+function roleOfFolder(item: Item, signs: PartSigns): PartRole | null {
+  const { path, sniffed } = signs;
+  const engine = item.folder?.engine;
+  // Package managers cache hundreds of git repositories, which are not worth listing.
+  const isNumerous = engine != null && FORMATS[engine].content.isNumerous === true;
+  if (FOREIGN_FOLDERS.test(path) && (sniffed !== 'dump' || isNumerous)) return null;
+  if (isDoubtful(item)) return 'side';
+  if (isOfWorkingCopy(item.name)) return isNearTop(path) ? 'side' : null;
+  if (sniffed === 'dump') return roleOfPart(signs);
+  if (repositoryOf(engine) !== null) return isNearTop(path) ? 'main' : 'side';
+  return BACKUP_WORD.test(path) || signs.share > MOST_SHARE ? 'main' : null;
+}
+
+function nameSays({ name, folder, split, sniffed }: Omit<Item, 'named'>): FoundPart['named'] {
+  const base = split?.name ?? posix.basename(name);
+  // macOS stores the attributes of NAME in ._NAME.
+  if (folder !== undefined || base.startsWith('._')) return null;
+  if (UNNAMED_DUMP.test(name)) return 'dump';
+  const kind = kindOfEnding(base);
+  if (kind !== 'ambiguous') return kind;
+  if (sniffed === 'dump' || sniffed === 'database') return sniffed;
+  if (/(?<!thumbs)\.db\b/iu.test(base)) return sniffed === 'failed-job' || sniffed === 'hidden' ? 'database' : null;
+  // Editors leave empty .bak files, and Windows leaves empty .dmp files.
+  return sniffed === 'hidden' || (sniffed === 'failed-job' && !/\.(?:bak|dmp)$/iu.test(base)) ? 'dump' : null;
+}
+
+interface SourceTrees {
+  /** Folders that contain a project manifest, with a trailing slash. */
+  projects: Set<string>;
+  /** Folders that contain source files. */
+  withCode: Set<string>;
+}
+
+function findSourceTrees(list: readonly RestoredFile[]): SourceTrees {
+  const trees: SourceTrees = { projects: new Set(), withCode: new Set() };
+  for (const { name } of list) {
+    const start = name.lastIndexOf('/') + 1;
+    if (marksProject(name.slice(start))) trees.projects.add(name.slice(0, start));
+    if (name.endsWith('.git/HEAD')) trees.projects.add(name.slice(0, -'.git/HEAD'.length));
+    if (SOURCE_FILE.test(name)) trees.withCode.add(name.slice(0, start));
+  }
+  return trees;
+}
+
+function isInSourceTree(name: string, { projects, withCode }: SourceTrees): boolean {
+  const folders = ['', ...[...name.matchAll(/\//gu)].map(({ index }) => name.slice(0, index + 1))];
+  return withCode.has(folders.at(-1) ?? '') || folders.some((folder) => projects.has(folder));
+}
+
+/** A part includes its own file, its content if it is a folder, and companion files such as `-wal` and `.sha256`. */
+function belongsTo(parts: ReadonlySet<string>, name: string): boolean {
+  return (
+    parts.has('.') ||
+    parts.has(name) ||
+    [...name.matchAll(/[/._-]/gu)].some(({ index }) => parts.has(name.slice(0, index)))
+  );
+}

@@ -1,0 +1,87 @@
+/** Reads a backup from any location and in any format. This is the entry point for both restore tests and restores. */
+import { basename } from 'node:path';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
+import { toSlashes } from '../../base/platform/paths.ts';
+import { findCopies } from '../restore-points/find-copies.ts';
+import { THIS_LAPTOP } from '../restore-points/this-laptop.ts';
+import { verdictFromReadError } from '../core/finding-of.ts';
+import { mapTexts } from '../core/map-texts.ts';
+import { unknown, type Verdict, withBlame } from '../core/outcome.ts';
+import { Reading, type ReadTask, type OpenCopy } from '../core/reading.ts';
+import type { BackupSpec } from '../core/spec.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { refuseUnusedArchive } from '../formats/postgres-files/unused-archive.ts';
+import { isRemoteAddress } from '../sources/remote/remote-address.ts';
+import { isS3Address } from '../sources/s3/s3-address.ts';
+import { type BackupNode, closedNode } from '../tree/node.ts';
+import { readFile } from './read-file.ts';
+import { readInS3 } from './read-in-s3.ts';
+import { readNewest } from './read-newest.ts';
+import { readRemote } from './read-remote.ts';
+import { takeLocalCopy } from './taken-copy.ts';
+
+export interface ReadRequest extends Omit<ReadTask, 'reading' | 'use'> {
+  use(copy: OpenCopy, reading: Reading): Promise<void>;
+  /** True if the backup is nested in another backup. */
+  isPart: boolean;
+}
+
+/** Never throws. Errors are recorded in the node. The node has no `content`, which the caller collects in `use`. */
+export async function readCopy({ isPart, ...request }: ReadRequest): Promise<BackupNode> {
+  const { spec, context } = request;
+  const masked = <T>(value: T): T => mapTexts(value, (text) => context.redactor.text(text));
+  const reading = new Reading(spec, context);
+  let interruption: Verdict | null = null;
+  try {
+    context.signal.throwIfAborted();
+    const use = async (copy: OpenCopy): Promise<void> => {
+      refuseUnusedArchive(copy, context);
+      await request.use(copy, reading);
+    };
+    const task: ReadTask = { ...request, reading, use };
+    const refusal = findRefusal(spec) ?? (await readByLocation(task, isPart));
+    if (refusal !== null)
+      return masked(closedNode({ ...refusal, evidence: { ...reading.facts, ...refusal.evidence } }));
+  } catch (thrown) {
+    interruption = withBlame(verdictFromReadError(thrown, context));
+    reading.withdraw('restored');
+  }
+  const { label, levels, facts, timing, remarks, seriesWarnings } = reading;
+  const read = masked({ label, facts, remarks, seriesWarnings, interruption, levels });
+  return { state: 'opened', engine: spec.engine, wanted: spec.level, timing, content: null, ...read };
+}
+
+/** Returns a verdict if there is nothing to read, or null otherwise. */
+async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict | null> {
+  const { spec, context } = task;
+  const format = FORMATS[spec.engine];
+  if (isRemoteAddress(spec.at)) return readRemote(task, format);
+  if ('repository' in format) return format.repository.read(task);
+  if (isS3Address(spec.at)) return readInS3(task, format);
+  const found = await findCopies(toSlashes(context.resolve(spec.at)), THIS_LAPTOP, spec);
+  // A part has no series and cannot still be in progress.
+  const [part] = isPart ? found.copies : [];
+  if (part === undefined) return readNewest(task, { place: THIS_LAPTOP, found, take: takeLocalCopy }, format);
+  const location = { copy: part, place: THIS_LAPTOP, take: takeLocalCopy, isPart };
+  await readFile(task, { ...part, ...takeLocalCopy(part), name: basename(part.at), others: [], location }, format);
+  return null;
+}
+
+/** Rejects a request that cannot be verified, because it would pass trivially. */
+function findRefusal({ at, level, assert, key, engine, wal, restore }: BackupSpec): Verdict | null {
+  if ((restore?.target ?? '') !== '' && !hasWalArchive(engine, wal))
+    return unknown(
+      'refused',
+      'The field restore.target requires a WAL archive, and this backup has none. Remove the field, or set the field wal for a base backup.',
+    );
+  if (level === 'asserted' && assert === undefined)
+    return unknown('refused', 'The check requests the verification level "asserted" but has no queries. Add `assert`.');
+  if (level === 'key-proven' && key === undefined)
+    return unknown('refused', 'The check requests the verification level "key-proven" but has no key. Add `key`.');
+  const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(at)?.[1];
+  if (scheme === undefined || isS3Address(at) || isRemoteAddress(at)) return null;
+  return unknown(
+    'unsupported',
+    `${scheme}:// addresses are not supported for backups. Copy the backup to this laptop first.`,
+  );
+}

@@ -1,0 +1,270 @@
+/** Reads a backup that is one file or folder: fetch, verify checksums, decrypt, unpack, inspect, restore. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { createPrivateTemporaryFolder, createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+import { unpackCompanions } from '../restore-points/companion-files.ts';
+import { detectOtherContent } from '../restore-points/detect-other-content.ts';
+import { ageSeconds } from '../core/age.ts';
+import { faultEmpty, faultUnproven, prefixFault } from '../core/fault.ts';
+import { levelFailed, levelVerified, type LevelResult, levelUnverified } from '../core/ladder.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+import type { ReadTask } from '../core/reading.ts';
+import { RestoreFailed } from '../core/restored.ts';
+import { withFreeSpace } from '../core/with-free-space.ts';
+import type { BackupInspection, BackupReader } from '../formats/format.ts';
+import { decryptSealedBackup, intactByEncryption } from '../layers/open-seal.ts';
+import { intactByCompression, readOrDescribeFault, withUnpackedFile } from '../layers/read-compressed.ts';
+import { type BackupTime, dateBackup } from '../names/made-at.ts';
+import { shouldStream, useStreamed, withStreamedFiles } from '../streamed/read-streamed.ts';
+import { judgeFileSums } from './file-sums.ts';
+import { judgeFolderSums } from './folder-sums.ts';
+import { lfsStoreBeside, withChain } from './read-chain.ts';
+import { recordDatabaseRoom } from './record-database-room.ts';
+import type { CopyLocation, FetchedBackup, TakenCopy } from './taken-copy.ts';
+
+export interface FoundBackup extends TakenCopy {
+  name: string;
+  size: number;
+  mtimeMs: number;
+  /** Derived from the name or modification time. A time stated in the backup itself overrides it. */
+  madeAt: BackupTime;
+  /** Creation times of the other backups in the series. */
+  others: number[];
+  location: CopyLocation;
+}
+
+export interface Dating {
+  madeAt: BackupTime;
+  /**
+   * True if the backup's own timestamp is earlier than the next backup in the series. In that case it is not restored.
+   */
+  isOlderThanNext: boolean;
+}
+
+interface FileTask extends ReadTask {
+  reader: BackupReader;
+  found: FoundBackup;
+  next: BackupTime | null;
+  dating: Dating;
+}
+
+interface LocalTask extends FileTask {
+  path: string;
+  /** Result of a checksum or authenticated encryption that covers every byte. */
+  outside: LevelResult | null;
+  chainWarning?: string | undefined;
+}
+
+/** @param next creation time of the next older backup in the series */
+export async function readFile(
+  given: ReadTask,
+  found: FoundBackup,
+  reader: BackupReader,
+  next: BackupTime | null = null,
+): Promise<Dating> {
+  const { spec, reading } = given;
+  const context = { ...given.context, lfsStore: given.context.lfsStore ?? lfsStoreBeside(found.location) };
+  const task = { ...given, context, reader, found, next, dating: { madeAt: found.madeAt, isOlderThanNext: false } };
+  reading.label = found.name;
+  reading.note(found.facts);
+  noteTime(task, found.madeAt);
+  if (found.size === 0) {
+    reading.fail('seen', 'size', faultEmpty('the backup is empty (0 bytes)'));
+    return task.dating;
+  }
+  reading.set('seen', levelVerified('size and time', `${found.size} bytes`));
+  if (found.toFetch === 0) await readFetched(task, await found.fetch('', context));
+  else if (reading.wants('listed') || (spec.sha256 ?? spec.sums) !== undefined)
+    await removeAfter(createTemporaryFolder(context.scratchDir), async (folder) =>
+      readFetched(task, await withFreeSpace(context, found.toFetch, (guarded) => found.fetch(folder, guarded))),
+    );
+  return task.dating;
+}
+
+function noteTime({ context, reading, found, dating }: FileTask, madeAt: BackupTime): void {
+  dating.madeAt = madeAt;
+  reading.timing = { ...madeAt, copies: [madeAt.at, ...found.others] };
+  reading.note({
+    age_s: ageSeconds(madeAt.at, context.clock.now()),
+    made_at: new Date(madeAt.at).toISOString(),
+    dated_by: madeAt.by,
+  });
+}
+
+async function readFetched(task: FileTask, fetched: FetchedBackup): Promise<void> {
+  const { spec, context, reading } = task;
+  reading.note(fetched.facts);
+  const sums = fetched.folder
+    ? await judgeFolderSums(spec, fetched.path, context)
+    : await judgeFileSums(spec, fetched, reading.facts, context);
+  const failed = [sums, fetched.proof].find((result) => result?.ok === false);
+  if (failed != null) return reading.fail('intact', failed.by, failed);
+  if (fetched.folder && spec.cipher !== undefined)
+    throw new InconclusiveError(
+      'refused',
+      'The check sets `cipher`, but this backup is a folder. Only single files can be encrypted, so archive the folder first.',
+    );
+  if (!reading.wants('listed')) return;
+  reading.begin('listed');
+  const proof = sums ?? fetched.proof;
+  const outside = proof?.ok === true || proof?.warning !== undefined ? proof : null;
+  await decrypt({ ...task, path: fetched.path, outside });
+}
+
+/** The plaintext is written to a private folder that is removed afterwards. */
+async function decrypt(task: LocalTask): Promise<void> {
+  const { spec, context, reading, found } = task;
+  const { cipher } = spec;
+  const hasOwnPassword = cipher?.answer === undefined && task.reader.tryPassword !== undefined;
+  if (cipher === undefined || hasOwnPassword) return addWal(task);
+  return removeAfter(createPrivateTemporaryFolder(context.scratchDir, found.size), async (folder) => {
+    const path = join(folder, 'backup');
+    const opened = await decryptSealedBackup(cipher, task.path, path, context);
+    if (opened.ok === false) return reading.fail('listed', opened.by, opened);
+    await addWal({ ...task, path, outside: task.outside ?? intactByEncryption(cipher) });
+  });
+}
+
+async function addWal(task: LocalTask): Promise<void> {
+  const chainWarning = task.spec.wal === undefined ? undefined : await task.reader.readWithWal?.(task, task.path);
+  if (chainWarning !== null) await unpack({ ...task, chainWarning });
+}
+
+/** Readers that need to seek get a decompressed file. All others decompress on the fly. */
+async function unpack(task: LocalTask): Promise<void> {
+  const { reader, path, context, reading } = task;
+  if (reader.needsPlainFile !== true) return addChain(task);
+  const fault = await readOrDescribeFault(
+    () =>
+      withUnpackedFile(
+        path,
+        context,
+        async (plain) => {
+          await unpackCompanions(path, plain, reader.beside ?? [], context);
+          const proof = plain.checksummed ? intactByCompression(plain, '') : null;
+          await addChain({ ...task, path: plain.path, outside: task.outside ?? proof });
+          return null;
+        },
+        { keepsArchive: reader.isArchiveLayer === true },
+      ),
+    context.signal,
+    'backup',
+  );
+  if (fault !== null) reading.fail('listed', 'full read', fault);
+}
+
+/** An incremental backup is read together with the earlier backups that it depends on. */
+function addChain(task: LocalTask): Promise<void> {
+  return withChain(task, task.found.location, (chain) => {
+    if (chain === null) return inspect(task);
+    const { reader = task.reader, path = task.path, isChecksummed, warning } = chain;
+    return inspect({ ...task, reader, path, outside: isChecksummed ? task.outside : null, chainWarning: warning });
+  });
+}
+
+/** A preview saves one pass, but only a successful restore confirms it. Otherwise the backup is inspected in full. */
+async function inspect(task: LocalTask): Promise<void> {
+  const { reader, path, context, reading } = task;
+  if (shouldStream(task) && (await stream(task))) return;
+  const preview = reading.wants('restored') ? await reader.preview?.(path, context) : null;
+  if (preview == null) return readInspected(task, await inspectInFull(task));
+  const [attempt] = await Promise.allSettled([readInspected(task, preview)]);
+  if (!reading.holds('restored')) {
+    context.signal.throwIfAborted();
+    const { listed } = await inspectInFull(task);
+    if (listed.ok === false) {
+      reading.withdraw('listed');
+      return reading.fail('listed', listed.by, listed);
+    }
+  }
+  if (attempt.status === 'rejected') throw attempt.reason;
+}
+
+async function readInspected(task: LocalTask, inspection: BackupInspection): Promise<void> {
+  const { path, context, reading, found } = task;
+  if (!noteInspection(task, inspection)) return;
+  if (!reading.wants('restored')) return task.use({ path, restored: null });
+  const bytes = inspection.restoredSize ?? found.size;
+  const needed = Math.max(found.size, bytes);
+  if (!shouldStream(task) && shouldStream(task, needed) && (await stream(task))) return;
+  try {
+    await withFreeSpace(context, needed, (guarded) => restore({ ...task, context: guarded }, bytes, inspection));
+  } catch (thrown) {
+    // A dump can still be loaded into its target if this laptop lacks a server or the space for a test restore.
+    if (reading.levels.restored === undefined && !context.signal.aborted) await task.use({ path, restored: null });
+    throw thrown;
+  }
+}
+
+/** Returns false if streaming was not possible and the backup must be restored instead. */
+async function stream(task: LocalTask): Promise<boolean> {
+  const pass = task.reader.stream?.(task.path);
+  if (pass === undefined) return false;
+  return withStreamedFiles(pass, task, async (files, inspection) => {
+    if (noteInspection(task, await nameOtherContent(task, inspection)))
+      await useStreamed(task, files, 'streaming read');
+  });
+}
+
+/**
+ * An external checksum covers every byte, so it takes precedence over the format's own.
+ * @returns whether to continue
+ */
+function noteInspection(task: LocalTask, inspection: BackupInspection): boolean {
+  const { reading, found, next, dating, outside } = task;
+  const { listed, intact, dumpedFrom, madeAt: stated } = inspection;
+  reading.note(inspection.facts);
+  if (dumpedFrom !== undefined) reading.note({ dumped_from: `${dumpedFrom.name} ${dumpedFrom.series ?? ''}`.trim() });
+  if (stated !== undefined) noteTime(task, dateBackup({ name: found.name, fileMs: found.mtimeMs, stated }));
+  dating.isOlderThanNext = next !== null && dating.madeAt.atLatest < next.at;
+  if (!reading.set('listed', { ...listed, warning: task.chainWarning ?? listed.warning })) return false;
+  if (intact?.ok === false) return reading.set('intact', intact);
+  if (reading.wants('intact') || outside !== null)
+    reading.set(
+      'intact',
+      outside ?? intact ?? levelFailed('format check', faultUnproven('the content could not be verified')),
+    );
+  return !reading.isBroken && !dating.isOlderThanNext;
+}
+
+async function inspectInFull(task: LocalTask): Promise<BackupInspection> {
+  return nameOtherContent(task, await task.reader.inspect(task.path, task.context));
+}
+
+/** If the file is not in the expected format, reports what it actually contains. */
+async function nameOtherContent(
+  { spec, reader, path, context }: LocalTask,
+  inspection: BackupInspection,
+): Promise<BackupInspection> {
+  if (inspection.listed.ok === true || reader.isArchiveLayer === true || !statSync(path).isFile()) return inspection;
+  const other = await detectOtherContent(path, spec.engine, context);
+  return other === null ? inspection : { ...inspection, listed: levelFailed('file header', other) };
+}
+
+async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupInspection): Promise<void> {
+  const { spec, reader, path, context, reading } = task;
+  reading.begin('restored');
+  const start = context.clock.uptime();
+  const restored = await reader
+    .restore(path, context, { database: spec.database, dumpedFrom })
+    .catch((thrown: unknown) => {
+      if (thrown instanceof RestoreFailed) return thrown;
+      throw thrown;
+    });
+  if (restored instanceof RestoreFailed)
+    return reading.fail('restored', 'restore', prefixFault('the restore failed', restored));
+  try {
+    const { unproven, detail, warning, note, isIsolated } = restored;
+    if (isIsolated !== undefined) reading.note({ server_isolated: isIsolated });
+    if (note !== undefined) reading.note({ note: [reading.facts.note ?? [], note].flat().join(' ') });
+    if (unproven === undefined) {
+      delete reading.facts.judged;
+      reading.noteRestoreRate(start, bytes);
+      await recordDatabaseRoom(task, restored, bytes);
+      reading.set('restored', { ...levelVerified('restore', detail), warning });
+    } else reading.set('restored', levelUnverified('restore', detail));
+    await task.use({ path, restored });
+  } finally {
+    await restored.stop();
+  }
+}

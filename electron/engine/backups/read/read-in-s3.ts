@@ -1,0 +1,160 @@
+/**
+ * Reads a backup from an object store. The latest backup is downloaded on demand and verified against the store's
+ * checksums.
+ */
+import { mkdirSync } from 'node:fs';
+import { basename, dirname, join, posix } from 'node:path';
+import { isCompanionFile } from '../../base/files/is-companion-file.ts';
+import { hasUnfinishedName } from '../../base/files/unfinished.ts';
+import type { BackupContext } from '../core/context.ts';
+import { requireStorableName } from '../core/system-limits.ts';
+import { companionNames } from '../restore-points/companion-files.ts';
+import { findCopies, type FoundCopy } from '../restore-points/find-copies.ts';
+import { backupFailed } from '../core/fault.ts';
+import type { FileFormat, Marks } from '../formats/format.ts';
+import { readNewest } from './read-newest.ts';
+import { joinPieces, type TakenCopy } from './taken-copy.ts';
+import { type S3Address, readS3Address, writeS3Address } from '../sources/s3/s3-address.ts';
+import { archiveStateNow, describeArchived, findArchived } from '../sources/s3/s3-archive.ts';
+import { compareWithStore } from '../sources/s3/s3-checksum.ts';
+import { fetchObject } from '../sources/s3/s3-fetch.ts';
+import { listDeletedObjects } from '../sources/s3/s3-listing.ts';
+import { listObjectsBelow, mirrorObjects } from '../sources/s3/s3-mirror.ts';
+import { placeInStore } from '../sources/s3/s3-place.ts';
+import type { S3Store } from '../sources/s3/s3-store.ts';
+import { withS3 } from '../sources/s3/with-s3.ts';
+import { emptyBackupFacts } from '../core/spec.ts';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import type { Verdict } from '../core/outcome.ts';
+import type { ReadTask } from '../core/reading.ts';
+
+interface Taking {
+  store: S3Store;
+  /** Evidence to report if the backup cannot be downloaded. */
+  unproven: BackupFacts;
+  context: BackupContext;
+}
+
+/** Returns a verdict if there is nothing to read, or null otherwise. */
+export async function readInS3(task: ReadTask, format: FileFormat): Promise<Verdict | null> {
+  const { spec, context, reading } = task;
+  const address = readS3Address(spec.at);
+  const unproven = emptyBackupFacts(spec);
+  return withS3(spec, address, context, reading.facts, async (store) => {
+    const place = placeInStore(store, context);
+    const found = await findCopies(writeS3Address(address), place, spec);
+    const gone = await deletedSince(store, address, found.copies[0], format.marks);
+    if (gone !== null) return backupFailed('deleted', gone, unproven);
+    const taking = { store, unproven, context };
+    const take = (copy: FoundCopy): Promise<TakenCopy | Verdict> =>
+      (copy.folder ?? copy.split) === undefined
+        ? takeObject(copy, format.beside ?? [], taking)
+        : takeObjects(copy, taking);
+    return readNewest(task, { place, found, take }, format);
+  });
+}
+
+/**
+ * Retention only removes the oldest backups. A newer one behind a delete marker was deleted for another reason, and can
+ * be recovered.
+ */
+async function deletedSince(
+  store: S3Store,
+  address: S3Address,
+  newest: FoundCopy | undefined,
+  marks: Marks,
+): Promise<string | null> {
+  const mark = marks.folderOfCheck ?? marks.folder;
+  const isOfCopy = (key: string): boolean =>
+    mark?.test(`/${key}`) === true || (marks.within === undefined && !isCompanionFile(key) && !hasUnfinishedName(key));
+  const deleted = (await listDeletedObjects(store, address, isOfCopy))?.newest ?? null;
+  if (deleted === null || (newest !== undefined && newest.mtimeMs >= deleted.writtenMs)) return null;
+  const name = basename(mark === undefined ? deleted.key : `/${store.bucket}/${deleted.key}`.replace(mark, ''));
+  const what = `${name} was deleted on ${new Date(deleted.deletedMs).toISOString().slice(0, 10)}, but is still stored behind a delete marker`;
+  return newest === undefined
+    ? `No backup found at ${writeS3Address(address)}: ${what}.`
+    : `${basename(newest.at)} is not the latest backup: ${what}.`;
+}
+
+async function takeObject(
+  { at }: FoundCopy,
+  beside: readonly string[],
+  { store, unproven, context }: Taking,
+): Promise<TakenCopy | Verdict> {
+  const head = await store.head(readS3Address(at).key);
+  if (head === null) return backupFailed('missing', `No backup found at ${at}.`, unproven);
+  const archived = archiveStateNow(head, context.clock.now());
+  if (archived !== null)
+    return backupFailed(
+      'archived',
+      describeArchived(basename(head.key), archived, { bucket: store.bucket, key: head.key }),
+      { ...unproven, level: 'seen', archive: archived.tier, storage_class: head.storageClass },
+    );
+  const { size, etag, versionId, storageClass } = head;
+  return {
+    facts: { path: at, size, etag, version_id: versionId, storage_class: storageClass },
+    toFetch: size,
+    fetch: async (folder, guarded) => {
+      const path = join(folder, 'fetched', requireStorableName(basename(head.key))); // Checksum files refer to it by name.
+      mkdirSync(dirname(path), { mode: 0o700 });
+      const { bytes, resumedAt, milliseconds } = await fetchObject(store, head, path, guarded);
+      const facts = factsOfFetch(bytes - resumedAt, milliseconds);
+      if (resumedAt > 0) facts.resumed_at = resumedAt;
+      const { proof, sha256 } = await compareWithStore(path, head, store, guarded);
+      for (const suffix of beside) await fetchCompanion(store, head.key, suffix, dirname(path), guarded);
+      return { path, folder: false, proof, sha256, facts };
+    },
+  };
+}
+
+async function fetchCompanion(
+  store: S3Store,
+  key: string,
+  suffix: string,
+  folder: string,
+  context: BackupContext,
+): Promise<void> {
+  for (const name of companionNames(basename(key), suffix)) {
+    const head = await store.head(posix.join(posix.dirname(key), name));
+    if (head === null) continue;
+    await fetchObject(store, head, join(folder, name), context);
+    return;
+  }
+}
+
+/** Downloads a folder or the pieces of a split file. */
+async function takeObjects(
+  { at, split }: FoundCopy,
+  { store, unproven, context }: Taking,
+): Promise<TakenCopy | Verdict> {
+  const prefix = readS3Address(split === undefined ? at : posix.dirname(at)).key;
+  const pieces = new Set(split?.pieces.map((piece) => readS3Address(piece.at).key));
+  const objects = (await listObjectsBelow(store, prefix, context)).filter(({ key }) => !split || pieces.has(key));
+  const found = await findArchived(store, objects, context.clock.now());
+  if (found !== null)
+    return backupFailed(
+      'archived',
+      describeArchived(basename(at), found.archived, { bucket: store.bucket, key: found.key }),
+      { ...unproven, level: 'seen', archive: found.archived.tier },
+    );
+  const size = objects.reduce((sum, object) => sum + object.size, 0);
+  return {
+    facts: { path: at, size, objects: objects.length },
+    toFetch: split === undefined ? size : 2 * size,
+    fetch: async (folder, guarded) => {
+      const path = join(folder, basename(at));
+      mkdirSync(path, { mode: 0o700 });
+      const start = context.clock.uptime();
+      const proof = await mirrorObjects(store, prefix, objects, path, guarded, { open: false, choose: () => 'fetch' });
+      const facts = factsOfFetch(size, context.clock.uptime() - start);
+      if (split === undefined || proof.ok === false) return { path, folder: true, proof, sha256: null, facts };
+      // Valid checksums for the pieces do not rule out a missing last piece.
+      return { ...(await joinPieces(split, folder, guarded.signal, path)), facts };
+    },
+  };
+}
+
+function factsOfFetch(bytes: number, milliseconds: number): BackupFacts {
+  const took = Math.max(1, Math.round(milliseconds));
+  return { fetch_ms: took, fetch_rate: Math.round((bytes / took) * 1000) };
+}

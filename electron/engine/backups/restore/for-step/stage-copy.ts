@@ -1,0 +1,206 @@
+/** Reads a backup in full through all layers, evaluates it, and prepares the input files for the standard commands. */
+import { EngineError } from '../../../../contract/errors.ts';
+import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
+import type { StageRequest } from '../../../../contract/stage-request.ts';
+import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { DATABASE_CONTENTS, FILES, summarizeTables } from '../../contents/content.ts';
+import { MYSQL, POSTGRES, SQLITE } from '../../contents/sql-dialects.ts';
+import { backupTitle } from '../../restore-points/detect-content.ts';
+import { BY_FILE_TIME } from '../../names/made-at.ts';
+import { backupFailed } from '../../core/fault.ts';
+import { FORMATS } from '../../formats/formats.ts';
+import { describeFewRows, WantedPaths } from '../../judge/judge-demands.ts';
+import { buildSpec } from '../../recognise/build-spec.ts';
+import { withStoredCredentials } from '../../sources/s3/stored-credentials.ts';
+import { severalDatabases } from '../choose-parts.ts';
+import { describeCaveat, describeFinding, explainNothingStaged } from '../conclude-restore.ts';
+import { partOf } from '../../plan/opened-path.ts';
+import { printOpening } from '../../plan/plan.ts';
+import { judgeStaging, type LevelFinding, stageBackup } from '../stage-backup.ts';
+import { levelOfCopy, programOfTarget, type BackupRestoreRequest, type Staged, takes } from '../staged.ts';
+import { prepareDatabase } from '../prepare-database.ts';
+import { prepareFiles } from './prepare-files.ts';
+import type { PreparedInput } from '../prepared-input.ts';
+import { unknown, type Verdict } from '../../core/outcome.ts';
+import type { BackupSpec } from '../../core/spec.ts';
+import { describeRecovery } from '../../contents/postgres-files/recovery-target.ts';
+import { describeSuccessor } from '../../judge/judge-restored-parts.ts';
+import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
+import { toDisplayName } from '../../contents/count-tables.ts';
+
+interface Choice {
+  order: StageRequest;
+  backup: RecognisedBackup;
+  copy: DatedCopy;
+  time: string | undefined;
+}
+
+function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): BackupRestoreRequest['target'] {
+  if (into === 'folder') return { kind: 'folder', at };
+  if (into === 'sqlite') return { kind: 'file', at, dialect: SQLITE };
+  if (isAll === true) return { kind: 'all-databases', content: DATABASE_CONTENTS[into] };
+  const address = { user: null, host: null, port: null, database: at, settings: {} };
+  return { kind: 'server', at, dialect: into === 'mysql' ? MYSQL : POSTGRES, address };
+}
+
+/** @throws EngineError if the requested data is missing from the backup or is ambiguous */
+export async function stageCopy(choice: Choice, context: BackupContext): Promise<PreparedInput | Verdict> {
+  const { order, backup, copy, time } = choice;
+  const spec = await buildSpec({ backup, time }, copy, context);
+  if ('outcome' in spec) return spec;
+  const { only = '.', database, holds } = order.backup;
+  const target = targetOf(order);
+  const mismatch = findMismatch(spec, target);
+  if (mismatch !== null) return mismatch;
+  const wanted = new WantedPaths(holds);
+  const step = { newest: order.newest, wanted };
+  const asked: BackupRestoreRequest = {
+    target,
+    only: only === '.' ? null : only,
+    database,
+    takesOwners: () => true,
+    step,
+  };
+  const level = levelOfCopy(backup, copy, spec.engine);
+  const scratchDir = createTemporaryFolder(context.scratchDir);
+  try {
+    const staging = await withStoredCredentials(spec, { ...context, scratchDir }, (withKeys) =>
+      stageBackup(spec, level, asked, withKeys),
+    );
+    context.signal.throwIfAborted();
+    const findings = judgeStaging(staging);
+    const staged = chooseStaged(staging.staged, findings, asked);
+    if ('outcome' in staged) return staged;
+    const missing = findMissing(staged, order, staging.archivesLeft > 0 ? null : wanted);
+    if (missing !== null)
+      return backupFailed(
+        'wrong-content',
+        `${copy.name} does not meet the requirements in the system file. ${missing}`,
+        {},
+      );
+    const { into, owner } = order;
+    const input =
+      staged.kind === 'database' && into !== 'folder'
+        ? await prepareDatabase(staged, { content: DATABASE_CONTENTS[into], owner, rows: order.backup.rows }, context)
+        : await prepareFiles(staged, order, context.scratchDir, context.signal);
+    return describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
+  } finally {
+    await removeRestoredFolder(scratchDir);
+  }
+}
+
+function findMismatch({ engine }: BackupSpec, target: BackupRestoreRequest['target']): Verdict | null {
+  const { content } = FORMATS[engine];
+  if (content === FILES || target.kind === 'folder' || takes({ target }, content)) return null;
+  const place = programOfTarget(target);
+  return unknown('refused', `This backup (${backupTitle(engine)}) cannot be restored to ${place}. Fix the step.`);
+}
+
+/** Unlike the command, the step overwrites existing data, so it restores nothing if the required content is corrupt. */
+function chooseStaged(
+  staged: readonly Staged[],
+  findings: readonly LevelFinding[],
+  order: BackupRestoreRequest,
+): Staged | Verdict {
+  const [first, ...more] = staged;
+  const worst = (first === undefined ? ['fail', 'unknown'] : ['fail']).flatMap((outcome) =>
+    findings.filter((one) => one.outcome === outcome),
+  );
+  if (worst[0] !== undefined) return { ...worst[0], summary: worst.map(describeFinding).join(' ') };
+  if (first === undefined) return unknown('refused', explainNothingStaged(findings, order).summary);
+  if (more.length > 0) throw severalDatabases(staged.map(({ way }) => partOf(way)));
+  if (first.kind === 'database' && (first.table !== null || order.target.kind === 'folder'))
+    throw new EngineError(
+      'usage',
+      `${order.only ?? ''} is a table, but the step can only restore whole databases and files.`,
+    );
+  return first;
+}
+
+/** @param wanted null if the paths may be in an unopened archive */
+function findMissing(staged: Staged, { backup }: StageRequest, wanted: WantedPaths | null): string | null {
+  const missing = wanted?.describeMissing() ?? null;
+  if (missing !== null || staged.kind !== 'database' || staged.tables.length === 0) return missing;
+  if ((backup.rows ?? []).length > 0) return describeFewRows(backup, staged.tables);
+  const { isEmpty, amount } = summarizeTables(staged.tables, { group: 'table', item: 'row' });
+  return isEmpty ? `The backup is empty: ${amount}.` : null;
+}
+
+interface Reading {
+  staged: Staged;
+  findings: readonly LevelFinding[];
+  at: string;
+}
+
+function describeInput(
+  input: PreparedInput,
+  { order, backup, copy }: Choice,
+  reading: Reading,
+  now: number,
+): PreparedInput {
+  const { staged, findings, at } = reading;
+  const evidence = staged.way[0]?.evidence ?? {};
+  const madeAt = (evidence.dated_by === BY_FILE_TIME ? null : evidence.made_at) ?? copy.made_at;
+  const dataAt = iso(Math.min(Date.parse(madeAt), ...staged.way.flatMap(({ madeMs }) => madeMs ?? [])));
+  const { evidence: inner = {} } = staged.way.at(-1) ?? {};
+  const newest = newestOf(staged, order, now, inner.recovered_to !== undefined);
+  const hasPassphrase = order.backup.cipher !== undefined;
+  const way = printOpening({ at, source: backup.source, hasPassphrase, way: staged.way }, 'restored');
+  const { noteOnFolder = [] } = FORMATS[staged.way.at(-1)?.engine ?? 'folder'];
+  return {
+    facts: {
+      ...input.facts,
+      copy: copy.name,
+      source: at,
+      made_at: madeAt,
+      bytes: String(evidence.size ?? copy.size),
+      sha256: evidence.sha256 ?? '',
+      newest_at: newest.at ?? inner.recovered_to ?? dataAt,
+      newest_of: newest.at === null ? (inner.recovered_to === undefined ? 'copy' : 'wal') : 'row',
+    },
+    notes: [
+      ...(copy === backup.copies[0] ? (backup.warnings ?? []) : []),
+      ...findings.filter(({ outcome }) => outcome !== 'pass').map(describeCaveat),
+      ...(staged.kind === 'files' || (staged.kind === 'database' && staged.owned === undefined)
+        ? [staged.way.at(-1)?.evidence.note ?? []].flat()
+        : []),
+      ...describePart(staged, dataAt),
+      ...input.notes,
+      ...(staged.kind === 'plain' ? [noteOnFolder].flat() : []),
+      ...describeRecovery(inner),
+      ...newest.notes,
+      ['To open this backup with standard tools:', ...way].join('\n  '),
+    ],
+  };
+}
+
+const isOfDatedPart = ({ way }: Staged): boolean => way.some(({ madeMs }) => madeMs !== undefined);
+
+function describePart(staged: Staged, madeAt: string): string[] {
+  if (!isOfDatedPart(staged)) return [];
+  return [
+    `The data is restored from ${toDisplayName(partOf(staged.way))}, created ${formatUtcDateTime(madeAt)}.`,
+    ...staged.way.flatMap(({ successor }) => (successor === undefined ? [] : describeSuccessor(successor))),
+  ];
+}
+
+function newestOf(
+  staged: Staged,
+  { newest: query }: StageRequest,
+  now: number,
+  hasWal: boolean,
+): { at: string | null; notes: string[] } {
+  const created = isOfDatedPart(staged) ? `the time of ${toDisplayName(partOf(staged.way))}` : 'the backup time';
+  const byCopy = `Data loss is measured from ${hasWal ? 'the time that recovery reached' : created}`;
+  if (staged.kind !== 'database' || query.trim() === '') return { at: null, notes: [`${byCopy}.`] };
+  const { newest = { problem: 'this laptop could not restore the dump to query it' } } = staged;
+  if ('problem' in newest || Date.parse(newest.at) > now) {
+    const why = 'problem' in newest ? newest.problem : 'the result is in the future';
+    return { at: null, notes: [`${byCopy}, not with the query in the field newest: ${why}.`] };
+  }
+  return {
+    at: newest.at,
+    notes: newest.hasZone ? [] : ['The timestamp of the latest row has no time zone and is interpreted as UTC.'],
+  };
+}

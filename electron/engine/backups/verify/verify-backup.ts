@@ -1,0 +1,96 @@
+/**
+ * Runs a restore test: opens the backup, evaluates it, and compares it with the previous one. Used by `prove`, checks
+ * and the nightly run.
+ */
+import type { Comparison } from '../../../contract/comparison.ts';
+import { isProven } from '../../../contract/nightly.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { CountedCopy, Counts } from '../comparison/counts.ts';
+import { compareWithBaseline } from '../comparison/compare-with-baseline.ts';
+import { identifyBackup, nameOfCopy } from '../comparison/identify-backup.ts';
+import { CountsStore } from '../comparison/kept-counts.ts';
+import { Tally } from '../comparison/tally.ts';
+import type { BackupContext } from '../core/context.ts';
+import { isRestoredLevel } from '../core/ladder.ts';
+import type { BackupSpec } from '../core/spec.ts';
+import { judgeComparison } from '../judge/judge-comparison.ts';
+import { WantedPaths } from '../judge/judge-demands.ts';
+import { judge } from '../judge/judge.ts';
+import type { NodeVerdict } from '../judge/node-verdict.ts';
+import { openBackup, type OpenRequest, type RestoredQuestions } from '../open/open-backup.ts';
+import type { Inventory } from '../consistency/inventory.ts';
+import { judgeLayouts, judgeTogether } from '../consistency/judge-together.ts';
+import type { BackupNode } from '../tree/node.ts';
+
+export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'name' | 'isCheck'> {
+  /** Pattern or repository that identifies the whole series. Defaults to the address of the backup. */
+  pattern?: string | undefined;
+  /**
+   * Baseline. Defaults to the last earlier backup that was verified here. With any other value, the counts are not
+   * stored.
+   */
+  against?: CountedCopy | 'nothing' | undefined;
+  onCounted?: ((copy: CountedCopy) => void) | undefined;
+  /** For callers that will evaluate this backup together with others. */
+  onInventory?: ((inventory: Inventory) => void) | undefined;
+}
+
+export type BackupResult = NodeVerdict & { comparison?: Comparison };
+
+export async function verifyBackup(
+  spec: BackupSpec,
+  context: BackupContext,
+  request: VerifyRequest = {},
+): Promise<BackupResult> {
+  const { pattern, against, isCheck, onCounted } = request;
+  const kept = new CountsStore(context.dataDir);
+  // If the data folder is read-only, the backup is tested without a comparison.
+  const key = isRestoredLevel(spec.level) ? attempt(() => kept.key()) : null;
+  const tally = key === null ? undefined : new Tally(key);
+  const { tree, verdict } = await openAndJudge(spec, context, request, tally);
+  const { outcome, evidence } = verdict;
+  const counts = tally?.counts;
+  if (counts === undefined || (counts.database ?? counts.files) === undefined || context.signal.aborted) return verdict;
+  // A failed backup has incomplete counts, so it is only checked for signs of ransomware.
+  const isComplete = isProven(outcome);
+  if (isComplete && isCheck === true && spec.assert === undefined && isEmpty(counts))
+    return {
+      ...verdict,
+      outcome: 'warn',
+      summary: `${verdict.summary} However, the backup is empty. Check the source of the backup job.`,
+    };
+  const madeMs = (tree.state === 'opened' ? tree.timing?.at : undefined) ?? context.clock.now();
+  const copy = { name: nameOfCopy(evidence), madeMs: Math.trunc(madeMs), size: evidence.size ?? 0, counts };
+  if (isComplete) onCounted?.(copy);
+  const at = pattern ?? (spec.at.includes('://') ? spec.at : context.resolve(spec.at));
+  const series = identifyBackup(at, spec.stanza, evidence);
+  const comparison = compareWithBaseline(kept, series, copy, {
+    stamp: evidence.made_at,
+    against: isComplete ? against : 'nothing',
+    isComplete,
+  });
+  return comparison === null ? verdict : { ...judgeComparison(verdict, comparison, copy.name), comparison };
+}
+
+const isEmpty = ({ database }: Counts): boolean => database?.tables.every(({ rows }) => rows === 0) === true;
+
+async function openAndJudge(
+  spec: BackupSpec,
+  context: BackupContext,
+  request: VerifyRequest,
+  tally: Tally | undefined,
+): Promise<{ tree: BackupNode; verdict: NodeVerdict }> {
+  const { isCheck, onInventory } = request;
+  const wantedPaths = new WantedPaths([...(spec.holds ?? []), spec.only]);
+  const isOneOfSeveral = onInventory !== undefined;
+  const { tree, inventory } = await openBackup(spec, context, { ...request, isOneOfSeveral, tally, wantedPaths });
+  onInventory?.(inventory);
+  const together = context.signal.aborted
+    ? []
+    : isOneOfSeveral
+      ? judgeLayouts(inventory)
+      : await judgeTogether(inventory, [], context);
+  const moment = { now: context.clock.now(), outageMs: context.outageMs };
+  const missingPaths = wantedPaths.describeMissing();
+  return { tree, verdict: judge(tree, { ...spec, ...moment, isCheck, missingPaths, together }) };
+}

@@ -1,0 +1,46 @@
+/** Input and result types for probes. A probe examines one thing and is read-only. */
+import type { CheckKind, ProbeOf } from '../../../contract/check.ts';
+import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { BackupContext } from '../../backups/core/context.ts';
+
+/** A person's confirmation of an `attest` check. */
+export interface Attestation {
+  by: string;
+  note: string;
+  at: string; // RFC 3339 UTC
+}
+
+/** The last clock reading in the journal. The `clock` probe compares it with the wall clock. */
+export interface LastClockReading {
+  wall: number; // Unix time in milliseconds.
+  up: number; // Milliseconds since boot.
+  boot: string;
+}
+
+export interface ProbeContext extends BackupContext {
+  attestation?: Attestation;
+  /** The latest reading in the journal, or null in a new data folder. */
+  lastClock?: LastClockReading | null;
+  /** Looks up an escrowed key in the register. Returns null if it is not enrolled. */
+  escrow?: (key: string) => EscrowKeyView | null;
+  /** Runs a `snapshot` check. The caller provides it, because snapshots belong to a higher layer. */
+  snapshot?: ProbeRunner<'snapshot'>;
+  /** Pinned tool digests (SHA-256, hex), keyed by tool name. */
+  pinned?: ReadonlyMap<string, { sha256: string }>;
+}
+
+export type ProbeRunner<K extends CheckKind> = (probe: ProbeOf<K>, context: ProbeContext) => Promise<ProbeResult>;
+
+/** Runs `snapshot` checks, and lets them share the restores of the backup checks. */
+export interface SnapshotProber {
+  probe(probe: ProbeOf<'snapshot'>, context: ProbeContext, runbook: Pick<Runbook, 'system'>): Promise<ProbeResult>;
+  /** Runs a backup check, and keeps what the `snapshot` checks need to know about its data. */
+  probeBackup(
+    check: string,
+    probe: ProbeOf<'backup'>,
+    context: ProbeContext,
+    runbook: Pick<Runbook, 'system'>,
+  ): Promise<ProbeResult>;
+}

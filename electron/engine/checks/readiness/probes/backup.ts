@@ -1,0 +1,25 @@
+/**
+ * The `backup` probe verifies a backup up to the level that the check requires, including nested dumps and archives.
+ */
+import { Evidence } from '../../../../contract/readiness.ts';
+import { type VerifyRequest, verifyBackup } from '../../../backups/verify/verify-backup.ts';
+import { proveNamedBackup } from '../../../backups/verify/verify-named.ts';
+import { isRecognisedByContent } from '../../../backups/recognise/recognise-named.ts';
+import { howToAccept, needsAccepting } from '../../../../contract/comparison.ts';
+import type { BackupSpec } from '../../../backups/core/spec.ts';
+import type { ProbeContext, ProbeRunner } from '../probe.ts';
+import type { Verdict } from '../../../backups/core/outcome.ts';
+
+export const probeBackup: ProbeRunner<'backup'> = (probe, context) => {
+  const { engine } = probe;
+  return engine === undefined || isRecognisedByContent(probe)
+    ? proveNamedBackup(probe, context, proveKnown)
+    : proveKnown({ ...probe, engine }, context, { isCheck: true });
+};
+
+async function proveKnown(probe: BackupSpec, context: ProbeContext, request: VerifyRequest): Promise<Verdict> {
+  const { outcome, evidence, parts, comparison, ...result } = await verifyBackup(probe, context, request);
+  const isDoubted = comparison !== undefined && needsAccepting(comparison);
+  const summary = isDoubted ? `${result.summary} ${howToAccept(comparison)}` : result.summary;
+  return { outcome, summary, evidence: parts.length === 0 ? evidence : { ...evidence, ...Evidence.parse({ parts }) } };
+}

@@ -1,0 +1,235 @@
+/** Restores a recognised backup to a permanent target. The entire backup is read before the target is modified. */
+import { mkdirSync, rmdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { DatedCopy } from '../../../contract/prove.ts';
+import type { BackupRestore } from '../../../contract/restore.ts';
+import { withDiskErrors } from '../../base/files/durable-file.ts';
+import { listFiles } from '../../base/files/file-access.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
+import { FILES, MYSQL_TABLES, POSTGRES_TABLES } from '../../backups/contents/content.ts';
+import { FORMATS } from '../../backups/formats/formats.ts';
+import { backupTitle } from '../../backups/restore-points/detect-content.ts';
+import { severalDatabases } from '../../backups/restore/choose-parts.ts';
+import {
+  concludeRestore,
+  type Delivery,
+  explainNothingStaged,
+  nothingWritten,
+  type RestoreResult,
+} from '../../backups/restore/conclude-restore.ts';
+import { listSome } from '../../backups/contents/list-some.ts';
+import { tableAskedOf } from '../../backups/names/selection.ts';
+import { type Level, partOf, type RestoreTarget } from '../../backups/plan/opened-path.ts';
+import { type Plan, plan, printPlan } from '../../backups/plan/plan.ts';
+import { loginsOf, prepareDatabase } from '../../backups/restore/prepare-database.ts';
+import { putInFile, putInFolder } from '../../backups/restore/put-in-place.ts';
+import { requireFreePath, UNFINISHED } from '../../backups/restore/restore-target.ts';
+import { runPlan } from '../../backups/restore/run-plan.ts';
+import { judgeStaging, stageBackup } from '../../backups/restore/stage-backup.ts';
+import {
+  levelOfCopy,
+  programOfTarget,
+  type BackupRestoreRequest,
+  type Staged,
+  type StagedDatabase,
+} from '../../backups/restore/staged.ts';
+import {
+  canKeepOwners,
+  type ServerLogin,
+  type ServerRoles,
+  TargetServer,
+} from '../../backups/restore/target-server.ts';
+import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
+import { trackProgress } from '../../backups/core/track-progress.ts';
+import { verdictFromError } from '../../backups/core/finding-of.ts';
+import type { BackupContext } from '../../backups/core/context.ts';
+import { buildSpec } from '../../backups/recognise/build-spec.ts';
+import type { ProofRequest } from './restore-copy.ts';
+import { BY_FILE_TIME } from '../../backups/names/made-at.ts';
+import { formatUtcDateTime } from '../../../contract/wording.ts';
+
+export interface RestoreRequest extends Pick<
+  ProofRequest,
+  'backup' | 'copy' | 'time' | 'by' | 'passphrase' | 'secrets' | 'signal' | 'onProgress'
+> {
+  target: RestoreTarget;
+  /** A path, pattern or table name. */
+  only?: string | undefined;
+  /** Password for the user on the target server. The caller must wipe it. */
+  password?: Uint8Array | undefined;
+}
+
+/** A target that passed `checkTarget`. */
+export interface FreeTarget {
+  order: BackupRestoreRequest;
+  server: TargetServer | null;
+  isPresent: boolean;
+  roles: ServerRoles | null;
+}
+
+/**
+ * Does not modify the target.
+ * @throws EngineError if the target is in use, unreachable or incompatible with this backup.
+ */
+export async function checkTarget(
+  request: RestoreRequest,
+  env: ServerLogin['env'],
+  context: BackupContext,
+): Promise<FreeTarget> {
+  const { backup, target, only = null, password } = request;
+  refuseMismatch(request);
+  const order = { target, only, database: backup.source.database, takesOwners: () => false };
+  if (target.kind !== 'server' || target.dialect.client === undefined) {
+    withDiskErrors(`checking ${target.at}`, () => requireFreePath(target, backup.source.at));
+    return { order, server: null, isPresent: false, roles: null };
+  }
+  const server = new TargetServer(target.dialect.client, target.address, { env, password }, context);
+  const names = await server.listNames();
+  const isPresent = names !== null;
+  // If tables already exist, restoring the dump's privileges could change the privileges on their schema.
+  const mayHaveOwners = server.client.kind === 'postgres' && (names ?? []).length === 0;
+  const roles = mayHaveOwners ? await server.listRoles(isPresent) : null;
+  const takesOwners: BackupRestoreRequest['takesOwners'] = (dump) => roles !== null && canKeepOwners(roles, dump);
+  return { order: { ...order, takesOwners }, server, isPresent, roles };
+}
+
+function refuseMismatch({ backup: { engine, version }, target, only }: RestoreRequest): void {
+  if (engine === null || FORMATS[engine].content === FILES) return;
+  const { dialect } = FORMATS[engine].content;
+  const what = `This backup (${backupTitle(engine, version ?? '')})`;
+  if (target.kind !== 'folder' && target.dialect !== dialect)
+    throw new EngineError('usage', `${what} cannot be restored into ${programOfTarget(target)}.`, {
+      hint: 'Specify a database of the same type, or a folder. For a folder, Blackstart prints the commands to load the backup.',
+    });
+  if (only !== undefined && (dialect === undefined || tableAskedOf(only, '') === null))
+    throw new EngineError('usage', `${what} has no part that matches --only ${only}.`, {
+      hint: dialect === undefined ? 'Omit --only.' : 'Specify a single table.',
+    });
+}
+
+/**
+ * A corrupt backup is returned as a result.
+ * @throws EngineError if the requested data is missing or ambiguous, or would overwrite existing data.
+ */
+export async function restoreToTarget(
+  request: RestoreRequest,
+  copy: DatedCopy,
+  free: FreeTarget,
+  given: BackupContext,
+): Promise<RestoreResult & Pick<BackupRestore, 'commands'>> {
+  const { backup, target } = request;
+  const { order, server, isPresent } = free;
+  const progress = trackProgress(given.clock, request.onProgress);
+  progress.report('inspecting the backup');
+  const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => verdictFromError(thrown, given.signal));
+  if ('outcome' in spec)
+    return { ...nothingWritten(spec.outcome === 'fail' ? 'fail' : 'unknown', spec.summary), commands: [] };
+  const level = levelOfCopy(backup, copy, spec.engine);
+  const hasPassphrase = (request.passphrase ?? backup.source.passphrase_env) !== undefined;
+  const planFor = (way: readonly Level[], taken: Staged | null): Plan =>
+    plan({ at: spec.at, source: backup.source, hasPassphrase, way, taken }, target, isPresent);
+  return withStagingFolder(target, given, async (scratchDir) => {
+    const context = { ...given, scratchDir, hidesData: true, progress: progress.report };
+    const staging = await withStoredCredentials(spec, context, (withKeys) => stageBackup(spec, level, order, withKeys));
+    const { staged } = staging;
+    const findings = judgeStaging(staging);
+    if (given.signal.aborted) return { ...nothingWritten('unknown', 'The restore was cancelled.'), commands: [] };
+    if (staged.length === 0)
+      return { ...explainNothingStaged(findings, order), commands: printPlan(planFor([level], null)) };
+    // A full read may reveal that the backup is more recent than its name suggests.
+    const { made_at: madeAt = '', dated_by: datedBy, target_time: reached } = level.evidence;
+    if (reached === undefined && datedBy !== BY_FILE_TIME && Date.parse(madeAt) >= Date.parse(request.time ?? '')) {
+      const why = `${copy.name} was created at ${formatUtcDateTime(madeAt)}, after the requested time. Select an older one with --restore-point.`;
+      return { ...nothingWritten('unknown', why), commands: [] };
+    }
+    const found = target.kind === 'folder' ? staged.flatMap(({ folder }) => listFiles(folder)) : null;
+    const files = found && { count: found.length, bytes: found.reduce((sum, { size }) => sum + size, 0) };
+    const database = soleDatabase(staged);
+    const conclude = (delivery: Delivery, commands: string[]) => ({
+      ...concludeRestore(staged, findings, delivery, target, files),
+      commands,
+    });
+    progress.report(`writing to ${target.at}`);
+    if (database !== undefined && server !== null) {
+      const planned = planFor(database.way, database);
+      const { delivery, commands } = await load(database, planned, { ...free, server }, context);
+      const isRefused = delivery.written === 'nothing' && !given.signal.aborted;
+      if (!isRefused || database.owned === undefined || free.roles?.isSuperuser === true)
+        return conclude(delivery, commands);
+      // Only the load reveals whether a non-superuser can assign all object owners, so retry without owners.
+      const withoutOwners = { ...free, order: { ...order, takesOwners: () => false } };
+      const again = await restoreToTarget(request, copy, withoutOwners, given);
+      return { ...again, notes: [...delivery.notes, ...again.notes] };
+    }
+    const commands = [...new Set(staged.flatMap((one) => printPlan(planFor(one.way, one))))];
+    if (target.kind === 'folder' || database === undefined) return conclude(putInFolder(staged, target.at), commands);
+    return conclude(await putInFile(join(database.folder, database.file), target.at), commands);
+  });
+}
+
+function soleDatabase(staged: readonly Staged[]): (Staged & StagedDatabase) | undefined {
+  const databases = staged.filter((one) => one.kind === 'database');
+  const parts = databases.map(({ way }) => partOf(way));
+  if (databases.length > 1) throw severalDatabases(parts, databases[0]?.table);
+  return databases[0];
+}
+
+/** @throws EngineError `refused` if one of the tables already exists in the database. */
+async function load(
+  staged: Staged & StagedDatabase,
+  planned: Plan,
+  { server, roles }: FreeTarget & { server: TargetServer },
+  context: BackupContext,
+): Promise<{ delivery: Delivery; commands: string[] }> {
+  refuseClash(staged, (await server.listNames()) ?? [], server.database);
+  const content = server.client.kind === 'postgres' ? POSTGRES_TABLES : MYSQL_TABLES;
+  const { facts } = await prepareDatabase(staged, { content, owner: '' }, context);
+  const known = { ...facts, staged: context.scratchDir, tables: listSome(staged.names) };
+  const { delivery, values } = await runPlan(planned.load?.actions ?? [], known, server, context.signal);
+  const missing = [...(staged.owned === undefined ? [] : loginsOf(staged.owned))]
+    .filter(([role]) => roles?.isMemberOf.has(role) !== true)
+    // Never print a password hash.
+    .map(([role, login]) => [Buffer.from(role, 'latin1').toString(), login.replace(/ .*/su, '')] as const);
+  return { delivery, commands: printPlan(planned, values, new Map(missing)) };
+}
+
+function refuseClash({ names, owned }: StagedDatabase, present: readonly string[], database: string): void {
+  // Some servers treat names as case-insensitive.
+  const own = new Set(names.map((name) => name.toLowerCase()));
+  const taken = present.filter((name) => owned !== undefined || own.has(name.toLowerCase()));
+  if (taken.length > 0)
+    throw new EngineError(
+      'refused',
+      `Database ${database} already contains ${listSome(taken)}, and a restore never overwrites existing data.`,
+      { hint: 'Specify a new database, or rename the existing tables first.' },
+    );
+}
+
+/**
+ * For a folder target, stages inside the target. The files then need space only once, and only on the target's disk.
+ */
+async function withStagingFolder<T>(
+  target: RestoreTarget,
+  context: BackupContext,
+  work: (folder: string) => Promise<T>,
+): Promise<T> {
+  const isInside = target.kind === 'folder';
+  const folder = isInside ? join(target.at, UNFINISHED) : createTemporaryFolder(context.scratchDir);
+  const made = withDiskErrors(`creating ${target.at}`, () => {
+    if (!isInside) return undefined;
+    const above = mkdirSync(dirname(target.at), { recursive: true });
+    const own = mkdirSync(target.at, { recursive: true, mode: 0o700 });
+    mkdirSync(folder, { mode: 0o700 });
+    return above ?? own;
+  });
+  try {
+    return await work(folder);
+  } finally {
+    await removeRestoredFolder(folder);
+    // rmdir only removes empty folders, so no data is lost.
+    for (let path = target.at; made !== undefined && path.length >= made.length; path = dirname(path))
+      attempt(() => rmdirSync(path));
+  }
+}

@@ -1,0 +1,78 @@
+/** Records the consequences of a live rebuild outside its run: action items, and the new site in the system file. */
+import { cpSync, realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { parseDocument } from 'yaml';
+import type { RebuildRecords, SiteMove } from '../../rebuild/task.ts';
+import { withField, withMap } from '../../runbooks/authoring/extend-text.ts';
+import type { ActionItems } from '../../audit-log/action-items/action-items.ts';
+import type { Incidents } from '../../recovery/incident/create-incidents.ts';
+import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
+import { type EditableFolder, RunbookFileEditor } from './edit-own-files.ts';
+import { syncFile, withDiskErrors } from '../../base/files/durable-file.ts';
+import { listFiles } from '../../base/files/file-access.ts';
+import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
+import type { Journal } from '../../audit-log/journal/journal.ts';
+import { listKeptData } from '../../recovery/run/state/kept-data.ts';
+
+/** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
+export function withNewSite(text: string, fields: SiteMove['fields']): string {
+  const document = parseDocument(text);
+  const moved = fields
+    .filter(({ path, isDefault }) => isDefault !== true || document.hasIn(path))
+    .reduce((edited, { path, value }) => withField(edited, path, value), text);
+  if (!document.hasIn(['snapshot', 'identity'])) return moved;
+  return withMap(moved, 'snapshot', ({ identity: _, ...others }) => others);
+}
+
+/** A kit is read-only, and the laptop that packed it may be lost. The copy overrides it until the next import. */
+async function copyOutOfKit(folder: EditableFolder & { journal: Journal }, id: string, by: string): Promise<void> {
+  const { dataDir, library, added, journal } = folder;
+  const { path: file, runbook, signature } = library.find(id);
+  if (!file.startsWith(kitRoot(dataDir))) return;
+  const path = join(dataDir, 'systems', `${runbook.front.system}-${activeKitName(dataDir) ?? ''}`);
+  withDiskErrors('copying the system out of the kit', () => {
+    cpSync(realpathSync(dirname(file)), path, { recursive: true, preserveTimestamps: true });
+    for (const { path: copied } of listFiles(path)) syncFile(copied);
+  });
+  const sign = signature.state === 'signed' && journal.device.locked === null;
+  await added.add({ path, link: true, sign, by, digest: added.plan(path).digest });
+}
+
+/** All operations can be repeated. */
+export function createRebuildRecords(
+  folder: EditableFolder & {
+    readonly actionItems: ActionItems;
+    readonly incidents: Incidents;
+    readonly runs: RunManager;
+    readonly journal: Journal;
+  },
+  { run, runbook, by }: { run: string; runbook: string; by: string },
+): RebuildRecords {
+  return {
+    listKeptData() {
+      const { incident, rebuild } = folder.runs.view(run);
+      const earlier = folder.incidents
+        .runs(incident?.id)
+        .filter((one) => one.id !== run && one.runbook.id === runbook && one.rebuild?.server === rebuild?.server);
+      return [...earlier.map(({ id }) => id), run].flatMap((id) => listKeptData(folder.runs.stateOf(id)));
+    },
+    raiseActionItems(titles) {
+      // An earlier attempt may have raised them. An item that was closed since then was about another server.
+      const attempts = folder.incidents.runs(folder.runs.view(run).incident?.id).map(({ id }) => id);
+      const raised = folder.actionItems
+        .plan()
+        .findings.filter(
+          (item) => item.run === run || (item.runbook === runbook && !item.closed && attempts.includes(item.run ?? '')),
+        );
+      for (const title of titles.filter((one) => !raised.some((item) => item.title === one)))
+        folder.actionItems.raise({ title, severity: 'high', run, by, owner: by });
+    },
+    async moveSite(fields) {
+      await copyOutOfKit(folder, runbook, by);
+      const files = new RunbookFileEditor(folder, folder.library.find(runbook));
+      const { file = '' } = files.runbook.system ?? {};
+      files.edit(file, (text) => withNewSite(text, fields));
+      return { file, isSigned: await files.save(by) };
+    },
+  };
+}

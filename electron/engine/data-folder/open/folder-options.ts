@@ -1,0 +1,39 @@
+/** Options for opening a data folder, read-only or read-write. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { CheckProgress, ReadinessReport } from '../../../contract/readiness.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import type { CredentialsOptions } from '../../audit-log/credentials/credentials.ts';
+import type { LibraryEntry } from '../../runbooks/format/library.ts';
+
+export interface DataFolderOptions {
+  dataDir: string;
+  runbookDirs: readonly string[];
+  clock: Clock;
+  nodePath: string;
+  /** The value of `{{blackstart}}`. */
+  launcher: string;
+  env: Readonly<Record<string, string | undefined>>;
+  /** Whether to include added runbooks and those from an imported kit. Defaults to true. */
+  withKit?: boolean;
+  /** Finds a runbook that has no file of its own. Returns null for any other id. */
+  findGenerated?: (id: string) => (LibraryEntry & { runbook: Runbook }) | null;
+  /** Base folder for relative paths. */
+  base?: string;
+  /** Opens the folder for writing without holding its lock. See `DataFolder.exclusively`. */
+  isShared?: boolean;
+  onProgress?: (progress: CheckProgress) => void;
+  onReadiness?: (report: ReadinessReport) => void;
+  /** PID of the Electron main process. If only the engine crashes, a run's child processes keep running. */
+  shellPid?: number;
+  inhibitSleep?: (run: string) => () => void;
+  /** See `CredentialsOptions`. */
+  askVaultPassphrase?: CredentialsOptions['askVaultPassphrase'];
+  keyrings?: CredentialsOptions['libraries'];
+}
+
+/** Returns the folders for built-in runbooks and for runbooks that the user put in the data folder. */
+export function defaultRunbookDirs(shipped: string, dataDir: string): string[] {
+  return [shipped, ...[join(dataDir, 'runbooks')].filter((own) => existsSync(own))];
+}

@@ -1,0 +1,174 @@
+/** Tells how old this laptop's kits are. `status` loads this, so it reads no secret and imports no escrow code. */
+import { hash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import type { KitChange, KitStatus } from '../../../contract/kit.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { formatAgo, joinWithAnd } from '../../../contract/wording.ts';
+import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
+import { attempt, parseJson } from '../../base/platform/attempt.ts';
+import { CREDENTIAL_CHANGE_FINISHED } from '../../audit-log/credentials/credentials-state.ts';
+import { readBlobText } from '../../audit-log/journal/blob-text.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
+import {
+  hasKitKey,
+  type KitPacked,
+  PackedSources,
+  readAdoption,
+  readLastPacked,
+  type SourceFile,
+} from '../../runbooks/kit/kit-events.ts';
+import { parseKitHeader } from '../../runbooks/kit/kit-manifest.ts';
+import { readKitState } from '../../runbooks/kit/kit-state.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { snapshotRecipient } from '../../snapshots/store/key.ts';
+
+interface Folder {
+  journal: Pick<JournalReader, 'events' | 'blobs'>;
+  dataDir: string;
+}
+
+const SHARE_EVENTS = ['enrolled', 'custody', 'custodian-revoked', 'lost', 'destroyed', 'retired', 'copied'].map(
+  (name) => `escrow.${name}`,
+);
+
+/** What the kit is compared with. */
+export interface CurrentSystems {
+  /** The user's own runbooks. */
+  runbooks: readonly Runbook[];
+  digestSteps(system: string): string;
+}
+
+export function readKitStatus(folder: Folder, current: CurrentSystems, now: number): KitStatus {
+  return { packed: readPackedKit(folder, current, now), imported: readImportedKit(folder, now) };
+}
+
+const describeMissing = (missing: readonly string[]): string =>
+  missing.length === 0 ? '' : ` It was packed without ${joinWithAnd(missing)}.`;
+
+export function readImportedKit({ journal, dataDir }: Folder, now: number): KitStatus['imported'] {
+  const { inPlace } = readKitState(journal);
+  if (inPlace === null) return null;
+  const { number, manifest, name } = inPlace;
+  const made_at =
+    attempt(() => parseKitHeader(readBlobText(journal.blobs, manifest.sha256) ?? ''))?.made_at ?? inPlace.at;
+  const contents = activeKitName(dataDir) === name ? readKitContents(kitRoot(dataDir)) : null;
+  const adopted = contents && readAdoption(journal, name);
+  const is_locked = contents?.recipient != null && !hasKitKey(journal, contents.recipient, snapshotRecipient(dataDir));
+  const state =
+    contents !== null && adopted === null
+      ? ' Its snapshots could not be copied to this laptop. Import it again.'
+      : is_locked
+        ? ' It must be opened with key shares.'
+        : '';
+  const missing = contents?.missing ?? [];
+  return {
+    number,
+    made_at,
+    is_locked,
+    missing,
+    opened_by: adopted?.opened_by ?? null,
+    systems: contents?.systems.map(({ system }) => system) ?? [],
+    summary: `Imported kit ${number} was made ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}.${state}${describeMissing(missing)}`,
+  };
+}
+
+function readPackedKit(folder: Folder, current: CurrentSystems, now: number): KitStatus['packed'] {
+  const last = readLastPacked(folder.journal);
+  if (last === null) return null;
+  const { number, kept_at, lacks_key_shares, wall: made_at, seq } = last;
+  const sources = readSources(folder, last);
+  const changes: KitChange[] =
+    sources === undefined
+      ? [{ kind: 'systems', text: 'the record of its contents is missing' }]
+      : [...listSystemChanges(folder, sources, current), ...listSecretChanges(folder, sources, seq)];
+  const missing = sources?.missing ?? [];
+  const state =
+    changes.length > 0
+      ? `It is out of date: ${changes.map(({ text }) => text).join('; ')}.`
+      : lacks_key_shares
+        ? 'It cannot be opened without this laptop, because the snapshot key is not on paper.'
+        : missing.length > 0
+          ? 'It is incomplete.'
+          : 'Nothing has changed since.';
+  return {
+    number,
+    made_at,
+    folder: last.folder,
+    kept_at,
+    lacks_key_shares,
+    missing,
+    changes,
+    summary: `Kit ${number} was packed ${formatAgo(made_at, now)}, on ${made_at.slice(0, 10)}. ${state}${describeMissing(missing)}`,
+  };
+}
+
+const readSources = ({ journal }: Folder, { sources }: KitPacked): PackedSources | undefined =>
+  PackedSources.safeParse(parseJson(readBlobText(journal.blobs, sources.sha256) ?? '')).data;
+
+/**
+ * Returns a function that tells whether a kit has a secret, and can be opened without this laptop.
+ * @param usableKeys The escrowed keys that have enough shares left.
+ */
+export function readSecretsInKits(
+  folder: Folder,
+  usableKeys: readonly string[],
+): (system: string, secret: string) => boolean {
+  const { journal, dataDir } = folder;
+  const last = readLastPacked(journal);
+  const sources = last && readSources(folder, last);
+  const isCurrent =
+    last !== null &&
+    sources != null &&
+    !listSecretChanges(folder, sources, last.seq).some(({ kind }) => kind === 'credentials');
+  const packed = isCurrent && usableKeys.includes(last.key ?? '') ? last.secrets : [];
+  const opener = readAdoption(journal, activeKitName(dataDir) ?? '')?.opened_by?.key ?? '';
+  const imported = usableKeys.includes(opener) ? (readKitContents(kitRoot(dataDir))?.secrets ?? []) : [];
+  return (system, secret) => [...packed, ...imported].some((one) => one.system === system && one.name === secret);
+}
+
+function describe(kind: KitChange['kind'], names: readonly string[], text: (names: string) => string): KitChange[] {
+  return names.length === 0 ? [] : [{ kind, text: text(joinWithAnd([...new Set(names)])) }];
+}
+
+function listSystemChanges({ dataDir }: Folder, { systems }: PackedSources, current: CurrentSystems): KitChange[] {
+  const { runbooks } = current;
+  const catalog = new SnapshotCatalog(dataDir);
+  const packed = new Set(systems.flatMap((one) => one.runbooks));
+  const present = systems.filter(({ system }) => runbooks.some(({ front }) => front.system === system));
+  const namesOf = (some: PackedSources['systems']): string[] => some.map(({ system }) => system);
+  const lacking = runbooks.flatMap(({ front: { id, system } }) =>
+    packed.has(id) ? [] : namesOf(systems).includes(system) ? id : system,
+  );
+  const removed = systems.filter((one) => !present.includes(one));
+  const edited = present.filter(({ files }) => files.some(hasChanged));
+  const refreshed = present.filter(({ system, snapshot }) => (catalog.ids(system).at(-1) ?? '') > (snapshot ?? ''));
+  // The steps also change with a first restore test, and if the packed snapshot becomes suspect.
+  const revised = present
+    .filter((one) => !edited.includes(one) && !refreshed.includes(one))
+    .filter(({ system, steps }) => steps !== null && steps !== current.digestSteps(system));
+  return [
+    ...describe('systems', lacking, (names) => `it lacks ${names}`),
+    ...describe('systems', namesOf(removed), (names) => `it still has ${names}`),
+    ...describe('systems', namesOf(edited), (names) => `the files of ${names} changed`),
+    ...describe('snapshots', namesOf(refreshed), (names) => `it lacks the latest snapshot of ${names}`),
+    ...describe('steps', namesOf(revised), (names) => `the recovery steps of ${names} changed`),
+  ];
+}
+
+function hasChanged({ path, modified, sha256 }: SourceFile): boolean {
+  if (Math.floor(attempt(() => statSync(path).mtimeMs) ?? 0) === modified) return false;
+  return sha256 === null || attempt(() => hash('sha256', readFileSync(path))) !== sha256;
+}
+
+function listSecretChanges({ journal }: Folder, sources: PackedSources, after: number): KitChange[] {
+  const stored = [...journal.events({ after, types: [CREDENTIAL_CHANGE_FINISHED] })].flatMap(({ data }) =>
+    sources.credentials.filter((name) => name === data['name'] && data['outcome'] === 'done'),
+  );
+  const files = sources.secret_files.filter(hasChanged).map(({ path }) => path);
+  const shares = [...journal.events({ after, types: SHARE_EVENTS })];
+  return [
+    ...describe('credentials', [...stored, ...files], (names) => `${names} changed`),
+    ...(shares.length === 0 ? [] : [{ kind: 'key-shares', text: 'key shares or custodians changed' } as const]),
+  ];
+}

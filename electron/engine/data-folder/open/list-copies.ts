@@ -1,0 +1,66 @@
+/** Lists the restore points of a runbook's backups, using this laptop's keys and tools. */
+import { isAbsolute, resolve } from 'node:path';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { type NamedBackup, recogniseNamed } from '../../backups/recognise/recognise-named.ts';
+import type { BackupContext } from '../../backups/core/context.ts';
+import { readOutageStatus } from '../../audit-log/service-status/outage.ts';
+import type { RunToRestore } from '../../recovery/point-selection/copy-uses.ts';
+import type { CopyAccess } from '../../recovery/run/manager/run-manager-deps.ts';
+import { type CopyOffer, offerCopies } from '../../recovery/point-selection/offer-copies.ts';
+import { readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { runbookFolder } from '../../recovery/run/manager/start.ts';
+import type { BackupProofs } from '../../checks/restore-test/proofs.ts';
+import type { Journal } from '../../audit-log/journal/journal.ts';
+import { builtInsOf, type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
+import { unknown } from '../../backups/core/outcome.ts';
+import { withCoverage } from '../../backups/recognise/select-for-time.ts';
+import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
+
+/** An unresponsive store must not block a recovery. */
+const LIST_TIMEOUT_MS = 20_000;
+
+type CopySources = CheckSources & { readonly journal: Journal; readonly proofs: BackupProofs };
+
+/** `held` has the secrets that the user provided. */
+export function recogniseOwnBackup(
+  folder: CopySources,
+  backup: NamedBackup,
+  runbook: Runbook,
+  { held, readsArchive = false }: { held?: CopyAccess['secrets']; readsArchive?: boolean } = {},
+): ReturnType<typeof recogniseNamed> {
+  return withRunbookSecrets(
+    folder,
+    (backup.cipher ?? backup.credentials) === undefined ? undefined : runbook,
+    async (secrets) => {
+      for (const one of held?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
+      const signal = AbortSignal.timeout(LIST_TIMEOUT_MS);
+      return folder.proofs.withContext({ at: backup.at }, { secrets, signal }, async (given) => {
+        const context: BackupContext = {
+          ...given,
+          passwordSecret: backup.cipher?.secret,
+          resolve: (path) => (isAbsolute(path) ? path : resolve(runbookFolder(runbook), path)),
+        };
+        const listed = await recogniseNamed(backup, context);
+        if (signal.aborted) return unknown('unreachable', `Timed out waiting for ${backup.at}.`);
+        // If the archive cannot be read in time, the restore step checks what it covers.
+        return 'outcome' in listed || !readsArchive ? listed : withCoverage(listed, context).catch(() => listed);
+      });
+    },
+  );
+}
+
+export function listCopies(
+  folder: CopySources & { suspicions(): Suspicions },
+  run: RunToRestore,
+  { secrets: held, listings = new Map() }: CopyAccess,
+): Promise<CopyOffer[]> {
+  return offerCopies(run, {
+    recognise: (backup, runbook) => recogniseOwnBackup(folder, backup, runbook, { held, readsArchive: true }),
+    listings,
+    builtInsOf: (runbook) => builtInsOf(folder, runbook),
+    marks: () => readProofMarks(folder.journal),
+    suspicions: () => folder.suspicions(),
+    dead: readOutageStatus(folder.journal).dead,
+    now: folder.options.clock.now(),
+  });
+}

@@ -1,0 +1,73 @@
+/** A data folder opened read-only. Any number of processes can read while another one writes. */
+import { join } from 'node:path';
+import type { DeviceKeyView } from '../../../contract/credentials.ts';
+import type { EscrowView, VerificationRecord } from '../../../contract/escrow-register.ts';
+import type { EscrowRegisterState } from '../../keys/register/register-state.ts';
+import { readRegister, readVerificationRecord, viewEscrowRegister } from '../../keys/register/register.ts';
+import { inspectDeviceKey } from '../../audit-log/journal/inspect-device-key.ts';
+import { findProof, readProofs } from '../../checks/restore-test/read-proofs.ts';
+import type { BackupProofs } from '../../checks/restore-test/proofs.ts';
+import type { Credentials } from '../../audit-log/credentials/credentials.ts';
+import type { DataFolderOptions } from './folder-options.ts';
+import { readImportedRuns, type ImportedRuns } from './imported-runs.ts';
+import { viewKit } from './kit-facts.ts';
+import { createReportReader, type ReportReader } from './read-reports.ts';
+import { readinessJudge, readSystems, type SystemsReader } from './systems-reader.ts';
+import { createRecordReader, type RecordReader } from './record-keeper.ts';
+import { readDeviceVkey } from './trusted-keys.ts';
+import type { KitOverview } from '../../../contract/kit.ts';
+import { withSystemSets } from '../../keys/register/backup-sets.ts';
+import { listSystemBackups } from './system-backups.ts';
+import { openCredentials } from './kit-secrets.ts';
+
+export interface DataFolderReader extends SystemsReader {
+  readonly proofs: Pick<BackupProofs, 'list' | 'get'>;
+  /** @param asOf Returns the register as it was at this time. */
+  escrow(asOf?: number): {
+    registerState: EscrowRegisterState;
+    view: Omit<EscrowView, 'ceremony'>;
+    record(id: string): VerificationRecord;
+  };
+  kit(): KitOverview;
+  /** Returns null before the first start. `locked` reflects an unlock attempt made during this call. */
+  deviceKey(passphrase: () => Promise<Uint8Array | null>): Promise<DeviceKeyView | null>;
+  readonly credentials: Pick<Credentials, 'list' | 'view' | 'read'>;
+  readonly reports: ReportReader;
+  readonly record: RecordReader;
+  readonly imported: ImportedRuns;
+}
+
+export function readDataFolder(options: DataFolderOptions): DataFolderReader {
+  const { dataDir, clock } = options;
+  const systems = readSystems(options);
+  const { journal: reader, library } = systems;
+  const device = readDeviceVkey(dataDir);
+  const credentials = openCredentials(options, { events: (filter) => reader.events(filter) });
+  const source = { reader, dataDir, clock, device };
+  return {
+    ...systems,
+    proofs: { list: () => readProofs(reader), get: (id) => findProof(readProofs(reader), id) },
+    escrow: (asOf) => {
+      const registerState = readRegister(reader, asOf);
+      return {
+        registerState,
+        view: viewEscrowRegister(
+          withSystemSets(registerState, () => listSystemBackups({ dataDir, options, library })),
+          reader,
+          asOf ?? clock.now(),
+        ),
+        record: (id) => readVerificationRecord(registerState, reader, id),
+      };
+    },
+    kit: () => viewKit(options, { journal: reader, library }, readinessJudge(reader, library, clock, options.dataDir)),
+    credentials,
+    deviceKey: async (passphrase) => inspectDeviceKey(join(dataDir, 'keys'), credentials.keyring, passphrase),
+    reports: createReportReader(source, (name) => systems.runs.view(name)),
+    record: createRecordReader(options, reader),
+    imported: readImportedRuns(source),
+    close: () => {
+      credentials.close();
+      systems.close();
+    },
+  };
+}

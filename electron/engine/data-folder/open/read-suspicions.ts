@@ -1,0 +1,46 @@
+/** Collects what the rule for suspect backups needs from a data folder. It reads no backup and uses no network. */
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
+import { readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { spreadSuspicion, type Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
+import { readIncidents } from '../../recovery/incident/read-incidents.ts';
+import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import { listSitesOfSystem } from '../../runbooks/system-file/site-of.ts';
+import type { RunbookLibrary } from './runbook-library.ts';
+
+export interface SuspicionSources {
+  readonly journal: Pick<JournalReader, 'events' | 'blobs'>;
+  readonly library: Pick<RunbookLibrary, 'list'>;
+  readonly runs: { summaries(): RunSummary[] };
+}
+
+export function readSuspicions({ journal, library, runs }: SuspicionSources): Suspicions {
+  const marks = readProofMarks(journal);
+  if (!marks.some(({ fault }) => fault === 'ransomware')) return new Map();
+  const ofRunbook = Map.groupBy(marks, ({ runbook }) => runbook);
+  const closings = new Map(readIncidents(journal).map(({ id, closed }) => [id, closed && Date.parse(closed.at)]));
+  const recoveries = runs
+    .summaries()
+    .filter((run) => run.mode === 'live' && isMeasuredRecovery(run))
+    .map(({ system, finished_at, incident }) => {
+      const at = Date.parse(finished_at ?? '');
+      return { system, at, closedAt: incident === undefined ? at : (closings.get(incident.id) ?? Infinity) };
+    });
+  const systems = Map.groupBy(ownRunbooksIn(library.list()), ({ front }) => front.system);
+  return spreadSuspicion(
+    [...systems].map(([system, runbooks]) => {
+      const own = runbooks
+        .flatMap(({ front }) => ofRunbook.get(front.id) ?? [])
+        .sort((a, b) => compareCodeUnits(a.at, b.at));
+      return {
+        system,
+        sites: listSitesOfSystem(runbooks),
+        seenAt: own.flatMap(({ at, sites }) => (sites.length === 0 ? [] : [{ at: Date.parse(at), sites }])),
+        backups: own.some(({ fault }) => fault === 'ransomware') ? listSystemBackups(runbooks, own) : [],
+        recoveries: recoveries.filter((run) => run.system === system),
+      };
+    }),
+  );
+}

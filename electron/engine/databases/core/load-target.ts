@@ -1,0 +1,84 @@
+/** Defines the restore target and the helpers shared by all restore plans. All strings are templates. */
+import { CREATED } from '../../../contract/run/created-roles.ts';
+import { PREVIOUS, type StageFact, type StageRequest } from '../../../contract/stage-request.ts';
+import type { StepAction } from '../../../contract/step.ts';
+
+/**
+ * - `replace` loads next to the target, renames the existing data, and swaps.
+ * - `new` does the same, but first checks that the target does not exist.
+ * - `create` creates the database and loads it directly, so the user needs no privileges on other names.
+ * - `add` loads into an existing database.
+ * - `all-databases` loads a dump that creates its own databases.
+ */
+export type LoadMode = 'replace' | 'new' | 'create' | 'add' | 'all-databases';
+
+export interface LoadTarget {
+  into: StageRequest['into'];
+  mode: LoadMode;
+  /** Database name or path. */
+  name: string;
+  owner?: string | undefined;
+  mysqlClient?: 'mariadb' | 'mysql' | undefined;
+  /** Whether this is a temporary server for a rehearsal. */
+  isTemporary?: boolean;
+  /** In a rebuild, existing data is only kept if the capture `target_occupied` is true. */
+  isNewHost?: boolean;
+  /** Wraps a database client command so that it connects to the target from this laptop. */
+  client(argv: string[], readsInput?: boolean): string[];
+  /** Adds only the login options, for a client started by a script on the target's host. */
+  withLogin(argv: string[]): string[];
+  /** Wraps a command so that it runs on the target's host. */
+  onMachine(argv: string[], readsInput?: boolean): string[];
+  /** Returns the name of one of this plan's captures. */
+  named: (word: string) => string;
+  /** Returns the template for a property of the staged backup. */
+  fact: (fact: StageFact) => string;
+}
+
+/** Input files in the staging folder. */
+export const STAGED = { data: 'data', roles: 'roles.sql', counts: 'counts.sql', collections: 'collections' } as const;
+
+export const stagedFile = ({ fact }: LoadTarget, name: keyof typeof STAGED): StepAction['stdin'] => ({
+  file: `${fact('staged')}/${STAGED[name]}`,
+});
+
+/** The last line that `counts.sql` prints. Any earlier lines list tables with too few rows. */
+export const ALL_COUNTED = 'All tables are counted.';
+
+export const HAS_ALL_ROWS: StepAction['verify'] = [
+  { title: 'No table has fewer rows than the backup', stdout: { equals: ALL_COUNTED } },
+];
+
+/** Captures the output of the last action, which is "Kept: NAME" or "Kept: nothing". */
+export const keptName = ({ named }: LoadTarget): StepAction['capture'] => ({
+  [named(PREVIOUS)]: { regex: '^Kept: (.+)$', type: 'string' },
+});
+
+/** Captures the output of the action that creates missing roles. */
+export const createdRoles = ({ named }: LoadTarget): StepAction['capture'] => ({
+  [named(CREATED)]: { regex: '^Created:.*$', type: 'string' },
+});
+
+/** The staging request refers to the same capture, so a step fails before these actions if it is not set. */
+export const ifOccupied = (is: boolean): StepAction['only_if'] => ({ name: 'target_occupied', is: String(is) });
+
+export const onFailure = (failure: StepAction['on_failure'], actions: StepAction[]): StepAction[] =>
+  actions.map((action) => ({ ...action, on_failure: failure }));
+
+export const incompleteDatabase = (name: string, drop: string[]): StepAction['on_failure'] => ({
+  run: drop,
+  left: `The incomplete database ${name} may still be on the server. Drop it.`,
+});
+
+export const incompleteServer = ({ fact }: LoadTarget): StepAction['on_failure'] => ({
+  left: `The server may now contain partially restored data (${fact('databases')}). Drop it before you restore again.`,
+});
+
+/** Values are passed as arguments, so the shell never parses them. */
+export const script = (lines: readonly string[], ...values: string[]): string[] => [
+  'sh',
+  '-c',
+  lines.join('; '),
+  'sh',
+  ...values,
+];

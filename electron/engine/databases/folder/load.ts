@@ -1,0 +1,194 @@
+/** Restores a folder or SQLite file using only standard Linux utilities, including the BusyBox versions. */
+import type { StepAction } from '../../../contract/step.ts';
+import { keptName, type LoadTarget, onFailure, script, stagedFile } from '../core/load-target.ts';
+import { requireEmpty } from '../core/require-empty.ts';
+
+const IF_ROOT = 'if [ "$(id -u)" = 0 ]; then';
+const ENTRIES = ['-mindepth', '1', '-maxdepth', '1'];
+const moveInto = (folder: string): string[] => ['-exec', 'sh', '-c', 'mv -- "$@" "$0"', folder, '{}', '+'];
+
+/**
+ * Stages next to the folder, where the application cannot serve the files. Stages inside it if it is a mount point or
+ * its parent is not writable.
+ */
+const FIND_ROOM = [
+  'set -e',
+  'umask 022',
+  'mkdir -p -- "$1"',
+  'cd -P -- "$1"',
+  '[ "$PWD" != / ]',
+  'if [ -w .. ] && [ "$(stat -c %d .)" = "$(stat -c %d ..)" ]; then echo "$PWD.blackstart-"; else echo "$PWD/.blackstart-"; fi',
+];
+
+/** When restoring individual files, the folder's owner and mode are only set if it was missing or empty. */
+const OWN_THE_FOLDER = [
+  'set -e',
+  'if [ "$3" = files ] && [ -n "$(ls -A "$1/.")" ]; then exit; fi',
+  `${IF_ROOT} chown "$(stat -c %u:%g "$2")" "$1/."; elif [ ! -O "$1" ]; then exit 0; fi`,
+  '[ -z "$4" ] || chmod "$4" "$1/."',
+];
+
+const KEEP_NAMESAKES =
+  'd=$1; shift; for f; do f=$d/${f##*/}; if [ -e "$f" ] || [ -L "$f" ]; then mv -- "$f" "$0" || exit; fi; done';
+
+/** Creates the folder with mode 700 if it is missing. */
+const COUNT_IN_FOLDER = ['set -e', 'mkdir -p -m 700 -- "$1"', 'ls -A "$1/." | wc -l'];
+const COUNT_FILE = [
+  'set -e',
+  'mkdir -p -m 700 -- "$(dirname -- "$1")"',
+  'if [ -e "$1" ]; then echo 1; else echo 0; fi',
+];
+
+/** Moves the contents rather than the folder, which may be a mount point or be mounted into a container. */
+export function intoFolder(target: LoadTarget): StepAction[] {
+  const { name: path, named, fact, onMachine: there } = target;
+  const fresh = `{{${named('room')}}}${fact('new')}`;
+  const kept = `{{${named('room')}}}${fact('kept')}`;
+  const form = (is: string): StepAction['only_if'] => ({ name: named('form'), is });
+  const others = ['!', '-name', 'lost+found', '!', '-name', '.blackstart-*'];
+  const remove = there(['rm', '-rf', fresh]);
+  const incomplete = { run: remove, left: `The incomplete folder ${fresh} may still exist. Delete it.` };
+  const halfMoved = {
+    left: `The folder ${path} may be incomplete. The previous files are in ${kept}, and the restored files are in ${fresh}.`,
+  };
+  return [
+    ...(target.mode === 'new' ? [requireEmpty('The folder is empty', there(script(COUNT_IN_FOLDER, path)))] : []),
+    {
+      title: 'Select a staging location on the same file system',
+      run: there(script(FIND_ROOM, path)),
+      capture: { [named('room')]: { regex: String.raw`^/.*\.blackstart-$`, type: 'string' } },
+    },
+    { title: 'Remove files left by an earlier attempt', run: remove },
+    ...onFailure(incomplete, [
+      { title: 'Create the staging folder', run: there(['mkdir', '-m', '700', fresh]) },
+      {
+        title: 'Extract the files',
+        run: there(['tar', '-x', '-p', '--numeric-owner', '-f', '-', '-C', fresh], true),
+        stdin: stagedFile(target, 'data'),
+      },
+      ...giveFiles(target, fresh),
+      {
+        title: 'Count the files',
+        run: there(script([String.raw`find "$1" -type f -print0 | tr -dc '\000' | wc -c`], fresh)),
+        verify: [{ title: 'The file count matches the backup', number: { equals: fact('files') } }],
+      },
+      {
+        title: "Set the folder's owner and mode",
+        run: there(script(OWN_THE_FOLDER, path, fresh, fact('form'), fact('mode'))),
+      },
+      { title: 'Create a folder for the previous files', run: there(['mkdir', '-m', '700', kept]) },
+    ]),
+    ...onFailure(halfMoved, [
+      {
+        title: 'Move all existing files aside (if restoring the whole folder)',
+        only_if: form('folder'),
+        run: there(['find', `${path}/.`, ...ENTRIES, ...others, ...moveInto(kept)]),
+      },
+      {
+        title: 'Move conflicting files aside (if restoring individual files)',
+        only_if: form('files'),
+        run: there(['find', fresh, ...ENTRIES, '-exec', 'sh', '-c', KEEP_NAMESAKES, kept, path, '{}', '+']),
+      },
+      {
+        title: 'Move the restored files into the folder',
+        run: there(['find', fresh, ...ENTRIES, ...moveInto(`${path}/.`)]),
+      },
+    ]),
+    {
+      title: 'Remove the empty temporary folders',
+      run: there(
+        script(
+          ['rmdir "$1" || exit', 'if rmdir "$2" 2>/dev/null; then echo Kept: nothing; else echo "Kept: $2"; fi'],
+          fresh,
+          kept,
+        ),
+      ),
+      capture: keptName(target),
+    },
+  ];
+}
+
+/** On a rebuilt host, the application's UID may differ from the one in the backup. */
+function giveFiles({ name: path, owner, named, fact, onMachine }: LoadTarget, fresh: string): StepAction[] {
+  const likeFolder: StepAction = {
+    title: "Assign the files to the folder's owner (if the backup has no owners)",
+    only_if: { name: named('owners'), is: 'present' },
+    run: onMachine(script([`${IF_ROOT} chown -hR "$(stat -c %u:%g "$1/.")" "$2"; fi`], path, fresh)),
+  };
+  if (owner === undefined) return [likeFolder];
+  const chown = ['-exec', 'chown', '-h', '--', owner, '{}', '+'];
+  return [
+    likeFolder,
+    {
+      title: "Reassign the main owner's files to the target's owner",
+      only_if: { name: named('owners'), is: 'place' },
+      run: onMachine(['find', fresh, '-user', fact('main_owner'), ...chown]),
+    },
+  ];
+}
+
+/** SQLite writes its journal next to the database, so the owner also needs write access to the folder. */
+const MAKE_FOLDER = [
+  'set -e',
+  'umask 022',
+  'd=$(dirname -- "$1")',
+  'if [ ! -d "$d" ]; then mkdir -p -- "$d"; [ -z "$2" ] || chown -- "$2" "$d"; fi',
+];
+
+const OWN_THE_FILE = [
+  'set -e',
+  'if [ -e "$1" ]; then like=$1; chmod "$(stat -L -c %a "$1")" "$2"; else like=$(dirname -- "$1"); fi',
+  `${IF_ROOT} chown "$(stat -L -c %u:%g "$like")" "$2"; fi`,
+  '[ -z "$3" ] || chown -- "$3" "$2"',
+];
+
+/** Copies rather than moves, so an interruption cannot separate the database from its journal. */
+const KEEP_THE_FILE = [
+  'set -e',
+  'for end in "" -wal -shm -journal; do if [ -e "$1$end" ]; then [ ! -e "$2$end" ]; cp -p -- "$1$end" "$2$end"; fi; done',
+];
+
+const REPLACE_THE_FILE = [
+  'set -e',
+  'rm -f -- "$1-wal" "$1-shm" "$1-journal"',
+  'mv -- "$2" "$1"',
+  'if [ -e "$3" ]; then echo "Kept: $3"; else echo Kept: nothing; fi',
+];
+
+export function intoSqlite(target: LoadTarget): StepAction[] {
+  const { name: path, owner = '', fact, onMachine: there } = target;
+  const fresh = `${path}.${fact('new')}`;
+  const kept = `${path}.${fact('kept')}`;
+  const incomplete = {
+    run: there(['rm', '-f', '--', fresh, ...['', '-wal', '-shm', '-journal'].map((end) => `${kept}${end}`)]),
+    left: `The incomplete file ${fresh} may still exist. Delete it.`,
+  };
+  return [
+    ...(target.mode === 'new'
+      ? [requireEmpty('The database does not exist yet', there(script(COUNT_FILE, path)))]
+      : []),
+    { title: 'Create the database folder if it is missing', run: there(script(MAKE_FOLDER, path, owner)) },
+    ...onFailure(incomplete, [
+      {
+        title: 'Write the database to a temporary file',
+        // If cat were the last command, it would replace the shell and close stdout, and containerd would then close
+        // stdin too.
+        run: there(script(['set -e', 'umask 077', 'rm -f -- "$1"', 'cat > "$1"', 'echo written'], fresh), true),
+        stdin: stagedFile(target, 'data'),
+      },
+      {
+        title: 'Verify the checksum of the temporary file',
+        run: there(['sha256sum', '--', fresh]),
+        verify: [{ title: 'The checksum matches the verified backup', stdout: { contains: fact('staged_sha256') } }],
+      },
+      { title: "Set the file's owner and mode", run: there(script(OWN_THE_FILE, path, fresh, owner)) },
+      { title: 'Save a copy of the existing database and its journal', run: there(script(KEEP_THE_FILE, path, kept)) },
+    ]),
+    {
+      title: 'Swap in the restored database',
+      run: there(script(REPLACE_THE_FILE, path, fresh, kept)),
+      on_failure: { left: `The restored database may still be in ${fresh}, and the previous one in ${kept}.` },
+      capture: keptName(target),
+    },
+  ];
+}

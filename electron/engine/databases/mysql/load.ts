@@ -1,0 +1,194 @@
+/**
+ * Loads a dump into MariaDB or MySQL. Neither can rename a database, so a replacement is first loaded into a staging
+ * database as a test, and then loaded again.
+ */
+import { quoteTemplate } from '../../../contract/quoting.ts';
+import type { StepAction } from '../../../contract/step.ts';
+import {
+  createdRoles,
+  HAS_ALL_ROWS,
+  ifOccupied,
+  incompleteDatabase,
+  incompleteServer,
+  keptName,
+  type LoadTarget,
+  onFailure,
+  stagedFile,
+} from '../core/load-target.ts';
+import { COUNT_ON_SERVER, requireEmpty } from '../core/require-empty.ts';
+
+const text = (template: string): string => `'${quoteTemplate(template, '|mysql')}'`;
+const name = (template: string): string => `\`${quoteTemplate(template, '|mysqlname')}\``;
+const ofDatabase = (database: string): string =>
+  `FROM information_schema.schemata WHERE schema_name = ${text(database)}`;
+const UTF8 = '--default-character-set=utf8mb4';
+const LOAD_OPTIONS = ['--skip-force', '--binary-mode', '--loose-skip-print-query-on-error', '--max-allowed-packet=1G'];
+/** Every user can connect to this database. */
+const NO_DATABASE = 'information_schema';
+
+function commandsOf(target: LoadTarget) {
+  const client = target.mysqlClient ?? 'mariadb';
+  const rows = [client, UTF8, '--batch', '--raw', '--skip-column-names'];
+  const reading = (argv: string[], database: string): string[] =>
+    target.client([...argv, `--database=${database}`], true);
+  const loading = (database: string): string[] => reading([client, UTF8, ...LOAD_OPTIONS], database);
+  return {
+    loading,
+    ask: (...statements: string[]): string[] =>
+      target.client([...rows, `--database=${NO_DATABASE}`, `--execute=${statements.join('; ')}`]),
+    // Scheduled events are excluded, because they would keep modifying the copy.
+    copy: (from: string, to: string): string[][] => [
+      target.client([
+        ...(client === 'mysql' ? ['mysqldump', '--loose-set-gtid-purged=OFF'] : ['mariadb-dump']),
+        UTF8,
+        '--max-allowed-packet=1G',
+        '--hex-blob',
+        '--no-tablespaces',
+        '--routines',
+        '--',
+        from,
+      ]),
+      loading(to),
+    ],
+    load: (database: string, what: string): StepAction => ({
+      title: `Load the dump into ${what}`,
+      run: loading(database),
+      stdin: stagedFile(target, 'data'),
+      hides_rows: 'mysql',
+    }),
+    count: (database: string, what: string): StepAction => ({
+      title: `Count the rows in ${what}`,
+      run: reading(rows, database),
+      stdin: stagedFile(target, 'counts'),
+      verify: HAS_ALL_ROWS,
+    }),
+  };
+}
+
+const drop = (database: string): string => `DROP DATABASE IF EXISTS ${name(database)}`;
+
+export function intoMysql(target: LoadTarget): StepAction[] {
+  const { name: database, mode } = target;
+  const { ask, load, count } = commandsOf(target);
+  const fill = (failure: StepAction['on_failure']): StepAction[] => [
+    { ...load(database, 'the database'), on_failure: failure },
+    count(database, 'the database'),
+  ];
+  switch (mode) {
+    case 'replace':
+      return loadAndReplace(target);
+    case 'new':
+      return [
+        requireEmpty('The database does not exist yet', ask(`SELECT count(*) ${ofDatabase(database)}`)),
+        ...loadAndReplace(target),
+      ];
+    case 'create':
+      return [
+        { title: 'Create the database', run: ask(`CREATE DATABASE ${name(database)} CHARACTER SET utf8mb4`) },
+        ...fill(incompleteDatabase(database, ask(drop(database)))),
+      ];
+    case 'add':
+      return fill({
+        left: `The database ${database} may now contain partially restored tables, such as {{${target.named('tables')}}}. Drop them before you restore again.`,
+      });
+    case 'all-databases':
+      return loadAllDatabases(target);
+  }
+}
+
+function loadAllDatabases(target: LoadTarget): StepAction[] {
+  const { ask, loading, load, count } = commandsOf(target);
+  return [
+    requireEmpty('The server has no data', ask(COUNT_ON_SERVER.mysql)),
+    {
+      title: 'Create missing definer accounts (locked)',
+      run: loading(NO_DATABASE),
+      stdin: stagedFile(target, 'roles'),
+    },
+    ...onFailure(incompleteServer(target), [load(NO_DATABASE, 'the server'), count(NO_DATABASE, 'all databases')]),
+    // This must run last, because it may change the current user's password. It is not permitted on a temporary server.
+    ...(target.isTemporary === true ? [] : [{ title: 'Activate the restored accounts', run: ask('FLUSH PRIVILEGES') }]),
+  ];
+}
+
+function loadAndReplace(target: LoadTarget): StepAction[] {
+  const { name: live, named, fact } = target;
+  const { ask, copy, load, count } = commandsOf(target);
+  const fresh = fact('new');
+  const kept = fact('kept');
+  const create = (database: string): string => `CREATE DATABASE ${name(database)} {{${named('options')}}}`;
+  const renew = (database: string): string[] => ask(drop(database), create(database));
+  const isThere = { name: named('present'), is: '1' };
+  const options = "concat(max(default_character_set_name), ' COLLATE ', max(default_collation_name))";
+  const halfReplaced = {
+    left: `The database ${live} may be incomplete. The restored data is in ${fresh}, and any previous data is in ${kept}.`,
+  };
+  // On a host that was empty there is nothing to protect, so the dump is only loaded once.
+  const ifProtected = target.isNewHost === true ? { only_if: ifOccupied(true) } : {};
+  const present = target.isNewHost === true ? 'count(*) AND {{target_occupied}}' : 'count(*)';
+  return [
+    {
+      title: 'Check whether the database exists, and read its character set',
+      run: ask(`SELECT ${present}, concat('CHARACTER SET ', coalesce(${options}, 'utf8mb4')) ${ofDatabase(live)}`),
+      capture: {
+        [named('present')]: { regex: String.raw`^\d+`, type: 'int' },
+        [named('options')]: { regex: String.raw`CHARACTER SET [\w ]+$`, type: 'string' },
+      },
+    },
+    ...onFailure(incompleteDatabase(fresh, ask(drop(fresh))), [
+      { title: 'Create an empty staging database, replacing any earlier attempt', run: renew(fresh), ...ifProtected },
+      { ...load(fresh, 'the staging database'), ...ifProtected },
+      { ...count(fresh, 'the staging database'), ...ifProtected },
+      ...grantToOwner(target, ask),
+    ]),
+    ...onFailure(incompleteDatabase(`${kept} or ${fresh}`, ask(drop(kept), drop(fresh))), [
+      { title: 'Create a database for the previous data (if any)', only_if: isThere, run: ask(create(kept)) },
+      { title: 'Copy the previous data (if any)', only_if: isThere, pipe: copy(live, kept), hides_rows: 'mysql' },
+    ]),
+    ...onFailure(halfReplaced, [
+      { title: 'Recreate the database', run: renew(live) },
+      load(live, 'the database'),
+      count(live, 'the database'),
+    ]),
+    {
+      title: 'Drop the staging database',
+      ...ifProtected,
+      run: ask(
+        `DROP DATABASE ${name(fresh)}`,
+        `SELECT concat('Kept: ', coalesce(max(schema_name), 'nothing')) ${ofDatabase(kept)}`,
+      ),
+      capture: keptName(target),
+    },
+  ];
+}
+
+/** `owner` is USER or USER@HOST. A missing account is created locked, because it has no password. */
+function grantToOwner(target: LoadTarget, ask: (...statements: string[]) => string[]): StepAction[] {
+  const { owner, isTemporary, name: database, named } = target;
+  // A temporary server has no accounts.
+  if (owner === undefined || isTemporary === true) return [];
+  const isGiven = { name: named('owners'), is: 'place' };
+  const given = text(owner);
+  const accounts = `{{${named('accounts')}}}`;
+  const missing = `concat(quote(substring_index(${given}, '@', 1)), '@', quote(if(instr(${given}, '@'), substring_index(${given}, '@', -1), 'localhost')))`;
+  const ofOwner = `FROM mysql.user WHERE ${given} IN (user, concat(user, '@', host))`;
+  const present = "group_concat(concat(quote(user), '@', quote(host)))";
+  return [
+    {
+      title: "Look up the owner's accounts",
+      only_if: isGiven,
+      run: ask(`SELECT coalesce(${present}, ${missing}) ${ofOwner}`),
+      capture: { [named('accounts')]: { regex: "^'.+'$", type: 'string' } },
+    },
+    {
+      title: 'Grant the owner all privileges on the database',
+      only_if: isGiven,
+      run: ask(
+        `SELECT concat('Created:', if(count(*) = 0, concat(' locked=', hex(${missing})), '')) ${ofOwner}`,
+        `CREATE USER IF NOT EXISTS ${accounts} ACCOUNT LOCK`,
+        `GRANT ALL ON ${name(database)}.* TO ${accounts}`,
+      ),
+      capture: createdRoles(target),
+    },
+  ];
+}

@@ -1,0 +1,21 @@
+/**
+ * Defines the commands that load a staged backup into a target. Shared by the restore step, the `restore` command and
+ * printed instructions.
+ */
+import type { StepAction } from '../../contract/step.ts';
+import { intoFolder, intoSqlite } from './folder/load.ts';
+import { intoMongoDb } from './mongodb/load.ts';
+import { intoMysql } from './mysql/load.ts';
+import { intoPostgres } from './postgres/load.ts';
+import type { LoadTarget } from './core/load-target.ts';
+
+const PLANS = {
+  postgres: intoPostgres,
+  mysql: intoMysql,
+  mongodb: intoMongoDb,
+  sqlite: intoSqlite,
+  folder: intoFolder,
+};
+
+/** Pure function. Anything that is unknown until the backup is opened is expressed with templates and `only_if`. */
+export const planLoad = (target: LoadTarget): StepAction[] => PLANS[target.into](target);

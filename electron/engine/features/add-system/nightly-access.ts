@@ -1,0 +1,88 @@
+/** Keeps what opened a backup in this session. The nightly run has no terminal and inherits only PATH. */
+import { resolve } from 'node:path';
+import type { FoundBackup } from '../../../contract/add-system.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { type BackupSource, storeSettingsOf } from '../../../contract/prove.ts';
+import type { SystemFile } from '../../../contract/system.ts';
+import { isS3Address, readS3Address } from '../../backups/sources/s3/s3-address.ts';
+import { entryOfBucket } from '../../backups/sources/s3/stored-credentials.ts';
+import { isEncrypted, type PlannedBackup } from '../system-plan/plan-backup.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+
+type Env = Readonly<Record<string, string | undefined>>;
+type Opened = Pick<PlannedBackup, 'proof' | 'passphrase' | 'ownKey'>;
+
+/**
+ * Makes the S3 settings from the shell explicit, so that they are written to the system file. The options apply to
+ * all locations, so a local backup drops them.
+ */
+export function withShellSettings(source: BackupSource, env: Env): BackupSource {
+  if (!`${source.at} ${source.wal ?? ''}`.includes('://')) return { ...source, ...storeSettingsOf({}) };
+  if (!isS3Address(source.at)) return source;
+  const bundle = env['AWS_CA_BUNDLE'];
+  return {
+    ...source,
+    endpoint: source.endpoint ?? (env['AWS_ENDPOINT_URL_S3'] || env['AWS_ENDPOINT_URL'] || undefined),
+    region: source.region ?? (env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || undefined),
+    credentials: source.credentials ?? (env['AWS_ACCESS_KEY_ID'] ? undefined : env['AWS_PROFILE'] || undefined),
+    ca: source.ca ?? (bundle ? resolve(bundle) : undefined),
+  };
+}
+
+/** Keys with a session token expire within hours, so they are not worth saving. */
+function storeKeysOf({ proof: { backup } }: Opened, env: Env): string | undefined {
+  const { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret, AWS_SESSION_TOKEN: token } = env;
+  const isUsed = isS3Address(backup.pattern) && (backup.source.credentials ?? 'env') === 'env';
+  return isUsed && id && secret && !token ? `${id}:${secret}` : undefined;
+}
+
+function passphraseOf(opened: Opened, env: Env): Uint8Array | string | undefined {
+  const { passphrase_file: file, passphrase_env: variable } = opened.proof.backup.source;
+  if (!isEncrypted(opened) || file !== undefined || opened.ownKey !== undefined) return undefined;
+  return opened.passphrase ?? (variable === undefined ? undefined : env[variable]);
+}
+
+export function listSessionCredentials(backup: Opened, env: Env): FoundBackup['credentials'] {
+  return [
+    ...(passphraseOf(backup, env) === undefined ? [] : (['passphrase'] as const)),
+    ...(storeKeysOf(backup, env) === undefined ? [] : (['store-keys'] as const)),
+  ];
+}
+
+/**
+ * Other systems and data folders may use an entry that already exists, so it is never replaced.
+ * @returns The names of the entries that do not hold what opened the backups.
+ */
+export async function saveSessionCredentials(
+  { credentials, options: { env } }: DataFolder,
+  { secrets = {} }: Pick<SystemFile, 'secrets'>,
+  backups: readonly PlannedBackup[],
+  by: string,
+): Promise<string[]> {
+  const wanted = new Map<string, Uint8Array | string>();
+  for (const backup of backups) {
+    const passphrase = passphraseOf(backup, env);
+    const keys = storeKeysOf(backup, env);
+    const sources = secrets[backup.passphraseFor ?? '']?.sources ?? [];
+    const entry = sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
+    if (entry !== undefined && passphrase !== undefined) wanted.set(entry, passphrase);
+    if (keys !== undefined) wanted.set(entryOfBucket(readS3Address(backup.proof.backup.pattern).bucket), keys);
+  }
+  const unsaved: string[] = [];
+  for (const [name, value] of wanted) {
+    const [service = '', ...account] = name.split('/');
+    const bytes = Buffer.from(value);
+    try {
+      const stored = await credentials.read(service, account.join('/'));
+      if (stored.kind !== 'found') await credentials.set(name, bytes, `person/${by}`);
+      else if (!bytes.equals(stored.bytes)) unsaved.push(name);
+      if (stored.kind === 'found') stored.bytes.fill(0);
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError)) throw thrown;
+      unsaved.push(name);
+    } finally {
+      bytes.fill(0);
+    }
+  }
+  return unsaved;
+}

@@ -1,0 +1,213 @@
+/** Builds the proposal from the scan and the tested backups. */
+import { posix } from 'node:path';
+import { type AddSettings, SOURCE_LABELS, type SystemProposal } from '../../../contract/add-system.ts';
+import {
+  type DataItem,
+  type Deployment,
+  isFromRegistry,
+  type SnapshotImage,
+  softwareOf,
+} from '../../../contract/snapshot.ts';
+import { proposeAnswers } from '../../../contract/system-answers.ts';
+import { type SnapshotSettings, sourceKindOf } from '../../../contract/system.ts';
+import { capitalize } from '../../../contract/wording.ts';
+import { findUncovered } from '../../snapshots/checks/judge-coverage.ts';
+import { proposeMasterKey } from '../../snapshots/checks/master-key/propose-master-key.ts';
+import { serverOf } from '../../runbooks/system-file/rebuild/data-of-place.ts';
+import type { ProposedHealthCheck } from '../system-plan/health-check/propose-health-check.ts';
+import { describeCertificates } from '../system-plan/health-check/site-address.ts';
+import type { TestedBackup } from '../system-plan/backup-contents.ts';
+import { offerBackups, type OfferedBackup, proposeCovers, titleOfBackup } from '../system-plan/offer-backups.ts';
+import { listRestores, optionalJobs } from '../system-plan/plan-added.ts';
+import { sandboxOf } from '../system-plan/sandbox-target.ts';
+import type { Reading } from '../../snapshots/store/source.ts';
+import { isInside } from '../../snapshots/sources/host-files.ts';
+import type { Scan } from './scan-production.ts';
+
+/** Keyed by the id of the data item. */
+export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
+
+/** Message brokers and databases call their data a log too. */
+const LOGS = /^\/var\/log\/|(?:^|[-_/])(?<!(?:kafka|kraft|combined|commit|bin|wal|txn?|raft|audit)[-_/])logs?$/u;
+const SERVER_NAMES = { postgres: 'PostgreSQL', mariadb: 'MariaDB', mysql: 'MySQL' };
+const PLACEMENTS = { outside: 'External', operator: 'Operator-managed' };
+
+/** Dumps replace the files of a database server, so those are not listed. */
+export const listData = (deployment: Deployment): DataItem[] =>
+  findUncovered(deployment, [], []).toSorted((a, b) => Number(b.kind === 'database') - Number(a.kind === 'database'));
+
+export function chosenOffers(offers: Offers, covers: AddSettings['covers']): { item: string; offer: OfferedBackup }[] {
+  return [...offers].flatMap(([item, all]) =>
+    all.filter(({ id }) => id === covers[item]).map((offer) => ({ item, offer })),
+  );
+}
+
+function typeOf(deployment: Deployment, item: DataItem): string {
+  const server = serverOf(deployment, item);
+  if (server === undefined) return capitalize(item.kind);
+  const series = (server.engine === 'postgres' ? /^\d+/u : /^\d+\.\d+/u).exec(server.version ?? '') ?? [];
+  const placement = server.placement === undefined ? [] : [PLACEMENTS[server.placement]];
+  return [...placement, SERVER_NAMES[server.engine], ...series, 'database'].join(' ');
+}
+
+function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string): string {
+  if (kind === 'program') return 'Installed on the server';
+  if (digest === undefined) return 'Only on the server';
+  return /^(?!docker\.io\/)([^/]*[.:][^/]*)\//u.exec(name)?.[1] ?? 'Docker Hub';
+}
+
+/** An image in a registry is only measured when it is copied. */
+const sizeOf = (image: SnapshotImage): number | null => (isFromRegistry(image) ? null : image.size);
+
+/** A job's own backup folder is where the backups go, so restoring it would write over them. */
+function proposeExclusions({ data, workloads, runtime }: Deployment): Record<string, string> {
+  if (runtime.kind === 'systemd') return {};
+  const isJob = (name: string): boolean => workloads.some((one) => one.name === name && one.role === 'job');
+  const logs = data.filter(({ kind, name }) => kind !== 'database' && LOGS.test(name));
+  const outputs = data.filter(
+    ({ kind, name, workloads: users }) =>
+      kind !== 'database' &&
+      users.length > 0 &&
+      users.every(isJob) &&
+      /(?<![a-z])(?:backups?|dumps?)(?![a-z])/iu.test(name),
+  );
+  return Object.fromEntries([
+    ...logs.map(({ id }) => [id, 'Log files'] as const),
+    ...outputs.map(({ id }) => [id, 'Output of a backup job'] as const),
+  ]);
+}
+
+export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSettings, 'url' | 'text'>): AddSettings {
+  const { reading, existing, source } = scan;
+  const { snapshot, targets, title, master_key: key, not_needed: notNeeded, rehearsal } = existing?.definition ?? {};
+  const jobs = reading.deployment.workloads.flatMap(({ name, role }) => (role === 'job' ? name : []));
+  const newJobs = optionalJobs(reading.deployment).filter((name) => snapshot?.not_paused?.includes(name) !== true);
+  const exclude =
+    snapshot === undefined
+      ? { ...proposeExclusions(reading.deployment), ...source.settings.exclude }
+      : { ...snapshot.exclude };
+  const covers = Object.fromEntries(
+    Object.entries(proposeCovers(offers)).filter(([id]) => snapshot !== undefined || !(id in exclude)),
+  );
+  const sandbox = sandboxOf(existing?.definition);
+  const usual = proposeAnswers(chosenOffers(offers, covers).map(({ offer }) => offer.tested.proof));
+  return {
+    name: title ?? capitalize(scan.name),
+    into: scan.into,
+    url: health.url,
+    text: health.text,
+    covers,
+    exclude: Object.fromEntries(Object.entries(exclude).filter(([id]) => !(id in covers))),
+    paused:
+      snapshot === undefined
+        ? (source.settings.paused ?? jobs)
+        : [...new Set([...(snapshot.paused ?? []), ...newJobs])],
+    master_key: key ?? proposeMasterKey(reading),
+    no_tls: notNeeded?.tls ?? '',
+    accepts_unverified_text: false,
+    rto: targets?.rto ?? usual.rto,
+    rpo: targets?.rpo ?? usual.rpo,
+    depends_on: existing?.definition.depends_on ?? [],
+    sandbox: sandbox?.kubernetes ?? '',
+    sandbox_registry: sandbox === null ? '' : String(rehearsal?.values?.['registry'] ?? ''),
+  };
+}
+
+/** Takes from a newer proposal whatever the person has not changed since the older one. */
+export function withNewProposal(settings: AddSettings, before: AddSettings, after: AddSettings): AddSettings {
+  const isHealthUntouched = settings.url === before.url && settings.text === before.text;
+  const found = Object.entries(after.covers).filter(([id]) => !Object.hasOwn(settings.exclude, id));
+  const chosen = Object.entries(settings.covers).filter(([id, choice]) => before.covers[id] !== choice);
+  return {
+    ...settings,
+    ...(isHealthUntouched ? { url: after.url, text: after.text } : {}),
+    rpo: settings.rpo === before.rpo ? after.rpo : settings.rpo,
+    covers: Object.fromEntries([...found, ...chosen]),
+  };
+}
+
+/** Also compares with the data that an existing system already restores, for which nothing is offered. */
+export function listUnmatched(
+  { reading: { deployment }, samples, existing }: Scan,
+  verified: readonly TestedBackup[],
+): SystemProposal['unmatched_backups'] {
+  const own = Object.values(existing?.definition.backups ?? {}).map(({ at }) => posix.basename(at));
+  const offers = listData(deployment).flatMap((item) => offerBackups(item, { deployment, samples }, verified));
+  return verified.flatMap((tested) => {
+    const name = posix.basename(tested.proof.backup.pattern);
+    const offered = offers.filter((offer) => offer.tested === tested);
+    if (own.includes(name) || offered.some(({ is_match }) => is_match)) return [];
+    return [{ title: titleOfBackup(tested, verified), choices: offered.map(({ id }) => id) }];
+  });
+}
+
+function listConfigFolders({ deployment: { workloads, data }, files }: Reading): string[] {
+  const stored = new Map(files.map((file) => [file.path, file]));
+  const mounted = workloads.flatMap(({ mounts }) => mounts.filter(({ kind }) => kind === 'bind'));
+  const paths = mounted.map(({ source }) => {
+    const file = stored.get(source);
+    return file?.kind === 'link' ? posix.resolve(source, '..', Buffer.from(file.content).toString()) : source;
+  });
+  // A data folder is also stored, without its content, if a config file is inside it.
+  const isData = (path: string): boolean => data.some(({ kind, name }) => kind === 'folder' && isInside(path, name));
+  return [...new Set(paths)].filter((path) => stored.get(path)?.kind === 'folder' && !isData(path)).sort();
+}
+
+function titleOf(settings: SnapshotSettings): string {
+  const name =
+    'compose' in settings
+      ? settings.compose
+      : 'systemd' in settings
+        ? settings.systemd.join(', ')
+        : settings.kubernetes;
+  return `${SOURCE_LABELS[sourceKindOf(settings)]} ${name}`;
+}
+
+export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthCheck) {
+  const {
+    reading: { deployment, values, files },
+    existing,
+    source: { settings },
+  } = scan;
+  const restores = listRestores(existing, deployment);
+  return {
+    change: existing === null ? 'new' : existing.definition.snapshot === undefined ? 'upgrade' : 'extend',
+    source: sourceKindOf(settings),
+    title: titleOf(settings),
+    software: softwareOf(deployment),
+    host: deployment.runtime.kind === 'kubernetes' ? deployment.runtime.context : (deployment.host?.address ?? null),
+    services: deployment.workloads.map(({ name, role, image }) => {
+      const stored = deployment.images.find(({ id }) => id === image?.id);
+      return {
+        name,
+        role,
+        image: image && stored ? { ...image, source: originOf(stored, image.name), size: sizeOf(stored) } : null,
+      };
+    }),
+    other_images: deployment.images
+      .filter(({ id }) => !deployment.workloads.some(({ image }) => image?.id === id))
+      .map(sizeOf),
+    data: listData(deployment).map((item) => ({
+      id: item.id,
+      name: item.name,
+      type: typeOf(deployment, item),
+      size: item.size,
+      services: item.workloads,
+      restored_from: restores.find((one) => one.item === item.id)?.backup ?? null,
+      choices: (offers.get(item.id) ?? []).map(({ id, backup, title, made_at, evidence, is_match }) => ({
+        id,
+        backup,
+        title,
+        made_at,
+        evidence,
+        is_match,
+      })),
+    })),
+    secrets: Object.entries(values.secrets).map(([name, { found_in }]) => ({ name, found_in })),
+    certificates: describeCertificates(deployment),
+    files: files.filter(({ kind }) => kind === 'file').length,
+    config_folders: listConfigFolders(scan.reading),
+    gaps: deployment.gaps.map(({ text }) => text),
+    health_note: health.note,
+  } satisfies Partial<SystemProposal>;
+}

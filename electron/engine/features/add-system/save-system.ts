@@ -1,0 +1,157 @@
+/** Stores the snapshot and the files of a confirmed system, and runs its checks. */
+import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { AddedSystem, AddSettings } from '../../../contract/add-system.ts';
+import { type Deployment, softwareOf } from '../../../contract/snapshot.ts';
+import { withDiskErrors } from '../../base/files/durable-file.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { createSecretStore } from '../../base/secrets/secret-store.ts';
+import { rememberFiles } from '../../runbooks/authoring/save-runbook.ts';
+import { SnapshotChecks } from '../../snapshots/checks/snapshot-checks.ts';
+import { systemIdOf } from '../system-plan/own-systems.ts';
+import { type AddedSystemRequest, planAddedSystem } from '../system-plan/plan-added.ts';
+import { typedPassphrases } from '../system-plan/plan-backup.ts';
+import { linkPlan, requireValidPlan, savePlan, signPathOf } from '../system-plan/save-plan.ts';
+import type { SystemPlan } from '../system-plan/system-plan.ts';
+import { acceptSnapshot } from '../refresh/keep-snapshots.ts';
+import { ensureSnapshotKey, readSnapshotKey } from '../refresh/snapshot-key.ts';
+import { takeSnapshot } from '../refresh/take-snapshot.ts';
+import { removeSnapshots } from '../../snapshots/store/retention.ts';
+import { SnapshotStore } from '../../snapshots/store/store.ts';
+import { openSource } from '../../platforms/open-source.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
+import type { BackupSearch } from './found-backups.ts';
+import { saveSessionCredentials } from './nightly-access.ts';
+import { findExisting, placeAddedSystem, report, type Scan } from './scan-production.ts';
+
+interface Confirmed extends Pick<AddedSystemRequest, 'covers' | 'sandbox'> {
+  scan: Scan;
+  settings: AddSettings;
+}
+
+/** @returns `typed` has the passphrases that the user entered, keyed by their names in the system file. */
+export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work: BackupSearch) {
+  const { scan, settings, covers, sandbox } = confirmed;
+  const { by, signal } = work;
+  const system = scan.existing?.definition.system ?? systemIdOf(settings.name);
+  const source = openSource(folder, {
+    ...scan.source,
+    settings: { ...scan.source.settings, exclude: settings.exclude },
+  });
+  const reading = changesReading(scan.reading.deployment, settings) ? await source.read(signal) : scan.reading;
+  // The files may be created or edited while the images are copied, so they are planned again under the lock.
+  const plan = () => {
+    const existing = scan.existing && findExisting(folder, system);
+    const systemPath = placeAddedSystem(folder, existing === null ? settings.name : system, settings.into, existing);
+    const author = { owner: by, now: new Date(folder.options.clock.now()) };
+    const about = { host: scan.host, snapshot: scan.source.settings, deployment: reading.deployment };
+    const planned = planAddedSystem({ system, systemPath, existing, settings, covers, sandbox, author, ...about });
+    planned.plans.forEach(requireValidPlan);
+    return { ...planned, systemPath };
+  };
+  requireWritableFolder(dirname(plan().systemPath));
+  work.onPrompt?.();
+  await folder.exclusively(() => ensureSnapshotKey(folder, by));
+  // The checks need the key too, and would otherwise prompt for the credential store's passphrase halfway.
+  (await readSnapshotKey(folder))?.fill(0);
+  report(work, 'Storing the snapshot');
+  const onProgress = (bytes: { done: number; total: number }): void =>
+    report(work, `Copying the ${softwareOf(reading.deployment)}s`, bytes);
+  const { outcome, snapshot } = await takeSnapshot(folder, { system, source, reading, by, signal, onProgress });
+  const id = snapshot?.id ?? '';
+  const { backups, ...saved } = await folder.exclusively(async () => {
+    const isFirst = scan.existing?.definition.snapshot === undefined;
+    try {
+      signal.throwIfAborted();
+      const { plans, systemPath, ...planned } = plan();
+      await saveAndLink(folder, systemPath, plans);
+      // The proposal does not show what changed since an earlier snapshot, so only a first one counts as reviewed.
+      if (isFirst) acceptSnapshot(folder, system, id, by);
+      return { ...planned, ...describeAdded(folder, plans[0], systemPath, id) };
+    } catch (thrown) {
+      if (isFirst && outcome === 'stored') attempt(() => discardSnapshot(folder, system, id));
+      throw thrown;
+    }
+  });
+  const definition = findExisting(folder, system)?.definition ?? {};
+  const unsaved = await folder.exclusively(() => saveSessionCredentials(folder, definition, backups, by));
+  const added: AddedSystem = { ...saved, unsaved_credentials: unsaved, rehearsal: null };
+  return { added, typed: typedPassphrases(backups), gaps: reading.deployment.gaps };
+}
+
+/** The scan left out the mounts inside a data folder, because the backup of that folder would have restored them. */
+function changesReading({ workloads, data }: Deployment, { exclude }: AddSettings): boolean {
+  const folders = data.filter(({ id, kind }) => kind === 'folder' && Object.hasOwn(exclude, id));
+  return workloads.some(
+    ({ name, mounts }) =>
+      Object.hasOwn(exclude, name) ||
+      mounts.some(({ source }) => folders.some((folder) => source.startsWith(`${folder.name}/`))),
+  );
+}
+
+function requireWritableFolder(path: string): void {
+  if (existsSync(path)) withDiskErrors('saving the system', () => accessSync(path, constants.W_OK));
+  else requireWritableFolder(dirname(path));
+}
+
+async function saveAndLink(folder: DataFolder, systemPath: string, plans: readonly SystemPlan[]): Promise<void> {
+  const undo = rememberFiles([systemPath, ...plans.map(({ path }) => path)]);
+  const linked: SystemPlan[] = [];
+  try {
+    for (const plan of plans) savePlan(plan);
+    for (const plan of plans.filter(({ path }) => !folder.library.list().some((entry) => entry.path === path))) {
+      await linkPlan(folder, plan);
+      linked.push(plan);
+    }
+  } catch (thrown) {
+    for (const { path, author } of linked) attempt(() => folder.added.remove(path, author.owner));
+    undo();
+    throw thrown;
+  }
+}
+
+function discardSnapshot({ journal, dataDir }: DataFolder, system: string, id: string): void {
+  journal.append({ type: 'snapshot.removing', run: null, actor: 'engine', data: { system, ids: [id] } });
+  removeSnapshots(new SnapshotStore(dataDir), system, [id]);
+}
+
+function describeAdded(
+  folder: DataFolder,
+  { system, id }: SystemPlan,
+  systemPath: string,
+  snapshot: string,
+): Omit<AddedSystem, 'unsaved_credentials' | 'rehearsal'> {
+  const paths = findExisting(folder, system)?.runbooks.map(({ path }) => path) ?? [];
+  const files = [systemPath, ...paths].map((path) => ({ path, text: readFileSync(path, 'utf8') }));
+  const signed = new Set(paths.map((path) => signPathOf(folder, path)));
+  return { system, runbook: id, snapshot, files, sign_paths: [...signed] };
+}
+
+export async function checkSystem(
+  folder: DataFolder,
+  added: AddedSystem,
+  typed: Record<string, string>,
+  work: BackupSearch,
+) {
+  const { signal } = work;
+  const secrets = createSecretStore();
+  const snapshots = new SnapshotChecks(folder.dataDir);
+  for (const [name, value] of Object.entries(typed)) secrets.put(name, Buffer.from(value), 'prompt');
+  const runbooks = findExisting(folder, added.system)?.runbooks ?? [];
+  report(work, 'Running the checks');
+  try {
+    for (const runbook of runbooks.toSorted(
+      (a, b) => Number(b.front.id === added.runbook) - Number(a.front.id === added.runbook),
+    )) {
+      const { checks } = folder.readiness.view(runbook);
+      const only = checks.flatMap(({ id, checked_at: at }) =>
+        at === null || runbook.front.id === added.runbook ? id : [],
+      );
+      if (only.length > 0 && !signal.aborted)
+        await runReadinessChecks(folder, runbook, { only, secrets, snapshots, signal });
+    }
+  } finally {
+    secrets.forgetAll();
+  }
+}

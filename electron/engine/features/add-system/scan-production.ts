@@ -1,0 +1,165 @@
+/** Reads what is to be added, and checks that its name and folder are free. Nothing is written. */
+import { dirname, sep } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { ScanRequest } from '../../../contract/add-system.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { ProofProgress } from '../../../contract/prove.ts';
+import { answerProblem } from '../../../contract/system-answers.ts';
+import { isOnCluster, type Place, type SnapshotSettings } from '../../../contract/system.ts';
+import { isExample } from '../../runbooks/format/examples.ts';
+import { placeSystem, requireFreeRunbook, systemIdOf } from '../system-plan/own-systems.ts';
+import { rebuildPathOf } from '../system-plan/plan-added.ts';
+import type { Reading } from '../../snapshots/store/source.ts';
+import type { Candidate } from '../../snapshots/sources/candidate.ts';
+import { discover, type DiscoverFrom, parseFrom } from '../../platforms/discover.ts';
+import type { HostAccess } from '../../snapshots/sources/host-access.ts';
+import { accessTo, openSource, type SourceRequest } from '../../platforms/open-source.ts';
+import { type DataSamples, sampleData } from '../../snapshots/sources/sample-data.ts';
+import { selectCandidate } from '../../platforms/select-candidate.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
+import { targetOfContext } from './cluster-targets.ts';
+
+export interface Work {
+  signal: AbortSignal;
+  onProgress(progress: ProofProgress): void;
+}
+
+export interface Scan {
+  /** The display name that was asked for, or else that of the project. */
+  name: string;
+  into: string;
+  existing: OwnSystemFile | null;
+  host: Place;
+  /** The one that was asked for, or empty. */
+  kubeconfig: string;
+  source: SourceRequest;
+  /** Null if a local file or a cluster was read. */
+  access: HostAccess | null;
+  reading: Reading;
+  samples: DataSamples;
+}
+
+export function report({ onProgress }: Work, doing: string, bytes?: { done: number; total: number }): void {
+  const counts = { done_bytes: bytes?.done ?? null, total_bytes: bytes?.total ?? null };
+  onProgress({ doing, level: 'restored', ...counts, elapsed_ms: 0, left_ms: null, tables: [] });
+}
+
+/**
+ * @param request Its paths must be absolute.
+ * @returns The candidates, if the request does not select among them.
+ * @throws EngineError, which is a `HostKeyError` if the host's key must be accepted first.
+ */
+export async function scanProduction(
+  folder: DataFolder,
+  request: ScanRequest,
+  work: Work,
+): Promise<Scan | Candidate[]> {
+  const { name, from: typed, kubeconfig } = request;
+  const existing = name === '' ? null : findExisting(folder, systemIdOf(name));
+  const into = existing === null ? request.into : dirname(existing.path);
+  if (name !== '') placeAddedSystem(folder, name, into, existing);
+  const from = typed === '' ? null : withLogin(folder, parseFrom(typed, into), request);
+  const { definition } = existing ?? {};
+  if (definition?.snapshot !== undefined) {
+    const source = { settings: definition.snapshot, definition, baseDir: into };
+    const host = definition.places?.[source.settings.on] ?? 'laptop';
+    if (from !== null && !isSameSource(from, request.select, host, source.settings)) throw nameInUse(definition.system);
+    return read(folder, { name, into, existing, host, kubeconfig, source }, work);
+  }
+  if (from === null)
+    throw new EngineError('usage', 'No server, cluster or Compose file was specified.', {
+      hint: 'Add --from with ssh://USER@HOST, kubernetes://CONTEXT/NAMESPACE or the path of a Compose file.',
+    });
+  report(work, `Scanning ${typed}`);
+  const found = await discover(folder, from, work.signal);
+  const selected = selectCandidate(found, request.select, systemIdOf(name));
+  if (selected === null) return found.candidates;
+  const { settings } = selected;
+  const host = targetOf(from, settings);
+  const source = { settings, definition: { places: { [settings.on]: host } }, baseDir: into };
+  return read(folder, { name: name || selected.name, into, existing, host, kubeconfig, source }, work);
+}
+
+async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 'samples'>, work: Work): Promise<Scan> {
+  report(work, 'Reading the services and their data');
+  const reading = await openSource(folder, { ...scan.source, measures: true }).read(work.signal);
+  // The read-only key of the nightly refresh cannot compare data, so the host's own login is used.
+  const isHost = reading.deployment.host !== null && reading.deployment.runtime.kind !== 'kubernetes';
+  const access = isHost ? { ...accessTo(folder, scan.source), identity: undefined } : null;
+  return { ...scan, access, reading, samples: await sampleData(access, reading.deployment, work.signal) };
+}
+
+function targetOf(from: DiscoverFrom, settings: SnapshotSettings): Place {
+  if ('cluster' in from && isOnCluster(settings)) {
+    const { kubernetes, kubeconfig } = from.cluster;
+    return { kubernetes, namespace: settings.kubernetes, ...(kubeconfig && { kubeconfig }) };
+  }
+  return 'host' in from ? from.host : 'laptop';
+}
+
+function withLogin({ options: { env } }: DataFolder, from: DiscoverFrom, request: ScanRequest): DiscoverFrom {
+  const { via, sudo, identity, kubeconfig } = request;
+  if ('cluster' in from) {
+    if (via === '' && identity === '' && !sudo)
+      return { cluster: { ...from.cluster, ...targetOfContext(env, from.cluster.kubernetes, [kubeconfig]) } };
+    throw new EngineError('usage', 'A cluster is read with kubectl, so SSH options do not apply.', {
+      hint: 'Remove --via, --identity and --sudo. To log in as another user, add --kubeconfig FILE.',
+    });
+  }
+  if (!('host' in from) || from.host === 'laptop') return from;
+  const problem = answerProblem('via', via);
+  if (problem !== null) throw new EngineError('usage', 'The jump host is not a valid SSH address.', { hint: problem });
+  return { host: { ...from.host, ...(via && { via }), ...(identity && { identity }), ...(sudo && { sudo }) } };
+}
+
+function isSameSource(
+  from: DiscoverFrom,
+  selected: readonly string[],
+  host: Place,
+  settings: SnapshotSettings,
+): boolean {
+  if ('compose' in settings && selected.some((name) => name !== settings.compose)) return false;
+  if ('file' in from) return 'compose' in settings && settings.file === from.file;
+  if ('cluster' in from) {
+    const { kubernetes: context, namespace = selected[0] } = from.cluster;
+    const isSameContext = typeof host === 'object' && 'kubernetes' in host && host.kubernetes === context;
+    return isSameContext && isOnCluster(settings) && (namespace ?? settings.kubernetes) === settings.kubernetes;
+  }
+  const addressOf = (place: Place) => (typeof place === 'object' && 'ssh' in place ? [place.ssh, place.port] : place);
+  return 'host' in from && isDeepStrictEqual(addressOf(from.host), addressOf(host));
+}
+
+function nameInUse(system: string): EngineError {
+  return new EngineError('refused', `System ${system} already exists.`, {
+    hint: `Choose another name. To add a backup to that system, run: blackstart system add ${system}`,
+  });
+}
+
+/** @throws EngineError `refused` if its files are copies, which the next update would overwrite. */
+export function findExisting({ library, dataDir }: DataFolder, system: string): OwnSystemFile | null {
+  const found = listOwnSystemFiles(library).find(({ definition }) => definition.system === system) ?? null;
+  if (found?.path.startsWith(`${dataDir}${sep}`) !== true) return found;
+  throw new EngineError('refused', `System ${system} already exists, and this laptop only has a copy of its files.`, {
+    hint: 'Choose another name, or link the original files with: blackstart runbook add PATH --link',
+  });
+}
+
+/**
+ * @returns The path of the system file.
+ * @throws EngineError `refused` if the name or a file is in use.
+ */
+export function placeAddedSystem(
+  folder: DataFolder,
+  name: string,
+  into: string,
+  existing: OwnSystemFile | null,
+): string {
+  const system = systemIdOf(name);
+  const others = folder.library.list().filter((entry) => !isExample(entry));
+  if (existing === null && others.some(({ runbook }) => runbook?.front.system === system)) throw nameInUse(system);
+  const systemPath = existing?.path ?? placeSystem(folder, name, into).systemPath;
+  if (existing?.definition.snapshot === undefined)
+    requireFreeRunbook(folder, `${system}-rebuild`, rebuildPathOf(systemPath, system));
+  return systemPath;
+}

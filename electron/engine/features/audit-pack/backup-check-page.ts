@@ -1,0 +1,82 @@
+/** Lays out the test report of a backup check from its entry in the audit log. */
+import { hash } from 'node:crypto';
+import { h } from 'hastscript';
+import { z } from 'zod';
+import { type BackupFacts, factsOf, type LevelRecord } from '../../../contract/backup-facts.ts';
+import { NOT_ISOLATED } from '../../../contract/isolation.ts';
+import { Evidence } from '../../../contract/readiness.ts';
+import { ProofLevel } from '../../../contract/vocabulary.ts';
+import { formatBytes, formatElapsed, formatUtcDateTime, PROOF_LEVEL_NAMES } from '../../../contract/wording.ts';
+import type { RecordedTest } from '../../../contract/year.ts';
+import { statusMark, type StatusMark } from '../../base/document/block.ts';
+import type { Paper } from '../../base/document/paper.ts';
+import { renderPairs, renderTable } from '../../base/document/render-part.ts';
+import { sheetHeader } from '../../base/document/sheet.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
+import { readBlobText } from '../../audit-log/journal/blob-text.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { section, SIGN_BY_HAND } from '../../reports/signed-pages/paper.ts';
+
+const StoredEvidence = z.object({ full_evidence: z.object({ sha256: z.string() }) });
+
+/** Returns null if the stored result is missing or corrupt. */
+export function backupCheckPaper(journal: JournalReader, test: RecordedTest, entry: number): Paper | null {
+  const [event] = journal.events({ after: entry - 1, until: entry });
+  const result = CheckRecorded.safeParse(event?.data).data;
+  const facts = result && readFacts(journal, result.evidence);
+  if (result === undefined || facts === undefined) return null;
+  const { outcome, summary, runbook, check } = result;
+  const title = `A backup of ${test.system} ${describeResult(test, facts)}${outcome === 'warn' ? ', with a warning' : ''}`;
+  const levels = (facts.rungs ?? []).map((one) => [nameLevel(one, facts), one.detail, markOf(one)]);
+  const source = ['Check', `${check} of runbook ${runbook}; audit log entry ${entry}`] as const;
+  const tone = outcome === 'fail' ? 'bad' : 'care';
+  const body = [
+    sheetHeader(title, `${test.title}. Tested by ${test.by}, ${formatUtcDateTime(test.at)}.`),
+    outcome === 'pass' ? h('p', summary) : h('p.finding', { class: tone }, summary),
+    ...(levels.length === 0
+      ? []
+      : [section('Verification levels', [renderTable(['Level', 'Details', 'Result'], levels)])]),
+    section('Tested backup', [renderPairs([...describeBackup(facts), source])]),
+    ...(facts.server_isolated === false ? [h('p', NOT_ISOLATED.restoreTest)] : []),
+  ];
+  return { title, body, css: '', signers: SIGN_BY_HAND };
+}
+
+/** Evidence that is too large for an entry is stored as a blob. */
+function readFacts({ blobs }: JournalReader, evidence: Evidence): BackupFacts | undefined {
+  const digest = StoredEvidence.safeParse(evidence).data?.full_evidence.sha256;
+  if (digest === undefined) return factsOf(evidence);
+  const text = readBlobText(blobs, digest) ?? '';
+  return hash('sha256', text) === digest ? factsOf(Evidence.parse(parseJson(text))) : undefined;
+}
+
+function describeResult({ result }: RecordedTest, { streamed }: BackupFacts): string {
+  if (result === 'failed') return 'failed its restore test';
+  if (result === 'inconclusive') return 'is not verified';
+  return streamed === true ? 'was read in full' : 'was restored';
+}
+
+function nameLevel({ level }: LevelRecord, { streamed }: BackupFacts): string {
+  if (level === 'restored' && streamed === true) return 'Read in full';
+  const known = ProofLevel.safeParse(level).data;
+  return known === undefined ? level : PROOF_LEVEL_NAMES[known];
+}
+
+function markOf({ ok }: LevelRecord): StatusMark {
+  if (ok === null) return statusMark('care', 'Not verified');
+  return ok ? statusMark('good', 'Passed') : statusMark('bad', 'Failed');
+}
+
+function describeBackup(facts: BackupFacts): (readonly [string, string])[] {
+  const { path, snapshot, label, made_at: madeAt, size, sha256, restore_ms: restoreMs } = facts;
+  const rows = [
+    ['Source', path],
+    ['Restore point', snapshot ?? label],
+    ['Created', madeAt && formatUtcDateTime(madeAt)],
+    ['Size', size === undefined ? undefined : formatBytes(size)],
+    ['SHA-256', sha256],
+    ['Restore time', restoreMs === undefined ? undefined : `${formatElapsed(restoreMs)} (data only, on this laptop)`],
+  ] as const;
+  return rows.flatMap(([name, text]) => (text == null ? [] : [[name, text] as const]));
+}

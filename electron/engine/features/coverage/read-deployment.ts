@@ -1,0 +1,194 @@
+/** Finds a deployment's files, detects their types from their content, and lists the assets they refer to. */
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { shellWord } from '../../../contract/quoting.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
+import { isFile, isFolder } from '../../base/files/file-access.ts';
+import { withOverride } from '../../snapshots/compose-file/override-file.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import {
+  entriesAt,
+  listAt,
+  parseDocuments,
+  readDeploymentFile,
+  textAt,
+  valueAt,
+} from '../../base/files/foreign-yaml.ts';
+import { Inventory } from '../../snapshots/inventory/inventory.ts';
+import type { ComposePart } from '../../snapshots/compose-file/compose-model.ts';
+import { readCompose } from './read-compose.ts';
+import { isCrontab, readCrontab } from './read-crontab.ts';
+import { readKubernetes, type KubernetesObject } from './read-kubernetes.ts';
+import {
+  addSystem,
+  composeFoldersOf,
+  type CoveredSystem,
+  filesBeside,
+  isSystemFileName,
+  readSystemFile,
+} from './read-system-file.ts';
+import { chartFolderOf, isChartFolder, isValuesFile, renderChart } from './render-chart.ts';
+
+export interface DeploymentOptions {
+  /** The path on the server that corresponds to the first file's folder. */
+  deployedAt?: string | undefined;
+  namespace?: string | undefined;
+}
+
+interface Laptop {
+  env: Readonly<Record<string, string | undefined>>;
+  latestSnapshot(system: string): Snapshot | null;
+}
+
+interface SortedFiles {
+  compose: ComposePart[];
+  objects: KubernetesObject[];
+  crontabs: { file: string; text: string }[];
+}
+
+const KINDS = 'a Compose file, a Kubernetes manifest, a Helm chart, a crontab or a system file';
+
+/** @throws EngineError `not-found` if a path does not exist, or `refused` if nothing can be read. */
+export function readDeployment(
+  paths: readonly string[],
+  { deployedAt, namespace }: DeploymentOptions,
+  laptop: Laptop = { env: {}, latestSnapshot: () => null },
+): Inventory {
+  const absent = paths.find((path) => !existsSync(path));
+  if (absent !== undefined)
+    throw new EngineError('not-found', `${absent} does not exist.`, {
+      hint: `Specify ${KINDS}, or a folder that contains them.`,
+    });
+  const first = paths.find((path) => isFile(path) || isFolder(path)) ?? process.cwd();
+  const base = isFolder(first) ? first : dirname(first);
+  const { systems, faults } = findSystems(paths, base);
+  const projects = systems.flatMap(composeFoldersOf);
+  const named = paths.filter((path) => !isSystemFileName(path));
+  // If the system file has exactly one remote Compose project, assume that the checkout is deployed there.
+  const [project, second] = projects.filter(({ isHere }) => !isHere);
+  const inventory = new Inventory(
+    base,
+    deployedAt ?? (second === undefined && named.length > 0 ? project?.path : undefined),
+  );
+  for (const [file, fault] of faults) inventory.unread.add(`${inventory.nameOf(file)}: ${fault}.`);
+  const sorted: SortedFiles = { compose: [], objects: [], crontabs: [] };
+  inventory.snapshots.push(...systems.flatMap(({ definition }) => laptop.latestSnapshot(definition.system) ?? []));
+  const found = named
+    .map(chartFolderOf)
+    .flatMap((path) => (isFolder(path) ? filesIn(path, inventory) : withOverride(path)));
+  const charts = new Set(found.filter(isChartFolder));
+  const values = charts.size === 0 ? [] : named.filter(isValuesFile);
+  const given = found.filter((path) => !charts.has(path) && !values.includes(path));
+  const releases = inventory.snapshots.flatMap(({ runtime }) =>
+    runtime.kind === 'kubernetes' ? runtime.releases : [],
+  );
+  for (const chart of charts)
+    sorted.objects.push(...renderChart(inventory, chart, { env: laptop.env, namespace, values, releases }));
+  for (const file of new Set(
+    [...given, ...composeFilesOf(projects, given, inventory)].filter((one) => !isSystemFileName(one)),
+  )) {
+    const fault = sortFile(file, sorted, paths.includes(file));
+    if (fault !== null) inventory.unread.add(`${inventory.nameOf(file)}: ${fault}.`);
+  }
+  for (const [folder, files] of Map.groupBy(sorted.compose, ({ file }) => dirname(file)))
+    readCompose(
+      inventory,
+      folder,
+      files,
+      folder === inventory.base ? '' : `${inventory.nameOf(folder).replace(/^\.\//u, '')}/`,
+    );
+  readKubernetes(inventory, sorted.objects, namespace);
+  // Read crontabs last, because their jobs refer to containers defined in the other files.
+  for (const { file, text } of sorted.crontabs) readCrontab(inventory, file, text);
+  for (const system of systems) addSystem(inventory, system);
+  if (sorted.objects.length > 0 && !inventory.snapshots.some(({ runtime }) => runtime.kind === 'kubernetes'))
+    inventory.notes.add(
+      `A snapshot stores the Secrets, certificates and images of a namespace, and matches its data with the backups. To take one, run: blackstart system add ${systems[0]?.definition.system ?? 'NAME'} --from kubernetes://CONTEXT/${shellWord(namespace ?? 'NAMESPACE')}`,
+    );
+  if (inventory.assets.size === 0)
+    throw new EngineError('refused', [...inventory.unread][0] ?? 'Nothing to back up was found in the given paths.', {
+      hint: `Specify ${KINDS}, or a folder that contains them.`,
+    });
+  return inventory;
+}
+
+/**
+ * Uses the system files that were passed explicitly. Otherwise searches the given folders and the first file's folder.
+ */
+function findSystems(paths: readonly string[], base: string) {
+  const named = paths.filter(isSystemFileName);
+  const files =
+    named.length > 0 ? named : [base, ...paths.filter(isFolder)].flatMap(filesBeside).filter(isSystemFileName);
+  const systems: CoveredSystem[] = [];
+  const faults = new Map<string, string>();
+  for (const file of new Set(files)) {
+    const read = readSystemFile(file) ?? (named.includes(file) ? `the file is not ${KINDS}` : null);
+    if (typeof read === 'string') faults.set(file, read);
+    else if (read !== null) systems.push(read);
+  }
+  return { systems, faults };
+}
+
+/** If no Compose file was passed, falls back to the system's Compose projects on this laptop. */
+function composeFilesOf(
+  projects: ReturnType<typeof composeFoldersOf>,
+  given: readonly string[],
+  inventory: Inventory,
+): string[] {
+  if (given.some((file) => /compose.*\.ya?ml$/u.test(basename(file)))) return [];
+  return projects.flatMap(({ path, isHere }) => {
+    const file = isHere
+      ? filesBeside(path).find((one) => /^(?:docker-)?compose\.ya?ml$/u.test(basename(one)))
+      : undefined;
+    if (file === undefined)
+      inventory.unread.add(
+        `The Compose project in ${path} is not on this laptop. Also pass a copy of its Compose file.`,
+      );
+    return file === undefined ? [] : withOverride(file);
+  });
+}
+
+/** Sorts shorter names first, so that compose.yaml precedes its override files. A chart is listed as its folder. */
+function filesIn(folder: string, inventory: Inventory): string[] {
+  if (isChartFolder(folder)) return [folder];
+  const entries = attempt(() => readdirSync(folder, { withFileTypes: true }));
+  if (entries === null) inventory.unread.add(`${inventory.nameOf(folder)}: the folder cannot be read.`);
+  return (entries ?? [])
+    .filter(({ name }) => !name.startsWith('.') && name !== 'node_modules')
+    .sort((a, b) => a.name.length - b.name.length)
+    .flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory()) return filesIn(path, inventory);
+      return /\.(?:ya?ml|json|cron)$|crontab|^cron(?:\.d)?\//u.test(`${basename(folder)}/${entry.name}`) && isFile(path)
+        ? [path]
+        : [];
+    });
+}
+
+/** Returns the reason why the file was not read, or null. Unrelated files found in a folder also return null. */
+function sortFile(file: string, sorted: SortedFiles, isNamed: boolean): string | null {
+  const read = readDeploymentFile(file);
+  if ('fault' in read) return read.fault;
+  const { text } = read;
+  const isKustomization = /^kustomization\.ya?ml$/u.test(basename(file));
+  if (!isKustomization && !/^(?:services|include):|\bapiVersion"?:|"services":/mu.test(text)) {
+    if (isCrontab(text)) sorted.crontabs.push({ file, text });
+    else if (isNamed || /compose.*\.ya?ml$/u.test(basename(file)))
+      return 'the file contains no services, Kubernetes objects or cron jobs';
+    return null;
+  }
+  const { documents, fault } = parseDocuments(text);
+  if (/^\s*(?:- )?(?:name|image): "?\{\{/mu.test(text) || (fault !== null && text.includes('{{')))
+    return 'the file is a template. Pass the rendered file, or the folder of its Helm chart';
+  const compose = documents.filter(
+    (value) =>
+      entriesAt(value, 'services').length > 0 || (valueAt(value, 'include') !== undefined && /\.ya?ml$/u.test(file)),
+  );
+  const objects = documents
+    .flatMap((value) => (textAt(value, 'kind')?.endsWith('List') === true ? listAt(value, 'items') : [value]))
+    .filter((value) => isKustomization || textAt(value, 'kind') !== undefined);
+  sorted.compose.push(...compose.map((value) => ({ file, value })));
+  sorted.objects.push(...objects.map((value) => ({ file, value })));
+  return fault ?? (isNamed && compose.length + objects.length === 0 ? `the file is not ${KINDS}` : null);
+}

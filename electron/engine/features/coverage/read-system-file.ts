@@ -1,0 +1,200 @@
+/** Adds a system file's data targets and backup keys to the inventory, and maps each target to its backup. */
+import { readdirSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, posix, resolve } from 'node:path';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { Place } from '../../../contract/system.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
+import { entryOf, RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
+import { NOT_SIGNED } from '../../runbooks/format/manifest.ts';
+import { findSystem, SYSTEM_FILE } from '../../runbooks/system-file/read-system.ts';
+import type { System } from '../../runbooks/system-file/system.ts';
+import { parentNameOf } from '../../runbooks/system-file/targets/parent-name.ts';
+import { parseDocuments, readDeploymentFile, textAt } from '../../base/files/foreign-yaml.ts';
+import type { Inventory, ListedAsset } from '../../snapshots/inventory/inventory.ts';
+
+export interface CoveredSystem extends System {
+  folder: string;
+  /** The runbooks in the same folder as the system file. */
+  runbooks: Runbook[];
+}
+
+export const isSystemFileName = (path: string): boolean => `.${basename(path)}`.endsWith(`.${SYSTEM_FILE}`);
+
+export function filesBeside(folder: string): string[] {
+  return (attempt(() => readdirSync(folder)) ?? []).sort().map((name) => join(folder, name));
+}
+
+/** Returns the system or an error message. Returns null if the file has this name but belongs to another program. */
+export function readSystemFile(file: string): CoveredSystem | string | null {
+  const read = readDeploymentFile(file);
+  if ('fault' in read) return read.fault;
+  const { text } = read;
+  if (!/^["']?blackstart["']?:/mu.test(text)) return null;
+  const { documents, fault } = parseDocuments(text);
+  const { system, faults } = findSystem(textAt(documents[0], 'system'), readBesideOnDisk(file));
+  const [first] = faults;
+  if (first !== undefined) return `line ${first.line}: ${first.message.replace(/\.$/u, '')}`;
+  if (system === null) return fault ?? 'the file has no system name, or its file name does not match the system name';
+  const runbooks = filesBeside(dirname(file))
+    .flatMap((path) => (path.endsWith(RUNBOOK_SUFFIX) ? (entryOf(path, NOT_SIGNED).runbook ?? []) : []))
+    .filter(({ front }) => front.system === system.definition.system);
+  return { ...system, folder: dirname(file), runbooks };
+}
+
+function fill({ values, folder }: CoveredSystem, text: string): string {
+  return text.replace(/\{\{(\w+)\}\}/gu, (whole, name: string) =>
+    name === 'runbook_dir' ? folder : String(values[name]?.default ?? whole),
+  );
+}
+
+function parentOf({ definition }: CoveredSystem, place: Place): Place {
+  return definition.places?.[parentNameOf(place) ?? ''] ?? 'laptop';
+}
+
+/**
+ * Returns the host path of a folder, SQLite file or Compose project. Returns null for other targets and for paths
+ * inside a container.
+ */
+function pathOf(system: CoveredSystem, place: Place): string | null {
+  if (place === 'laptop') return system.folder;
+  if ('ssh' in place) return '~';
+  const own =
+    'folder' in place ? place.folder : 'sqlite' in place ? place.sqlite : 'compose' in place ? place.compose : null;
+  const above = own === null ? null : pathOf(system, parentOf(system, place));
+  if (own === null || above === null) return null;
+  const path = fill(system, own);
+  return (isAbsolute(path) ? path : posix.join(above, path)).replace(/(?<=.)\/+$/u, '');
+}
+
+export function composeFoldersOf(system: CoveredSystem): { path: string; isHere: boolean }[] {
+  return Object.values(system.definition.places ?? {}).flatMap((place) => {
+    const path = place !== 'laptop' && 'compose' in place ? pathOf(system, place) : null;
+    return path === null ? [] : [{ path, isHere: parentOf(system, place) === 'laptop' }];
+  });
+}
+
+/** Call this after reading the deployment files, so that targets are matched to existing assets. */
+export function addSystem(inventory: Inventory, system: CoveredSystem): void {
+  const user = `system ${system.definition.system}`;
+  inventory.runbooks.push(...system.runbooks);
+  for (const [name, place] of Object.entries(system.definition.places ?? {})) {
+    const id = addPlace(inventory, system, name, place, user);
+    const [check] = system.runbooks.flatMap((runbook) => backupChecksRestoring(runbook, name));
+    if (id !== null && check !== undefined) inventory.statements[id] ??= { backup: check };
+  }
+  for (const runbook of system.runbooks) addBackupKeys(inventory, runbook, system, user);
+  if (system.runbooks.length === 0)
+    inventory.notes.add(
+      `No runbook for ${user} was found next to its system file, so backups cannot be matched to targets.`,
+    );
+}
+
+/** Returns check names in the format `RUNBOOK/CHECK`. */
+function backupChecksRestoring({ front, steps, checks }: Runbook, place: string): string[] {
+  const restores = steps.filter(({ block }) => block.at?.name === place && block.kind === 'run').map(({ id }) => id);
+  return checks
+    .filter(({ block, follows = [] }) => block.kind === 'backup' && follows.some((id) => restores.includes(id)))
+    .map(({ id }) => `${front.id}/${id}`);
+}
+
+function addBackupKeys(inventory: Inventory, { front, checks }: Runbook, system: CoveredSystem, user: string): void {
+  for (const { block } of checks) {
+    const name = block.kind === 'backup' ? block.cipher?.secret : undefined;
+    if (name === undefined) continue;
+    const sources = (front.secrets?.[name]?.sources ?? []).filter((source) => source !== 'prompt');
+    const [file] = sources.flatMap((source) =>
+      'file' in source ? resolve(system.folder, fill(system, source.file)) : [],
+    );
+    const id = inventory.add(
+      { kind: 'secret', name, path: file, loss: 'key', hint: 'Required to decrypt a backup.' },
+      user,
+    );
+    const escrow = checks.find(
+      ({ block: one }) =>
+        one.kind === 'escrow' && sources.some((source) => 'escrow' in source && source.escrow === one.key),
+    );
+    if (escrow !== undefined) inventory.statements[id] ??= { check: `${front.id}/${escrow.id}` };
+  }
+}
+
+/** Returns the item id, or null if the target has no data of its own. */
+function addPlace(
+  inventory: Inventory,
+  system: CoveredSystem,
+  name: string,
+  place: Place,
+  user: string,
+): string | null {
+  if (place === 'laptop') return null;
+  const assets = [...inventory.assets.values()];
+  const add = (asset: Parameters<Inventory['add']>[0], known: ListedAsset | undefined): string => {
+    const id = inventory.add(known ?? asset, user);
+    // Anything that a system restores counts as data, regardless of its name.
+    Object.assign(inventory.assets.get(id) ?? {}, { loss: 'data' });
+    return id;
+  };
+  if ('folder' in place || 'sqlite' in place) {
+    const path = pathOf(system, place);
+    if (path === null) return add({ kind: 'folder' in place ? 'volume' : 'database', name }, undefined);
+    const known = assets.find(
+      (one) => one.path !== undefined && (one.path === path || inventory.pathOnServer(one.path) === path),
+    );
+    const own =
+      'folder' in place ? { kind: 'volume' as const } : { kind: 'database' as const, database: { family: 'SQLite' } };
+    return add({ ...own, name: inventory.nameOf(path), path }, known);
+  }
+  const parent = parentOf(system, place);
+  if ('volume' in place && parent !== 'laptop' && 'kubernetes' in parent) {
+    const claim = fill(system, place.volume);
+    const names = [claim, `${fill(system, parent.namespace ?? '')}/${claim}`];
+    return add(
+      { kind: 'volume', name: claim },
+      assets.find((one) => one.kind === 'volume' && names.includes(one.name)),
+    );
+  }
+  if (!('postgres' in place) && !('mysql' in place)) return null;
+  const [family, written] = 'postgres' in place ? ['PostgreSQL', place.postgres] : ['MySQL', place.mysql];
+  const database = { family, name: fill(system, written) };
+  const host = place.host === undefined ? undefined : fill(system, place.host);
+  const servers = [...serverNamesOf(system, parent), ...(host === undefined ? [] : [host])];
+  // A variable names the host of an outside database, which a system file may reach over SSH.
+  const overSsh = parent !== 'laptop' && 'ssh' in parent ? fill(system, parent.ssh).replace(/^.*@/u, '') : null;
+  const known =
+    findDatabase(assets, database, servers) ??
+    (overSsh === null ? undefined : findDatabase(assets, database, [overSsh]));
+  const isTaken = known === undefined && inventory.assets.has(`database:${name}`);
+  return add({ kind: 'database', name: isTaken ? `${system.definition.system}/${name}` : name, database }, known);
+}
+
+/** Returns names in the format of `Asset.database.containers`. For a pod, returns the workload name. */
+function serverNamesOf(system: CoveredSystem, server: Place): string[] {
+  if (server === 'laptop') return [];
+  if ('pod' in server) return [fill(system, server.pod).replace(/^\w+\/|-\d+$/gu, '')];
+  if (!('container' in server)) return [];
+  const name = fill(system, server.container);
+  const project = parentOf(system, server);
+  return [project !== 'laptop' && 'compose' in project ? `${pathOf(system, project) ?? ''}#${name}` : name];
+}
+
+/** Matches by server. If the system file specifies no server, matches by database name, provided it is unique. */
+function findDatabase(
+  assets: readonly ListedAsset[],
+  { family, name }: { family: string; name: string },
+  servers: readonly string[],
+): ListedAsset | undefined {
+  const fitting = assets.filter(
+    ({ database }) =>
+      database !== undefined &&
+      ['', family].includes(database.family) &&
+      [undefined, 'postgres', name].includes(database.name),
+  );
+  const [only, second] = fitting.filter((one) =>
+    servers.every((server) => /^(?:localhost|127\.0\.0\.1)$/u.test(server))
+      ? one.database?.name === name
+      : servers.some(
+          (server) => one.database?.containers?.includes(server) === true || one.name.split('/').at(-1) === server,
+        ),
+  );
+  return second === undefined ? only : undefined;
+}

@@ -1,0 +1,177 @@
+/** The files of a kit that is being packed. The kit has no manifest until all of them are on the drive. */
+import { chmodSync, existsSync, readdirSync, renameSync, rmdirSync, rmSync, statSync } from 'node:fs';
+import { copyFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import type { KitImportProgress } from '../../../contract/kit.ts';
+import { formatBytes } from '../../../contract/wording.ts';
+import {
+  createFolderDurably,
+  isTemporaryName,
+  syncFile,
+  syncFolder,
+  writeFileDurably,
+} from '../../base/files/durable-file.ts';
+import { freeBytes, tryReadText } from '../../base/files/file-access.ts';
+import { hashFile } from '../../base/files/hash-file.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import { MANIFEST_FILE } from '../../runbooks/format/manifest.ts';
+import { createProgressReporter } from '../../runbooks/kit/import-kit.ts';
+import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
+import { listKitPaths } from '../../runbooks/kit/kit-files.ts';
+import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
+import { THIS_SYSTEM } from '../../data-folder/installation/find-kit-program.ts';
+
+export interface CopiedFile {
+  from: string;
+  size: number;
+  sha256: string;
+}
+
+interface Watch {
+  clock: Clock;
+  signal: AbortSignal;
+  onProgress?: ((progress: KitImportProgress) => void) | undefined;
+}
+
+const NOTICE = 'This kit is incomplete. Run "blackstart kit pack" again. It may replace or delete these files:';
+const LAYERS = `${KIT_PATHS.images}/blobs/sha256/`;
+/** For the manifest, block rounding and the temporary copy of a file that is replaced. */
+const RESERVE_BYTES = 1024 * 1024;
+
+const sum = (sizes: readonly number[]): number => sizes.reduce((total, size) => total + size, 0);
+
+export class KitDraft {
+  readonly written = new Map<string, Uint8Array | string>();
+  /** These are only copied if the drive does not have them yet. */
+  readonly copied = new Map<string, CopiedFile>();
+  readonly #kit: string;
+  readonly #earlier: string[];
+
+  constructor(kit: string) {
+    this.#kit = kit;
+    const unfinished = tryReadText(join(kit, KIT_PATHS.incomplete))?.split('\n').slice(1) ?? [];
+    this.#earlier = [...(readKitContents(kit)?.files ?? []), ...unfinished];
+  }
+
+  /** Leaves out the image layers, which are known by their folder. */
+  get paths(): string[] {
+    return [...this.written.keys(), ...this.copied.keys()].filter((path) => !path.startsWith(LAYERS));
+  }
+
+  /** Ignores case, because a manifest cannot list two names that differ only in it. */
+  isTakenByUser(name: string): boolean {
+    const isOurs = this.#ownership();
+    return readdirSync(this.#kit).some((other) => other.toLowerCase() === name.toLowerCase() && !isOurs(other));
+  }
+
+  /**
+   * A full drive would leave neither the earlier kit nor the new one.
+   * @param runbookBytes The size of the runbooks and their files, which are not part of the draft.
+   * @throws EngineError `disk`
+   */
+  requireRoom(runbookBytes: number, withProgram: boolean): void {
+    const present = listKitPaths(this.#kit);
+    const sizeOf = (paths: readonly string[]): number => sum(paths.map((path) => statSync(join(this.#kit, path)).size));
+    const isOurs = this.#ownership();
+    const replaced = present.filter(
+      (path) => isOurs(path) || this.#has(path) || path.startsWith(`${KIT_PATHS.addedRunbooks}/`),
+    );
+    const sizes = [
+      ...[...this.copied.values()].map(({ size }) => size),
+      ...[...this.written.values()].map((content) => Buffer.byteLength(content)),
+    ];
+    // The new archive of Blackstart is written next to the earlier one.
+    const archive = present.filter((path) => withProgram && path.endsWith(`-${THIS_SYSTEM}.tar.gz`));
+    const needed = sum(sizes) + runbookBytes + sizeOf(archive) + RESERVE_BYTES - sizeOf(replaced);
+    const free = freeBytes(this.#kit);
+    if (needed > free)
+      throw new EngineError(
+        'disk',
+        `The kit requires at least ${formatBytes(needed)} of free space in ${this.#kit}, but only ${formatBytes(free)} is available.`,
+        { hint: 'Free up space, or use a larger drive. The folder was not changed.' },
+      );
+  }
+
+  /** Marks the kit as incomplete, and removes its signature. */
+  begin(): void {
+    this.#mark();
+    rmSync(join(this.#kit, MANIFEST_FILE), { force: true });
+    syncFolder(this.#kit);
+  }
+
+  /**
+   * Files that the user has added to the folder stay.
+   * @returns The number of bytes that were copied.
+   */
+  async write({ clock, signal, onProgress }: Watch): Promise<number> {
+    this.#mark();
+    this.#removeOutdated();
+    const files = [...this.copied].map(([path, file]) => ({ ...file, path }));
+    const report = createProgressReporter(clock, { files }, onProgress);
+    let copied = 0;
+    for (const file of files) {
+      signal.throwIfAborted();
+      if (await this.#copyIfMissing(file, signal)) copied += file.size;
+      report(file.path, file.size);
+    }
+    for (const [path, content] of this.written) {
+      createFolderDurably(dirname(join(this.#kit, path)));
+      writeFileDurably(join(this.#kit, path), content, 0o644);
+    }
+    return copied;
+  }
+
+  /** Other parts of the kit are written without a sync, and the manifest must not reach the drive before them. */
+  finish(): void {
+    const paths = listKitPaths(this.#kit).map((path) => join(this.#kit, path));
+    // A file that the user has added may be read-only.
+    for (const path of paths) if ((statSync(path).mode & 0o200) !== 0) syncFile(path);
+    for (const folder of new Set(paths.map((path) => dirname(path)))) syncFolder(folder);
+    rmSync(join(this.#kit, KIT_PATHS.incomplete));
+    syncFolder(this.#kit);
+  }
+
+  #mark(): void {
+    const lines = [NOTICE, ...new Set([...this.#earlier, ...this.paths])];
+    writeFileDurably(join(this.#kit, KIT_PATHS.incomplete), `${lines.join('\n')}\n`, 0o644);
+  }
+
+  #has(path: string): boolean {
+    return this.written.has(path) || this.copied.has(path);
+  }
+
+  /** Returns a function that tells whether an earlier pack wrote a file. */
+  #ownership(): (path: string) => boolean {
+    const earlier = new Set(this.#earlier);
+    return (path) => earlier.has(path) || path.startsWith(LAYERS) || isTemporaryName(path.split('/').at(-1) ?? '');
+  }
+
+  #removeOutdated(): void {
+    const isOurs = this.#ownership();
+    for (const path of listKitPaths(this.#kit)) {
+      if (!isOurs(path) || this.#has(path)) continue;
+      rmSync(join(this.#kit, path));
+      for (let at = dirname(path); at !== '.' && readdirSync(join(this.#kit, at)).length === 0; at = dirname(at))
+        rmdirSync(join(this.#kit, at));
+    }
+  }
+
+  async #copyIfMissing({ path, from, sha256 }: CopiedFile & { path: string }, signal: AbortSignal): Promise<boolean> {
+    const target = join(this.#kit, path);
+    if (existsSync(target) && (await hashFile(target, { signal })).sha256 === sha256) return false;
+    const partial = join(dirname(target), `.${process.pid}-${crypto.randomUUID()}.tmp`);
+    createFolderDurably(dirname(target));
+    try {
+      await copyFile(from, partial);
+      // Another account may import the kit. FAT file systems have no modes.
+      attempt(() => chmodSync(partial, 0o644));
+      syncFile(partial);
+      renameSync(partial, target);
+    } finally {
+      rmSync(partial, { force: true });
+    }
+    return true;
+  }
+}

@@ -1,0 +1,65 @@
+/** The note for someone who finds a kit and does not have Blackstart. It is ASCII, for any viewer. */
+import { namesInFolder } from '../../base/files/file-access.ts';
+import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
+import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
+import { installScript } from '../../data-folder/installation/first-install.ts';
+import type { KitDraft } from './kit-draft.ts';
+
+interface ReadmeFacts extends Pick<KitContents, 'recipient' | 'opened_by' | 'systems'> {
+  kit: string;
+  packedAt: string;
+  withProgram: boolean;
+}
+
+/** Call this after the recovery plan has been added. A README of the user's own is kept. */
+export function addReadme(draft: KitDraft, facts: ReadmeFacts): void {
+  const path = draft.isTakenByUser(KIT_PATHS.readme) ? KIT_PATHS.secondReadme : KIT_PATHS.readme;
+  const paragraphs = [
+    ['BLACKSTART RECOVERY KIT', `Packed on ${facts.packedAt.slice(0, 10)} (UTC). Use a newer kit if there is one.`],
+    [
+      'This folder has the runbooks, configuration and keys for recovering these systems from their backups:',
+      ...(facts.systems.length === 0 ? ['  (none)'] : facts.systems.map(({ system }) => `  ${system}`)),
+    ],
+    describeKey(facts),
+    ['WITH BLACKSTART', ...describeSetup(facts)],
+    ['WITHOUT BLACKSTART', ...describeManualUse(draft.written.has(KIT_PATHS.plan))],
+    [
+      'MANIFEST lists the SHA-256 of every file, and is signed. Do not change or add files.',
+      "Get the signer's twelve fingerprint words from a colleague, not from this drive.",
+    ],
+  ];
+  draft.written.set(path, `${paragraphs.map((lines) => lines.join('\n')).join('\n\n')}\n`);
+}
+
+function describeKey({ recipient, opened_by: key }: ReadmeFacts): string[] {
+  if (recipient === null) return ['Nothing in it is encrypted.'];
+  const needed =
+    key === null
+      ? 'the snapshot key, which had no share sheets when the kit was packed'
+      : `${key.total === 1 ? 'the sealed copy' : `${key.threshold} of the ${key.total} shares`} of the key "${key.key}"`;
+  return ['Its secrets are encrypted with age.', `To decrypt them, you need ${needed}.`];
+}
+
+function describeSetup({ kit, withProgram }: ReadmeFacts): string[] {
+  // An earlier pack may have added Blackstart for another platform.
+  const present = namesInFolder(kit).filter((name) => /^install-[a-z]+\.(?:sh|cmd)$/u.test(name));
+  const scripts = [...new Set([...present, ...(withProgram ? [installScript(process.platform, '', '').name] : [])])];
+  return [
+    'If it is installed, run: blackstart kit setup THIS_FOLDER',
+    ...(scripts.length === 0
+      ? ['This kit does not include Blackstart itself.']
+      : [
+          'Otherwise, install it from this folder. This needs no network:',
+          ...scripts.toSorted().map((name) => `  ${name.endsWith('.sh') ? 'sh ' : ''}${name}`),
+        ]),
+  ];
+}
+
+function describeManualUse(hasPlan: boolean): string[] {
+  return [
+    hasPlan
+      ? `Open ${KIT_PATHS.plan} in a browser. It lists the key custodians, the contacts and the commands.`
+      : `This kit has no recovery plan. Use a printed one, or read the runbooks in ${KIT_PATHS.addedRunbooks}/.`,
+    `Stock programs that could be packed, such as age and ssss-combine, are in ${KIT_PATHS.tools}/PLATFORM/bin/.`,
+  ];
+}

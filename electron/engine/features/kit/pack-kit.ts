@@ -1,0 +1,288 @@
+/** Packs and signs a recovery kit. The folder has no manifest while it is incomplete. */
+import { statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { ShareScheme } from '../../../contract/escrow.ts';
+import type { KitGap, KitImportProgress, PackedKit } from '../../../contract/kit.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { iso } from '../../../contract/wording.ts';
+import { createFolderDurably, toDiskError } from '../../base/files/durable-file.ts';
+import { pathBelow } from '../../base/platform/paths.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import { formatCommitmentsFile } from '../../keys/register/commitments-file.ts';
+import { formatRegisterCopy } from '../../keys/register/copy-register.ts';
+import { currentGeneration, currentVersion } from '../../keys/register/register-state.ts';
+import { withToolbox } from '../../checks/readiness/readiness.ts';
+import { createProgressReporter } from '../../runbooks/kit/import-kit.ts';
+import type { KitContents } from '../../runbooks/kit/kit-contents.ts';
+import {
+  highestKitNumber,
+  KIT_PACKED,
+  KIT_PACKING,
+  type KitPacked,
+  type PackedSources,
+  readKeptAt,
+} from '../../runbooks/kit/kit-events.ts';
+import { listKitPaths } from '../../runbooks/kit/kit-files.ts';
+import { KIT_PATHS, publicHashesPath } from '../../runbooks/kit/kit-layout.ts';
+import { summariseKit } from '../../runbooks/kit/kit-manifest.ts';
+import { nextKitNumber } from '../../runbooks/kit/kits.ts';
+import { signKit } from '../../runbooks/kit/sign-kit.ts';
+import { idsOf } from '../../runbooks/own-runbooks/survey.ts';
+import { SnapshotStore } from '../../snapshots/store/store.ts';
+import { systemSteps } from '../printed-steps/system-steps.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { findWindowContext } from '../../data-folder/installation/find-window.ts';
+import { packPeople, packProgram, requirePackableProgram } from '../../data-folder/installation/pack-program.ts';
+import { packStockTools } from '../../data-folder/installation/stock-tools.ts';
+import { readCurrentSystems } from '../recovery-plan/current-systems.ts';
+import { CollectedSecrets, collectSecrets, isOutsideKit } from './collect-secrets.ts';
+import { findKitKey } from './find-kit-key.ts';
+import { KitDraft } from './kit-draft.ts';
+import { addReadme } from './kit-readme.ts';
+import { listBackupGaps, listRunbookGaps, listServerGaps } from './list-kit-gaps.ts';
+import { listSourceFiles, toSourceFile, withoutSecretFiles, writeRunbooks } from './pack-runbooks.ts';
+import { addSnapshots } from './pack-snapshots.ts';
+import { requireReplaceable, requireUnlockedStore } from './protect-kit.ts';
+import { sealSecrets } from './seal-secrets.ts';
+import { type RunbookGroup, selectRunbooks } from './select-runbooks.ts';
+import { signRecoveryPlan } from '../tasks/recovery-plan.ts';
+
+export interface PackRequest {
+  to: string;
+  by: string;
+  withProgram: boolean;
+  /** Where the drive is kept, for the recovery plan. Defaults to the last answer. An empty text clears it. */
+  keptAt?: string | undefined;
+  signal: AbortSignal;
+  onProgress?: ((progress: KitImportProgress) => void) | undefined;
+}
+
+/** What the kit will carry. Nothing has been written yet. */
+interface Gathered extends Pick<PackedKit, 'runbooks' | 'systems' | 'has_images' | 'gaps'> {
+  groups: RunbookGroup[];
+  contents: Omit<KitContents, 'files'>;
+  sources: PackedSources;
+  programs: string[];
+}
+
+/**
+ * What cannot be included is listed in `gaps`, and does not stop the packing.
+ * @throws EngineError `usage`, `refused` or `waiting` before the folder is changed, `disk`, or `bad` if it was cancelled
+ */
+export async function packKit(folder: DataFolder, request: PackRequest): Promise<PackedKit> {
+  const kit = resolve(request.to);
+  const keptAt = request.keptAt === undefined ? readKeptAt(folder.journal) : request.keptAt.trim() || null;
+  validate(folder, kit, request, keptAt);
+  const secrets = new CollectedSecrets();
+  try {
+    createFolderDurably(kit);
+    listKitPaths(kit); // Refuses links, through which the kit would be written elsewhere.
+    const draft = new KitDraft(kit);
+    const gathered = await gather(folder, draft, secrets, { ...request, to: kit });
+    return await writeKit(folder, { ...request, to: kit }, { draft, gathered, keptAt });
+  } catch (thrown) {
+    if (request.signal.aborted)
+      throw new EngineError('bad', 'Packing was cancelled.', { hint: 'Pack the kit again before you rely on it.' });
+    throw toDiskError(thrown, `writing ${kit}`);
+  } finally {
+    secrets.wipe();
+  }
+}
+
+function validate({ dataDir, options }: DataFolder, kit: string, request: PackRequest, keptAt: string | null): void {
+  if (request.withProgram) requirePackableProgram(findWindowContext(options.env));
+  if (keptAt !== null && !/^\P{C}{1,200}$/u.test(keptAt))
+    throw new EngineError('usage', 'The location of the kit is too long, or contains non-printable characters.', {
+      hint: 'Use a single line of at most 200 characters.',
+    });
+  if (kit === dataDir || pathBelow(dataDir, kit) !== null || pathBelow(kit, dataDir) !== null)
+    throw new EngineError('refused', `${kit} overlaps with the data folder.`, {
+      hint: 'Specify a separate folder, such as one on a USB drive.',
+    });
+}
+
+async function gather(
+  folder: DataFolder,
+  draft: KitDraft,
+  secrets: CollectedSecrets,
+  { to: kit, by, signal }: PackRequest,
+): Promise<Gathered> {
+  const { dataDir, journal } = folder;
+  const selected = selectRunbooks(folder);
+  const current = readCurrentSystems(folder, folder.options.clock.now());
+  requireReplaceable(
+    folder,
+    kit,
+    current.runbooks.map(({ front }) => front.system),
+  );
+  await collectSecrets(folder, selected.groups, secrets);
+  const screened = selected.groups.map((group) => withoutSecretFiles(group, secrets));
+  const accepted = screened.filter(({ refusal }) => refusal === null);
+  const refused = screened.flatMap(({ group, refusal }) =>
+    refusal === null ? [] : { from: group.from, why: refusal },
+  );
+  const groups = accepted.map(({ group }) => group);
+  const entries = groups.flatMap((group) => group.entries);
+  const runbooks = entries.map(({ runbook }) => runbook);
+  const bySystem = [...Map.groupBy(runbooks, ({ front }) => front.system)];
+  const steps = new Map(
+    bySystem.map(([system, own]) => [
+      system,
+      systemSteps({ dataDir, journal, suspicions: folder.suspicions().get(system) }, own),
+    ]),
+  );
+  const wanted = bySystem.map(([system, own]) => ({ system, needsSnapshot: own.some(hasSnapshots) }));
+  const { snapshots, ...ofSnapshots } = await addSnapshots(draft, new SnapshotStore(dataDir), wanted, signal);
+  const sealed = await sealSecrets(folder, draft, { by, plaintexts: secrets.plaintexts, snapshots, steps });
+  const credentials = [...secrets.credentials];
+  await requireUnlockedStore(folder, kit, { paths: draft.paths, hasSnapshots: snapshots.length > 0, credentials });
+  const { recipient } = sealed;
+  const opener = recipient === null ? { key: null, gaps: [] } : await findKitKey(folder.escrow.host, sealed.identity);
+  if (secrets.knownHosts.size > 0) draft.written.set(KIT_PATHS.knownHosts, `${[...secrets.knownHosts].join('\n')}\n`);
+  const carried =
+    recipient === null ? { secrets: [], storage: [] } : { secrets: secrets.secrets, storage: secrets.storage };
+  const systems = bySystem.map(([system]) => ({
+    system,
+    runbooks: entries.filter(({ runbook }) => runbook.front.system === system).flatMap(idsOf),
+  }));
+  const leftOut = [...selected.leftOut, ...refused];
+  const outside = entries.flatMap(({ runbook, backups }) =>
+    backups.filter(isOutsideKit).map(({ at }) => ({ runbook: runbook.front.id, at })),
+  );
+  const snapshotsOf = (system: string) => snapshots.filter((one) => one.system === system);
+  const gaps = [
+    ...listRunbookGaps({ leftOut, unsigned: selected.unsigned }),
+    ...listBackupGaps(entries, outside),
+    ...[...accepted, secrets, ofSnapshots, sealed, opener].flatMap((part) => part.gaps),
+  ];
+  const missing = [...new Set(gaps.flatMap((gap) => gap.missing ?? []))];
+  return {
+    groups,
+    contents: { format: 1, recipient, opened_by: opener.key, systems, missing, ...carried },
+    sources: {
+      systems: systems.map((one) => ({
+        ...one,
+        snapshot: snapshotsOf(one.system).at(-1)?.id ?? null,
+        files: listSourceFiles(groups, one.system),
+        steps: current.digestSteps(one.system),
+      })),
+      secret_files: [...secrets.sourceFiles].map((path) => toSourceFile(path, null)),
+      credentials,
+      missing,
+    },
+    programs: [...steps.values()].flatMap(({ programs }) => programs),
+    runbooks: { packed: runbooks.map(({ front }) => front.id), left_out: leftOut, outside },
+    systems: systems.map(({ system }) => ({
+      system,
+      snapshots: snapshotsOf(system).length,
+      secrets: new Set(
+        [...carried.secrets, ...carried.storage].flatMap((one) => (one.system === system ? one.file : [])),
+      ).size,
+    })),
+    has_images: snapshots.some(({ stored_images }) => stored_images.length > 0),
+    gaps,
+  };
+}
+
+const hasSnapshots = ({ system }: Runbook): boolean => system?.definition.snapshot !== undefined;
+
+async function writeKit(
+  folder: DataFolder,
+  { to: kit, by, withProgram, signal, onProgress }: PackRequest,
+  { draft, gathered, keptAt }: { draft: KitDraft; gathered: Gathered; keptAt: string | null },
+): Promise<PackedKit> {
+  const { journal, dataDir, options } = folder;
+  const { clock, env } = options;
+  const { groups, contents, sources, programs, ...result } = gathered;
+  const number = Math.max(nextKitNumber(journal, kit), highestKitNumber(journal, 'kit.signed') + 1);
+  const canSign = journal.device.locked === null;
+  addRegister(folder, draft, canSign);
+  const lacksKeyShares = contents.recipient !== null && contents.opened_by === null;
+  const carried = {
+    key: contents.opened_by?.key ?? null,
+    secrets: contents.secrets.map(({ system, name, file }) => ({ system, name, file })),
+  };
+  const described = {
+    number,
+    signed_at: iso(clock.now()),
+    place: keptAt,
+    ...carried,
+    lacksKeyShares,
+    missing: contents.missing,
+    changes: [],
+  };
+  if (canSign) draft.written.set(KIT_PATHS.plan, (await signRecoveryPlan(folder, { kit: described })).html);
+  addReadme(draft, { ...contents, kit, withProgram, packedAt: described.signed_at });
+  draft.written.set(KIT_PATHS.contents, `${JSON.stringify({ ...contents, files: draft.paths }, null, 1)}\n`);
+  const runbookBytes = groups.flatMap(({ survey }) => survey.files).reduce((sum, { size }) => sum + size, 0);
+  draft.requireRoom(runbookBytes, withProgram);
+
+  journal.append({ type: KIT_PACKING, run: null, actor: 'engine', data: { folder: kit, number, by } });
+  draft.begin();
+  const announce = (doing: string): void => onProgress?.({ doing, done: 0, total: 0, eta_s: null });
+  const copied_bytes = await draft.write({ clock, signal, onProgress });
+  await writeRunbooks(kit, groups);
+  const people = packPeople(kit, journal);
+  announce('Packing the stock programs');
+  const tools = await packStockTools(kit, programs, {
+    env: withToolbox(toolEnvironment(env, []), dataDir),
+    dataDir,
+    signal,
+  });
+  if (withProgram) announce('Packing Blackstart');
+  const program = withProgram ? await packProgram(kit, findWindowContext(env), signal) : null;
+  signal.throwIfAborted();
+  draft.finish();
+
+  const files = listKitPaths(kit).map((path) => ({ size: statSync(join(kit, path)).size }));
+  const onBytes = createProgressReporter(clock, { files }, onProgress, 'signing');
+  const signed = canSign
+    ? await signKit(kit, { signer: journal.deviceSigner(), number, now: clock.now(), signal, onBytes })
+    : null;
+  const packed: KitPacked = {
+    folder: kit,
+    number,
+    root: signed?.root ?? null,
+    kept_at: keptAt,
+    lacks_key_shares: lacksKeyShares,
+    ...carried,
+    sources: { ...journal.blobs.put(Buffer.from(JSON.stringify(sources))) },
+  };
+  journal.appendAll([
+    { type: KIT_PACKED, run: null, actor: 'engine', data: packed },
+    ...(signed === null
+      ? []
+      : [{ type: 'kit.signed', run: null, actor: 'engine', data: { folder: kit, number } } as const]),
+  ]);
+  const gaps = [...result.gaps, ...tools.left_out.map(toToolGap), ...listServerGaps(dataDir, kit)];
+  return {
+    ...result,
+    program,
+    people,
+    copied_bytes,
+    kit: signed && summariseKit(signed),
+    signer: journal.device.vkey,
+    opened_by: contents.opened_by,
+    kept_at: keptAt,
+    gaps: [...new Map(gaps.map((gap) => [gap.text, gap])).values()],
+  };
+}
+
+function toToolGap({ program, why }: { program: string; why: string }): KitGap {
+  const text = `The program ${program} is not in the kit. ${why}`;
+  return { kind: 'tool', system: null, text, command: null };
+}
+
+function addRegister({ journal, dataDir, escrow, options }: DataFolder, draft: KitDraft, canSign: boolean): void {
+  draft.written.set(
+    KIT_PATHS.register,
+    formatRegisterCopy(journal, ({ samples }) => samples === null || pathBelow(dataDir, samples) === null),
+  );
+  for (const key of escrow.host.registerState().keys.values()) {
+    const version = currentVersion(key);
+    if (!ShareScheme.safeParse(currentGeneration(version).enrolled.scheme).success) continue;
+    const text = formatCommitmentsFile(key, version, options.clock.now());
+    draft.written.set(publicHashesPath(key.key), canSign ? journal.sign(text) : text);
+  }
+}

@@ -1,0 +1,74 @@
+/** Adds the snapshots of the packed systems to a kit. Refreshing has already removed those that no backup needs. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { hash } from 'node:crypto';
+import type { KitGap } from '../../../contract/kit.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
+import { tryReadText } from '../../base/files/file-access.ts';
+import { KIT_PATHS, kitSnapshotPath, kitSystemPath } from '../../runbooks/kit/kit-layout.ts';
+import { NOTE_FILES } from '../../snapshots/store/catalog.ts';
+import { allBlobsOf } from '../../snapshots/store/images.ts';
+import { blobName } from '../../snapshots/store/oci.ts';
+import { hexOf, MANIFEST_FILE, SEALED_FILES, systemFolder } from '../../snapshots/store/paths.ts';
+import { formatImageIndex } from '../../snapshots/store/retention.ts';
+import type { SnapshotStore } from '../../snapshots/store/store.ts';
+import type { KitDraft } from './kit-draft.ts';
+
+export async function addSnapshots(
+  draft: KitDraft,
+  store: SnapshotStore,
+  systems: readonly { system: string; needsSnapshot: boolean }[],
+  signal: AbortSignal,
+): Promise<{ snapshots: Snapshot[]; gaps: KitGap[] }> {
+  const snapshots: Snapshot[] = [];
+  const gaps: KitGap[] = [];
+  for (const { system, needsSnapshot } of systems) {
+    const ids = store.ids(system);
+    // A fault in an older snapshot does not stop a rebuild from the latest backup.
+    const report = (text: string, id?: string): number =>
+      gaps.push({
+        kind: 'snapshot',
+        system,
+        text,
+        command: ['system', 'refresh', system],
+        ...(id === ids.at(-1) ? { missing: `a complete snapshot of ${system}` } : {}),
+      });
+    if (needsSnapshot && ids.length === 0) report(`${system} has no snapshot yet, so the kit cannot rebuild it.`);
+    for (const id of ids) {
+      const snapshot = store.find(system, id);
+      if (snapshot === null || !store.hasIntactFiles(snapshot)) {
+        report(`Snapshot ${id} of ${system} is corrupt, and is not in the kit.`, id);
+        continue;
+      }
+      // Its configuration and secrets are still worth having.
+      const [problem] = await store.images.verify(snapshot, { depth: 'changed', signal });
+      if (problem !== undefined) report(`The kit cannot rebuild ${system} from snapshot ${id}. ${problem.text}`, id);
+      addSnapshot(draft, store, snapshot);
+      snapshots.push(snapshot);
+    }
+    for (const name of ids.length === 0 ? [] : NOTE_FILES) {
+      const text = tryReadText(join(systemFolder(store.dataDir, system), name));
+      if (text !== null) draft.written.set(`${kitSystemPath(system)}/${name}`, text);
+    }
+  }
+  if (snapshots.length > 0)
+    for (const [name, text] of Object.entries(formatImageIndex(store, snapshots)))
+      draft.written.set(`${KIT_PATHS.images}/${name}`, text);
+  return { snapshots, gaps };
+}
+
+function addSnapshot(draft: KitDraft, store: SnapshotStore, snapshot: Snapshot): void {
+  for (const name of [MANIFEST_FILE, ...Object.values(SEALED_FILES)]) {
+    const from = join(store.folderOf(snapshot), name);
+    const bytes = readFileSync(from);
+    const path = `${kitSnapshotPath(snapshot.system, snapshot.id)}/${name}`;
+    draft.copied.set(path, { from, size: bytes.length, sha256: hash('sha256', bytes) });
+  }
+  for (const stored of snapshot.stored_images) {
+    const image = store.images.isComplete(stored) ? store.images.read(stored) : null;
+    for (const { digest, size } of image === null ? [] : [image.manifest, ...allBlobsOf(stored, image.content)]) {
+      const file = { from: store.images.blobPath(digest), size, sha256: hexOf(digest) };
+      draft.copied.set(`${KIT_PATHS.images}/${blobName(digest)}`, file);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+/** Stops a pack that would replace a kit with one that recovers less. The drive may hold the only copy. */
+import { join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { SNAPSHOT_CREDENTIAL } from '../../../contract/snapshot.ts';
+import { describeMissingPaths } from '../../../contract/unloaded-words.ts';
+import { joinWithAnd } from '../../../contract/wording.ts';
+import { tryReadText } from '../../base/files/file-access.ts';
+import { partsOfCredential } from '../../base/secrets/keychain.ts';
+import { listUnloaded } from '../../runbooks/format/library.ts';
+import { readKitContents } from '../../runbooks/kit/kit-contents.ts';
+import { hasKitKey } from '../../runbooks/kit/kit-events.ts';
+import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
+import { snapshotRecipient } from '../../snapshots/store/key.ts';
+import { readImportedKit } from '../../data-folder/open/kit-status.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+
+const TAKE_OVER = 'Specify another folder. To take that kit over, run "blackstart kit setup" on it and open it first.';
+
+/**
+ * Must run before a snapshot key is created, because no share sheet would hold that key.
+ * @param systems The systems that this laptop would pack.
+ * @throws EngineError `waiting` if the imported kit is locked, or `refused`
+ */
+export function requireReplaceable(folder: DataFolder, kit: string, systems: readonly string[]): void {
+  const { journal, dataDir } = folder;
+  const imported = readImportedKit(folder, 0);
+  if (imported?.is_locked === true)
+    throw new EngineError(
+      'waiting',
+      `Imported kit ${imported.number} is locked, so a new kit would lack its secrets.`,
+      {
+        hint: 'Open it first: blackstart kit open --shares FILE…',
+      },
+    );
+  const earlier = readKitContents(kit);
+  const unknown = earlier?.systems.map(({ system }) => system).filter((system) => !systems.includes(system)) ?? [];
+  if (unknown.length > 0) requireAddedPaths(folder, unknown);
+  if (earlier?.recipient == null) return;
+  if (!hasKitKey(journal, earlier.recipient, snapshotRecipient(dataDir)))
+    throw new EngineError(
+      'refused',
+      `${kit} holds a kit whose key is not on this laptop. Packing would delete its snapshots and secrets.`,
+      { hint: TAKE_OVER },
+    );
+  if (unknown.length > 0 && tryReadText(join(kit, KIT_PATHS.signer))?.trim() !== journal.device.vkey)
+    throw new EngineError(
+      'refused',
+      `${kit} holds another laptop's kit. Packing would delete ${joinWithAnd(unknown)} from it.`,
+      { hint: TAKE_OVER },
+    );
+}
+
+/** The systems may only be on a drive that is not mounted. */
+function requireAddedPaths({ library }: DataFolder, dropped: readonly string[]): void {
+  const { missing_paths: missing } = listUnloaded(library.list());
+  if (missing.length > 0)
+    throw new EngineError('refused', `Packing would delete ${joinWithAnd(dropped)} from the kit.`, {
+      hint: `${describeMissingPaths(missing)} To drop a system, run: blackstart runbook remove PATH`,
+    });
+}
+
+/**
+ * A kit without snapshots is still packed with a locked store if it loses nothing, because scripts rely on that.
+ * @param draft.paths The files of the new kit.
+ * @param draft.credentials The entries of the credential store that its secrets can come from.
+ * @throws EngineError `waiting`
+ */
+export async function requireUnlockedStore(
+  { credentials }: DataFolder,
+  kit: string,
+  draft: { paths: readonly string[]; hasSnapshots: boolean; credentials: readonly string[] },
+): Promise<void> {
+  const paths = new Set(draft.paths);
+  const isReduced = readKitContents(kit)?.files.some((path) => path.endsWith('.age') && !paths.has(path)) === true;
+  if (!isReduced && !draft.hasSnapshots) return;
+  for (const name of [SNAPSHOT_CREDENTIAL, ...(isReduced ? draft.credentials : [])]) {
+    const answer = await credentials.read(...partsOfCredential(name));
+    if (answer.kind === 'found') answer.bytes.fill(0);
+    else if (
+      answer.kind === 'locked' ||
+      credentials.vault.state().kind === 'locked' ||
+      (answer.kind !== 'absent' && credentials.list().some((stored) => stored.name === name))
+    )
+      throw new EngineError('waiting', 'The credential store is locked, so the kit would lack what a recovery needs.', {
+        hint: `Unlock the keyring, or provide the passphrase of the credential file. Then pack again. ${kit} was not changed.`,
+      });
+  }
+}

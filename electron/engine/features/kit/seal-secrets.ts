@@ -1,0 +1,106 @@
+/** Adds everything to a kit that is encrypted to the snapshot key. */
+import { z } from 'zod';
+import { describeError, EngineError } from '../../../contract/errors.ts';
+import type { KitGap } from '../../../contract/kit.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
+import { tryReadText } from '../../base/files/file-access.ts';
+import { KIT_PATHS, rebuildPath } from '../../runbooks/kit/kit-layout.ts';
+import { ensureSnapshotKey, readSnapshotKey } from '../refresh/snapshot-key.ts';
+import { encryptTo, findIdentity } from '../../snapshots/store/key.ts';
+import { saltPath } from '../../snapshots/store/paths.ts';
+import type { SystemSteps } from '../printed-steps/system-steps.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import type { KitDraft } from './kit-draft.ts';
+
+/** The salt is encrypted, because with it the digests in a snapshot would allow guessing a password. */
+export const SnapshotSecrets = z.object({ salt: z.string().nullable(), keys: z.array(z.string()) });
+
+export interface SealRequest {
+  by: string;
+  plaintexts: ReadonlyMap<string, Uint8Array>;
+  snapshots: readonly Snapshot[];
+  steps: ReadonlyMap<string, SystemSteps>;
+}
+
+export interface Sealed {
+  /** Null if nothing in the kit is encrypted. */
+  recipient: string | null;
+  /** The private key, if the credential store gave it. */
+  identity: string | null;
+  gaps: KitGap[];
+}
+
+export async function sealSecrets(folder: DataFolder, draft: KitDraft, request: SealRequest): Promise<Sealed> {
+  const { snapshots, by } = request;
+  const stored = snapshots.length > 0 ? await readSnapshotKey(folder) : null;
+  const plaintexts = new Map(request.plaintexts);
+  try {
+    const gaps = await addRebuildFiles(draft, plaintexts, request.steps, stored);
+    if (plaintexts.size + snapshots.length === 0) return { recipient: null, identity: null, gaps };
+    const recipient = await ensureSnapshotKey(folder, by).catch((thrown: unknown) => {
+      if (!(thrown instanceof EngineError) || thrown.code === 'disk') throw thrown;
+      const text = `The kit has no secrets, because the key that encrypts them could not be created. ${describeError(thrown)}`;
+      gaps.push({ kind: 'secret', system: null, text, command: null, missing: 'any secrets' });
+      return null;
+    });
+    if (recipient === null) return { recipient, identity: null, gaps };
+    if (snapshots.length > 0) {
+      const keys = await listOtherKeys(snapshots, recipient, stored, gaps);
+      const secrets = SnapshotSecrets.parse({ salt: tryReadText(saltPath(folder.dataDir)), keys });
+      plaintexts.set(KIT_PATHS.snapshotSecrets, Buffer.from(JSON.stringify(secrets)));
+    }
+    draft.written.set(KIT_PATHS.recipient, `${recipient}\n`);
+    for (const [path, plaintext] of plaintexts) draft.written.set(path, await encryptTo(recipient, plaintext));
+    const key = snapshots.length > 0 ? stored : await readSnapshotKey(folder);
+    const identity = key && (await findIdentity(key, recipient));
+    key?.fill(0);
+    return { recipient, identity, gaps };
+  } finally {
+    for (const bytes of [stored, ...plaintexts.values()]) bytes?.fill(0);
+  }
+}
+
+async function addRebuildFiles(
+  draft: KitDraft,
+  plaintexts: Map<string, Uint8Array>,
+  all: SealRequest['steps'],
+  key: Uint8Array | null,
+): Promise<KitGap[]> {
+  const gaps: KitGap[] = [];
+  for (const [system, steps] of all) {
+    try {
+      if (key === null && steps.snapshot !== null)
+        throw new EngineError('waiting', 'The snapshot key is not in the credential store.', {
+          hint: 'Store it there, then pack the kit again.',
+        });
+      for (const { name, bytes } of await steps.files(key ?? '')) {
+        if (name.endsWith('.age')) plaintexts.set(rebuildPath(system, name), Buffer.from(bytes));
+        else draft.written.set(rebuildPath(system, name), bytes);
+      }
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError)) throw thrown;
+      const text = `The files for a rebuild of ${system} without Blackstart are not in the kit. ${describeError(thrown)}`;
+      gaps.push({ kind: 'plan', system, text, command: null, missing: `the rebuild files of ${system}` });
+    }
+  }
+  return gaps;
+}
+
+/** Snapshots that came from another laptop's kit are encrypted to that laptop's key. */
+async function listOtherKeys(
+  snapshots: readonly Snapshot[],
+  own: string,
+  stored: Uint8Array | null,
+  gaps: KitGap[],
+): Promise<string[]> {
+  const keys = [];
+  for (const [recipient, [first]] of Map.groupBy(snapshots, ({ sealed }) => sealed.recipient)) {
+    if (recipient === own || first === undefined) continue;
+    const identity = stored && (await findIdentity(stored, recipient));
+    const text = `Snapshot ${first.id} of ${first.system} is encrypted to another key, which is not in the kit.`;
+    const missing = `the key of a snapshot of ${first.system}`;
+    if (identity !== null) keys.push(identity);
+    else gaps.push({ kind: 'snapshot', system: first.system, text, command: ['kit', 'open'], missing });
+  }
+  return keys;
+}

@@ -1,0 +1,144 @@
+/** The parts of the nightly run that concern systems with snapshots. A fault in one system never stops the run. */
+import { describeError } from '../../../contract/errors.ts';
+import { isProven, type NightlySystem } from '../../../contract/nightly.ts';
+import { measureCoverage } from '../../recovery/run/state/coverage.ts';
+import { measureRto } from '../../../contract/run/clocks.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
+import { isRebuild } from '../../../contract/step.ts';
+import { findSuspicion } from '../../../contract/suspicion.ts';
+import { DAY_MS } from '../../../contract/wording.ts';
+import { unknown } from '../../backups/core/outcome.ts';
+import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { pruneSnapshots } from '../refresh/keep-snapshots.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { isCurrent } from '../status/judge-system.ts';
+import {
+  listAttempts,
+  readNightlyRehearsals,
+  recordMissedRehearsal,
+  recordNightlyRehearsal,
+} from '../status/rehearsals.ts';
+import { prerequisiteOf } from '../status/system-checks.ts';
+import { recogniseOwnBackup } from '../../data-folder/open/list-copies.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
+import {
+  type CheckRequest,
+  runReadinessChecks,
+  withRunbookSecrets,
+} from '../../data-folder/open/run-readiness-checks.ts';
+import { backupsOf, listOwnEntries, type OwnBackup } from './own-backups.ts';
+import { rehearseUnattended, type UnattendedRehearsal } from './rehearse-unattended.ts';
+import { listChecksToRun } from '../status/prerequisite-checks.ts';
+import { inAllTiers } from '../../backups/names/rotation.ts';
+
+/** A rehearsal is repeated before it expires, because the laptop may miss some nights. */
+const RENEW_EARLY_MS = 7 * DAY_MS;
+
+/** Leaves out systems whose runbooks are all skipped, and those that were changed after they were signed. */
+export function listSnapshotSystems(folder: DataFolder, skip: readonly string[]): OwnSystemFile[] {
+  const altered = listOwnEntries(folder).filter(({ signature }) => signature.state === 'altered');
+  return listOwnSystemFiles(folder.library).filter(
+    ({ definition, runbooks }) =>
+      definition.snapshot !== undefined &&
+      runbooks.some(({ front }) => !skip.includes(front.id)) &&
+      !altered.some(({ runbook }) => runbook?.front.system === definition.system),
+  );
+}
+
+/** Also renews the quick checks that would otherwise expire. The backups have been tested, and the rest need a person. */
+export async function checkPrerequisites(
+  folder: DataFolder,
+  { runbooks }: OwnSystemFile,
+  request: CheckRequest,
+): Promise<void> {
+  const due = listChecksToRun(runbooks, (runbook) => folder.readiness.view(runbook))
+    .filter((check) => check.kind === 'tool' || prerequisiteOf(check) !== undefined)
+    .filter(({ kind }) => kind !== 'backup' && kind !== 'known-answer');
+  for (const [runbook, checks] of Map.groupBy(due, (check) => check.runbook))
+    await runReadinessChecks(folder, runbook, { ...request, only: checks.map(({ id }) => id) });
+}
+
+/** The rebuild and the restore in place use the same backups, and one test gives both their result. */
+export function isSameBackup(a: OwnBackup, b: OwnBackup): boolean {
+  const keyOf = ({ runbook, check }: OwnBackup): string =>
+    JSON.stringify([runbook.front.system, { ...check, severity: null }]);
+  return a.runbook.system?.definition.snapshot !== undefined && keyOf(a) === keyOf(b);
+}
+
+/** Returns the runbook to rehearse if the latest snapshot has no current rehearsal and nothing is known to be broken. */
+export function findDueRehearsal(
+  folder: DataFolder,
+  { definition: { system }, runbooks }: OwnSystemFile,
+): Runbook | null {
+  const runbook = runbooks.find(isRebuild);
+  const latest = new SnapshotCatalog(folder.dataDir).ids(system).at(-1);
+  if (runbook === undefined || latest === undefined || folder.readiness.view(runbook).state === 'NOT_READY')
+    return null;
+  const runs = folder.runs.summaries().filter((run) => run.system === system);
+  const nightly = readNightlyRehearsals(folder.journal).filter((one) => one.system === system);
+  const last = listAttempts(runs, nightly, true, runbooks).find(({ coverage }) => coverage.snapshot === latest);
+  if (last === undefined || last.result === 'failed' || last.result === 'outdated') return runbook;
+  const now = folder.options.clock.now();
+  return isCurrent(last, now) && isCurrent(last, now + RENEW_EARLY_MS) ? null : runbook;
+}
+
+async function rehearseWithKey(
+  folder: DataFolder,
+  runbook: Runbook,
+  signal: AbortSignal,
+): Promise<UnattendedRehearsal> {
+  if (await withRunbookSecrets(folder, runbook, async (secrets) => secrets.get(SNAPSHOT_KEY) !== null))
+    return rehearseUnattended(folder, runbook, signal);
+  const fix = `Unlock the credential store for the nightly run, or run: blackstart rehearse ${runbook.front.id}`;
+  return { result: unknown('secret-missing', `The snapshot key is locked or missing. ${fix}`), run: null };
+}
+
+/** A rehearsal that could not run on this laptop says nothing about the snapshot, so only its reason is recorded. */
+export async function rehearseSnapshot(
+  folder: DataFolder,
+  runbook: Runbook,
+  signal: AbortSignal,
+): Promise<NonNullable<NightlySystem['rehearsal']>> {
+  const { system } = runbook.front;
+  const snapshot = new SnapshotCatalog(folder.dataDir).ids(system).at(-1) ?? '';
+  const { result, run } = await rehearseWithKey(folder, runbook, signal).catch((thrown: unknown) => ({
+    result: unknown('not-started', describeError(thrown)),
+    run: null,
+  }));
+  const { outcome, summary } = result;
+  if (run !== null && (outcome === 'pass' || outcome === 'fail')) {
+    const seconds = Math.round(measureRto(run).achieved_s ?? (run.last.wall - run.createdAt.wall) / 1000);
+    recordNightlyRehearsal(folder.journal, { system, outcome, coverage: measureCoverage(run), seconds });
+  } else recordMissedRehearsal(folder.journal, { system, snapshot, reason: summary.slice(0, 1_000) });
+  return { outcome, summary };
+}
+
+/**
+ * Keeps every snapshot unless all backups have passed their test, could be listed and are not suspect. Ransomware
+ * replaces the old backups with new files, and the offline copies then need the old snapshots.
+ */
+export async function pruneUnneeded(
+  folder: DataFolder,
+  { definition: { system }, runbooks }: OwnSystemFile,
+): Promise<void> {
+  if (new SnapshotCatalog(folder.dataDir).ids(system).length < 2) return;
+  if (findSuspicion(folder.suspicions().get(system) ?? [], Infinity) !== undefined) return;
+  const tests = runbooks.flatMap((one) => folder.readiness.view(one).checks).filter(({ kind }) => kind === 'backup');
+  if (tests.some(({ outcome, expired }) => outcome === 'overridden' || !isProven(outcome) || expired)) return;
+  const times: number[] = [];
+  for (const { runbook, check } of runbooks.flatMap((one) => backupsOf(folder, one))) {
+    const sources = sourcesOf(check);
+    if (sources.length === 0) return;
+    for (const source of sources) {
+      // The weekly and monthly backups next to last/ need their snapshots too.
+      const backup = await recogniseOwnBackup(folder, { ...source, at: inAllTiers(source.at) }, runbook);
+      if ('outcome' in backup || backup.copies.length === 0) return;
+      if (inAllTiers(source.at) !== source.at && backup.others.length > 0) return;
+      times.push(backup.copies.reduce((oldest, copy) => Math.min(oldest, Date.parse(copy.made_at)), Infinity));
+    }
+  }
+  const oldest = Math.min(...times);
+  if (Number.isFinite(oldest)) await pruneSnapshots(folder, system, oldest);
+}

@@ -1,0 +1,375 @@
+/**
+ * The nightly run. It refreshes the snapshots, tests the latest backup of each series and periodically an older one,
+ * and then checks and rehearses the snapshots.
+ */
+import { STALE_DAYS } from '../../../contract/tried-copies.ts';
+import { randomInt } from 'node:crypto';
+import { hostname } from 'node:os';
+import { describeError } from '../../../contract/errors.ts';
+import { isProven, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import { DAY_MS, iso, pluralize } from '../../../contract/wording.ts';
+import { withRunbookSecrets, runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
+import type { Clock } from '../../base/platform/clock.ts';
+import {
+  backupsOf,
+  coversBackup,
+  isSkipped,
+  listOwnEntries,
+  type OwnBackup,
+  howToProvideSecret,
+} from './own-backups.ts';
+import { proveCopy } from './prove-copy.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { WORST_FIRST } from '../../../contract/proof-tree.ts';
+import { WORKS } from '../../../contract/application.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { listNightlyApplications, type NightlyApplication, rehearseUnattended } from './rehearse-unattended.ts';
+import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { warn, unknown } from '../../backups/core/outcome.ts';
+import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
+import { matchesRestorePoint, readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { findRecoverableAt } from '../../recovery/point-selection/recoverable-at.ts';
+import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
+import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
+import type { RefreshResult } from '../../../contract/snapshot.ts';
+import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
+import {
+  checkPrerequisites,
+  findDueRehearsal,
+  isSameBackup,
+  listSnapshotSystems,
+  pruneUnneeded,
+  rehearseSnapshot,
+} from './night-snapshots.ts';
+import { readNightlySystems, type SnapshotWork, withSystems } from './night-systems.ts';
+import { withEscrowedKeys } from './night-keys.ts';
+import { refreshSystem } from '../refresh/refresh-system.ts';
+import { SnapshotChecks } from '../../snapshots/checks/snapshot-checks.ts';
+import { locationOf } from '../../../contract/prove.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { recordUntestedBackups } from './untested-nights.ts';
+import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
+import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
+import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
+import { warnOfClock } from '../../../contract/wrong-clock.ts';
+
+const OLDER_EVERY_DAYS = 7;
+export const NOTHING_TO_PROVE =
+  'None of your runbooks has a backup to test. To create one, run: blackstart prove PATH --save';
+
+export interface NightRequest {
+  by: string;
+  /** Interval in days, or 0 to disable. */
+  olderEvery?: number | undefined;
+  /** Names in the format `RUNBOOK` or `RUNBOOK/CHECK`. */
+  skip?: readonly string[];
+  signal: AbortSignal;
+  onBackup?: (backup: OwnBackup) => void;
+  onApplication?: (runbook: Runbook) => void;
+  onSnapshot?: (system: string, doing: 'refresh' | 'check' | 'rehearse') => void;
+}
+
+type Night = NightRequest & { snapshots: SnapshotChecks; suspicions(): Suspicions };
+
+/** Only a new alarm makes more backups suspect, so the suspicions are not read again without one. */
+function cacheSuspicions(folder: DataFolder): () => Suspicions {
+  let last: { alarms: number; suspicions: Suspicions } | undefined;
+  return () => {
+    const alarms = readProofMarks(folder.journal).filter(({ fault }) => fault === 'ransomware').length;
+    if (last?.alarms !== alarms) last = { alarms, suspicions: folder.suspicions() };
+    return last.suspicions;
+  };
+}
+
+/** Runs tests sequentially, so only one restore at a time needs disk space. A test that cannot run is `unknown`. */
+export async function proveAll(folder: DataFolder, given: NightRequest): Promise<NightlyResult> {
+  // One instance serves the whole night, so the snapshot checks reuse what the restore tests found.
+  const request: Night = {
+    ...given,
+    snapshots: new SnapshotChecks(folder.dataDir),
+    suspicions: cacheSuspicions(folder),
+  };
+  const { skip = [] } = request;
+  const entriesBefore = folder.journal.head.size;
+  const items: NightlyItem[] = [];
+  const known: OwnBackup[] = [];
+  const skipped: string[] = [];
+  const refreshed = new Map<OwnSystemFile, RefreshResult>();
+  for (const file of listSnapshotSystems(folder, skip)) {
+    request.onSnapshot?.(file.definition.system, 'refresh');
+    refreshed.set(file, await refreshSystem(folder, file, { by: null, signal: request.signal }));
+  }
+  for (const { path, runbook, error, signature } of listOwnEntries(folder)) {
+    if (runbook === null) items.push(toItem(path, null, unknown('runbook-invalid', describeError(error))));
+    for (const own of backupsOf(folder, runbook)) {
+      if (known.some((other) => isSameBackup(own, other) && !isSkipped(other, skip))) continue;
+      known.push(own);
+      const id = own.runbook.front.id;
+      const check = own.check.id;
+      if (isSkipped(own, skip)) skipped.push(`${id}/${check} (skipped with --skip)`);
+      else if (signature.state !== 'altered') items.push(...(await proveBackup(folder, own, request)));
+      else
+        items.push(
+          toItem(id, check, unknown('runbook-changed', `${signature.reason ?? ''} ${howToSign(folder, path)}`)),
+        );
+    }
+  }
+  // The result must be delivered even if the audit log cannot be written.
+  attempt(() => recordUntestedBackups(folder.journal, entriesBefore, items));
+  for (const application of listNightlyApplications(folder)) {
+    const { id } = application.runbook.front;
+    if (skip.includes(id) || skip.includes(`${id}/${WORKS}`)) skipped.push(`${id}/${WORKS} (skipped with --skip)`);
+    else items.push(await startApplication(folder, application, request));
+  }
+  const work = new Map<string, SnapshotWork>();
+  for (const [file, refresh] of refreshed)
+    work.set(file.definition.system, { refresh, ...(await examineSnapshots(folder, file, request)) });
+  const loose = folder.proofs
+    .list()
+    .filter(({ backup, copy }) => !known.some((own) => coversBackup(own, backup, copy)))
+    .map(({ backup }) => `${backup.pattern} (not checked by any runbook)`);
+  const result = {
+    ...summarize(folder.options.clock, markSuspect(folder, items)),
+    not_included: [...skipped, ...new Set(loose)],
+  };
+  const complete = withEscrowedKeys(withSystems(result, await readNightlySystems(folder, work)), folder);
+  return withWrongClock(complete, folder);
+}
+
+function withWrongClock(result: NightlyResult, { journal, options }: DataFolder): NightlyResult {
+  const { wrong } = judgeClock(journal, options.clock);
+  if (wrong === null) return result;
+  const outcome = result.outcome === 'pass' ? 'warn' : result.outcome;
+  return { ...result, outcome, summary: `${result.summary} ${warnOfClock(wrong)}` };
+}
+
+async function examineSnapshots(
+  folder: DataFolder,
+  file: OwnSystemFile,
+  { signal, snapshots, onSnapshot }: Night,
+): Promise<Omit<SnapshotWork, 'refresh'>> {
+  const { system } = file.definition;
+  const problems: string[] = [];
+  const unlessStopped = async <T>(work: () => Promise<T>): Promise<T | null> => {
+    try {
+      signal.throwIfAborted();
+      return await work();
+    } catch (thrown) {
+      problems.push(signal.aborted ? 'The nightly run was stopped.' : describeError(thrown));
+      return null;
+    }
+  };
+  onSnapshot?.(system, 'check');
+  await unlessStopped(() => checkPrerequisites(folder, file, { signal, snapshots, hidesData: true }));
+  const rehearsal = await unlessStopped(async () => {
+    const due = findDueRehearsal(folder, file);
+    if (due === null) return null;
+    onSnapshot?.(system, 'rehearse');
+    return rehearseSnapshot(folder, due, signal);
+  });
+  await unlessStopped(() => pruneUnneeded(folder, file));
+  return { rehearsal, problems: [...new Set(problems)] };
+}
+
+/** Creates the result for a nightly run that could not start or continue. The user must be notified of that too. */
+export function emptyNightlyResult(clock: Clock, why: string): NightlyResult {
+  const ended = new Date(clock.now()).toISOString();
+  return {
+    outcome: 'unknown',
+    summary: `No backups were verified. ${why}`,
+    host: hostname(),
+    ended_at: ended,
+    backups: [],
+    not_included: [],
+  };
+}
+
+/** This runs last, because the signs may be found in a backup that is tested after the others of its host. */
+function markSuspect(folder: DataFolder, items: readonly NightlyItem[]): NightlyItem[] {
+  const suspicions = folder.suspicions();
+  const systems = new Map(folder.library.runbooks().map(({ front }) => [front.id, front.system]));
+  return items.map((item) => {
+    // An archive can be suspect although the dump in it is older than the attack.
+    const times = [item.recoverable_at ?? [], item.made_at ?? []].flat().map((time) => Date.parse(time));
+    const at = times.length === 0 ? Number.NaN : Math.max(...times);
+    const suspicion = findSuspicion(suspicions.get(systems.get(item.runbook) ?? '') ?? [], at);
+    if (suspicion === undefined || !isProven(item.outcome)) return item;
+    return {
+      ...item,
+      outcome: 'warn',
+      is_suspect: true,
+      summary: `This backup is suspect. ${describeSuspicion(suspicion)} ${item.summary}`,
+      brief: `SUSPECT (${RANSOMWARE.toLowerCase()} in another backup of its host; ${describeLastClean(suspicion)})`,
+    };
+  });
+}
+
+function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
+  const empty = emptyNightlyResult(clock, NOTHING_TO_PROVE);
+  const worst = WORST_FIRST.find((one) => backups.some(({ outcome }) => outcome === one));
+  if (worst === undefined) return empty;
+  const count = (kind: NightlyItem['copy'] | 'application', one: string, many: string): string[] => {
+    const all = backups.filter((item) => (item.is_application === true ? 'application' : item.copy) === kind);
+    const good = all.filter(({ outcome, is_suspect }) => isProven(outcome) && is_suspect !== true);
+    return all.length === 0 ? [] : [`${good.length} of ${pluralize(all.length, one, many)}`];
+  };
+  const counts = [
+    ...count('newest', 'backup', 'backups'),
+    ...count('older', 'older backup', 'older backups'),
+    ...count('application', 'application', 'applications'),
+  ];
+  const alarms = backups.flatMap(({ runbook, ransomware }) =>
+    ransomware === undefined ? [] : [describeAlarm(`a backup of ${runbook}`, ransomware)],
+  );
+  const suspect = backups.filter(({ is_suspect }) => is_suspect).length;
+  const spread =
+    suspect === 0 ? [] : [`${pluralize(suspect, 'backup restores, but is', 'backups restore, but are')} suspect.`];
+  const summary = [...new Set(alarms), ...spread, `${counts.join(' and ')} verified.`].join(' ');
+  return { ...empty, outcome: worst, summary, backups };
+}
+
+async function startApplication(
+  folder: DataFolder,
+  application: NightlyApplication,
+  request: NightRequest,
+): Promise<NightlyItem> {
+  const { runbook } = application;
+  request.onApplication?.(runbook);
+  const start = folder.options.clock.uptime();
+  const result = await rehearseUnattended(folder, runbook, request.signal)
+    .then(({ result }) => result)
+    .catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
+  const item = toItem(runbook.front.id, WORKS, result);
+  const brief =
+    result.outcome === 'fail' ? 'FAILED (the application does not work with the restored data)' : item.brief;
+  return { ...item, is_application: true, brief, duration_ms: Math.round(folder.options.clock.uptime() - start) };
+}
+
+async function proveBackup(folder: DataFolder, own: OwnBackup, request: Night): Promise<NightlyItem[]> {
+  request.onBackup?.(own);
+  const items: NightlyItem[] = [];
+  for (const [copy, prove] of [
+    ['newest', proveNewest],
+    ['older', proveOlder],
+  ] as const) {
+    const start = folder.options.clock.uptime();
+    const result = request.signal.aborted
+      ? unknown('cancelled', 'The restore test was cancelled.')
+      : await prove(folder, own, request).catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
+    if (result === null) break;
+    const recoverableAt =
+      findRecoverableAt(result.evidence, iso(folder.options.clock.now())) ??
+      findOldestPart(result.evidence)?.made_at ??
+      null;
+    items.push({
+      ...toItem(own.runbook.front.id, own.check.id, result),
+      ...(recoverableAt === null ? {} : { recoverable_at: recoverableAt }),
+      copy,
+      duration_ms: folder.options.clock.uptime() - start,
+    });
+    if (!isProven(result.outcome)) break;
+  }
+  return items;
+}
+
+/** Runs the test as a runbook check, so the result also updates the runbook's readiness. */
+async function proveNewest(
+  folder: DataFolder,
+  { runbook, check }: OwnBackup,
+  { signal, snapshots }: Night,
+): Promise<ProbeResult> {
+  const { checks, wrong_clock: wrongClock } = await runReadinessChecks(folder, runbook, {
+    only: [check.id],
+    prove: true,
+    hidesData: true,
+    signal,
+    snapshots,
+  });
+  const result = checks.find(({ id }) => id === check.id);
+  if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check returned no result.');
+  const secret = factsOf(result.evidence).reason === 'secret-missing' ? (check.cipher ?? check.key)?.secret : undefined;
+  const advice =
+    secret === undefined ? '' : ` A nightly run cannot prompt for secrets. ${howToProvideSecret(runbook, secret)}`;
+  return warnOfWeakCheck(
+    { ...result, summary: `${result.summary}${advice}`, outcome: result.outcome },
+    check,
+    wrongClock === undefined,
+  );
+}
+
+/** A check without queries passes on an empty database, and one without an age limit misses a stalled backup job. */
+function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check'], isAgeKnown: boolean): ProbeResult {
+  const { age_s = 0, newest_s: age = age_s } = factsOf(result.evidence);
+  const days = Math.floor((age * 1000) / DAY_MS);
+  const warnings: string[] = [];
+  // A check with `rows` counts the restored rows even if it lists no tables.
+  if ((check.assert ?? check.key ?? check.rows ?? check.holds) === undefined)
+    warnings.push('The contents were not checked. Add `assert` to the check.');
+  if (isAgeKnown && (check.max_age ?? check.rpo) === undefined && days >= STALE_DAYS)
+    warnings.push(`The backup is ${days} days old. Check the backup job, or add \`max_age\` to the check.`);
+  if (!isProven(result.outcome) || warnings.length === 0) return result;
+  return warn([result.summary, ...warnings].join(' '), result.evidence);
+}
+
+/** Returns null if no test is due or there is no older backup. */
+async function proveOlder(folder: DataFolder, own: OwnBackup, request: Night): Promise<ProbeResult | null> {
+  const { by, signal, olderEvery = OLDER_EVERY_DAYS } = request;
+  if (olderEvery === 0) return null;
+  // Subtract half a day, because last week's test ended at a slightly later time of day than this one starts.
+  const since = folder.options.clock.now() - (olderEvery - 0.5) * DAY_MS;
+  const last = folder.proofs
+    .list()
+    .findLast(({ choice, backup, copy }) => choice.by === 'chance' && coversBackup(own, backup, copy));
+  if (last !== undefined && isProven(last.outcome) && Date.parse(last.ended_at) > since) return null;
+  return withRunbookSecrets(folder, own.runbook, async (secrets) => {
+    const { database, cipher, ...named } = sourcesOf(own.check)[0] ?? own.check;
+    const access = { secrets, signal, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
+    const backup = await folder.proofs.recognise({ ...locationOf(named), database }, access);
+    if (backup.copies.length === 0) return unknown('not-started', backup.summary);
+    // A backup from a past attack must not trigger the alert again.
+    const alarms = readProofMarks(folder.journal).filter(({ fault }) => fault === 'ransomware');
+    const place = { at: backup.source.at, check: own.check.id };
+    const suspicions = request.suspicions().get(own.runbook.front.system) ?? [];
+    const older = backup.copies
+      .slice(1)
+      .filter((one) => !alarms.some((mark) => matchesRestorePoint(mark, one, place)))
+      .filter(({ made_at }) => findSuspicion(suspicions, Date.parse(made_at)) === undefined);
+    const among = older.length;
+    const copy = among === 0 ? undefined : older[randomInt(among)];
+    if (copy === undefined) return null;
+    return proveCopy(folder, own, { ...access, backup, copy, by, choice: { by: 'chance', among } }, 'lowered');
+  });
+}
+
+function toItem(runbook: string, check: string | null, result: ProbeResult): NightlyItem {
+  const {
+    outcome,
+    summary,
+    evidence: { made_at: madeAt },
+  } = result;
+  const ransomware = findAlarm(result.evidence);
+  return {
+    ...(ransomware === undefined ? {} : { ransomware }),
+    runbook,
+    check,
+    copy: 'newest',
+    outcome,
+    summary,
+    brief: describeBriefly(result),
+    made_at: typeof madeAt === 'string' ? madeAt : null,
+    duration_ms: null,
+  };
+}
+
+function describeBriefly({ outcome, evidence }: ProbeResult): string {
+  const { fault, reason, changes, databases_not_restored: unopened } = factsOf(evidence);
+  const alarm = findAlarm(evidence);
+  if (alarm !== undefined) return `FAILED (${RANSOMWARE.toLowerCase()}; ${describeLastClean(alarm)})`;
+  if (outcome === 'warn' && changes !== undefined) return 'verified, but differs from the previous backup';
+  if (outcome === 'warn' && unopened !== undefined)
+    return 'verified with a warning (a database in the backup was not restored)';
+  if (isProven(outcome)) return outcome === 'pass' ? 'verified' : 'verified with a warning';
+  const cause = outcome === 'fail' ? fault : reason;
+  return `${outcome === 'fail' ? 'FAILED' : 'NOT verified'}${cause === undefined ? '' : ` (${cause.replaceAll('-', ' ')})`}`;
+}

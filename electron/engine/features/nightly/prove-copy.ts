@@ -1,0 +1,188 @@
+/**
+ * A runbook check is written for the latest backup. This module applies it to any backup, as of that backup's creation
+ * date.
+ */
+import type { QueryAssertion } from '../../../contract/assertion.ts';
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
+import type { ProofRequest } from '../../checks/restore-test/proofs.ts';
+import { coversBackup, findOwnBackup, type OwnBackup } from './own-backups.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
+import { SQLITE } from '../../backups/contents/sql-dialects.ts';
+import { isRecognisedByContent, sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { FORMATS } from '../../backups/formats/formats.ts';
+import { isProven } from '../../../contract/nightly.ts';
+import { isFailedBackup } from '../../../contract/failed-backup.ts';
+import { hasWalArchive } from '../../../contract/point-in-time.ts';
+
+/** Kept short, because the test report truncates long check titles. */
+const LOWERED = ' (only 1 for older backups)';
+
+/**
+ * Input for bisecting and for the auditor's selection. `runbook` is an id or path, and defaults to the runbook that
+ * checks this backup.
+ */
+export type CopiesRequest = Pick<
+  ProofRequest,
+  | 'backup'
+  | 'time'
+  | 'passphrase'
+  | 'by'
+  | 'fullSize'
+  | 'onProgress'
+  | 'signal'
+  | 'against'
+  | 'onCounted'
+  | 'onInventory'
+  | 'onOpened'
+  | 'isBesideData'
+  | 'warnOf'
+> & {
+  runbook?: string | undefined;
+};
+
+/** Applies the runbook's checks, if any, so that a retry cannot pass with weaker checks. */
+export async function proveWithKeptChecks(
+  folder: DataFolder,
+  request: CopiesRequest,
+  name: string | undefined,
+): Promise<BackupProof> {
+  const { copies } = request.backup;
+  const own = findOwnBackup(folder, request.backup, undefined);
+  const copy = copies.find((one) => name === undefined || one.name === name);
+  const { time } = request;
+  const forTime = time === undefined ? undefined : { by: 'person' as const, among: copies.length, time };
+  if (own === null || copy === undefined) return folder.proofs.prove({ ...request, copy: name, choice: forTime });
+  const { max_age, rpo, wal_rpo, sha256 } = own.check;
+  const isNewest = name === undefined && !isSingledOut(own, request.backup);
+  const check = isNewest ? { max_age, rpo, wal_rpo, sha256 } : {};
+  const choice = forTime ?? ({ by: isNewest ? 'newest' : 'person', among: copies.length } as const);
+  const proof = await withRunbookSecrets(folder, own.runbook, (secrets) =>
+    proveCopy(folder, own, { ...request, copy, choice, check, secrets }, 'lowered'),
+  );
+  if (copy === copies[0] && time === undefined && !isSingledOut(own, request.backup))
+    updateCheck(folder, own, proof, isNewest);
+  return proof;
+}
+
+/** The check must fail once the latest backup fails, and pass again after a complete successful test. */
+function updateCheck(
+  { readiness }: DataFolder,
+  { runbook, check }: OwnBackup,
+  proof: BackupProof,
+  isComplete: boolean,
+): void {
+  const hasFailed = readiness.view(runbook).checks.some((one) => one.id === check.id && isFailedBackup(one));
+  if (proof.outcome === 'fail' || (hasFailed && isComplete && isProven(proof.outcome)))
+    readiness.recordProof(runbook, check.id, proof);
+}
+
+/** Returns true if the user specified a single file from the runbook's series, which may not be the latest. */
+function isSingledOut({ check }: OwnBackup, { source, copies }: CopiesRequest['backup']): boolean {
+  return copies.length === 1 && copies[0]?.at === source.at && check.at !== source.at;
+}
+
+/**
+ * @param minimums With `lowered`, an older backup may have fewer rows than the current checks require, but at least
+ * one.
+ */
+export function proveCopy(
+  folder: DataFolder,
+  own: OwnBackup | null,
+  request: ProofRequest & { copy: DatedCopy },
+  minimums: 'same' | 'lowered',
+): Promise<BackupProof> {
+  if (own === null) return folder.proofs.prove(request);
+  const { backup, copy, secrets } = request;
+  const engine = own.check.engine ?? backup.engine;
+  const { assert = [], key, cipher, sums, restore, database, full_size: fullSize } = own.check;
+  const time = hasWalArchive(engine, backup.source.wal) ? request.time : undefined;
+  const isNewest = copy === backup.copies[0] && time === undefined && !isSingledOut(own, backup);
+  const dated = engine === null ? assert : assert.map((one) => withClockAt(one, engine, time ?? copy.made_at));
+  const isLowered = minimums === 'lowered' && !isNewest;
+  const asked = isLowered ? dated.map(lowerMinimum) : dated;
+  const secret = cipher && secrets?.get(cipher.secret);
+  // If the check does not specify the encryption, detect it from the backup.
+  const isByContent = isRecognisedByContent(own.check);
+  return folder.proofs.prove({
+    ...request,
+    passphrase: request.passphrase ?? (isByContent ? secret?.bytes() : undefined),
+    backup: {
+      ...backup,
+      engine: backup.engine ?? engine,
+      source: { ...backup.source, database: backup.source.database ?? database },
+    },
+    runbook: own.runbook.front.id,
+    assert: asked,
+    laterChecks: isLowered ? findLaterChecks(asked, dated, own, copy, folder.proofs.list()) : [],
+    key,
+    fullSize: request.fullSize ?? fullSize,
+    isTimed: own.runbook.front.targets?.rto !== undefined,
+    // Omit the age limit, digest and recovery target time, because they only apply to the latest backup.
+    check: {
+      ...request.check,
+      sums,
+      restores: own.check.restores,
+      ...demandsOf(own, copy, isLowered),
+      cipher: secret == null || isByContent ? undefined : cipher,
+      restore: restore && { config: restore.config },
+    },
+  });
+}
+
+/**
+ * Returns the `rows` and `holds` requirements. A backup from before the runbook's review date may predate a table or
+ * file.
+ */
+function demandsOf({ check, runbook }: OwnBackup, copy: DatedCopy, isLowered: boolean): ProofRequest['check'] {
+  const { rows, holds, only } = sourcesOf(check)[0] ?? check;
+  if (!isLowered) return { rows, holds, only };
+  if (copy.made_at.slice(0, 10) <= runbook.front.reviewed) return {};
+  return { rows: rows?.map(({ table, min }) => ({ table, min: Math.min(1, Number(min)) })), holds, only };
+}
+
+/**
+ * Finds checks that may be newer than the backup. A review moves the runbook's date, so checks that this or an older
+ * backup already passed are excluded.
+ */
+function findLaterChecks(
+  asked: readonly QueryAssertion[],
+  beforeLowering: readonly QueryAssertion[],
+  own: OwnBackup,
+  copy: DatedCopy,
+  proofs: readonly BackupProof[],
+): QueryAssertion[] {
+  const made = new Date(copy.made_at);
+  if (made.toISOString().slice(0, 10) > own.runbook.front.reviewed) return [];
+  const passed = proofs
+    .filter((proof) => Date.parse(proof.copy.made_at) <= made.getTime() && coversBackup(own, proof.backup, proof.copy))
+    .flatMap(({ checks }) => checks.filter(({ ok }) => ok).map(({ title }) => title));
+  const hasPassed = (one: QueryAssertion | undefined): boolean =>
+    one !== undefined && passed.includes(one.title ?? one.query);
+  return asked.filter((one, index) => !hasPassed(one) && !hasPassed(beforeLowering[index]));
+}
+
+/** Also matches quoted strings, so they can be skipped as a unit. */
+const CLOCK =
+  /'(?:[^']|'')*'|"[^"]*"|\b(?:(?:now|sysdate|curdate)\(\d?\)|(?:current_timestamp|localtimestamp|utc_timestamp|current_date)\b(?:\(\d?\))?)/giu;
+const SECONDS_NOW = /\b(unix_timestamp|unixepoch)\(\)/giu;
+
+export function withClockAt(assertion: QueryAssertion, engine: BackupEngine, instant: string): QueryAssertion {
+  // `max_age` is already measured from the backup time.
+  if (FORMATS[engine].content.dialect === undefined || assertion.max_age !== undefined) return assertion;
+  const isSqlite = FORMATS[engine].content.dialect === SQLITE;
+  const time = new Date(instant).toISOString().slice(0, 19).replace('T', ' ');
+  const literal = (type: string, text: string): string => (isSqlite ? `'${text}'` : `(${type} '${text}')`);
+  const query = assertion.query.replace(SECONDS_NOW, '$1(now())').replace(CLOCK, (found) => {
+    if (/^['"]/u.test(found)) return isSqlite && found.toLowerCase() === "'now'" ? `'${time}'` : found;
+    return /^(?:curdate|current_date)/iu.test(found) ? literal('DATE', time.slice(0, 10)) : literal('TIMESTAMP', time);
+  });
+  return { ...assertion, query };
+}
+
+function lowerMinimum(assertion: QueryAssertion): QueryAssertion {
+  const { query, title = query, number } = assertion;
+  if ((number?.min ?? 0) <= 1 || !/\bcount\b/iu.test(query)) return assertion;
+  return { ...assertion, title: `${title}${LOWERED}`, number: { ...number, min: 1 } };
+}

@@ -1,0 +1,219 @@
+/** Runs the automated part of a rehearsal without a person, to test that the application starts with the latest backups. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import { measureCoverage, showsSystemFault } from '../../recovery/run/state/coverage.ts';
+import type { RunState } from '../../../contract/run/state.ts';
+import type { Runbook, SignatureState, Step } from '../../../contract/runbook.ts';
+import { isRebuild } from '../../../contract/step.ts';
+import { endingWhenKilled } from '../../base/tool/end-when-killed.ts';
+import { SshTransport } from '../../base/tool/ssh/ssh-transport.ts';
+import { withNodeLauncher } from '../../base/tool/installation.ts';
+import { createRunTool } from '../../base/tool/run-tool.ts';
+import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+import { openJournal } from '../../audit-log/journal/open-journal.ts';
+import { createHostKeyReader } from '../../audit-log/journal/host-keys.ts';
+import { createPeople } from '../../audit-log/people/people.ts';
+import { isOfApplication, placesIn } from '../../recovery/run/manager/leave-out-application.ts';
+import { RunManager } from '../../recovery/run/manager/run-manager.ts';
+import { runWithAnswers } from '../../recovery/run/manager/run-with-answers.ts';
+import { runbookFolder } from '../../recovery/run/manager/start.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { listOwnEntries } from './own-backups.ts';
+import { fail, unknown, pass } from '../../backups/core/outcome.ts';
+
+export interface NightlyApplication {
+  runbook: Runbook;
+  signature: SignatureState;
+}
+
+const UNASKED = { approve: undefined, point_of_no_return: undefined, on_fail: undefined, alternate: undefined };
+
+const asRehearsed = (step: Step): Pick<Step, 'block'> => ({ block: step.rehearsed ?? step.block });
+const startsApplication = ({ steps }: Runbook): boolean => steps.map(asRehearsed).some(isOfApplication);
+
+/**
+ * Returns one runbook per system that opts in. Prefers the runbook that starts the application and covers the most
+ * targets.
+ */
+export function listNightlyApplications(folder: DataFolder): NightlyApplication[] {
+  const rank = ({ runbook }: NightlyApplication): number =>
+    startsApplication(runbook)
+      ? 1 + placesIn(runbook.steps.map(asRehearsed).filter((one) => !isOfApplication(one))).size
+      : 0;
+  const asking = listOwnEntries(folder).flatMap(({ runbook, signature }) =>
+    runbook?.system?.nightly === true ? [{ runbook, signature }] : [],
+  );
+  const systems = Map.groupBy(asking, ({ runbook }) => join(runbookFolder(runbook), runbook.front.system));
+  return [...systems.values()].flatMap((all) => all.toSorted((a, b) => rank(b) - rank(a)).slice(0, 1));
+}
+
+export interface UnattendedRehearsal {
+  /** `fail` is the fault of the snapshot or the data. It never quotes the application, which may print restored data. */
+  result: ProbeResult;
+  /** Null if nothing was started. */
+  run: RunState | null;
+}
+
+/** For a runbook that rebuilds its system, or that starts its `application`. */
+export async function rehearseUnattended(
+  folder: DataFolder,
+  runbook: Runbook,
+  signal: AbortSignal,
+): Promise<UnattendedRehearsal> {
+  const notStarted = (result: ProbeResult): UnattendedRehearsal => ({ result, run: null });
+  if (folder.library.find(runbook.path).signature.state !== 'signed')
+    return notStarted(
+      unknown(
+        'runbook-changed',
+        'The nightly run only starts an application from a signed runbook. To sign it, run: blackstart runbook add PATH --sign',
+      ),
+    );
+  if (!isRebuild(runbook) && !startsApplication(runbook))
+    return notStarted(
+      unknown(
+        'not-started',
+        'No rehearsal of this system starts the application. The runbook needs a "works" step and must not use a sandbox for the application data.',
+      ),
+    );
+  const scratch = createTemporaryFolder(join(folder.dataDir, 'scratch'));
+  const run = await removeAfter(scratch, () => rehearseInOwnFolder(folder, runbook, scratch, signal));
+  if (signal.aborted) return { result: unknown('cancelled', 'The restore test was cancelled.'), run };
+  return { result: (isRebuild(runbook) ? judgeRebuild : judgeApplication)(run, runbook), run };
+}
+
+/** Uses a separate journal, so the run does not count as an exercise and its lock cannot block a recovery. */
+async function rehearseInOwnFolder(
+  folder: DataFolder,
+  runbook: Runbook,
+  scratch: string,
+  signal: AbortSignal,
+): Promise<RunState> {
+  const { dataDir, clock, nodePath, launcher, env } = folder.options;
+  const journal = openJournal({ dataDir: scratch, clock });
+  const people = createPeople(journal);
+  const onLaptop = withNodeLauncher(createRunTool({ node: nodePath }), { launcher, node: nodePath });
+  const ssh = new SshTransport({
+    runTool: onLaptop,
+    processEnv: env,
+    acceptedKeys: createHostKeyReader(folder.journal),
+  });
+  const runs = new RunManager({
+    clock,
+    journal,
+    dataDir,
+    people,
+    nodePath,
+    blackstart: launcher,
+    processEnv: env,
+    keychain: folder.credentials,
+    runTool: endingWhenKilled(ssh.runTool),
+    findRunbook(wanted) {
+      const found = folder.library.find(wanted);
+      return {
+        ...found,
+        runbook: (isRebuild(found.runbook) ? withoutPeople : withAutomatedStepsOnly)(found.runbook),
+      };
+    },
+    readiness: () => 'READY',
+  });
+  try {
+    const live = await runs.start({ id: runbook.path, mode: 'rehearsal', params: {} }, 'auto');
+    await runWithAnswers(live, {}, { people, folder: dataDir, env: {}, signal });
+    rmSync(live.runDir, { recursive: true, force: true });
+    return live.runState;
+  } finally {
+    await runs.close().finally(() => {
+      ssh.close();
+      journal.close();
+    });
+  }
+}
+
+/** Keeps only the steps on temporary targets, up to the last application check, and runs them sequentially. */
+function withAutomatedStepsOnly(runbook: Runbook): Runbook {
+  const all = runbook.steps.map((step) => ({ ...step, ...asRehearsed(step), rehearsed: undefined }));
+  const steps = all
+    .slice(0, all.findLastIndex(isOfApplication) + 1 || undefined)
+    .filter(isAutomated)
+    .map((step, index, kept) => {
+      return {
+        ...step,
+        needs: kept
+          .slice(0, index)
+          .slice(-1)
+          .map(({ id }) => id),
+        block: { ...step.block, ...UNASKED },
+      };
+    });
+  return { ...runbook, steps, phases: [], audiences: [], front: { ...runbook.front, pace: undefined } };
+}
+
+/**
+ * Leaves out every step that needs a person or is not confined to a sandbox. Without a throwaway host nothing runs,
+ * because the nightly run has already restored the backups.
+ */
+function withoutPeople(runbook: Runbook): Runbook {
+  const steps = runbook.steps.map((step) => {
+    const block = { ...(step.hosted ?? step.rehearsed ?? step.block), ...UNASKED };
+    const rehearsal = block.kind === 'decide' ? 'skip' : 'simulate';
+    const leftOut = { ...step.block, ...UNASKED, modes: { rehearsal }, proven_by: block.proven_by } as const;
+    const isSafe = block.at?.verb !== undefined || block.at?.does === 'restore' || block.at?.confined === true;
+    return {
+      ...step,
+      rehearsed: leftOut,
+      hosted: isSafe && ['run', 'wait', 'check'].includes(block.kind) ? block : leftOut,
+    };
+  });
+  return { ...runbook, steps, audiences: [], front: { ...runbook.front, pace: undefined } };
+}
+
+function judgeRebuild(run: RunState, { front }: Runbook): ProbeResult {
+  const { order, aborted } = run;
+  // The latest backup may belong to an earlier snapshot than the latest.
+  const used = `snapshot ${measureCoverage(run).snapshot ?? ''} and the latest backups`;
+  const next = `For details, run: blackstart rehearse ${front.id}`;
+  const failed = order.find(({ state, attempts }) => state === 'failed' && attempts > 0);
+  const faulty = order.find(showsSystemFault);
+  if (faulty !== undefined)
+    return fail(`The rebuild does not work with ${used}: step ${faulty.plan.path} failed. ${next}`);
+  const check = order.findLast(({ plan: { block } }) => block.at?.verb === 'health-check');
+  if (check?.state === 'succeeded' && !check.simulated)
+    return pass(`The system was rebuilt from ${used}, and passed its health check.`);
+  if (check?.plan.block.modes?.rehearsal === 'simulate')
+    return unknown('not-started', `The rebuild was not rehearsed. Requires: ${check.plan.block.proven_by ?? ''}`);
+  const open = failed ?? order.find(({ state }) => state !== 'succeeded' && state !== 'skipped');
+  const why =
+    open === undefined ? 'the runbook has no automated health check' : `step ${open.plan.path} did not complete`;
+  return unknown('not-started', aborted ?? `The rebuild was not verified: ${why}. ${next}`);
+}
+
+function isAutomated(step: Step): boolean {
+  const { kind, at, teardown } = step.block;
+  if (kind === 'call' || isOfApplication(step)) return true;
+  return (
+    (kind === 'run' || kind === 'wait') &&
+    (at?.confined === true || at?.does === 'restore') &&
+    teardown !== true &&
+    placesIn([step]).size > 0
+  );
+}
+
+function judgeApplication({ order, aborted }: RunState, { front }: Runbook): ProbeResult {
+  const own = order.filter(({ plan }) => isOfApplication(plan));
+  const left = own.find(({ plan }) => plan.block.modes?.rehearsal === 'simulate');
+  if (left !== undefined)
+    return unknown('not-started', `The application was not started. Requires: ${left.plan.block.proven_by ?? ''}`);
+  const next = `For details, run: blackstart rehearse ${front.id}`;
+  const failed = own.find(({ state, attempts }) => state === 'failed' && attempts > 0);
+  if (failed !== undefined)
+    return fail(`The application does not work with the latest backups: step ${failed.plan.path} failed. ${next}`);
+  if (own.at(-1)?.state === 'succeeded')
+    return pass('The application started with the latest backups and passed its health check.');
+  const open =
+    order.find(({ state }) => state !== 'succeeded' && state !== 'skipped')?.plan.path ?? own.at(-1)?.plan.path;
+  return unknown(
+    'not-started',
+    aborted ?? `The application was not checked: step ${open ?? ''} did not complete. ${next}`,
+  );
+}

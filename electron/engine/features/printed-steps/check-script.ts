@@ -1,0 +1,104 @@
+/** The scripts that check the new server and the old one before a rebuild changes anything. */
+import type { Snapshot, Workload } from '../../../contract/snapshot.ts';
+import { dataFolders, HostFacts, inspectionScript } from '../../rebuild/host-facts.ts';
+import type { HostPlatform } from '../../rebuild/platform.ts';
+import { unitsOf } from '../../platforms/systemd/rebuild/units.ts';
+import { isPackageName } from '../../snapshots/store/packages.ts';
+import { machinesOf, processorOfPlatform } from '../../snapshots/store/processors.ts';
+import type { Rebuild } from './recorder.ts';
+import { failWith, quote, quoteAll, shellScript } from './shell-words.ts';
+
+export const SERVER_IS_READY = 'The server is ready.';
+
+export const publishedPorts = ({ workloads }: Pick<Snapshot, 'workloads'>): Workload['ports'] =>
+  workloads.flatMap(({ ports, is_running }) => (is_running ? ports : []));
+
+const problem = (text: string): string => `problem ${quote(text)}`;
+/** The patterns match the lines that the inspection prints. */
+const demand = (pattern: string, text: string): string => `has ${quote(pattern)} || ${problem(text)}`;
+const refuse = (pattern: string, text: string): string => `! has ${quote(pattern)} || ${problem(text)}`;
+
+const NOT_ROOT = demand('^uid 0$', 'The login is not root.');
+const OCCUPIED = 'The server already holds this system or its files. Use an empty server.';
+
+function softwareTests(snapshot: Snapshot): string[] {
+  const { runtime } = snapshot;
+  if (runtime.kind === 'compose')
+    return [
+      ...(runtime.engine === 'docker' ? [NOT_ROOT] : []),
+      demand('^engine ', `${runtime.engine} is not installed, or does not respond.`),
+      demand('^compose .', 'Compose is not installed.'),
+    ];
+  if (runtime.kind !== 'systemd') return [];
+  const packages = runtime.packages.map(({ name }) => name).filter(isPackageName);
+  return [
+    NOT_ROOT,
+    demand('^systemd ', 'The server does not run systemd.'),
+    ...packages.map((name) =>
+      demand(`^package ${name.replace(/[.+]/gu, '[$&]')} `, `The package ${name} is not installed.`),
+    ),
+    refuse('^(uninitialised|silent) ', 'The database server does not answer. Create its cluster, and start it.'),
+    ...unitsOf(snapshot).flatMap(({ name, is_packaged: isPackaged }, index) =>
+      isPackaged ? [] : refuse(`^unit ${index} loaded`, `The unit ${name} exists. Use an empty server.`),
+    ),
+  ];
+}
+
+function portTests(snapshot: Snapshot): string[] {
+  return publishedPorts(snapshot).map(({ port, protocol }) => {
+    const hex = port.toString(16).toUpperCase().padStart(4, '0');
+    // The rebuild takes over a port that a unit of the system holds, such as a proxy from a package.
+    return `has '^held ${hex}' || ${refuse(`^${protocol} .*:${hex}$`, `Port ${port}/${protocol} is in use.`)}`;
+  });
+}
+
+function diskTest({ procedure, snapshot, settings }: Rebuild, platform: HostPlatform): string {
+  const { diskNeeds } = platform.judge({ snapshot, settings, store: procedure.facts.store, facts: new HostFacts('') });
+  const ofFolders = dataFolders(snapshot).map(
+    ({ id, size }, index) => [`folder-${index}`, settings.exclude?.[id] === undefined ? (size ?? 0) : 0] as const,
+  );
+  const needs = [...ofFolders, ...Object.entries(diskNeeds)].map(
+    ([label, bytes]) => `need["${label}"] = ${Math.ceil(bytes / 1024)};`,
+  );
+  const program = `BEGIN { ${needs.join(' ')} } $1 == "disk" && $4 != "" { sum[$3] += need[$2]; free[$3] = $4; at[$3] = $5 } END { for (d in sum) if (sum[d] > free[d]) printf "%s has %d MiB free, and needs %d MiB. ", at[d], free[d] / 1024, sum[d] / 1024 }`;
+  return `full=$(printf '%s\\n' "$facts" | awk ${quote(program)}); [ -z "$full" ] || problem "$full"`;
+}
+
+/** Runs the inspection of a rebuild, and lists every problem. */
+export function checkScript(rebuild: Rebuild, platform: HostPlatform): string {
+  const { snapshot } = rebuild;
+  const processor = processorOfPlatform(snapshot.host?.platform ?? '');
+  return shellScript([
+    `facts=$(${quoteAll(['sh', '-c', inspectionScript(snapshot, platform.inspection(snapshot))])})`,
+    `has() { printf '%s\\n' "$facts" | grep -Eq -- "$1"; }`,
+    `status=0; problem() { printf '%s\\n' "$1" >&2; status=1; }`,
+    ...(/^\w+$/u.test(processor)
+      ? [demand(`^machine (${machinesOf(processor).join('|')})$`, `The processor is not ${processor}.`)]
+      : []),
+    ...['tar', 'xargs', 'find', 'useradd', 'runuser'].map((name) =>
+      refuse(`^missing ${name}$`, `${name} is not installed.`),
+    ),
+    ...softwareTests(snapshot),
+    refuse('^(container|volume|bound|configured|filled|remote|database|site) ', OCCUPIED),
+    ...new Set(portTests(snapshot)),
+    diskTest(rebuild, platform),
+    '[ $status = 0 ]',
+    `echo ${quote(SERVER_IS_READY)}`,
+  ]);
+}
+
+export const OLD_SITE_IS_SILENT = 'The old server does not answer.';
+
+/** curl reports a connection time for any TCP port that accepts, whatever it serves. */
+export function oldSiteScript(host: string, ports: readonly number[]): string {
+  const address = host.includes(':') ? `[${host}]` : host;
+  return shellScript([
+    `command -v curl >/dev/null || ${failWith('curl is not installed.')}`,
+    ...ports.map((port) => {
+      const ask = ['curl', '-sg', '--noproxy', '*', '-m', '5', '-o', '/dev/null', '-w', '%{time_connect}'];
+      const answers = failWith(`The old server still answers at ${host} on port ${port}. Stop or fence it.`);
+      return `case $(${quoteAll([...ask, `http://${address}:${port}/`])}) in *[1-9]*) ${answers} ;; esac`;
+    }),
+    `echo ${quote(OLD_SITE_IS_SILENT)}`,
+  ]);
+}

@@ -1,0 +1,76 @@
+/** The printed steps that mount a claim in a temporary pod. */
+import type { Step } from '../../../contract/runbook.ts';
+import { claimPodName, isClaim } from '../../runbooks/system-file/targets/claim.ts';
+import type { ResolvedPlace } from '../../runbooks/system-file/targets/place-kind.ts';
+import { findClaimRestores } from '../../runbooks/system-file/rebuild/claim-dry-runs.ts';
+import { machineOf } from '../../runbooks/system-file/resolved-targets.ts';
+import { claimPodVariants, findClaimUser } from '../../platforms/kubernetes/rebuild/claim-pod-spec.ts';
+import { findClaimImage, nameInCluster } from '../../platforms/kubernetes/rebuild/images.ts';
+import type { Fields } from '../../platforms/kubernetes/rebuild/objects.ts';
+import { planObjects } from '../../platforms/kubernetes/rebuild/planned-objects.ts';
+import { clusterContext, kubectl, storeObjects } from './cluster-objects.ts';
+import type { OpenSnapshot, Procedure } from './procedure.ts';
+import { type Rebuild, requireSnapshot } from './recorder.ts';
+import { ARGUMENTS, quoteAll } from './shell-words.ts';
+import type { StepList } from './stock-step.ts';
+
+const claimOf = ({ values }: Procedure, volume: ResolvedPlace): string =>
+  values.fill(volume.behaviour.fields['volume'] ?? '');
+
+async function listVariants(rebuild: Rebuild, open: OpenSnapshot, claim: string): Promise<Fields[]> {
+  const { procedure, snapshot } = rebuild;
+  const context = clusterContext(rebuild, open, procedure.isRebuild);
+  const tool = await findClaimImage(procedure.facts.store, snapshot);
+  const image = tool === null ? 'busybox' : nameInCluster(context, tool.names[0] ?? '', tool.id);
+  const objects = (await planObjects(context, false)).map(({ content }) => content);
+  return claimPodVariants(claim, image, objects, { objects, leaving: [findClaimUser(objects, claim)] });
+}
+
+/** Adds both variants of the pod to the kit, and returns the command that creates it. It takes kubectl's options. */
+function createPod(rebuild: Rebuild, volume: ResolvedPlace): string[] {
+  const { procedure } = rebuild;
+  const file = `claim-${volume.name}`;
+  const variants = (open: OpenSnapshot): Promise<Fields[]> => listVariants(rebuild, open, claimOf(procedure, volume));
+  const [print] = storeObjects(procedure, file, async (open) => (await variants(open)).slice(0, 1));
+  storeObjects(procedure, `${file}.restricted`, async (open) => (await variants(open)).slice(-1));
+  const apply = (option: string): string =>
+    `${print} "$_pod" | ${quoteAll(kubectl(rebuild, 'apply', '--server-side', '--force-conflicts', '-f', '-', option))}`;
+  const lines = [
+    '_pod=$1; shift',
+    `_answer=$(${apply('--dry-run=server')} 2>&1) || case $_answer in`,
+    "  *'exceeded quota'*) ;;",
+    '  *forbidden* | *denied*) _pod=$_pod.restricted ;;',
+    'esac',
+    apply(ARGUMENTS),
+  ];
+  return [procedure.define('claim_pod', () => lines), file];
+}
+
+/** Only adds commands to the first step that changes the system. */
+export function dryRunClaimPods(procedure: Procedure, list: StepList, step: Step): void {
+  const { first, restores } = findClaimRestores(procedure.runbook.steps);
+  if (step.id !== first?.id || restores.length === 0 || procedure.facts.snapshot === null) return;
+  const rebuild = requireSnapshot(procedure);
+  const volumes = restores.flatMap(({ block }) => machineOf(procedure.scene.place(block.at?.name ?? '')) ?? []);
+  list.say(
+    'claim_pod tests a temporary pod that the restore needs. Continue only if it is admitted, or if it exceeds a quota by less than the application uses.',
+  );
+  list.run(...new Set(volumes.map((volume) => procedure.line([...createPod(rebuild, volume), '--dry-run=server']))));
+}
+
+/** Mounts a claim in a temporary pod around the commands that `restore` adds. Other targets need nothing. */
+export function withClaimPod(procedure: Procedure, list: StepList, place: ResolvedPlace, restore: () => void): void {
+  const volume = machineOf(place);
+  if (volume === null || !isClaim(volume)) return restore();
+  const rebuild = requireSnapshot(procedure);
+  const pod = `pod/${claimPodName(claimOf(procedure, volume))}`;
+  list.say(
+    "claim_pod mounts the claim in a temporary pod. If the namespace refuses root, it runs as the workload's user, who then owns all files. In that case, ignore errors about the owner, mode or time of the claim's top folder.",
+  );
+  list.run(
+    procedure.line(createPod(rebuild, volume)),
+    procedure.line(kubectl(rebuild, 'wait', pod, '--for=condition=Ready', '--timeout=10m')),
+  );
+  restore();
+  list.run(procedure.line(kubectl(rebuild, 'delete', pod)));
+}

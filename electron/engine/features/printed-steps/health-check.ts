@@ -1,0 +1,110 @@
+/** The health check of a rebuild. It connects to the new site, whatever DNS says. */
+import { isIP } from 'node:net';
+import type { Works } from '../../../contract/application.ts';
+import { describeAssertion } from '../../../contract/describe-assertion.ts';
+import { DEFAULT_HEALTH_CHECK_TIMEOUT } from '../../runbooks/system-file/works.ts';
+import { expectations } from '../../runbooks/system-file/step-placer.ts';
+import { endpointOf, trustAnchorsOf } from '../../rebuild/health-tasks.ts';
+import type { Procedure } from './procedure.ts';
+import type { Rebuild } from './recorder.ts';
+import { hasVariable, quote, shellScript, variable } from './shell-words.ts';
+import { NoStockCommand, type StepList } from './stock-step.ts';
+
+type PageCheck = Extract<Works, { http: string }>;
+
+export const ADDRESS = 'ADDRESS';
+
+export const PRINT_STATUS = ['-o', '/dev/null', '-w', String.raw`%{http_code}\n`];
+
+export const isLoopback = (address: string): boolean => /^127\.|^\[?::1\]?$/u.test(address);
+
+/** Adds the test of the page or its status to a request. */
+function expectPage(procedure: Procedure, list: StepList, works: PageCheck, curl: readonly string[]): string {
+  const { status = 200, contains, within = DEFAULT_HEALTH_CHECK_TIMEOUT } = works;
+  const waiting = `The application may need up to ${within} to start.`;
+  if (contains === undefined) {
+    list.expect(`The HTTP status ${status}. ${waiting}`);
+    return procedure.line([...curl, ...PRINT_STATUS]);
+  }
+  list.expect(`A number above 0, which counts the lines that have “${procedure.values.show(contains)}”. ${waiting}`);
+  return procedure.line({ pipe: [[...curl], ['grep', '-cFe', procedure.values.fill(contains)]] });
+}
+
+/** For a system that stays at its address. */
+export function addHealthCheck(procedure: Procedure, list: StepList, works: Works): void {
+  const { values, scene, targets } = procedure;
+  if ('http' in works) {
+    list.run(expectPage(procedure, list, works, ['curl', '-gsS', values.fill(works.http)]));
+    return;
+  }
+  list.run(
+    procedure.line(targets.on(works.on === undefined ? null : scene.place(works.on), values.fillAll(works.run))),
+  );
+  const expected = expectations(works.expect ?? {}).map((one) => values.show(describeAssertion(one)));
+  list.expect(`Repeat it until ${expected.join(', and ') || 'it succeeds'}.`);
+}
+
+export function addRebuildHealthCheck({ procedure, system, settings, snapshot }: Rebuild, list: StepList): void {
+  const { works } = system;
+  if (works === undefined) return;
+  if ('run' in works) return addHealthCheck(procedure, list, works);
+  const address = procedure.values.fill(works.http);
+  const given = hasVariable(address) ? null : URL.parse(address);
+  if (given === null)
+    throw new NoStockCommand(
+      'Request a page with stored data from the new site, using curl --resolve or a hosts file.',
+    );
+  const isCluster = snapshot.runtime.kind === 'kubernetes';
+  const endpoint = endpointOf(isCluster ? { ...snapshot, workloads: [] } : snapshot, given);
+  const { url, port, wanted } = endpoint;
+  const settingsOfCurl = [
+    // A proxy would ask DNS, and reach the old site.
+    'silent',
+    'show-error',
+    'globoff',
+    'noproxy = "*"',
+    'max-time = 20',
+    'retry = 60',
+    'retry-delay = 3',
+    'retry-all-errors',
+    ...((works.status ?? 200) < 400 ? ['fail'] : []),
+    `header = "X-Forwarded-Proto: ${given.protocol.slice(0, -1)}"`,
+  ].join('\n');
+  list.say(
+    `This requests ${url.href} from the new site, whatever DNS says. It is repeated while the application starts.`,
+  );
+  if (url.protocol === 'https:')
+    list.say(
+      'If curl says that the certificate has expired, verify the data in a browser, and renew the certificate on the new site.',
+    );
+  if (isLoopback(endpoint.address)) {
+    // Only the server itself reaches such a port.
+    const target = `::${endpoint.address.includes(':') ? '[::1]' : endpoint.address}:${port}`;
+    const curl = ['curl', '-K', variable('settings'), '--cacert', variable('ca'), '--connect-to', target, url.href];
+    const request = expectPage(procedure, list, works, curl);
+    const script = procedure.file('health-check.sh', () =>
+      shellScript([
+        `settings=$(mktemp) ca=$(mktemp); trap 'rm -f "$settings" "$ca"' EXIT`,
+        `printf '%s\\n' ${quote(settingsOfCurl)} > "$settings"`,
+        `printf '%s\\n' ${quote(trustAnchorsOf(snapshot))} > "$ca"`,
+        request,
+      ]),
+    );
+    const run = procedure.targets.on(procedure.scene.place(settings.on), ['sh']);
+    list.run(procedure.line({ run, stdin: { file: script } }));
+    return;
+  }
+  const curl = [
+    'curl',
+    '-K',
+    procedure.file('curl.conf', () => `${settingsOfCurl}\n`),
+    ...(url.protocol === 'https:' ? ['--cacert', procedure.file('ca.pem', () => trustAnchorsOf(snapshot))] : []),
+    ...(port === wanted && isIP(url.hostname.replace(/[[\]]/gu, '')) === 0
+      ? ['--resolve', `${url.hostname}:${port}:${variable(ADDRESS)}`]
+      : ['--connect-to', `::${variable(ADDRESS)}:${port}`]),
+    url.href,
+  ];
+  // With an empty address, --connect-to would request the old site.
+  const guard = curl.includes('--connect-to') ? `[ -n "$${ADDRESS}" ] && ` : '';
+  list.run(`${guard}${expectPage(procedure, list, works, curl)}`);
+}

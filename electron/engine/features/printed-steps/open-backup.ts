@@ -1,0 +1,377 @@
+/** The steps that list the restore points of a backup, and that download and unpack the selected one. */
+import { readFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import type { BackupEngine } from '../../../contract/check.ts';
+import type { BackupSource } from '../../../contract/prove.ts';
+import type { StageRequest } from '../../../contract/stage-request.ts';
+import type { Backup } from '../../../contract/system.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { repositoryOf } from '../../backups/formats/formats.ts';
+import type { Level } from '../../backups/plan/opened-path.ts';
+import { type LastLevel, planOpen, unpack } from '../../backups/plan/plan-open.ts';
+import { awsCommand, rcloneTarget, sshArguments } from '../../backups/commands/fetch-commands.ts';
+import { hasAgeIdentity } from '../../backups/commands/layer-commands.ts';
+import type { StockCommand } from '../../backups/commands/stock-command.ts';
+import { KIT_PATHS, storeOf } from '../../runbooks/kit/kit-layout.ts';
+import { isDataFolder } from '../system-plan/offer-parts.ts';
+import { type BackupShape, findTestedShape, guessShape, type OpenLevel } from './backup-shape.ts';
+import { printStorageSecret } from './kit-secrets.ts';
+import { listPhysicalBackups, unpackPhysicalBackup } from './physical-postgres.ts';
+import { IS_REPLAYED, REPLAY_WAL } from './postgres-scripts.ts';
+import type { Procedure } from './procedure.ts';
+import {
+  hasVariable,
+  isPattern,
+  PWD,
+  quote,
+  quotePattern,
+  RAM,
+  showWord,
+  toIdentifier,
+  variable,
+} from './shell-words.ts';
+import { NoStockCommand, StepList } from './stock-step.ts';
+
+/** What the commands of the formats write where a credential belongs. */
+const CREDENTIALS = new Map([
+  ['PASSPHRASE', variable('PASSPHRASE')],
+  ['ACCESS_KEY_ID', variable('AWS_ACCESS_KEY_ID')],
+  ['SECRET_ACCESS_KEY', variable('AWS_SECRET_ACCESS_KEY')],
+]);
+
+const RESTORE_POINTS: Partial<Record<BackupEngine, string>> = {
+  restic: 'the ID of the snapshot',
+  borg: 'the name of the archive',
+  duplicity: 'the time of the backup set as listed, in the form 2030-01-31T02:00:00, or now',
+  pgbackrest: 'the label of the backup set',
+  barman: 'the ID of the backup',
+};
+
+export class BackupOpener {
+  readonly shape: BackupShape;
+  /** The database to take from a dump of several. */
+  readonly database: string | undefined;
+  readonly #procedure: Procedure;
+  readonly #name: string;
+  readonly #backup: Backup;
+  /** The addresses in the system file. */
+  readonly #written: { at: string; wal: string | undefined };
+  readonly #source: BackupSource;
+  /** The CA certificate in the kit, if a temporary server needs a copy that it can read. */
+  readonly #caForServer: string | undefined;
+  readonly #isTested: boolean;
+  readonly #selected: string;
+
+  /** @throws NoStockCommand if the format is unknown */
+  constructor(procedure: Procedure, name: string, into: StageRequest['into']) {
+    const { values, system, runbook, facts } = procedure;
+    const backup = system?.backups?.[name] ?? { at: '' };
+    const fill = (text = ''): string | undefined => values.fill(text) || undefined;
+    const absolute = (path: string): string =>
+      /^\/|:\/\//u.test(path) || hasVariable(path) ? path : resolve(dirname(runbook.path), path);
+    const [at, ca, wal] = [backup.at, backup.ca, backup.wal].map(fill).map((path) => path && absolute(path));
+    if (at === undefined) throw new NoStockCommand(`The system file has no address for the backup ${name}.`);
+    const stanza = fill(backup.stanza);
+    const reachable = (path: string, what = name): string =>
+      facts.isLost(path) ? askForCopy(procedure, what, path) : path;
+    const tested = findTestedShape(facts.shapes, { at, stanza });
+    const shape = tested ?? guessShape({ ...backup, at }, into);
+    if (shape === undefined)
+      throw new NoStockCommand(
+        `The format of the backup at ${showWord(reachable(at))} is unknown, because it had no restore test when this plan was made. Restore it with the tool that created it. To get the commands, run blackstart prove on it, and make a new plan.`,
+      );
+    const key = backup.key === undefined ? undefined : values.secretFile(backup.key);
+    const pem = ca === undefined ? null : attempt(() => readFileSync(ca));
+    const inKit = pem === null ? undefined : procedure.file(`${name}-ca.pem`, () => pem);
+    this.#caForServer = isDataFolder(shape.level.engine) ? inKit : undefined;
+    this.#source = {
+      at: reachable(shape.pattern),
+      wal: wal && reachable(wal, `${name}-wal`),
+      stanza: stanza ?? tested?.stanza,
+      region: fill(backup.region),
+      // The endpoint may have come with the credentials, where not every tool looks for it.
+      endpoint: fill(backup.endpoint) ?? shape.level.evidence.endpoint ?? undefined,
+      ca: this.#caForServer === undefined ? (inKit ?? ca) : `${PWD}/${name}-ca.pem`,
+      ...(shape.hasPrivateKey ? { key_file: key } : { passphrase_file: key }),
+    };
+    this.shape = shape;
+    this.database = fill(backup.database);
+    this.#procedure = procedure;
+    this.#name = name;
+    this.#backup = backup;
+    this.#written = { at, wal };
+    this.#isTested = tested !== undefined;
+    this.#selected = `BACKUP_${toIdentifier(name).toUpperCase()}`;
+  }
+
+  /** Adds the commands that make the selected restore point readable. */
+  open(list: StepList): OpenLevel {
+    const { selections } = this.#procedure;
+    if (!selections.has(this.#name)) selections.set(this.#name, this.#select().steps);
+    const { commands, ...opened } = this.#plan();
+    const { layers, cipher, engine } = opened.level;
+    const { key } = this.#backup;
+    const isPrompted = engine === 'zip' || engine === '7z' || (layers.includes('age') && !hasAgeIdentity(cipher));
+    if (key !== undefined && isPrompted)
+      list.say(`A command prompts for the passphrase. To see it, run: cat "$RAM"/${key}`);
+    // The credentials of another backup may have replaced these in the meantime.
+    if (!this.#sharesLogin()) list.run(...this.#login(), ...this.#unlock());
+    const selected = this.#selected;
+    const split = this.#isNested ? [`${selected}_DIR=\${${selected}%/*} ${selected}_NAME=\${${selected}##*/}`] : [];
+    if (repositoryOf(engine) === null) this.#once(list, [...split, ...this.#lines(commands)]);
+    return opened;
+  }
+
+  /** Opens a nested backup at a path that has been unpacked. */
+  openPart(level: Level, path: string): OpenLevel {
+    const { commands: _, ...opened } = this.#planLevel({ ...level, cipher: this.shape.level.cipher }, path);
+    return opened;
+  }
+
+  /** Unpacks a level, and returns the folder that has its content. */
+  unpack(list: StepList, { level, places }: OpenLevel, depth: number): string {
+    if (level.engine === 'folder') return places.input.file;
+    const folder = `${this.#procedure.runbook.front.system}-${this.#name}${depth === 0 ? '' : `-${depth}`}`;
+    if (isDataFolder(level.engine)) return this.#recover(list, { level, places }, folder);
+    const commands = unpack(level, { ...places, folder, database: `${folder}.db` })
+      // The server belongs on the target.
+      .filter((command) => !('run' in command) || command.run?.[0] !== 'redis-server');
+    const lines = this.#lines(commands.map((command) => this.#adapt(command)));
+    if (this.shape.isChained && depth === 0)
+      list.say(
+        `This backup can be incremental. Set ${this.#selected} to the last full backup first. Then repeat the commands up to the one that unpacks it, except rm, for each later backup up to the restore point, oldest first.`,
+      );
+    const result = isFile(level) ? `${folder}.db` : folder;
+    const isRun = this.#once(list, [`rm -rf ${quote(result)}`, ...lines]);
+    if (isRun && level.engine === 'restic') list.expect('restic reports what it restores and verifies.');
+    return result;
+  }
+
+  /** Returns a folder that has the data directory `data`, with the WAL replayed. */
+  #recover(list: StepList, opened: OpenLevel, folder: string): string {
+    const procedure = this.#procedure;
+    const { at, wal } = this.#source;
+    const { engine } = opened.level;
+    const replay = procedure.line([procedure.define('replay_wal', () => REPLAY_WAL), folder]);
+    const isElsewhere = wal !== undefined && JSON.stringify(storeOf(wal)) !== JSON.stringify(storeOf(at));
+    const lines = [
+      ...(isElsewhere ? this.#login('wal') : []),
+      `rm -rf ${quote(folder)}`,
+      ...this.#lines(unpackPhysicalBackup(procedure, opened, folder)),
+      replay,
+    ];
+    if (!this.#once(list, lines)) return folder;
+    list.say(
+      `replay_wal runs a temporary server on this computer, as the account postgres${engine === 'pgbackrest' && storeOf(at) === null ? ', which must be able to read the repository' : ''}. Install the PostgreSQL server of production's major version first. If it fails, start again at rm. These commands do not restore tablespaces.`,
+    );
+    if (wal !== undefined || engine !== 'postgres-files')
+      list.say(
+        `It replays the whole WAL archive. To stop earlier, add a time, as in: ${replay} '2030-01-31 02:00:00+00'`,
+      );
+    list.expect(
+      `The messages of the backup tool, the time of the last replayed transaction if there is one, and “${IS_REPLAYED}” Check that time, because recovery also ends at a WAL file that is missing.`,
+    );
+    return folder;
+  }
+
+  /** Returns false if an earlier step has these lines. A branch of a runbook may not have run that step. */
+  #once(list: StepList, lines: readonly string[]): boolean {
+    const { unpacked, runbook, isRebuild } = this.#procedure;
+    const isLinear =
+      isRebuild || runbook.steps.every(({ block }) => block.when === undefined && block.kind !== 'decide');
+    if (isLinear && unpacked.has(lines.join('\n'))) return false;
+    unpacked.add(lines.join('\n'));
+    list.run(...lines);
+    return true;
+  }
+
+  /** Without these options, the owners would be mapped to the accounts of the operator's computer. */
+  #adapt(command: StockCommand): StockCommand {
+    if ('comment' in command || 'variables' in command) return command;
+    const incremental = this.shape.isChained ? ['--listed-incremental=/dev/null'] : [];
+    const adapt = (argv: string[]): string[] => {
+      if (argv[0] === 'duplicity') return argv.toSpliced(2, 0, '--numeric-owner');
+      // The format takes a path that starts with a variable for a relative one.
+      const absolute = (word: string): string => (word.startsWith(`../${this.#source.at}`) ? word.slice(3) : word);
+      if (argv[0] === 'borg') return argv.map(absolute).toSpliced(2, 0, '--numeric-ids');
+      return argv[0] === 'tar' ? [...argv, '--numeric-owner', ...incremental] : argv;
+    };
+    const { run, pipe } = command;
+    return { ...command, ...(run && { run: adapt(run) }), ...(pipe && { pipe: pipe.map(adapt) }) };
+  }
+
+  #lines(commands: readonly StockCommand[]): string[] {
+    return commands.map((command) => {
+      if (!('variables' in command)) return this.#procedure.line(command);
+      const filled = Object.entries(command.variables).map(
+        ([name, one]) => [name, CREDENTIALS.get(one) ?? one] as const,
+      );
+      return this.#procedure.line({ variables: Object.fromEntries(filled) });
+    });
+  }
+
+  /** Returns the part of the address before its first wildcard. */
+  get #folder(): string {
+    const { at } = this.#source;
+    return at.slice(0, at.lastIndexOf('/', at.search(/[*?[]|$/u)));
+  }
+
+  /** True if the restore points of a remote backup are in subfolders, which a download does not create. */
+  get #isNested(): boolean {
+    const { at } = this.#source;
+    return storeOf(at) !== null && isPattern(at) && at.includes('/', this.#folder.length + 1);
+  }
+
+  #plan(): LastLevel {
+    const { at } = this.#source;
+    const { level } = this.shape;
+    const selected = variable(this.#selected);
+    if (repositoryOf(level.engine) !== null) return this.#planLevel({ ...level, name: selected }, at);
+    if (level.layers.includes('split'))
+      return this.#planLevel({ ...level, layers: level.layers.filter((one) => one !== 'split') }, selected);
+    if (!isPattern(at)) return this.#planLevel(level, at);
+    const name = this.#isNested
+      ? `${variable(`${this.#selected}_DIR`)}/${variable(`${this.#selected}_NAME`)}`
+      : selected;
+    return this.#planLevel(level, storeOf(at) === null ? selected : `${this.#folder}/${name}`);
+  }
+
+  #planLevel(level: Level, at: string): LastLevel {
+    const isLocked = level.layers.some((layer) => ['age', 'gpg', 'openssl'].includes(layer));
+    const hasCipher = level.cipher?.kind === 'openssl-enc' || !level.layers.includes('openssl');
+    const planned = planOpen({ at, source: this.#source, hasPassphrase: false, way: [level], taken: null });
+    const needsKey = isLocked || repositoryOf(level.engine)?.isAlwaysEncrypted === true;
+    if (planned === null || !hasCipher || (needsKey && this.#backup.key === undefined))
+      throw new NoStockCommand(
+        `The backup at ${showWord(this.#source.at)} is encrypted, and the system file does not say how. Restore it with the tool that created it.`,
+      );
+    return planned;
+  }
+
+  #select(): StepList {
+    const { at, stanza } = this.#source;
+    const { level } = this.shape;
+    const { or_at: other } = this.#backup;
+    const list = new StepList(`Select a restore point of ${this.#name}`);
+    const isLocal = storeOf(at) === null;
+    const second = this.#procedure.values.show(typeof other === 'string' ? other : (other?.at ?? ''));
+    list.say(
+      `The backup is at ${showWord(at)}${stanza === undefined ? '' : `, as the series ${showWord(stanza)}`}. ${isLocal ? 'Mount its storage. If it is at another path now, use that path in the commands.' : 'If the kit has no credentials for it, provide your own.'}`,
+      ...(second === '' || this.#procedure.facts.isLost(second) ? [] : [`A second location is ${second}.`]),
+      'Use the latest restore point from before the damage began. After an attack, that may not be the latest one.',
+      ...(this.#isTested ? [] : ['This backup had no restore test, so its format is inferred from its name.']),
+    );
+    if (this.#caForServer !== undefined)
+      list.run(this.#procedure.line(['install', '-m', '644', this.#caForServer, '.']));
+    list.run(...this.#login(), ...this.#unlock());
+    const restorePoint = RESTORE_POINTS[level.engine];
+    if (restorePoint !== undefined) {
+      const { commands, ...opened } = this.#plan();
+      const listing = isDataFolder(level.engine)
+        ? listPhysicalBackups(this.#procedure, opened)
+        : [listRepository(opened)];
+      return list.run(...this.#lines([...commands, ...listing])).ask(this.#selected, restorePoint);
+    }
+    list.run(this.#listFiles());
+    if (level.layers.includes('split'))
+      return list.ask(this.#selected, 'a local file in which you have joined the pieces of the restore point with cat');
+    if (!isPattern(at)) return list;
+    return list.ask(
+      this.#selected,
+      isLocal
+        ? 'the path of the restore point'
+        : `its path below ${showWord(this.#folder)}/, which matches ${showWord(at.slice(this.#folder.length + 1))}`,
+    );
+  }
+
+  #listFiles(): string {
+    const procedure = this.#procedure;
+    const { at } = this.#source;
+    const folder = this.#folder;
+    switch (storeOf(at)?.kind) {
+      case 's3':
+        return procedure.line([...awsCommand(this.#source), 's3', 'ls', `${folder}/`]);
+      case 'rclone':
+        return procedure.line(['rclone', 'lsl', rcloneTarget(`${folder}/`)]);
+      case 'sftp':
+        return procedure.line({
+          pipe: [
+            ['echo', 'ls -l'],
+            ['sftp', ...sshArguments(`${folder}/`)],
+          ],
+        });
+      case undefined:
+        return `ls -ld ${quotePattern(at)}`;
+    }
+  }
+
+  #sharesLogin(): boolean {
+    const all = Object.values(this.#procedure.system?.backups ?? {});
+    return (
+      new Set(
+        all.flatMap(({ at, wal = at, key, credentials, endpoint }) =>
+          [at, wal].map((one) => JSON.stringify([storeOf(one), key, credentials, endpoint])),
+        ),
+      ).size === 1
+    );
+  }
+
+  #login(which: 'at' | 'wal' = 'at'): string[] {
+    const at = this.#written[which] ?? '';
+    const store = storeOf(at);
+    if (store === null) return [];
+    const print = printStorageSecret(this.#procedure, at);
+    switch (store.kind) {
+      case 's3':
+        return [
+          // Otherwise the settings of an earlier backup would apply to this one.
+          'unset AWS_ENDPOINT_URL AWS_REGION AWS_DEFAULT_REGION AWS_CA_BUNDLE',
+          `${print} > "$RAM"/s3.env`,
+          'set -a; . "$RAM"/s3.env; set +a',
+        ];
+      case 'rclone':
+        this.#procedure.needs('rclone');
+        return [`${print} > "$RAM"/rclone.conf`, 'export RCLONE_CONFIG="$RAM"/rclone.conf'];
+      case 'sftp':
+        return [
+          `mkdir -p ~/.ssh && cat "$KIT"/${KIT_PATHS.knownHosts} >> ~/.ssh/known_hosts`,
+          '[ -n "$SSH_AUTH_SOCK" ] || eval "$(ssh-agent)"',
+          this.#backup.credentials === undefined
+            ? '# The kit has no SSH key for this server. Load your own with ssh-add.'
+            : `${print} | ssh-add -`,
+        ];
+    }
+  }
+
+  /** These tools only take a passphrase from the environment. */
+  #unlock(): string[] {
+    const { key } = this.#backup;
+    const { engine } = this.shape.level;
+    if (key === undefined && engine === 'pgbackrest') return ['unset PGBACKREST_REPO1_CIPHER_TYPE'];
+    if (key === undefined || !['borg', 'duplicity', 'pgbackrest'].includes(engine)) return [];
+    return [`export ${engine === 'borg' ? 'BORG_' : ''}PASSPHRASE="$(cat ${quote(`${RAM}/${key}`)})"`];
+  }
+}
+
+/** Replaces the folder of a backup that is lost with the laptop by a variable. */
+function askForCopy({ values }: Procedure, backup: string, path: string): string {
+  const name = `COPY_OF_${toIdentifier(backup).toUpperCase()}`;
+  const rest = path.slice(path.lastIndexOf('/', path.search(/[*?[]|.$/u)));
+  const meaning = `a folder with a copy of ${showWord(rest.slice(1))}, which was stored on the laptop`;
+  values.asked.set(name, { name, meaning, example: null });
+  return `${variable(name)}${rest}`;
+}
+
+/** These formats restore to one SQLite file. */
+const isFile = ({ engine }: Level): boolean => ['sqlite', 'sqlite-text', 'litestream'].includes(engine);
+
+/** Takes the options for the repository from the format's restore command. */
+function listRepository({ level, places }: OpenLevel): StockCommand {
+  const restore = unpack(level, places).flatMap((one) =>
+    'run' in one && one.run?.[0] === level.engine ? one.run : [],
+  );
+  if (level.engine === 'restic') return { run: [...restore.slice(0, restore.indexOf('restore')), 'snapshots'] };
+  if (level.engine === 'borg') return { run: ['borg', 'list', places.input.file] };
+  const options = restore.filter((word) => word === '--no-encryption');
+  return { run: ['duplicity', 'collection-status', ...options, `file://${places.input.file}`] };
+}

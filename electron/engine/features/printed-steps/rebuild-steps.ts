@@ -1,0 +1,144 @@
+/** Chooses the printed steps for each standard step of a rebuild. */
+import type { RebuildVerb } from '../../../contract/rebuild.ts';
+import type { Step } from '../../../contract/runbook.ts';
+import { describeChange } from '../../../contract/snapshot-changes.ts';
+import { formatUtcDateTime } from '../../../contract/wording.ts';
+import { describePlace } from '../../runbooks/system-file/resolved-targets.ts';
+import { hostNames } from '../../rebuild/on-host.ts';
+import { changesSinceAccepted } from '../../rebuild/select-snapshot.ts';
+import { ClusterSteps } from './cluster-steps.ts';
+import { addAccounts, addWait, databasesOf } from './database-steps.ts';
+import { addRebuildHealthCheck } from './health-check.ts';
+import { HostSteps } from './host-steps.ts';
+import type { Procedure } from './procedure.ts';
+import { type Rebuild, requireSnapshot } from './recorder.ts';
+import type { SiteSteps } from './site-steps.ts';
+import { type StepList, type StockStep, stockStep } from './stock-step.ts';
+
+const siteOf = (rebuild: Rebuild): SiteSteps =>
+  rebuild.snapshot.runtime.kind === 'kubernetes' ? new ClusterSteps(rebuild) : new HostSteps(rebuild);
+
+const isLoad = ({ block }: Step): boolean => ['load-database-images', 'load-images'].includes(block.at?.verb ?? '');
+
+/**
+ * Returns the steps that replace a `rebuild` step. It may be none.
+ * @throws NoStockCommand
+ */
+export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, verb: RebuildVerb): StockStep[] {
+  const rebuild = requireSnapshot(procedure);
+  const site = siteOf(rebuild);
+  switch (verb) {
+    case 'check-target':
+      site.check(list);
+      return retitled(list, 'Check the target');
+    case 'check-old-site':
+      site.checkOldSite(list);
+      return list.steps.map((one) => ({ ...one, where: null }));
+    case 'load-database-images':
+    case 'load-images': {
+      // A run loads the database's image first, to restore while the others load. A person does one thing at a time.
+      const loads = procedure.runbook.steps.filter(isLoad);
+      if (step !== loads[0]) return [];
+      site.load(list);
+      return loads.length === 1 ? list.steps : retitled(list, 'Load the images');
+    }
+    case 'install':
+      site.install(list);
+      return list.steps;
+    case 'start-database':
+      site.startDatabase(list);
+      addWait(rebuild, list);
+      addAccounts(rebuild, list);
+      return list.steps;
+    case 'verify-data':
+      // Only Blackstart can sample the restored data. The health check and the cutover ask a person to look instead.
+      return [];
+    case 'start':
+      if (databasesOf(rebuild).length > 0)
+        list.say('The accounts are applied again, because a grant on a table needs the restored table.');
+      addAccounts(rebuild, list);
+      site.start(list);
+      return list.steps;
+    case 'health-check':
+      addRebuildHealthCheck(rebuild, list);
+      return list.steps;
+    case 'hand-over':
+      return [verifyManually(rebuild), changeDns(rebuild)];
+    case 'update-system-file':
+      return releaseSteps(site, list.steps[0]?.where ?? null);
+  }
+}
+
+const retitled = ({ steps }: StepList, title: string): StockStep[] =>
+  steps.map((one, index) => ({ ...one, title: index === 0 ? title : `${title} (continued)` }));
+
+export function describeOldSite({ runbook, scene, values }: Procedure): string[] {
+  const { snapshot: settings, places } = runbook.system?.definition ?? {};
+  if (settings === undefined) return [];
+  const place = places?.[settings.on];
+  // The procedure's own cluster target is the new one.
+  const site =
+    typeof place === 'object' && 'kubernetes' in place
+      ? `the cluster ${place.kubernetes}`
+      : describePlace(scene.place(settings.on));
+  return [`The old site is ${values.show(site)}.`];
+}
+
+/** @throws NoStockCommand */
+export function addReview(procedure: Procedure, list: StepList): void {
+  const { snapshot } = requireSnapshot(procedure);
+  const file = procedure.file('snapshot.txt', () => {
+    const changes = changesSinceAccepted(procedure.facts.store, snapshot);
+    const review =
+      changes === null
+        ? ['No person has reviewed a snapshot of this system.']
+        : changes.length === 0
+          ? ['Nothing has changed since the last review.']
+          : ['Changed since the last review:', ...changes.map(describeChange)];
+    const lines = [`Snapshot ${snapshot.id}, taken on ${formatUtcDateTime(snapshot.taken_at)}.`, ...review];
+    return `${lines.map((line) => line.replace(/\p{C}/gu, '?')).join('\n')}\n`;
+  });
+  list.say(
+    "The kit rebuilds the software and configuration of one snapshot. If it was taken after an attack began, or has changes that nobody expects, use an older kit. If production was upgraded after it, old software starts on newer data. Only Blackstart can choose among a kit's snapshots.",
+  );
+  list.run(procedure.line(['cat', file]));
+}
+
+function verifyManually({ system }: Rebuild): StockStep {
+  const key = system.master_key;
+  const encrypted = key !== undefined && 'secret' in key ? ` Include data that is encrypted with ${key.secret}.` : '';
+  return stockStep('Verify the data', {
+    text: [
+      `Only Blackstart tests the restored data automatically. Point the host name at the new site in your hosts file, log in, and open recent data from before the incident.${encrypted}`,
+    ],
+  });
+}
+
+function changeDns({ procedure, system: { works }, snapshot }: Rebuild): StockStep {
+  const { runtime } = snapshot;
+  const url = works !== undefined && 'http' in works ? procedure.values.show(works.http) : '';
+  const routed = runtime.kind === 'kubernetes' ? runtime.hosts.map(({ name }) => name) : [];
+  const names = [...new Set([...routed, ...hostNames(snapshot, url)])];
+  return stockStep('Change the DNS records', {
+    text: [
+      `Point ${names.length === 0 ? "the system's host names" : names.join(', ')} at the address in ADDRESS. Remove any other A or AAAA record that leads to the old site.`,
+    ],
+  });
+}
+
+function releaseSteps(site: SiteSteps, where: string | null): StockStep[] {
+  const caution =
+    'Do this only when users are on the new site. A job or worker may repeat work that the old site did after the backup, such as sending mail, so check its queue first. A backup job or WAL archiving must first get a new location, or it writes into the old backups.';
+  return [
+    ...site
+      .releases()
+      .map(({ name, line }, index) =>
+        stockStep(`Release ${name}`, { where, text: index === 0 ? [caution] : [], commands: [line] }),
+      ),
+    stockStep('Back up the new site', {
+      text: [
+        'The new site has no backups yet, so set them up. When Blackstart is available again, enter the new address in the system file, and make a new kit and a new plan.',
+      ],
+    }),
+  ];
+}

@@ -1,0 +1,29 @@
+/** Records which snapshot a person has reviewed, and removes those that no backup needs. */
+import { withDiskErrors } from '../../base/files/durable-file.ts';
+import { findUnneededSnapshots, removeSnapshots } from '../../snapshots/store/retention.ts';
+import { SnapshotStore } from '../../snapshots/store/store.ts';
+import { actorOf, type SnapshotFolder } from './take-snapshot.ts';
+
+/** @throws EngineError `not-found` */
+export function acceptSnapshot({ dataDir, journal }: SnapshotFolder, system: string, id: string, by: string): void {
+  const store = new SnapshotStore(dataDir);
+  store.get(system, id);
+  journal.append({ type: 'snapshot.accepted', run: null, actor: actorOf(by), data: { system, id } });
+  store.recordAccepted(system, id);
+}
+
+/**
+ * @param oldestBackup The time of the oldest restore point of any of the system's backups. Infinity keeps only the
+ * latest and the accepted snapshot.
+ * @returns the ids of the removed snapshots
+ */
+export async function pruneSnapshots(folder: SnapshotFolder, system: string, oldestBackup: number): Promise<string[]> {
+  const store = new SnapshotStore(folder.dataDir);
+  if (findUnneededSnapshots(store, system, oldestBackup).length === 0) return [];
+  return folder.exclusively(() => {
+    const ids = findUnneededSnapshots(store, system, oldestBackup);
+    folder.journal.append({ type: 'snapshot.removing', run: null, actor: 'engine', data: { system, ids } });
+    withDiskErrors('removing old snapshots', () => removeSnapshots(store, system, ids));
+    return ids;
+  });
+}

@@ -1,0 +1,149 @@
+/** Reads production, compares it with the latest snapshot, and stores a new one if anything has changed. */
+import { describeError, EngineError } from '../../../contract/errors.ts';
+import { type RefreshResult, type Snapshot, SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
+import { iso } from '../../../contract/wording.ts';
+import { toDiskError } from '../../base/files/durable-file.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { createTemporaryFolder, removeAfter, removeLeftoverFolders } from '../../base/tool/temporary-folder.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { compareSnapshots } from '../../snapshots/store/changes.ts';
+import { describeReading, type ProductionState } from '../../snapshots/store/describe-reading.ts';
+import { snapshotRecipient } from '../../snapshots/store/key.ts';
+import { incomingFolder } from '../../snapshots/store/paths.ts';
+import type { Reading, SnapshotSource } from '../../snapshots/store/source.ts';
+import { SnapshotStore } from '../../snapshots/store/store.ts';
+import { type CopyProgress, stageSnapshot } from '../../snapshots/store/write-snapshot.ts';
+import type { StartTimes } from '../../snapshots/store/upgrades.ts';
+
+export type SnapshotFolder = Pick<DataFolder, 'dataDir' | 'journal' | 'exclusively'> & {
+  options: Pick<DataFolder['options'], 'clock'>;
+};
+
+export interface RefreshOptions {
+  /** A person's name, or null for a scheduled run. */
+  by: string | null;
+  /** Only reports drift. */
+  checkOnly?: boolean | undefined;
+  signal: AbortSignal;
+  onProgress?: ((progress: CopyProgress) => void) | undefined;
+}
+
+interface TakeOptions extends RefreshOptions {
+  system: string;
+  source: SnapshotSource;
+  /** Used instead of reading production again. */
+  reading?: Reading | undefined;
+}
+
+export const actorOf = (by: string | null): string => (by === null ? 'unattended' : `person/${by}`);
+
+/**
+ * The outcome is recorded, also if this throws.
+ * @throws EngineError if production cannot be read, or the snapshot cannot be stored
+ */
+export async function takeSnapshot(folder: SnapshotFolder, options: TakeOptions): Promise<RefreshResult> {
+  const { result, cause } = await trySnapshot(folder, options, async () => options.source);
+  if (result.error !== null) throw cause;
+  return result;
+}
+
+/** Returns a failure as a result with an `error`, together with its cause. Earlier snapshots are never changed. */
+export async function trySnapshot(
+  folder: SnapshotFolder,
+  options: Omit<TakeOptions, 'source'>,
+  openSource: () => Promise<SnapshotSource>,
+): Promise<{ result: RefreshResult; cause?: unknown }> {
+  const { system, signal } = options;
+  const store = new SnapshotStore(folder.dataDir);
+  const now = folder.options.clock.now();
+  let latest: Snapshot | null = null;
+  let changes: RefreshResult['changes'] = [];
+  const resultOf = (outcome: RefreshResult['outcome'], snapshot: Snapshot | null): RefreshResult => {
+    const isCurrent = outcome === 'unchanged' || outcome === 'stored';
+    const confirmed = isCurrent ? iso(now) : store.history(system).confirmed[snapshot?.id ?? ''];
+    return {
+      system,
+      at: iso(now),
+      outcome,
+      changes,
+      stored_bytes: 0,
+      error: null,
+      snapshot: snapshot && {
+        id: snapshot.id,
+        taken_at: snapshot.taken_at,
+        confirmed_at: confirmed ?? snapshot.taken_at,
+      },
+    };
+  };
+  const record = (result: RefreshResult, started?: StartTimes) => ({
+    result: recordResult(folder, store, options.by, result, started),
+  });
+  try {
+    latest = store.latest(system);
+    const source = await openSource();
+    const reading = options.reading ?? (await source.read(signal));
+    const state = await describeReading(folder.dataDir, reading, latest);
+    changes = latest === null ? [] : compareSnapshots(latest, state).slice(0, SNAPSHOT_LIMITS.items);
+    if (latest !== null && changes.length === 0 && (options.checkOnly === true || isIntact(store, latest)))
+      return record(resultOf('unchanged', latest), reading.started);
+    if (options.checkOnly === true) return record(resultOf('drifted', latest));
+    const { snapshot, newBytes } = await storeReading(folder, store, { ...options, source, reading, state, now });
+    return record({ ...resultOf('stored', snapshot), stored_bytes: newBytes }, reading.started);
+  } catch (thrown) {
+    const cause: unknown = signal.aborted ? signal.reason : toDiskError(thrown, 'saving the snapshot');
+    // Drift that an earlier refresh found is still there, as far as anyone knows.
+    const { last } = store.history(system);
+    if (changes.length === 0 && last !== null && last.outcome !== 'stored') changes = last.changes;
+    const error = describeError(cause).slice(0, 4_000);
+    const result = { ...resultOf(changes.length > 0 ? 'drifted' : 'failed', latest), error };
+    // On a full disk the failure cannot be recorded either, and that must not hide the cause.
+    if (!signal.aborted && latest !== null) attempt(() => record(result));
+    return { result, cause };
+  }
+}
+
+function isIntact(store: SnapshotStore, snapshot: Snapshot): boolean {
+  return (
+    snapshot.sealed.recipient === snapshotRecipient(store.dataDir) &&
+    store.verifySealed(snapshot).length === 0 &&
+    snapshot.stored_images.every((image) => store.images.isComplete(image))
+  );
+}
+
+async function storeReading(
+  folder: SnapshotFolder,
+  store: SnapshotStore,
+  request: TakeOptions & { reading: Reading; state: ProductionState; now: number },
+) {
+  const recipient = snapshotRecipient(folder.dataDir);
+  if (recipient === null)
+    throw new EngineError('waiting', 'This laptop has no snapshot key yet.', {
+      hint: `To create it, run: blackstart system refresh ${request.system}`,
+    });
+  const incoming = incomingFolder(folder.dataDir);
+  removeLeftoverFolders(incoming);
+  return removeAfter(createTemporaryFolder(incoming), async (staging) => {
+    const staged = await stageSnapshot(store, { ...request, recipient, staging });
+    request.signal.throwIfAborted();
+    await folder.exclusively(() => {
+      const data = { system: request.system, id: staged.snapshot.id, sha256: staged.manifestSha256 };
+      folder.journal.append({ type: 'snapshot.storing', run: null, actor: actorOf(request.by), data });
+      staged.commit();
+    });
+    return staged;
+  });
+}
+
+function recordResult(
+  { journal }: SnapshotFolder,
+  store: SnapshotStore,
+  by: string | null,
+  result: RefreshResult,
+  started: StartTimes | undefined,
+): RefreshResult {
+  const { system, outcome, snapshot, changes, stored_bytes, error } = result;
+  const data = { system, outcome, id: snapshot?.id ?? null, changes: changes.length, stored_bytes, error };
+  journal.append({ type: 'snapshot.refreshed', run: null, actor: actorOf(by), data });
+  store.recordRefresh(result, started);
+  return result;
+}

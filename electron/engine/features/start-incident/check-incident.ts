@@ -1,0 +1,105 @@
+/** The pre-flight check of all systems of an incident. It changes nothing on any target. */
+import { parseClusterAddress } from '../../../contract/cluster-address.ts';
+import { describeError, EngineError } from '../../../contract/errors.ts';
+import type { IncidentCheck, OldSiteCheck, SystemCheck } from '../../../contract/incident-check.ts';
+import type { IncidentRequest } from '../../../contract/incident-start.ts';
+import { listFindings, sumNeeds } from '../../../contract/place-tests.ts';
+import type { DiskUse } from '../../../contract/rebuild.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
+import { isRebuild } from '../../../contract/step.ts';
+import { systemName } from '../../../contract/wording.ts';
+import { createTurns } from '../../base/platform/turns.ts';
+import type { CopyListings } from '../../recovery/point-selection/offer-copies.ts';
+import { siteOfHost } from '../../runbooks/system-file/site-of.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { checkRebuildTarget } from '../test-targets/check-rebuild-target.ts';
+import { asPlaceTest, testPlaces } from '../test-targets/test-places.ts';
+import { namespaceOfRun } from './cluster-plans.ts';
+import { findConflicts, type Tenant } from './find-conflicts.ts';
+import { type PlannedSystem, planIncident } from './plan-incident.ts';
+import { siteKeyOf } from './select-systems.ts';
+
+interface Checked extends SystemCheck {
+  planned: PlannedSystem;
+  snapshot: Snapshot | null;
+  disks: DiskUse[];
+}
+
+/** An SSH server accepts ten sessions on one connection by default. */
+const AT_ONCE = 3;
+const WORST_FIRST: readonly OldSiteCheck['state'][] = ['answers', 'unknown', 'silent'];
+
+/** The readiness checks of a runbook refuse to run twice at once, as they would after a quickly corrected address. */
+const ofRunbook = createTurns();
+
+/** A rehearsal uses none of the real targets, so none is checked. */
+export function checkIncident(
+  folder: DataFolder,
+  request: IncidentRequest,
+  listings: CopyListings = new Map(),
+): Promise<IncidentCheck> {
+  return folder.library.withOneListing(() => checkAll(folder, request, listings));
+}
+
+async function checkAll(folder: DataFolder, request: IncidentRequest, listings: CopyListings): Promise<IncidentCheck> {
+  const { systems } = await planIncident(folder, request, listings);
+  const inLane = createTurns();
+  const checked = await Promise.all(
+    (request.mode === 'live' ? systems : []).map((planned, index) =>
+      inLane(String(index % AT_ONCE), () => checkSystem(folder, planned, listings)),
+    ),
+  );
+  const keys = checked.flatMap(({ rebuild, targets }) =>
+    [rebuild, ...targets.flatMap(({ findings }) => findings)].flatMap((one) => one?.host_key ?? []),
+  );
+  return {
+    systems: checked.map(({ system, targets, rebuild }) => ({ system, targets, rebuild })),
+    conflicts: findConflicts(checked.flatMap(asTenant)),
+    host_keys: [...new Map(keys.map((key) => [key.host, key])).values()],
+    old_sites: mergeOldSites(checked),
+  };
+}
+
+async function checkSystem(folder: DataFolder, planned: PlannedSystem, listings: CopyListings): Promise<Checked> {
+  const { system, runbook, locator: id, params, problem } = planned;
+  const empty = { system, planned, rebuild: null, snapshot: null, disks: [] };
+  try {
+    if (problem !== null) throw problem;
+    if (isRebuild(runbook)) {
+      const rebuild = await checkRebuildTarget(folder, id, params);
+      const snapshot = new SnapshotCatalog(folder.dataDir).find(system, rebuild.snapshot?.id ?? '');
+      return { ...empty, targets: [asPlaceTest(rebuild)], rebuild, snapshot, disks: rebuild.disks ?? [] };
+    }
+    const tests = await ofRunbook(`${folder.dataDir}/${runbook.front.id}`, () => testPlaces(folder, id, params));
+    const { copies } = await folder.runs.prepare({ id, mode: 'live', params }, listings);
+    const disks = tests.flatMap(({ room }) =>
+      room === undefined ? [] : [{ mount: room.disk, free: room.free_bytes, needed: sumNeeds(room.needs, copies) }],
+    );
+    return { ...empty, targets: listFindings(tests, copies), disks };
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError)) throw thrown;
+    const finding = { about: 'address', outcome: 'fail', words: describeError(thrown) } as const;
+    return { ...empty, targets: [{ title: systemName(system), findings: [finding] }] };
+  }
+}
+
+function asTenant({ planned: { system, site, target, runbook, params }, snapshot, disks, rebuild }: Checked): Tenant[] {
+  const cluster = parseClusterAddress(target ?? '');
+  const where = cluster === null ? (target === null ? site : siteOfHost(target)) : `kubernetes://${cluster.context}`;
+  const namespace = namespaceOfRun(runbook, params) ?? null;
+  const addresses = rebuild?.addresses ?? {};
+  return where === null ? [] : [{ system, site, target: where, snapshot, namespace, disks, addresses }];
+}
+
+/** Each system has its own ports, so a site is only silent if it is silent for all of them. */
+function mergeOldSites(checked: readonly Checked[]): OldSiteCheck[] {
+  const probes = checked.flatMap(({ planned, rebuild }) =>
+    rebuild?.old_site === undefined ? [] : { ...rebuild.old_site, site: siteKeyOf(planned) },
+  );
+  return [...Map.groupBy(probes, ({ site }) => site)].map(([site, own]) => {
+    const state = WORST_FIRST.find((worst) => own.some((one) => one.state === worst)) ?? 'unknown';
+    const texts = own.filter((one) => one.state === state).map(({ text }) => text);
+    return { site, state, text: [...new Set(texts)].join(' ') };
+  });
+}

@@ -1,0 +1,317 @@
+/**
+ * Starts the run of each system when its dependencies have recovered, and repeats answers that were given once. The
+ * runs are ordinary runs. What remains to be done is read from the journal, so another process can resume it.
+ */
+import { describeError, EngineError, toEnvelope } from '../../../contract/errors.ts';
+import { type IncidentEvent, SystemPlan } from '../../recovery/incident/incident-schema.ts';
+import type { IncidentHandover, IncidentResume, IncidentStart, SystemStart } from '../../../contract/incident-start.ts';
+import type { IncidentView } from '../../../contract/incident-view.ts';
+import { readRunEvent } from '../../../contract/run/events.ts';
+import type { JournalEvent } from '../../audit-log/journal/journal.ts';
+import { admitRun } from '../../recovery/incident/admit-run.ts';
+import { findIncident, requireOpenIncident, toEntry } from '../../recovery/incident/incidents.ts';
+import { runsOf } from '../../recovery/incident/join-outage.ts';
+import {
+  correctionsOf,
+  isRecovered,
+  listPendingPlans,
+  listStartable,
+  paramsOfNextAttempt,
+  runsOfMember,
+} from '../../recovery/incident/next-starts.ts';
+import { type IncidentRecord, type PlanRecord, readIncidents } from '../../recovery/incident/read-incidents.ts';
+import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
+import { authenticateOperator, type StartRequest } from '../../recovery/run/manager/start.ts';
+import { decideCommand } from '../../recovery/run/rules/decide-command.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { refuseForeignNamespace, withOwnNamespace } from './cluster-plans.ts';
+import { prepareHandover } from './hand-over-incident.ts';
+import { recordStart, type StartOptions } from './record-start.ts';
+import { SharedInputs } from './shared-inputs.ts';
+import { findSiteAnswer, shareSiteAnswer } from './site-answers.ts';
+
+export interface ConductorOptions extends StartOptions {
+  /** Attended runs go from stage to stage by themselves. */
+  isContinuous?: boolean;
+  /** Called for each run that was started or resumed. */
+  onRun?(live: LiveRun): void;
+  /** Called when an incident has changed without an event of one of its runs. */
+  onChange?(): void;
+  /** Called with an error that no caller waits for. */
+  onFault?(message: string): void;
+}
+
+/** Null if the run has started. */
+type StartFailure = { runbook: string; thrown: unknown } | null;
+
+const FAILURE_CHARACTERS = 2000;
+
+export class IncidentConductor {
+  readonly #folder: DataFolder;
+  readonly #options: ConductorOptions;
+  /** The incidents that an authenticated operator has started or resumed in this process. */
+  readonly #conducted = new Map<string, SharedInputs>();
+  /** Keyed by incident and runbook. */
+  readonly #starting = new Map<string, Promise<StartFailure>>();
+  readonly #news: JournalEvent[] = [];
+  readonly #unsubscribe: () => void;
+  #isDue = false;
+  #isClosed = false;
+
+  constructor(folder: DataFolder, options: ConductorOptions) {
+    this.#folder = folder;
+    this.#options = options;
+    this.#unsubscribe = folder.runs.subscribe((update) => {
+      if (update.kind !== 'event' || this.#conducted.size === 0) return;
+      this.#news.push(update.event);
+      this.advance();
+    });
+  }
+
+  /** If one system is selected and its run cannot be created, that error is thrown. */
+  async start(request: IncidentStart): Promise<IncidentView> {
+    const { incident, runbooks } = await this.#folder.library.withOneListing(() =>
+      recordStart(this.#folder, request, this.#options),
+    );
+    const failure = (await this.#conduct(incident)).find((one) => one?.runbook === runbooks[0]);
+    if (runbooks.length === 1 && failure != null) throw failure.thrown;
+    return this.show(incident);
+  }
+
+  /** A run that cannot be resumed does not hold up the others. Its error is thrown when they are under way. */
+  async resume({ id, operator: named, passphrase, runbook }: IncidentResume): Promise<IncidentView> {
+    const { journal, people, runs } = this.#folder;
+    const { pace, isContinuous, answersOf, onRun } = this.#options;
+    const incident = requireOpenIncident(journal, id);
+    const open = runsOf(incident, runs.incidentStates()).filter(({ finished }) => finished === null);
+    const former = open.at(-1)?.operator?.id ?? incident.operator?.id;
+    const person = await authenticateOperator(people, incident.mode, named ?? former, passphrase);
+    const operator = person && { id: person.id, name: person.name };
+    this.#append([
+      { type: 'incident.resumed', data: { incident: incident.id, by: person?.name ?? 'Blackstart', operator } },
+    ]);
+    const starts = this.#conduct(incident.id);
+    const resumed = open
+      .filter((run) => runs.live(run.id) === null)
+      .map(async (run) => {
+        const live = await runs.resume(run.id, {
+          operator: incident.mode === 'live' ? operator?.id : named,
+          pace,
+          isContinuous,
+          answers: answersOf?.(run.created.system) ?? {},
+          runbook: runs.view(run.id).edited === undefined ? undefined : runbook,
+        });
+        onRun?.(live);
+      });
+    const failed = (await Promise.allSettled([...resumed, starts])).find(({ status }) => status === 'rejected');
+    if (failed?.status === 'rejected') throw failed.reason;
+    return this.show(incident.id);
+  }
+
+  /** The run keeps the restore point and the target of the last attempt. A failure is shown in the view. */
+  async startSystem({ id, runbook, ...reasons }: SystemStart): Promise<IncidentView> {
+    const { journal, runs } = this.#folder;
+    const incident = requireOpenIncident(journal, id);
+    await this.#starting.get(`${incident.id}/${runbook}`);
+    const states = runs.incidentStates();
+    const stored = incident.plans.get(runbook);
+    const plan = stored && withOwnNamespace(this.#folder, stored);
+    if (plan === undefined || isRecovered(incident, runbook, states))
+      throw new EngineError('refused', `${runbook} is not waiting to start in incident ${incident.id}.`, {
+        hint: 'Start a recovery for its system instead.',
+      });
+    if (!this.#conducted.has(incident.id))
+      throw new EngineError('waiting', 'This incident is paused.', { hint: 'Resume the incident first.' });
+    const by = incident.operator?.name ?? plan.by;
+    const planned: SystemPlan = {
+      ...SystemPlan.parse(plan),
+      acknowledge_unsigned: reasons.acknowledge_unsigned ?? plan.acknowledge_unsigned,
+      proceed_not_ready: reasons.proceed_not_ready ?? plan.proceed_not_ready,
+      despite_dependencies: reasons.despite_dependencies ?? plan.despite_dependencies,
+      params: paramsOfNextAttempt(incident, plan, states),
+      earlier_runs: runsOfMember(incident, runbook, states).length,
+    };
+    const despite = planned.despite_dependencies;
+    admitRun(journal, { incident: incident.id, runbook, mode: incident.mode, by, despite }, states);
+    this.#append([{ type: 'incident.planned', data: { incident: incident.id, by, ...planned } }]);
+    await this.#conduct(incident.id);
+    return this.show(incident.id);
+  }
+
+  async handOver(request: IncidentHandover): Promise<IncidentView> {
+    const commit = await prepareHandover(this.#folder, request);
+    // A run that is being created would keep the outgoing operator.
+    while (this.#starting.size > 0) await Promise.all(this.#starting.values());
+    commit();
+    this.#options.onChange?.();
+    return this.show(request.id);
+  }
+
+  show(id: string): IncidentView {
+    return this.#withNextSteps(this.#folder.incidents.show(id));
+  }
+
+  list(): IncidentView[] {
+    return this.#folder.incidents.list().map((view) => this.#withNextSteps(view));
+  }
+
+  listCurrent(): IncidentView[] {
+    return this.#folder.incidents.listCurrent().map((view) => this.#withNextSteps(view));
+  }
+
+  /** Resolves when no run is being created and no answer is due. Runs may still be at work. */
+  async whenIdle(): Promise<void> {
+    while (this.#isDue || this.#starting.size > 0) await Promise.all(this.#starting.values());
+  }
+
+  /** Starts nothing more. The runs stay active until their folder is closed. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#unsubscribe();
+    await this.whenIdle();
+    for (const inputs of this.#conducted.values()) inputs.forget();
+    this.#conducted.clear();
+  }
+
+  /** Runs in a microtask, so that a host that waits for a run's next change never sees a question that has an answer. */
+  advance(): void {
+    if (this.#isDue || this.#conducted.size === 0) return;
+    this.#isDue = true;
+    queueMicrotask(() => {
+      try {
+        do this.#advanceOnce(this.#news.splice(0));
+        while (this.#news.length > 0);
+      } catch (thrown) {
+        this.#options.onFault?.(describeError(thrown));
+      } finally {
+        this.#isDue = false;
+      }
+    });
+  }
+
+  #advanceOnce(news: readonly JournalEvent[]): void {
+    if (this.#isClosed) return;
+    for (const entry of news) this.#learn(entry);
+    const { journal, runs } = this.#folder;
+    for (const incident of readIncidents(journal)) {
+      const inputs = this.#conducted.get(incident.id);
+      if (inputs === undefined) continue;
+      const states = runsOf(incident, runs.incidentStates());
+      const active = states.flatMap(({ id }) => runs.live(id) ?? []).filter((live) => live.runState.finished === null);
+      for (const live of active) repeatAnswer(incident, live, inputs);
+      void this.#startWhatMay(incident);
+      if (active.length === 0 && listPendingPlans(incident, states).length === 0) inputs.forget();
+      if (active.length === 0 && incident.closed !== null) this.#conducted.delete(incident.id);
+    }
+  }
+
+  #learn(entry: JournalEvent): void {
+    const live = this.#folder.runs.live(entry.run ?? '');
+    const id = live?.runState.created.incident?.id ?? '';
+    const inputs = this.#conducted.get(id);
+    const event = readRunEvent(entry);
+    if (live === null || inputs === undefined || event === null) return;
+    inputs.remember(live, event);
+    if (event.type === 'step.confirmed' || event.type === 'step.overridden')
+      this.#append(shareSiteAnswer(findIncident(this.#folder.journal, id), live.runState, event));
+  }
+
+  #conduct(id: string): Promise<StartFailure[]> {
+    if (!this.#conducted.has(id)) this.#conducted.set(id, new SharedInputs());
+    this.#options.onChange?.();
+    return this.#startWhatMay(findIncident(this.#folder.journal, id));
+  }
+
+  #startWhatMay(incident: IncidentRecord): Promise<StartFailure[]> {
+    const plans = this.#isClosed ? [] : listStartable(incident, this.#folder.runs.incidentStates());
+    return Promise.all(
+      plans.map((plan) => {
+        const key = `${incident.id}/${plan.runbook}`;
+        const start =
+          this.#starting.get(key) ?? this.#startRun(incident, plan).finally(() => this.#starting.delete(key));
+        this.#starting.set(key, start);
+        return start;
+      }),
+    );
+  }
+
+  async #startRun(incident: IncidentRecord, plan: PlanRecord): Promise<StartFailure> {
+    const { pace, isContinuous, answersOf, onRun } = this.#options;
+    const { system = '' } = incident.members.find(({ runbook }) => runbook.id === plan.runbook) ?? {};
+    const request = { ...toStartRequest(incident, plan), isContinuous: isContinuous === true && pace === 'step' };
+    try {
+      refuseForeignNamespace(this.#folder, system, plan);
+      const live = await this.#folder.exclusively(() => this.#folder.runs.start(request, pace, answersOf?.(system)));
+      onRun?.(live);
+      return null;
+    } catch (thrown) {
+      this.#recordFailure(incident, plan, thrown);
+      return { runbook: plan.runbook, thrown };
+    }
+  }
+
+  #recordFailure({ id }: IncidentRecord, { runbook }: PlanRecord, thrown: unknown): void {
+    const failure = { code: toEnvelope(thrown).code, text: describeError(thrown).slice(0, FAILURE_CHARACTERS) };
+    try {
+      this.#append([{ type: 'incident.start-failed', data: { incident: id, by: 'Blackstart', runbook, ...failure } }]);
+      this.#options.onChange?.();
+      // Another system may have waited for a service that they share.
+      this.advance();
+    } catch (unrecorded) {
+      this.#options.onFault?.(`${runbook} could not start: ${failure.text} ${describeError(unrecorded)}`);
+    }
+  }
+
+  #append(events: readonly IncidentEvent[]): void {
+    if (events.length > 0) this.#folder.journal.appendAll(events.map(toEntry));
+  }
+
+  /** Adds what another attempt would keep, and whether the incident must be resumed. */
+  #withNextSteps(stored: IncidentView): IncidentView {
+    if (stored.state === 'closed') return stored;
+    const { journal, runs } = this.#folder;
+    const incident = findIncident(journal, stored.id);
+    const states = runsOf(incident, runs.incidentStates());
+    const members = stored.members.map((member) =>
+      member.state === 'ended' ? { ...member, corrections: correctionsOf(incident, member.runbook, states) } : member,
+    );
+    const view = { ...stored, members };
+    const open = states.filter(({ finished }) => finished === null);
+    if (open.some(({ id }) => runs.live(id) === null && runs.isActiveElsewhere(id))) return view;
+    const hasUnstarted =
+      listPendingPlans(incident, states).length > 0 ||
+      view.members.some(({ needs_operator: need }) => need?.kind === 'ended-run');
+    const isLeft = open.some(({ id }) => runs.live(id) === null) || (hasUnstarted && !this.#conducted.has(view.id));
+    return isLeft ? { ...view, needs_resume: true } : view;
+  }
+}
+
+function toStartRequest({ id, mode, what, operator }: IncidentRecord, plan: PlanRecord): StartRequest {
+  const { params, acknowledge_unsigned, proceed_not_ready, despite_dependencies } = plan;
+  return {
+    id: plan.path ?? plan.runbook,
+    mode,
+    params,
+    incident: id,
+    what: plan.what ?? what,
+    by: plan.by,
+    // The operator of a rehearsal need not be enrolled, and is then only known by name.
+    operator: mode === 'live' ? operator?.id : operator?.name,
+    acknowledge_unsigned,
+    proceed_not_ready,
+    despite_dependencies,
+  };
+}
+
+/** Gives one answer. Its events cause the next round. */
+function repeatAnswer(incident: IncidentRecord, live: LiveRun, inputs: SharedInputs): void {
+  const { runState } = live;
+  if (live.isStopping || runState.aborted !== null) return;
+  for (const step of runState.order.filter(({ state }) => state === 'waiting' || state === 'failed')) {
+    const answer = findSiteAnswer(incident, runState, step) ?? inputs.answer(live, step);
+    if (answer === null) continue;
+    const actor = { id: answer.unattended === true ? 'unattended' : 'engine', name: answer.by };
+    const decision = decideCommand(runState, answer.command, actor);
+    if (decision.ok) return live.append(decision.events);
+  }
+}

@@ -1,0 +1,186 @@
+/** Derives what each system's run would start with from one request. The preview, the check and the start share it. */
+import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
+import { type IncidentRequest, LAST_CLEAN, LATEST } from '../../../contract/incident-start.ts';
+import type { Tampering } from '../../../contract/incident-view.ts';
+import {
+  createTimeline,
+  proposeRestorePoint,
+  type RestoreTimeline,
+  selectRestorePoint,
+  snapToRestorePoint,
+} from '../../../contract/restore-timeline.ts';
+import type { Suspicion } from '../../../contract/suspicion.ts';
+import { formatUtcDateTime, iso, systemName } from '../../../contract/wording.ts';
+import type { CopyListings } from '../../recovery/point-selection/offer-copies.ts';
+import { parseIncidentTime } from '../../recovery/incident/incident-times.ts';
+import type { IncidentRecord } from '../../recovery/incident/read-incidents.ts';
+import { commonRestorePoint } from '../../recovery/incident/view-conduct.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { readRestoreTimeline } from '../tasks/restore-timeline.ts';
+import { inheritClusterParams, refuseSharedNamespace } from './cluster-plans.ts';
+import { findIncidentToJoin } from './find-incident.ts';
+import { type SelectedSystem, selectSystems, siteKeyOf } from './select-systems.ts';
+import { paramsOfTarget } from './target-params.ts';
+
+type Values = Record<string, string>;
+
+export interface PlannedSystem extends SelectedSystem {
+  params: Values;
+  /** The dependencies that are selected, or already part of the incident. */
+  after: string[];
+  assumed_up: string[];
+}
+
+export interface IncidentPlan {
+  systems: PlannedSystem[];
+  joined: IncidentRecord | undefined;
+  /** Now, if the request has no valid time yet. */
+  outage_at: string;
+  restore_point: string | null;
+  tampering: Tampering | null;
+  is_attack: boolean;
+}
+
+/** These limits keep the signs within one event of the audit log. */
+const MOST_SIGNS = 10;
+const SIGN_CHARACTERS = 300;
+
+/** @throws EngineError for an unknown system or incident, or an invalid restore point. */
+export async function planIncident(
+  folder: DataFolder,
+  request: IncidentRequest,
+  listings: CopyListings,
+): Promise<IncidentPlan> {
+  const now = folder.options.clock.now();
+  const selected = selectSystems(folder, request).map((one, _, all) => withTarget(folder, one, all, request));
+  const typed = nullIfRefused(() => parseIncidentTime('--incident-start', request.outage_at, now)) ?? undefined;
+  const joined = findIncidentToJoin(folder, request, selected, typed);
+  const outage_at = joined?.outage_at ?? typed ?? iso(now);
+  const given = (system: string): Values => request.params?.[system] ?? {};
+  const { timeline, problems } = await readTimeline(folder, request, selected, listings);
+  const restore_point = resolveRestorePoint(timeline, request.restore_point, joined, now);
+  const points = restore_point === null ? [] : selectRestorePoint(timeline, restore_point, outage_at).systems;
+  const known = new Set([...selected, ...(joined?.members ?? [])].map(({ system }) => system));
+  const tampering = tamperingOf(timeline);
+  return {
+    systems: selected.map((one) => ({
+      ...one,
+      problem: one.problem ?? problems.get(one.system) ?? null,
+      params: {
+        ...one.params,
+        ...overridden(points.find(({ system }) => system === one.system)?.params ?? {}, given(one.system)),
+      },
+      after: one.depends_on.filter((name) => known.has(name)),
+      assumed_up: one.depends_on.filter((name) => !known.has(name)),
+    })),
+    joined,
+    outage_at,
+    restore_point,
+    tampering,
+    is_attack: request.is_attack ?? (tampering !== null || joined?.is_attack === true),
+  };
+}
+
+/** A system that cannot be started, for example with an unknown parameter, must not hide the others. */
+async function readTimeline(
+  folder: DataFolder,
+  { mode, params: given }: IncidentRequest,
+  selected: readonly SelectedSystem[],
+  listings: CopyListings,
+): Promise<{ timeline: RestoreTimeline; problems: Map<string, EngineError> }> {
+  const problems = new Map<string, EngineError>();
+  const params = Object.fromEntries(selected.map(({ locator, system }) => [locator, given?.[system] ?? {}]));
+  const read = async (some: readonly SelectedSystem[]): Promise<RestoreTimeline> => {
+    try {
+      return await readRestoreTimeline(
+        folder,
+        { runbooks: some.map(({ locator }) => locator), mode, params },
+        listings,
+      );
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError)) throw thrown;
+      const isAlone = some.length === 1;
+      for (const { system } of isAlone ? some : []) problems.set(system, thrown);
+      const parts = isAlone ? [] : await Promise.all(some.map((one) => read([one])));
+      return createTimeline(parts.flatMap(({ systems }) => systems));
+    }
+  };
+  return { timeline: await read(selected), problems };
+}
+
+function withTarget(
+  folder: DataFolder,
+  selected: SelectedSystem,
+  all: readonly SelectedSystem[],
+  { mode, params: given, reset_sites: resetSites = [] }: IncidentRequest,
+): SelectedSystem & { params: Values } {
+  try {
+    if (mode !== 'live' && selected.target !== null)
+      throw new EngineError('usage', 'A new target is only for a live recovery.', {
+        hint: 'A rehearsal uses a sandbox. Remove the target.',
+      });
+    const params = paramsOfTarget(selected);
+    refuseOtherHost(selected, params, given?.[selected.system] ?? {});
+    refuseSharedNamespace(selected, all);
+    const inherited = resetSites.includes(siteKeyOf(selected)) ? {} : inheritClusterParams(folder, selected);
+    return { ...selected, params: { ...inherited, ...params } };
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError)) throw thrown;
+    return { ...selected, params: {}, problem: selected.problem ?? thrown };
+  }
+}
+
+/** The run would restore to the host in the parameter, while the pre-flight check and the plan name the target. */
+function refuseOtherHost({ system, target }: SelectedSystem, ofTarget: Values, given: Values): void {
+  const name = Object.entries(ofTarget).find(([one, value]) => value !== '' && (given[one] ?? value) !== value)?.[0];
+  if (name === undefined) return;
+  throw new EngineError(
+    'usage',
+    `The parameter ${name} of ${systemName(system)} conflicts with its target ${target}.`,
+    {
+      hint: 'Remove the parameter, or change the target.',
+    },
+  );
+}
+
+/** With another backup, the run selects the snapshot that belongs to that one. */
+function overridden(derived: Values, given: Values): Values {
+  const { snapshot: _, ...backups } = derived;
+  const isChanged = Object.entries(backups).some(([name, value]) => (given[name] ?? value) !== value);
+  return { ...(isChanged ? backups : derived), ...given };
+}
+
+/** Systems that are added to an incident get its restore point. */
+function resolveRestorePoint(
+  timeline: RestoreTimeline,
+  wanted: string | undefined,
+  joined: IncidentRecord | undefined,
+  now: number,
+): string | null {
+  if (wanted === LATEST || timeline.systems.length === 0) return null;
+  if (wanted === LAST_CLEAN) return timeline.last_clean ?? refuseWithoutCleanPoint();
+  const typed = parseIncidentTime('--restore-point', wanted, now);
+  if (typed !== null) return snapToRestorePoint(timeline, typed);
+  return (joined && commonRestorePoint(joined)) ?? proposeRestorePoint(timeline);
+}
+
+function refuseWithoutCleanPoint(): never {
+  throw new EngineError('refused', 'No restore point is known to be clean for all selected systems.', {
+    hint: 'Specify a time as the restore point, or select fewer systems.',
+  });
+}
+
+function describeSign({ system, backup, first_sign_at, text }: Suspicion): string {
+  const found = text.length > SIGN_CHARACTERS ? `${text.slice(0, SIGN_CHARACTERS)}…` : text;
+  return `Backup “${backup}” of ${systemName(system)} from ${formatUtcDateTime(first_sign_at)}: ${found}`;
+}
+
+function tamperingOf({ signs, last_clean }: RestoreTimeline): Tampering | null {
+  const [first] = signs;
+  if (first === undefined) return null;
+  return {
+    first_sign_at: first.first_sign_at,
+    signs: signs.slice(0, MOST_SIGNS).map(describeSign),
+    last_clean,
+  };
+}

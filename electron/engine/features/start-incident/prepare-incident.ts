@@ -1,0 +1,129 @@
+/** Previews the start of an incident. It lists the backups, but connects to no target. */
+import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
+import type { IncidentOutlook, IncidentRequest, SiteOutlook, SystemOutlook } from '../../../contract/incident-start.ts';
+import { durationSeconds } from '../../../contract/scalars.ts';
+import { isRebuild } from '../../../contract/step.ts';
+import { findSuspicion } from '../../../contract/suspicion.ts';
+import { iso } from '../../../contract/wording.ts';
+import type { CopyListings } from '../../recovery/point-selection/offer-copies.ts';
+import { scheduleNodes } from '../../recovery/incident/critical-path.ts';
+import { findWhatHappened } from '../../recovery/incident/join-outage.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { findSnapshot } from './find-snapshot.ts';
+import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
+import { listChoices, siteKeyOf } from './select-systems.ts';
+
+/** @param listings A cache. Pass the same one to several calls to query each store only once. */
+export function prepareIncident(
+  folder: DataFolder,
+  request: IncidentRequest,
+  listings: CopyListings = new Map(),
+): Promise<IncidentOutlook> {
+  return folder.library.withOneListing(() => preview(folder, request, listings));
+}
+
+async function preview(folder: DataFolder, request: IncidentRequest, listings: CopyListings): Promise<IncidentOutlook> {
+  const plan = await planIncident(folder, request, listings);
+  const ends = forecastEnds(folder, request, plan);
+  const systems = await Promise.all(
+    plan.systems.map(async (one): Promise<SystemOutlook> => {
+      const { system, runbook, site, target, after, assumed_up, params } = one;
+      const { id, title, targets } = runbook.front;
+      const end = ends.get(system)?.to ?? null;
+      const rto_s = targets?.rto === undefined ? null : durationSeconds(targets.rto);
+      return {
+        system,
+        runbook: id,
+        title,
+        is_rebuild: isRebuild(runbook),
+        site,
+        target,
+        after,
+        assumed_up,
+        params,
+        ...(await prepareSystem(folder, request, one, listings)),
+        rto_s,
+        forecast_at: iso(end),
+        is_within_rto: end === null || rto_s === null ? null : end - Date.parse(plan.outage_at) <= rto_s * 1000,
+      };
+    }),
+  );
+  const choices = listChoices(folder);
+  const suspicions = folder.suspicions();
+  return {
+    choices,
+    alarmed: choices.flatMap(({ system }) =>
+      findSuspicion(suspicions.get(system) ?? [], Infinity) === undefined ? [] : [system],
+    ),
+    systems,
+    sites: listSites(plan, request),
+    restore_point: plan.restore_point,
+    is_attack: plan.is_attack,
+    tampering: plan.tampering,
+    outage: describeJoined(folder, plan),
+    operators: folder.people.list().filter(({ revoked_at }) => revoked_at === null),
+    needs: [...new Set(systems.flatMap(({ run }) => run?.needs ?? []))],
+    ...totalOf(systems),
+  };
+}
+
+async function prepareSystem(
+  folder: DataFolder,
+  { mode }: IncidentRequest,
+  planned: PlannedSystem,
+  listings: CopyListings,
+): Promise<Pick<SystemOutlook, 'run' | 'problem' | 'snapshot'>> {
+  try {
+    const run = await folder.runs.prepare({ id: planned.locator, mode, params: planned.params }, listings);
+    const problem = planned.problem?.toEnvelope() ?? null;
+    return { run, problem, snapshot: mode === 'live' ? findSnapshot(folder, planned, run) : null };
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError)) throw thrown;
+    return { run: null, problem: thrown.toEnvelope(), snapshot: null };
+  }
+}
+
+function forecastEnds({ runs, options }: DataFolder, { mode }: IncidentRequest, { systems }: IncidentPlan) {
+  const nodes = systems.map(({ system, locator, after }) => ({
+    runbook: system,
+    system,
+    after,
+    begun: null,
+    end: null,
+    expected: nullIfRefused(() => runs.expectedRecoveryMs(locator, mode)),
+  }));
+  return scheduleNodes(nodes, options.clock.now());
+}
+
+function listSites({ systems, joined }: IncidentPlan, { mode }: IncidentRequest): SiteOutlook[] {
+  return [...Map.groupBy(systems, siteKeyOf)].map(([site, own]) => ({
+    site,
+    kind: own.some(isOnCluster) ? 'cluster' : 'server',
+    systems: own.map(({ system }) => system),
+    target: own[0]?.target ?? null,
+    needs_fence: mode === 'live' && own.some(({ runbook }) => isRebuild(runbook)) && joined?.fenced.has(site) !== true,
+  }));
+}
+
+const isOnCluster = ({ runbook }: PlannedSystem): boolean =>
+  'kubernetes' in (runbook.system?.definition.snapshot ?? {});
+
+function describeJoined({ runs }: DataFolder, { joined, systems }: IncidentPlan): IncidentOutlook['outage'] {
+  if (joined === undefined) return null;
+  return {
+    id: joined.id,
+    outage_at: joined.outage_at,
+    what: joined.what ?? findWhatHappened(joined.id, runs.incidentStates()) ?? null,
+    is_own: joined.members.some((member) => systems.some(({ system }) => system === member.system)),
+  };
+}
+
+function totalOf(systems: readonly SystemOutlook[]): Pick<IncidentOutlook, 'finish_at' | 'is_within_rto'> {
+  const ends = systems.flatMap(({ forecast_at }) => (forecast_at === null ? [] : Date.parse(forecast_at)));
+  const verdicts = systems.filter(({ rto_s }) => rto_s !== null).map(({ is_within_rto }) => is_within_rto);
+  const isUnknown = verdicts.length === 0 || verdicts.includes(null);
+  return {
+    finish_at: ends.length > 0 && ends.length === systems.length ? iso(Math.max(...ends)) : null,
+    is_within_rto: verdicts.includes(false) ? false : isUnknown ? null : true,
+  };
+}

@@ -1,0 +1,42 @@
+/** Collects the facts for the home view. `status` loads this, so it must not import escrow code statically. */
+import type { HomeView } from '../../../contract/home.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { hasProvenBackup } from '../../checks/restore-test/read-proofs.ts';
+import { readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
+import { listUnloaded } from '../../runbooks/format/library.ts';
+import type { SystemsReader } from '../../data-folder/open/systems-reader.ts';
+import { listDueDrills } from '../../data-folder/exercises/due-drills.ts';
+import { readTimer } from '../../data-folder/open/read-timer.ts';
+import { hasEnrolledKey } from './escrow-facts.ts';
+import { createHomeView } from './home-view.ts';
+import { readLaptopFacts } from './read-laptop-facts.ts';
+import { readSuspicions } from '../../data-folder/open/read-suspicions.ts';
+
+/** @param chosen Defaults to all runbooks except the built-in examples. */
+export async function loadHome(folder: SystemsReader, now: number, chosen?: readonly Runbook[]): Promise<HomeView> {
+  const entries = chosen === undefined ? folder.library.list() : [];
+  const runbooks = chosen ?? ownRunbooksIn(entries);
+  const escrow = hasEnrolledKey(folder.journal) ? await import('./read-escrowed-keys.ts') : null;
+  const escrowed = escrow?.readEscrowedKeys(folder.journal, now) ?? [];
+  const runs = folder.runs.summaries();
+  return createHomeView({
+    ...readLaptopFacts(folder.journal, folder.dataDir, escrowed),
+    runbooks,
+    unloaded: listUnloaded(entries),
+    runs,
+    now,
+    examples: { hidden: true, runbooks: [] },
+    readiness: new Map(runbooks.map((runbook) => [runbook.front.id, folder.readiness(runbook)])),
+    drills: listDueDrills(runbooks, runs, now),
+    kit: [],
+    people: folder.people().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
+    hasProvenBackup: hasProvenBackup(folder.journal),
+    hasTimer: readTimer(folder) !== null,
+    dead: folder.outage().dead,
+    incidents: folder.incidents.listCurrent(),
+    findings: folder.improvementPlan().findings,
+    marks: readProofMarks(folder.journal),
+    suspicions: readSuspicions(folder),
+  });
+}

@@ -1,0 +1,52 @@
+/** Finds the single points of failure of one system. What cannot be told is not reported. */
+import { createSinglePoint, type SinglePoint, worstFirst } from '../../../contract/single-points.ts';
+import { joinWithAnd } from '../../../contract/wording.ts';
+import { LAPTOP_SITE, listSitesOfSystem, type Site } from '../../runbooks/system-file/site-of.ts';
+import { type BackupPlace, placeBackups, type PlacedBackup } from './backup-places.ts';
+import type { FilledRunbook } from './filled-runbook.ts';
+import { type KnownWays, listRecoveryNeeds, THIS_LAPTOP } from './recovery-needs.ts';
+
+const OUTDATED_SHARES =
+  'Its key shares may hold an old key. Verify them against the backups, and rotate the escrowed key if that fails.';
+
+/** @param runbooks The runbooks of one system. */
+export function findSinglePoints(runbooks: readonly FilledRunbook[], known: KnownWays): SinglePoint[] {
+  const [own] = listRecoveryNeeds(runbooks, known);
+  if (own === undefined) return [];
+  const systems = [own.system];
+  const keys = own.needs.filter(({ ways }) => ways.length > 0 && ways.every((way) => way === THIS_LAPTOP));
+  const what = joinWithAnd(keys.map((need) => need.what));
+  const sites = listSitesOfSystem(runbooks.map(({ runbook }) => runbook));
+  const advice = keys.some(({ hasOutdatedShares }) => hasOutdatedShares) ? { fix: OUTDATED_SHARES } : {};
+  return worstFirst([
+    ...(keys.length === 0 ? [] : [{ ...createSinglePoint('key-on-laptop', systems, LAPTOP_SITE, what), ...advice }]),
+    ...judgeBackups(systems, sites, placeBackups(runbooks, known.mounts)),
+  ]);
+}
+
+function judgeBackups(systems: string[], sites: readonly Site[], backups: readonly PlacedBackup[]): SinglePoint[] {
+  const onlyAt = (isThere: (place: BackupPlace) => boolean): PlacedBackup[] =>
+    backups.filter(({ places }) => places.every((place) => place !== null && isThere(place)));
+  const report = (code: SinglePoint['code'], place: string, found: readonly PlacedBackup[]): SinglePoint[] => {
+    if (found.length === 0) return [];
+    const names = [...new Set(found.map(({ name }) => name))];
+    const some = `${names.length === 1 ? 'backup' : 'backups'} ${joinWithAnd(names)}`;
+    return [createSinglePoint(code, systems, place, found.length === backups.length ? 'all backups' : some)];
+  };
+  const onLaptop = onlyAt(({ name }) => name === LAPTOP_SITE);
+  const exposed = [
+    ...sites.flatMap((site) =>
+      report(
+        'backups-on-production-host',
+        site,
+        onlyAt((place) => place.isOn(site)),
+      ),
+    ),
+    ...report('backups-on-laptop', LAPTOP_SITE, onLaptop),
+  ];
+  // Those two already name the place, and are worse.
+  if (exposed.length > 0) return exposed;
+  const first = backups[0]?.places[0]?.name ?? '';
+  const together = onlyAt(({ name }) => name === first);
+  return together.length === backups.length ? report('backups-in-one-place', first, together) : [];
+}

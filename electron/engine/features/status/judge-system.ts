@@ -1,0 +1,264 @@
+/** Decides the verdict of a system from its five prerequisites and its rehearsals. No side effects. */
+import { RANSOMWARE } from '../../../contract/comparison.ts';
+import type { Recoverable, SystemRow } from '../../../contract/home.ts';
+import {
+  type Fix,
+  Prerequisite,
+  PREREQUISITE_LABELS,
+  type Prerequisites,
+  type PrerequisiteState,
+  SNAPSHOT_CHECK_PREFIX,
+  type Verdict,
+  VERDICT_LABELS,
+} from '../../../contract/prerequisites.ts';
+import type { CheckResult } from '../../../contract/readiness.ts';
+import type { RecoveryTime } from '../../../contract/recovery-time.ts';
+import type { ReadinessState } from '../../../contract/vocabulary.ts';
+import { DAY_MS, formatAgo, systemName } from '../../../contract/wording.ts';
+import { PLACE_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
+import type { Downtime } from './downtime.ts';
+import { judgePrerequisites, type PrerequisiteFacts } from './judge-prerequisites.ts';
+import type { SnapshotFacts } from './read-laptop-facts.ts';
+import type { Attempt } from './rehearsals.ts';
+import { CHECK_CLOCK } from '../../../contract/wrong-clock.ts';
+
+const REHEARSAL_VALID_DAYS = 90;
+/** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
+const AHEAD_MS = 120_000;
+
+export interface VerdictFacts extends PrerequisiteFacts {
+  system: string;
+  /** The worst readiness of its runbooks, and the reason. They cover the checks that count under none of the five. */
+  state: ReadinessState;
+  why: string;
+  /** Undefined if the system has no snapshots. */
+  snapshot: SnapshotFacts | undefined;
+  isFromLocalFile: boolean;
+  /** It runs in a cluster and names no other one, so a rehearsal can only restore its data. */
+  lacksSandbox: boolean;
+  /** The systems of an imported kit that has not been opened yet. */
+  lockedSystems?: readonly string[] | undefined;
+  /** Latest first. */
+  attempts: readonly Attempt[];
+  recoveryTime: RecoveryTime | null;
+  /** This laptop's clock may be wrong, and a check result depends on it. */
+  dependsOnClock?: boolean;
+  down: Downtime | null;
+  now: number;
+}
+
+export type Judgement = Pick<SystemRow, 'prerequisites' | 'verdict' | 'answer' | 'because' | 'fix' | 'recoverable'>;
+type Finding = Pick<Judgement, 'verdict' | 'because' | 'fix'>;
+
+const NOUNS: Readonly<Record<Prerequisite, string>> = {
+  backups: 'backups',
+  keys: 'keys',
+  tls: 'TLS certificate',
+  images: 'images',
+  config: 'config',
+};
+
+export function judgeSystem(facts: VerdictFacts): Judgement {
+  const prerequisites = judgePrerequisites(facts);
+  const { down, backups } = facts;
+  const alarm = (backups.ransomware ?? backups.suspicion) === undefined ? '' : prerequisites.backups.summary;
+  const found: Finding =
+    down === null
+      ? (findLockedKit(facts, prerequisites) ??
+        findFailure(facts, prerequisites) ??
+        findWrongClock(facts) ??
+        findRisk(facts, prerequisites) ??
+        findUnrehearsedChange(facts) ??
+        findUnchecked(facts, prerequisites) ??
+        judgeRehearsals(facts))
+      : { verdict: 'down', because: `${down.because} ${alarm}`.trim(), fix: null };
+  const answer = down?.answer ?? (backups.ransomware === undefined ? VERDICT_LABELS[found.verdict] : RANSOMWARE);
+  return { ...found, prerequisites, answer, recoverable: toRecoverable(found.verdict, facts) };
+}
+
+const firstIn = (prerequisites: Prerequisites, state: PrerequisiteState): Prerequisite | undefined =>
+  Prerequisite.options.find((one) => prerequisites[one].state === state);
+
+const refresh = (name: string): Fix => ({ title: `Refresh the snapshot of ${name}`, action: 'refresh' });
+
+/** A summary names no command, because the window has a button for it. */
+function fixOfCheck(
+  { system, checks }: VerdictFacts,
+  prerequisite: Prerequisite,
+  outcome: 'fail' | 'warn',
+): Fix | null {
+  const name = systemName(system);
+  const check = checks.find((one) => one.id === `${SNAPSHOT_CHECK_PREFIX}${prerequisite}` && one.outcome === outcome);
+  if (check === undefined) return null;
+  const { evidence } = check;
+  if ('uncovered' in evidence) return { title: `Add the missing backups of ${name}`, action: 'add-backup' };
+  return evidence['is_fixed_by_refresh'] === true ? refresh(name) : null;
+}
+
+/** A backup that failed its test is worse news, and opening the kit would not fix it. */
+function findLockedKit({ system, lockedSystems = [] }: VerdictFacts, { backups }: Prerequisites): Finding | null {
+  if (!lockedSystems.includes(system) || backups.state === 'failed') return null;
+  return {
+    verdict: 'not-checked',
+    because: 'The recovery kit must be opened with key shares before its snapshots and secrets can be used.',
+    fix: { title: 'Open the recovery kit', action: 'open-kit' },
+  };
+}
+
+function findFailure(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {
+  const { state, why, backups, snapshot, attempts, now } = facts;
+  const name = systemName(facts.system);
+  const notReady = (because: string, title: string, action: Fix['action'] = 'open'): Finding => ({
+    verdict: 'not-ready',
+    because: because.trim(),
+    fix: snapshot?.latest === null ? refresh(name) : { title, action },
+  });
+  const failed = firstIn(prerequisites, 'failed');
+  if (failed !== undefined) {
+    const fallback = failed === 'backups' && backups.ransomware === undefined ? backups.latest : '';
+    const finding = notReady(`${prerequisites[failed].summary} ${fallback}`, `Fix the ${NOUNS[failed]} of ${name}`);
+    return { ...finding, fix: fixOfCheck(facts, failed, 'fail') ?? finding.fix };
+  }
+  if (state === 'NOT_READY') return notReady(why, `Fix what blocks a recovery of ${name}`);
+  const attempt = findFailedRehearsal(attempts);
+  if (attempt === undefined) return null;
+  const { snapshot: id, failed_step: step } = attempt.coverage;
+  const because = `The rehearsal of snapshot ${id ?? ''} failed ${formatAgo(attempt.at, now)}${step === null ? '' : ` at “${step}”`}.`;
+  return notReady(because, `Fix the rebuild of ${name}`, 'rehearse');
+}
+
+/** A failure counts until the same snapshot or a newer one passes, and only if no newer one had passed before. */
+function findFailedRehearsal(attempts: readonly Attempt[]): Attempt | undefined {
+  const idOf = ({ coverage }: Attempt): string => coverage.snapshot ?? '';
+  return attempts.find(
+    (one) =>
+      one.result === 'failed' &&
+      !attempts.some(
+        (other) =>
+          other.result !== 'failed' && (idOf(other) > idOf(one) || (idOf(other) === idOf(one) && other.at > one.at)),
+      ),
+  );
+}
+
+function findWrongClock({ dependsOnClock }: VerdictFacts): Finding | null {
+  if (dependsOnClock !== true) return null;
+  return {
+    verdict: 'not-checked',
+    because: "Its results cannot be judged while this laptop's clock may be wrong. A recovery is still possible.",
+    fix: { title: CHECK_CLOCK, action: 'open' },
+  };
+}
+
+function findRisk(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {
+  const { system, state, why, snapshot } = facts;
+  const name = systemName(system);
+  const warned = firstIn(prerequisites, 'warning');
+  if (warned === undefined && state !== 'READY_WITH_OVERRIDES') return null;
+  const title = `Review the ${warned === undefined ? 'overridden checks' : NOUNS[warned]} of ${name}`;
+  const ofCheck = warned === undefined ? null : fixOfCheck(facts, warned, 'warn');
+  return {
+    verdict: 'at-risk',
+    because: warned === undefined ? why : prerequisites[warned].summary,
+    fix: snapshot?.isBehind === true ? refresh(name) : (ofCheck ?? { title, action: 'open' }),
+  };
+}
+
+/** "Ready" may rest on an earlier snapshot only while the nightly run can be expected to rehearse the new one. */
+function findUnrehearsedChange({ system, attempts, snapshot, now }: VerdictFacts): Finding | null {
+  if (snapshot?.whyUnrehearsed === undefined) return null;
+  const { latest, whyUnrehearsed } = snapshot;
+  const passed = attempts.filter((one) => one.result === 'passed' && isCurrent(one, now));
+  if (passed.length === 0 || passed.some(({ coverage }) => coverage.snapshot === latest)) return null;
+  return {
+    verdict: 'at-risk',
+    because: `Production has changed, and the nightly run could not rehearse the new snapshot ${latest ?? ''}. ${whyUnrehearsed}`,
+    fix: { title: `Rehearse the new snapshot of ${systemName(system)}`, action: 'rehearse' },
+  };
+}
+
+function findUnchecked(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {
+  const { state, why, snapshot, checks } = facts;
+  const name = systemName(facts.system);
+  const unchecked = firstIn(prerequisites, 'not-checked');
+  const check: Fix = { title: `Run the checks of ${name}`, action: 'check' };
+  if (unchecked === 'backups') {
+    const hasBackups = checks.some(({ kind }) => kind === 'backup');
+    const fix: Fix = {
+      title: `${hasBackups ? 'Test the backups of' : 'Add a backup check for'} ${name}`,
+      action: 'check',
+    };
+    return { verdict: 'not-checked', because: prerequisites.backups.summary, fix };
+  }
+  const open = state === 'NEEDS_VERIFICATION' ? why : '';
+  if (unchecked === undefined) return open === '' ? null : { verdict: 'not-checked', because: open, fix: check };
+  const because = `${PREREQUISITE_LABELS[unchecked]} not checked. ${prerequisites[unchecked].summary}`;
+  if (prerequisites.backups.state !== 'ok') return { verdict: 'not-checked', because, fix: check };
+  if (snapshot !== undefined) {
+    const fix: Fix = { title: `Verify the ${NOUNS[unchecked]} of ${name}`, action: 'check' };
+    return { verdict: 'data-only', because, fix: snapshot.latest === null ? refresh(name) : fix };
+  }
+  return {
+    verdict: 'data-only',
+    because: `Backups restore, but only to an existing server. ${open || describeTargets(checks)}`.trim(),
+    fix: open === '' ? { title: `Add a snapshot of ${name} to recover it without its server`, action: 'add' } : check,
+  };
+}
+
+/** Target checks are only warnings, but a restore in place depends on them. */
+function describeTargets(checks: readonly CheckResult[]): string {
+  const targets = checks.filter(({ id, kind }) => kind === 'command' && id.startsWith(PLACE_CHECK_PREFIX));
+  const open = targets.find(({ outcome, expired }) => outcome !== 'pass' || expired);
+  if (open === undefined) return '';
+  const isUntested = open.checked_at === null || open.expired;
+  return `Target ${open.id.slice(PLACE_CHECK_PREFIX.length)} ${isUntested ? 'is not checked' : 'was not reachable'}.`;
+}
+
+export function isCurrent({ at }: Attempt, now: number): boolean {
+  const age = now - Date.parse(at);
+  return age > -AHEAD_MS && age <= REHEARSAL_VALID_DAYS * DAY_MS;
+}
+
+function judgeRehearsals(facts: VerdictFacts): Finding {
+  const { system, attempts, snapshot, isFromLocalFile, now } = facts;
+  const passed = attempts.find((one) => one.result === 'passed' && isCurrent(one, now));
+  if (passed === undefined && facts.lacksSandbox)
+    return {
+      verdict: 'not-rehearsed',
+      because: 'A full rehearsal needs a sandbox cluster. Without one, only the data is restored.',
+      fix: { title: `Add a sandbox cluster for ${systemName(system)}`, action: 'add-sandbox' },
+    };
+  if (passed === undefined) {
+    const fix: Fix = { title: `Rehearse the recovery of ${systemName(system)}`, action: 'rehearse' };
+    return { verdict: 'not-rehearsed', because: whyNotRehearsed(attempts[0], now), fix };
+  }
+  const { scope, snapshot: id } = passed.coverage;
+  const how = `${snapshot === undefined ? 'Started' : 'Rebuilt'} in a ${scope === 'live' ? 'live recovery' : 'rehearsal'}`;
+  const changed =
+    id === null || id === snapshot?.latest ? '' : ` That was snapshot ${id}; production has changed since.`;
+  const blind = isFromLocalFile ? ' The snapshot is from a local file, so drift is not checked.' : '';
+  return {
+    verdict: 'ready',
+    because: `${how} ${formatAgo(passed.at, now)}, and passed its health check.${changed}${blind}`,
+    fix: null,
+  };
+}
+
+function whyNotRehearsed(last: Attempt | undefined, now: number): string {
+  if (last === undefined) return 'No full rehearsal has started the application yet.';
+  if (last.result === 'outdated')
+    return 'The runbook, the backups or the health check changed after the last full rehearsal.';
+  return last.result === 'unconfirmed'
+    ? 'The health check may pass without restored data. Under “works” in the system file, expect a text from the data that is not in the URL, and remove any “unverified”. Then rehearse again.'
+    : `The last full rehearsal was ${formatAgo(last.at, now)}. It counts for ${REHEARSAL_VALID_DAYS} days.`;
+}
+
+function toRecoverable(
+  verdict: Verdict,
+  { state, backups: { problem }, recoveryTime: time }: VerdictFacts,
+): Recoverable {
+  if (verdict === 'down') return 'down';
+  if (verdict === 'not-ready') return 'no';
+  if (state === 'NEEDS_VERIFICATION' || problem?.code === 'unverified') return 'unknown';
+  const isInTime = time !== null && time.seconds <= (time.rto_s ?? Infinity);
+  return state === 'READY' && isInTime && problem?.state !== 'warning' ? 'yes' : 'probably';
+}

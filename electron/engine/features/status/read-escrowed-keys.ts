@@ -1,0 +1,48 @@
+/** Reads the escrowed keys that are in use from the register. */
+import {
+  type EscrowAlarm,
+  type EscrowKeyView,
+  isUnusableShare,
+  type KeyVersionView,
+} from '../../../contract/escrow-register.ts';
+import { judgeKeyOnBackup } from '../../keys/register/key-on-backup.ts';
+import { readRegister } from '../../keys/register/register.ts';
+import { keyView } from '../../keys/register/view-register.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { type EscrowedKey, hasEnrolledKey, type PaperKey } from './escrow-facts.ts';
+
+export function readEscrowedKeys(journal: Pick<JournalReader, 'events'>, now: number): EscrowedKey[] {
+  return hasEnrolledKey(journal) ? listEscrowedKeys(readRegister(journal), now) : [];
+}
+
+export function listEscrowedKeys(register: ReturnType<typeof readRegister>, now: number): EscrowedKey[] {
+  return [...register.keys.values()].flatMap((key): EscrowedKey[] => {
+    const view = keyView(register, key, now);
+    const version = view.versions.find(({ state }) => state === 'current');
+    if (version === undefined) return [];
+    const paper = version.kms === null ? toPaperKey(view, version) : null;
+    return [{ key: key.key, paper, judge: (backup) => judgeKeyOnBackup(key, backup) }];
+  });
+}
+
+function toPaperKey({ key, alarms }: EscrowKeyView, version: KeyVersionView): PaperKey {
+  const unseen = Array.from({ length: Math.max(0, version.total - version.shares.length) }, () => ({
+    person: null,
+    place: null,
+  }));
+  const shares = version.shares
+    .filter(({ state }) => !isUnusableShare(state))
+    .map(({ custody }) => ({ person: custody?.custodian ?? null, place: custody?.place ?? null }));
+  return { key, threshold: version.threshold, shares: [...shares, ...unseen], doubt: doubtOf(version, alarms) };
+}
+
+function doubtOf({ version, quorum, sheets }: KeyVersionView, alarms: readonly EscrowAlarm[]): string | null {
+  const has = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity']): boolean =>
+    alarms.some((one) => one.kind === kind && one.severity === severity && (one.version ?? version) === version);
+  if (has('key-wrong', 'bad')) return 'its shares did not reconstruct the enrolled key';
+  if (has('silent-rotation', 'bad')) return 'it does not decrypt one of the latest backups';
+  if (has('other-key', 'warning')) return 'a later restore test used a different key';
+  if (quorum.verified.length < quorum.threshold)
+    return quorum.total === 1 ? 'the escrowed copy is not verified' : 'too few of its shares are verified';
+  return has('never-proven', 'warning') || sheets?.is_proven === false ? 'it has not decrypted a backup yet' : null;
+}

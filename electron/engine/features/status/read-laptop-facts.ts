@@ -1,0 +1,92 @@
+/** Reads what the verdict needs besides check results and runs. `status` loads this, so it must not import escrow code. */
+import type { HomeView } from '../../../contract/home.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { SinglePoint } from '../../../contract/single-points.ts';
+import { SNAPSHOT_ESCROW } from '../../../contract/snapshot.ts';
+import { readMountTable } from '../../base/files/mount-table.ts';
+import { readCredentialsState } from '../../audit-log/credentials/credentials-state.ts';
+import { readWhereabouts } from '../../audit-log/credentials/whereabouts.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { type EscrowedKey, hasEnoughShares } from './escrow-facts.ts';
+import { fillRunbook, fillLastingValues } from './filled-runbook.ts';
+import { findSinglePoints } from './find-single-points.ts';
+import { type NightlyRehearsal, readMissedRehearsals, readNightlyRehearsals } from './rehearsals.ts';
+import type { KitStatus } from '../../../contract/kit.ts';
+import { readImportedKit, readSecretsInKits } from '../../data-folder/open/kit-status.ts';
+import { judgeMissingBackups } from './missing-backups.ts';
+import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
+import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
+
+export interface SnapshotFacts {
+  latest: string | null;
+  /** The last refresh failed, or found changes that it did not store. */
+  isBehind: boolean;
+  /** Why the last nightly run could not rehearse the latest snapshot. */
+  whyUnrehearsed?: string | undefined;
+}
+
+export interface LaptopFacts {
+  snapshotOf(system: string): SnapshotFacts;
+  nightlyRehearsals(system: string): NightlyRehearsal[];
+  /** @param runbooks The runbooks of one system. */
+  singlePoints(runbooks: readonly Runbook[]): SinglePoint[];
+  missingBackups(backups: readonly SystemBackup[], runbooks: readonly Runbook[]): PrerequisiteResult[];
+  kitKey?: HomeView['setup']['kit_key'];
+  /** The systems of an imported kit that has not been opened yet. */
+  lockedSystems?: readonly string[];
+}
+
+/** A laptop that has opened a kit continues with that kit's key, whatever its id is. */
+function judgeKitKey(escrowed: readonly EscrowedKey[], imported: KitStatus['imported']): LaptopFacts['kitKey'] {
+  const [found] = [SNAPSHOT_ESCROW, imported?.opened_by?.key].flatMap((id) => escrowed.filter(({ key }) => key === id));
+  if (found?.paper == null) return undefined;
+  return { key: found.key, doubt: hasEnoughShares(found) ? found.paper.doubt : 'too few of its shares are left' };
+}
+
+export function readLaptopFacts(
+  journal: Pick<JournalReader, 'events' | 'blobs'>,
+  dataDir: string,
+  escrowed: readonly EscrowedKey[],
+): LaptopFacts {
+  const catalog = new SnapshotCatalog(dataDir);
+  const rehearsals = readNightlyRehearsals(journal);
+  const missed = readMissedRehearsals(journal);
+  const { credentials } = readCredentialsState(journal);
+  const kit = readImportedKit({ journal, dataDir }, 0);
+  const known = {
+    mounts: readMountTable(),
+    escrowed: escrowed.filter(hasEnoughShares),
+    isInKeychain: (name: string) => credentials.some((one) => one.name === name),
+    keptOf: readWhereabouts(journal),
+    isInKit: readSecretsInKits(
+      { journal, dataDir },
+      escrowed.filter(hasEnoughShares).map(({ key }) => key),
+    ),
+  };
+  return {
+    kitKey: judgeKitKey(escrowed, kit),
+    lockedSystems: kit?.is_locked === true ? kit.systems : [],
+    snapshotOf(system) {
+      const latest = catalog.ids(system).at(-1) ?? null;
+      const last = missed.get(system);
+      return {
+        latest,
+        isBehind: ['drifted', 'failed'].includes(catalog.history(system).last?.outcome ?? ''),
+        whyUnrehearsed: last?.snapshot === latest ? last.reason : undefined,
+      };
+    },
+    nightlyRehearsals: (system) => rehearsals.filter((one) => one.system === system),
+    missingBackups: (backups, runbooks) =>
+      judgeMissingBackups(
+        backups,
+        runbooks.map((runbook) => fillLastingValues(runbook, dataDir)),
+        known.mounts,
+      ),
+    singlePoints: (runbooks) =>
+      findSinglePoints(
+        runbooks.map((runbook) => fillRunbook(runbook, dataDir)),
+        known,
+      ),
+  };
+}

@@ -1,0 +1,102 @@
+/** Finds the rehearsals and recoveries that show whether a system starts from its prerequisites. */
+import { z } from 'zod';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { isComplete, type RecoveryTime, recoveryTimeOf, RunCoverage } from '../../../contract/recovery-time.ts';
+import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { Journal, JournalReader } from '../../audit-log/journal/journal.ts';
+
+const EVENT_TYPE = 'snapshot.rehearsed';
+
+/** A nightly rehearsal has its own temporary journal, so only this result is kept. */
+const NightlyRehearsal = z.object({
+  system: z.string(),
+  outcome: z.enum(['pass', 'fail']),
+  coverage: RunCoverage,
+  seconds: z.int(),
+});
+export type NightlyRehearsal = z.infer<typeof NightlyRehearsal> & { at: string };
+
+export function recordNightlyRehearsal(journal: Journal, data: z.infer<typeof NightlyRehearsal>): void {
+  journal.append({ type: EVENT_TYPE, run: null, actor: 'engine', data });
+}
+
+export function readNightlyRehearsals(journal: Pick<JournalReader, 'events'>): NightlyRehearsal[] {
+  return [...journal.events({ types: [EVENT_TYPE] })].map(({ data, wall }) => ({
+    ...NightlyRehearsal.parse(data),
+    at: wall,
+  }));
+}
+
+const MISSED_TYPE = 'snapshot.unrehearsed';
+
+/** A nightly rehearsal that was due, but could not run on this laptop. */
+const MissedRehearsal = z.object({ system: z.string(), snapshot: z.string(), reason: z.string() });
+type MissedRehearsal = z.infer<typeof MissedRehearsal>;
+
+export function recordMissedRehearsal(journal: Journal, data: MissedRehearsal): void {
+  journal.append({ type: MISSED_TYPE, run: null, actor: 'engine', data });
+}
+
+/** Keyed by system. A later nightly rehearsal that ran shows that the reason no longer applies. */
+export function readMissedRehearsals(journal: Pick<JournalReader, 'events'>): Map<unknown, MissedRehearsal> {
+  const missed = new Map<unknown, MissedRehearsal>();
+  for (const { type, data } of journal.events({ types: [EVENT_TYPE, MISSED_TYPE] }))
+    if (type === MISSED_TYPE) missed.set(data['system'], MissedRehearsal.parse(data));
+    else missed.delete(data['system']);
+  return missed;
+}
+
+export interface Attempt {
+  at: string;
+  /**
+   * `unconfirmed` means that every step ran, but no health check found expected content. `outdated` means that every
+   * step ran, but no runbook has that procedure any more.
+   */
+  result: 'passed' | 'unconfirmed' | 'outdated' | 'failed';
+  coverage: RunCoverage;
+  time: RecoveryTime | null;
+}
+
+/**
+ * Returns the attempts, latest first.
+ * @param hasSnapshots If true, only a rebuild counts, because a restore in place does not use the snapshot.
+ * @param runbooks The system's valid runbooks.
+ */
+export function listAttempts(
+  runs: readonly RunSummary[],
+  nightly: readonly NightlyRehearsal[],
+  hasSnapshots: boolean,
+  runbooks: readonly Pick<Runbook, 'system'>[],
+): Attempt[] {
+  const ofRuns = runs.flatMap((run) => {
+    const { coverage, mode, state, left_behind: leftBehind } = run;
+    if (coverage === undefined || (hasSnapshots && !coverage.is_rebuild)) return [];
+    // A live rebuild can fail because of its target. Only a rebuild selects a snapshot.
+    const hasFailed = mode === 'rehearsal' && coverage.failed_step !== null && coverage.snapshot !== null;
+    const hasEnded = state === 'succeeded' && leftBehind === undefined;
+    const at = run.finished_at ?? run.declared_at ?? '';
+    return toAttempt({ at, coverage, time: recoveryTimeOf(run) }, hasFailed, hasEnded);
+  });
+  const ofNights = nightly.flatMap(({ at, outcome, coverage, seconds }) =>
+    toAttempt({ at, coverage, time: { ...coverage, seconds, rto_s: null } }, outcome === 'fail', true),
+  );
+  const isOutdated = ({ result, coverage: { procedure } }: Attempt): boolean =>
+    result !== 'failed' && procedure !== undefined && !runbooks.some(({ system }) => system?.procedure === procedure);
+  return [...ofRuns, ...ofNights]
+    .map((one): Attempt => (isOutdated(one) ? { ...one, result: 'outdated' } : one))
+    .toSorted((a, b) => compareCodeUnits(b.at, a.at));
+}
+
+function toAttempt(attempt: Omit<Attempt, 'result'>, hasFailed: boolean, hasEnded: boolean): Attempt[] {
+  const { coverage } = attempt;
+  if (hasFailed) return [{ ...attempt, result: 'failed', time: null }];
+  if (!hasEnded || !isComplete(coverage) || coverage.untested_steps > 0) return [];
+  return [{ ...attempt, result: coverage.is_content_verified ? 'passed' : 'unconfirmed' }];
+}
+
+/** The time of a complete rebuild takes precedence over a later run that only restored the data. */
+export function chooseRecoveryTime(runs: readonly RunSummary[], rebuilds: readonly Attempt[]): RecoveryTime | null {
+  const latest = runs.find(isMeasuredRecovery);
+  return rebuilds.find(({ time }) => time !== null)?.time ?? (latest === undefined ? null : recoveryTimeOf(latest));
+}

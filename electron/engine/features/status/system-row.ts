@@ -1,0 +1,219 @@
+/** Builds the row of one system from the facts that the caller has collected. No side effects. */
+import { factsOf } from '../../../contract/backup-facts.ts';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { compareTitles } from '../../runbooks/format/compare-titles.ts';
+import type { ScheduledDrill } from '../../../contract/drill.ts';
+import type { SystemRow } from '../../../contract/home.ts';
+import type { IncidentView } from '../../../contract/incident-view.ts';
+import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
+import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
+import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { optionalSeconds } from '../../../contract/scalars.ts';
+import { isReadyToRun, type ProofLevel, type ReadinessState } from '../../../contract/vocabulary.ts';
+import type { ProofMark } from '../../recovery/point-selection/proof-marks.ts';
+import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
+import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
+import { findDowntime } from './downtime.ts';
+import { type BackupTests, judgeBackupTests, withMissingBackups } from './judge-backup-tests.ts';
+import { judgeSystem } from './judge-system.ts';
+import { sandboxOf } from '../system-plan/sandbox-target.ts';
+import type { LaptopFacts } from './read-laptop-facts.ts';
+import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
+import { distinctChecks, summariseChecks, withoutRepeatedChecks } from './system-checks.ts';
+import { isRebuild } from '../../../contract/step.ts';
+import { isOnCluster, sourceKindOf, isFromLocalFile } from '../../../contract/system.ts';
+import { withoutFalseAges } from './backup-history.ts';
+
+export interface SystemFacts extends LaptopFacts {
+  /** Excludes the examples if they are hidden. */
+  runbooks: readonly Runbook[];
+  /** Keyed by runbook id. */
+  readiness: ReadonlyMap<string, ReadinessReport>;
+  /** Latest first. For finished runs, only those that `selectLatestRuns` chooses are required. */
+  runs: readonly RunSummary[];
+  drills: readonly ScheduledDrill[];
+  /** Open incidents first, then latest first within each group. */
+  incidents?: readonly IncidentView[];
+  marks: readonly ProofMark[];
+  /** Derived from all systems, also if `runbooks` has only those of one. */
+  suspicions?: Suspicions;
+  /** Unix time in milliseconds. */
+  now: number;
+}
+
+const WORST_FIRST: readonly ReadinessState[] = ['NOT_READY', 'NEEDS_VERIFICATION', 'READY_WITH_OVERRIDES', 'READY'];
+
+export function runbooksOf(system: string, runbooks: readonly Runbook[]): Runbook[] {
+  return runbooks.filter(({ front }) => front.system === system);
+}
+
+export function idsByTitle(runbooks: readonly Runbook[]): string[] {
+  return runbooks
+    .map(({ front }) => front)
+    .sort(compareTitles)
+    .map(({ id }) => id);
+}
+
+export function systemRow(system: string, facts: SystemFacts): SystemRow {
+  const { incidents = [], marks, now } = facts;
+  const runbooks = runbooksOf(system, facts.runbooks);
+  const inherited = runbooks.find((one) => one.system !== undefined)?.system;
+  const settings = inherited?.definition.snapshot;
+  const reports = runbooks
+    .flatMap((runbook) => {
+      const report = facts.readiness.get(runbook.front.id);
+      return report === undefined ? [] : [withoutRepeatedChecks(report, runbook, runbooks)];
+    })
+    .sort((a, b) => WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state));
+  const state = reports[0]?.state ?? 'NEEDS_VERIFICATION';
+  const why = summariseChecks(reports);
+  const ids = withParts(runbooks).map(({ front }) => front.id);
+  const runs = facts.runs.filter(({ runbook }) => ids.includes(runbook.id));
+  const drill = lastDrill(withParts(runbooks), runs);
+  const objectives = objectivesOf(runbooks, drill);
+  const attempts = listAttempts(runs, facts.nightlyRehearsals(system), settings !== undefined, runbooks);
+  const measured = chooseRecoveryTime(runs, settings === undefined ? [] : attempts);
+  const time = measured === null ? null : { ...measured, rto_s: objectives.rto_s };
+  const down = findDowntime(system, incidents, now);
+  const series = listSystemBackups(runbooks, marks).map((backup) => withoutFalseAges(backup, now));
+  const tests = judgeBackupTests(series, objectives.rpo_s, down?.since ?? null, now, {
+    system,
+    suspicions: facts.suspicions?.get(system) ?? [],
+  });
+  const backups = withMissingBackups(tests, facts.missingBackups(series, runbooks));
+  const dependsOnClock = reports.some(
+    ({ wrong_clock, checks }) => wrong_clock !== undefined && checks.some((one) => one.depends_on_clock),
+  );
+  const judged = judgeSystem({
+    system,
+    state,
+    why,
+    backups,
+    attempts,
+    down,
+    now,
+    checks: distinctChecks(reports),
+    notNeeded: inherited?.definition.not_needed ?? {},
+    snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
+    isFromLocalFile: isFromLocalFile(settings),
+    lacksSandbox: isOnCluster(settings) && sandboxOf(inherited?.definition) === null,
+    dependsOnClock,
+    recoveryTime: time,
+    lockedSystems: facts.lockedSystems,
+  });
+  // The check results may predate the failed restore test.
+  const isOutdated = isReadyToRun(state) && judged.recoverable === 'no';
+  return {
+    system,
+    ...namesOf(system, inherited, runbooks),
+    ...(isOutdated ? { state: 'NOT_READY', why: judged.because } : { state, why }),
+    checked: reports.some(({ checks }) => checks.some(({ checked_at }) => checked_at !== null)),
+    backup: newestBackup(reports),
+    key: keyLevel(reports),
+    single_points: facts.singlePoints(runbooks),
+    last_drill: drill,
+    next_due: nextDue(ids, facts.drills),
+    recovery_time: time,
+    takes_s: time?.seconds ?? null,
+    lost_s: dependsOnClock ? null : backups.lostSeconds,
+    ...objectives,
+    ...alarmsOf(backups),
+    ...(down?.isLeftDown === true ? { is_left_down: true } : {}),
+    ...judged,
+  };
+}
+
+function alarmsOf({ ransomware, suspicion }: BackupTests): Pick<SystemRow, 'ransomware' | 'suspicion'> {
+  return { ...(ransomware === undefined ? {} : { ransomware }), ...(suspicion === undefined ? {} : { suspicion }) };
+}
+
+function namesOf(
+  system: string,
+  inherited: Runbook['system'],
+  runbooks: readonly Runbook[],
+): Pick<SystemRow, 'title' | 'source' | 'depends_on' | 'runbooks' | 'main_runbook'> {
+  const settings = inherited?.definition.snapshot;
+  const rebuilds = settings === undefined ? [] : runbooks.filter(isRebuild);
+  return {
+    title: inherited?.title ?? runbooks[0]?.front.title ?? system,
+    source: settings === undefined ? null : sourceKindOf(settings),
+    depends_on: [...new Set(inherited?.definition.depends_on)],
+    runbooks: idsByTitle(runbooks),
+    main_runbook: idsByTitle(rebuilds.length > 0 ? rebuilds : runbooks)[0] ?? '',
+  };
+}
+
+/** If the runbooks have different RTOs, the RTO of the one that was measured applies. */
+function objectivesOf(
+  runbooks: readonly Runbook[],
+  drill: SystemRow['last_drill'],
+): Pick<SystemRow, 'rto_s' | 'rpo_s'> {
+  const all = (which: 'rto' | 'rpo'): number[] =>
+    runbooks.flatMap(({ front }) => optionalSeconds(front.targets?.[which]) ?? []);
+  const ofRun = new Set(all('rto')).size === 1 || drill?.run == null ? null : drill.rto_target_s;
+  return { rto_s: ofRun ?? all('rto')[0] ?? null, rpo_s: all('rpo')[0] ?? null };
+}
+
+function level(check: CheckResult): ProofLevel | null {
+  return factsOf(check.evidence).level ?? null;
+}
+
+function newestBackup(reports: readonly ReadinessReport[]): SystemRow['backup'] {
+  const check = reports
+    .flatMap(({ checks }) => checks)
+    .find(({ kind, checked_at }) => kind === 'backup' && checked_at !== null);
+  return check === undefined ? null : { level: level(check), at: check.checked_at, summary: check.summary };
+}
+
+/**
+ * Reports only L4 (the key decrypts a sample of this backup). L3 (the key matches its public hash) and lower are not
+ * shown.
+ */
+function keyLevel(reports: readonly ReadinessReport[]): SystemRow['key'] {
+  const held = reports.flatMap(({ checks }) => checks).filter(({ outcome, expired }) => outcome === 'pass' && !expired);
+  const proven = held.find(
+    (check) => check.kind === 'known-answer' || (check.kind === 'backup' && level(check) === 'key-proven'),
+  );
+  return proven === undefined ? null : { level: 'L4', at: proven.checked_at };
+}
+
+export function lastDrill(runbooks: readonly Runbook[], runs: readonly RunSummary[]): SystemRow['last_drill'] {
+  const ids = runbooks.map(({ front }) => front.id);
+  const run = runs.find((one) => ids.includes(one.runbook.id) && isMeasuredRecovery(one));
+  if (run !== undefined) {
+    return {
+      run: run.id,
+      title: run.title,
+      kind: run.mode,
+      at: run.finished_at ?? run.declared_at ?? '',
+      rto_s: run.rto.achieved_s,
+      rto_target_s: run.rto.target_s,
+      rpo_s: run.rpo.achieved_s,
+      rpo_target_s: run.rpo.target_s,
+      status: run.rto.met === false || run.rpo.met === false || run.left_behind !== undefined ? 'missed' : 'met',
+    };
+  }
+  const past = runbooks
+    .flatMap(({ front }) => (front.history ?? []).map((row) => ({ row, targets: front.targets })))
+    .sort((a, b) => compareCodeUnits(b.row.date, a.row.date))[0];
+  if (past === undefined) return null;
+  return {
+    run: null,
+    title: past.row.test,
+    kind: 'history',
+    at: `${past.row.date}T00:00:00.000Z`,
+    rto_s: optionalSeconds(past.row.rto),
+    rto_target_s: optionalSeconds(past.targets?.rto),
+    rpo_s: optionalSeconds(past.row.rpo),
+    rpo_target_s: optionalSeconds(past.targets?.rpo),
+    status: past.row.status,
+  };
+}
+
+function nextDue(ids: readonly string[], drills: readonly ScheduledDrill[]): SystemRow['next_due'] {
+  const next = drills.filter(({ runbook }) => ids.includes(runbook)).sort((a, b) => compareCodeUnits(a.at, b.at))[0];
+  return next === undefined
+    ? null
+    : { title: next.title, at: next.at, overdue_days: next.overdue_days, runbook: next.runbook };
+}

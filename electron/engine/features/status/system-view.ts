@@ -1,0 +1,137 @@
+/** Builds the detail view for one system. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { SecretSource } from '../../../contract/front-matter.ts';
+import type { SystemRow } from '../../../contract/home.ts';
+import type { Audience, Runbook } from '../../../contract/runbook.ts';
+import type { SystemPlace, SystemView } from '../../../contract/system-view.ts';
+import { describePeriod } from './typed-period.ts';
+import { CountsStore } from '../../backups/comparison/kept-counts.ts';
+import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
+import { readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { runbookFolder, valuesOfPlaces } from '../../recovery/run/manager/start.ts';
+import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
+import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import { addressCapture, hostParam } from '../../runbooks/system-file/rebuild/outside-databases.ts';
+import { describePlace, ResolvedTargets } from '../../runbooks/system-file/resolved-targets.ts';
+import { valuesFilledInto } from '../../runbooks/format/template.ts';
+import { entriesOfSystem, whyReadOnly } from '../../data-folder/open/edit-own-files.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
+import { findPlannedRehearsal } from '../../data-folder/exercises/due-drills.ts';
+import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
+import { toHistory } from './backup-history.ts';
+import { PLACE_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
+import { WORKS_ADDRESS } from '../../runbooks/system-file/works-address.ts';
+import { compareTitles } from '../../runbooks/format/compare-titles.ts';
+import { viewSnapshot } from './snapshot-view.ts';
+import { prerequisiteOf } from './system-checks.ts';
+import { listChecksToRun } from './prerequisite-checks.ts';
+
+export function viewSystem(folder: DataFolder, row: SystemRow): SystemView {
+  const entries = entriesOfSystem(folder, row.system);
+  const [first] = entries;
+  if (first === undefined)
+    throw new EngineError('not-found', 'The system was not found on this laptop.', {
+      hint: 'Return to the list of systems.',
+    });
+  const runbooks = entries.map(({ runbook }) => runbook);
+  const now = folder.options.clock.now();
+  const secrets = [...new Map(runbooks.flatMap(({ front }) => Object.entries(front.secrets ?? {})))];
+  const names = { values: valuesFor(folder, first.runbook).known, captures: new Set<string>() };
+  const counted = new CountsStore(folder.dataDir).list().map(({ copy }) => copy);
+  const suspicions = folder.suspicions().get(row.system) ?? [];
+  const every = findPlannedRehearsal(entries)?.every;
+  const definition = runbooks.find(({ system }) => system !== undefined)?.system?.definition;
+  const { snapshot: settings, master_key: masterKey, not_needed = {} } = definition ?? {};
+  return {
+    row,
+    checks: listChecksToRun(runbooks, (runbook) => folder.readiness.view(runbook)).flatMap(({ runbook, id, kind }) => {
+      const prerequisite = prerequisiteOf({ id, kind });
+      return prerequisite === undefined ? [] : [{ runbook: runbook.front.id, id, kind, prerequisite }];
+    }),
+    snapshot: settings === undefined ? null : viewSnapshot(folder.dataDir, row.system, settings),
+    has_system_file: definition !== undefined,
+    not_needed,
+    no_master_key: masterKey !== undefined && 'none' in masterKey ? masterKey.none : null,
+    drill_every: every === undefined ? null : describePeriod(every),
+    backups: listSystemBackups(runbooks, readProofMarks(folder.journal)).map((backup) =>
+      toHistory(backup, counted, suspicions, now),
+    ),
+    places: listPlaces(folder, runbooks),
+    contacts: createContactBooks(
+      runbooks.map((runbook) => ({ runbook, folder: runbookFolder(runbook) })),
+      now,
+    ),
+    notify: [...new Set(runbooks.flatMap(({ audiences }) => audiences.flatMap(describeAudience)))].map((text) =>
+      fillForDisplay(text, names),
+    ),
+    keys: secrets.map(([name, { prompt = name, sources }]) => ({
+      title: prompt,
+      sources: sources.map((source) => fillForDisplay(describeSource(source), names)),
+      escrow:
+        sources.flatMap((source) => (typeof source === 'object' && 'escrow' in source ? [source.escrow] : []))[0] ??
+        null,
+    })),
+    runbooks: entries
+      .map(({ runbook: { front, steps }, path, signature }) => ({
+        id: front.id,
+        title: front.title,
+        steps: steps.length,
+        path,
+        signature,
+      }))
+      .sort(compareTitles),
+    fixed: whyReadOnly(folder, first),
+  };
+}
+
+function describeAudience({ id, title = id, channels, people }: Audience): string[] {
+  const addresses = channels.flatMap((channel) => (typeof channel === 'string' ? [] : (channel.address ?? [])));
+  return people === undefined ? [[title, ...addresses].join(', ')] : [];
+}
+
+function describeSource(source: SecretSource): string {
+  if (source === 'prompt') return 'manual entry';
+  if ('escrow' in source) return 'key escrow';
+  if ('file' in source) return `file ${source.file}`;
+  return 'env' in source ? `environment variable ${source.env}` : 'OS keyring';
+}
+
+function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPlace[] {
+  const read = runbooks.find(({ system }) => system !== undefined) ?? runbooks[0];
+  if (read === undefined) return [];
+  const runbook = withExposedParams(read);
+  const { known } = valuesFor(folder, runbook);
+  // A rebuild captures the address of an outside database. Until then, it is the host in the system file.
+  const hosts = new Map(
+    Object.keys(runbook.system?.definition.places ?? {}).map((name) => [addressCapture(name), hostParam(name)]),
+  );
+  const captured = [...hosts].flatMap(([capture, param]) =>
+    param in known ? [[capture, known[param] ?? ''] as const] : [],
+  );
+  const values = { ...Object.fromEntries(captured), ...known };
+  const fields = (names: readonly string[]): SystemPlace['fields'] =>
+    [...new Set(names)].flatMap((name) => {
+      const param = runbook.front.params?.[name];
+      return param?.default === undefined ? [] : [{ name, label: param.prompt ?? name, value: String(param.default) }];
+    });
+  const checks = runbooks.flatMap((one) => folder.readiness.view(one).checks);
+  const scene = new ResolvedTargets(runbook.system?.definition ?? null, 'check');
+  const places = Object.entries(runbook.system?.definition.places ?? {}).map(([name, place]): SystemPlace => {
+    const {
+      outcome,
+      checked_at: at = null,
+      summary = '',
+    } = checks.find(({ id, checked_at }) => id === `${PLACE_CHECK_PREFIX}${name}` && checked_at !== null) ?? {};
+    return {
+      name,
+      title: fillForDisplay(describePlace(scene.place(name)), { values, captures: new Set() }),
+      fields: fields(valuesFilledInto(place).map((one) => (one in known ? one : (hosts.get(one) ?? one)))),
+      tested: outcome === undefined || at === null ? null : { outcome, at, summary },
+    };
+  });
+  const loose = fields(valuesOfPlaces(runbook).filter((name) => name !== WORKS_ADDRESS));
+  return places.length > 0 || loose.length === 0
+    ? places
+    : [{ name: 'server', title: loose.map(({ value }) => value).join(', '), fields: loose, tested: null }];
+}

@@ -1,0 +1,63 @@
+/** What a backup contains, collected during its restore test. It includes production data, so it is never stored. */
+import { Readable } from 'node:stream';
+import type { BackupProof } from '../../../contract/prove.ts';
+import type { OpenedContent } from '../../backups/core/context.ts';
+import { readHead, type RestoredFile } from '../../backups/core/restored-files.ts';
+import { FORMATS } from '../../backups/formats/formats.ts';
+import { ArchiveBytes } from '../../backups/formats/postgres-dump/archive-bytes.ts';
+import { readArchiveHead } from '../../backups/formats/postgres-dump/archive-head.ts';
+import { type KnownPage, sampleDatabase, sampleFileNames } from './health-check/backup-texts.ts';
+import { databaseKindOf } from './offer-parts.ts';
+
+export interface BackupContents {
+  /** `part` is the path of a nested archive or dump, and is empty for the backup itself. */
+  folders: { part: string; files: readonly RestoredFile[]; texts: string[] }[];
+  databases: {
+    part: string;
+    kind: ReturnType<typeof databaseKindOf>;
+    /** Set if the dump records it. */
+    name: string | null;
+    isOneOfSeveral: boolean;
+    tables: string[];
+    texts: string[];
+    pages: KnownPage[];
+  }[];
+}
+
+export interface TestedBackup extends BackupContents {
+  proof: BackupProof;
+  passphrase: Uint8Array | undefined;
+  /** The secret of the existing system that the passphrase was read from. */
+  ownKey: string | undefined;
+}
+
+const MOST_DATABASES = 20;
+
+export const partOf = ({ name, isPart }: OpenedContent): string => (isPart ? name : '');
+
+export function databasesIn({ restored }: OpenedContent) {
+  const named = restored?.databases?.filter(({ role }) => role === 'application').slice(0, MOST_DATABASES) ?? [];
+  return named.length > 0 || restored === null ? named : [{ name: null, query: restored.query }];
+}
+
+/** A pg_dump archive names its database in its header, but is restored under any name. */
+async function readArchivedName({ engine, path }: OpenedContent): Promise<string | null> {
+  const head = engine === 'postgres-custom' && path !== null ? readHead(path) : null;
+  const found = head && (await readArchiveHead(new ArchiveBytes(Readable.from([head]))).catch(() => null));
+  return found?.database ?? null;
+}
+
+export async function collectContents(into: BackupContents, opened: OpenedContent): Promise<void> {
+  const { engine, restored } = opened;
+  const part = partOf(opened);
+  const { dialect } = FORMATS[engine].content;
+  if (restored?.files !== undefined)
+    into.folders.push({ part, files: restored.files.list, texts: sampleFileNames(restored.files) });
+  if (dialect === undefined) return;
+  const databases = databasesIn(opened);
+  const archived = await readArchivedName(opened);
+  for (const { name, query } of databases) {
+    const about = { part, name: archived ?? name, kind: databaseKindOf(engine), isOneOfSeveral: databases.length > 1 };
+    into.databases.push({ ...about, ...(await sampleDatabase(dialect, query)) });
+  }
+}

@@ -1,0 +1,100 @@
+/** Finds texts in restored data that a page of the application could show. They are held in memory only. */
+import { readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { recogniseDatabase } from '../../../backups/applications/recognise-database.ts';
+import { listColumns, type RestoredQuery, toDisplayName } from '../../../backups/contents/count-tables.ts';
+import type { SqlDialect } from '../../../backups/contents/sql-dialects.ts';
+import type { RestoredFiles } from '../../../backups/core/restored-files.ts';
+import { isTransientTable } from '../../../backups/names/transient-data.ts';
+import { parseRows, unlessQueryFailed } from '../../../backups/consistency/read-database.ts';
+
+/** A page that shows stored data without a login, and keeps showing it as more is added. */
+export interface KnownPage {
+  path: string;
+  text: string;
+}
+
+const LONGEST_TEXT = 80;
+const MOST_COLUMNS = 200;
+const MOST_SEARCHED_COLUMNS = 2_000;
+const COLUMNS_PER_QUERY = 100;
+const ROWS_PER_COLUMN = 100;
+const MOST_FILES = 2_000;
+const LARGEST_FILE = 256 * 1024;
+
+const TEXT_TYPE = /char|text|string|^$/u;
+const SHOWN_COLUMN = /title|name|subject|label|headline|descr|item/iu;
+const SECRET_COLUMN = /passw|secret|token|hash|salt|crypt|key|mail/iu;
+/** An empty installation has these rows too. */
+const SEEDED_TABLE = /migration|version|schema|permission|role|locale|language|countr|currenc|content_?type/iu;
+
+const KNOWN_PAGES: Readonly<Record<string, (prefix: string, json: (value: string) => string) => string>> = {
+  Gitea: (prefix, json) =>
+    `SELECT ${json("concat('/', owner_name, '/', name)")}, ${json("coalesce(nullif(description, ''), name)")} FROM ${prefix}repository WHERE NOT is_private ORDER BY id LIMIT 3`,
+  // The installer creates the first three posts.
+  WordPress: (prefix, json) =>
+    `SELECT ${json("concat('/?p=', ID)")}, ${json('post_title')} FROM ${prefix}posts WHERE post_status = 'publish' AND post_type = 'post' AND post_password = '' ORDER BY ID <= 3, ID LIMIT 3`,
+};
+
+async function listTextColumns(dialect: SqlDialect, query: RestoredQuery) {
+  const tables = (await listColumns(dialect, query).catch(unlessQueryFailed)) ?? new Map<string, never[]>();
+  const columns = [...tables].flatMap(([table, all]) =>
+    all
+      .filter(({ type }) => TEXT_TYPE.test(type))
+      .map(({ name }) => ({ table, name, from: dialect.quote(table), quoted: dialect.quote(name) })),
+  );
+  return { tables: [...tables.keys()].map(toDisplayName), columns };
+}
+
+async function askAll(selects: readonly string[], query: RestoredQuery): Promise<string[]> {
+  const values: string[] = [];
+  for (let first = 0; first < selects.length; first += COLUMNS_PER_QUERY) {
+    const some = selects.slice(first, first + COLUMNS_PER_QUERY).map((select) => `SELECT v FROM (${select}) a`);
+    values.push(...((await query(some.join(' UNION ALL ')).then(parseRows, unlessQueryFailed)) ?? []).flat());
+  }
+  return values;
+}
+
+/** `texts` starts with the likeliest columns, and the first rows of each. */
+export async function sampleDatabase(
+  dialect: SqlDialect,
+  query: RestoredQuery,
+): Promise<{ tables: string[]; texts: string[]; pages: KnownPage[] }> {
+  const { tables, columns } = await listTextColumns(dialect, query);
+  const json = (value: string): string => dialect.json(value, LONGEST_TEXT);
+  const selects = columns
+    .filter(({ table, name }) => !isTransientTable(table) && !SEEDED_TABLE.test(table) && !SECRET_COLUMN.test(name))
+    .toSorted((a, b) => Number(SHOWN_COLUMN.test(b.name)) - Number(SHOWN_COLUMN.test(a.name)))
+    .slice(0, MOST_COLUMNS)
+    .map(({ from, quoted }) => `SELECT ${json(quoted)} AS v FROM ${from} LIMIT ${ROWS_PER_COLUMN}`);
+  const known = recogniseDatabase(tables, '');
+  const select = KNOWN_PAGES[known?.application.name ?? '']?.(known?.prefix ?? '', json);
+  const rows = select === undefined ? null : await query(select).then(parseRows, unlessQueryFailed);
+  const pages = (rows ?? []).map(([path = '', text = '']) => ({ path, text }));
+  return { tables, texts: [...new Set(await askAll(selects, query))], pages };
+}
+
+export function sampleFileNames({ list }: RestoredFiles): string[] {
+  return list.slice(0, MOST_FILES).map(({ name }) => posix.basename(name));
+}
+
+export async function isInDatabase(text: string, dialect: SqlDialect, query: RestoredQuery): Promise<boolean> {
+  // Any character that needs quoting in some dialect becomes a wildcard, and the matches are compared here.
+  const pattern = text.replace(/[^A-Za-z\d ]/gu, '_');
+  const { columns } = await listTextColumns(dialect, query);
+  const selects = columns
+    .slice(0, MOST_SEARCHED_COLUMNS)
+    .map(
+      ({ from, quoted }) =>
+        `SELECT ${dialect.json(quoted, 20_000)} AS v FROM ${from} WHERE ${quoted} LIKE '%${pattern}%' LIMIT 3`,
+    );
+  return (await askAll(selects, query)).some((value) => value.includes(text));
+}
+
+export async function isInFiles(text: string, files: RestoredFiles, folder: string): Promise<boolean> {
+  const inside = files.list.filter(({ name }) => folder === '' || name.startsWith(`${folder}/`));
+  if (inside.some(({ name }) => name.slice(folder.length).includes(text))) return true;
+  const names = inside.flatMap(({ name, size }) => (size <= LARGEST_FILE ? name : [])).slice(0, MOST_FILES);
+  const root = await files.onDisk(names);
+  return names.some((name) => readFileSync(join(root, name)).includes(text));
+}

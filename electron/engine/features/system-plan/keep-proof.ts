@@ -1,0 +1,220 @@
+/**
+ * Saves tested backups as a new system or adds them to an existing one. Runs their checks, writes the files, then links
+ * and rehearses the runbook.
+ */
+import { accessSync, constants, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { isProven } from '../../../contract/nightly.ts';
+import type { KeptRunbook } from '../../../contract/proposed-check.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import { actionsOf, type StepBlock } from '../../../contract/step.ts';
+import type { SystemAnswers } from '../../../contract/system-answers.ts';
+import { parseTypedDuration } from '../../../contract/typed-duration.ts';
+import { formatStockCommand } from '../../backups/commands/stock-command.ts';
+import { createFolderDurably, withDiskErrors } from '../../base/files/durable-file.ts';
+import { SAVED_CHECK } from '../../runbooks/system-file/released-names.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { chooseParts, isPartOf } from './choose-parts.ts';
+import { openPlan, placeSystem, requireExtendableSystem, type SystemFiles, systemTitleOf } from './own-systems.ts';
+import { addBackup, type PlannedBackup, recordTests, typedPassphrases } from './plan-backup.ts';
+import { addChosenPart, addWholeBackup, type ChosenPart } from './plan-parts.ts';
+import { addHost, planRestoreInPlace } from './plan-service.ts';
+import { refusePinnedSnapshot } from './refuse-pinned.ts';
+import { notRehearsed, type Rehearsed, rehearseSaved } from './rehearse-saved.ts';
+import { linkPlan, requireValidPlan, savePlan, signPathOf } from './save-plan.ts';
+import type { SystemPlan } from './system-plan.ts';
+import { type BackupToKeep, type Progress, type TriedBackup, tryChecks } from './try-checks.ts';
+import type { Untried } from './write-plan.ts';
+import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
+import { requireDependencies } from '../../data-folder/open/system-dependencies.ts';
+
+export interface KeepRequest extends Progress {
+  backups: readonly BackupToKeep[];
+  name: string;
+  /** The user's folder for the generated files. */
+  into: string;
+  /** If omitted, each backup is restored in full to a new target and the runbook is a draft. */
+  answers?: SystemAnswers | undefined;
+  /** The systems that a new system depends on. */
+  depends_on?: readonly string[] | undefined;
+  /** If false, skips the rehearsal and leaves all commands untested. */
+  rehearse?: boolean | undefined;
+  onStage?: ((stage: string) => void) | undefined;
+}
+
+/**
+ * Runs all validation that is possible up front.
+ * @throws EngineError
+ */
+export function checkKeepRequest(
+  folder: DataFolder,
+  request: KeepRequest,
+): { files: SystemFiles; parts: ChosenPart[]; dependencies: string[] } {
+  const { name, into, answers } = request;
+  const proofs = request.backups.map(({ proof }) => proof);
+  proofs.forEach(requireKeepable);
+  const files = answers?.extends === true ? requireExtendableSystem(folder, name) : placeSystem(folder, name, into);
+  const dependencies = files.existing
+    ? []
+    : requireDependencies(folder.library, files.system, request.depends_on ?? []);
+  return { files, dependencies, parts: answers === undefined ? [] : chooseParts(proofs, answers) };
+}
+
+function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
+  if (engine === null || !isProven(outcome))
+    throw new EngineError('refused', 'The runbook was not saved because the backup is not verified.', {
+      hint: 'Test a backup that restores successfully, then save.',
+    });
+  if (engine === 'velero')
+    throw new EngineError('refused', 'A Velero backup can only be restored to a cluster.', {
+      hint: 'To write a runbook for it, run: blackstart runbook new',
+    });
+}
+
+export async function saveProofsAsSystem(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
+  const { files, parts } = checkKeepRequest(folder, request);
+  withDiskErrors('saving the runbook', () => {
+    createFolderDurably(dirname(files.path));
+    accessSync(dirname(files.path), constants.W_OK);
+  });
+  const tried = await tryAll(folder, request, files, parts);
+  return folder.exclusively(async () => {
+    // Validate again, because the files may have been created or edited while the checks were running.
+    const checked = checkKeepRequest(folder, request);
+    const { plan, backups } = planSystem(request, checked.files, tried, parts);
+    if (checked.dependencies.length > 0) plan.settings.depends_on = checked.dependencies;
+    requireValidPlan(plan);
+    const rehearsed = await saveAndRehearse(folder, request, plan, backups);
+    await checkPrograms(folder, plan.path);
+    return describeKept(folder, plan, backups, rehearsed);
+  });
+}
+
+async function tryAll(folder: DataFolder, request: KeepRequest, files: SystemFiles, parts: readonly ChosenPart[]) {
+  const { answers } = request;
+  const rpo =
+    files.existing?.definition.targets?.rpo ?? (answers?.extends === false ? parseTypedDuration(answers.rpo) : null);
+  const tried: TriedBackup[] = [];
+  for (const backup of request.backups) {
+    const own = parts.filter((part) => isPartOf(part, backup.proof));
+    if (answers !== undefined && own.length === 0) continue;
+    request.onStage?.(`Running checks on the latest backup of ${backup.proof.backup.name}`);
+    const holds = own.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
+    const restores = own.map(({ kind, only }) => ({ into: kind, only }));
+    const one = await tryChecks(folder, { ...request, ...backup }, { runbook: files.id, rpo, holds, restores });
+    refusePinnedSnapshot(one.proof, one.questions);
+    tried.push(one);
+  }
+  if (request.signal?.aborted !== true) return tried;
+  throw new EngineError('refused', 'Saving was cancelled, and nothing was saved.', {
+    hint: 'Save again to retry.',
+  });
+}
+
+function planSystem(
+  request: KeepRequest,
+  files: SystemFiles,
+  tried: readonly TriedBackup[],
+  parts: readonly ChosenPart[],
+) {
+  const { answers } = request;
+  const { system, existing } = files;
+  const { by: owner = '', ended_at: now = '' } = tried[0]?.proof ?? {};
+  const plan = openPlan(files, { owner, now: new Date(now) });
+  if (answers?.extends === false) plan.taken.add('stop').add('start');
+  const host = answers && addHost(plan, answers);
+  const backups = tried.map((one, index) => {
+    const check = answers === undefined && index === 0 ? SAVED_CHECK : undefined;
+    return addBackup(plan, one, tried, check);
+  });
+  if (answers === undefined) for (const backup of backups) addWholeBackup(plan, backup);
+  for (const part of parts)
+    for (const backup of backups.filter(({ asked }) => isPartOf(part, asked))) addChosenPart(plan, backup, part, host);
+  if (existing === null) planRestoreInPlace(plan, systemTitleOf(request.name, system), answers, host);
+  return { plan, backups };
+}
+
+/**
+ * Saves the success version of the runbook first, so a successful rehearsal runs on exactly the bytes that are kept.
+ */
+async function saveAndRehearse(
+  folder: DataFolder,
+  request: KeepRequest,
+  plan: SystemPlan,
+  backups: readonly PlannedBackup[],
+): Promise<Rehearsed> {
+  const untriedOf = ({ worked, untried }: Rehearsed): Untried => ({
+    steps: plan.steps.map(({ id }) => id).filter((id) => !worked.has(id)),
+    why: untried ?? 'Rehearsals skip manual steps on the production server.',
+  });
+  const save = async (rehearsed: Rehearsed): Promise<void> => {
+    const before = plan.replaces;
+    savePlan(plan, untriedOf(rehearsed));
+    if (plan.existing === null && plan.replaces !== before) await linkPlan(folder, plan);
+  };
+  const reason = plan.cannotRehearse ?? (request.rehearse === false ? 'The rehearsal was skipped on request.' : null);
+  const programs = plan.steps.filter(({ modes }) => modes === undefined).map(({ id }) => [id, 0] as const);
+  await save(reason === null ? { rehearsal: null, untried: null, worked: new Map(programs) } : notRehearsed(reason));
+  if (reason !== null) return notRehearsed(reason);
+  request.onStage?.('Rehearsing the runbook');
+  const { signal = new AbortController().signal } = request;
+  const rehearsed = await rehearseSaved(folder, {
+    path: plan.path,
+    by: plan.author.owner,
+    typed: typedPassphrases(backups),
+    signal,
+  });
+  await save(rehearsed);
+  const left = untriedOf(rehearsed);
+  return { ...rehearsed, untried: left.steps.length === 0 ? rehearsed.untried : left.why };
+}
+
+/** A live run needs these check results. No target is contacted, because the user has not reviewed the files yet. */
+async function checkPrograms(folder: DataFolder, path: string): Promise<void> {
+  const { runbook } = folder.library.find(path);
+  const only = runbook.checks
+    .filter(({ follows, block }) => follows !== undefined && block.kind === 'tool')
+    .map(({ id }) => id);
+  if (only.length > 0) await runReadinessChecks(folder, runbook, { only });
+}
+
+function describeKept(
+  folder: DataFolder,
+  { id, path, systemFile }: SystemPlan,
+  backups: readonly PlannedBackup[],
+  { worked, untried, rehearsal }: Rehearsed,
+): KeptRunbook {
+  const { runbook } = folder.library.find(path);
+  const ends = recordTests(folder, runbook, backups);
+  const [proof, ...others] = backups.map((one) => one.proof);
+  if (proof === undefined) throw new Error('A system was saved without a backup.');
+  return {
+    id,
+    path,
+    untried,
+    rehearsal,
+    proof,
+    other_proofs: others,
+    title: runbook.front.title,
+    files: [join(dirname(path), systemFile), path].map((file) => ({ path: file, text: readFileSync(file, 'utf8') })),
+    sign_path: signPathOf(folder, path),
+    steps: runbook.steps.map(({ id: step, title, block }) => ({
+      id: step,
+      title,
+      command: commandsOf(block),
+      tried: worked.has(step),
+      took_ms: worked.get(step) ?? null,
+    })),
+    good_until: ends.includes(null) ? null : (ends[0] ?? null),
+  };
+}
+
+/** Returns one command per line. */
+function commandsOf(block: StepBlock): string {
+  const lines = [...(block.kind === 'run' ? [block] : []), ...actionsOf(block)].map(
+    ({ run = [], pipe = [run], stdin }) =>
+      formatStockCommand(stdin !== undefined && 'file' in stdin ? { pipe, stdin } : { pipe }),
+  );
+  return lines.filter((line) => line !== '').join('\n');
+}

@@ -1,0 +1,247 @@
+/** Plans a system that was read from production: its system file, its rebuild and its restore in place. */
+import { dirname, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { AddSettings } from '../../../contract/add-system.ts';
+import type { Works } from '../../../contract/application.ts';
+import { unitsOf } from '../../../contract/prove.ts';
+import type { Site } from '../../../contract/rebuild.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { Deployment } from '../../../contract/snapshot.ts';
+import type { Place, PlaceOf, SnapshotSettings, SystemFile } from '../../../contract/system.ts';
+import { type Author, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
+import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
+import { expandListed } from '../../runbooks/system-file/rebuild/listed-steps.ts';
+import { formatStages } from './format-stages.ts';
+import type { OfferedBackup } from './offer-backups.ts';
+import { openPlan, systemTitleOf } from './own-systems.ts';
+import { addBackup, backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
+import { planRebuild, type RebuildPlan, type RebuildRequest } from './plan-rebuild.ts';
+import { shareHost, targetsOf } from './plan-service.ts';
+import { proposeChecks } from './propose-checks.ts';
+import { refusePinnedSnapshot } from './refuse-pinned.ts';
+import { withSandbox } from './sandbox-target.ts';
+import type { SystemPlan } from './system-plan.ts';
+import type { TriedBackup } from './try-checks.ts';
+import { toWritablePattern } from './writable-text.ts';
+import { writePlan } from './write-plan.ts';
+
+export interface AddedSystemRequest {
+  system: string;
+  systemPath: string;
+  existing: OwnSystemFile | null;
+  host: Place;
+  snapshot: SnapshotSettings;
+  deployment: Deployment;
+  settings: AddSettings;
+  covers: readonly { item: string; offer: OfferedBackup }[];
+  /** The cluster that rehearses the rebuild of a namespace. */
+  sandbox: PlaceOf<'kubernetes'> | null;
+  author: Author;
+}
+
+type Restores = RebuildRequest['restores'];
+
+interface Names {
+  title: string;
+  site: Site;
+}
+
+export const rebuildPathOf = (systemPath: string, system: string): string =>
+  join(dirname(systemPath), `${system}-rebuild${RUNBOOK_SUFFIX}`);
+
+const findRebuild = (existing: OwnSystemFile | null): Runbook | undefined =>
+  existing?.runbooks.find(({ steps }) => steps.some(({ written }) => written?.kind === 'rebuild'));
+
+/** Returns the restore steps of the system's rebuild, with the data item that each restores. */
+export function listRestores(existing: OwnSystemFile | null, deployment: Deployment): Restores {
+  const { snapshot, places } = existing?.definition ?? {};
+  if (snapshot === undefined) return [];
+  const restores = deployment.data.map(({ id }) => ({ item: id, backup: '' }));
+  const { placeOfItem } = planRebuild({
+    deployment,
+    host: snapshot.on,
+    restores,
+    hasHealthCheck: true,
+    existing: places,
+  });
+  return (findRebuild(existing)?.steps ?? []).flatMap(({ written: step }) => {
+    if (step?.kind !== 'restore') return [];
+    const [item] = Object.entries(placeOfItem).find(([, place]) => place === step.on) ?? [];
+    return item === undefined ? [] : [{ item, backup: step.backup, only: step.only }];
+  });
+}
+
+/** @returns The plans in the order in which they must be saved. The first is the rebuild, and has the system file. */
+export function planAddedSystem(request: AddedSystemRequest): {
+  plans: [SystemPlan, ...SystemPlan[]];
+  backups: PlannedBackup[];
+} {
+  const { system, systemPath, existing, deployment, settings } = request;
+  const plan = openRunbook(request, `${system}-rebuild`, rebuildPathOf(systemPath, system), findRebuild(existing));
+  const host = existing?.definition.snapshot?.on ?? shareHost(plan, request.host, request.snapshot.on);
+  const { backups, restores: added } = addBackups(plan, request.covers);
+  setFields(plan, request, host);
+  const earlier = listRestores(existing, deployment);
+  const planWith = (restores: Restores, { works }: Partial<SystemFile>): RebuildPlan =>
+    planRebuild({ deployment, host, restores, hasHealthCheck: works !== undefined, existing: plan.existing?.places });
+  const before = planWith(earlier, { ...plan.existing });
+  const after = planWith([...earlier, ...added], { ...plan.existing, ...plan.settings });
+  Object.assign(plan.entries.places, after.places);
+  for (const [name, spec] of Object.entries(after.secrets))
+    if (plan.existing?.secrets?.[name] === undefined) plan.entries.secrets[name] = spec;
+  const title = existing?.definition.title ?? systemTitleOf(settings.name, system);
+  const site = deployment.runtime.kind === 'kubernetes' ? 'cluster' : 'server';
+  fillRebuild(plan, { title, site }, before, after);
+  // An upgrade keeps the system's own way to restore in place.
+  const own = existing?.runbooks.find(({ front }) => front.id === `${system}-restore`);
+  if (added.length === 0 || (existing !== null && existing.definition.snapshot === undefined))
+    return { plans: [plan], backups };
+  const inPlace = openRunbook(
+    request,
+    `${system}-restore`,
+    join(dirname(systemPath), `${system}${RUNBOOK_SUFFIX}`),
+    own,
+  );
+  for (const [file, text] of writePlan(plan).beside)
+    for (const files of [inPlace.beside, inPlace.saved]) files.set(file, text);
+  fillInPlace(inPlace, { title, site }, before, after);
+  return { plans: [plan, inPlace], backups };
+}
+
+function openRunbook(
+  { system, systemPath, existing, author }: AddedSystemRequest,
+  id: string,
+  path: string,
+  runbook?: Runbook,
+) {
+  const files = { system, systemPath, id: runbook?.front.id ?? id, path: runbook?.path ?? path };
+  return openPlan({ ...files, existing: existing && { definition: existing.definition, runbook } }, author);
+}
+
+function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers']) {
+  const groups = [...Map.groupBy(covers, ({ offer }) => offer.tested).values()];
+  const tried = groups.map((group) => toTried(group.map(({ offer }) => offer)));
+  const backups = tried.map((one): PlannedBackup => {
+    const { pattern, source } = one.proof.backup;
+    const [name, entry] =
+      Object.entries(plan.existing?.backups ?? {}).find(
+        ([, { at, stanza }]) => at === escapeTemplate(pattern) && stanza === source.stanza,
+      ) ?? [];
+    if (name === undefined || entry === undefined) return addBackup(plan, one, tried);
+    const secret = source.key_file === undefined ? (entry.key ?? '') : `${entry.key}_passphrase`;
+    return { ...one, name, entry, passphraseFor: plan.existing?.secrets?.[secret] === undefined ? null : secret };
+  });
+  const restores = backups.flatMap((backup, index) =>
+    (groups[index] ?? []).map(({ item, offer: { only, database } }) => ({
+      item,
+      backup: backupOfDatabase(plan, backup, database),
+      only: only && escapeTemplate(only),
+    })),
+  );
+  return { backups, restores };
+}
+
+/** The checks are few, so that the system file stays short. Comparing each backup with the one before does the rest. */
+function toTried(offers: readonly OfferedBackup[]): TriedBackup {
+  const [first] = offers;
+  if (first === undefined) throw new Error('A backup was planned without any data.');
+  const { proof: asked, passphrase, ownKey } = first.tested;
+  const proof = { ...asked, backup: { ...asked.backup, pattern: toWritablePattern(asked.backup.pattern) } };
+  const hasRows = unitsOf(proof.backup).item === 'row';
+  // Nobody reviews these limits, so they leave room for a table that shrinks.
+  const checks = proposeChecks(proof)
+    .filter(({ kind, ticked }) => hasRows && kind === 'rows' && ticked)
+    .map((check) => ({ ...check, limit: Math.ceil(check.limit / 2) }));
+  const holds = offers.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
+  refusePinnedSnapshot(proof, {});
+  const questions = { holds: holds.length === 0 ? undefined : holds };
+  return { proof, asked, passphrase, ownKey, checks: checks.slice(0, 3), questions, database: null, appKey: undefined };
+}
+
+/** Returns the health check as a person edits it. A command has no URL. */
+export function healthSettingsOf(works: Works | undefined): Pick<AddSettings, 'url' | 'text'> | null {
+  if (works === undefined) return null;
+  if ('run' in works) return works.expect === undefined ? null : { url: '', text: '' };
+  return works.contains === undefined ? null : { url: works.http, text: works.contains };
+}
+
+/** Returns the jobs that a person can choose to start in a rebuild. Timers and what they start are always paused. */
+export function optionalJobs({ workloads, runtime }: Deployment): string[] {
+  const schedulers = (runtime.kind === 'systemd' ? runtime.units : []).filter(({ name }) =>
+    /\.(?:timer|path)$/u.test(name),
+  );
+  const scheduled = schedulers.flatMap(({ name, triggers }) => [name, ...triggers]);
+  return workloads.flatMap(({ name, role }) => (role === 'job' && !scheduled.includes(name) ? name : []));
+}
+
+/** An empty list is only written to replace an earlier one. */
+const dependsOnField = ({ depends_on: names }: AddSettings, existing: SystemFile | null): string[] | undefined =>
+  names.length === 0 && existing?.depends_on === undefined ? undefined : names;
+
+/** Leaves alone the fields that have not changed, so that they keep their comments. */
+function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): void {
+  const { system, settings, snapshot, deployment } = request;
+  const started = optionalJobs(deployment).filter(
+    (name) => !settings.paused.includes(name) && !Object.hasOwn(settings.exclude, name),
+  );
+  const paused = settings.paused.filter((name) => !Object.hasOwn(settings.exclude, name));
+  const { url, text, exclude, master_key: key, no_tls: reason } = settings;
+  const { existing } = plan;
+  const isSameCheck = url === '' || isDeepStrictEqual(healthSettingsOf(existing?.works), { url, text });
+  const works = isSameCheck
+    ? existing?.works
+    : { http: escapeTemplate(url), contains: escapeTemplate(text) || undefined };
+  const isUnverified = text !== '' && settings.accepts_unverified_text;
+  const fields: Partial<SystemFile> = {
+    title: existing?.title ?? systemTitleOf(settings.name, system),
+    targets: { ...existing?.targets, ...targetsOf(settings) },
+    depends_on: dependsOnField(settings, existing),
+    snapshot: {
+      ...snapshot,
+      on,
+      paused: paused.length === 0 ? undefined : paused,
+      not_paused: started.length === 0 ? undefined : started,
+      exclude: Object.keys(exclude).length === 0 ? undefined : exclude,
+    },
+    master_key: key ?? undefined,
+    not_needed: reason === '' ? undefined : { ...existing?.not_needed, tls: reason },
+    works: works !== undefined && 'http' in works && isUnverified ? { ...works, unverified: true } : works,
+    rehearsal: withSandbox({ ...existing }, on, request.sandbox, settings.sandbox_registry),
+  };
+  const before = new Map<string, unknown>(Object.entries(existing ?? {}));
+  for (const [field, value] of Object.entries(fields))
+    if (value !== undefined && !isDeepStrictEqual(JSON.parse(JSON.stringify(value)), before.get(field)))
+      Object.assign(plan.settings, { [field]: value });
+}
+
+function fillRebuild(plan: SystemPlan, { title, site }: Names, before: RebuildPlan, after: RebuildPlan): void {
+  if (typeof plan.runbook !== 'string' || plan.replaces === null) {
+    const scenario = `The ${site} of ${title} is lost. Its backups are available.`;
+    plan.runbook = {
+      front: { title: `Rebuild ${title}`, scenario, pace: 'lines', draft: undefined },
+      body: [formatStages(after.stages)],
+    };
+  } else if (plan.runbook.includes(formatStages(before.stages))) {
+    plan.runbook = plan.runbook.replace(formatStages(before.stages), () => formatStages(after.stages));
+  } else {
+    // The user has edited the steps, so only the new restore steps are inserted.
+    const known = before.stages.flatMap(({ steps }) => steps.map((item) => expandListed(item).id));
+    for (const step of after.stages.flatMap(({ steps }) => steps.map(expandListed)))
+      if (step.kind === 'restore' && !known.includes(step.id)) plan.addStep({ ...step, needs: undefined });
+  }
+}
+
+function fillInPlace(plan: SystemPlan, { title, site }: Names, before: RebuildPlan, { inPlace }: RebuildPlan): void {
+  if (plan.replaces !== null) {
+    const known = before.inPlace.map(({ id }) => id);
+    for (const step of inPlace) if (step.kind === 'restore' && !known.includes(step.id)) plan.addStep(step);
+    return;
+  }
+  const scenario = `${title} has lost its data. Its ${site} and the backups are still available.`;
+  const introduction = `This runbook only restores data. If the ${site} was lost, use \`${plan.system}-rebuild\`.`;
+  plan.runbook = {
+    front: { title: `Restore ${title}`, scenario, pace: 'lines', draft: undefined },
+    body: [introduction, '## Restore', ...inPlace],
+  };
+}

@@ -1,0 +1,218 @@
+/** Plans the targets and the two runbooks of a system with snapshots: the rebuild, and the restore in place. */
+import { WORKS } from '../../../contract/application.ts';
+import type { SecretSpec } from '../../../contract/front-matter.ts';
+import type { ListedStep, StandardStep } from '../../../contract/listed-step.ts';
+import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
+import type { Place } from '../../../contract/system.ts';
+import { asTitle, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { contains, holdsDatabaseFiles, isOn, serverOf } from '../../runbooks/system-file/rebuild/data-of-place.ts';
+import { CONFIRM_DATA } from '../../runbooks/system-file/rebuild/listed-steps.ts';
+import { RebuildPlaces } from './rebuild-places.ts';
+import type { PlannedStep } from './system-plan.ts';
+
+export interface RebuildRequest {
+  deployment: Deployment;
+  /** The name of the host or cluster target, as in `snapshot.on`. */
+  host: string;
+  /** Which backup covers which data item. `only` selects a path inside the backup. */
+  restores: readonly { backup: string; item: string; only?: string | undefined }[];
+  hasHealthCheck: boolean;
+  /** The targets that the system file already has. Identical ones are reused. */
+  existing?: Readonly<Record<string, Place>> | undefined;
+}
+
+export interface PlannedStage {
+  title: string;
+  steps: ListedStep[];
+}
+
+export interface RebuildPlan {
+  /** The targets to add to the system file. */
+  places: Record<string, Place>;
+  /** The secrets that those targets name. */
+  secrets: Record<string, SecretSpec>;
+  /** The target of each restored data item, keyed by the item's id. */
+  placeOfItem: Record<string, string>;
+  /** The runbook SYSTEM-rebuild. */
+  stages: PlannedStage[];
+  /** The runbook SYSTEM-restore. */
+  inPlace: PlannedStep[];
+}
+
+type Restore = Extract<PlannedStep, { kind: 'restore' }>;
+
+interface RestoreOrder {
+  databases: Restore[];
+  files: Restore[];
+  /** A restored folder contains files of a database server, so the server must not run during that restore. */
+  isFilesFirst: boolean;
+}
+
+export function planRebuild(request: RebuildRequest): RebuildPlan {
+  const { deployment, host, existing } = request;
+  const places = new RebuildPlaces(deployment, host, existing);
+  const planned = request.restores.flatMap(({ backup, item: id, only }) => {
+    const item = deployment.data.find((one) => one.id === id);
+    if (item === undefined) return [];
+    const on = places.ofItem(item);
+    const step: Restore = { title: titleOf(item), id: `restore-${on}`, kind: 'restore', backup, on, only };
+    return [{ item, step }];
+  });
+  // An operator's database needs a target even without a restore, because the rebuild verifies that it has data.
+  for (const item of deployment.data) if (serverOf(deployment, item)?.placement === 'operator') places.ofItem(item);
+  // A restore replaces the folders inside its own, so those are restored after it.
+  const depthOf = ({ path }: DataItem): number =>
+    planned.filter(({ item }) => item.path !== path && contains(item, path)).length;
+  const restores = planned.toSorted((a, b) => depthOf(a.item) - depthOf(b.item));
+  const stepsOf = (isDatabase: boolean): Restore[] =>
+    restores.filter(({ item }) => (item.kind === 'database') === isDatabase).map(({ step }) => step);
+  const databases = stepsOf(true);
+  const files = stepsOf(false);
+  const isFilesFirst = databases.length > 0 && restores.some(({ item }) => holdsDatabaseFiles(deployment, item));
+  const order = { databases, files, isFilesFirst };
+  const inPlace = planInPlace(request, places.application, restores, order);
+  return {
+    places: places.added,
+    secrets: places.secrets,
+    placeOfItem: Object.fromEntries(restores.map(({ item, step }) => [item.id, step.on])),
+    stages: [
+      { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
+      ...buildStages(deployment, order),
+      { title: 'Start and health check', steps: ['start', request.hasHealthCheck ? 'health-check' : 'confirm-data'] },
+      { title: 'Hand over', steps: ['hand-over', 'cutover', 'update-system-file'] },
+    ],
+    inPlace,
+  };
+}
+
+function titleOf({ kind, name }: DataItem): string {
+  return `Restore the ${kind} ${asTitle(name)}`;
+}
+
+interface Preparation {
+  title: string;
+  /** Loads what the database needs, and then the rest beside the restores. */
+  steps: StandardStep[];
+  install: ListedStep[];
+  start: StandardStep;
+  /** The ids of the steps that the database and the verification wait for. */
+  beforeDatabase: string[];
+  beforeVerifying: string[];
+}
+
+function prepare({ runtime, images, database_servers: servers }: Deployment, hasDatabase: boolean): Preparation {
+  switch (runtime.kind) {
+    case 'compose': {
+      const first: StandardStep[] = hasDatabase ? ['load-database-images'] : [];
+      const rest: StandardStep[] = images.length > 0 ? ['load-images'] : [];
+      const install: ListedStep[] = [{ do: 'install', needs: ['overwrite'] }];
+      const waits = { beforeDatabase: first, beforeVerifying: rest };
+      return { title: 'Load images', steps: [...first, ...rest], install, start: 'start-database', ...waits };
+    }
+    case 'systemd':
+      // The files of a service belong to its accounts, so they cannot be installed before those exist.
+      return {
+        title: 'Install the program',
+        steps: ['install-programs'],
+        install: ['install'],
+        start: 'start-database',
+        beforeDatabase: [],
+        beforeVerifying: [],
+      };
+    case 'kubernetes': {
+      const manual: StandardStep[] = runtime.operator_databases.length > 0 ? ['operator-database'] : [];
+      return {
+        title: 'Load images',
+        steps: ['push-first-images', 'push-images'],
+        // The installation tests with the first images under which names the cluster can pull.
+        install: [
+          { do: 'install', needs: ['load-database-images'] },
+          ...manual.map((name) => ({ do: name, needs: ['install', 'load-images'] })),
+        ],
+        start: servers.some(({ placement }) => placement === undefined) ? 'start-database' : 'prepare-database',
+        beforeDatabase: manual,
+        beforeVerifying: ['load-images', ...manual],
+      };
+    }
+  }
+}
+
+/** A step without `needs` follows the step before it. */
+function buildStages(deployment: Deployment, { databases, files, isFilesFirst }: RestoreOrder): PlannedStage[] {
+  const hasDatabase = databases.length > 0;
+  const { title, steps: loads, install, beforeDatabase, beforeVerifying, ...more } = prepare(deployment, hasDatabase);
+  const ids = (steps: readonly Restore[]): string[] => steps.map(({ id }) => id);
+  const start: ListedStep[] = hasDatabase
+    ? [{ do: more.start, needs: [...(isFilesFirst ? ids(files.slice(-1)) : ['install']), ...beforeDatabase] }]
+    : [];
+  const listed = (steps: Restore[], needs: string[] | undefined): ListedStep[] =>
+    steps.map(({ title, backup, on, only }, index) => ({
+      title,
+      backup,
+      on,
+      only,
+      needs: index === 0 ? needs : undefined,
+    }));
+  const ends = ids([databases.at(-1), files.at(-1)].filter((step) => step !== undefined));
+  const ofDatabases = [...start, ...listed(databases, undefined)];
+  const ofFiles = listed(files, ['install']);
+  const verify: ListedStep = {
+    do: 'verify-data',
+    needs: [...(ends.length === 0 ? ['install'] : ends), ...beforeVerifying],
+  };
+  const stages: PlannedStage[] = [
+    { title, steps: loads },
+    { title: 'Install config and secrets', steps: install },
+    {
+      title: 'Restore data',
+      steps: [...(isFilesFirst ? [...ofFiles, ...ofDatabases] : [...ofDatabases, ...ofFiles]), verify],
+    },
+  ];
+  return stages.filter(({ steps }) => steps.length > 0);
+}
+
+/** A database server keeps running if a dump is loaded into it, unless its files are replaced too. */
+function planInPlace(
+  { deployment, hasHealthCheck }: RebuildRequest,
+  on: string,
+  restores: readonly { item: DataItem; step: Restore }[],
+  { databases, files, isFilesFirst }: RestoreOrder,
+): PlannedStep[] {
+  const needed = deployment.database_servers.filter(
+    ({ id, placement }) => placement === undefined && restores.some(({ item }) => isOn(item, id)),
+  );
+  const canStop = deployment.runtime.kind === 'kubernetes' ? /^(?:deployment|statefulset|cronjob)\//u : /^/u;
+  const what = deployment.workloads
+    .filter(({ name }) => canStop.test(name))
+    .filter(({ name, is_running }) => is_running && !needed.some(({ id }) => id === name))
+    .map(({ name }) => escapeTemplate(name));
+  const around = (kind: 'stop' | 'start', title: string): PlannedStep[] =>
+    what.length === 0 ? [] : [{ title, id: kind, kind, what, on }];
+  const ofServers = (kind: 'stop' | 'start', title: string): PlannedStep => ({
+    title,
+    id: `${kind}-database`,
+    kind,
+    on,
+    what: needed.map(({ id }) => escapeTemplate(id)),
+  });
+  const final = (steps: readonly Restore[]): PlannedStep[] =>
+    steps.map((step) => ({ ...step, point_of_no_return: true }));
+  const restore =
+    isFilesFirst && needed.length > 0
+      ? [
+          ofServers('stop', 'Stop the database'),
+          ...final(files),
+          ofServers('start', 'Start the database'),
+          ...final(databases),
+        ]
+      : final(restores.map(({ step }) => step));
+  const check = { title: 'Run the health check', id: WORKS, restores_service: true };
+  return [
+    ...around('stop', 'Stop the application'),
+    ...restore,
+    ...around('start', 'Start the application'),
+    hasHealthCheck
+      ? { ...check, kind: 'check', check: WORKS }
+      : { ...check, kind: 'manual', confirm: CONFIRM_DATA, budget: '5m', modes: { rehearsal: 'simulate' } },
+  ];
+}

@@ -1,0 +1,49 @@
+/** Saves a plan to the user's folder, and links it to this laptop. */
+import { hash } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import type { AddPlan } from '../../../contract/added-runbooks.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { saveRunbook, withRunbooksLast } from '../../runbooks/authoring/save-runbook.ts';
+import type { SystemPlan } from './system-plan.ts';
+import { requireWritable } from './writable-text.ts';
+import { parsePlanned, type Untried, writePlan } from './write-plan.ts';
+
+/** @throws EngineError `refused` if the files would be invalid, for example if a name exceeds what the format allows. */
+export function requireValidPlan(plan: SystemPlan): void {
+  if (plan.replaces === null) requireWritable('your name (--by)', plan.author.owner);
+  for (const [section, entries] of Object.entries({ ...plan.entries, ...plan.settings, steps: plan.steps }))
+    requireWritable(`the value of ${section}`, entries);
+  const fault = parsePlanned(plan.path, writePlan(plan)).findings.find(({ severity }) => severity === 'error');
+  if (fault !== undefined) throw new EngineError('refused', `Nothing was saved. ${fault.message}`, { hint: fault.fix });
+}
+
+/** Saves all files or none. It can be called again to mark the steps that a rehearsal did not reach. */
+export function savePlan(plan: SystemPlan, untried: Untried | null = null): void {
+  const { runbook, beside } = writePlan(plan, untried);
+  const changed = withRunbooksLast(beside).filter(([file, text]) => text !== plan.saved.get(file));
+  if (changed.length === 0 && hash('sha256', runbook) === plan.replaces) return;
+  const others = changed.map(([file, text]) => [join(dirname(plan.path), file), text] as const);
+  plan.replaces = saveRunbook(plan.path, runbook, plan.replaces, Object.fromEntries(others));
+  for (const [file, text] of changed) plan.saved.set(file, text);
+}
+
+/** Does not sign the files, because a signature means that someone has reviewed them. */
+export async function linkPlan({ added }: DataFolder, { path, author }: SystemPlan): Promise<void> {
+  await added.add({ path, digest: added.plan(path).digest, link: true, sign: false, by: author.owner });
+}
+
+/** Returns the path that `runbook add` signs: the runbook, or the folder that was added with it. */
+export function signPathOf({ added }: DataFolder, path: string): string {
+  return added.list().find(({ runbooks }) => runbooks.some((one) => one.path === path))?.from ?? path;
+}
+
+/** Captures the files as they are now, so that the signature covers exactly what the user is then shown. */
+export function planSigning({ added }: DataFolder, paths: readonly string[]): AddPlan[] {
+  return paths.map((path) => added.plan(path));
+}
+
+export async function signFiles(folder: DataFolder, plans: readonly AddPlan[], by: string): Promise<void> {
+  for (const { from: path, digest } of plans)
+    await folder.exclusively(() => folder.added.add({ path, digest, link: true, sign: true, by }));
+}

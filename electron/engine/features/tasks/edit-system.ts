@@ -1,0 +1,208 @@
+/** Common edits to a system: RTO and RPO, rehearsal interval, target addresses, contacts, dependencies and exemptions. */
+import { isMap, parseDocument } from 'yaml';
+import { EngineError } from '../../../contract/errors.ts';
+import { Contacts } from '../../../contract/runbook.ts';
+import type { SystemEdit } from '../../../contract/system-view.ts';
+import { parseTypedDuration } from '../../../contract/typed-duration.ts';
+import { parseTypedPeriod } from '../status/typed-period.ts';
+import { findContactProblem } from '../../audit-log/people/read-contacts.ts';
+import { withEntries, withField, withFrontMatter, withList, withMap } from '../../runbooks/authoring/extend-text.ts';
+import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
+import { paramValueProblem } from '../../runbooks/format/params.ts';
+import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import { entriesOfSystem, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { findPlannedRehearsal } from '../../data-folder/exercises/due-drills.ts';
+import { defaultsOf, followHost, withAddress, WORKS_ADDRESS } from '../../runbooks/system-file/works-address.ts';
+import { isRecord } from '../../base/files/plain-data.ts';
+import { requireDependencies } from '../../data-folder/open/system-dependencies.ts';
+
+const invalid = (message: string, hint = 'Correct the value and try again.'): EngineError =>
+  new EngineError('usage', message, { hint });
+
+/** Returns whether the system is signed after the edit. */
+export async function editSystem(
+  folder: DataFolder,
+  system: string,
+  { targets = {}, values = {}, contact, drill_every, depends_on, ...exemptions }: SystemEdit,
+  by: string,
+): Promise<boolean> {
+  const entries = entriesOfSystem(folder, system);
+  const planned = drill_every === undefined ? undefined : findPlannedRehearsal(entries);
+  const entry = planned?.entry ?? entries.find(({ runbook }) => runbook.system !== undefined) ?? entries[0];
+  if (entry === undefined)
+    throw new EngineError('not-found', `System ${system} not found.`, { hint: 'Add its runbook first.' });
+  const files = new RunbookFileEditor(folder, entry);
+  for (const [which, typed = ''] of Object.entries(targets)) if (typed !== '') setTarget(files, which, typed);
+  for (const [name, value] of Object.entries(values)) setParameterDefault(files, name, value);
+  if (drill_every !== undefined)
+    setDrillPeriod(files, findPlannedRehearsal([{ ...entry, runbook: files.runbook }])?.index, drill_every);
+  if (contact !== undefined) setContact(files, contact, new Date(folder.options.clock.now()));
+  setExemptions(files, exemptions);
+  if (depends_on !== undefined) {
+    const ids = requireDependencies(folder.library, system, depends_on);
+    editSystemFile(files, (text) => withList(text, 'depends_on', ids));
+  }
+  return files.save(by);
+}
+
+function editSystemFile(files: RunbookFileEditor, change: (text: string) => string): void {
+  const { system, front } = files.runbook;
+  if (system === undefined)
+    throw new EngineError('refused', `System ${front.system} has no system file.`, {
+      hint: `To create one, run: blackstart system add ${front.system}`,
+    });
+  files.edit(system.file, change);
+}
+
+function withReason(reasons: unknown, name: string, reason: string): Record<string, unknown> {
+  const others = Object.entries(isRecord(reasons) ? reasons : {}).filter(([other]) => other !== name);
+  return Object.fromEntries(reason === '' ? others : [...others, [name, reason]]);
+}
+
+/** Records why a prerequisite, a backup or a master key is not needed. */
+function setExemptions(files: RunbookFileEditor, { not_needed, exclude, no_master_key }: SystemEdit): void {
+  const edit = (field: string, change: Parameters<typeof withMap>[2]): void =>
+    editSystemFile(files, (text) => withMap(text, field, change));
+  if (not_needed !== undefined)
+    edit('not_needed', (old) => withReason(old, not_needed.prerequisite, not_needed.reason));
+  if (no_master_key !== undefined)
+    edit('master_key', (old) => (no_master_key === '' ? withReason(old, 'none', '') : { none: no_master_key }));
+  if (exclude !== undefined)
+    edit('snapshot', ({ exclude: old, ...settings }) => {
+      const reasons = withReason(old, exclude.item, exclude.reason);
+      return Object.keys(reasons).length === 0 ? settings : { ...settings, exclude: reasons };
+    });
+}
+
+/** Writes to the runbook if it defines `targets`, otherwise to the system file. */
+function setTarget(files: RunbookFileEditor, which: string, typed: string): void {
+  const { system } = files.runbook;
+  const duration = parseTypedDuration(typed);
+  if (duration === null)
+    throw invalid(`"${typed}" is not a valid duration.`, 'Use a value such as 90 min, 4 h or 2 days.');
+  let isOwn = system === undefined;
+  files.edit(files.runbookFile, (text) =>
+    withFrontMatter(text, (front) => {
+      isOwn ||= parseDocument(front).has('targets');
+      return isOwn ? withField(front, ['targets', which], duration) : front;
+    }),
+  );
+  if (system !== undefined && !isOwn) files.edit(system.file, (text) => withField(text, ['targets', which], duration));
+}
+
+/** @param index Index of the existing scheduled exercise. If undefined, a rehearsal is added. */
+function setDrillPeriod(files: RunbookFileEditor, index: number | undefined, typed: string): void {
+  const every = parseTypedPeriod(typed);
+  if (every === null)
+    throw invalid(
+      `"${typed}" is not a valid interval of at least one day.`,
+      'Use a value such as 2 weeks, 3 months or 1 year.',
+    );
+  files.edit(files.runbookFile, (text) =>
+    withFrontMatter(text, (front) =>
+      index === undefined
+        ? withEntries(front, 'drills', [{ kind: 'rehearsal', title: 'Rehearsal', every }])
+        : withField(front, ['drills', String(index), 'every'], every),
+    ),
+  );
+}
+
+/**
+ * Sets a parameter's default value.
+ * @param name The parameter name as used in a live run.
+ */
+export function setParameterDefault(files: RunbookFileEditor, name: string, value: string): void {
+  const { front, system } = withExposedParams(files.runbook);
+  const param = front.params?.[name];
+  if (param === undefined) throw invalid(`Runbook ${front.id} has no parameter ${name}.`);
+  const problem = paramValueProblem(param, value);
+  if (problem !== null) throw invalid(`Invalid value for parameter ${name}: ${problem}.`);
+  if (value === String(param.default)) return;
+  for (const [follower, moved] of Object.entries(followHost({ system }, defaultsOf(front), { [name]: value })))
+    setParameterDefault(files, follower, moved);
+  const opened = system?.opened?.[name];
+  if (name === WORKS_ADDRESS && opened) return setHealthCheckAddress(files, String(param.default), value);
+  const isNumber =
+    /^[1-9]\d{0,8}$/u.test(value) &&
+    (param.type === 'int' || (opened !== undefined && 'field' in opened && opened.field === 'port'));
+  const written = isNumber ? Number(value) : escapeTemplate(value);
+  if (system !== undefined && opened !== undefined && 'place' in opened) {
+    const login = opened.field === 'ssh' && name.endsWith('_host') ? loginOf(files, opened.place) : '';
+    files.edit(system.file, (text) =>
+      withField(text, ['places', opened.place, opened.field], login === '' ? written : `${login}${written}`),
+    );
+  } else if (system?.values.includes(name) === true && !system.own.includes(name))
+    files.edit(system.file, (text) =>
+      withField(
+        text,
+        ['values', name, ...(isMap(parseDocument(text).getIn(['values', name])) ? ['default'] : [])],
+        written,
+      ),
+    );
+  else
+    files.edit(files.runbookFile, (text) =>
+      withFrontMatter(text, (head) => withField(head, ['params', name, 'default'], written)),
+    );
+}
+
+function loginOf({ runbook }: RunbookFileEditor, name: string): string {
+  const place = runbook.system?.definition.places?.[name];
+  return typeof place === 'object' && 'ssh' in place ? place.ssh.slice(0, place.ssh.lastIndexOf('@') + 1) : '';
+}
+
+function setHealthCheckAddress(files: RunbookFileEditor, was: string, now: string): void {
+  const { system } = files.runbook;
+  if (system?.definition.works === undefined) return;
+  const moved = withAddress(system.definition.works, was, escapeTemplate(now));
+  files.edit(system.file, (text) =>
+    'http' in moved
+      ? withField(text, ['works', 'http'], moved.http)
+      : moved.run.reduce((edited, word, index) => withField(edited, ['works', 'run', String(index)], word), text),
+  );
+}
+
+/** Adds the contact to the runbook's first contact group, and creates a group if there is none. */
+function setContact(
+  files: RunbookFileEditor,
+  { name, phone, email }: NonNullable<SystemEdit['contact']>,
+  now: Date,
+): void {
+  const named = files.runbook.audiences.find(({ people }) => people !== undefined)?.people;
+  const [file = '', group = 'team'] = (named ?? 'contacts.yaml#team').split('#');
+  const person = {
+    name,
+    ...(phone === '' ? {} : { phone }),
+    ...(email === '' ? {} : { email }),
+    verified: now.toISOString().slice(0, 10),
+  };
+  const isRemoved = phone === '' && email === '';
+  const problem = isRemoved ? null : findContactProblem(person);
+  if (problem !== null) throw invalid(`${problem}.`);
+  files.edit(file, (text) => {
+    const document = parseDocument(text);
+    const known = Object.entries(Contacts.safeParse(document.toJS()).data ?? {});
+    const same = known.flatMap(([id, people]) =>
+      people.flatMap((one, index) => (one.name === name ? [[id, index] as const] : [])),
+    );
+    for (const path of same.toReversed()) {
+      if (isRemoved) document.deleteIn(path);
+      for (const [field, way] of isRemoved ? [] : Object.entries({ phone, email, verified: person.verified }))
+        if (way === '') document.deleteIn([...path, field]);
+        else document.setIn([...path, field], way);
+    }
+    if (same.length === 0 && !isRemoved) {
+      if (document.has(group)) document.addIn([group], document.createNode(person, { flow: true }));
+      else document.set(group, document.createNode([person]));
+    }
+    return document.toString({ lineWidth: 0 });
+  });
+  if (named !== undefined || isRemoved) return;
+  const audience = formatBlock('audience', {
+    id: 'contacts',
+    title: 'Contacts',
+    channels: ['phone', 'email'],
+    people: `${file}#${group}`,
+  });
+  files.edit(files.runbookFile, (text) => `${text.trimEnd()}\n\n## Contacts\n\n${audience}\n`);
+}

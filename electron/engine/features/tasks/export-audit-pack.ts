@@ -1,0 +1,105 @@
+/** Writes the audit pack of a period, and next to it the page that verifies it. */
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import type { ExportedPack } from '../../../contract/audit-pack.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import { iso, pluralize } from '../../../contract/wording.ts';
+import type { YearReport } from '../../../contract/year.ts';
+import type { Paper } from '../../base/document/paper.ts';
+import { keyFingerprint } from '../../audit-log/journal/hash-to-words.ts';
+import { writeReport } from '../../reports/run-report/write-report.ts';
+import { batchSigner } from '../../reports/signed-pages/paper.ts';
+import { actionItemsPaper, countOpenItems } from '../audit-pack/action-items-page.ts';
+import { selectEvidence } from '../audit-pack/evidence.ts';
+import { indexPaper, listAbsent, type IndexedEvidence, type PackIndex } from '../audit-pack/index-page.ts';
+import { listEvidence } from '../audit-pack/list-evidence.ts';
+import { PackFiles } from '../audit-pack/pack-files.ts';
+import { createReportAdder } from '../audit-pack/add-report.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { readOrganisation } from '../recovery-plan/organisation.ts';
+import { listOpenItems } from '../year/open-items.ts';
+import { readSummary } from '../year/read-summary.ts';
+import type { ReportPeriod } from '../year/report-period.ts';
+import { yearCsv } from '../year/year-csv.ts';
+import { summariseYear, yearPaper } from '../year/year-page.ts';
+import { withYearSources, type YearSources } from '../year/year-sources.ts';
+import { buildRecoveryPlan } from './recovery-plan.ts';
+
+const VERIFIER = new URL('../../../../build/engine/verifier.html', import.meta.url);
+const VERIFIER_NAME = 'blackstart-verifier.html';
+
+interface PackDraft {
+  folder: DataFolder;
+  files: PackFiles;
+  sign(paper: Paper): string;
+}
+type Document = PackIndex['documents'][number];
+
+/** @throws EngineError `waiting` if the device key is locked, or `disk` if a file cannot be written. */
+export async function exportAuditPack(folder: DataFolder, period: ReportPeriod, path: string): Promise<ExportedPack> {
+  const { journal, options } = folder;
+  const at = iso(options.clock.now());
+  const files = new PackFiles();
+  const sign = batchSigner(journal, at);
+  // The small file comes first, so a wrong folder fails before the slow part.
+  const verifier = join(dirname(path), VERIFIER_NAME);
+  writeReport(verifier, readFileSync(VERIFIER));
+  const index = await withYearSources(options, (sources) => collect({ folder, files, sign }, sources, period));
+  files.add('index.html', sign(indexPaper(index)));
+  const zip = await files.seal(journal, period, at);
+  writeReport(path, zip);
+  const fingerprint = keyFingerprint(journal.device.vkey);
+  return { path, ...period, files: files.count, size: zip.length, verifier, fingerprint, absent: listAbsent(index) };
+}
+
+async function collect(draft: PackDraft, sources: YearSources, period: ReportPeriod): Promise<PackIndex> {
+  const { folder, files, sign } = draft;
+  const summary = readSummary(sources, period);
+  const documents = [await addPlan(draft), ...addSummaries(draft, sources, summary)];
+  const { grouping, selected } = selectEvidence(listEvidence(sources, summary));
+  const addReport = createReportAdder(folder, files, sign);
+  const evidence: IndexedEvidence[] = [];
+  for (const one of selected) {
+    evidence.push({ ...one, file: addReport(one) });
+    // The window's engine may be executing a recovery at the same time.
+    await setImmediate();
+  }
+  return { organisation: readOrganisation(folder), summary, documents, evidence, grouping };
+}
+
+async function addPlan({ folder, files, sign }: PackDraft): Promise<Document> {
+  const title = 'Recovery plan';
+  const absent = (reason: string): Document => ({ title, about: '', file: { reason } });
+  try {
+    const { paper, systems, gaps } = await buildRecoveryPlan(folder);
+    if (systems.length === 0) return absent('This laptop has no systems to recover.');
+    const counts = `${pluralize(systems.length, 'system', 'systems')}, ${pluralize(gaps.length, 'gap', 'gaps')}`;
+    const about = `${counts}. It is the plan on the day of this export.`;
+    return { title, about, file: files.add('recovery-plan.html', sign(paper)) };
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError) || thrown.code === 'disk') throw thrown;
+    return absent(thrown.message);
+  }
+}
+
+function addSummaries({ files, sign }: PackDraft, sources: YearSources, summary: YearReport): Document[] {
+  const items = listOpenItems(sources, summary.to);
+  return [
+    {
+      title: 'Summary against the controls',
+      about: summariseYear(summary),
+      file: files.add('summary.html', sign(yearPaper(summary))),
+    },
+    {
+      title: 'Summary as a spreadsheet',
+      about: 'Every test, with one row for each control.',
+      file: files.add('summary.csv', yearCsv(summary)),
+    },
+    {
+      title: 'Open action items',
+      about: countOpenItems(items),
+      file: files.add('action-items.html', sign(actionItemsPaper(summary, items))),
+    },
+  ];
+}

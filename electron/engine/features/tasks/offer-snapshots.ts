@@ -1,0 +1,38 @@
+/** Lists the snapshots that a rebuild can use, before its run starts. */
+import type { SnapshotChoice } from '../../../contract/rebuild.ts';
+import type { StartRequest } from '../../recovery/run/manager/start.ts';
+import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import { changesSinceAccepted, leadingRestore } from '../../rebuild/select-snapshot.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { suspicionsOf, timeOfData } from '../../../contract/copies.ts';
+import { findSuspicion } from '../../../contract/suspicion.ts';
+
+export async function offerSnapshots(
+  folder: DataFolder,
+  { id, mode, params }: Pick<StartRequest, 'id' | 'mode' | 'params'>,
+): Promise<SnapshotChoice> {
+  const { steps, front } = withExposedParams(folder.library.find(id).runbook);
+  const { copies: slots } = await folder.runs.prepare({ id, mode: 'live', params });
+  const slot = slots.find(({ name }) => leadingRestore(steps)?.copy === `{{${name}}}`);
+  // A rehearsal restores the latest backup.
+  const copy = mode === 'live' ? slot?.chosen : slot?.copies[0];
+  const catalog = new SnapshotCatalog(folder.dataDir);
+  const { system } = front;
+  const suspicions = suspicionsOf(slots);
+  const belongs = copy == null ? catalog.latest(system) : catalog.forBackup(system, timeOfData(copy), suspicions)[0];
+  const { accepted } = catalog.history(system);
+  return {
+    belongs: belongs?.id ?? null,
+    snapshots: catalog
+      .list(system)
+      .toReversed()
+      .map((snapshot) => ({
+        id: snapshot.id,
+        taken_at: snapshot.taken_at,
+        is_accepted: snapshot.id === accepted,
+        ...(findSuspicion(suspicions, Date.parse(snapshot.taken_at)) && { is_suspect: true as const }),
+        changes: changesSinceAccepted(catalog, snapshot),
+      })),
+  };
+}

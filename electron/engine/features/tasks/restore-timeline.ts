@@ -1,0 +1,113 @@
+/** Builds the restore point timeline of the systems that an incident recovers. */
+import type { CopySlot, OfferedCopy } from '../../../contract/copies.ts';
+import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
+import {
+  createTimeline,
+  type PointStatus,
+  type RestoreTimeline,
+  type TimelinePoint,
+  type TimelineRequest,
+  type TimelineSystem,
+} from '../../../contract/restore-timeline.ts';
+import { optionalSeconds } from '../../../contract/scalars.ts';
+import { isRebuild } from '../../../contract/step.ts';
+import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
+import type { CopyListings } from '../../recovery/point-selection/offer-copies.ts';
+import { snapshotAvailableRunbooks } from '../../recovery/run/manager/judge-start.ts';
+import { leadingRestore } from '../../rebuild/select-snapshot.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { listCopies } from '../../data-folder/open/list-copies.ts';
+import { builtInsOf } from '../../data-folder/open/run-readiness-checks.ts';
+import type { FindRunbook } from '../../recovery/run/manager/start.ts';
+
+/**
+ * Lists all backup locations in parallel. One that cannot be listed becomes a track with a `problem`.
+ * @param listings A cache. Pass the same one to several calls to query each store only once.
+ * @throws EngineError if a runbook is unknown or invalid
+ */
+export function readRestoreTimeline(
+  folder: DataFolder,
+  request: TimelineRequest,
+  listings: CopyListings = new Map(),
+): Promise<RestoreTimeline> {
+  return folder.library.withOneListing(() => read(folder, request, listings));
+}
+
+async function read(folder: DataFolder, request: TimelineRequest, listings: CopyListings): Promise<RestoreTimeline> {
+  const suspicions = folder.suspicions();
+  const findRunbook: FindRunbook = (id) => folder.library.find(id);
+  const systems = request.runbooks.map(async (id): Promise<TimelineSystem> => {
+    const written = findRunbook(id).runbook;
+    // A point in time would hide the later restore points.
+    const { [RECOVERY_TIME]: _time, ...params } = request.params[id] ?? {};
+    const run = snapshotAvailableRunbooks({ findRunbook, builtIns: builtInsOf(folder, written) }, written, params);
+    const { runbook } = run.root;
+    const { front, steps } = runbook;
+    const copies = await listCopies({ ...folder, suspicions: () => suspicions }, run, { listings });
+    const own = suspicions.get(front.system) ?? [];
+    const isReplaced = (name: string): boolean =>
+      request.mode !== 'live' && written.front.params?.[name]?.[request.mode] !== undefined;
+    const tracks = copies.map((slot) => {
+      const takesTime = slot.takesTime && slot.before === undefined && front.params?.[RECOVERY_TIME] !== undefined;
+      const isReplayed = takesTime && slot.copies.some((copy) => copy.has_wal_archive);
+      // Only a live run has a parameter for each `restore` step. A rehearsal takes the latest backup.
+      const takesLatest = request.mode !== 'live' && written.front.params?.[slot.name] === undefined;
+      const points = listPoints(slot, isReplayed ? own : null);
+      return {
+        title: slot.title,
+        param: slot.isFixed || takesLatest || isReplaced(slot.name) ? null : slot.name,
+        runbook: slot.called ?? id,
+        check: slot.check,
+        points: takesLatest && !isReplayed ? points.slice(-1) : points,
+        wal: isReplayed ? { coverage: slot.coverage ?? null } : null,
+        is_leading: leadingRestore(steps)?.copy === `{{${slot.name}}}`,
+        problem: slot.problem,
+      };
+    });
+    const catalog = new SnapshotCatalog(folder.dataDir);
+    const snapshots = isRebuild(written) ? catalog.dated(front.system) : [];
+    return {
+      system: front.system,
+      title: runbook.system?.title ?? front.title,
+      runbook: id,
+      rpo_s: optionalSeconds(front.targets?.rpo),
+      tracks,
+      snapshots: snapshots.map((one) => ({ ...one, is_corrupt: !catalog.isIntact(front.system, one.id) })),
+      suspicions: [...own],
+    };
+  });
+  return createTimeline(await Promise.all(systems));
+}
+
+/** @param ofArchive Set for a WAL archive whose target the selection chooses. */
+function listPoints({ copies }: CopySlot, ofArchive: readonly Suspicion[] | null): TimelinePoint[] {
+  return copies
+    .filter(({ is_other_series }) => is_other_series !== true)
+    .toReversed()
+    .map((copy) => {
+      const { name, value, size, made_at, newest_at, has_wal_archive, proven_at, note } = copy;
+      // Signs at the end of an archive say nothing against a base backup from before the attack.
+      const isEarlier = ofArchive !== null && findSuspicion(ofArchive, Date.parse(made_at)) === undefined;
+      return {
+        name,
+        value,
+        size,
+        made_at,
+        newest_at,
+        proven_at,
+        ...(has_wal_archive === true ? { has_wal_archive } : {}),
+        ...(copy.is_from_future === true ? { is_from_future: copy.is_from_future } : {}),
+        note: isEarlier && copy.is_tampered === true ? '' : note,
+        status: statusOf(copy, isEarlier),
+      };
+    })
+    .sort((a, b) => Date.parse(a.made_at) - Date.parse(b.made_at));
+}
+
+function statusOf({ standing, suspect, is_tampered }: OfferedCopy, isBeforeSigns: boolean): PointStatus {
+  if (is_tampered === true) return isBeforeSigns ? 'untested' : 'tampered';
+  if (standing === 'failed') return 'failed';
+  if (suspect !== undefined && !isBeforeSigns) return 'suspect';
+  return standing === 'none' ? 'untested' : 'verified';
+}

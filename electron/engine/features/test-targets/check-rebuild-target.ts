@@ -1,0 +1,135 @@
+/** Checks the snapshot and the target of a rebuild before its run starts. Changes nothing. */
+import { type CopySlot, suspicionsOf, timeOfData } from '../../../contract/copies.ts';
+import { EngineError } from '../../../contract/errors.ts';
+import type { RebuildCheck } from '../../../contract/rebuild.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
+import { actionsOf } from '../../../contract/step.ts';
+import type { SystemFile } from '../../../contract/system.ts';
+import type { BackupContext } from '../../backups/core/context.ts';
+import { runProgram } from '../../backups/core/run-program.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import { withToolbox } from '../../checks/readiness/readiness.ts';
+import { runWithSecrets } from '../../checks/readiness/run-with-secrets.ts';
+import { paramsOfScope, runbookFolder } from '../../recovery/run/manager/start.ts';
+import { fillTemplate } from '../../runbooks/format/template.ts';
+import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import { toArgv } from '../../runbooks/system-file/targets/command-words.ts';
+import { requireSnapshots } from '../../runbooks/system-file/rebuild/compile-rebuild.ts';
+import { hostsOf } from '../../runbooks/system-file/rebuild/host-params.ts';
+import { inspectServer } from '../../runbooks/system-file/rebuild/outside-databases.ts';
+import { ResolvedTargets, wrapForTarget } from '../../runbooks/system-file/resolved-targets.ts';
+import { defaultsOf } from '../../runbooks/system-file/works-address.ts';
+import { checkRebuild } from '../../platforms/check-rebuild.ts';
+import { toCommandResult } from '../../rebuild/command-result.ts';
+import { failed } from '../../rebuild/findings.ts';
+import { findDatabaseHosts } from '../../platforms/kubernetes/rebuild/outside-servers.ts';
+import { withRestoredSizes } from '../../rebuild/restored-sizes.ts';
+import { leadingRestore, selectSnapshot } from '../../rebuild/select-snapshot.ts';
+import { SnapshotStore } from '../../snapshots/store/store.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
+import { fillCommand, nullIfInconclusive } from './place-access.ts';
+
+type Values = Readonly<Record<string, string>>;
+
+interface Planned {
+  runbook: Runbook;
+  values: Values;
+  slots: readonly CopySlot[];
+}
+
+const PATIENCE_MS = 60_000;
+
+/**
+ * The run repeats this check, and then also verifies the digest of every layer.
+ * @param id A runbook that rebuilds its system.
+ */
+export async function checkRebuildTarget(folder: DataFolder, id: string, params: Values): Promise<RebuildCheck> {
+  const runbook = withExposedParams(folder.library.find(id).runbook);
+  const values = valuesFor(folder, runbook, paramsOfScope(params, '')).known;
+  const { copies: slots } = await folder.runs.prepare({ id, mode: 'live', params });
+  return withRunbookSecrets(
+    folder,
+    runbook,
+    (secrets) =>
+      folder.proofs.withContext({ at: '' }, { secrets }, (context) =>
+        check(folder, { runbook, values, slots }, context).catch(asCheck),
+      ),
+    values,
+  );
+}
+
+async function check(
+  folder: DataFolder,
+  { runbook, values, slots }: Planned,
+  context: BackupContext,
+): Promise<RebuildCheck> {
+  const { system, settings } = requireSnapshots(runbook.system?.definition ?? null);
+  const store = new SnapshotStore(folder.dataDir);
+  // The start form reports a backup that cannot be listed with its restore points.
+  const leading = slots.find(({ name }) => leadingRestore(runbook.steps)?.copy === `{{${name}}}`)?.chosen;
+  const madeAt = leading == null ? null : timeOfData(leading);
+  const snapshot = withRestoredSizes(
+    selectSnapshot(store, system.system, values['snapshot'] ?? '', madeAt, suspicionsOf(slots)),
+    runbook,
+    slots,
+  );
+  const key = context.secrets.get(SNAPSHOT_KEY);
+  const scene = new ResolvedTargets(system, 'check');
+  const env = withToolbox(toolEnvironment(folder.options.env, runbook.front.env_pass ?? []), folder.dataDir);
+  const request = { env, cwd: runbookFolder(runbook), timeoutMs: PATIENCE_MS };
+  // A run pins its cluster and captures the hosts of its databases first.
+  const known = { ...values, ...pinsOf(system, values, env), ...findDatabaseHosts(snapshot, system, values) };
+  const commandOn = (name: string, argv: string[], readsInput = false): string[] =>
+    fillCommand(toArgv(wrapForTarget(scene.place(name), { argv, env: {}, readsInput })), known) ?? [];
+  const { args = {} } =
+    runbook.steps.flatMap(({ block }) => actionsOf(block)).find(({ task }) => task?.name === 'check-target')?.task ??
+    {};
+  const defaults = defaultsOf(runbook.front);
+  return checkRebuild({
+    store,
+    snapshot,
+    settings,
+    system,
+    env,
+    values: known,
+    signal: context.signal,
+    isLive: true,
+    wasEmpty: false,
+    isQuick: true,
+    args: Object.fromEntries(
+      Object.entries(args).map(([name, text]) => [name, fillTemplate(text, known, { in: 'text' })]),
+    ),
+    open: key === null ? null : () => store.open(snapshot, key.bytes()),
+    run: async (stdin = { bytes: new Uint8Array() }) =>
+      toCommandResult(
+        await runProgram(context, { ...request, argv: commandOn(settings.on, ['sh', '-s'], true), stdin }),
+      ),
+    async askServer(database) {
+      const argv = commandOn(database.place, inspectServer(scene.place(database.place), database));
+      const outcome = await runWithSecrets(context, { ...request, argv }).catch(nullIfInconclusive);
+      return outcome && toCommandResult(outcome);
+    },
+    hosts: hostsOf(system, defaults, values),
+    defaults,
+    now: context.clock.now(),
+    restorePoint: madeAt,
+  });
+}
+
+function pinsOf({ snapshot, places }: SystemFile, values: Values, env: Values): Values {
+  const place = places?.[snapshot?.on ?? ''];
+  if (typeof place !== 'object' || !('kubernetes' in place)) return {};
+  const fill = (text = ''): string => fillTemplate(text, values, { in: 'text' });
+  return {
+    [`place.${snapshot?.on}.context`]: fill(place.kubernetes),
+    [`place.${snapshot?.on}.kubeconfig`]: fill(place.kubeconfig) || (env['KUBECONFIG'] ?? ''),
+  };
+}
+
+function asCheck(thrown: unknown): RebuildCheck {
+  if (!(thrown instanceof EngineError)) throw thrown;
+  const findings = [failed('snapshot', thrown.message, thrown.hint ?? 'Choose another snapshot.')];
+  return { snapshot: null, changes: null, findings, is_occupied: true, target_address: null, addresses: {} };
+}

@@ -1,0 +1,197 @@
+/**
+ * Inspects the target of a `restore` step for server version, existing data and free space. All commands are read-only.
+ */
+import type { PlaceFinding, TargetDiskSpace } from '../../../contract/place-tests.ts';
+import { quoteTemplate } from '../../../contract/quoting.ts';
+import type { StageRequest } from '../../../contract/stage-request.ts';
+import { pluralize } from '../../../contract/wording.ts';
+import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
+import type { ResolvedPlace } from '../../runbooks/system-file/targets/place-kind.ts';
+import { COUNT_ON_SERVER } from '../../databases/core/require-empty.ts';
+import { machineOf } from '../../runbooks/system-file/resolved-targets.ts';
+import type { RunOnTarget } from './place-access.ts';
+
+type Disk = Omit<TargetDiskSpace, 'needs'>;
+
+interface Seen {
+  version?: string | undefined;
+  /** Null if the contents could not be read. `what` is null if the target is empty. */
+  content: 'absent' | { what: string | null } | null;
+  disk?: Disk | undefined;
+}
+
+/** Conflicting MongoDB collections are unknown until the dump has been read. */
+const lookAtMongoDb = async (): Promise<Seen> => ({ content: null });
+
+const LOOKS = {
+  postgres: lookAtPostgres,
+  mysql: lookAtMysql,
+  mongodb: lookAtMongoDb,
+  sqlite: lookAtPath,
+  folder: lookAtPath,
+};
+
+/** @param orders The requests of the steps that restore to this target. */
+export async function inspectTarget(
+  place: ResolvedPlace,
+  orders: readonly StageRequest[],
+  ask: RunOnTarget,
+): Promise<{ findings?: PlaceFinding[]; disk?: Disk | undefined }> {
+  const [order] = orders;
+  if (order === undefined) return {};
+  const { version, content, disk } = await LOOKS[order.into](place, ask);
+  const findings: PlaceFinding[] = [
+    describeContent(order.all_databases === true ? await lookAtServer(place, order, ask) : content, order),
+  ];
+  if (content === 'absent' && order.all_databases !== true) findings.push(...(await checkOwner(place, order, ask)));
+  if (version !== undefined) findings.unshift({ about: 'version', outcome: 'pass', words: `Running ${version}.` });
+  if (disk === undefined) findings.push({ about: 'room', outcome: 'unknown', words: 'Free space is unknown.' });
+  return { findings, disk };
+}
+
+const WITHOUT_OWNER: Partial<Record<StageRequest['into'], string>> = {
+  sqlite: 'The file will belong to the owner of its folder, or to the login if the folder is new, with mode 600.',
+  folder: 'The files will keep the numeric owners in the backup, which may be other accounts on this host.',
+  mysql: "The application's database account will not be created.",
+};
+
+/** Data that is missing suggests a new server, which may also lack the application's account. */
+async function checkOwner(
+  place: ResolvedPlace,
+  { into, owner, is_new }: StageRequest,
+  ask: RunOnTarget,
+): Promise<PlaceFinding[]> {
+  const warn = (words: string): PlaceFinding[] => [{ about: 'content', outcome: 'warn', words }];
+  const consequence = WITHOUT_OWNER[into];
+  const isOnServer = kindOf(machineOf(place)?.definition ?? 'laptop') === 'ssh';
+  if (consequence === undefined || is_new === true || !isOnServer) return [];
+  if (owner === '') return warn(`Target ${place.name} has no owner. ${consequence} Set owner in the system file.`);
+  if (into === 'mysql') return [];
+  const [found] = (await ask(machineOf(place), ['sh', '-c', FIND_ACCOUNT, 'sh', owner])) ?? [];
+  return found === 'missing' ? warn(`The owner of ${place.name} has no account on this host. Create it first.`) : [];
+}
+
+const FIND_ACCOUNT = 'u=${1%%:*}; case $u in *[!0-9]*) id -u -- "$u" >/dev/null 2>&1 || echo missing ;; esac';
+
+async function lookAtServer(place: ResolvedPlace, { into }: StageRequest, ask: RunOnTarget): Promise<Seen['content']> {
+  if (into !== 'postgres' && into !== 'mysql') return null;
+  const anywhere = into === 'postgres' ? '--dbname=postgres' : '--database=information_schema';
+  const [count] = (await ask(place, [...(place.behaviour.ask?.([COUNT_ON_SERVER[into]]) ?? []), anywhere])) ?? [];
+  if (count === undefined) return null;
+  return count === '0' ? 'absent' : { what: 'The server contains data' };
+}
+
+function describeContent(content: Seen['content'], { into, replace }: StageRequest): PlaceFinding {
+  const about = 'content';
+  if (content === null) return { about, outcome: 'unknown', words: 'Could not determine whether the target is empty.' };
+  if (content === 'absent')
+    return { about, outcome: 'pass', words: 'The target does not exist yet. Nothing will be overwritten.' };
+  const { what } = content;
+  // Apply the same rule as the step, which accepts an empty folder but not an empty database.
+  if (replace === false && (what !== null || into !== 'folder'))
+    return {
+      about,
+      outcome: 'fail',
+      words: `${what ?? 'The target exists'}. The step would fail because it does not replace existing data.`,
+    };
+  if (what === null) return { about, outcome: 'pass', words: 'The target is empty. Nothing will be overwritten.' };
+  return { about, outcome: 'warn', words: `${what}. Replaced data will be kept under a different name.` };
+}
+
+function holding(count: string | undefined, one: string, many: string): Seen['content'] {
+  if (!/^\d+$/u.test(count ?? '')) return null;
+  return { what: count === '0' ? null : `The target contains ${pluralize(Number(count), one, many)}` };
+}
+
+/** Parses the last line of `df -Pk` output. */
+function readDisk(place: ResolvedPlace, lines: readonly string[] | null): Disk | undefined {
+  const [, device, free] = /^(.+?) +\d+ +\d+ +(\d+) +\d+% /u.exec(lines?.at(-1) ?? '') ?? [];
+  if (device === undefined) return undefined;
+  return { disk: `${machineOf(place)?.name ?? 'laptop'} ${device}`, free_bytes: Number(free) * 1024 };
+}
+
+/**
+ * An inaccessible folder is an error rather than "absent", because it may hide existing data. So is a relative path,
+ * except in a volume.
+ */
+const READ_PATH = [
+  'set -e',
+  'case $1 in /* | . | ./*) d=$1 ;; *) exit 1 ;; esac',
+  'while [ ! -e "$d" ] && [ ! -L "$d" ]; do d=$(dirname -- "$d"); done',
+  'if [ "$d" != "$1" ]; then [ -d "$d" ] || exit 1; [ -x "$d" ]; echo absent; elif [ -d "$d" ]; then ls -A -- "$d/." >/dev/null; ls -Aq -- "$d/." | wc -l; else [ -f "$d" ]; echo file; fi',
+  'df -Pk -- "$d" || true',
+].join('; ');
+
+async function lookAtPath(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen> {
+  const lines = await ask(machineOf(place), ['sh', '-c', READ_PATH, 'sh', place.behaviour.fields['path'] ?? '']);
+  const found = lines?.[0]?.trim();
+  const isFolder =
+    typeof place.definition === 'object' && ('folder' in place.definition || 'volume' in place.definition);
+  const present = isFolder
+    ? holding(found, 'file or folder', 'files and folders')
+    : found === 'file'
+      ? { what: 'The file exists' }
+      : null;
+  return { content: found === 'absent' ? found : present, disk: readDisk(place, lines) };
+}
+
+/**
+ * Compares postmaster.pid to confirm that the folder belongs to this server, which may be behind a tunnel or in a
+ * container.
+ */
+const READ_SERVER_DISK = '[ "$(head -n 3 "$1/postmaster.pid" | tr -cd 0-9)" = "$2" ] && df -Pk -- "$1/base/."';
+const LOCK_DIGITS = `SELECT regexp_replace(array_to_string((string_to_array(pg_read_file('postmaster.pid'), chr(10)))[1:3], ''), '[^0-9]', '', 'g')`;
+
+async function lookAtPostgres(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen> {
+  const sql = (statements: string[], ...more: string[]) =>
+    ask(place, [...(place.behaviour.ask?.(statements) ?? []), ...more]);
+  const name = quoteTemplate(place.behaviour.fields['database'] ?? '', '|sql');
+  const [server, folder] = await Promise.all([
+    sql(['SHOW server_version', `SELECT count(*) FROM pg_database WHERE datname = '${name}'`], '--dbname=postgres'),
+    sql(['SHOW data_directory', LOCK_DIGITS], '--dbname=postgres'),
+  ]);
+  const [version, databases] = server ?? [];
+  const [data_folder = '', lock_digits = ''] = folder ?? [];
+  const [tables, free] = await Promise.all([
+    databases === '1'
+      ? sql([`SELECT count(*) FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'f')`])
+      : null,
+    data_folder.startsWith('/') && lock_digits !== ''
+      ? ask(
+          machineOf(place),
+          ['sh', '-c', READ_SERVER_DISK, 'sh', '{{folder_of_server}}', lock_digits.replace(/\D/gu, '')],
+          { folder_of_server: data_folder },
+        )
+      : null,
+  ]);
+  const present =
+    databases === '1'
+      ? (holding(tables?.[0], 'table or view', 'tables and views') ?? { what: 'The database exists' })
+      : null;
+  return {
+    version: nameVersion('PostgreSQL', version),
+    content: databases === '0' ? 'absent' : present,
+    disk: readDisk(place, free),
+  };
+}
+
+/** Free space stays unknown, because there is no reliable way to confirm that a folder belongs to this server. */
+async function lookAtMysql(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen> {
+  const name = `'${quoteTemplate(place.behaviour.fields['database'] ?? '', '|mysql')}'`;
+  const statements = [
+    'SELECT version()',
+    `SELECT count(*) FROM schemata WHERE schema_name = ${name}`,
+    `SELECT count(*) FROM tables WHERE table_schema = ${name}`,
+  ];
+  const [version, databases, tables] =
+    (await ask(place, [...(place.behaviour.ask?.(statements) ?? []), '--database=information_schema'])) ?? [];
+  return {
+    version: nameVersion(version?.includes('MariaDB') === true ? 'MariaDB' : 'MySQL', version),
+    content: databases === '0' ? 'absent' : holding(tables, 'table or view', 'tables and views'),
+  };
+}
+
+function nameVersion(program: string, said = ''): string | undefined {
+  const number = /^\d+(?:\.\d+)*/u.exec(said)?.[0];
+  return number === undefined ? undefined : `${program} ${number}`;
+}

@@ -1,0 +1,118 @@
+/**
+ * Provides escrowed keys to runs and checks from a quorum of share files. Each share is verified first, and every
+ * access is recorded.
+ */
+import { readdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { EngineError, describeError } from '../../../contract/errors.ts';
+import { ShareScheme } from '../../../contract/escrow.ts';
+import { toSentence, capitalize } from '../../../contract/wording.ts';
+import type { EscrowAccess, EscrowKeyRequest } from '../../audit-log/credentials/escrow-access.ts';
+import type { SecretSourceResult } from '../../audit-log/credentials/read-source.ts';
+import { isFolder } from '../../base/files/file-access.ts';
+import { readShareFile } from '../quorum/ask-quorum.ts';
+import type { ShareInput } from '../quorum/quorum.ts';
+import { currentGeneration, currentVersion, type RegisteredKey } from './register-state.ts';
+import { inspectNetwork } from './network.ts';
+import type { EscrowRegisterHost } from './register.ts';
+import { obtainVerifiedKey, type VerificationOutcome } from './verify.ts';
+import { joinPages } from '../sheet/join-pages.ts';
+
+export function createEscrowAccess(host: EscrowRegisterHost): EscrowAccess {
+  return {
+    obtain: async (key, keyRequest) =>
+      keyRequest.mode === 'check' ? orReason(key, obtain(host, key, keyRequest)) : obtain(host, key, keyRequest),
+  };
+}
+
+async function orReason(key: string, asked: Promise<SecretSourceResult>): Promise<SecretSourceResult> {
+  try {
+    return await asked;
+  } catch (thrown) {
+    if (thrown instanceof EngineError && thrown.code !== 'internal' && thrown.code !== 'disk')
+      return { kind: 'absent', source: `escrow ${key}`, why: describeError(thrown) };
+    throw thrown;
+  }
+}
+
+async function obtain(
+  host: EscrowRegisterHost,
+  key: string,
+  keyRequest: EscrowKeyRequest,
+): Promise<SecretSourceResult> {
+  const absent = (why: string): SecretSourceResult => ({ kind: 'absent', source: `escrow ${key}`, why });
+  const found = host.registerState().keys.get(key);
+  if (found === undefined) return absent('the key is not enrolled on this laptop');
+  const scheme = ShareScheme.safeParse(currentGeneration(currentVersion(found)).enrolled.scheme);
+  if (!scheme.success) return absent('the key was not split into shares; provide it as a file or type it');
+  const files = keyRequest.files ?? filesAt(found);
+  if (files.length === 0) return absent('the custodians must provide their shares');
+  const shares = readShareFiles(files, scheme.data);
+  try {
+    const done = await obtainVerifiedKey(
+      host,
+      {
+        key,
+        brought: { shares },
+        trials: [],
+        purpose: keyRequest.mode === 'live' ? 'incident' : keyRequest.run === null ? 'routine' : 'drill',
+        operator: null,
+        network: inspectNetwork(host.clock.now()),
+        run: keyRequest.run,
+        ...(keyRequest.passphrase === undefined ? {} : { passphrase: keyRequest.passphrase }),
+      },
+      { secret: keyRequest.secret, for: keyRequest.for },
+      keyRequest.mode !== 'live',
+    );
+    return answerOf(key, done);
+  } finally {
+    for (const { bytes } of shares) bytes.fill(0);
+  }
+}
+
+function answerOf(name: string, { key, record }: VerificationOutcome & { key: Uint8Array | null }): SecretSourceResult {
+  const bad = record.shares
+    .filter(({ result }) => result !== 'match')
+    .map(
+      ({ label, slot, custody, detail }) =>
+        `${label}${slot === null ? '' : ` (${slot}${custody === null ? '' : `, ${custody.custodian}`})`}: ${toSentence(detail)}`,
+    );
+  if (key !== null)
+    return { kind: 'found', source: `escrow ${name}, shares ${(record.quorum?.used ?? []).join(', ')}`, bytes: key };
+  const hint = { hint: 'Use another custodian’s share, and investigate what happened to this one.' };
+  throw new EngineError(
+    'bad',
+    bad.length > 0
+      ? `A share of escrowed key ${name} failed verification. ${bad.join(' ')}`
+      : capitalize(record.result),
+    hint,
+  );
+}
+
+function filesAt({ sharesAt }: RegisteredKey): string[] {
+  if (sharesAt === null || !isFolder(sharesAt)) return [];
+  return shareFilesIn(sharesAt);
+}
+
+/**
+ * Lists the share files in a folder, sorted by name. Each file holds one share, and hidden files are skipped.
+ * @throws EngineError `not-found` if the folder is unreadable
+ */
+export function shareFilesIn(folder: string): string[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true })
+      .filter((entry) => entry.isFile() && !entry.name.startsWith('.'))
+      .map(({ name }) => join(folder, name))
+      .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  } catch (cause) {
+    throw new EngineError('not-found', `Cannot read folder ${folder}.`, {
+      hint: 'Connect the USB drive with the shares, or specify another folder.',
+      cause,
+    });
+  }
+}
+
+/** @throws EngineError `not-found` or `refused`, in the same cases as `readShareFile` */
+export function readShareFiles(files: readonly string[], scheme: ShareScheme): ShareInput[] {
+  return joinPages(files.map((path) => ({ label: basename(path), bytes: readShareFile(path, scheme) })));
+}

@@ -1,0 +1,89 @@
+/** Checks the snapshot on this laptop and the target of a rebuild, and lists all problems at once. Changes nothing. */
+import { EngineError } from '../../contract/errors.ts';
+import type { RebuildCheck, RebuildFinding } from '../../contract/rebuild.ts';
+import { SNAPSHOT_CREDENTIAL } from '../../contract/snapshot.ts';
+import type { OpenedSnapshot } from '../snapshots/store/source.ts';
+import { checkCertificates } from '../rebuild/expired-certificates.ts';
+import { failed, orPassed, passed, warning } from '../rebuild/findings.ts';
+import type { CheckRequest } from '../rebuild/platform.ts';
+import { platformOf } from './registry.ts';
+import { changesSinceAccepted } from '../rebuild/select-snapshot.ts';
+import { checkSnapshotAge } from '../rebuild/snapshot-age.ts';
+
+export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck> {
+  const { store, snapshot, wasEmpty } = request;
+  const key = checkKey(request);
+  const platform = platformOf(snapshot);
+  const inspection = platform.inspect(
+    request,
+    key.then(({ files }) => files),
+  );
+  const findTargetAddress = async (): Promise<string | null> => (await inspection).target_address;
+  const [images, { findings: ofKey }, report, oldSite] = await Promise.all([
+    checkImages(request),
+    key,
+    inspection,
+    request.isLive ? platform.probeOldSite({ ...request, findTargetAddress }) : null,
+  ]);
+  const { content, findings: ofTarget, ...found } = report;
+  const gaps = snapshot.gaps
+    .filter(({ severity }) => severity === 'fail')
+    .map(({ text }): RebuildFinding => ({ about: 'snapshot', outcome: 'warn', text, fix: null }));
+  const present = wasEmpty ? [] : (content?.present ?? []);
+  const holds = `The target already holds ${snapshot.system}: ${present.slice(0, 8).join(', ')}.`;
+  const occupied = [
+    ...(present.length === 0
+      ? []
+      : [warning('content', holds, 'Use another target, or confirm the overwrite when the run asks.')]),
+    ...(content?.remote ?? []).map((name) =>
+      warning(
+        'content',
+        `The ${name} is remote storage, which may still hold the old site's data. The rebuild can overwrite it.`,
+        'Copy what you need from it first, then confirm the overwrite when the run asks.',
+      ),
+    ),
+  ];
+  const empty = `The target does not hold ${snapshot.system}${wasEmpty ? ", apart from this run's work" : ''}.`;
+  return {
+    snapshot: { id: snapshot.id, taken_at: snapshot.taken_at },
+    changes: changesSinceAccepted(store, snapshot),
+    ...found,
+    ...(oldSite === null ? {} : { old_site: oldSite }),
+    findings: [
+      ...ofKey,
+      ...images,
+      ...gaps,
+      ...checkSnapshotAge(store, snapshot, request.restorePoint),
+      ...(await checkCertificates(snapshot, request.now)),
+      ...ofTarget,
+      ...(content === null ? [] : orPassed(occupied, 'content', empty)),
+    ],
+    // What was not inspected must not be overwritten without a confirmation.
+    is_occupied: content === null || occupied.length > 0,
+  };
+}
+
+async function checkImages({ store, snapshot, isQuick, signal }: CheckRequest): Promise<RebuildFinding[]> {
+  const problems = await store.images.verify(snapshot, { depth: isQuick ? 'sizes' : 'changed', signal });
+  const found = problems.map(({ text }) => failed('images', text, store.adviseOnCorruption(snapshot)));
+  return orPassed(
+    found,
+    'images',
+    isQuick ? 'All images are on this laptop.' : 'All images were verified in the last 24 hours, and are unchanged.',
+  );
+}
+
+async function checkKey({
+  open,
+}: CheckRequest): Promise<{ files: OpenedSnapshot['files'] | null; findings: RebuildFinding[] }> {
+  if (open === null) {
+    const fix = `The run asks you to unlock the credential ${SNAPSHOT_CREDENTIAL}, or to enter the key.`;
+    return { files: null, findings: [warning('key', 'The snapshot key is locked or not on this laptop.', fix)] };
+  }
+  try {
+    return { files: (await open()).files, findings: [passed('key', 'The snapshot key decrypts the snapshot.')] };
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError)) throw thrown;
+    return { files: null, findings: [failed('key', thrown.message, thrown.hint ?? 'Choose another snapshot.')] };
+  }
+}

@@ -1,0 +1,148 @@
+/** The tasks of `check-target` and `check-old-site`. */
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { type ClassChoice, describeFinding, type RebuildCheck, type RebuildFinding } from '../../contract/rebuild.ts';
+import { imagesOf, type Snapshot, type Workload } from '../../contract/snapshot.ts';
+import { describeChange } from '../../contract/snapshot-changes.ts';
+import { formatUtcDateTime, iso, pluralize } from '../../contract/wording.ts';
+import { writeFileDurably } from '../base/files/durable-file.ts';
+import { parseJson } from '../base/platform/attempt.ts';
+import {
+  addressCapture,
+  listOutsideDatabases,
+  stateCapture,
+} from '../runbooks/system-file/rebuild/outside-databases.ts';
+import { formatAddressMap } from '../rebuild/addresses.ts';
+import { checkRebuild } from './check-rebuild.ts';
+import { platformOf } from './registry.ts';
+import { changesSinceAccepted, describeUpgrade, selectSnapshot } from '../rebuild/select-snapshot.ts';
+import type { RebuildTask } from '../rebuild/task.ts';
+import { asListItems } from '../../contract/run/confirm-statement.ts';
+import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
+
+const SUMMARY_BYTES = 4_000;
+const NOTICE_CHARACTERS = 1_000;
+const LABELS = { pass: 'OK', warn: 'Warning', fail: 'Failed', unknown: 'Not checked' } as const;
+
+function summarise(changes: readonly string[]): string {
+  let bytes = 0;
+  const shown = changes.filter((change) => (bytes += Buffer.byteLength(JSON.stringify(change)) + 3) <= SUMMARY_BYTES);
+  const rest = changes.length - shown.length;
+  return asListItems(rest === 0 ? shown : [...shown, `${rest} more, which are listed in the output of the check.`]);
+}
+
+function describeSoftware(workload: Workload, { runtime }: Snapshot): string {
+  const images = [...new Set(imagesOf(workload).map(({ name }) => name))];
+  const without = runtime.kind === 'kubernetes' ? 'no stored image' : 'on the host';
+  return [...(images.length > 0 ? images : [without]), ...workload.privileges].join(', ');
+}
+
+export const chooseSnapshot: RebuildTask = async (context) => {
+  const { args, store, system, isLive, findRestorePoint, findSuspicions, print } = context;
+  const chosen = args['snapshot'] ?? '';
+  const madeAt = await findRestorePoint();
+  const suspicions = (await findSuspicions?.()) ?? [];
+  const snapshot = selectSnapshot(store, system.system, chosen, madeAt, suspicions);
+  const why =
+    chosen === '' && madeAt !== null
+      ? `It was selected for the restore point from ${formatUtcDateTime(new Date(madeAt).toISOString())}.`
+      : '';
+  print(`Snapshot ${snapshot.id}, taken ${formatUtcDateTime(snapshot.taken_at)}. ${why}`.trim());
+  const upgrade = madeAt === null ? null : describeUpgrade(store, snapshot, madeAt);
+  if (upgrade !== null) print(upgrade);
+  const changes = changesSinceAccepted(store, snapshot)?.map(describeChange) ?? [
+    'No person has accepted a snapshot of this system.',
+    ...snapshot.workloads.map((workload) => `${workload.name} runs ${describeSoftware(workload, snapshot)}.`),
+  ];
+  const suspicion = findSuspicion(suspicions, Date.parse(snapshot.taken_at));
+  if (suspicion !== undefined) changes.unshift(`This snapshot is suspect. ${describeSuspicion(suspicion)}`);
+  if (isLive && changes.length > 0) for (const line of ['Changes to review:', ...changes]) print(line);
+  return {
+    captures: {
+      snapshot_id: snapshot.id,
+      restore_point_at: madeAt === null ? '' : iso(madeAt),
+      is_live: String(isLive),
+      snapshot_changed: String(isLive && changes.length > 0),
+      snapshot_changes: summarise(changes),
+    },
+  };
+};
+
+const ServerState = z.object({ ok: z.boolean(), stdout: z.string(), error: z.string() });
+
+const formatClassMap = (choices: readonly ClassChoice[] = []): string =>
+  choices.flatMap((one) => (one.new === null ? [] : `${one.old}=${one.new}`)).join(',');
+
+function describeFindings({ findings }: RebuildCheck, about: RebuildFinding['about']): string {
+  const texts = findings.filter((one) => one.about === about).map(describeFinding);
+  return texts.join(' ').slice(0, NOTICE_CHARACTERS);
+}
+
+export const checkTarget: RebuildTask = async (context) => {
+  const { store, settings, system, hosts, open, run, signal, args, values, env, print } = context;
+  const databases = listOutsideDatabases({ ...system, snapshot: settings });
+  const target = [
+    hosts?.now,
+    args['kubeconfigs'],
+    args['namespace'],
+    databases.map(({ holder }) => values[addressCapture(holder)]),
+  ];
+  // The note stays on this laptop, so after a takeover the operator is asked before anything is overwritten.
+  const note = join(context.runDir, `was-empty-${hash('sha256', JSON.stringify(target)).slice(0, 16)}`);
+  const restorePoint = values['restore_point_at'] ?? '';
+  const check = await checkRebuild({
+    store,
+    settings,
+    open,
+    run,
+    signal,
+    system,
+    args,
+    values,
+    env,
+    snapshot: await context.measure(),
+    hosts,
+    defaults: context.defaults,
+    now: context.clock.now(),
+    restorePoint: restorePoint === '' ? null : Date.parse(restorePoint),
+    async askServer({ place }) {
+      const state = ServerState.safeParse(parseJson(values[stateCapture(place)] ?? '')).data;
+      return state === undefined ? null : { ...state, hostKey: undefined };
+    },
+    wasEmpty: existsSync(note),
+    isQuick: false,
+    isLive: context.isLive,
+  });
+  for (const finding of check.findings) print(`${LABELS[finding.outcome]}: ${describeFinding(finding)}`);
+  if (check.old_site !== undefined) print(`Old site: ${check.old_site.text}`);
+  const problems = check.findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
+  if (!check.is_occupied && problems.length === 0) writeFileDurably(note, '');
+  // The captures let an operator override a failed check.
+  const captures = {
+    // A throwaway host can have files from the laptop's /etc, but nothing to protect.
+    target_occupied: String(context.isLive && check.is_occupied),
+    target_address: check.target_address ?? '',
+    address_map: formatAddressMap(check.addresses),
+    storage_class_map: formatClassMap(check.cluster?.storage_classes),
+    ingress_class_map: formatClassMap(check.cluster?.ingress_classes),
+    snapshot_age_warning: describeFindings(check, 'snapshot-age'),
+    certificate_warning: describeFindings(check, 'certificate'),
+    old_site_probe: check.old_site?.text.slice(0, NOTICE_CHARACTERS) ?? '',
+  };
+  if (problems.length === 0) return { captures };
+  const count = pluralize(problems.length, 'problem', 'problems');
+  return { captures, problem: `${count} found. No changes were made. ${problems.join(' ')}` };
+};
+
+/** Probes again, because the operator may have stopped the site since `check-target`. */
+export const checkOldSite: RebuildTask = async (context) => {
+  const snapshot = context.snapshot();
+  const findTargetAddress = async (): Promise<string | null> => context.values['target_address'] ?? null;
+  const probe = await platformOf(snapshot).probeOldSite({ ...context, snapshot, findTargetAddress });
+  if (probe?.state === 'answers') return { problem: `${probe.text} Then retry, or override this step with a reason.` };
+  context.print(probe?.text ?? 'The target is the old site, so the target check applies.');
+  if (probe?.state === 'unknown') context.print('The run relies on the confirmation that it is stopped or fenced.');
+  return {};
+};

@@ -1,0 +1,194 @@
+/** Builds the reading of a Compose project from its services, whether they are running or only declared. */
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
+import type { ComposeProject, Deployment, SnapshotGap, Workload } from '../../../../contract/snapshot.ts';
+import type { SnapshotSettings } from '../../../../contract/system.ts';
+import { parseEnvFile } from '../../../base/files/env-file.ts';
+import { entriesAt, listAt, textAt } from '../../../base/files/foreign-yaml.ts';
+import { dependenciesOf } from '../../../snapshots/compose-file/compose-model.ts';
+import { databaseNameIn } from '../../../snapshots/inventory/recognise.ts';
+import type { Reading } from '../../../snapshots/store/source.ts';
+import { findCertificates } from '../../../snapshots/sources/certificates.ts';
+import type { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
+import type { DatabaseReading } from '../../../snapshots/sources/databases/database-reading.ts';
+import type { ExpectedServer } from '../../../snapshots/sources/databases/read-database.ts';
+import { sortGaps } from '../../../snapshots/sources/gaps.ts';
+import type { HostFiles } from '../../../snapshots/sources/host-files.ts';
+import { findSecrets } from '../../../snapshots/sources/secrets.ts';
+import { addIncluded, searchData, textsOf } from '../../../snapshots/sources/text-files.ts';
+import { describeImage } from './inspect.ts';
+import { type RoledService, sortMounts } from './mounts.ts';
+import { bytesOf, type ProjectFiles } from './project-files.ts';
+import { volumeKeys } from './services.ts';
+import { findOutsideDatabases } from './unmounted-data.ts';
+
+export type ComposeSettings = Extract<SnapshotSettings, { compose: string }>;
+
+export interface ProjectState extends Pick<ComposeProject, 'engine_version' | 'profiles'> {
+  settings: ComposeSettings;
+  measures: boolean;
+  host: Deployment['host'];
+  hostFiles: HostFiles;
+  config: ConfigFiles;
+  files: ProjectFiles;
+  services: readonly RoledService[];
+  /** Services that only run on demand. Their mounts count, but they are not rebuilt. */
+  idle: readonly RoledService[];
+  databases: readonly DatabaseReading[];
+  /** The subnets of external networks, by name. */
+  subnets: ReadonlyMap<string, string[]>;
+  gaps: readonly SnapshotGap[];
+}
+
+export const isExcludedBy =
+  ({ exclude = {} }: ComposeSettings) =>
+  (id: string): boolean =>
+    Object.hasOwn(exclude, id);
+
+export function expectedServer({ name, family, imageName, environment, image }: RoledService): ExpectedServer | null {
+  if (family !== 'PostgreSQL' && family !== 'MySQL') return null;
+  const isMariadb = imageName.includes('mariadb') || image?.Config?.Env.has('MARIADB_VERSION') === true;
+  const database = databaseNameIn(family, environment);
+  return {
+    id: name,
+    engine: family === 'PostgreSQL' ? 'postgres' : isMariadb ? 'mariadb' : 'mysql',
+    administrator: environment.get('POSTGRES_USER'),
+    databases: database === undefined ? [] : [database],
+  };
+}
+
+export function networksOf({ model, project }: ProjectFiles): ComposeProject['networks'] {
+  const usesDefault = [...model.services.values()].some(
+    (parts) =>
+      model.last(parts, 'network_mode') === undefined &&
+      parts.every(({ value }) => listAt(value, 'networks').length === 0),
+  );
+  const keys = model.files.flatMap(({ value }) => entriesAt(value, 'networks').map(([key]) => key));
+  return [...new Set([...keys, ...(usesDefault ? ['default'] : [])])].sort().map((key) => {
+    const { name, isExternal } = model.resourceOf('networks', key, project);
+    // Subnets that the engine assigned are left out, because a new host assigns its own.
+    const pools = model.files.flatMap(({ value }) => listAt(value, 'networks', key, 'ipam', 'config'));
+    const subnets = pools.flatMap((pool) => textAt(pool, 'subnet') ?? []).map((subnet) => model.expand(subnet));
+    return { key, name, is_external: isExternal, subnets };
+  });
+}
+
+export async function assembleReading(state: ProjectState): Promise<Reading> {
+  const { settings, hostFiles, config, files, services, databases } = state;
+  const isExcluded = isExcludedBy(settings);
+  const isCopy = state.host === null;
+  const gaps = [...state.gaps, ...files.gaps, ...findOutsideDatabases(files, services, isExcluded)];
+  const [found] = await Promise.all([
+    sortMounts({ host: hostFiles, config, gaps, isExcluded, isCopy }, [...services, ...state.idle]),
+    addIncluded(config, settings.include ?? []),
+  ]);
+  const data = await Promise.all(
+    found.map(async ({ location: path, hasCertificates, ...item }) => {
+      const isSearched = path !== null && item.files_of === null && !(isCopy && item.kind === 'volume');
+      const [inside, size] = await Promise.all([
+        isSearched ? searchData(hostFiles, { id: item.id, path, hasCertificates }) : { texts: [], gaps: [] },
+        state.measures && path !== null && !isCopy && !isExcluded(item.id) ? hostFiles.size(path) : null,
+      ]);
+      return { item: { ...item, size }, ...inside };
+    }),
+  );
+  const texts = [...textsOf(config), ...data.flatMap((one) => one.texts)];
+  const tls = findCertificates(texts);
+  const withText = <T extends { path: string }>(file: T): T & { text: string } => ({
+    ...file,
+    text: config.text(file.path) ?? '',
+  });
+  const environments = Object.fromEntries(
+    services.map(({ name, environment }) => [
+      name,
+      Object.fromEntries([...environment].sort(([a], [b]) => compareCodeUnits(a, b))),
+    ]),
+  );
+  const serviceEnvFiles = [...files.model.services.values()].flatMap((parts) => files.model.envFilesOf(parts));
+  const secrets = findSecrets({
+    environments,
+    envFiles: [...serviceEnvFiles.map(({ path }) => path), ...files.variableFiles].map((path) => ({
+      path,
+      variables: parseEnvFile(bytesOf(config, path)),
+    })),
+    secretFiles: files.secretFiles.filter(({ path }) => config.get(path) !== null).map(withText),
+    files: texts.filter(({ path }) => !files.envFiles.includes(path)),
+  });
+  const collected = await config.finish();
+  const byImage = Map.groupBy(services, ({ image }) => image?.Id);
+  return {
+    deployment: {
+      runtime: runtimeOf(state),
+      host: state.host,
+      workloads: services.map((service) => workloadOf(service, state)),
+      images: [...byImage.values()].flatMap((users) => {
+        const image = users[0]?.image ?? null;
+        return image === null
+          ? []
+          : describeImage(
+              image,
+              users.map(({ imageName }) => imageName),
+            );
+      }),
+      certificates: tls.certificates,
+      data: [...data.map(({ item }) => item), ...databases.flatMap((one) => one.data)].sort((a, b) =>
+        compareCodeUnits(a.id, b.id),
+      ),
+      database_servers: databases.map(({ server }) => server),
+      gaps: sortGaps([...gaps, ...config.gaps, ...tls.gaps, ...data.flatMap((one) => one.gaps)]),
+    },
+    files: collected,
+    values: {
+      secrets,
+      workloads: Object.fromEntries(
+        services.map(({ name, command }) => [name, { command, environment: environments[name] ?? {} }]),
+      ),
+      database_accounts: Object.fromEntries(databases.map(({ server, accounts }) => [server.id, accounts])),
+    },
+  };
+}
+
+function runtimeOf({ settings, files, engine_version, profiles, subnets }: ProjectState): ComposeProject {
+  const { project, folder, model } = files;
+  return {
+    kind: 'compose',
+    project,
+    engine: settings.engine ?? 'docker',
+    engine_version,
+    folder,
+    files: [...files.files],
+    env_files: [...files.envFiles],
+    profiles,
+    networks: networksOf(files).map((network) => ({
+      ...network,
+      subnets: subnets.get(network.name) ?? network.subnets,
+    })),
+    volumes: [...volumeKeys(files)]
+      .map(([name, key]) => {
+        const remote = model.remoteOf(key);
+        const { isExternal } = model.resourceOf('volumes', key, project);
+        return { key, name, is_external: isExternal, ...(remote === undefined ? {} : { remote }) };
+      })
+      .sort((a, b) => compareCodeUnits(a.key, b.key)),
+  };
+}
+
+function workloadOf(
+  { name, role, container, image, imageName, user, ports, mounts, privileges }: RoledService,
+  { host, files }: ProjectState,
+): Workload {
+  // Without a host, a service is taken to run unless another one waits for it to exit.
+  const isOneShot = (): boolean =>
+    dependenciesOf([...files.model.services.values()].flat()).some(
+      (one) => one.name === name && one.condition === 'service_completed_successfully',
+    );
+  return {
+    name,
+    role,
+    is_running: container?.State.Running ?? (host === null && !isOneShot()),
+    image: image === null ? null : { id: image.Id, name: imageName },
+    user,
+    ports,
+    mounts: mounts.map(({ kind, source, target, is_read_only }) => ({ kind, source, target, is_read_only })),
+    privileges,
+  };
+}

@@ -1,0 +1,40 @@
+/** Takes snapshots of a Compose project, from its host or from a copy of its files. */
+import { EngineError } from '../../../../contract/errors.ts';
+import type { SnapshotSource } from '../../../snapshots/store/source.ts';
+import type { HostAccess, SourceFolder } from '../../../snapshots/sources/host-access.ts';
+import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
+import type { ComposeSettings } from './assemble.ts';
+import { type LocalCopy, readLocalProject } from './read-local-project.ts';
+import { imageNamed, readProject } from './read-project.ts';
+
+export const subjectOfProject = ({ compose, engine = 'docker' }: ComposeSettings): Subject => ({
+  project: compose,
+  engine,
+});
+
+export function composeSource(access: HostAccess, settings: ComposeSettings, measures: boolean): SnapshotSource {
+  const subject = subjectOfProject(settings);
+  return {
+    read: (signal) => ProductionHost.use(access, subject, signal, (host) => readProject(host, settings, measures)),
+    fetchImages: (images, signal) =>
+      ProductionHost.stream(access, subject, signal, { verb: 'save', args: images.map(({ id }) => id) }),
+  };
+}
+
+/** The images come from this laptop's container engine, if it has one. */
+export function localComposeSource(folder: SourceFolder, copy: LocalCopy, settings: ComposeSettings): SnapshotSource {
+  const access: HostAccess = { folder, place: 'laptop' };
+  return {
+    ...composeSource(access, settings, false),
+    read: (signal) =>
+      readLocalProject(copy, settings, (names) =>
+        ProductionHost.use(access, subjectOfProject(settings), signal, (host) =>
+          Promise.all(names.map((name) => imageNamed(host, name))),
+        ).catch((thrown: unknown) => {
+          if (thrown instanceof EngineError) return [];
+          throw thrown;
+        }),
+      ),
+  };
+}

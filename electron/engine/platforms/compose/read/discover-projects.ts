@@ -1,0 +1,56 @@
+/** Finds the Compose projects on a host, or the project in a local file. */
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import { isFolder } from '../../../base/files/file-access.ts';
+import { projectName } from '../../../runbooks/system-file/targets/compose.ts';
+import { type Candidate, type Discovery, HOST_TARGET } from '../../../snapshots/sources/candidate.ts';
+import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import { labelOf, NOT_INSTALLED, parseContainers } from './inspect.ts';
+import { defaultFolder, openLocalProject } from './read-local-project.ts';
+
+const FILE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
+
+export async function discoverProjects(host: ProductionHost): Promise<Discovery> {
+  const found: Discovery = { candidates: [], problems: [] };
+  const seen = new Set<string>();
+  // Where `docker` is an alias of Podman, both list the same containers.
+  for (const engine of ['podman', 'docker'] as const) {
+    const answer = await host.ask('projects', [engine], { maxBytes: 64 * 1024 ** 2 });
+    if (answer.status === NOT_INSTALLED) continue;
+    try {
+      const containers = parseContainers(answer, engine, host.address).filter(({ Id }) => !seen.has(Id));
+      for (const { Id } of containers) seen.add(Id);
+      for (const [name, own] of Map.groupBy(containers, (one) => labelOf(one, 'project')))
+        found.candidates.push({
+          kind: 'compose',
+          name,
+          detail: own.map((one) => labelOf(one, 'project.working_dir'))[0] ?? '',
+          workloads: [...new Set(own.map((one) => labelOf(one, 'service')))].sort(),
+          isRunning: own.some(({ State }) => State.Running),
+          settings: { compose: name, ...(engine === 'podman' ? { engine } : {}), on: HOST_TARGET },
+        });
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError)) throw thrown;
+      found.problems.push(thrown);
+    }
+  }
+  found.candidates.sort((a, b) => compareCodeUnits(a.name, b.name));
+  return found;
+}
+
+/** @param path A Compose file, or the folder that contains it. */
+export async function discoverLocalProject(path: string): Promise<Candidate> {
+  const file = isFolder(path) ? FILE_NAMES.map((name) => join(path, name)).find((one) => existsSync(one)) : path;
+  if (file === undefined || !existsSync(file))
+    throw new EngineError('not-found', `No Compose file was found at ${path}.`, {
+      hint: 'Check the path. For a host, use an address such as ssh://root@shop.example.com.',
+    });
+  const copy = { file, folder: defaultFolder('project') };
+  const { files, active } = await openLocalProject(copy, { compose: '', on: HOST_TARGET });
+  const written = files.variables.get('COMPOSE_PROJECT_NAME') || files.model.last(files.model.files, 'name');
+  const name = projectName(written ?? basename(dirname(file))) || 'project';
+  const settings = { compose: name, file, on: HOST_TARGET };
+  return { kind: 'compose', name, detail: file, workloads: active.sort(), isRunning: false, settings };
+}

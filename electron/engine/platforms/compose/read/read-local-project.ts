@@ -1,0 +1,116 @@
+/** Reads a Compose project from a copy of its files. The user's own environment plays no part. */
+import { basename, dirname, join, posix } from 'node:path';
+import { EngineError } from '../../../../contract/errors.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
+import type { SnapshotGap } from '../../../../contract/snapshot.ts';
+import { joinWithAnd } from '../../../../contract/wording.ts';
+import { settingsOf } from '../../../snapshots/compose-file/compose-model.ts';
+import { readDeploymentFile, tryReadDeploymentFile } from '../../../base/files/foreign-yaml.ts';
+import { readProjectVariables } from '../../../snapshots/compose-file/env-files.ts';
+import { variablesIn } from '../../../snapshots/compose-file/variables.ts';
+import { withOverride } from '../../../snapshots/compose-file/override-file.ts';
+import { isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
+import type { Reading } from '../../../snapshots/store/source.ts';
+import { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
+import { assumedDatabase } from '../../../snapshots/sources/databases/read-database.ts';
+import { gap } from '../../../snapshots/sources/gaps.ts';
+import { assembleReading, type ComposeSettings, expectedServer, isExcludedBy } from './assemble.ts';
+import type { Image } from './inspect.ts';
+import { localFiles } from './local-files.ts';
+import { type ProjectFiles, readProjectFiles } from './project-files.ts';
+import { declaredService, imageNameOf, isBuilt, roleOf, selectProfiles, type Service } from './services.ts';
+
+export interface LocalCopy {
+  /** The main Compose file on this laptop. */
+  file: string;
+  /** The project's folder on the host. */
+  folder: string;
+}
+
+export const defaultFolder = (project: string): string => posix.join('/srv', project);
+
+/** @throws EngineError `not-found` or `refused` if the file is not a Compose file. */
+export async function openLocalProject({ file, folder }: LocalCopy, settings: ComposeSettings) {
+  const read = readDeploymentFile(file);
+  const hint =
+    'Specify a Compose file, or the address of the host that runs the project, such as ssh://root@shop.example.com.';
+  if ('fault' in read) throw new EngineError('not-found', `${file} cannot be read: ${read.fault}.`, { hint });
+  const hostFiles = localFiles({ here: dirname(file), there: folder, include: settings.include ?? [] });
+  const config = new ConfigFiles(hostFiles);
+  const settingsText = tryReadDeploymentFile(join(dirname(file), '.env')) ?? '';
+  const listed = (readProjectVariables(Buffer.from(settingsText)).get('COMPOSE_FILE') ?? '')
+    .split(':')
+    .map((one) => posix.resolve(folder, one));
+  const beside = [...new Set(withOverride(file))].map((one) => `${folder}/${basename(one)}`);
+  const names = listed.includes(`${folder}/${basename(file)}`) ? listed : beside;
+  const location = { project: settings.compose, folder, files: names, envFiles: [] };
+  const files = await readProjectFiles(config, location, { shell: new Map(), isExcluded: isExcludedBy(settings) });
+  if (files.model.services.size === 0)
+    throw new EngineError('refused', files.gaps[0]?.text ?? `${file} defines no services.`, { hint });
+  return { hostFiles, config, files, ...selectProfiles(files, null) };
+}
+
+/** @param findImages Returns the images that this laptop's engine has, in the order of their names. */
+export async function readLocalProject(
+  copy: LocalCopy,
+  settings: ComposeSettings,
+  findImages: (names: readonly string[]) => Promise<(Image | null)[]>,
+): Promise<Reading> {
+  const { hostFiles, config, files, profiles, active } = await openLocalProject(copy, settings);
+  const names = active.filter((name) => !isExcludedBy(settings)(name)).sort();
+  const images = await findImages(names.map((name) => imageNameOf(files, name)));
+  const declared = names.map((name, index) => declaredService(files, config, name, images[index] ?? null));
+  const services = declared.map((service) => ({ ...service, ...roleOf(service, declared) }));
+  return assembleReading({
+    settings,
+    measures: false,
+    host: null,
+    hostFiles,
+    config,
+    files,
+    services,
+    idle: [],
+    databases: services.flatMap((service) => expectedServer(service) ?? []).map(assumedDatabase),
+    subnets: new Map(),
+    engine_version: '',
+    profiles,
+    gaps: services.flatMap((service) => [...missingImage(files, service, settings), ...unsetVariables(files, service)]),
+  });
+}
+
+function missingImage(
+  { model }: ProjectFiles,
+  { name, image, imageName }: Service,
+  { engine = 'docker' }: ComposeSettings,
+): SnapshotGap[] {
+  if (image !== null) return [];
+  const command = isBuilt(model.services.get(name) ?? [])
+    ? `${engine} compose build ${shellWord(name)}`
+    : `${engine} pull ${shellWord(imageName)}`;
+  return [
+    gap(
+      'images',
+      'fail',
+      `The image ${imageName} of ${name} is not on this laptop. Run "${command}", then refresh the snapshot.`,
+    ),
+  ];
+}
+
+/** A name without a value under `environment` is optional, unless it is a secret. */
+function unsetVariables({ model, variables }: ProjectFiles, { name }: Service): SnapshotGap[] {
+  const parts = model.services.get(name) ?? [];
+  const text = JSON.stringify(parts.map(({ value }) => value));
+  const passed = [...settingsOf(parts, 'environment')]
+    .filter(([key]) => isSecretVariable(key))
+    .map(([, one]) => one.text);
+  const unset = variablesIn(`${text} ${passed.join(' ')}`.replace(/\$\{\w+:?(?:-\}|\+)/gu, ''))
+    .filter((one) => !one.hasDefault && !variables.has(one.name))
+    .map((one) => one.name);
+  return [...Map.groupBy(new Set(unset), (one) => isSecretVariable(one))].map(([isSecret, all]) =>
+    gap(
+      isSecret ? 'keys' : 'config',
+      isSecret || all.some((one) => text.includes(`\${${one}:?`) || text.includes(`\${${one}?`)) ? 'fail' : 'warn',
+      `The service ${name} uses ${joinWithAnd(all)}, which no file defines. Add production's value to .env next to the Compose file.`,
+    ),
+  );
+}

@@ -1,0 +1,217 @@
+/** Describes a service from its container, or from the Compose files if it has none. */
+import { posix } from 'node:path';
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
+import type { Workload } from '../../../../contract/snapshot.ts';
+import { readServiceVariables } from '../../../snapshots/compose-file/env-files.ts';
+import { hasGeneratedName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
+import { type ComposePart, lastList, portsOf, settingsOf } from '../../../snapshots/compose-file/compose-model.ts';
+import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { databaseFamily, isJob, isProxy, servedDatabase } from '../../../snapshots/inventory/recognise.ts';
+import type { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
+import { type Container, type Image, isSameImageName } from './inspect.ts';
+import { bytesOf, type ProjectFiles } from './project-files.ts';
+
+/** `path` is where the content is on the host, if that is known. */
+export type ServiceMount = Workload['mounts'][number] & { path: string | null };
+
+export interface Service extends Pick<Workload, 'name' | 'user' | 'ports' | 'privileges'> {
+  container: Container | null;
+  imageName: string;
+  /** Null if the engine does not have it. */
+  image: Image | null;
+  mounts: ServiceMount[];
+  command: string[];
+  /** The part of the command that does not come from the image. */
+  ownCommand: string[];
+  /** Without the variables that come from the image or the engine. */
+  environment: Map<string, string>;
+}
+
+const SET_BY_ENGINE =
+  /^(?:HOSTNAME|HOME|TERM|PATH|container|(?:https?|ftp|no|all)_proxy|(?:HTTPS?|FTP|NO|ALL)_PROXY)$/u;
+const MOST_PORTS = 400;
+const sorted = <T>(items: readonly T[]): T[] =>
+  [...new Map(items.map((item) => [JSON.stringify(item), item]))]
+    .sort(([a], [b]) => compareCodeUnits(a, b))
+    .map(([, item]) => item);
+
+export function imageNameOf({ model, project }: ProjectFiles, service: string): string {
+  return model.last(model.services.get(service) ?? [], 'image') ?? `${project}-${service}`;
+}
+
+export function volumeKeys({ model, project }: ProjectFiles): Map<string, string> {
+  const keys = model.files.flatMap(({ value }) => entriesAt(value, 'volumes').map(([key]) => key));
+  return new Map(
+    keys.filter((key) => !hasGeneratedName(key)).map((key) => [model.resourceOf('volumes', key, project).name, key]),
+  );
+}
+
+export function declaredService(files: ProjectFiles, config: ConfigFiles, name: string, image: Image | null): Service {
+  const { model, variables } = files;
+  const parts = model.services.get(name) ?? [];
+  const field = (key: string): string => model.last(parts, key) ?? '';
+  const all = (key: string): string[] =>
+    parts.flatMap(({ value }) =>
+      listAt(value, key).map((one) => model.expand(textAt(one) ?? textAt(one, 'source') ?? '')),
+    );
+  const command = ['entrypoint', 'command'].flatMap((key) => lastList(parts, key)).map((word) => model.expand(word));
+  return {
+    name,
+    container: null,
+    imageName: imageNameOf(files, name),
+    image,
+    user: field('user'),
+    ports: sorted(portsOf(parts).flatMap((port) => expandPort(port, (text) => model.expand(text)))).slice(
+      0,
+      MOST_PORTS,
+    ),
+    mounts: [...model.mountsOf(parts)].map(([target, { source: written, isNamed, isReadOnly }]) => {
+      const source = isNamed && hasGeneratedName(written) ? '' : written;
+      const isBind = !isNamed && source !== '';
+      const path = isBind ? source : (model.deviceOf(source) ?? null);
+      return { kind: isBind ? 'bind' : 'volume', source, target: normalise(target), is_read_only: isReadOnly, path };
+    }),
+    privileges: privilegesOf({
+      Privileged: field('privileged') === 'true',
+      CapAdd: all('cap_add'),
+      SecurityOpt: all('security_opt'),
+      NetworkMode: field('network_mode'),
+      PidMode: field('pid'),
+      IpcMode: field('ipc'),
+      Devices: all('devices').map((device) => ({ PathOnHost: device.split(':')[0] ?? '' })),
+    }),
+    command,
+    ownCommand: command,
+    environment: new Map([
+      ...readServiceVariables(
+        model.envFilesOf(parts).map(({ path, isRaw }) => ({ bytes: bytesOf(config, path), isRaw })),
+        variables,
+      ),
+      ...[...settingsOf(parts, 'environment')].map(([key, { text }]) => [key, model.expand(text)] as const),
+    ]),
+  };
+}
+
+export function runningService(files: ProjectFiles, declared: Service, container: Container): Service {
+  const { Config, HostConfig, Mounts } = container;
+  const inherited = declared.image?.Config;
+  const keys = volumeKeys(files);
+  const own = (key: 'Entrypoint' | 'Cmd'): string[] =>
+    Config[key].join(' ') === inherited?.[key].join(' ') ? [] : Config[key];
+  const isId = /^(?:sha256:)?[0-9a-f]{64}$/u.test(Config.Image);
+  const ports = Object.entries(HostConfig.PortBindings).flatMap(([inner, bindings]) => {
+    const [target = '', protocol = ''] = inner.split('/');
+    return bindings.flatMap(({ HostIp, HostPort }) =>
+      expandPort({ address: HostIp, published: HostPort, target, protocol }, String),
+    );
+  });
+  const mounts = (Mounts ?? []).flatMap(({ Type, Name, Source, Destination, RW }): ServiceMount[] => {
+    const common = { target: normalise(Destination), is_read_only: !RW };
+    if (Type === 'bind') return [{ kind: 'bind', source: normalise(Source), ...common, path: normalise(Source) }];
+    if (Type !== 'volume') return [{ kind: 'tmpfs', source: '', ...common, path: null }];
+    const source = keys.get(Name) ?? (/^[0-9a-f]{64}$/u.test(Name) || hasGeneratedName(Name) ? '' : Name);
+    return [
+      {
+        kind: 'volume',
+        source,
+        ...common,
+        path: files.model.deviceOf(source) ?? (Source.startsWith('/') ? Source : null),
+      },
+    ];
+  });
+  return {
+    ...declared,
+    container,
+    imageName: isId || isSameImageName(Config.Image, declared.imageName) ? declared.imageName : Config.Image,
+    user: Config.User,
+    ports: sorted(ports).slice(0, MOST_PORTS),
+    mounts: mounts.sort((a, b) => compareCodeUnits(a.target, b.target)),
+    privileges: privilegesOf(HostConfig),
+    command: [...Config.Entrypoint, ...Config.Cmd],
+    ownCommand: [...own('Entrypoint'), ...own('Cmd')],
+    environment: new Map(
+      [...Config.Env].filter(
+        ([key, value]) =>
+          declared.environment.has(key) || (!SET_BY_ENGINE.test(key) && inherited?.Env.get(key) !== value),
+      ),
+    ),
+  };
+}
+
+const normalise = (path: string): string => posix.resolve('/', path);
+
+/** A range on both sides maps each port. A range only on the host's side lets the engine choose, like no port. */
+function expandPort(port: ReturnType<typeof portsOf>[number], expand: (text: string) => string): Workload['ports'] {
+  const [[from = 0, to = from] = [], [inner = 0, innerEnd = inner] = []] = [port.published, port.target].map((text) =>
+    expand(text)
+      .split('-')
+      .map((number) => (/^\d{1,5}$/u.test(number) ? Number(number) : 0)),
+  );
+  const isFixed = from > 0 && to - from === innerEnd - inner;
+  return Array.from({ length: Math.min(innerEnd - inner + 1, MOST_PORTS) }, (_, offset) => ({
+    address: expand(port.address).replace(/^0\.0\.0\.0$/u, ''),
+    port: isFixed ? from + offset : 0,
+    protocol: port.protocol === 'udp' ? 'udp' : 'tcp',
+    inner_port: inner + offset,
+  }));
+}
+
+function privilegesOf(host: Omit<Container['HostConfig'], 'PortBindings'>): string[] {
+  const shared = Object.entries({ network_mode: host.NetworkMode, pid: host.PidMode, ipc: host.IpcMode });
+  return sorted([
+    ...(host.Privileged ? ['privileged'] : []),
+    ...host.CapAdd.map((name) => `cap_add: ${name.replace(/^CAP_/u, '')}`),
+    ...shared.flatMap(([field, mode]) => (mode === 'host' ? [`${field}: host`] : [])),
+    ...host.SecurityOpt.filter((option) => /[=:](?:unconfined|disable)$/u.test(option)).map(
+      (option) => `security_opt: ${option}`,
+    ),
+    ...host.Devices.map(({ PathOnHost }) => `device: ${PathOnHost}`),
+  ]);
+}
+
+export interface ServiceRole {
+  role: Workload['role'];
+  /** The family of the database that it serves. */
+  family: string | null;
+}
+
+export function roleOf(service: Service, all: readonly Service[]): ServiceRole {
+  const { name, imageName: image, ownCommand, ports } = service;
+  const isDatabaseImage = (one: Service): boolean => databaseFamily(one.imageName, []) !== null;
+  const others = all.filter((other) => other !== service && isDatabaseImage(other)).flatMap(({ mounts }) => mounts);
+  const written = service.mounts
+    .filter((mount) => !mount.is_read_only)
+    .map(({ target, source }) => ({
+      target,
+      isShared: source !== '' && others.some((other) => other.source === source),
+    }));
+  const family = servedDatabase(image, ownCommand, written);
+  const looksLikeJob = isJob({ name, image, command: family === null ? ownCommand : [], hasPorts: ports.length > 0 });
+  // An image that is built on a database image inherits its data volume, even if it only makes backups.
+  if (family !== null && (isDatabaseImage(service) || !looksLikeJob)) return { role: 'database', family };
+  if (looksLikeJob) return { role: 'job', family: null };
+  return { role: isProxy(image) || /^(?:reverse[_-]?)?proxy$/u.test(name) ? 'proxy' : 'application', family: null };
+}
+
+const profilesOf = (parts: readonly ComposePart[]): string[] =>
+  parts.flatMap(({ value }) => listAt(value, 'profiles').flatMap((one) => textAt(one) ?? []));
+
+/** Returns the profiles that start the given services and as few others as possible, and the services that they start. */
+export function selectProfiles({ model, variables }: ProjectFiles, deployed: readonly string[] | null) {
+  const services = [...model.services].map(([name, parts]) => ({ name, profiles: profilesOf(parts) }));
+  const chosen = new Set(deployed === null ? (variables.get('COMPOSE_PROFILES') ?? '').split(',').filter(Boolean) : []);
+  const extra = (profile: string): number =>
+    services.filter(({ name, profiles }) => profiles.includes(profile) && deployed?.includes(name) !== true).length;
+  for (const { name, profiles } of services) {
+    const [best] = profiles.toSorted((a, b) => extra(a) - extra(b));
+    if (best !== undefined && deployed?.includes(name) === true && !profiles.some((one) => chosen.has(one)))
+      chosen.add(best);
+  }
+  // A service can be started by name, which leaves the others in its profile out.
+  const isActive = ({ name, profiles }: (typeof services)[number]): boolean =>
+    profiles.length === 0 || (deployed?.includes(name) ?? profiles.some((one) => chosen.has(one)));
+  return { profiles: [...chosen].sort(), active: services.filter(isActive).map(({ name }) => name) };
+}
+
+export const isBuilt = (parts: readonly ComposePart[]): boolean =>
+  parts.some(({ value }) => valueAt(value, 'build') !== undefined);

@@ -1,0 +1,152 @@
+/** The tasks that rebuild a Compose project. */
+import { shellWord } from '../../../../contract/quoting.ts';
+import type { SiteHandover } from '../../../../contract/rebuild.ts';
+import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
+import { upOptions } from '../../../runbooks/system-file/rebuild/compose-target.ts';
+import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
+import { pausedServices } from '../../../rebuild/paused-workloads.ts';
+import type { HostPlatform } from '../../../rebuild/platform.ts';
+import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
+import { isStoredImage, loadImages, serviceImages, verifyImages } from './images.ts';
+import { inspectEngine, judgeEngine } from './inspect-engine.ts';
+import { archivingMark, oneShotServices, withOverrideFiles, wrappedServers } from './override-files.ts';
+import { composeOptions, NO_ARCHIVING_FILE, projectOf } from './project.ts';
+import { anonymousVolumes, createNetworks, createVolumes } from './resources.ts';
+
+const describeProject: RebuildTask = async ({ snapshot: get }) => {
+  const snapshot = get();
+  const { folder, project } = projectOf(snapshot);
+  return {
+    captures: {
+      compose_folder: folder,
+      compose_project: project,
+      compose_options: composeOptions(snapshot),
+    },
+  };
+};
+
+function runningServices({ snapshot, settings }: TaskContext): string[] {
+  const paused = pausedServices(snapshot(), settings);
+  return snapshot()
+    .workloads.filter(({ name, is_running }) => is_running && !paused.includes(name))
+    .map(({ name }) => name);
+}
+
+const selectServices: RebuildTask = async (context) => {
+  const snapshot = context.snapshot();
+  const running = runningServices(context);
+  const paused = pausedServices(snapshot, context.settings);
+  const needed = oneShotServices(snapshot, await context.open(), running);
+  const started = serviceImages(snapshot)
+    .map(({ service }) => service)
+    .filter((name) => running.includes(name) || (needed.includes(name) && !paused.includes(name)));
+  context.print(`Starting: ${started.join(', ') || 'nothing'}. Paused: ${paused.join(', ') || 'nothing'}.`);
+  return { captures: { compose_started: started.join(' ') } };
+};
+
+/** A server archives its first WAL segment within seconds, so asking it after it has started is too late. */
+const requireArchivingOff: RebuildTask = async ({ snapshot, isLive, open, run }) => {
+  const wrapped = isLive ? wrappedServers(snapshot(), (await open()).values) : [];
+  if (wrapped.length === 0) return {};
+  const file = `${projectOf(snapshot()).folder}/${NO_ARCHIVING_FILE}`;
+  const result = await run(nulSeparated([file]));
+  if (!result.ok) return resultOf(result);
+  const service = wrapped.find((name) => result.stdout.split('\n').includes(archivingMark(name)));
+  if (service === undefined) return {};
+  return {
+    problem: `${service} was not started, because it could write into the old WAL archive: a wrapper starts PostgreSQL, and may ignore archive_mode=off. On the target, turn archiving off in the wrapper, or set another command in ${file}. Then delete the line "${archivingMark(service)}" from that file, and retry.`,
+  };
+};
+
+const markPaused: RebuildTask = async ({ snapshot, settings, run }) => {
+  const result = await run(nulSeparated([projectOf(snapshot()).project, ...pausedServices(snapshot(), settings)]));
+  return result.ok ? { captures: { compose_pause_folder: result.stdout.trim() } } : resultOf(result);
+};
+
+const removeContainers: RebuildTask = async ({ snapshot, run }) => {
+  const words = anonymousVolumes(snapshot()).flatMap(({ service }) => [projectOf(snapshot()).project, service]);
+  return words.length === 0 ? {} : resultOf(await run(nulSeparated(words)));
+};
+
+/** Compose waits for a service to become healthy without any limit, and Podman only runs health checks under systemd. */
+const UP_MS = 10 * 60_000;
+
+const up: RebuildTask = async ({ args, open, run }) => {
+  // Without a list of services, Compose would start all of them.
+  if (args['services'] === '') return {};
+  // An error message of Compose can quote a secret.
+  await open();
+  return resultOf(await run(undefined, UP_MS));
+};
+
+const verifyRunning: RebuildTask = async (context) => {
+  const result = await context.run();
+  if (!result.ok) return resultOf(result);
+  const snapshot = context.snapshot();
+  const containers = result.stdout.split('\n').map((line) => line.split(' '));
+  const running = runningServices(context);
+  const paused = pausedServices(snapshot, context.settings);
+  const problems = serviceImages(snapshot).flatMap(({ service, id }) => {
+    const own = containers.filter(([, name]) => name === service);
+    if (own.length === 0) return running.includes(service) ? [`${service} is not running. Check its log.`] : [];
+    if (paused.includes(service)) return [`${service} is running, although it is paused. Stop it.`];
+    return own.every(([image = '']) => isStoredImage(snapshot, id, image))
+      ? []
+      : [`${service} does not run the image in the snapshot. Remove its container, and retry.`];
+  });
+  // The services that have an image are started first, because they may be enough in an incident.
+  const imageless = snapshot.workloads.filter(({ name, image }) => image === null && running.includes(name));
+  for (const { name } of imageless)
+    problems.push(
+      `${name} was not started, because the snapshot has no image for it. Choose another snapshot, or start it manually and skip this step.`,
+    );
+  if (problems.length === 0 && running.length === 0 && paused.length === 0)
+    problems.push('Nothing was started, because no service was running in this snapshot. Choose another snapshot.');
+  return problems.length === 0 ? {} : { problem: problems.join(' ') };
+};
+
+function listPaused({ snapshot: get, settings, system, values }: TaskContext): SiteHandover['paused'] {
+  const snapshot = get();
+  const project = projectOf(snapshot);
+  const start = (service: string, isArchiving: boolean): string =>
+    `cd ${shellWord(project.folder)} && ${composeProgram(project).join(' ')} ${composeOptions(snapshot, { isArchiving })} up --detach ${upOptions(project.engine)} ${shellWord(service)}`;
+  const places = Object.entries(system.places ?? {});
+  const archiving = places.flatMap(([name, place]) => {
+    const parent = typeof place === 'object' && 'postgres' in place ? system.places?.[place.on ?? ''] : undefined;
+    const isPaused = values[archivingCapture(name)] === 'true';
+    return isPaused && typeof parent === 'object' && 'container' in parent ? (parent.container ?? []) : [];
+  });
+  const unmark = (name: string): string =>
+    `rm -f ${shellWord(`${values['compose_pause_folder'] ?? '.'}/${name}.paused`)}`;
+  return [
+    ...pausedServices(snapshot, settings).map((name) => ({
+      name,
+      release: `${start(name, false)} && ${unmark(name)}`,
+    })),
+    // podman-compose 1.0 does not notice that the command has changed, and would keep the container.
+    ...archiving.map((name) => ({
+      name: `WAL archiving of ${name}`,
+      release: start(`${project.engine === 'podman' ? '--force-recreate ' : ''}${shellWord(name)}`, true),
+    })),
+  ];
+}
+
+export const COMPOSE: HostPlatform = {
+  tasks: {
+    'compose-project': describeProject,
+    'compose-load': loadImages,
+    'compose-loaded': verifyImages,
+    'compose-pause': markPaused,
+    'compose-remove': removeContainers,
+    'compose-archiving': requireArchivingOff,
+    'compose-networks': createNetworks,
+    'compose-volumes': createVolumes,
+    'compose-services': selectServices,
+    'compose-up': up,
+    'compose-running': verifyRunning,
+  },
+  inspection: inspectEngine,
+  judge: judgeEngine,
+  files: withOverrideFiles,
+  paused: listPaused,
+};

@@ -1,0 +1,69 @@
+/** Names, loads and verifies the images of a Compose project. */
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { formatBytes } from '../../../../contract/wording.ts';
+import type { TaggedImage } from '../../../snapshots/store/images.ts';
+import { storedImageName } from '../../../snapshots/store/paths.ts';
+import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
+import { withProgress } from '../../../rebuild/transfer.ts';
+
+const TAGGED = /^(?:[\w.-]+(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]{0,200}:\w[\w.-]{0,127}$/u;
+
+function withTag(name: string): string | null {
+  const tagged = /:[^/]*$/u.test(name) ? name : `${name}:latest`;
+  return TAGGED.test(tagged) && !/^(?:sha256:|[0-9a-f]{12,64}:)/u.test(tagged) ? tagged : null;
+}
+
+/**
+ * Returns the image of each service and its name on the new host. It keeps its name from production, unless that is a
+ * digest, which does not survive a load, or two services run different images under it.
+ */
+export function serviceImages({ system, workloads }: Snapshot): { service: string; id: string; name: string }[] {
+  const used = workloads.flatMap(({ name: service, image }) =>
+    image === null ? [] : [{ service, id: image.id, tag: withTag(image.name) }],
+  );
+  const short = (tag: string | null): string | undefined => tag?.replace(/^(?:docker\.io\/)?(?:library\/)?/u, '');
+  return used.map(({ service, id, tag }) => {
+    const isAmbiguous = used.some((other) => short(other.tag) === short(tag) && other.id !== id);
+    return { service, id, name: tag === null || isAmbiguous ? storedImageName(system, id) : tag };
+  });
+}
+
+/** The database's image is loaded first with all its names, and is not sent again. */
+export function selectImages({ args, snapshot }: Pick<TaskContext, 'args' | 'snapshot'>): TaggedImage[] {
+  const all = serviceImages(snapshot());
+  const databases = (args['databases'] ?? '').split(' ');
+  const early = new Set(all.filter(({ service }) => databases.includes(service)).map(({ id }) => id));
+  return [...Map.groupBy(all, ({ id }) => id)]
+    .filter(([id]) => early.has(id) === (args['which'] === 'database'))
+    .map(([id, users]) => ({ id, tags: [...new Set(users.map(({ name }) => name))] }));
+}
+
+export const loadImages: RebuildTask = async (context) => {
+  const wanted = selectImages(context);
+  if (wanted.length === 0) return {};
+  const snapshot = context.snapshot();
+  for (const { id, tags } of wanted)
+    context.print(`${tags.join(', ')}: ${formatBytes(snapshot.images.find((one) => one.id === id)?.size ?? 0)}`);
+  const { images } = context.store;
+  const stream = withProgress(context, images.archiveSize(snapshot, wanted), images.archive(snapshot, wanted));
+  // The engine compares every layer with its digest before it registers an image.
+  return resultOf(await context.run({ stream, isSelfChecking: true }));
+};
+
+/** An engine reports the digest of the config or, with the containerd store, of the manifest. Podman omits `sha256:`. */
+export function isStoredImage({ stored_images: all }: Snapshot, id: string, reported: string): boolean {
+  const stored = all.find((one) => one.id === id);
+  return [stored?.config, stored?.manifest, id].includes(`sha256:${reported.replace(/^sha256:/u, '')}`);
+}
+
+export const verifyImages: RebuildTask = async (context) => {
+  const names = selectImages(context).flatMap(({ id, tags }) => tags.map((tag) => ({ id, tag })));
+  if (names.length === 0) return {};
+  const result = await context.run(nulSeparated(names.map(({ tag }) => tag)));
+  if (!result.ok) return resultOf(result);
+  const reported = result.stdout.trim().split('\n');
+  const wrong = names.filter(({ id }, index) => !isStoredImage(context.snapshot(), id, reported[index] ?? ''));
+  if (wrong.length === 0) return {};
+  const tags = wrong.map(({ tag }) => tag).join(', ');
+  return { problem: `On the target, ${tags} is not the image in the snapshot. Remove that image there, and retry.` };
+};

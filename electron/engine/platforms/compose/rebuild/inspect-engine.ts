@@ -1,0 +1,169 @@
+/** Checks the container engine of a target, and whether it already holds the project. */
+import { shellWord } from '../../../../contract/quoting.ts';
+import type { RebuildFinding } from '../../../../contract/rebuild.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
+import { failed, passed, warning } from '../../../rebuild/findings.ts';
+import { ifFilled } from '../../../rebuild/host-facts.ts';
+import { pausedServices } from '../../../rebuild/paused-workloads.ts';
+import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
+import { projectOf } from './project.ts';
+import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
+import { volumesOf } from './resources.ts';
+
+const INFO = {
+  docker: '{{.ServerVersion}} {{.DockerRootDir}}',
+  podman: '{{.Version.Version}} {{.Store.GraphRoot}}',
+};
+
+/** A mounted file can be outside the project's folder, where it may belong to other software on the target. */
+const replacedFiles = (snapshot: Snapshot): string[] => [
+  ...new Set([
+    ...projectOf(snapshot).files,
+    ...snapshot.files.flatMap(({ kind, path }) => (kind === 'folder' ? [] : path)),
+  ]),
+];
+
+/** The folder of a bound volume can hold data before the volume exists, for example on a disk from the old host. */
+const boundFolders = ({ data }: Snapshot): string[] => data.map(deviceOf).filter((path) => path !== '');
+
+/** The mount point of a volume with a device is empty until a container uses it. */
+const inspectVolume = (engine: string): string => `volume() {
+  v=$(${engine} volume inspect --format '{{.Driver}} {{or (index .Options "type") "none"}} {{or (index .Options "device") .Mountpoint}}' -- "$2") || return
+  driver=\${v%% *}; v=\${v#* }
+  case "$driver $v" in
+    'local tmpfs '*) ;;
+    'local none '* | 'local bind '*) f=$(ls -A -- "\${v#* }") && [ -z "$f" ] || echo "volume $1" ;;
+    'local '*) echo "remote $1 \${v%% *}" ;;
+    *) echo "remote $1 $driver" ;;
+  esac
+}`;
+
+export function inspectEngine(snapshot: Snapshot): string[] {
+  const { engine, project, folder } = projectOf(snapshot);
+  const compose = composeProgram({ engine }).join(' ');
+  const ofProject = shellWord(`label=com.docker.compose.project=${project}`);
+  return [
+    inspectVolume(engine),
+    `command -v ${engine} >/dev/null && echo installed`,
+    `if info=$(${engine} info --format '${INFO[engine]}') && [ -n "\${info%% *}" ]; then`,
+    `  echo "engine \${info%% *}"; disk engine "\${info#* }"`,
+    `  ${engine} ps --all --filter ${ofProject} --format 'container {{.Names}} {{.Ports}}'`,
+    ...volumesOf(snapshot).map(({ name }, index) => `  volume ${index} ${shellWord(name)}`),
+    'fi',
+    // podman-compose 1.0.3, which Debian 12 has, does not know --short.
+    `echo "compose $(${compose} version --short | grep . || ${compose} version | grep -o '[0-9][0-9.]*' | head -n 1)"`,
+    `grep -q '^[^ ]* /proc .*hidepid=[1-4inp]' /proc/mounts && echo hidepid`,
+    `disk project ${shellWord(folder)}`,
+    ...boundFolders(snapshot).map((path, index) => ifFilled(path, `bound ${index}`)),
+    '{ :',
+    ...replacedFiles(snapshot).map((path, index) => `[ ! -e ${shellWord(path)} ] || echo configured ${index}`),
+    '} | head -n 20',
+  ];
+}
+
+const majorOf = (version: string): number => Number(/\d+/u.exec(version)?.[0] ?? 0);
+
+function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
+  const { engine, engine_version: before } = projectOf(snapshot);
+  const [name, plugin] = engine === 'docker' ? ['Docker', 'the Docker Compose plugin'] : ['Podman', 'podman-compose'];
+  const version = facts.text('engine');
+  const compose = facts.text('compose');
+  const findings: RebuildFinding[] = [];
+  if (facts.all('installed').length === 0)
+    findings.push(failed('software', `${name} is not installed.`, `Install ${name}. Production ran ${before}.`));
+  else if (version === '')
+    findings.push(failed('software', `${name} does not respond.`, `Start it, and check that "${engine} info" works.`));
+  else if (majorOf(version) < majorOf(before))
+    findings.push(
+      warning('software', `${name} ${version} is older than production's ${before}.`, 'Upgrade it if a step fails.'),
+    );
+  if (compose === '') findings.push(failed('software', 'Compose is not installed.', `Install ${plugin}.`));
+  // Rootless Podman keeps everything under one account.
+  if (!facts.isRoot && engine === 'docker')
+    findings.push(
+      failed(
+        'login',
+        'The login is not root, so files and volumes cannot get their owners.',
+        'Log in as root, or add sudo: true to the host in the system file.',
+      ),
+    );
+  return findings.length > 0
+    ? findings
+    : [passed('software', `${name} ${version} and Compose ${compose} respond.`, `${name} ${version}`)];
+}
+
+/**
+ * podman-compose passes each variable as `podman run -e NAME=VALUE`. Docker Compose on Podman's socket would not, but
+ * podman-compose could not manage those containers afterwards.
+ */
+function judgeArguments({ snapshot, facts }: Inspected): RebuildFinding[] {
+  if (projectOf(snapshot).engine !== 'podman' || snapshot.secrets.length === 0 || facts.all('hidepid').length > 0)
+    return [];
+  return [
+    warning(
+      'software',
+      "podman-compose passes environment variables as arguments, so the target's other users can read secrets in them while the services start.",
+      'If the target has other users, run this on it first: mount -o remount,hidepid=2 /proc',
+    ),
+  ];
+}
+
+function judgeJobs({ snapshot, settings }: Inspected): RebuildFinding[] {
+  return pausedServices(snapshot, settings)
+    .filter((name) => settings.paused?.includes(name) !== true)
+    .map((name) =>
+      warning(
+        'snapshot',
+        `${name} looks like a job and is not in the system file, so it stays paused.`,
+        'If the application needs it to start, add it to snapshot.not_paused first.',
+      ),
+    );
+}
+
+/** A volume that exists on the target is used as it is, whatever the Compose file says. */
+function listRemoteVolumes({ snapshot, facts }: Inspected): string[] {
+  const isWritten = (key: string): boolean =>
+    snapshot.workloads.some(({ mounts }) => mounts.some(({ source, is_read_only }) => source === key && !is_read_only));
+  return volumesOf(snapshot).flatMap(({ key, name, remote }, index) => {
+    const found = facts.all('remote').find(([one]) => one === String(index))?.[1];
+    const kind = found ?? (isWritten(key) ? remote : undefined);
+    return kind === undefined ? [] : [`volume ${name} (${kind})`];
+  });
+}
+
+/** The engine unpacks the archive next to its store before it imports the layers. */
+function imageBytes({ snapshot, store }: Inspected): number {
+  const layers = snapshot.stored_images.flatMap((image) => store.images.read(image)?.content.layers ?? []);
+  const stored = [...new Map(layers.map(({ digest, size }) => [digest, size])).values()].reduce((a, b) => a + b, 0);
+  return stored + Math.max(stored, ...snapshot.images.map(({ size }) => size));
+}
+
+export function judgeEngine(inspected: Inspected): PlatformReport {
+  const { snapshot, settings, facts } = inspected;
+  const volumes = volumesOf(snapshot);
+  const files = replacedFiles(snapshot);
+  const bound = boundFolders(snapshot);
+  const containers = facts.all('container');
+  const dataBytes = snapshot.data
+    .filter(({ id, kind, files_of }) => kind !== 'folder' && files_of === null && settings.exclude?.[id] === undefined)
+    .reduce((sum, { size }) => sum + (size ?? 0), 0);
+  const published = containers.flatMap((words) => [...words.join(' ').matchAll(/:(\d+)(?:-(\d+))?->/gu)]);
+  return {
+    findings: [...judgeSoftware(inspected), ...judgeArguments(inspected), ...judgeJobs(inspected)],
+    present: [
+      ...containers.map(([name]) => `container ${name}`),
+      ...facts.all('volume').map(([index]) => `volume ${volumes[Number(index)]?.name}`),
+      ...facts.all('bound').map(([index]) => `files in ${bound[Number(index)]}`),
+      ...facts.all('configured').map(([index]) => files[Number(index)] ?? ''),
+    ],
+    remote: listRemoteVolumes(inspected),
+    ownPorts: published.flatMap(([, first, last = first]) =>
+      Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => Number(first) + index),
+    ),
+    diskNeeds: {
+      engine: imageBytes(inspected) + dataBytes,
+      project: snapshot.files.reduce((sum, { size }) => sum + size, 0),
+    },
+  };
+}

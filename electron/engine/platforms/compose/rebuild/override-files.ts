@@ -1,0 +1,134 @@
+/** Generates the Compose files that a rebuild merges after the project's own. Those stay as they were written. */
+import { posix } from 'node:path';
+import { stringify } from 'yaml';
+import { shellWord } from '../../../../contract/quoting.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { listAt, parseDocuments, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { ComposeModel, type ComposePart, dependenciesOf } from '../../../snapshots/compose-file/compose-model.ts';
+import type { ConfigFile, OpenedSnapshot } from '../../../snapshots/store/source.ts';
+import type { TaskContext } from '../../../rebuild/task.ts';
+import { serviceImages } from './images.ts';
+import { hasPostgres, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
+import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
+import { anonymousVolumes } from './resources.ts';
+
+/** Returns what each of the project's files says about a service. */
+function definitionsOf(snapshot: Snapshot, files: OpenedSnapshot['files']): (name: string) => ComposePart[] {
+  const { folder, files: paths } = projectOf(snapshot);
+  const read = (path: string): string =>
+    Buffer.from(files.find((file) => file.path === path)?.content ?? []).toString('utf8');
+  const parts = paths
+    .filter((file) => !isGenerated(file))
+    .flatMap((file) => parseDocuments(read(file)).documents.map((value) => ({ file, value, folder })));
+  const { services } = new ComposeModel(parts, { paths: posix, expand: (text) => text, read });
+  return (name) => services.get(name) ?? [];
+}
+
+/** Returns the services that others wait for to exit, such as one that fills a volume. */
+export function oneShotServices(snapshot: Snapshot, { files }: OpenedSnapshot, started: readonly string[]): string[] {
+  return dependenciesOf(started.flatMap(definitionsOf(snapshot, files)))
+    .filter(({ condition }) => condition === 'service_completed_successfully')
+    .map(({ name }) => name);
+}
+
+const ARCHIVING_OFF = ['-c', 'archive_mode=off'];
+
+/**
+ * Returns the server's command with archiving off, or null if it is not started directly. The last setting wins.
+ * @param mayBeAppended podman-compose 1.0.3 appends a list to the project's command, so it must only contain options.
+ */
+function withoutArchiving(command: readonly string[], mayBeAppended: boolean): string[] | null {
+  // The official entrypoint starts postgres if the command only has options.
+  const entrypoint = command.findIndex((word) => /entrypoint(?:\.sh)?$/u.test(word));
+  const [first = '', ...rest] = command.slice(entrypoint + 1);
+  const isNamed = posix.basename(first) === 'postgres';
+  if (!isNamed && !first.startsWith('-')) return null;
+  const own = isNamed && entrypoint >= 0 && mayBeAppended ? rest : [first, ...rest];
+  const earlier = own.slice(-2).join(' ') === ARCHIVING_OFF.join(' ') ? own.slice(0, -2) : own;
+  return [...earlier, ...ARCHIVING_OFF].map((word) => word.replaceAll('$', '$$$$'));
+}
+
+/** The operator deletes this line from the generated file after turning archiving off. */
+export const archivingMark = (service: string): string => `# WAL archiving may be on: ${service}`;
+
+/** Returns the PostgreSQL servers that may archive, and whose wrapper may not pass on an option that is appended. */
+export function wrappedServers(
+  { database_servers: servers }: Snapshot,
+  { workloads }: OpenedSnapshot['values'],
+): string[] {
+  const isDirect = (command: readonly string[]): boolean => {
+    const [first = 'postgres'] = command.slice(posix.basename(command[0] ?? '') === 'docker-entrypoint.sh' ? 1 : 0);
+    return posix.basename(first) === 'postgres' || first.startsWith('-');
+  };
+  return servers
+    .filter(
+      ({ id, engine, is_archiving }) =>
+        engine === 'postgres' && is_archiving !== false && !isDirect(workloads[id]?.command ?? []),
+    )
+    .map(({ id }) => id);
+}
+
+export function withOverrideFiles({ snapshot: get }: TaskContext, { files, values }: OpenedSnapshot): ConfigFile[] {
+  const snapshot = get();
+  const { folder, files: paths, engine: program } = projectOf(snapshot);
+  const { uid = 0, gid = 0 } = files.find(({ path }) => path === paths[0]) ?? {};
+  const generate = (name: string, purpose: string, services: (readonly [string, object])[], more = {}): ConfigFile => {
+    const text = `# Written by Blackstart during a rebuild. ${purpose}\n${stringify({ services: Object.fromEntries(services), ...more }, { defaultStringType: 'QUOTE_DOUBLE' })}`;
+    return { path: `${folder}/${name}`, kind: 'file', uid, gid, mode: 0o600, content: Buffer.from(text) };
+  };
+  const anonymous = anonymousVolumes(snapshot);
+  // podman-compose 1.0.3 would mount both the declared volume and its override.
+  const isNamedByEngine = (service: string, path: string): boolean =>
+    program === 'podman' &&
+    definitionsOf(
+      snapshot,
+      files,
+    )(service)
+      .flatMap(({ value }) => listAt(value, 'volumes'))
+      .some((mount) => (textAt(mount) ?? textAt(mount, 'target')) === path);
+  const images = serviceImages(snapshot).map(({ service, name }) => {
+    const volumes = anonymous
+      .filter((one) => one.service === service && !isNamedByEngine(service, one.path))
+      .map(({ key, path }) => ({ type: 'volume', source: key, target: path.replaceAll('$', '$$$$') }));
+    return [service, { image: name, pull_policy: 'never', ...(volumes.length === 0 ? {} : { volumes }) }] as const;
+  });
+  const named = anonymous.length === 0 ? {} : { volumes: Object.fromEntries(anonymous.map(({ key }) => [key, {}])) };
+  const commands = snapshot.database_servers
+    .filter(({ engine }) => engine === 'postgres')
+    .map(({ id }) => {
+      const words = withoutArchiving(values.workloads[id]?.command ?? [], program === 'podman');
+      // podman-compose 1.0.3 also refuses to merge a list into a string.
+      const isString = definitionsOf(
+        snapshot,
+        files,
+      )(id).some(({ value }) => typeof valueAt(value, 'command') === 'string');
+      const command = words !== null && isString ? words.map(shellWord).join(' ') : words;
+      return [id, command === null ? { pull_policy: 'never' } : { command }] as const;
+    });
+  // The engine does not create the folder that a volume is bound to.
+  const devices = snapshot.data
+    .filter((item) => deviceOf(item) !== '')
+    .map((item): ConfigFile => ({
+      path: deviceOf(item),
+      kind: 'folder',
+      uid: 0,
+      gid: 0,
+      mode: 0o755,
+      ...item.owner,
+      content: Buffer.alloc(0),
+    }));
+  return [
+    ...devices,
+    ...files.filter(({ path }) => !isGenerated(path)),
+    generate(IMAGES_FILE, 'It pins the loaded images, and names anonymous volumes.', images, named),
+    ...(hasPostgres(snapshot)
+      ? [
+          generate(
+            NO_ARCHIVING_FILE,
+            ['It keeps WAL archiving off.', ...wrappedServers(snapshot, values).map(archivingMark)].join('\n'),
+            commands,
+          ),
+        ]
+      : []),
+  ];
+}

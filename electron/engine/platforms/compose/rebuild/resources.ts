@@ -1,0 +1,69 @@
+/** Creates the networks and volumes that must exist before Compose runs. */
+import type { ComposeProject, Snapshot } from '../../../../contract/snapshot.ts';
+import { type AnonymousVolume, parseAnonymousVolume } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
+import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
+import { nulSeparated, type RebuildTask, resultOf } from '../../../rebuild/task.ts';
+import { projectOf } from './project.ts';
+
+export function anonymousVolumes({ data, workloads }: Snapshot): AnonymousVolume[] {
+  return data
+    .flatMap(({ kind, name }) => (kind === 'volume' ? (parseAnonymousVolume(name) ?? []) : []))
+    .filter(({ service }) => workloads.some(({ name, image }) => name === service && image !== null));
+}
+
+/** Returns the volumes on the new host. `item` is the name of the data item, and of its target in the system file. */
+export function volumesOf(snapshot: Snapshot): (ComposeProject['volumes'][number] & { item: string })[] {
+  const { project, volumes } = projectOf(snapshot);
+  return [
+    ...volumes.map((volume) => ({ ...volume, item: volume.key })),
+    ...anonymousVolumes(snapshot).map(({ service, path, key }) => ({
+      key,
+      name: `${project}_${key}`,
+      is_external: false,
+      item: service + path,
+    })),
+  ];
+}
+
+export const createNetworks: RebuildTask = async ({ snapshot, run, print }) => {
+  const wanted = projectOf(snapshot())
+    .networks.filter(({ is_external }) => is_external)
+    .map(({ name, subnets }) => {
+      const valid = subnets.filter((subnet) => /^[\da-f.:]+\/\d+$/iu.test(subnet));
+      const ipv6 = valid.some((subnet) => subnet.includes(':')) ? ['--ipv6'] : [];
+      return [name, [...ipv6, ...valid.map((subnet) => `--subnet=${subnet}`)].join(' ')];
+    });
+  for (const words of wanted) print(words.join(' ').trim());
+  return wanted.length === 0 ? {} : resultOf(await run(nulSeparated(wanted.flat())));
+};
+
+/**
+ * Compose only creates a volume together with a container, which needs its image. Creating the volumes here lets their
+ * restores run while the images load. Compose uses a volume that exists, so one that is created here is never remote.
+ */
+export const createVolumes: RebuildTask = async ({ snapshot, system, isLive, run, print }) => {
+  const { project } = projectOf(snapshot());
+  const restored = Object.values(system.places ?? {}).flatMap((place) =>
+    typeof place === 'object' && 'volume' in place ? [place.volume.replaceAll('{{{{', '{{')] : [],
+  );
+  const wanted = volumesOf(snapshot())
+    .filter(
+      ({ item, is_external, remote }) => is_external || restored.includes(item) || (!isLive && remote !== undefined),
+    )
+    .map(({ key, name, is_external, remote, item: itemName }) => {
+      print(
+        remote === undefined ? name : `${name}: if it is missing, it is created on the local disk, not on ${remote}.`,
+      );
+      const item = snapshot().data.find((one) => one.kind === 'volume' && one.name === itemName);
+      const labels = `--label=com.docker.compose.project=${project} --label=com.docker.compose.volume=${key}`;
+      const owner =
+        item?.owner == null ? ['', ''] : [`${item.owner.uid}:${item.owner.gid}`, item.owner.mode.toString(8)];
+      return [
+        name,
+        is_external || !/^[\w.-]+$/u.test(key) ? '' : labels,
+        item === undefined ? '' : deviceOf(item),
+        ...owner,
+      ];
+    });
+  return wanted.length === 0 ? {} : resultOf(await run(nulSeparated(wanted.flat())));
+};

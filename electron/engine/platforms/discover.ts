@@ -1,0 +1,64 @@
+/** Finds what could be added as a system. */
+import { resolve } from 'node:path';
+import { parseClusterAddress } from '../../contract/cluster-address.ts';
+import { EngineError } from '../../contract/errors.ts';
+import { parseHostAddress } from '../../contract/host-address.ts';
+import type { PlaceOf } from '../../contract/system.ts';
+import type { Discovery } from '../snapshots/sources/candidate.ts';
+import { discoverLocalProject, discoverProjects } from './compose/read/discover-projects.ts';
+import type { SourceFolder } from '../snapshots/sources/host-access.ts';
+import { discoverNamespaces } from './kubernetes/read/discover-namespaces.ts';
+import { ProductionHost } from '../snapshots/sources/production-host.ts';
+import { discoverServices } from './systemd/read/discover-services.ts';
+
+export type DiscoverFrom = { host: PlaceOf<'ssh'> | 'laptop' } | { cluster: PlaceOf<'kubernetes'> } | { file: string };
+
+/** Parses `ssh://[USER@]HOST[:PORT]`, `kubernetes://CONTEXT[/NAMESPACE]` or the path of a Compose file. */
+export function parseFrom(text: string, cwd: string): DiscoverFrom {
+  if (!/^[a-z]+:\/\//u.test(text)) return { file: resolve(cwd, text) };
+  if (text.startsWith('kubernetes://')) return { cluster: parseCluster(text) };
+  const address = parseHostAddress(text);
+  if (address === null)
+    throw new EngineError('usage', 'The source is not a valid SSH address.', {
+      hint: 'Use ssh://USER@HOST, with an optional port and no password, kubernetes://CONTEXT/NAMESPACE, or the path of a Compose file.',
+    });
+  const { user, host, port } = address;
+  return {
+    host: { ssh: user === undefined ? host : `${user}@${host}`, ...(port === '' ? {} : { port: Number(port) }) },
+  };
+}
+
+function parseCluster(text: string): PlaceOf<'kubernetes'> {
+  const address = parseClusterAddress(text);
+  if (address === null)
+    throw new EngineError('usage', 'The source is not a valid address of a namespace.', {
+      hint: 'Use kubernetes://CONTEXT/NAMESPACE. To list the contexts, run: kubectl config get-contexts',
+    });
+  const { context, namespace } = address;
+  return { kubernetes: context, ...(namespace === '' ? {} : { namespace }) };
+}
+
+/**
+ * Returns at least one candidate.
+ * @throws EngineError with the reason `no-engine` or `nothing-deployed`, or an error of `ProductionHost.use`
+ */
+export async function discover(folder: SourceFolder, from: DiscoverFrom, signal: AbortSignal): Promise<Discovery> {
+  if ('file' in from) return { candidates: [await discoverLocalProject(from.file)], problems: [] };
+  if ('cluster' in from) {
+    const access = { env: folder.options.env, place: from.cluster };
+    return { candidates: await discoverNamespaces(access, from.cluster.namespace, signal), problems: [] };
+  }
+  return ProductionHost.use({ folder, place: from.host }, null, signal, async (host) => {
+    const found = await Promise.all([discoverProjects(host), discoverServices(host)]);
+    const candidates = found.flatMap((one) => one.candidates);
+    const problems = found.flatMap((one) => one.problems);
+    if (candidates.length > 0) return { candidates, problems };
+    throw (
+      problems[0] ??
+      new EngineError('not-found', `No Compose project or systemd service was found on ${host.address}.`, {
+        reason: 'nothing-deployed',
+        hint: 'Check the address. For rootless containers, log in as the account that runs them.',
+      })
+    );
+  });
+}

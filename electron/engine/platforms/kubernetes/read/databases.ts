@@ -1,0 +1,231 @@
+/**
+ * Finds the database servers of a namespace. The read-only role cannot log in to them, so their databases and accounts
+ * are those that the servers' variables and the clients' settings name.
+ */
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
+import type { DatabaseServer, DataItem, SnapshotGap } from '../../../../contract/snapshot.ts';
+import { listAt, textAt } from '../../../base/files/foreign-yaml.ts';
+import { databaseItem, type DatabaseReading } from '../../../snapshots/sources/databases/database-reading.ts';
+import { type KnownAccount, sqlOfAccounts } from '../../../snapshots/sources/databases/known-accounts.ts';
+import { assumedDatabase } from '../../../snapshots/sources/databases/read-database.ts';
+import { gap } from '../../../snapshots/sources/gaps.ts';
+import { type Connection, connectionsOf, familyNamedIn } from './connections.ts';
+import type { LiveObject } from './kubectl.ts';
+import { isKind, type LiveObjects, textsAt } from './live-objects.ts';
+import type { OperatorDatabase } from './operator-databases.ts';
+import type { LiveWorkload } from './workloads.ts';
+
+export interface DatabaseScope {
+  namespace: string;
+  /** Makes the salts of password hashes differ between sites. */
+  seed: string;
+  live: LiveObjects;
+  workloads: readonly LiveWorkload[];
+  operated: readonly OperatorDatabase[];
+  isExcluded: (id: string) => boolean;
+}
+
+interface Server {
+  id: string;
+  family: string;
+  placement?: DatabaseServer['placement'];
+  /** Its image, operator or connection string says so. */
+  isMariadb: boolean;
+  services: readonly LiveObject[];
+  declared: string[];
+  /** The variables and the command of its own container. */
+  variables: ReadonlyMap<string, string>;
+  command: readonly string[];
+  clients: Connection[];
+}
+
+const isSql = (family: string | null): boolean => family === 'PostgreSQL' || family === 'MySQL';
+const LOCAL = /^(?:localhost|127\.[\d.]+|\[?::1\]?|\/.*)$/u;
+const HOST_NAME = /^(?:\w[\w.-]{0,252}|\[[\da-f:]+\])$/iu;
+const PLAIN_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_.$@ -]{0,63}$/u;
+const MOST_ACCOUNTS = 50;
+
+/** The official images and Bitnami's use the same words, with different prefixes. */
+function settingOf(variables: ReadonlyMap<string, string>, ...words: string[]): string | undefined {
+  const prefixes = ['POSTGRES', 'POSTGRESQL', 'MARIADB', 'MYSQL'];
+  return words.flatMap((word) => prefixes.map((prefix) => variables.get(`${prefix}_${word}`))).find(Boolean);
+}
+
+export const isReplica = ({ containers: [main] }: LiveWorkload): boolean =>
+  settingOf(main?.environment ?? new Map(), 'REPLICATION_MODE') === 'slave';
+
+function serverOfWorkload({ id, family, services, containers: [main] }: LiveWorkload): Server {
+  const variables = main?.environment ?? new Map<string, string>();
+  return {
+    id,
+    family: family ?? '',
+    services,
+    variables,
+    command: main?.command ?? [],
+    clients: [],
+    isMariadb: main?.image.includes('mariadb') === true,
+    declared: [settingOf(variables, 'DB', 'DATABASE') ?? []].flat(),
+  };
+}
+
+const otherServer = (id: string, family: string, placement: Server['placement']): Server => ({
+  id,
+  family,
+  placement,
+  isMariadb: id.includes('mariadb'),
+  services: [],
+  declared: [],
+  variables: new Map(),
+  command: [],
+  clients: [],
+});
+
+/** Accepts NAME, POD.NAME, and either of them with NAMESPACE, NAMESPACE.svc or the whole cluster domain. */
+function serviceOf(host: string, { namespace, live }: DatabaseScope): LiveObject | undefined {
+  const short = host.toLowerCase().replace(new RegExp(`\\.${namespace}(?:\\.svc(?:\\..*)?)?$`, 'u'), '');
+  const [, name = ''] = /^(?:[\w-]+-\d+\.)?([\w-]+)$/u.exec(short) ?? [];
+  return live.get(`service/${name}`);
+}
+
+/** Returns where a Service without a selector leads. */
+function targetOf(service: LiveObject, live: LiveObjects): string | undefined {
+  if (textAt(service, 'spec', 'type') === 'ExternalName') return textAt(service, 'spec', 'externalName');
+  if (listAt(service, 'spec', 'selector').length > 0) return undefined;
+  return live
+    .ofKind('EndpointSlice')
+    .filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === service.metadata.name)
+    .flatMap((slice) => listAt(slice, 'endpoints').flatMap((endpoint) => textsAt(endpoint, 'addresses')))
+    .sort()[0];
+}
+
+/** @returns `indirect` for a pooler or a proxy, and `other` for a database whose claims are its data. */
+function locate({ host, family }: Connection, servers: Server[], scope: DatabaseScope): Server | 'indirect' | 'other' {
+  if (host === null || LOCAL.test(host)) return 'indirect';
+  const service = serviceOf(host, scope);
+  const inside = service && servers.find(({ services }) => services.includes(service));
+  if (inside !== undefined) return inside;
+  const behind = service && scope.workloads.find(({ services }) => services.includes(service));
+  if (behind?.role === 'database' && !isSql(behind.family)) return 'other';
+  const outside = service === undefined ? host : targetOf(service, scope.live);
+  if (outside === undefined || !HOST_NAME.test(outside)) return 'indirect';
+  const known = servers.find(({ id }) => id === outside);
+  if (known !== undefined || !isSql(family)) return known ?? 'indirect';
+  const server = otherServer(outside, family, 'outside');
+  servers.push(server);
+  return server;
+}
+
+function connectClients(servers: Server[], scope: DatabaseScope): SnapshotGap[] {
+  const clients = scope.workloads
+    .filter(({ role }) => role !== 'database')
+    // The first client of a database is taken for its owner.
+    .toSorted((a, b) => Number(a.role === 'job') - Number(b.role === 'job'))
+    .flatMap(({ id, containers }) => containers.flatMap(connectionsOf).map((connection) => ({ id, connection })))
+    .filter(({ connection }) => !scope.isExcluded(`database:${connection.setting}`));
+  // Only a connection that names its engine can add an outside server.
+  for (const { connection } of clients) locate(connection, servers, scope);
+  // DB_HOST alone names none, but the commands of its clients may, as in a migration or a backup job.
+  for (const { id, connection } of clients.filter((one) => one.connection.family === '')) {
+    const containers = scope.workloads.find((one) => one.id === id)?.containers ?? [];
+    const family = familyNamedIn(containers.flatMap(({ image, command }) => [image, ...command]).join(' '));
+    locate({ ...connection, family }, servers, scope);
+  }
+  return clients.flatMap(({ id, connection }) => {
+    const { host, family, setting } = connection;
+    const found = locate(connection, servers, scope);
+    if (found === 'other') return [];
+    const isNear = host === null || LOCAL.test(host) || serviceOf(host, scope) !== undefined;
+    const fitting = isNear ? servers.filter((one) => family === '' || one.family === family) : [];
+    const [server, another] = found === 'indirect' ? fitting : [found];
+    if (server !== undefined && another === undefined) {
+      server.clients.push(connection);
+      return [];
+    }
+    // The host's name is not shown, because an unusual password can end up in it.
+    const text = `${setting} of ${id} points to a database that could not be identified. If it has a host variable, set the port beside it, such as DB_PORT. Otherwise add a backup for it, and add "database:${setting}" to "snapshot.exclude".`;
+    return [gap('backups', 'unknown', text)];
+  });
+}
+
+function databasesOf({ id, family, placement, declared, variables, clients }: Server): string[] {
+  const named = [...declared, ...clients.map(({ database }) => database)].filter((name) => PLAIN_NAME.test(name));
+  // A backup job connects to the maintenance database, which every server has.
+  const own = named.filter((name) => name !== 'postgres' && name !== 'mysql');
+  if (named.length > 0) return [...new Set(own.length > 0 ? own : named)].sort();
+  const [user = 'postgres'] = [settingOf(variables, 'USER'), ...clients.map((one) => one.user)].filter(
+    (name) => name !== undefined && PLAIN_NAME.test(name),
+  );
+  // Without a data item, nothing would ask for a backup of a server that has no claim here.
+  if (placement === 'operator') return [id.slice(id.indexOf('/') + 1)];
+  return family === 'PostgreSQL' || placement === 'outside' ? [user] : [];
+}
+
+/** The superuser of an outside server, and an account that a container creates itself, keep their own passwords. */
+function accountsOf(server: Server, databases: readonly string[], administrator: string): KnownAccount[] {
+  const { placement, variables, clients } = server;
+  const own = { user: settingOf(variables, 'USER', 'USERNAME'), password: settingOf(variables, 'PASSWORD') };
+  const logins = clients.filter(({ user, password }) => PLAIN_NAME.test(user) && password !== '');
+  return [...Map.groupBy(placement === 'operator' ? [] : logins, ({ user }) => user)]
+    .map(([user, all]) => ({
+      user,
+      password: all[0]?.password ?? '',
+      databases: databases.filter((name) => all.some(({ database }) => database === name || database === '')),
+    }))
+    .filter(({ user, password }) => (user === own.user ? password === own.password : user !== administrator))
+    .sort((a, b) => compareCodeUnits(a.user, b.user))
+    .slice(0, MOST_ACCOUNTS);
+}
+
+function describeServer(server: Server, seed: string): DatabaseReading {
+  const { id, family, placement, services, variables, command, clients } = server;
+  const engine = family === 'PostgreSQL' ? 'postgres' : server.isMariadb ? 'mariadb' : 'mysql';
+  const databases = databasesOf(server);
+  // Bitnami's image creates POSTGRES_USER as an ordinary account.
+  const superuser =
+    engine === 'postgres' && !variables.has('BITNAMI_DEBUG') ? variables.get('POSTGRES_USER') : undefined;
+  const assumed = assumedDatabase({ id, engine, administrator: superuser, databases });
+  const accounts = accountsOf(server, databases, assumed.server.administrator);
+  const ownerOf = (name: string): string | undefined =>
+    clients.find(({ database, user }) => database === name && PLAIN_NAME.test(user))?.user;
+  const hosts = [...services.map(({ metadata }) => metadata.name), ...clients.flatMap(({ host }) => host ?? [])];
+  const port = placement === 'outside' ? clients.find((one) => one.port !== null)?.port : undefined;
+  return {
+    server: {
+      ...assumed.server,
+      ...(placement === undefined ? {} : { placement }),
+      hosts: [...new Set(hosts)].filter((host) => HOST_NAME.test(host)).sort(),
+      port: port ?? assumed.server.port,
+      databases: assumed.server.databases.map((one) =>
+        engine === 'postgres' ? { ...one, owner: ownerOf(one.name) ?? one.owner } : one,
+      ),
+      accounts: accounts.map(({ user }) => user),
+      ...(/\barchive_mode=(?:on|always)\b/u.test(command.join(' ')) ? { is_archiving: true } : {}),
+    },
+    // A hash that is made from a client's password would be no evidence that the password fits.
+    accounts: { sql: sqlOfAccounts(engine, accounts, `${seed}/${id}`), hashes: {} },
+    data: assumed.data,
+  };
+}
+
+export function findDatabases(scope: DatabaseScope): {
+  servers: DatabaseReading[];
+  data: DataItem[];
+  gaps: SnapshotGap[];
+} {
+  const all: Server[] = [
+    ...scope.workloads.filter((one) => isSql(one.family) && !isReplica(one)).map(serverOfWorkload),
+    ...scope.operated.map(({ id, family, object, databases }) => ({
+      ...otherServer(id, family, 'operator'),
+      declared: databases,
+      services: scope.live.partsOf(object).filter((part) => isKind(part, 'Service')),
+    })),
+  ];
+  const gaps = connectClients(all, scope);
+  const servers = all.filter(({ family }) => isSql(family)).map((server) => describeServer(server, scope.seed));
+  const others = all.filter(({ family }) => !isSql(family));
+  const data = [
+    ...servers.flatMap((one) => one.data),
+    ...others.flatMap((server) => databasesOf(server).map((name) => databaseItem(server.id, name, null))),
+  ];
+  return { servers, data, gaps };
+}

@@ -1,0 +1,201 @@
+/** Builds the reading of a namespace from what the API server lists. */
+import { isIP } from 'node:net';
+import { formatClusterAddress } from '../../../../contract/cluster-address.ts';
+import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { KubernetesSettings } from '../../../../contract/system.ts';
+import { listSome } from '../../../backups/contents/list-some.ts';
+import { textAt } from '../../../base/files/foreign-yaml.ts';
+import { filesOfRelease, storeObject } from '../../../snapshots/store/kubernetes-files.ts';
+import type { PrivateValues, Reading } from '../../../snapshots/store/source.ts';
+import { sortGaps } from '../../../snapshots/sources/gaps.ts';
+import { describeRefused, findMissingReferences } from './access-gaps.ts';
+import { findDatabases } from './databases.ts';
+import { readReleases } from './helm-releases.ts';
+import type { LiveObject } from './kubectl.ts';
+import type { NamespaceListing } from './list-namespace.ts';
+import { dataOf, idOf, isCustom, isKind, LiveObjects } from './live-objects.ts';
+import { listCertificates, listSecrets } from './namespace-secrets.ts';
+import { findOperatorClaims, findOperatorDatabases } from './operator-databases.ts';
+import { addressesOf, distinct, findGitOps, findHosts, findNeeds } from './references.ts';
+import type { ResolvedImages, WantedImage } from './registry-images.ts';
+import { findRunningImages } from './running-images.ts';
+import { isNeeded, selectClusterWide } from './select-objects.ts';
+import type { RegistryAccess } from './skopeo.ts';
+import { stripObject } from './strip-object.ts';
+import { describeClaims, findOutsideMounts } from './volumes.ts';
+import { describeWorkload, type LiveWorkload, readWorkload } from './workloads.ts';
+import { endOfSecond, type StartTimes } from '../../../snapshots/store/upgrades.ts';
+
+export type ResolveImages = (
+  wanted: readonly WantedImage[],
+  access: Pick<RegistryAccess, 'pullSecrets' | 'platform'>,
+) => Promise<ResolvedImages>;
+
+const byId = (objects: readonly LiveObject[]): LiveObject[] =>
+  objects.toSorted((a, b) => compareCodeUnits(idOf(a), idOf(b)));
+
+/** @throws EngineError `not-found` if the namespace runs nothing, so that it cannot replace a good snapshot */
+export async function describeNamespace(
+  listing: NamespaceListing,
+  settings: KubernetesSettings,
+  resolveImages: ResolveImages,
+): Promise<Reading> {
+  const { kubernetes: namespace, exclude = {} } = settings;
+  const { context, server, version, refused } = listing;
+  const isExcluded = (id: string): boolean => Object.hasOwn(exclude, id);
+  const live = new LiveObjects(byId(listing.items));
+  const needed = live.all.filter((one) => isNeeded(one, live) && !isExcluded(idOf(one)));
+  const operated = findOperatorDatabases(needed, live);
+  const isOperated = (object: LiveObject): boolean => operated.some((one) => one.object === live.rootOf(object));
+  const objects = needed.filter(
+    (one) =>
+      !isKind(one, 'PersistentVolumeClaim') || !operated.some(({ claims }) => claims.includes(one.metadata.name)),
+  );
+  const workloads = objects.flatMap((one) => (isOperated(one) ? [] : (readWorkload(one, live) ?? [])));
+  const managing = objects.filter((one) => isCustom(one) && !workloads.some(({ object }) => object === one));
+  if (workloads.length === 0 && managing.length === 0) throw nothingDeployed(listing, namespace);
+
+  const stores = findOperatorClaims(
+    managing.filter((one) => !isOperated(one)),
+    live,
+  ).filter(({ claim }) => !isExcluded(`persistentvolumeclaim/${claim}`));
+
+  const helm = readReleases(live.all, namespace, isExcluded);
+  const platforms = platformsOf(listing, live);
+  const [platform = listing.platform] = platforms;
+  const idle = [
+    ...helm.releases.flatMap((one) => one.images).filter((name) => !isExcluded(name)),
+    ...(settings.images ?? []),
+  ];
+  const running = findRunningImages(workloads, managing, idle, live);
+  const images = await resolveImages(running.wanted, { platform, pullSecrets: pullSecretsOf(live) });
+
+  const clusterId = listing.outside.find((one) => idOf(one) === 'namespace/kube-system')?.metadata.uid ?? null;
+  const databases = findDatabases({ namespace, seed: clusterId ?? server, live, workloads, operated, isExcluded });
+  const servers = databases.servers.map((one) => one.server);
+  const claims = describeClaims(
+    objects.filter((one) => isKind(one, 'PersistentVolumeClaim')),
+    workloads,
+    servers.map(({ id }) => id),
+  );
+  // An operator's certificates only secure the connections to its database.
+  const tls = listCertificates(objects.filter((one) => !isOperated(one)));
+  const clusterWide = byId(selectClusterWide(listing.outside, namespace, objects));
+  const stored = [...clusterWide.filter((one) => !isExcluded(idOf(one))), ...objects].map((object) => {
+    const release = helm.releases.find(({ summary }) => isOfRelease(object, summary.name, namespace));
+    const more = { release: release?.summary.name ?? null, is_cluster_wide: clusterWide.includes(object) };
+    return storeObject(stripObject(object, live), more);
+  });
+  return {
+    deployment: {
+      runtime: {
+        kind: 'kubernetes',
+        context,
+        namespace,
+        server,
+        cluster_id: clusterId,
+        version,
+        platforms,
+        releases: helm.releases.map(({ summary }) => summary),
+        objects: stored.map(({ entry }) => entry),
+        needs: findNeeds(objects, listing.resources),
+        hosts: findHosts(objects),
+        operator_databases: operated.map(({ id, operator }) => ({ id, operator })),
+        ...(stores.length === 0 ? {} : { operator_claims: stores }),
+        gitops: findGitOps(objects, namespace),
+      },
+      host: {
+        address: formatClusterAddress(context, namespace),
+        name: context,
+        platform,
+        os: 'Kubernetes',
+        host_keys: [],
+        ip_addresses: distinct(objects.flatMap(addressesOf)).filter((one) => isIP(one) !== 0),
+      },
+      workloads: workloads.map((workload) =>
+        describeWorkload(workload, stripObject(workload.object, live), (container) =>
+          images.idOf(container.image, running.ofContainer.get(container)?.imageId ?? null),
+        ),
+      ),
+      images: images.images,
+      certificates: tls.certificates,
+      data: [...databases.data, ...claims].sort((a, b) => compareCodeUnits(a.id, b.id)),
+      database_servers: servers,
+      gaps: sortGaps([
+        ...describeRefused(refused),
+        ...workloads.flatMap((one) => [
+          ...findMissingReferences(one, live, refused),
+          ...findOutsideMounts(one, isExcluded),
+        ]),
+        ...[helm, running, images, databases, tls].flatMap(({ gaps }) => gaps),
+      ]),
+    },
+    files: [...stored.map(({ file }) => file), ...helm.releases.flatMap(({ record }) => filesOfRelease(record))],
+    values: {
+      secrets: listSecrets(
+        objects.filter((one) => one['type'] !== 'kubernetes.io/service-account-token'),
+        workloads,
+        tls.certificates,
+      ),
+      workloads: Object.fromEntries(workloads.map((workload) => [workload.id, startOf(workload)])),
+      database_accounts: Object.fromEntries(databases.servers.map((one) => [one.server.id, one.accounts])),
+    },
+    started: readStartTimes(workloads, live),
+  };
+}
+
+/** The oldest pod counts. While a rollout is stuck, that one still serves the data with the earlier image. */
+function readStartTimes(workloads: readonly LiveWorkload[], live: LiveObjects): StartTimes {
+  const times = workloads.flatMap(({ id, object }) => {
+    const oldest = live.podsAmong(live.partsOf(object)).at(-1);
+    const created = Date.parse(textAt(oldest, 'metadata', 'creationTimestamp') ?? '');
+    return Number.isNaN(created) ? [] : [[id, endOfSecond(created)] as const];
+  });
+  return Object.fromEntries(times);
+}
+
+function nothingDeployed({ context, refused }: NamespaceListing, namespace: string): EngineError {
+  if (refused.includes('pods'))
+    return new EngineError('refused', `The context ${context} may not list ${listSome(refused)} in ${namespace}.`, {
+      hint: 'Use a context that can read the namespace.',
+    });
+  return new EngineError('not-found', `The namespace ${namespace} of ${context} does not exist, or has no workloads.`, {
+    reason: 'nothing-deployed',
+    hint: 'Check the context and the namespace.',
+  });
+}
+
+function isOfRelease({ metadata: { annotations = {} } }: LiveObject, name: string, namespace: string): boolean {
+  return (
+    annotations['meta.helm.sh/release-name'] === name && annotations['meta.helm.sh/release-namespace'] === namespace
+  );
+}
+
+function platformsOf({ outside }: NamespaceListing, live: LiveObjects): string[] {
+  const nodes = outside.filter(({ kind }) => kind === 'Node');
+  const names = new Set(live.podsAmong(live.all).map((pod) => textAt(pod, 'spec', 'nodeName')));
+  const used = nodes.filter(({ metadata }) => names.has(metadata.name));
+  return distinct(
+    (used.length > 0 ? used : nodes).map((node) =>
+      ['operatingSystem', 'architecture'].map((field) => textAt(node, 'status', 'nodeInfo', field)).join('/'),
+    ),
+  );
+}
+
+function pullSecretsOf(live: LiveObjects): string[] {
+  const entries = live.ofKind('Secret').flatMap(dataOf);
+  return entries.flatMap(([key, value]) => {
+    if (key === '.dockercfg') return `{"auths": ${value.toString()}}`;
+    return key === '.dockerconfigjson' ? value.toString() : [];
+  });
+}
+
+/** The variables of the main container take precedence. */
+function startOf({ containers }: LiveWorkload): PrivateValues['workloads'][string] {
+  const variables = new Map(containers.toReversed().flatMap(({ environment }) => [...environment]));
+  return {
+    command: containers.flatMap(({ command }) => command),
+    environment: Object.fromEntries([...variables].sort(([a], [b]) => compareCodeUnits(a, b))),
+  };
+}

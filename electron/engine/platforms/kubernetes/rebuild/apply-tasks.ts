@@ -1,0 +1,204 @@
+/** The tasks that apply a snapshot's objects, in the order of a rebuild. */
+import { pluralize } from '../../../../contract/wording.ts';
+import { textAt } from '../../../base/files/foreign-yaml.ts';
+import { pausedServices } from '../../../rebuild/paused-workloads.ts';
+import type { RebuildTask, TaskContext, TaskResult } from '../../../rebuild/task.ts';
+import { readLimits } from './admission.ts';
+import { apply } from './apply.ts';
+import { quietDatabases } from './archiving.ts';
+import { Cluster } from './cluster.ts';
+import { databasePodObjects, listDatabasePods } from './database-pods.ts';
+import { withoutDns } from './external-dns.ts';
+import { findLaterRevisions, releaseSecrets } from './helm-records.ts';
+import { isStoredImage, nameInCluster } from './images.ts';
+import { keepReplacedObjects } from './kept-objects.ts';
+import { type Fields, fieldsAt, idOf, nameOf, podTemplateOf, statusesOf } from './objects.ts';
+import { prepareOperatorDatabases } from './operator-databases.ts';
+import { asStopped, heldSecrets, withoutAcme } from './paused.ts';
+import { inPhase, LOGIN_SECRET, type PlannedObject, planObjects, pullsWithLogin } from './planned-objects.ts';
+import { POD_SIZES, withResources } from './pod-resources.ts';
+import { podsOf, waitForPods, waitUntilGone } from './wait-for-pods.ts';
+
+const asResult = (problem: string | null): TaskResult => (problem === null ? {} : { problem });
+
+/** Returns the objects with WAL archiving off. */
+export async function planQuietly(context: TaskContext, hasCluster = true): Promise<PlannedObject[]> {
+  const planned = await planObjects(context, hasCluster);
+  const replacements = new Map(quietDatabases(context, planned).flatMap((one) => [...one.replacements]));
+  return planned.map((one) => ({ ...one, content: replacements.get(one.id) ?? one.content }));
+}
+
+/** Other namespaces may use an object that is cluster-wide, and most of a claim cannot be changed. */
+async function withoutExisting(context: TaskContext, objects: readonly PlannedObject[]): Promise<PlannedObject[]> {
+  const kept = objects.filter(({ is_cluster_wide, phase }) => is_cluster_wide || phase === 'claim');
+  const cluster = new Cluster(context);
+  const existing = await Promise.all(
+    [...Map.groupBy(kept, ({ kind }) => kind).values()].map((some) =>
+      cluster.tryGet(some.map(({ content }) => idOf(content))),
+    ),
+  );
+  const ids = existing.flatMap((found) => found ?? []).map(idOf);
+  return objects.filter((one) => !kept.includes(one) || !ids.includes(idOf(one.content)));
+}
+
+async function applyAndList(context: TaskContext, objects: readonly Fields[]): Promise<void> {
+  await apply(context, objects.map(withoutDns));
+  const kinds = [...Map.groupBy(objects, (one) => textAt(one, 'kind'))].map(
+    ([kind, { length }]) => `${kind}: ${length}`,
+  );
+  context.print(`Applied ${pluralize(objects.length, 'object', 'objects')}. ${kinds.join(', ')}`.trim());
+}
+
+const contentsOf = (objects: readonly PlannedObject[]): Fields[] => objects.map(({ content }) => content);
+
+export const applyConfig: RebuildTask = async (context) => {
+  const config = inPhase(await planQuietly(context), 'config');
+  const cluster = new Cluster(context);
+  // A role that may not read namespaces has none in its snapshot, and a login that may not has one already.
+  const isMissing = context.isLive && (await cluster.tryGet([`namespace/${cluster.namespace}`]))?.length === 0;
+  const namespace = config.find(({ kind }) => kind === 'Namespace')?.content ?? {
+    apiVersion: 'v1',
+    kind: 'Namespace',
+    metadata: { name: cluster.namespace },
+  };
+  const others = await withoutExisting(
+    context,
+    config.filter(({ kind }) => kind !== 'Namespace'),
+  );
+  const objects = [...contentsOf(others), ...(await releaseSecrets(context))];
+  await keepReplacedObjects(context, objects);
+  await applyAndList(context, [...(isMissing ? [namespace] : []), ...objects]);
+  return {};
+};
+
+export const removeObstacles: RebuildTask = async (context) => {
+  const objects = inPhase(await planObjects(context), 'workload', 'expose', 'held');
+  const named = (apiVersion: string, kind: string, name: string): Fields => ({ apiVersion, kind, metadata: { name } });
+  await apply(context, [
+    ...objects
+      .filter(({ id }) => /^(?:job|pod|horizontalpodautoscaler)\//u.test(id))
+      .map(({ api_version, kind, name }) => named(api_version, kind, name)),
+    ...(await findLaterRevisions(context)).map((name) => named('v1', 'Secret', name)),
+  ]);
+  return {};
+};
+
+/** A bare pod cannot exist without running, and the template of a Job cannot be changed later. */
+export const canStop = ({ kind }: PlannedObject): boolean => kind !== 'Pod' && kind !== 'Job';
+
+export const applyStopped: RebuildTask = async (context) => {
+  const planned = await planQuietly(context);
+  const workloads = inPhase(planned, 'workload');
+  const { secrets, instructions } = prepareOperatorDatabases(context, planned);
+  const claims = await withoutExisting(context, inPhase(planned, 'claim'));
+  await applyAndList(context, [
+    ...secrets,
+    ...contentsOf(claims),
+    ...contentsOf(workloads.filter(canStop)).map(asStopped),
+  ]);
+  const problem = await waitUntilGone(
+    context,
+    workloads.map(({ id }) => id),
+  );
+  return problem === null ? { captures: { operator_instructions: instructions } } : { problem };
+};
+
+/** Leaves out the pods of an earlier attempt, because their resources cannot be changed. */
+async function sizeNewPods(context: TaskContext, objects: readonly Fields[]): Promise<Fields[]> {
+  if (objects.length === 0) return [];
+  const cluster = new Cluster(context);
+  const limits = await readLimits(cluster);
+  const existing = (await cluster.get(['pods'])).map(idOf);
+  return objects
+    .filter((one) => !existing.includes(idOf(one)))
+    .map((one) => (one['kind'] === 'Pod' ? withResources(one, POD_SIZES.database, limits) : one));
+}
+
+export const startDatabase: RebuildTask = async (context) => {
+  const ids = (context.args['servers'] ?? '').split(' ');
+  const servers = inPhase(await planQuietly(context), 'workload').filter(({ id }) => ids.includes(id));
+  // The restore must reach the primary, which is the first pod.
+  for (const { kind, content } of servers)
+    if (['StatefulSet', 'Deployment'].includes(kind)) fieldsAt(content, 'spec')['replicas'] = 1;
+  const pods = listDatabasePods(context);
+  const spec = { imagePullSecrets: pullsWithLogin(context) ? [{ name: LOGIN_SECRET }] : [] };
+  const ofSandbox = pods.flatMap((pod) =>
+    databasePodObjects(pod, context, nameInCluster(context, pod.image.names[0] ?? '', pod.image.id), spec),
+  );
+  const started = [...servers.map(({ id }) => id), ...pods.map(({ name }) => `pod/${name}`)];
+  if (started.length === 0) return {};
+  await apply(context, [...contentsOf(servers), ...(await sizeNewPods(context, ofSandbox))]);
+  return asResult((await waitForPods(context, started, 'running')).problem);
+};
+
+export const startWorkloads: RebuildTask = async (context) => {
+  const original = await planObjects(context);
+  const planned = await planQuietly(context);
+  const paused = pausedServices(context.snapshot(), context.settings);
+  const workloads = inPhase(planned, 'workload').map(({ id, content }) =>
+    paused.includes(id) ? asStopped(content) : content,
+  );
+  const held = context.isLive ? heldSecrets(original, quietDatabases(context, original)) : [];
+  await applyAndList(context, [
+    ...held,
+    ...contentsOf(await withoutExisting(context, inPhase(planned, 'custom'))),
+    ...workloads,
+  ]);
+  context.print(`Paused: ${paused.join(', ') || 'nothing'}.`);
+  return {};
+};
+
+export const verifyRunning: RebuildTask = async (context) => {
+  const snapshot = context.snapshot();
+  const paused = pausedServices(snapshot, context.settings);
+  const planned = await planObjects(context);
+  // A Rollout may take its pod template from a Deployment.
+  const services = planned.filter(
+    ({ id, kind, content }) =>
+      !paused.includes(id) && !kind.endsWith('Job') && (podTemplateOf(content) !== null || kind === 'Rollout'),
+  );
+  const started = inPhase(services, 'workload', 'custom');
+  for (const { id } of inPhase(services, 'never', 'held'))
+    context.print(`Warning: ${id} was not started, so it is not verified.`);
+  const { problem, found } = await waitForPods(
+    context,
+    started.map(({ id }) => id),
+    'ready',
+  );
+  if (problem !== null) return { problem };
+  const containers = started.flatMap(({ id, images }) =>
+    podsOf(found, id).flatMap((pod) =>
+      statusesOf(pod).map((status) => ({
+        id,
+        pod: nameOf(pod),
+        images,
+        name: textAt(status, 'name') ?? '',
+        reported: textAt(status, 'imageID') ?? '',
+      })),
+    ),
+  );
+  // A webhook of the new cluster may have injected other containers.
+  const own = containers.filter(({ images, name }) => images.has(name));
+  const problems = [
+    ...paused
+      .filter((id) => podsOf(found, id).length > 0)
+      .map((id) => `${id} is running, although it is paused. Stop it.`),
+    ...own.flatMap(({ id, pod, images, name, reported }) => {
+      const wanted = images.get(name);
+      if (wanted === undefined)
+        return `The snapshot has no image for container ${name} of ${id}, so what runs there is not verified. Choose another snapshot, or override this step.`;
+      return isStoredImage(snapshot, wanted, reported)
+        ? []
+        : `Container ${name} of pod ${pod} does not run the image in the snapshot. Remove that image from its node, delete the pod, and retry.`;
+    }),
+  ];
+  if (problems.length > 0) return { problem: [...new Set(problems)].join(' ') };
+  context.print(`The image digests of ${pluralize(own.length, 'container', 'containers')} match the snapshot.`);
+  return {};
+};
+
+export const expose: RebuildTask = async (context) => {
+  const objects = await withoutExisting(context, inPhase(await planObjects(context), 'expose'));
+  await applyAndList(context, objects.map(withoutAcme));
+  return {};
+};

@@ -1,0 +1,75 @@
+/**
+ * Mounts a claim in a temporary pod. The pod follows the workloads in the cluster instead of those in the snapshot, so
+ * that a restore in place needs no snapshot key.
+ */
+import { EngineError } from '../../../../contract/errors.ts';
+import { textAt } from '../../../base/files/foreign-yaml.ts';
+import { claimPodName } from '../../../runbooks/system-file/targets/claim.ts';
+import { selectSnapshot } from '../../../rebuild/select-snapshot.ts';
+import { type RebuildTask, resultOf, type TaskContext, type TaskResult, waitUntil } from '../../../rebuild/task.ts';
+import { type Admission, admit, describeRefusal, listLeavingPods, readLimits, type Refusal } from './admission.ts';
+import { claimPodVariants, findClaim } from './claim-pod-spec.ts';
+import { Cluster } from './cluster.ts';
+import { findClaimImage, nameInCluster, NO_TOOL_IMAGE } from './images.ts';
+import { asInput, containersOf, type Fields } from './objects.ts';
+import { waitForPods } from './wait-for-pods.ts';
+
+const KINDS = ['persistentvolumeclaims,pods,deployments,statefulsets,daemonsets,cronjobs'];
+/** A stopped workload's pods count against the quota until they have terminated. */
+const QUOTA_SECONDS = 300;
+
+/** @throws EngineError `not-found` */
+async function findImage(context: TaskContext, workloads: readonly Fields[]): Promise<string> {
+  const { store, system, values } = context;
+  const snapshot = selectSnapshot(store, system.system, values['snapshot_id'] ?? '', null);
+  const image =
+    snapshot.images.find(({ id }) => id === values['tool_image']) ?? (await findClaimImage(store, snapshot));
+  if (image === null) throw new EngineError('not-found', NO_TOOL_IMAGE.text, { hint: NO_TOOL_IMAGE.fix });
+  // An earlier rebuild may have renamed it.
+  const used = workloads.flatMap(containersOf).flatMap((container) => textAt(container, 'image') ?? []);
+  return used.find((name) => name.endsWith(`@${image.id}`)) ?? nameInCluster(context, image.names[0] ?? '', image.id);
+}
+
+function refuse(claim: string, refusal: Refusal): TaskResult {
+  const { text, fix } = describeRefusal(`the claim ${claim}`, refusal);
+  return { problem: `${text} ${fix}` };
+}
+
+/** Runs while the application is still up. The argument `stopped` lists the workloads that are stopped later. */
+export const dryRunClaimPod: RebuildTask = async (context) => {
+  const cluster = new Cluster(context);
+  const { claim = '', stopped = '' } = context.args;
+  const objects = await cluster.get(KINDS);
+  const image = await findImage(context, objects);
+  const limits = { ...(await readLimits(cluster)), leaving: listLeavingPods(objects, stopped.split(' ')) };
+  const admission = await admit(cluster, claimPodVariants(claim, image, objects, limits), limits);
+  return admission.outcome === 'admitted' ? {} : refuse(claim, admission);
+};
+
+export const mountClaim: RebuildTask = async (context) => {
+  const cluster = new Cluster(context);
+  const claim = context.args['claim'] ?? '';
+  const objects = await cluster.get(KINDS);
+  if (findClaim(objects, claim) === undefined)
+    return {
+      problem: `The claim ${claim} does not exist in the namespace ${cluster.namespace}. Create it, then retry.`,
+    };
+  const image = await findImage(context, objects);
+  const ask = async (): Promise<Admission> => {
+    const limits = await readLimits(cluster);
+    return admit(cluster, claimPodVariants(claim, image, objects, limits), limits);
+  };
+  let admission = await ask();
+  await waitUntil(context, QUOTA_SECONDS, async () => {
+    if (admission.outcome === 'over-quota') admission = await ask();
+    return admission.outcome === 'over-quota' ? admission.reason : null;
+  });
+  if (admission.outcome !== 'admitted') return refuse(claim, admission);
+  const result = await context.run(asInput([admission.pod]));
+  if (!result.ok) return resultOf(result);
+  const uid = textAt(containersOf(admission.pod)[0], 'securityContext', 'runAsUser');
+  if (uid !== '0')
+    context.print(`The namespace admits no pod that runs as root, so all files will belong to uid ${uid}.`);
+  const { problem } = await waitForPods(context, [`pod/${claimPodName(claim)}`], 'running');
+  return problem === null ? {} : { problem };
+};

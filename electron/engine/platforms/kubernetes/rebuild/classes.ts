@@ -1,0 +1,86 @@
+/** Maps the storage and ingress classes of the old cluster to those of the new one. */
+import { type ClassChoice, NO_CLASS, type RebuildFinding } from '../../../../contract/rebuild.ts';
+import { entriesAt, textAt } from '../../../base/files/foreign-yaml.ts';
+import { parsePairs } from '../../../rebuild/addresses.ts';
+import { failed, passed, warning } from '../../../rebuild/findings.ts';
+import { type Fields, fieldsAt, nameOf, podSpecOf, recordsAt } from './objects.ts';
+
+/** The predecessor of `ingressClassName`. */
+export const INGRESS_CLASS = 'kubernetes.io/ingress.class';
+
+export const ingressClassOf = (ingress: Fields): string =>
+  textAt(ingress, 'spec', 'ingressClassName') ?? textAt(ingress, 'metadata', 'annotations', INGRESS_CLASS) ?? NO_CLASS;
+
+/** Returns the `spec` of a claim, or of each claim that a workload creates. */
+export function claimSpecsOf(object: Fields): Fields[] {
+  if (object['kind'] === 'PersistentVolumeClaim') return [fieldsAt(object, 'spec')];
+  const ephemeral = recordsAt(podSpecOf(object), 'volumes').flatMap((one) =>
+    recordsAt(one, 'ephemeral', 'volumeClaimTemplate'),
+  );
+  return [...recordsAt(object, 'spec', 'volumeClaimTemplates'), ...ephemeral].map((one) => fieldsAt(one, 'spec'));
+}
+
+const isDefault = (one: Fields): boolean =>
+  entriesAt(one, 'metadata', 'annotations').some(
+    ([key, value]) => key.endsWith('/is-default-class') && value === 'true',
+  );
+
+const INSTALL = { storage: 'Install a storage provisioner', ingress: 'Install an ingress controller' };
+
+/**
+ * @param offered The classes of the new cluster, or null if they may not be read.
+ * @param given The parameter with OLD=NEW pairs.
+ */
+export function chooseClasses(
+  what: 'storage' | 'ingress',
+  needed: readonly string[],
+  offered: readonly Fields[] | null,
+  given: string,
+): { choices: ClassChoice[]; findings: RebuildFinding[] } {
+  const param = `${what}_classes`;
+  const pairs = parsePairs(given, (side) => /^[\w][\w./-]*$/u.test(side));
+  if (pairs === null)
+    return {
+      choices: [],
+      findings: [failed('classes', `The parameter ${param} is invalid.`, 'Use the form OLD=NEW, with commas.')],
+    };
+  const chosen = new Map(Object.entries(pairs));
+  const options = (offered ?? []).map(nameOf);
+  const defaults = (offered ?? []).filter(isDefault).map(nameOf);
+  const obvious = [defaults, options].find(({ length }) => length === 1)?.[0] ?? null;
+  const choices = [...new Set(needed)].map((old) => ({
+    old,
+    options,
+    new: chosen.get(old) ?? (offered === null || options.includes(old) ? old : obvious),
+  }));
+  const judge = ({ old, new: now }: ClassChoice): RebuildFinding => {
+    const subject = old === NO_CLASS ? `The default ${what} class` : `The ${what} class ${old}`;
+    const choose = `${options.length === 0 ? `${INSTALL[what]}.` : `Set the parameter ${param} to ${old}=NEW. The cluster has ${options.join(', ')}.`} If it works without a class object, set ${param} to ${old}=${old}.`;
+    if (offered === null)
+      return {
+        about: 'classes',
+        outcome: 'unknown',
+        text: `The cluster's ${what} classes may not be read.`,
+        fix: `Check that it has ${now}.`,
+      };
+    if (now !== null && options.includes(now))
+      return passed(
+        'classes',
+        now === old ? `${subject} exists.` : `${subject} will be replaced with ${now}.`,
+        now === old ? old : `${old} → ${now}`,
+      );
+    if (now === old)
+      return warning('classes', `${subject} does not exist, and is kept.`, 'Make sure that the cluster serves it.');
+    return failed(
+      'classes',
+      now === null ? `${subject} does not exist.` : `The ${what} class ${now} does not exist.`,
+      choose,
+    );
+  };
+  const unknown = [...chosen.keys()]
+    .filter((old) => !needed.includes(old))
+    .map((old) =>
+      warning('classes', `The snapshot does not use the ${what} class ${old}.`, `Correct the parameter ${param}.`),
+    );
+  return { choices, findings: [...choices.map(judge), ...unknown] };
+}

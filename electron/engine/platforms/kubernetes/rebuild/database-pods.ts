@@ -1,0 +1,68 @@
+/** In a rehearsal, replaces the database servers outside the cluster with pods in the sandbox. */
+import { hash } from 'node:crypto';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { DatabaseServer, SnapshotImage } from '../../../../contract/snapshot.ts';
+import { DATABASE_PODS, databaseImageOf } from '../../../runbooks/system-file/rebuild/sandbox-cluster.ts';
+import type { AddressMap } from '../../../rebuild/addresses.ts';
+import type { TaskContext } from '../../../rebuild/task.ts';
+import type { Fields } from './objects.ts';
+
+const ENGINES = {
+  postgres: { port: 5432, passwords: ['POSTGRES_PASSWORD'] },
+  mysql: { port: 3306, passwords: ['MARIADB_ROOT_PASSWORD', 'MYSQL_ROOT_PASSWORD'] },
+} as const;
+
+export interface DatabasePod {
+  name: string;
+  engine: keyof typeof ENGINES;
+  image: SnapshotImage;
+  servers: DatabaseServer[];
+}
+
+/** @throws EngineError `not-found` if the snapshot lacks an image */
+export function listDatabasePods({ isLive, snapshot, settings }: TaskContext): DatabasePod[] {
+  const outside = isLive ? [] : snapshot().database_servers.filter(({ placement }) => placement === 'outside');
+  const byEngine = Map.groupBy(outside, ({ engine }) => (engine === 'postgres' ? engine : 'mysql'));
+  return [...byEngine].flatMap(([engine, servers]) => {
+    const wanted = databaseImageOf({ snapshot: settings }, engine);
+    if (wanted === undefined) return [];
+    const image = snapshot().images.find(({ names }) => names.includes(wanted));
+    if (image !== undefined) return { name: DATABASE_PODS[engine].name, engine, image, servers };
+    throw new EngineError('not-found', `The snapshot does not have the image ${wanted} for the sandbox's database.`, {
+      hint: 'Refresh the snapshot, and rehearse it with --snapshot.',
+    });
+  });
+}
+
+export function databasePodAddresses(context: TaskContext): AddressMap {
+  const domain = `${context.args['namespace'] ?? ''}.svc.cluster.local`;
+  return Object.fromEntries(
+    listDatabasePods(context).flatMap(({ name, servers }) => servers.map(({ id }) => [id, `${name}.${domain}`])),
+  );
+}
+
+/** The pod has no certificate for the name of the real server. */
+export const withoutRequiredTls = (text: string): string =>
+  text.replace(/\bsslmode=(?:require|verify-ca|verify-full)\b/gu, 'sslmode=disable');
+
+/** Returns the pod and its Service. The password is the same in each attempt, because a pod cannot be changed. */
+export function databasePodObjects(
+  { name, engine, servers }: DatabasePod,
+  { runDir }: TaskContext,
+  image: string,
+  spec: Fields,
+): Fields[] {
+  const { port: targetPort, passwords } = ENGINES[engine];
+  const metadata = { name, labels: { 'blackstart/database': engine } };
+  const env = passwords.map((variable) => ({ name: variable, value: hash('sha256', runDir) }));
+  const ports = [...new Set(servers.map(({ port }) => port || targetPort))].map((port) => ({
+    name: `port-${port}`,
+    port,
+    targetPort,
+  }));
+  const containers = [{ name: 'database', image, env }];
+  return [
+    { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, containers, terminationGracePeriodSeconds: 1 } },
+    { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: metadata.labels, ports } },
+  ];
+}

@@ -1,0 +1,156 @@
+/** Pushes the images of a snapshot, and names them for the new cluster. */
+import { join } from 'node:path';
+import { EngineError } from '../../../../contract/errors.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
+import { imagesOf, type Snapshot, type SnapshotImage } from '../../../../contract/snapshot.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
+import { formatBytes } from '../../../../contract/wording.ts';
+import { textAt } from '../../../base/files/foreign-yaml.ts';
+import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
+import { type ImageName, parseImageName } from '../../../snapshots/store/image-name.ts';
+import { imageLabel } from '../../../snapshots/store/images.ts';
+import { incomingFolder } from '../../../snapshots/store/paths.ts';
+import { writeSkopeoFolder } from '../../../snapshots/store/registry-form.ts';
+import type { SnapshotStore } from '../../../snapshots/store/store.ts';
+import { CLAIM_PROGRAMS, findToolImage } from '../../../snapshots/store/tool-image.ts';
+import { nulSeparated, type RebuildTask, type TaskContext } from '../../../rebuild/task.ts';
+import { listDatabasePods } from './database-pods.ts';
+import type { Fields } from './objects.ts';
+import { askDigest, ownTag, parseRegistry, type Registry, repositoryOf, shortId, tlsOption } from './registry.ts';
+
+/** What the test of a sandbox's isolation runs. */
+const PROBE_PROGRAMS = ['sh', 'curl|nc|bash'];
+export const NO_TOOL_IMAGE = {
+  text: `No image in the snapshot has ${CLAIM_PROGRAMS.join(', ')}, which a restore into a claim needs.`,
+  fix: 'Add an image such as busybox to snapshot.images in the system file, and refresh the snapshot.',
+};
+
+export const listClaims = ({ places = {} }: Pick<SystemFile, 'places'>): string[] =>
+  Object.values(places).flatMap((place) =>
+    typeof place === 'object' && 'volume' in place ? (place.name ?? place.volume) : [],
+  );
+
+export const hasClaims = (system: Pick<SystemFile, 'places'>): boolean => listClaims(system).length > 0;
+
+export const findClaimImage = (store: SnapshotStore, snapshot: Snapshot): Promise<SnapshotImage | null> =>
+  findToolImage(store.images, snapshot, CLAIM_PROGRAMS);
+
+const namesOf = ({ names }: SnapshotImage): ImageName[] => names.flatMap((name) => parseImageName(name) ?? []);
+
+/** Returns the smallest image of each registry of the old site. */
+export function samplesOf({ images }: Snapshot): { id: string; name: ImageName }[] {
+  const all = images
+    .toSorted((a, b) => b.size - a.size)
+    .flatMap((image) => namesOf(image).map((name) => ({ id: image.id, name })));
+  return [...new Map(all.map((one) => [one.name.registry, one])).values()];
+}
+
+/** @throws EngineError `usage` */
+export function registryOf({ values }: Pick<TaskContext, 'values'>): Registry {
+  const registry = parseRegistry(values['registry'] ?? '');
+  if (registry !== null) return registry;
+  throw new EngineError('usage', 'The parameter registry is missing or invalid.', {
+    hint: 'Set it to HOST[:PORT][/PREFIX].',
+  });
+}
+
+export const pushImages: RebuildTask = async (context) => {
+  const { args, values, store, system, print } = context;
+  const snapshot = context.snapshot();
+  const registry = registryOf(context);
+  const isFirst = args['which'] === 'database';
+  const tool = isFirst && hasClaims(system) ? (await findClaimImage(store, snapshot))?.id : values['tool_image'];
+  const servers = (args['servers'] ?? '').split(' ');
+  const ofServers = snapshot.workloads.filter(({ name }) => servers.includes(name)).flatMap(imagesOf);
+  const probe =
+    isFirst && !context.isLive
+      ? (await findToolImage(store.images, snapshot, PROBE_PROGRAMS))?.id
+      : values['probe_image'];
+  const ofSandbox = listDatabasePods(context).map(({ image }) => image);
+  const first = [tool, probe, ...[...ofServers, ...ofSandbox, ...samplesOf(snapshot)].map(({ id }) => id)];
+  const pinned: string[] = [];
+  for (const image of snapshot.images.filter(({ id }) => first.includes(id) === isFirst)) {
+    const { targets, taken } = await findTargets(context, registry, image);
+    print(`${imageLabel(image)}: ${formatBytes(image.size)}`);
+    for (const name of taken)
+      print(`${name} is another image in this registry. The tag stays, and the digest is used.`);
+    if (taken.length > 0) pinned.push(shortId(image.id));
+    const error = await push(context, registry, image, targets);
+    if (error !== null)
+      return {
+        problem: `${imageLabel(image)} could not be pushed. ${error} If the registry denies it, run: skopeo login ${shellWord(registry.host)}`,
+      };
+  }
+  return {
+    captures: {
+      [`pinned_${args['which']}`]: pinned.join(' '),
+      ...(isFirst ? { tool_image: tool ?? '', probe_image: probe ?? '' } : {}),
+    },
+  };
+};
+
+/** A tag that exists is never moved, because the registry may serve others too. */
+async function findTargets(context: TaskContext, registry: Registry, image: SnapshotImage) {
+  const snapshot = context.snapshot();
+  const targets = new Set<string>();
+  const taken = new Set<string>();
+  const isSample = samplesOf(snapshot).some(({ id }) => id === image.id);
+  for (const name of namesOf(image)) {
+    const repository = repositoryOf(registry, name);
+    const tagged = `${repository}:${name.tag ?? 'latest'}`;
+    if (name.digest === null) {
+      const { digest, fault } = await askDigest(context, registry, tagged, image.platform);
+      (fault === null && (digest ?? image.id) === image.id ? targets : taken).add(tagged);
+    }
+    // A registry may remove an image that has no tag.
+    if (isSample || !targets.has(tagged)) targets.add(`${repository}:${ownTag(snapshot, image.id)}`);
+  }
+  return { targets: [...targets], taken: [...taken] };
+}
+
+function push(
+  { store, snapshot, run }: TaskContext,
+  registry: Registry,
+  { id }: SnapshotImage,
+  targets: readonly string[],
+): Promise<string | null> {
+  return removeAfter(createTemporaryFolder(incomingFolder(store.dataDir)), async (parent) => {
+    const folder = join(parent, 'image');
+    writeSkopeoFolder(store.images, snapshot(), id, folder);
+    for (const target of targets) {
+      const { ok, error } = await run(
+        nulSeparated([...tlsOption(registry, '--dest-tls-verify'), `dir:${folder}`, `docker://${target}`]),
+      );
+      if (!ok) return error;
+    }
+    return null;
+  });
+}
+
+/** Returns the id of the image that a container ran in production. */
+export function imageIdOf({ workloads, images }: Snapshot, workload: string, container: Fields): string | undefined {
+  const { image = null, other_images: others = [] } = workloads.find(({ name }) => name === workload) ?? {};
+  const name = textAt(container, 'image') ?? '';
+  const other = others.find((one) => one.container === container['name']);
+  return (other ?? (image?.name === name ? image : images.find(({ names }) => names.includes(name))))?.id;
+}
+
+const wordsOf = (...texts: (string | undefined)[]): string[] => texts.flatMap((text) => text?.match(/\S+/gu) ?? []);
+
+export const renamedRegistries = ({ values }: Pick<TaskContext, 'values'>): string[] =>
+  wordsOf(values['renamed_registries']);
+
+export function nameInCluster(context: Pick<TaskContext, 'values'>, name: string, id: string): string {
+  const parsed = parseImageName(name);
+  if (parsed === null) return name;
+  if (renamedRegistries(context).includes(parsed.registry)) return `${repositoryOf(registryOf(context), parsed)}@${id}`;
+  const isPinned = wordsOf(context.values['pinned_database'], context.values['pinned_others']).includes(shortId(id));
+  return isPinned && parsed.digest === null ? `${name}@${id}` : name;
+}
+
+/** A runtime reports the digest of the index, of one platform's manifest, or of the config. */
+export function isStoredImage({ stored_images: all }: Snapshot, id: string, reported: string): boolean {
+  const stored = all.find((one) => one.id === id);
+  const known = [id, stored?.config, ...(stored?.original?.manifests ?? []).map(({ digest }) => digest)];
+  return known.includes(/sha256:[0-9a-f]{64}$/u.exec(reported)?.[0] ?? '');
+}

@@ -1,0 +1,218 @@
+/** Checks a cluster as the target of a rebuild. */
+import { NO_CLASS, type RebuildFinding } from '../../../../contract/rebuild.ts';
+import { listSome } from '../../../backups/contents/list-some.ts';
+import { textAt } from '../../../base/files/foreign-yaml.ts';
+import { parseJson } from '../../../base/platform/attempt.ts';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import type { ApiResource } from '../../../snapshots/store/kubectl.ts';
+import { groupOf, readNamespace } from '../../../snapshots/store/kubernetes-files.ts';
+import { parseHostMap } from '../../../rebuild/addresses.ts';
+import { failed, orPassed, passed, warning } from '../../../rebuild/findings.ts';
+import type { CheckRequest, SnapshotFiles, TargetReport } from '../../../rebuild/platform.ts';
+import { checkAdmission } from './check-admission.ts';
+import { chooseClasses, claimSpecsOf, ingressClassOf } from './classes.ts';
+import { Cluster, findResource, namespaceOf } from './cluster.ts';
+import { findClaimImage, hasClaims, NO_TOOL_IMAGE } from './images.ts';
+import { judgeApis, judgeMissingObject, judgeNodes, judgeVersion, type PhasedEntry } from './judge-cluster.ts';
+import { type Fields, listOf } from './objects.ts';
+import { checkServer, outsideDatabasesOf } from './outside-servers.ts';
+import { phaseOf } from './phases.ts';
+import { checkRegistry } from './registry.ts';
+
+/** Other kinds, such as the service account `default`, also exist in an empty namespace. */
+const SIGNS_OF_SYSTEM =
+  'deployments,statefulsets,daemonsets,cronjobs,jobs,pods,persistentvolumeclaims,secrets,configmaps,services';
+
+export async function inspectCluster(request: CheckRequest, files: SnapshotFiles): Promise<TargetReport> {
+  const { snapshot, system, args, env, isLive } = request;
+  const programs = ['kubectl', 'skopeo', ...(system.works !== undefined && 'http' in system.works ? ['curl'] : [])];
+  const lacking = programs.filter((name) => findProgramPath(name, env) === null);
+  const map = parseHostMap(args['addresses'] ?? '');
+  const [cluster, registry, servers, tool] = await Promise.all([
+    lacking.includes('kubectl') ? null : checkCluster(request, files),
+    lacking.includes('skopeo') ? [] : checkRegistry(request, args['registry'] ?? ''),
+    Promise.all((isLive ? outsideDatabasesOf(request) : []).map((one) => checkServer(request, one, map ?? {}))),
+    hasClaims(system) ? findClaimImage(request.store, snapshot) : undefined,
+  ]);
+  const contents = [cluster, ...servers].map((one) => one?.present ?? null);
+  const host_key = servers.find((one) => one.host_key !== undefined)?.host_key;
+  const database_hosts = snapshot.database_servers.flatMap(({ id, placement }) => (placement === 'outside' ? id : []));
+  return {
+    findings: [
+      ...lacking.map((name) =>
+        failed(
+          'software',
+          `${name} is not installed on this laptop.`,
+          `Install ${name}, or add it to the kit's toolbox.`,
+        ),
+      ),
+      ...(tool === null ? [failed('images', NO_TOOL_IMAGE.text, NO_TOOL_IMAGE.fix)] : []),
+      ...(cluster?.findings ?? []),
+      ...[registry].flat(),
+      ...servers.flatMap(({ findings }) => findings),
+      ...(map === null
+        ? [
+            failed(
+              'address',
+              'The parameter addresses is invalid.',
+              'Use the form db.example.com=db2.example.com, with commas.',
+            ),
+          ]
+        : []),
+      ...Object.entries(map ?? {}).flatMap(([old, now]) =>
+        old === now ? [] : passed('address', `${old} will be replaced with ${now}.`),
+      ),
+    ],
+    content: contents.includes(null) ? null : { present: contents.flatMap((one) => one ?? []), remote: [] },
+    ...(host_key === undefined ? {} : { host_key }),
+    target_address: null,
+    addresses: map ?? {},
+    cluster: { storage_classes: [], ingress_classes: [], ...cluster?.classes, database_hosts },
+  };
+}
+
+async function checkCluster(request: CheckRequest, files: SnapshotFiles) {
+  const { snapshot, args, isLive } = request;
+  const cluster = new Cluster(request);
+  const runtime = namespaceOf(snapshot);
+  // Anyone may read the version, so only the second request tests the login.
+  const [version, versions] = await Promise.all([
+    cluster.ask(['get', '--raw=/version']),
+    cluster.ask(['api-versions']),
+  ]);
+  const problem = version.problem ?? versions.problem;
+  if (problem !== null) {
+    const fix =
+      'Check the context and its login with: kubectl config get-contexts. For another kubeconfig, use --kubeconfig.';
+    return {
+      findings: [failed('login', `The cluster could not be read (${problem}).`, fix)],
+      present: null,
+      classes: {},
+    };
+  }
+  const entries = runtime.objects
+    .map((entry) => ({ ...entry, phase: phaseOf(entry, request) }))
+    .filter(({ phase }) => phase !== 'never');
+  const [resources, nodes, storage, ingress, namespace, present, absent] = await Promise.all([
+    cluster.resources(),
+    cluster.tryGet(['nodes']),
+    cluster.tryGet(['storageclasses']),
+    cluster.tryGet(['ingressclasses']),
+    cluster.tryGet([`namespace/${cluster.namespace}`]),
+    findPresent(cluster, request, entries),
+    Promise.all(runtime.needs.objects.map(async (id) => (((await cluster.tryGet([id])) ?? []).length > 0 ? [] : [id]))),
+  ]);
+  const opened = await files;
+  const objects =
+    opened === null
+      ? null
+      : readNamespace(runtime, { files: opened })
+          .objects.filter(({ id }) => entries.some((one) => one.id === id))
+          .map(({ content }): Fields => content);
+  const needed = {
+    storage:
+      objects?.flatMap(claimSpecsOf).map((spec) => textAt(spec, 'storageClassName') || NO_CLASS) ??
+      runtime.needs.storage_classes,
+    ingress:
+      objects?.filter(({ kind }) => kind === 'Ingress').map(ingressClassOf) ??
+      (isLive ? runtime.needs.ingress_classes : []),
+  };
+  const ofStorage = chooseClasses('storage', needed.storage, storage, args['storage_classes'] ?? '');
+  const ofIngress = chooseClasses('ingress', needed.ingress, ingress, args['ingress_classes'] ?? '');
+  const isTerminating = textAt(namespace?.[0], 'status', 'phase') === 'Terminating';
+  const synced = runtime.gitops.filter(({ id }) => isLive && id === null).map(({ name }) => name);
+  const permissions = await checkPermissions(cluster, entries, resources, isLive && namespace?.length === 0);
+  const mayCreatePods = !isTerminating && permissions.every(({ outcome }) => outcome !== 'fail');
+  const findings = [
+    passed('login', 'Connected and authenticated.'),
+    ...permissions,
+    ...(mayCreatePods ? await checkAdmission(cluster, request, objects) : []),
+    judgeVersion(snapshot, textAt(parseJson(version.stdout), 'gitVersion') ?? ''),
+    judgeNodes(snapshot, nodes),
+    ...judgeApis(entries, resources, versions.stdout.split('\n')),
+    ...absent.flat().map(judgeMissingObject),
+    ...ofStorage.findings,
+    ...ofIngress.findings,
+    ...(isTerminating
+      ? [failed('content', `The namespace ${cluster.namespace} is being deleted.`, 'Wait until it is gone.')]
+      : []),
+    ...(synced.length === 0
+      ? []
+      : [
+          warning(
+            'software',
+            `In production, ${listSome(synced)} synced this namespace from Git.`,
+            'If it exists in the new cluster, suspend it until the hand-over.',
+          ),
+        ]),
+  ];
+  return { findings, present, classes: { storage_classes: ofStorage.choices, ingress_classes: ofIngress.choices } };
+}
+
+/** Returns null if the namespace may not be read. */
+async function findPresent(
+  cluster: Cluster,
+  { snapshot }: CheckRequest,
+  entries: readonly PhasedEntry[],
+): Promise<string[] | null> {
+  const { stdout, problem } = await cluster.ask(['get', SIGNS_OF_SYSTEM, '--output=name']);
+  if (problem !== null) return null;
+  const ids = stdout.split('\n').map((line) => line.replace(/^(\w+)[\w.]*\//u, '$1/'));
+  const releases = namespaceOf(snapshot).releases.filter(({ name }) =>
+    ids.some((id) => id.startsWith(`secret/sh.helm.release.v1.${name}.v`)),
+  );
+  const databases = await Promise.all(
+    entries
+      .filter(({ phase }) => phase === 'database')
+      .map(async ({ id }) => ((await cluster.tryGet([id]))?.length === 1 ? [id] : [])),
+  );
+  return [
+    ...releases.map(({ name }) => `the release ${name}`),
+    ...databases.flat(),
+    ...ids.filter((id) => entries.some((one) => one.id === id)),
+  ];
+}
+
+async function checkPermissions(
+  cluster: Cluster,
+  entries: readonly PhasedEntry[],
+  resources: readonly ApiResource[],
+  needsNamespace: boolean,
+): Promise<RebuildFinding[]> {
+  const { namespace } = cluster;
+  const applied = entries.filter(
+    ({ phase, is_cluster_wide }) => !is_cluster_wide && phase !== 'held' && phase !== 'database',
+  );
+  const kinds = new Set(applied.flatMap(({ api_version, kind }) => findResource(resources, api_version, kind) ?? []));
+  const core = (resource: string, ...verbs: string[]) =>
+    verbs.map((verb) => ({ namespace, group: '', resource, verb, subresource: '' }));
+  const all = [
+    ...(needsNamespace ? [{ namespace: '', group: '', resource: 'namespaces', verb: 'create', subresource: '' }] : []),
+    ...[...kinds].flatMap(({ apiVersion, plural }) =>
+      core(plural, 'create', 'patch', 'list').map((one) => ({ ...one, group: groupOf(apiVersion) })),
+    ),
+    ...core('secrets', 'create', 'patch', 'list'),
+    ...core('pods', 'create', 'patch', 'list', 'delete'),
+    ...core('pods', 'create').map((one) => ({ ...one, subresource: 'exec' })),
+  ];
+  // A review is only answered, and never stored.
+  const reviews = all.map((resourceAttributes) => ({
+    apiVersion: 'authorization.k8s.io/v1',
+    kind: 'SelfSubjectAccessReview',
+    spec: { resourceAttributes },
+  }));
+  const create = ['create', '--validate=false', '--filename=-', String.raw`--output=jsonpath={.status.allowed}{"\n"}`];
+  const answers = (await cluster.ask(create, JSON.stringify(listOf(reviews)))).stdout.split('\n');
+  if (answers.length !== all.length)
+    return [{ about: 'permissions', outcome: 'unknown', text: 'The permissions could not be checked.', fix: null }];
+  const denied = all
+    .filter((_, index) => answers[index] !== 'true')
+    .map(({ verb, resource, subresource }) => `${verb} ${[resource, subresource].filter(Boolean).join('/')}`);
+  const fix = `Use a context with the role admin in the namespace ${namespace}${needsNamespace ? ', and create that namespace first' : ''}.`;
+  return orPassed(
+    denied.length === 0 ? [] : [failed('permissions', `This login may not ${listSome([...new Set(denied)])}.`, fix)],
+    'permissions',
+    'This login has the required permissions.',
+    'Sufficient',
+  );
+}

@@ -1,0 +1,106 @@
+/**
+ * Cuts a rehearsal's namespace off from the network before any secret is copied. Some network plugins accept a
+ * NetworkPolicy and ignore it, so a pod must reach the API server without the policy, and a new pod must fail with it.
+ */
+import { randomBytes } from 'node:crypto';
+import { EngineError } from '../../../../contract/errors.ts';
+import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
+import { textAt } from '../../../base/files/foreign-yaml.ts';
+import { parseImageName } from '../../../snapshots/store/image-name.ts';
+import { type RebuildTask, type TaskContext, waitUntil } from '../../../rebuild/task.ts';
+import { readLimits } from './admission.ts';
+import { apply } from './apply.ts';
+import { Cluster } from './cluster.ts';
+import { registryOf } from './images.ts';
+import { describePod, type Fields, statusesOf } from './objects.ts';
+import { LOGIN_SECRET } from './planned-objects.ts';
+import { findLogin, repositoryOf } from './registry.ts';
+import { refuseProduction, refuseSandbox } from './sandbox-namespace.ts';
+import { loginSecret, outcomeOf, testPod, waitForServiceAccount } from './test-pulls.ts';
+
+const POLICY_NAME = 'blackstart-isolation';
+const PROBE_SECONDS = 600;
+/** A policy takes a moment to reach the nodes. */
+const ATTEMPTS = 3;
+const BLOCKED = 9;
+const CONNECT = `h=$KUBERNETES_SERVICE_HOST p=$KUBERNETES_SERVICE_PORT
+if command -v curl; then [ "$(curl -sk -m 3 --noproxy '*' -o /dev/null -w '%{http_code}' "https://$h:$p/")" != 000 ]
+elif command -v nc; then nc -w 3 "$h" "$p" </dev/null
+else timeout 3 bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$h" "$p"; fi || exit ${BLOCKED}`;
+
+const inNamespace = (name: string): Fields => ({
+  namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': name } },
+});
+const dnsPorts = (port: number): Fields[] => ['UDP', 'TCP'].map((protocol) => ({ protocol, port }));
+
+/** The pods reach each other and the cluster's DNS, and nothing else. */
+const POLICY = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  metadata: { name: POLICY_NAME },
+  spec: {
+    podSelector: {},
+    policyTypes: ['Ingress', 'Egress'],
+    ingress: [{ from: [{ podSelector: {} }] }],
+    egress: [
+      { to: [{ podSelector: {} }] },
+      // The address is that of NodeLocal DNSCache.
+      { to: [inNamespace('kube-system'), { ipBlock: { cidr: '169.254.20.10/32' } }], ports: dnsPorts(53) },
+      { to: [inNamespace('openshift-dns')], ports: dnsPorts(5353) },
+    ],
+  },
+};
+
+export const isolateNamespace: RebuildTask = async (context) => {
+  const cluster = new Cluster(context);
+  const snapshot = context.snapshot();
+  const registry = registryOf(context);
+  // The kubeconfig may have changed since the namespace was created.
+  await refuseProduction(cluster, context.store, snapshot.system);
+  const probe = snapshot.images.find(({ id }) => id === context.values['probe_image']);
+  const name = parseImageName(probe?.names[0] ?? '');
+  if (probe === undefined || name === null)
+    throw refuseSandbox(
+      'No image in the snapshot has sh and curl, nc or bash, so its isolation cannot be tested.',
+      'Add an image such as busybox to snapshot.images in the system file, and refresh the snapshot.',
+    );
+  const login = findLogin(context, registry);
+  await waitForServiceAccount(context);
+  if (login !== null) await apply(context, [loginSecret(login)]);
+  const spec = { imagePullSecrets: login === null ? [] : [{ name: LOGIN_SECRET }] };
+  const connects = (): Promise<boolean> => runProbe(context, `${repositoryOf(registry, name)}@${probe.id}`, spec);
+  // The policy only exists if an earlier attempt has passed this test.
+  if ((await cluster.get([`networkpolicy/${POLICY_NAME}`])).length === 0 && !(await connects()))
+    throw refuseSandbox(
+      'A pod cannot connect to the API server even without a NetworkPolicy, so its isolation cannot be tested.',
+      'Check the network of the cluster, or use another one.',
+    );
+  await apply(context, [POLICY]);
+  for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1)
+    // One failed connection could be a timeout.
+    if (!(await connects()) && !(await connects())) {
+      context.print(`The namespace ${cluster.namespace} is isolated: a test pod can no longer connect out of it.`);
+      return { captures: { [IS_ISOLATED]: 'true' } };
+    }
+  throw refuseSandbox(
+    'It does not enforce NetworkPolicy, so the application could reach production. No secret was copied.',
+    'Use a cluster whose network plugin enforces it, such as Calico or Cilium.',
+  );
+};
+
+/** @throws EngineError `bad` if the pod gives no answer */
+async function runProbe(context: TaskContext, image: string, spec: Fields): Promise<boolean> {
+  const name = `blackstart-probe-${randomBytes(3).toString('hex')}`;
+  const limits = await readLimits(new Cluster(context));
+  await apply(context, [testPod(name, image, spec, limits, ['sh', '-c', CONNECT])]);
+  let pod: Fields = {};
+  const exitCode = (): string | undefined => textAt(statusesOf(pod)[0], 'state', 'terminated', 'exitCode');
+  await waitUntil(context, PROBE_SECONDS, async () => {
+    [pod = {}] = await new Cluster(context).get([`pod/${name}`]);
+    return exitCode() !== undefined || outcomeOf(pod) === 'failed' ? null : describePod(pod);
+  });
+  if (exitCode() === '0' || exitCode() === String(BLOCKED)) return exitCode() === '0';
+  throw new EngineError('bad', `The pod that tests the isolation did not run. ${describePod(pod)}`, {
+    hint: "Make the sandbox's nodes reach and trust the registry, then retry.",
+  });
+}

@@ -1,0 +1,45 @@
+/** The tasks that rebuild a namespace. */
+import type { RebuildPlatform } from '../../../rebuild/platform.ts';
+import {
+  applyConfig,
+  applyStopped,
+  expose,
+  removeObstacles,
+  startDatabase,
+  startWorkloads,
+  verifyRunning,
+} from './apply-tasks.ts';
+import { handOverCluster, moveCluster } from './hand-over.ts';
+import { findClusterEndpoint, requestClusterPage } from './health-tasks.ts';
+import { pushImages } from './images.ts';
+import { inspectCluster } from './inspect-cluster.ts';
+import { isolateNamespace } from './isolate.ts';
+import { probeOldCluster } from './old-cluster.ts';
+import { requireData, requireOperatorDatabases } from './operator-databases.ts';
+import { captureDatabaseHosts, captureServerState } from './outside-servers.ts';
+import { testPulls } from './test-pulls.ts';
+
+export const KUBERNETES: RebuildPlatform = {
+  tasks: {
+    'cluster-database-hosts': captureDatabaseHosts,
+    'cluster-database': captureServerState,
+    'cluster-push': pushImages,
+    'cluster-isolate': isolateNamespace,
+    'cluster-config': applyConfig,
+    'cluster-remove': removeObstacles,
+    'cluster-pull': testPulls,
+    'cluster-stopped': applyStopped,
+    'cluster-start-database': startDatabase,
+    'cluster-operators': requireOperatorDatabases,
+    'cluster-filled': requireData,
+    'cluster-start': startWorkloads,
+    'cluster-running': verifyRunning,
+    'cluster-expose': expose,
+    'cluster-endpoint': findClusterEndpoint,
+    'cluster-request': requestClusterPage,
+  },
+  inspect: inspectCluster,
+  probeOldSite: probeOldCluster,
+  handOver: handOverCluster,
+  move: moveCluster,
+};

@@ -1,0 +1,152 @@
+/** Finds and checks the new servers of the databases that run outside the cluster. */
+import { describeUnacceptedKey } from '../../../../contract/host-key.ts';
+import type { RebuildFinding } from '../../../../contract/rebuild.ts';
+import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
+import { fillTemplate } from '../../../runbooks/format/template.ts';
+import {
+  addressCapture,
+  hostParam,
+  listOutsideDatabases,
+  type OutsideDatabase,
+} from '../../../runbooks/system-file/rebuild/outside-databases.ts';
+import { type AddressMap, parseHostMap } from '../../../rebuild/addresses.ts';
+import { failed, passed, warning } from '../../../rebuild/findings.ts';
+import type { CheckRequest, TargetReport } from '../../../rebuild/platform.ts';
+import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
+
+type Values = Readonly<Record<string, string>>;
+
+const INSPECT_MS = 45_000;
+
+export const outsideDatabasesOf = ({ system, settings }: Pick<TaskContext, 'system' | 'settings'>): OutsideDatabase[] =>
+  listOutsideDatabases({ ...system, snapshot: settings });
+
+function serverOf(
+  { database_servers: all }: Snapshot,
+  { engine, database }: OutsideDatabase,
+  host: string,
+): DatabaseServer | undefined {
+  const alike = all.filter(
+    (one) => one.placement === 'outside' && (one.engine === 'postgres') === (engine === 'postgres'),
+  );
+  return (
+    alike.find(({ id }) => id === host) ??
+    alike.find(({ databases }) => databases.some(({ name }) => name === database))
+  );
+}
+
+/** Returns the captures with the hosts that the restores connect to. */
+export function findDatabaseHosts(
+  snapshot: Snapshot,
+  system: Pick<SystemFile, 'places' | 'snapshot'>,
+  values: Values,
+): Record<string, string> {
+  const map = new Map(
+    Object.entries(parseHostMap(values['addresses'] ?? '') ?? {}).filter(([old, now]) => old !== now),
+  );
+  return Object.fromEntries(
+    listOutsideDatabases(system).flatMap((database) => {
+      const host = values[hostParam(database.holder)];
+      if (host === undefined) return [];
+      return [
+        [
+          addressCapture(database.holder),
+          map.get(host) ?? map.get(serverOf(snapshot, database, host)?.id ?? '') ?? host,
+        ],
+      ];
+    }),
+  );
+}
+
+export const captureDatabaseHosts: RebuildTask = async ({ snapshot, system, settings, values }) => ({
+  captures: findDatabaseHosts(snapshot(), { ...system, snapshot: settings }, values),
+});
+
+/** It never fails, so that the check of the target can list all problems at once. */
+export const captureServerState: RebuildTask = async ({ args, run }) => {
+  const { ok, stdout, error } = await run(undefined, INSPECT_MS);
+  return { captures: { [args['capture'] ?? '']: JSON.stringify({ ok, stdout: stdout.slice(0, 500), error }) } };
+};
+
+export const hostOf = ({ host }: OutsideDatabase, values: Values): string => fillTemplate(host, values, { in: 'text' });
+
+interface ServerReport extends Pick<TargetReport, 'findings' | 'host_key'> {
+  /** Null if the server could not be asked. */
+  present: string[] | null;
+}
+
+export async function checkServer(
+  request: CheckRequest,
+  database: OutsideDatabase,
+  map: AddressMap,
+): Promise<ServerReport> {
+  const { snapshot, values } = request;
+  const host = hostOf(database, values);
+  const server = serverOf(snapshot, database, values[hostParam(database.holder)] ?? host);
+  const old = server?.id ?? host;
+  // Otherwise the data would be restored to one server, and the application would use another.
+  const unmapped =
+    host === old || Object.hasOwn(map, old)
+      ? []
+      : [
+          failed(
+            'database',
+            `The database is restored to ${host}, but the application connects to ${old}.`,
+            `Set the parameter addresses to ${old}=${host}, or to ${old}=${old} if that is the same server.`,
+          ),
+        ];
+  const answer = await request.askServer(database);
+  const unknown = (text: string): RebuildFinding[] => [
+    ...unmapped,
+    { about: 'database', outcome: 'unknown', text, fix: null },
+  ];
+  if (answer === null)
+    return { findings: unknown(`The database server ${host} is checked when the run has its password.`), present: [] };
+  if (answer.hostKey !== undefined)
+    return { findings: unknown(describeUnacceptedKey(answer.hostKey)), host_key: answer.hostKey, present: null };
+  if (!answer.ok) {
+    const install = `${database.engine === 'postgres' ? 'PostgreSQL' : 'MySQL or MariaDB'}${server?.version == null ? '' : ` ${server.version}`}`;
+    const fix = `Install ${install} on a new server, and set the parameter addresses to ${old}=NEW. The login is under places.${database.holder} in the system file.`;
+    return {
+      findings: [
+        ...unmapped,
+        failed('database', `The database server ${host} could not be queried. ${answer.error}`, fix),
+      ],
+      present: null,
+    };
+  }
+  const [said = '', count, listens = ''] = answer.stdout.trim().split('\n');
+  const version = /^[\d.]+/u.exec(said)?.[0] ?? '';
+  const problems = [
+    ...(Number.parseInt(version, 10) < Number.parseInt(server?.version ?? '', 10)
+      ? [
+          warning(
+            'database',
+            `${host} runs version ${version}, and the old server ran ${server?.version}.`,
+            'Install the same major version.',
+          ),
+        ]
+      : []),
+    ...(/^(?:localhost|127\.0\.0\.1|::1|[, ])*$/u.test(listens)
+      ? [
+          failed(
+            'database',
+            `The database server ${host} only listens on localhost, so the pods cannot connect.`,
+            database.engine === 'postgres'
+              ? 'Set listen_addresses, allow the pods in pg_hba.conf, and restart it.'
+              : 'Set bind-address, and restart it.',
+          ),
+        ]
+      : []),
+  ];
+  return {
+    findings: [
+      ...unmapped,
+      ...(problems.length > 0
+        ? problems
+        : [passed('database', `The database server ${host} runs version ${version}.`, `${host}, ${version}`)]),
+    ],
+    present: count === '0' ? [] : [`the database ${database.database} on ${host}`],
+  };
+}

@@ -1,0 +1,130 @@
+/** Stops workloads, keeps back the objects that the operator releases, and says how to release each. */
+import { hash } from 'node:crypto';
+import { shellWord } from '../../../../contract/quoting.ts';
+import type { SiteHandover } from '../../../../contract/rebuild.ts';
+import { entriesAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { APPLY, TEMPORARY_LABEL } from '../../../runbooks/system-file/rebuild/cluster-access.ts';
+import { findServer } from '../../../runbooks/system-file/rebuild/data-of-place.ts';
+import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
+import { PAUSED_SIZE } from '../../../runbooks/system-file/rebuild/paused-services.ts';
+import { pausedServices } from '../../../rebuild/paused-workloads.ts';
+import type { TaskContext } from '../../../rebuild/task.ts';
+import type { QuietDatabase } from './archiving.ts';
+import { Cluster } from './cluster.ts';
+import { releaseDns } from './external-dns.ts';
+import { type Fields, fieldsAt, listOf, podSpecOf, removeFields, replicasOf } from './objects.ts';
+import { inPhase, type PlannedObject } from './planned-objects.ts';
+
+/** No node has this label, so a DaemonSet that selects it has no pods. */
+export const NO_NODE = 'blackstart/paused';
+/** With these annotations, an Ingress makes cert-manager request a certificate. */
+const ACME = /^(?:cert-manager\.io\/(?:cluster-)?issuer|kubernetes\.io\/tls-acme)$/u;
+
+const isSuspendable = (kind: unknown): boolean => kind === 'CronJob' || kind === 'Job';
+
+export function asStopped(object: Fields): Fields {
+  const copy = structuredClone(object);
+  const spec = fieldsAt(copy, 'spec');
+  if (isSuspendable(copy['kind'])) spec['suspend'] = true;
+  else if (copy['kind'] === 'DaemonSet') fieldsAt(podSpecOf(copy), 'nodeSelector')[NO_NODE] = 'true';
+  else {
+    spec['replicas'] = 0;
+    fieldsAt(copy, 'metadata', 'annotations')[PAUSED_SIZE.annotation] = PAUSED_SIZE.value;
+  }
+  // Scaling down must not delete the claims.
+  if (textAt(spec, 'persistentVolumeClaimRetentionPolicy', 'whenScaled') === 'Delete')
+    fieldsAt(spec, 'persistentVolumeClaimRetentionPolicy')['whenScaled'] = 'Retain';
+  return copy;
+}
+
+const acmeAnnotationsOf = ({ kind, content }: PlannedObject): [string, unknown][] =>
+  kind === 'Ingress' ? entriesAt(content, 'metadata', 'annotations').filter(([key]) => ACME.test(key)) : [];
+
+export function withoutAcme(object: PlannedObject): Fields {
+  const copy = structuredClone(object.content);
+  removeFields(valueAt(copy, 'metadata', 'annotations'), ...acmeAnnotationsOf(object).map(([key]) => key));
+  return copy;
+}
+
+function heldName(id: string): string {
+  const readable = id
+    .toLowerCase()
+    .replace(/\..*\/|[^a-z0-9]+/gu, '-')
+    .slice(0, 60);
+  return `blackstart-held-${readable}-${hash('sha256', id).slice(0, 4)}`;
+}
+
+/** An object can contain secrets, so it waits in a Secret of the new namespace instead of a file on this laptop. */
+export function heldSecret(id: string, versions: Readonly<Record<string, readonly Fields[]>>): Fields {
+  const encode = (objects: readonly Fields[]): string =>
+    Buffer.from(JSON.stringify(listOf(objects), null, 2)).toString('base64');
+  return {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: heldName(id), labels: { [TEMPORARY_LABEL]: 'held' } },
+    data: Object.fromEntries(Object.entries(versions).map(([key, objects]) => [key, encode(objects)])),
+  };
+}
+
+export const printHeld = ({ commandLine }: Cluster, id: string, key: string): string =>
+  `${commandLine} get secret ${heldName(id)} --output=jsonpath='{.data.${key}}' | base64 -d`;
+
+export const applyHeld = (cluster: Cluster, id: string, key = 'original'): string =>
+  `${printHeld(cluster, id, key)} | ${cluster.commandLine} ${APPLY.slice(1).join(' ')}`;
+
+export function heldSecrets(planned: readonly PlannedObject[], databases: readonly QuietDatabase[]): Fields[] {
+  const originals = ({ replacements }: QuietDatabase): Fields[] =>
+    planned.filter(({ id }) => replacements.has(id)).map(({ content }) => content);
+  return [
+    ...inPhase(planned, 'held').map(({ id, content }) => heldSecret(id, { original: [content] })),
+    ...databases.map((database) => heldSecret(database.id, { original: originals(database) })),
+  ];
+}
+
+export function listPaused(
+  context: TaskContext,
+  planned: readonly PlannedObject[],
+  databases: readonly QuietDatabase[],
+): SiteHandover['paused'] {
+  const cluster = new Cluster(context);
+  const snapshot = context.snapshot();
+  const { system, values } = context;
+  const kubectl = (...args: string[]): string => `${cluster.commandLine} ${args.map(shellWord).join(' ')}`;
+  const patch = (id: string, spec: object): string => kubectl('patch', id, `--patch=${JSON.stringify({ spec })}`);
+  const paused = pausedServices(snapshot, context.settings).filter((id) =>
+    snapshot.workloads.some(({ name, is_running }) => name === id && is_running),
+  );
+  const release = ({ id, kind, content }: PlannedObject): string => {
+    if (isSuspendable(kind)) return patch(id, { suspend: false });
+    if (kind === 'DaemonSet') return patch(id, { template: { spec: { nodeSelector: { [NO_NODE]: null } } } });
+    return kubectl('scale', id, `--replicas=${replicasOf(content)}`);
+  };
+  const hasArchiveCommand = (id: string): boolean =>
+    Object.keys(system.places ?? {}).some(
+      (name) => values[archivingCapture(name)] === 'true' && findServer(snapshot, system, name)?.id === id,
+    );
+  return [
+    ...inPhase(planned, 'workload')
+      .filter(({ id }) => paused.includes(id))
+      .map((one) => ({ name: one.id, release: release(one) })),
+    ...inPhase(planned, 'held').map(({ id }) => ({ name: id, release: applyHeld(cluster, id) })),
+    ...inPhase(planned, 'expose').flatMap((one) => {
+      const words = acmeAnnotationsOf(one).map(([key, value]) => `${key}=${String(value)}`);
+      return words.length === 0
+        ? []
+        : { name: `Certificate renewal of ${one.id}`, release: kubectl('annotate', one.id, ...words) };
+    }),
+    ...inPhase(planned, 'config', 'workload', 'custom', 'expose').flatMap(({ id, content }) => {
+      const words = releaseDns(content);
+      return words.length === 0
+        ? []
+        : { name: `external-dns for ${id}`, release: kubectl('annotate', '--overwrite', id, ...words) };
+    }),
+    ...databases
+      .filter(({ id, wasArchiving }) => wasArchiving || hasArchiveCommand(id))
+      .map(({ id }) => ({
+        name: `WAL archiving and backup sidecars of ${id}`,
+        release: `${applyHeld(cluster, id)} && ${kubectl('rollout', 'restart', id)}`,
+      })),
+  ];
+}

@@ -1,0 +1,91 @@
+/** Decides when a rebuild applies each object. */
+import type { ObjectEntry, Snapshot } from '../../../../contract/snapshot.ts';
+import type { SnapshotSettings } from '../../../../contract/system.ts';
+import { operatorOf } from '../../../snapshots/store/database-operators.ts';
+import { groupOf, isBuiltInGroup } from '../../../snapshots/store/kubernetes-files.ts';
+import { pausedServices } from '../../../rebuild/paused-workloads.ts';
+import { namespaceOf } from './cluster.ts';
+
+/**
+ * - `config`, `claim` and `workload` are applied before the restore, and the workloads are stopped then.
+ * - `custom` is applied after the restore, and `expose` when the pods are ready.
+ * - `held` and `database` are left to the operator.
+ */
+export type Phase = 'config' | 'claim' | 'workload' | 'custom' | 'expose' | 'held' | 'database' | 'never';
+
+export type Entry = Omit<ObjectEntry, 'path'>;
+
+export interface Rules {
+  snapshot: Snapshot;
+  settings: SnapshotSettings;
+  isLive: boolean;
+}
+
+const WORKLOADS = [
+  'Deployment',
+  'StatefulSet',
+  'ReplicaSet',
+  'ReplicationController',
+  'DaemonSet',
+  'CronJob',
+  'Job',
+  'Pod',
+];
+/** A quota may lack room for the temporary pods, and a webhook refuses everything while its server is down. */
+const LAST =
+  /^(?:Ingress|HorizontalPodAutoscaler|PodDisruptionBudget|ResourceQuota|APIService|\w+WebhookConfiguration)$/u;
+/** The pods of a restore may refer to these. */
+const EARLY_CUSTOM = /^(?:objectstore\.barmancloud\.cnpg\.io|secretproviderclass\.secrets-store\.csi\.x-k8s\.io)\//u;
+const HELD_GROUPS = [
+  // These would sync from Git, start workers, request certificates or replace the restored Secrets.
+  'fluxcd.io',
+  'keda.sh',
+  'cert-manager.io',
+  'external-secrets.io',
+  'bitnami.com',
+  // These would write into the old backups.
+  'velero.io',
+  'k8up.io',
+  'volsync.backube',
+  'stash.appscode.com',
+  'kasten.io',
+  // These would take over the DNS records, load balancers and cloud resources of the old site.
+  'externaldns.k8s.io',
+  'elbv2.k8s.aws',
+  'services.k8s.aws',
+  'cnrm.cloud.google.com',
+  'crossplane.io',
+  'upbound.io',
+];
+const HELD_KINDS = /Backup|Restore|Schedule|Workflow|Job$|Run$|^Application(?:Set)?$/u;
+
+export const isWorkloadKind = ({ api_version, kind }: Pick<Entry, 'api_version' | 'kind'>): boolean =>
+  WORKLOADS.includes(kind) && isBuiltInGroup(groupOf(api_version));
+
+function livePhaseOf(entry: Entry, { snapshot, settings }: Rules): Phase {
+  const { id, kind } = entry;
+  const { operator_databases: databases, gitops } = namespaceOf(snapshot);
+  const group = groupOf(entry.api_version);
+  // A database that the role could not read is still in the manifest of its Helm release.
+  if (databases.some((one) => one.id === id) || operatorOf(entry.api_version, kind) !== null) return 'database';
+  if (!isBuiltInGroup(group)) {
+    const isOfHeldGroup = HELD_GROUPS.some((one) => `.${group}`.endsWith(`.${one}`));
+    const isHeld = gitops.some((one) => one.id === id) || isOfHeldGroup || HELD_KINDS.test(kind);
+    if (isHeld || pausedServices(snapshot, settings).includes(id)) return 'held';
+    return EARLY_CUSTOM.test(id) ? 'config' : 'custom';
+  }
+  // A volume of the old cluster may still hold the old site's data.
+  if (kind === 'PersistentVolume') return 'never';
+  if (kind === 'PersistentVolumeClaim') return 'claim';
+  if (kind === 'Pod' && pausedServices(snapshot, settings).includes(id)) return 'held';
+  return isWorkloadKind(entry) ? 'workload' : LAST.test(kind) ? 'expose' : 'config';
+}
+
+export function phaseOf(entry: Entry, rules: Rules): Phase {
+  if (Object.hasOwn(rules.settings.exclude ?? {}, entry.id)) return 'never';
+  const phase = livePhaseOf(entry, rules);
+  if (rules.isLive) return phase;
+  // In a sandbox, these could open the network, move DNS records or make an operator act outside the namespace.
+  const reachesOut = entry.is_cluster_wide || ['NetworkPolicy', 'Ingress'].includes(entry.kind);
+  return reachesOut || phase === 'held' || !isBuiltInGroup(groupOf(entry.api_version)) ? 'never' : phase;
+}

@@ -1,0 +1,222 @@
+/** Derives the objects for the new cluster from the snapshot. */
+import { NO_CLASS } from '../../../../contract/rebuild.ts';
+import { parseDocuments, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { RECORD_COUNT, TEMPORARY_LABEL } from '../../../runbooks/system-file/rebuild/cluster-access.ts';
+import { PAUSED_SIZE, REPLICAS_ANNOTATION } from '../../../runbooks/system-file/rebuild/paused-services.ts';
+import {
+  KubernetesObject,
+  outsideTypeOf,
+  readNamespace,
+  type StoredObject,
+  type StoredRelease,
+} from '../../../snapshots/store/kubernetes-files.ts';
+import { parseHostMap, parsePairs, replaceAddresses } from '../../../rebuild/addresses.ts';
+import { pausedServices } from '../../../rebuild/paused-workloads.ts';
+import type { TaskContext } from '../../../rebuild/task.ts';
+import { claimSpecsOf, INGRESS_CLASS, ingressClassOf } from './classes.ts';
+import { Cluster, findResource, namespaceOf } from './cluster.ts';
+import { databasePodAddresses, withoutRequiredTls } from './database-pods.ts';
+import { imageIdOf, nameInCluster } from './images.ts';
+import {
+  containersOf,
+  type Fields,
+  fieldsAt,
+  idOf,
+  podSpecOf,
+  podTemplateOf,
+  recordsAt,
+  removeFields,
+  withTexts,
+} from './objects.ts';
+import { type Entry, isWorkloadKind, type Phase, phaseOf } from './phases.ts';
+
+export interface PlannedObject extends Entry {
+  phase: Phase;
+  /** As it ran in production, apart from what belongs to the old site. */
+  content: Fields;
+  /** The id of the stored image, keyed by the name of the container. */
+  images: Map<string, string | undefined>;
+}
+
+/** Has this laptop's login, if the nodes cannot pull without one. */
+export const LOGIN_SECRET = 'blackstart-registry';
+
+export const pullsWithLogin = ({ values }: Pick<TaskContext, 'values'>): boolean =>
+  values['pulls_with_login'] === 'true';
+
+const RELEASE_NAMESPACE = 'meta.helm.sh/release-namespace';
+/** An object needs those before it. */
+const FIRST_KINDS = [
+  'Namespace',
+  'CustomResourceDefinition',
+  'ServiceAccount',
+  'ClusterRole',
+  'Role',
+  'Secret',
+  'ConfigMap',
+];
+
+export const inPhase = (all: readonly PlannedObject[], ...phases: Phase[]): PlannedObject[] =>
+  all.filter(({ phase }) => phases.includes(phase));
+
+/** @param hasCluster If false, no cluster is asked, and every object of a release is assumed to be supported. */
+export async function planObjects(context: TaskContext, hasCluster = true): Promise<PlannedObject[]> {
+  const snapshot = context.snapshot();
+  const { settings, isLive } = context;
+  const { objects, releases } = readNamespace(namespaceOf(snapshot), await context.open());
+  const paused = pausedServices(snapshot, settings);
+  const rank = ({ kind }: Entry): number => FIRST_KINDS.indexOf(kind) + 1 || FIRST_KINDS.length + 1;
+  const localise = localiser(context);
+  return [...objects, ...(await findRenderedOnly(context, objects, releases, hasCluster))]
+    .filter(({ content }) => content.metadata.labels?.[TEMPORARY_LABEL] === undefined)
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map(({ content: stored, ...entry }) => {
+      const content = withTexts(stored, localise);
+      const images = new Map(
+        containersOf(content).map((one) => [textAt(one, 'name') ?? '', imageIdOf(snapshot, entry.id, one)]),
+      );
+      const planned = { ...entry, content, images, phase: phaseOf(entry, { snapshot, settings, isLive }) };
+      for (const adapt of [adaptNamespace, adaptStorage, adaptNetwork, adaptImages]) adapt(planned, context);
+      const scaled = `${textAt(content, 'spec', 'scaleTargetRef', 'kind')?.toLowerCase()}/${textAt(content, 'spec', 'scaleTargetRef', 'name')}`;
+      return planned.phase === 'expose' && paused.includes(scaled)
+        ? { ...planned, phase: isLive ? 'held' : 'never' }
+        : planned;
+    });
+}
+
+/** Returns a function that replaces the old site's addresses, and its namespace in the DNS names of its Services. */
+export function localiser(context: TaskContext): (text: string) => string {
+  const { snapshot, values, args } = context;
+  const { namespace: old, objects } = namespaceOf(snapshot());
+  const now = args['namespace'] ?? old;
+  // An operator creates the Services of its database, so they are not among the objects.
+  const operated = snapshot().database_servers.flatMap(({ placement, hosts = [] }) =>
+    placement === 'operator' ? hosts : [],
+  );
+  const stored = objects.flatMap(({ kind, name }) => (kind === 'Service' ? name : []));
+  const services = now === old ? [] : [...stored, ...operated];
+  const ofSandbox = databasePodAddresses(context);
+  const map = { ...parseHostMap(values['address_map'] ?? ''), ...ofSandbox };
+  const rename = (whole: string, service: string, namespace: string): string =>
+    namespace === old && services.includes(service) ? `${service}.${now}` : whole;
+  return (text) => {
+    const replaced = replaceAddresses(Object.keys(ofSandbox).length === 0 ? text : withoutRequiredTls(text), map);
+    return services.length === 0
+      ? replaced
+      : replaced.replace(/(?<![\w-])([\w-]+)\.([\w-]+)(?=\.svc\b|[^\w.-]|$)/gu, rename);
+  };
+}
+
+/**
+ * Returns the objects of the releases that were not read from production, such as those outside the namespace. Workloads
+ * are left out, because the snapshot has no images for them, and a Job among them has finished.
+ */
+async function findRenderedOnly(
+  context: TaskContext,
+  stored: readonly StoredObject[],
+  releases: readonly StoredRelease[],
+  hasCluster: boolean,
+): Promise<StoredObject[]> {
+  const { namespace } = namespaceOf(context.snapshot());
+  const known = new Set(stored.map(({ id }) => id));
+  const missing = releases.flatMap(({ name: release, record }) =>
+    parseDocuments(record.manifest)
+      .documents.flatMap((document) =>
+        textAt(document, 'kind') === 'List' ? recordsAt(document, 'items') : [document],
+      )
+      .flatMap((document) => KubernetesObject.safeParse(document).data ?? [])
+      .filter(
+        (content) => !known.has(idOf(content)) && (textAt(content, 'metadata', 'namespace') ?? namespace) === namespace,
+      )
+      .map((content) => ({ release, content, api_version: content.apiVersion, kind: content.kind }))
+      .filter((one) => !isWorkloadKind(one) && !['Namespace', 'PersistentVolumeClaim'].includes(one.kind)),
+  );
+  const resources = missing.length === 0 || !hasCluster ? [] : await new Cluster(context).resources();
+  return missing.flatMap(({ content, ...one }) => {
+    const resource = findResource(resources, one.api_version, one.kind);
+    if (resource === undefined && hasCluster) return [];
+    fieldsAt(content, 'metadata', 'labels')['app.kubernetes.io/managed-by'] = 'Helm';
+    Object.assign(fieldsAt(content, 'metadata', 'annotations'), {
+      'meta.helm.sh/release-name': one.release,
+      [RELEASE_NAMESPACE]: namespace,
+    });
+    return {
+      ...one,
+      content,
+      id: idOf(content),
+      name: content.metadata.name,
+      is_cluster_wide: resource?.isNamespaced === false,
+      path: '',
+    };
+  });
+}
+
+function adaptNamespace({ content, kind }: PlannedObject, { snapshot, args }: TaskContext): void {
+  const old = namespaceOf(snapshot()).namespace;
+  const now = args['namespace'];
+  const metadata = fieldsAt(content, 'metadata');
+  removeFields(metadata, 'namespace');
+  removeFields(
+    metadata['annotations'],
+    'kubectl.kubernetes.io/last-applied-configuration',
+    REPLICAS_ANNOTATION,
+    PAUSED_SIZE.annotation,
+    // A count from an earlier rebuild says nothing about this one.
+    RECORD_COUNT,
+  );
+  if (textAt(metadata, 'annotations', RELEASE_NAMESPACE) === old)
+    fieldsAt(metadata, 'annotations')[RELEASE_NAMESPACE] = now;
+  for (const subject of recordsAt(content, 'subjects')) if (subject['namespace'] === old) subject['namespace'] = now;
+  if (kind !== 'Namespace') return;
+  metadata['name'] = now;
+  removeFields(metadata['labels'], 'kubernetes.io/metadata.name');
+}
+
+export const classMapOf = ({ values }: Pick<TaskContext, 'values'>, what: 'storage' | 'ingress'): Map<string, string> =>
+  new Map(
+    Object.entries(parsePairs(values[`${what}_class_map`] ?? '', () => true) ?? {}).filter(([old, now]) => old !== now),
+  );
+
+function adaptStorage({ content }: PlannedObject, context: TaskContext): void {
+  for (const spec of claimSpecsOf(content)) {
+    // The claim is filled from its backup, not from a volume or a snapshot of the old cluster.
+    removeFields(spec, 'volumeName', 'dataSource', 'dataSourceRef');
+    const now = classMapOf(context, 'storage').get(textAt(spec, 'storageClassName') || NO_CLASS);
+    if (now !== undefined) spec['storageClassName'] = now;
+  }
+  if (context.isLive) return;
+  // The node mounts such a volume, so no NetworkPolicy keeps the pod from production's storage.
+  for (const volume of recordsAt(podSpecOf(content), 'volumes')) {
+    const type = outsideTypeOf(volume);
+    // The sandbox's Pod Security Standard refuses a hostPath.
+    if (type === undefined || type === 'hostPath') continue;
+    removeFields(volume, type);
+    volume['emptyDir'] = {};
+  }
+}
+
+function adaptNetwork({ content, kind }: PlannedObject, context: TaskContext): void {
+  const now = kind === 'Ingress' ? classMapOf(context, 'ingress').get(ingressClassOf(content)) : undefined;
+  if (now !== undefined) {
+    removeFields(valueAt(content, 'metadata', 'annotations'), INGRESS_CLASS);
+    fieldsAt(content, 'spec')['ingressClassName'] = now;
+  }
+  if (kind !== 'Service' || context.isLive) return;
+  // A sandbox must not be reachable from outside.
+  const spec = fieldsAt(content, 'spec');
+  if (spec['type'] !== 'ExternalName') spec['type'] = 'ClusterIP';
+  const external = Object.keys(spec).filter((key) => /loadBalancer|^external(?:IPs|Traffic)|NodePort/iu.test(key));
+  removeFields(spec, ...external);
+  for (const port of recordsAt(spec, 'ports')) removeFields(port, 'nodePort');
+}
+
+function adaptImages({ content, images }: PlannedObject, context: TaskContext): void {
+  if (podTemplateOf(content) === null) return;
+  for (const container of containersOf(content)) {
+    const id = images.get(textAt(container, 'name') ?? '');
+    if (id !== undefined) container['image'] = nameInCluster(context, textAt(container, 'image') ?? '', id);
+  }
+  const spec = podSpecOf(content);
+  const others = recordsAt(spec, 'imagePullSecrets').filter(({ name }) => name !== LOGIN_SECRET);
+  if (pullsWithLogin(context)) spec['imagePullSecrets'] = [...others, { name: LOGIN_SECRET }];
+}

@@ -1,0 +1,192 @@
+/** Checks that a target has systemd and the packages, and whether it already holds the services. */
+import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
+import type { RebuildFinding } from '../../../../contract/rebuild.ts';
+import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
+import { STAND_INS } from '../../../sandbox/stand-ins.ts';
+import { comparePackages, installCommand, packageQuery, postgresConfigOf } from '../../../snapshots/store/packages.ts';
+import { failed, passed, warning } from '../../../rebuild/findings.ts';
+import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
+import { servicesOf, unitsOf } from './units.ts';
+
+/** The main process of a server holds its listening sockets. */
+const INSPECT_UNIT = String.raw`unit() {
+  echo "unit $1 $(systemctl show --property=LoadState --value -- "$2") $(systemctl is-active -- "$2")"
+  sockets=" $(find "/proc/$(systemctl show --property=MainPID --value -- "$2")/fd" -lname 'socket:*' -printf '%l ' | tr -dc '0-9 ')"
+  cat /proc/net/tcp /proc/net/tcp6 /proc/net/udp /proc/net/udp6 |
+    awk -v own="$sockets" '($4 == "0A" || $4 == "07") && index(own, " " $10 " ") { sub(/.*:/, "", $2); print "held", $2 }'
+}`;
+const OTHER_SITES = String.raw`for site in /etc/nginx/sites-enabled/* /etc/apache2/sites-enabled/*; do
+  case $site in *'*' | */default | */000-default.conf) ;; *) echo "site $site" ;; esac
+done`;
+
+function inspectServer({ files }: Snapshot, { id, engine, port, databases }: DatabaseServer, index: number): string[] {
+  const config = engine === 'postgres' ? postgresConfigOf(files, id) : null;
+  const psql = "runuser -u postgres -- psql -XAtwc 'SELECT datname FROM pg_database' postgres";
+  const list =
+    engine === 'postgres'
+      ? `cd /; PGPORT=${port} ${psql} || ${psql}`
+      : `$(command -v mariadb || command -v mysql) -BNe 'SHOW DATABASES'`;
+  return [
+    ...(config === null ? [] : [`[ -e ${shellWord(config)} ] || echo uninitialised ${index}`]),
+    `names=$(${list}) || echo silent ${index}`,
+    ...databases.map(
+      ({ name }, at) => `printf '%s\\n' "$names" | grep -qxF -- ${shellWord(name)} && echo database ${index} ${at}`,
+    ),
+  ];
+}
+
+export function inspectServices(snapshot: Snapshot): string[] {
+  const { packages, other_packages: others } = servicesOf(snapshot);
+  const units = unitsOf(snapshot);
+  return [
+    '[ -d /run/systemd/system ] && systemctl --version | head -n 1',
+    `[ ! -e ${STAND_INS} ] || echo sandbox`,
+    packageQuery([...packages.map(({ name }) => name), ...others]),
+    'for p in useradd runuser; do command -v $p >/dev/null || echo "missing $p"; done',
+    INSPECT_UNIT,
+    ...units.map(({ name }, index) => `unit ${index} ${shellWord(name)}`),
+    ...(units.some(({ role }) => role === 'proxy') ? [OTHER_SITES] : []),
+    ...snapshot.database_servers.flatMap((server, index) => inspectServer(snapshot, server, index)),
+    ...snapshot.images.map(({ names: [path = '/'] }, index) => `disk program-${index} ${shellWord(path)}`),
+    'disk databases /var/lib',
+  ];
+}
+
+function judgeSystemd({ snapshot, facts }: Inspected): RebuildFinding[] {
+  const [version = ''] = facts.all('systemd')[0] ?? [];
+  const before = servicesOf(snapshot).version;
+  const findings = facts.isRoot
+    ? []
+    : [
+        failed(
+          'login',
+          'The login is not root, so accounts and units cannot be installed.',
+          'Log in as root, or add sudo: true to the host in the system file.',
+        ),
+      ];
+  if (version === '')
+    return [
+      ...findings,
+      failed(
+        'software',
+        'The target does not run systemd.',
+        `Use a host like production's: ${snapshot.host?.os ?? 'Linux with systemd'}.`,
+      ),
+    ];
+  return [
+    ...findings,
+    Number(version) < Number(before)
+      ? warning(
+          'software',
+          `systemd ${version} is older than production's ${before}, and ignores settings that it does not know.`,
+          'Use a newer release if a unit fails.',
+        )
+      : passed('software', `systemd ${version} is running.`, `systemd ${version}`),
+  ];
+}
+
+/** A sandbox has compared the packages before it started. */
+function judgePackages({ snapshot, facts }: Inspected): RebuildFinding[] {
+  if (facts.all('sandbox').length > 0) return [passed('software', "The sandbox's programs stand in for the packages.")];
+  const { packages, other_packages: others, package_manager: before } = servicesOf(snapshot);
+  const manager = facts.text('manager');
+  const { missing, different } = comparePackages(packages, facts.all('package'));
+  const optional = comparePackages(
+    others.map((name) => ({ name, version: '' })),
+    facts.all('package'),
+  ).missing;
+  const fix = (wanted: typeof missing): string =>
+    manager === before
+      ? `On the target, run: ${installCommand(manager, wanted)}`
+      : `The target has another package manager, so the names may differ. Use a host like production's: ${snapshot.host?.os ?? ''}.`;
+  const listed = missing.map(({ name, version }) => `${name} (${version})`).join(', ');
+  return [
+    missing.length === 0
+      ? passed(
+          'software',
+          packages.length === 0
+            ? 'No packages are required.'
+            : `The required packages are installed: ${packages.map(({ name }) => name).join(', ')}.`,
+        )
+      : failed('software', `Missing packages: ${listed}.`, fix(missing)),
+    ...different.map(({ name, version, found }) =>
+      warning(
+        'software',
+        `${name} is ${found} on the target, but production ran ${version}.`,
+        'Install the same major version if a step fails.',
+      ),
+    ),
+    ...(optional.length === 0
+      ? []
+      : [
+          warning(
+            'software',
+            'Production had other packages installed, which the services or their timers may call.',
+            fix(optional),
+          ),
+        ]),
+  ];
+}
+
+function judgeServers({ snapshot, facts }: Inspected): RebuildFinding[] {
+  return facts.all('uninitialised').map(([index]) => {
+    const id = snapshot.database_servers[Number(index)]?.id ?? '';
+    const [, version, cluster] = /^postgresql@(\d+)-([\w.-]+)\.service$/u.exec(id) ?? [];
+    const major = /^postgresql-(\d+)\./u.exec(id)?.[1];
+    const setup = major === undefined ? 'postgresql-setup --initdb' : `postgresql-${major}-setup initdb`;
+    const command =
+      version === undefined
+        ? `${setup} && systemctl start ${shellWord(id)}`
+        : shellCommand(['pg_createcluster', '--start', version, cluster ?? '']);
+    return failed('software', `The cluster of ${id} does not exist.`, `On the target, run: ${command}`);
+  });
+}
+
+export function judgeServices(inspected: Inspected): PlatformReport {
+  const { snapshot, settings, facts } = inspected;
+  const units = unitsOf(snapshot);
+  const found = facts.all('unit').flatMap(([index, load, state]) => {
+    const unit = units[Number(index)];
+    return unit === undefined || load === 'not-found' || load === undefined
+      ? []
+      : [{ ...unit, isActive: state === 'active' }];
+  });
+  const serverAt = (index: string | undefined): DatabaseServer | undefined => snapshot.database_servers[Number(index)];
+  const isThere = (index: string | undefined): boolean =>
+    found.some(({ name }) => name === serverAt(index)?.id) &&
+    !facts.all('uninitialised').some(([one]) => one === index);
+  const ofPackages = judgePackages(inspected);
+  const sum = (items: readonly { size: number | null }[]): number =>
+    items.reduce((all, { size }) => all + (size ?? 0), 0);
+  return {
+    // Installing the package usually creates the cluster.
+    findings: [
+      ...judgeSystemd(inspected),
+      ...ofPackages,
+      ...(ofPackages.some(({ outcome }) => outcome === 'fail') ? [] : judgeServers(inspected)),
+    ],
+    present: [
+      ...found.filter((unit) => !unit.is_packaged).map(({ name }) => `unit ${name}`),
+      ...facts.all('database').map(([server, at]) => `database ${serverAt(server)?.databases[Number(at)]?.name ?? ''}`),
+      ...facts
+        .all('silent')
+        .flatMap(([index]) =>
+          isThere(index) ? [`possibly databases in ${serverAt(index)?.id ?? ''}, which does not answer`] : [],
+        ),
+      ...facts.all('site').map((words) => `site ${words.join(' ')}`),
+    ],
+    remote: [],
+    ownPorts: [
+      ...facts.all('held').map(([port = '']) => Number.parseInt(port, 16)),
+      ...found.flatMap(({ name, isActive, ports }) =>
+        isActive && name.endsWith('.socket') ? ports.map(({ port }) => port) : [],
+      ),
+    ],
+    diskNeeds: {
+      ...Object.fromEntries(snapshot.images.map(({ size }, index) => [`program-${index}`, size])),
+      databases: sum(
+        snapshot.data.filter(({ id, kind }) => kind === 'database' && settings.exclude?.[id] === undefined),
+      ),
+    },
+  };
+}

@@ -1,0 +1,183 @@
+/** The tasks that rebuild systemd services. */
+import { posix } from 'node:path';
+import { shellWord } from '../../../../contract/quoting.ts';
+import type { SiteHandover } from '../../../../contract/rebuild.ts';
+import type { SnapshotImage } from '../../../../contract/snapshot.ts';
+import { formatBytes } from '../../../../contract/wording.ts';
+import { readChunks } from '../../../base/files/file-access.ts';
+import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
+import { pauseFile, POSTGRES_OVERRIDES } from '../../../runbooks/system-file/rebuild/systemd-target.ts';
+import { archiveOf } from '../../../snapshots/store/files-archive.ts';
+import { postgresConfigOf } from '../../../snapshots/store/packages.ts';
+import { parseAddressMap, withNewAddresses } from '../../../rebuild/addresses.ts';
+import { dataFolders } from '../../../rebuild/host-facts.ts';
+import type { HostPlatform } from '../../../rebuild/platform.ts';
+import {
+  type CommandResult,
+  nulSeparated,
+  type RebuildTask,
+  resultOf,
+  type TaskContext,
+} from '../../../rebuild/task.ts';
+import { createAccounts, createGroups, withNewOwners } from './accounts.ts';
+import { withDatabaseSettings } from './database-settings.ts';
+import { inspectServices, judgeServices } from './inspect-services.ts';
+import { pausedUnits, releasedUnits, type Unit, unitsOf } from './units.ts';
+import { withProgress } from '../../../rebuild/transfer.ts';
+import { digestArchive, keepTask } from '../../../rebuild/kept-files.ts';
+
+const namesOf = (units: readonly Unit[]): string[] => units.map(({ name }) => name);
+const released = ({ snapshot, settings }: TaskContext): Unit[] => releasedUnits(unitsOf(snapshot()), settings);
+const filesOf: HostPlatform['files'] = (context, { files }) =>
+  withNewOwners(context, withDatabaseSettings(context.snapshot(), files));
+
+/** Passes the words to the action's command, and skips the command if there are none. */
+const withWords =
+  (wordsOf: (context: TaskContext) => string[] | Promise<string[]>): RebuildTask =>
+  async (context) => {
+    const words = await wordsOf(context);
+    return words.length === 0 ? {} : resultOf(await context.run(nulSeparated(words)));
+  };
+
+function extractProgram(
+  { run, store, snapshot, clock, print }: TaskContext,
+  { id, size, names: [path = ''] }: SnapshotImage,
+): Promise<CommandResult> {
+  async function* input(): AsyncGenerator<Uint8Array> {
+    yield Buffer.from(`${path}\n`);
+    for (const layer of store.images.layerPaths(snapshot(), id)) yield* readChunks(layer);
+  }
+  return run({ stream: withProgress({ clock, print }, size, input()) });
+}
+
+const keepPrograms = keepTask(async ({ store, snapshot }) => {
+  const layers = snapshot().images.flatMap(({ id }) => store.images.layerPaths(snapshot(), id));
+  return (await Promise.all(layers.map(digestArchive))).flat();
+});
+
+const extractPrograms: RebuildTask = async (context) => {
+  for (const program of context.snapshot().images) {
+    const result = await extractProgram(context, program);
+    if (!result.ok) return resultOf(result);
+    context.print(`Installed ${program.names.join(', ')} (${formatBytes(program.size)}).`);
+  }
+  return {};
+};
+
+/** A restore replaces a folder entirely, including what was installed in it before. */
+const putBack: RebuildTask = async (context) => {
+  const folders = dataFolders(context.snapshot()).map(({ name }) => name);
+  const isInData = (path = ''): boolean => folders.some((folder) => `${path}/`.startsWith(`${folder}/`));
+  for (const program of context.snapshot().images.filter(({ names }) => isInData(names[0]))) {
+    const result = await extractProgram(context, program);
+    if (!result.ok) return resultOf(result);
+  }
+  if (!context.snapshot().files.some(({ path, kind }) => kind !== 'folder' && isInData(path))) return {};
+  const addresses = parseAddressMap(context.values['address_map'] ?? '') ?? {};
+  const files = filesOf(context, await context.open()).map((file) => withNewAddresses(file, addresses));
+  for (const folder of folders) {
+    // The command expects names that start with "./", as in a program's archive.
+    const own = files
+      .filter(({ path }) => path.startsWith(`${folder}/`))
+      .map((file) => ({ ...file, path: `/.${file.path}` }));
+    const result =
+      own.length === 0
+        ? null
+        : await context.run({ bytes: Buffer.concat([Buffer.from(`${folder}\n`), await archiveOf(own)]) });
+    if (result?.ok === false) return resultOf(result);
+  }
+  return {};
+};
+
+const startUnits = withWords(async (context) => {
+  // A unit's log can quote a secret.
+  await context.open();
+  const started = namesOf(released(context).filter((unit) => unit.is_running || unit.is_enabled));
+  const paused = pausedUnits(unitsOf(context.snapshot()), context.settings).map(({ unit }) => unit.name);
+  context.print(`Starting: ${started.join(', ') || 'nothing'}. Paused: ${paused.join(', ') || 'nothing'}.`);
+  return started;
+});
+
+const verifyRunning: RebuildTask = async (context) => {
+  const units = unitsOf(context.snapshot());
+  const result = await context.run(nulSeparated(namesOf(units)));
+  if (!result.ok) return resultOf(result);
+  const states = result.stdout.split('\n').map((line) => line.split(' '));
+  const started = namesOf(released(context));
+  const problems = units.flatMap(({ name, role, is_running: wasRunning }) => {
+    const state = states.find(([one]) => one === name)?.[1] ?? 'unknown';
+    if (role !== 'database' && !started.includes(name))
+      return ['inactive', 'failed'].includes(state) ? [] : [`${name} is running, although it is paused. Stop it.`];
+    return wasRunning && state !== 'active'
+      ? [`${name} is ${state}. On the target, run: journalctl --unit=${shellWord(name)}`]
+      : [];
+  });
+  return problems.length === 0 ? {} : { problem: problems.join(' ') };
+};
+
+function listPaused({ snapshot: get, settings, system, values }: TaskContext): SiteHandover['paused'] {
+  const snapshot = get();
+  const units = pausedUnits(unitsOf(snapshot), settings).map(({ unit, jobs }) => ({
+    name: unit.name,
+    release: [
+      `rm ${[unit.name, ...jobs].map((name) => shellWord(pauseFile(name))).join(' ')}`,
+      'systemctl daemon-reload',
+      `systemctl ${unit.is_enabled ? 'enable --now' : 'start'} ${shellWord(unit.name)}`,
+    ].join(' && '),
+  }));
+  const isArchiving = Object.keys(system.places ?? {}).some((name) => values[archivingCapture(name)] === 'true');
+  const archiving = snapshot.database_servers.flatMap(({ id, engine }) => {
+    const config = isArchiving && engine === 'postgres' ? postgresConfigOf(snapshot.files, id) : null;
+    if (config === null) return [];
+    const file = shellWord(posix.join(posix.dirname(config), POSTGRES_OVERRIDES));
+    return [
+      {
+        name: `WAL archiving of ${id}`,
+        release: `sed -i '/^archive_mode/s/off/on/' ${file} && systemctl restart ${shellWord(id)}`,
+      },
+    ];
+  });
+  return [...units, ...archiving];
+}
+
+export const SYSTEMD: HostPlatform = {
+  tasks: {
+    'systemd-pause': withWords(({ snapshot }) =>
+      namesOf(unitsOf(snapshot()).filter(({ role }) => role !== 'database')),
+    ),
+    'systemd-groups': createGroups,
+    'systemd-accounts': createAccounts,
+    'systemd-keep-programs': keepPrograms,
+    'systemd-programs': extractPrograms,
+    'systemd-defaults': withWords(({ snapshot }) =>
+      namesOf(unitsOf(snapshot())).filter((name) => ['nginx.service', 'apache2.service'].includes(name)),
+    ),
+    // A package or a program's archive may have created a folder with another owner.
+    'systemd-owners': withWords(async (context) =>
+      filesOf(context, await context.open()).flatMap(({ kind, uid, gid, mode, path }) =>
+        kind === 'folder' ? [`${uid}:${gid}`, mode.toString(8), path] : [],
+      ),
+    ),
+    'systemd-tmpfiles': withWords(({ snapshot }) =>
+      snapshot().files.flatMap(({ path }) => (path.startsWith('/etc/tmpfiles.d/') ? [path] : [])),
+    ),
+    'systemd-database': withWords(({ snapshot }) =>
+      unitsOf(snapshot())
+        .filter(({ role }) => role === 'database')
+        .flatMap(({ name, is_enabled: isEnabled }) => [
+          name,
+          (name.startsWith('postgresql') ? postgresConfigOf(snapshot().files, name) : null) ?? '',
+          isEnabled ? 'enable' : '',
+        ]),
+    ),
+    'systemd-put-back': putBack,
+    'systemd-release': withWords((context) => namesOf(released(context))),
+    'systemd-enable': withWords((context) => namesOf(released(context).filter((unit) => unit.is_enabled))),
+    'systemd-start': startUnits,
+    'systemd-running': verifyRunning,
+  },
+  inspection: inspectServices,
+  judge: judgeServices,
+  files: filesOf,
+  paused: listPaused,
+};

@@ -1,0 +1,51 @@
+/** Finds the task that an action names. */
+import { EngineError } from '../../contract/errors.ts';
+import { createTurns } from '../base/platform/turns.ts';
+import { checkOldSite, checkTarget, chooseSnapshot } from './check-tasks.ts';
+import { createAccounts, waitForDatabase } from '../rebuild/database-tasks.ts';
+import { handOver, moveSite } from './hand-over.ts';
+import { dryRunClaimPod, mountClaim } from './kubernetes/rebuild/claim-pod.ts';
+import { platformOf } from './registry.ts';
+import type { RebuildTask, TaskContext, TaskResult } from '../rebuild/task.ts';
+
+const COMMON: Readonly<Record<string, RebuildTask>> = {
+  'select-snapshot': chooseSnapshot,
+  'check-target': checkTarget,
+  'old-site': checkOldSite,
+  'database-up': waitForDatabase,
+  'database-accounts': createAccounts,
+  'hand-over': handOver,
+  'move-site': moveSite,
+  // A restore in place needs these too, and selects no snapshot.
+  'claim-pod': mountClaim,
+  'claim-pod-dry-run': dryRunClaimPod,
+};
+
+/**
+ * Parallel rebuilds on one host take turns at these. Otherwise two could pick the same free id or subnet, or import the
+ * same layer at once.
+ */
+const QUEUES_OF_HOST: Readonly<Record<string, string>> = {
+  'systemd-groups': 'accounts',
+  'systemd-accounts': 'accounts',
+  'compose-load': 'images',
+  'compose-networks': 'networks',
+};
+
+const takeTurn = createTurns();
+
+function queueOf(name: string, { hosts }: TaskContext): string | null {
+  // Systems share the signature of their folder, which must not be renewed while another file in it is being changed.
+  if (name === 'move-site') return 'system files';
+  const queue = QUEUES_OF_HOST[name];
+  return queue === undefined || hosts === null ? null : `${queue} on ${hosts.now.host}:${hosts.now.port}`;
+}
+
+export async function runTask(name: string, context: TaskContext): Promise<TaskResult> {
+  const task = COMMON[name] ?? platformOf(context.snapshot()).tasks[name];
+  const queue = queueOf(name, context);
+  if (task !== undefined) return queue === null ? task(context) : takeTurn(queue, () => task(context), context.signal);
+  throw new EngineError('refused', 'The snapshot is of another kind than the system file says.', {
+    hint: 'Choose another snapshot.',
+  });
+}

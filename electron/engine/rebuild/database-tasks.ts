@@ -1,0 +1,72 @@
+/** The tasks of `start-database` that all platforms share. */
+import { sqlText } from '../../contract/quoting.ts';
+import type { DatabaseServer } from '../../contract/snapshot.ts';
+import { isOnCluster } from '../../contract/system.ts';
+import { findServer } from '../runbooks/system-file/rebuild/data-of-place.ts';
+import { archivingCapture } from '../runbooks/system-file/rebuild/database-actions.ts';
+import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
+
+const START_SECONDS = 300;
+
+export const serverOfTask = ({ args, snapshot, system }: TaskContext): DatabaseServer | undefined =>
+  findServer(snapshot(), system, args['place'] ?? '');
+
+export const waitForDatabase: RebuildTask = async (context) => {
+  let state: string[] = [];
+  const reason = await waitUntil(context, START_SECONDS, async () => {
+    const { ok, stdout, error } = await context.run();
+    state = stdout.trim().split('|');
+    return ok ? (state[0] === 't' ? null : 'The server is still initialising.') : error;
+  });
+  if (reason !== null) return { problem: `The server did not start within ${START_SECONDS / 60} minutes. ${reason}` };
+  const [, archiveMode = 'off', hasArchiveCommand] = state;
+  const name = context.args['place'] ?? '';
+  const place = context.system.places?.[name];
+  // An operator or a cloud provider does not let anyone turn archiving off.
+  const isManaged =
+    serverOfTask(context)?.placement === 'operator' ||
+    (isOnCluster(context.settings) && typeof place === 'object' && 'host' in place);
+  if (archiveMode !== 'off' && isManaged)
+    context.print('Warning: WAL archiving is on. Make sure that this server does not write into the old backups.');
+  else if (archiveMode !== 'off')
+    return {
+      problem:
+        'WAL archiving is on, so this server can write into the old backups. Set archive_mode=off on the target, restart the server and retry.',
+    };
+  return { captures: { [archivingCapture(name)]: String(hasArchiveCommand === 't') } };
+};
+
+/** A restore keeps the encoding and collation of a database that exists, and a dump does not contain the collation. */
+function createDatabases({ engine, databases }: DatabaseServer): string[] {
+  return (engine === 'postgres' ? databases : []).map(({ name, owner, encoding, collation }) => {
+    const values = [name, owner, encoding, collation, collation].map(sqlText).join(', ');
+    return `SELECT format('CREATE DATABASE %I TEMPLATE template0 OWNER %I ENCODING %L LC_COLLATE %L LC_CTYPE %L', ${values})
+      WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = ${sqlText(name)}) AND ${sqlText(collation)} <> '' \\gexec`;
+  });
+}
+
+/** MariaDB prints the failed statement before the error, and a syntax error quotes it. It can contain a password hash. */
+export function describeAccountsError({ stderr, error }: Pick<CommandResult, 'stderr' | 'error'>): string {
+  return (/^ERROR \d+.*/mu.exec(stderr)?.[0] ?? error).replace(/(?:IDENTIFIED|near ['"]).*/su, '…');
+}
+
+export const createAccounts: RebuildTask = async (context) => {
+  const server = serverOfTask(context);
+  if (server === undefined)
+    return { problem: 'The snapshot does not contain this database server. Choose another snapshot.' };
+  // An operator creates the accounts from its own Secrets.
+  if (server.placement === 'operator') return {};
+  const accounts = (await context.open()).values.database_accounts[server.id];
+  // A missing locale must not stop the rebuild, because the restore can still create the database.
+  const databases = createDatabases(server);
+  const sql = [
+    accounts?.sql ?? '',
+    ...(databases.length === 0 ? [] : [String.raw`\set ON_ERROR_STOP 0`, ...databases]),
+  ];
+  if (sql.join('') === '') return {};
+  const { ok, stderr, error } = await context.run({ bytes: Buffer.from(`${sql.join('\n')}\n`) });
+  if (!ok) return { problem: describeAccountsError({ stderr, error }) };
+  for (const line of stderr.split('\n').filter((one) => one.includes('ERROR'))) context.print(`Warning: ${line}`);
+  context.print(accounts === undefined ? 'The snapshot has no accounts.' : `Accounts: ${server.accounts.join(', ')}.`);
+  return {};
+};

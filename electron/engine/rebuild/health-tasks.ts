@@ -1,0 +1,138 @@
+/** The tasks of `health-check` for a URL. */
+import { rootCertificates } from 'node:tls';
+import { durationSeconds } from '../../contract/scalars.ts';
+import { type Snapshot, TLS_PORTS, type Workload } from '../../contract/snapshot.ts';
+import { HEALTH_CERTIFICATE } from '../../contract/rebuild.ts';
+import { toSentence } from '../../contract/wording.ts';
+import { nonEmptyLines } from '../base/files/characters.ts';
+import { type ExpiredCertificate, findExpiredCertificates } from '../snapshots/checks/judge-tls.ts';
+import { UNVERIFIED_MARK } from '../runbooks/system-file/rebuild/health-actions.ts';
+import { parseAddressMap } from './addresses.ts';
+import { describeRenewal, isOfHealthCheck } from './expired-certificates.ts';
+import { isInstallerPage } from './installer-pages.ts';
+import { isWildcard } from './judge-host.ts';
+import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
+
+const SERVES_PAGES: readonly Workload['role'][] = ['proxy', 'application'];
+/** Ports that an application publishes for something other than HTTP. */
+const OTHER_PORTS = [22, 25, 465, 587, 2222];
+
+/** Returns the published port that serves the URL, and the URL with the scheme of that port. */
+export function endpointOf({ workloads }: Snapshot, given: URL) {
+  const wanted = Number(given.port || (given.protocol === 'https:' ? 443 : 80));
+  const ports = SERVES_PAGES.flatMap((role) => workloads.filter((one) => one.role === role && one.is_running))
+    .flatMap((one) => one.ports)
+    .filter(({ protocol, inner_port }) => protocol === 'tcp' && !OTHER_PORTS.includes(inner_port))
+    .toSorted((a, b) => Number(a.address.includes(':')) - Number(b.address.includes(':')));
+  const isOnHostNetwork = workloads.some(({ privileges }) => privileges.includes('network_mode: host'));
+  const same = ports.find(({ port }) => port === wanted);
+  // Otherwise the URL belongs to a load balancer or proxy that is not part of the system.
+  const other =
+    same !== undefined || isOnHostNetwork
+      ? undefined
+      : (ports.find(({ inner_port }) => inner_port === wanted) ?? ports[0]);
+  const { address = '', port = wanted } = same ?? other ?? {};
+  const url = new URL(given);
+  if (other !== undefined) url.protocol = TLS_PORTS.includes(other.inner_port) ? 'https:' : 'http:';
+  return { address, port, wanted, url };
+}
+
+export const findEndpoint: RebuildTask = async ({ args, values, snapshot, print }) => {
+  const given = URL.parse(args['url'] ?? '');
+  if (given === null)
+    return { problem: 'The address of the health check is not a URL. Correct it in the system file.' };
+  const { address, port, wanted, url } = endpointOf(snapshot(), given);
+  const bound = isWildcard(address)
+    ? '127.0.0.1'
+    : (parseAddressMap(values['address_map'] ?? '')?.[address] ?? address);
+  const scheme = given.protocol.slice(0, -1);
+  if (port !== wanted)
+    print(
+      `The system does not publish port ${wanted}, so the check uses ${url.protocol.slice(0, -1)} on port ${port}.`,
+    );
+  const endpoint = `${bound.includes(':') ? `[${bound}]` : bound}:${port}`;
+  return { captures: { health_endpoint: endpoint, health_scheme: scheme, health_url: url.href } };
+};
+
+/** The snapshot's chains are trust anchors for a private CA. The name and the dates are verified all the same. */
+export const trustAnchorsOf = ({ certificates }: Snapshot): string =>
+  [...certificates.map(({ chain }) => chain), ...rootCertificates].join('\n');
+
+export function findFault(
+  { ok, stdout, stderr, error }: CommandResult,
+  status: string,
+  contains: string,
+): string | null {
+  if (!ok) return error;
+  // Before version 7.63, which RHEL 8 does not have, curl appends the status to the page.
+  const [, found = ''] = /HTTP (\d+)$/u.exec(stderr.trim()) ?? /HTTP (\d{3})$/u.exec(stdout.slice(-8)) ?? [];
+  if (found !== status) return `The HTTP status is ${found}, not ${status}.`;
+  if (isInstallerPage(stdout)) return 'The page is an installer, so the application does not see its data.';
+  return stdout.includes(contains) ? null : `The page does not contain “${contains}”.`;
+}
+
+interface PageVerdict {
+  /** What is wrong with the response, or why there was none. */
+  fault: string | null;
+  /** Why curl rejected the certificate. */
+  rejection: string | null;
+  /** The snapshot's certificate, if its expiry explains the rejection. */
+  expired?: ExpiredCertificate | undefined;
+}
+
+async function judgePage(context: TaskContext, result: CommandResult): Promise<PageVerdict> {
+  const { status = '', contains = '' } = context.args;
+  const lines = nonEmptyLines(result.stderr);
+  const mark = lines.indexOf(UNVERIFIED_MARK);
+  if (mark < 0) return { fault: findFault(result, status, contains), rejection: null };
+  const fault = findFault({ ...result, ok: true, stderr: lines.slice(0, mark).join('\n') }, status, contains);
+  const rejection = /curl: \(\d+\) (.{1,300})/u.exec(result.stderr)?.[1] ?? 'no reason given';
+  if (!/certificate (?:has )?expired/iu.test(rejection)) return { fault, rejection };
+  const expired = await findExpiredCertificates(context.snapshot(), context.clock.now());
+  return { fault, rejection, expired: expired.find((one) => isOfHealthCheck(context, one)) };
+}
+
+/** A proxy may serve a placeholder certificate while it starts, but waiting does not help an expired one. */
+async function waitForPage(context: TaskContext): Promise<PageVerdict> {
+  const bytes = Buffer.from(trustAnchorsOf(context.snapshot()));
+  let last: PageVerdict = { fault: 'The page was not requested.', rejection: null };
+  await waitUntil(context, durationSeconds(context.args['within'] ?? ''), async () => {
+    last = await judgePage(context, await context.run({ bytes }));
+    return last.fault ?? (last.expired === undefined ? last.rejection : null);
+  });
+  return last;
+}
+
+export const requestPage: RebuildTask = async (context) => {
+  const { status = '', contains = '', within = '' } = context.args;
+  const { health_url: url = '', health_endpoint: endpoint = '' } = context.values;
+  const { fault, rejection, expired } = await waitForPage(context);
+  const isVerified = url.startsWith('https:') && rejection === null;
+  const facts = [
+    `status ${status}`,
+    ...(isVerified ? ['a verified certificate'] : []),
+    ...(contains === '' ? [] : ['the expected text']),
+  ];
+  const ofData =
+    fault === null
+      ? `${url} answered at ${endpoint} on the new site, with ${facts.join(', ')}.`
+      : `The health check did not pass within ${within}. ${fault}`;
+  if (rejection === null) {
+    if (fault !== null) return { problem: ofData };
+    context.print(ofData);
+    return isVerified ? { captures: { [HEALTH_CERTIFICATE]: '' } } : {};
+  }
+  const ofCertificate = expired?.fault ?? `The certificate was rejected: ${toSentence(rejection)}`;
+  if (!context.isLive) return { problem: `${ofData} ${ofCertificate} Replace it, then refresh the snapshot.` };
+  const fix =
+    expired === undefined
+      ? 'Check the certificate and the clock of the new site.'
+      : describeRenewal(context.snapshot(), expired);
+  const warning = `${ofCertificate} ${fix}`;
+  const captures = { [HEALTH_CERTIFICATE]: warning };
+  if (fault !== null || expired === undefined) return { captures, problem: `${ofData} ${warning}` };
+  // A renewal often needs the DNS change, which comes after this step.
+  context.print(ofData);
+  context.print(`Warning: ${warning}`);
+  return { captures };
+};

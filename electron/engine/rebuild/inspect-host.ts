@@ -1,0 +1,66 @@
+/** Checks a host as the target of a rebuild. */
+import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { describeUnacceptedKey } from '../../contract/host-key.ts';
+import type { RebuildFinding } from '../../contract/rebuild.ts';
+import { planAddresses } from './addresses.ts';
+import { failed, passed } from './findings.ts';
+import { dataFolders, HostFacts, inspectionScript } from './host-facts.ts';
+import { judgeDisks, judgePorts, judgeProcessor, judgePrograms, measureDisks } from './judge-host.ts';
+import type { CheckRequest, HostPlatform, SnapshotFiles, TargetReport } from './platform.ts';
+import { judgeTargetClock } from './judge-target-clock.ts';
+
+export async function inspectHost(
+  platform: HostPlatform,
+  request: CheckRequest,
+  files: SnapshotFiles,
+): Promise<TargetReport> {
+  const { store, snapshot, settings, system, wasEmpty } = request;
+  const answer = await request.run({ bytes: Buffer.from(inspectionScript(snapshot, platform.inspection(snapshot))) });
+  const facts = new HostFacts(answer.stdout);
+  if (!answer.ok || !facts.isComplete) {
+    const fix = answer.isStarted
+      ? /\bsudo\b/u.test(answer.error)
+        ? 'Install sudo on the target and allow it without a password, or log in as root.'
+        : 'The login must be root, or the target needs sudo: true and sudo without a password.'
+      : 'Check the address, and add your public key to authorized_keys on the target.';
+    const login: RebuildFinding =
+      answer.hostKey === undefined
+        ? failed('login', answer.error || 'The target did not run the inspection.', fix)
+        : { about: 'login', outcome: 'unknown', text: describeUnacceptedKey(answer.hostKey), fix: null };
+    const key = answer.hostKey === undefined ? {} : { host_key: answer.hostKey };
+    return { ...key, findings: [login], content: null, target_address: null, addresses: {} };
+  }
+  const inspected = { snapshot, settings, store, facts };
+  const report = platform.judge(inspected);
+  const disks = measureDisks(inspected, report);
+  const filled = facts.all('filled').flatMap(([index]) => dataFolders(snapshot)[Number(index)]?.name ?? []);
+  const { map, findings } = planAddresses(snapshot, (await files) ?? [], facts, request.args['addresses'] ?? '');
+  return {
+    findings: [
+      passed('login', 'Connected and authenticated.'),
+      ...judgeTargetClock(facts, Date.now()),
+      ...judgeProcessor(inspected),
+      ...judgePrograms(inspected, system.works !== undefined && 'http' in system.works),
+      ...report.findings,
+      ...judgeDisks(disks, wasEmpty),
+      ...judgePorts(inspected, report, map),
+      ...findings,
+    ],
+    content: {
+      present: [...report.present, ...filled.map((path) => `files in ${path}`)],
+      remote: request.isLive ? report.remote : [],
+    },
+    target_address: (await resolveHost(request.hosts?.now.host ?? null)) ?? facts.addresses[0] ?? null,
+    addresses: map,
+    disks: disks.filter(({ free }) => !Number.isNaN(free)),
+  };
+}
+
+/** Behind NAT, the address that users reach is on none of the host's interfaces. */
+async function resolveHost(host: string | null): Promise<string | null> {
+  if (host === null || isIP(host) !== 0) return host;
+  const found = lookup(host, { order: 'ipv4first' }).then(({ address }) => address);
+  return Promise.race([found, delay(2_000, null, { ref: false })]).catch(() => null);
+}

@@ -1,0 +1,88 @@
+/** Probes whether the old host still answers, because two live sites would both accept writes and run jobs. */
+import { rm } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import type { OldSiteProbe } from '../../contract/rebuild.ts';
+import { errorCode } from '../base/platform/attempt.ts';
+import { writeClientConfig } from '../base/tool/ssh/client-config.ts';
+import { askProgram } from '../base/tool/start-attached.ts';
+import type { HostAddress } from '../runbooks/system-file/rebuild/host-params.ts';
+import { ownAddresses } from './addresses.ts';
+import type { ProbeRequest } from './platform.ts';
+
+const PATIENCE_MS = 2_000;
+const MOST_PORTS = 20;
+const MOST_ADDRESSES = 4;
+
+/** These errors say nothing about the host: its name has no address, or this laptop has no route to it. */
+const UNTOLD = ['ENOTFOUND', 'EAI_AGAIN', 'ENETUNREACH'];
+
+/** Returns null if this laptop cannot tell. */
+export function answers(host: string, port: number, signal: AbortSignal): Promise<boolean | null> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE_MS)]) });
+    socket.once('error', (error) => resolve(UNTOLD.includes(errorCode(error)) ? null : false));
+    socket.once('connect', () => {
+      socket.destroy();
+      resolve(true);
+    });
+  });
+}
+
+/** Returns why a direct connection may fail although the host is up, or null. */
+async function whyIndirect(
+  { system, settings, env }: ProbeRequest,
+  { destination }: HostAddress,
+): Promise<string | null> {
+  const behind = 'it is behind a jump host';
+  const place = system.places?.[settings.on];
+  if (typeof place === 'object' && 'ssh' in place && place.via !== undefined) return behind;
+  const folder = writeClientConfig(env['HOME'] ?? homedir(), []);
+  const { status, stdout } = await askProgram(['ssh', '-G', '-F', join(folder, 'config'), '--', destination], env);
+  await rm(folder, { recursive: true, force: true });
+  if (status !== 0) return 'its SSH configuration cannot be read';
+  return /^proxy(?:jump|command) (?!none$)/mu.test(stdout) ? behind : null;
+}
+
+export const unknownState = (why: string, advice = 'Check it yourself.'): OldSiteProbe => ({
+  state: 'unknown',
+  text: `The state of the old site is unknown, because ${why}. ${advice}`,
+});
+
+export async function probeOldHost(request: ProbeRequest): Promise<OldSiteProbe | null> {
+  const { hosts, snapshot, signal } = request;
+  if (hosts === null) return null;
+  const { old, now } = hosts;
+  if (old.host === '') return unknownState('the system file does not have its address');
+  if (old.host === now.host && Number(old.port || 22) === Number(now.port || 22)) return null;
+  const published = snapshot.workloads
+    .flatMap(({ ports }) => ports)
+    .filter(({ protocol, address, port }) => protocol === 'tcp' && port > 0 && !/^(?:127\.|\[?::1)/u.test(address))
+    .map(({ port }) => port);
+  // Without a published port, only a host that is off or fenced shows that nothing runs there.
+  const ports = published.length === 0 ? [Number(old.port || 22)] : [...new Set(published)].slice(0, MOST_PORTS);
+  const probe = async (host: string) => {
+    const results = await Promise.all(ports.map((port) => answers(host, port, signal)));
+    return { host, isTold: !results.includes(null), open: ports.filter((_, index) => results[index] === true) };
+  };
+  const byName = await probe(old.host);
+  const targetAddress = await request.findTargetAddress();
+  // The name may be an alias in the SSH configuration, or DNS may be down.
+  const known = ownAddresses(snapshot).filter((address) => address !== targetAddress);
+  const probed = byName.isTold ? [byName] : await Promise.all(known.slice(0, MOST_ADDRESSES).map(probe));
+  for (const { host, open } of probed)
+    if (open.length > 0)
+      return {
+        state: 'answers',
+        text: `The old site still answers at ${host} on port ${open.join(', ')}. Stop or fence it.`,
+      };
+  const silent = probed.filter(({ isTold }) => isTold);
+  const why =
+    (await whyIndirect(request, old)) ??
+    (silent.length === 0 ? `this laptop cannot resolve ${old.host} or has no route to it` : null);
+  const listed = ports.join(', ');
+  if (why !== null) return unknownState(why, `From its own network, check that it does not answer on port ${listed}.`);
+  const lines = silent.map(({ host }) => `${host} does not answer this laptop on port ${listed}.`);
+  return { state: 'silent', text: lines.join(' ') };
+}

@@ -1,0 +1,73 @@
+/** What all platforms on a host share. */
+import { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import type { SiteHandover } from '../../contract/rebuild.ts';
+import type { Snapshot } from '../../contract/snapshot.ts';
+import { attempt } from '../base/platform/attempt.ts';
+import { isPrivate, ownAddresses } from './addresses.ts';
+import { findEndpoint, requestPage } from './health-tasks.ts';
+import { inspectHost } from './inspect-host.ts';
+import { installTasks } from './install-tasks.ts';
+import { probeOldHost } from './old-site.ts';
+import type { HostPlatform, RebuildPlatform } from './platform.ts';
+import type { SiteMove, TaskContext } from './task.ts';
+import { listKeptFiles } from './kept-files.ts';
+
+export function onHost(platform: HostPlatform): RebuildPlatform {
+  return {
+    tasks: {
+      ...installTasks(platform),
+      'health-endpoint': findEndpoint,
+      'health-request': requestPage,
+      ...platform.tasks,
+    },
+    inspect: (request, files) => inspectHost(platform, request, files),
+    probeOldSite: probeOldHost,
+    handOver: async (context) => ({
+      dns: listDnsRecords(context),
+      paused: platform.paused(context),
+      kept: await listKeptFiles(context),
+      action_items: [],
+    }),
+    move: async (context) => moveHost(context),
+  };
+}
+
+const MOST_NAMES = 12;
+
+/** @param healthUrl Empty if the health check is not a URL. */
+export function hostNames({ certificates }: Snapshot, healthUrl: string): string[] {
+  const checked = URL.parse(healthUrl)?.hostname;
+  const certified = certificates
+    .filter(({ key_path }) => key_path !== null)
+    .flatMap(({ chain }) => attempt(() => new X509Certificate(chain).subjectAltName)?.split(', ') ?? [])
+    .flatMap((entry) => /^DNS:(.+)/u.exec(entry)?.[1] ?? []);
+  return [...new Set([checked ?? '', ...certified])]
+    .filter((name) => /^[\w*.-]{1,253}$/u.test(name) && name.includes('.') && isIP(name) === 0)
+    .slice(0, MOST_NAMES);
+}
+
+function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
+  const now = context.values['target_address'] ?? '';
+  const known = [context.hosts?.old.host ?? '', ...ownAddresses(context.snapshot())].filter((one) => isIP(one) !== 0);
+  const old = known.find((one) => isIP(one) === isIP(now) && isPrivate(one) === isPrivate(now)) ?? '';
+  const type = isIP(now) === 6 ? 'AAAA' : 'A';
+  // A forgotten AAAA record keeps sending IPv6 clients to the old host.
+  const stale = type === 'A' ? known.find((one) => isIP(one) === 6 && !isPrivate(one)) : undefined;
+  const names = old === now ? [] : hostNames(context.snapshot(), context.values['health_url'] ?? '');
+  return names.flatMap((name): SiteHandover['dns'] => [
+    { name, type, old, new: now },
+    ...(stale === undefined ? [] : [{ name, type: 'AAAA' as const, old: stale, new: '' }]),
+  ]);
+}
+
+function moveHost({ hosts, settings }: TaskContext): SiteMove | string {
+  if (hosts === null || JSON.stringify(hosts.old) === JSON.stringify(hosts.now)) return 'The address is unchanged.';
+  if (hosts.old.host === '') return 'The system file has no host address to update. Enter the new host under "places".';
+  const { destination, port } = hosts.now;
+  const fields = [
+    { path: ['places', settings.on, 'ssh'], value: destination },
+    { path: ['places', settings.on, 'port'], value: Number(port || 22), isDefault: port === '' },
+  ];
+  return { address: destination, fields };
+}

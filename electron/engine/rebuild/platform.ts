@@ -1,0 +1,91 @@
+/** The half of a `RebuildTarget` that runs once the snapshot is known. */
+import type { OldSiteProbe, RebuildCheck, RebuildFinding, SiteHandover } from '../../contract/rebuild.ts';
+import type { Snapshot } from '../../contract/snapshot.ts';
+import type { SnapshotSettings } from '../../contract/system.ts';
+import type { OutsideDatabase } from '../runbooks/system-file/rebuild/outside-databases.ts';
+import type { ConfigFile, OpenedSnapshot } from '../snapshots/store/source.ts';
+import type { SnapshotStore } from '../snapshots/store/store.ts';
+import type { HostFacts } from './host-facts.ts';
+import type { CommandResult, RebuildTask, SiteMove, TaskContext } from './task.ts';
+
+/** `run` runs `sh -s` on a host. `args` are those of the task `check-target`. */
+export interface CheckRequest extends Pick<
+  TaskContext,
+  'store' | 'settings' | 'system' | 'run' | 'args' | 'values' | 'env' | 'hosts' | 'defaults' | 'isLive' | 'signal'
+> {
+  snapshot: Snapshot;
+  /** Null if the snapshot key is not available. */
+  open: (() => Promise<OpenedSnapshot>) | null;
+  now: number;
+  /** When the backup was made. Null if none is restored. */
+  restorePoint: number | null;
+  /** Returns the result of `inspectServer`, or null if a secret for it is not available yet. */
+  askServer(database: OutsideDatabase): Promise<Pick<CommandResult, 'ok' | 'stdout' | 'error' | 'hostKey'> | null>;
+  /** The same run found the target empty before, so what is there now is its own work. */
+  wasEmpty: boolean;
+  /** Compares only the sizes of the layers. */
+  isQuick: boolean;
+}
+
+export interface ProbeRequest extends Pick<
+  CheckRequest,
+  'snapshot' | 'system' | 'settings' | 'hosts' | 'args' | 'defaults' | 'env' | 'signal'
+> {
+  /** The new host may have taken over one of the old IP addresses. */
+  findTargetAddress: () => Promise<string | null>;
+}
+
+/** Null if the snapshot cannot be decrypted. */
+export type SnapshotFiles = Promise<OpenedSnapshot['files'] | null>;
+
+export interface TargetReport extends Omit<RebuildCheck, 'snapshot' | 'changes' | 'is_occupied' | 'old_site'> {
+  /** Null if it could not be inspected. */
+  content: Pick<PlatformReport, 'present' | 'remote'> | null;
+}
+
+export interface RebuildPlatform {
+  /** Keyed by the names that the platform's actions use. */
+  tasks: Readonly<Record<string, RebuildTask>>;
+  /** Changes nothing. */
+  inspect(request: CheckRequest, files: SnapshotFiles): Promise<TargetReport>;
+  /** Returns null if the target is the old site. */
+  probeOldSite(request: ProbeRequest): Promise<OldSiteProbe | null>;
+  /** `action_items` are in addition to those for the backups and the paused services. */
+  handOver(context: TaskContext): Promise<SiteHandover>;
+  /** Returns how the system file must change, or why it stays as it is. */
+  move(context: TaskContext): Promise<SiteMove | string>;
+}
+
+export interface Inspected {
+  snapshot: Snapshot;
+  settings: SnapshotSettings;
+  store: SnapshotStore;
+  facts: HostFacts;
+}
+
+export interface PlatformReport {
+  /** The processor, the disk space and the ports are checked for all platforms, so they are not listed here. */
+  findings: RebuildFinding[];
+  /** What the host already holds of the system. A database that exists must be listed, or a restore drops it. */
+  present: string[];
+  /** Remote storage that the host would mount. It cannot be inspected, and may hold the old site's data. */
+  remote: string[];
+  /** Ports that are in use, but by something that the rebuild stops or takes over. */
+  ownPorts: number[];
+  /** Required bytes, keyed by the label that the inspection passed to `disk`. Data folders are already counted. */
+  diskNeeds: Record<string, number>;
+}
+
+/** A platform that runs on one host. `onHost` supplies the rest of a `RebuildPlatform`. */
+export interface HostPlatform extends Pick<RebuildPlatform, 'tasks'> {
+  /**
+   * Read-only shell lines that print `KEY VALUE` lines for `HostFacts`. `disk LABEL PATH` reports the free space for a
+   * path that does not have to exist.
+   */
+  inspection(snapshot: Snapshot): string[];
+  judge(inspected: Inspected): PlatformReport;
+  /** Returns the files and folders to install, which may differ from the snapshot's. */
+  files(context: TaskContext, opened: OpenedSnapshot): ConfigFile[];
+  /** Lists what stays off after the rebuild. */
+  paused(context: TaskContext): SiteHandover['paused'];
+}

@@ -1,0 +1,62 @@
+/** Selects the snapshot of a rebuild, and finds what no person has reviewed in it. */
+import { EngineError } from '../../contract/errors.ts';
+import type { Snapshot, SnapshotChange } from '../../contract/snapshot.ts';
+import type { StageRequest } from '../../contract/stage-request.ts';
+import { stageRequestOf, type StepBlock } from '../../contract/step.ts';
+import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
+import { compareSnapshots, isRoutine } from '../snapshots/store/changes.ts';
+import type { Suspicion } from '../../contract/suspicion.ts';
+import { formatUtcDateTime, iso } from '../../contract/wording.ts';
+
+/** A database is the part of a system that depends most on the software, so its backup selects the snapshot. */
+export function leadingRestore(steps: readonly { block: StepBlock }[]): StageRequest | undefined {
+  const orders = steps.flatMap(({ block }) => stageRequestOf(block) ?? []);
+  return orders.find(({ into }) => into !== 'folder') ?? orders[0];
+}
+
+/**
+ * @param chosen `latest`, an id, or a part of one that is unique. Empty for the snapshot that belongs to the backup.
+ * @param madeAt When the backup was made. Null if there is none.
+ * @throws EngineError `not-found`, or `refused` if the snapshot is corrupt
+ */
+export function selectSnapshot(
+  store: SnapshotCatalog,
+  system: string,
+  chosen: string,
+  madeAt: number | null,
+  suspicions: readonly Suspicion[] = [],
+): Snapshot {
+  if (chosen !== '' && chosen !== 'latest') {
+    const [only = chosen, ...others] = store.ids(system).filter((id) => id.includes(chosen));
+    if (others.length === 0) return store.get(system, only);
+    throw new EngineError('not-found', `Several snapshots of ${system} match ${chosen}.`, {
+      hint: `Use the full id. To list the snapshots, run: blackstart system snapshots ${system}`,
+    });
+  }
+  const snapshot =
+    chosen === '' && madeAt !== null ? store.forBackup(system, madeAt, suspicions)[0] : store.latest(system);
+  if (snapshot !== undefined && snapshot !== null) return snapshot;
+  throw new EngineError('not-found', `This laptop has no intact snapshot of ${system} for this restore point.`, {
+    hint: `To list the snapshots, run: blackstart system snapshots ${system}`,
+  });
+}
+
+/** Returns a note if the software changed around the time of the backup, so that another snapshot may be the right one. */
+export function describeUpgrade(store: SnapshotCatalog, { system, id }: Snapshot, madeAt: number): string | null {
+  const all = store.dated(system);
+  const index = all.findIndex((one) => one.id === id);
+  const own = all[index];
+  const next = all[index + 1];
+  if (own === undefined || next?.upgrade === undefined) return null;
+  if (madeAt <= Date.parse(own.confirmed_at) || own.fits.includes(madeAt)) return null;
+  const until = Math.min(Date.parse(next.taken_at), Date.parse(next.upgrade.at ?? next.taken_at));
+  if (madeAt >= until) return null;
+  return `The software changed between ${formatUtcDateTime(own.confirmed_at)} and ${formatUtcDateTime(iso(until))}. If the backup is from after that change, select snapshot ${next.id} instead.`;
+}
+
+/** Returns null if no person has accepted a snapshot that is still here. */
+export function changesSinceAccepted(store: SnapshotCatalog, snapshot: Snapshot): SnapshotChange[] | null {
+  const accepted = store.find(snapshot.system, store.history(snapshot.system).accepted ?? '');
+  if (accepted === null) return null;
+  return compareSnapshots(accepted, snapshot).filter((change) => !isRoutine(change, accepted));
+}

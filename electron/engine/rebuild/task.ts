@@ -1,0 +1,114 @@
+/** A task is the part of a rebuild action that depends on the snapshot. It runs inside the engine. */
+import type { HostKey } from '../../contract/host-key.ts';
+import type { Snapshot } from '../../contract/snapshot.ts';
+import type { SnapshotSettings, SystemFile } from '../../contract/system.ts';
+import type { Clock } from '../base/platform/clock.ts';
+import type { ToolInput } from '../base/tool/tool.ts';
+import type { HostAddress } from '../runbooks/system-file/rebuild/host-params.ts';
+import type { OpenedSnapshot } from '../snapshots/store/source.ts';
+import type { SnapshotStore } from '../snapshots/store/store.ts';
+import type { Suspicion } from '../../contract/suspicion.ts';
+import type { KeptItem } from '../../contract/rebuild.ts';
+
+export interface CommandResult {
+  ok: boolean;
+  /** False if the host could not be reached or refused the login. */
+  isStarted: boolean;
+  /** Set if the host's key has not been accepted. */
+  hostKey: HostKey | undefined;
+  stdout: string;
+  stderr: string;
+  /** Why the command failed, with an excerpt of its error output. */
+  error: string;
+}
+
+/** Runs the action's command on the host. Its output is not recorded, because it may contain secrets. The step's own `timeout` overrides `timeoutMs`. */
+export type RunCommand = (input?: ToolInput, timeoutMs?: number) => Promise<CommandResult>;
+
+export interface TaskContext {
+  /** The task's arguments, with values substituted. */
+  args: Readonly<Record<string, string>>;
+  /** The run's parameters and captures. */
+  values: Readonly<Record<string, string>>;
+  /** The values that the parameters have in the system file. */
+  defaults: Readonly<Record<string, string>>;
+  isLive: boolean;
+  system: Pick<SystemFile, 'system' | 'works' | 'places'>;
+  settings: SnapshotSettings;
+  /** The SSH addresses in the system file and in this run. Null unless the run connects to a host. */
+  hosts: { old: HostAddress; now: HostAddress } | null;
+  store: SnapshotStore;
+  /** @throws EngineError if no snapshot has been selected yet */
+  snapshot: () => Snapshot;
+  /** Decrypts the selected snapshot. From then on, its secrets are masked in everything that the task reports. */
+  open: () => Promise<OpenedSnapshot>;
+  run: RunCommand;
+  /** Returns when the backup that the run will restore was made, or null if it restores none. */
+  findRestorePoint: () => Promise<number | null>;
+  /** Returns the periods in which the system's snapshots are suspect. Absent unless the run is live. */
+  findSuspicions?: () => Promise<Suspicion[]>;
+  /** Returns the selected snapshot, with the sizes that its data will have when it is restored. */
+  measure: () => Promise<Snapshot>;
+  /** Null unless the run is live. */
+  records: RebuildRecords | null;
+  /** Adds a line to the step's output. */
+  print: (line: string) => void;
+  /** The environment for programs on this laptop. */
+  env: Readonly<Record<string, string>>;
+  runDir: string;
+  clock: Clock;
+  signal: AbortSignal;
+}
+
+export interface RebuildRecords {
+  /** Includes what earlier runs of the incident kept on the same target. */
+  listKeptData(): KeptItem[];
+  raiseActionItems(titles: readonly string[]): void;
+  /** Saves the fields in the system file, and removes the read-only key of the old site. */
+  moveSite(fields: SiteMove['fields']): Promise<{ file: string; isSigned: boolean }>;
+}
+
+export interface SiteMove {
+  address: string;
+  /** A default value is only written if the field exists. */
+  fields: readonly { path: string[]; value: string | number; isDefault?: boolean }[];
+}
+
+export interface TaskResult {
+  /** If set, the action has failed. */
+  problem?: string;
+  captures?: Record<string, string>;
+}
+
+/** An `EngineError` fails the action, like a problem. */
+export type RebuildTask = (context: TaskContext) => Promise<TaskResult>;
+
+/** The input for `xargs -0`. */
+export const nulSeparated = (words: readonly string[]): ToolInput => ({
+  bytes: Buffer.from(words.map((word) => `${word.replaceAll('\0', '')}\0`).join('')),
+});
+
+export const resultOf = ({ ok, error }: CommandResult): TaskResult => (ok ? {} : { problem: error });
+
+/**
+ * Repeats `look` until it returns null, at short intervals at first.
+ * @returns The last reason that `look` gave if the time ran out, otherwise null.
+ */
+export async function waitUntil(
+  { clock, signal, print }: TaskContext,
+  seconds: number,
+  look: () => Promise<string | null>,
+): Promise<string | null> {
+  const begun = clock.uptime();
+  const shown = new Set<string>();
+  for (;;) {
+    const reason = await look();
+    const waited = clock.uptime() - begun;
+    if (reason === null || signal.aborted || waited >= seconds * 1000) return reason;
+    if (waited > 4_000 && shown.size < 5 && !shown.has(reason)) {
+      shown.add(reason);
+      print(`Not ready yet: ${reason}`);
+    }
+    await clock.sleep(Math.min(2_000, 150 + waited / 20), signal);
+  }
+}

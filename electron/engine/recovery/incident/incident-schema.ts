@@ -1,0 +1,123 @@
+/**
+ * An incident groups systems that went down together and share one start time. A run joins an incident through its
+ * `run.created` event.
+ */
+import { z } from 'zod';
+import { ErrorCode } from '../../../contract/errors.ts';
+import { defineEvent } from '../../../contract/run/define-event.ts';
+import { Id, Sha256, Timestamp } from '../../../contract/scalars.ts';
+import { IncidentMode, IncidentView, Tampering } from '../../../contract/incident-view.ts';
+import { OutageTimeChange } from '../../../contract/outage-correction.ts';
+import { OutageSummary } from '../../../contract/outage-summary.ts';
+import { WorksAnswer } from '../../../contract/closing.ts';
+
+const of = { incident: z.string(), by: z.string() };
+const Operator = z.object({ id: z.string(), name: z.string() });
+const Blob = z.object({ sha256: Sha256, size: z.int() });
+
+/** Everything that the run of one system starts with, however much later that is. */
+export const SystemPlan = z.object({
+  runbook: Id,
+  /** Set if the runbook was named by its path. */
+  path: z.string().optional(),
+  /** The number of runs that it had before. The plan is carried out when it has more. */
+  earlier_runs: z.int(),
+  restore_point: Timestamp.nullable(),
+  site: z.string().nullable(),
+  target: z.string().nullable(),
+  /** The namespace of a rebuild on a cluster. A plan without it may have inherited another system's in `target`. */
+  namespace: z.string().optional(),
+  params: z.record(z.string(), z.string()),
+  assumed_up: z.array(z.string()),
+  /** Services on the target that its rebuild stops or restarts, and that another system may have too. */
+  services: z.array(z.string()).optional(),
+  /** The snapshot whose changes the operator has reviewed. */
+  reviewed: z.string().optional(),
+  /** The description that was given with this start. The incident keeps the first one. */
+  what: z.string().optional(),
+  acknowledge_unsigned: z.string().optional(),
+  proceed_not_ready: z.string().optional(),
+  despite_dependencies: z.string().optional(),
+});
+export type SystemPlan = z.infer<typeof SystemPlan>;
+
+/** Incident events as stored in the journal's `type` and `data`. They do not belong to a run. */
+export const IncidentEvent = z.discriminatedUnion('type', [
+  defineEvent('incident.opened', {
+    ...of,
+    title: z.string(),
+    mode: IncidentMode,
+    outage_at: Timestamp,
+    declared_at: Timestamp,
+    /** The run that opened the incident when it started. */
+    run: z.string().optional(),
+    /** The number of systems, if an unattended start opened the incident. It closes when their runs have ended. */
+    unattended_systems: z.int().optional(),
+  }),
+  /** Written in one commit with an `incident.planned` for each system. It recurs when more systems are started. */
+  defineEvent('incident.started', {
+    ...of,
+    operator: Operator.nullable(),
+    what: z.string().optional(),
+    is_attack: z.boolean(),
+    tampering: Tampering.optional(),
+    is_joint: z.boolean(),
+  }),
+  /** Replaces any earlier plan for the runbook. */
+  defineEvent('incident.planned', { ...of, ...SystemPlan.shape }),
+  defineEvent('incident.start-failed', { ...of, runbook: Id, code: ErrorCode, text: z.string() }),
+  /** The old site is stopped or fenced, for all its systems. */
+  defineEvent('incident.fenced', { ...of, site: z.string() }),
+  /** Why the rebuilds continue although their old site still answers. */
+  defineEvent('incident.old-site-accepted', { ...of, site: z.string(), reason: z.string() }),
+  /** Failed starts are tried again. */
+  defineEvent('incident.resumed', { ...of, operator: Operator.nullable() }),
+  /**
+   * Like `run.handed-over`, with the incident's id in the note. Every bundle includes this event, so it only has the
+   * statement if no run has.
+   */
+  defineEvent('incident.handed-over', { ...of, from: Operator, to: Operator, statement: Blob.optional(), note: Blob }),
+  /** Adding a runbook again updates its dependencies and its position. `place` is the 0-based position. */
+  defineEvent('incident.added', {
+    ...of,
+    runbook: z.object({ id: Id, sha256: Sha256 }),
+    title: z.string(),
+    system: z.string(),
+    after: z.array(Id),
+    place: z.int(),
+    target_s: z.int().nullable(),
+    /**
+     * Expected time from run start to service restored, from the critical path over budgets and measured times. Null if
+     * unknown.
+     */
+    expected_ms: z.int().nullable(),
+    /** The abandoned runbook of the same system that this one replaces. */
+    replaces: Id.optional(),
+  }),
+  defineEvent('incident.outage-corrected', { ...of, ...OutageTimeChange.shape }),
+  defineEvent('incident.removed', { ...of, runbook: Id, reason: z.string() }),
+  /** `open` lists the unfinished runs, and `lost` the runbooks whose system was not recovered. */
+  defineEvent('incident.closed', {
+    ...of,
+    reason: z.string().nullable(),
+    open: z.array(z.string()),
+    lost: z.array(Id),
+    /** The operator's answer for each system. */
+    works: z.record(z.string(), WorksAnswer).optional(),
+  }),
+  /** A system that was still down when the incident was closed is up again. */
+  defineEvent('incident.marked-up', { ...of, system: z.string() }),
+]);
+export type IncidentEvent = z.infer<typeof IncidentEvent>;
+
+/** The JSON of `incident report`: the incident view, the summary on the report's first page, and who generated it. */
+export const IncidentReport = z.object({
+  blackstart_incident: z.literal(1),
+  generated_at: z.string(),
+  generated_with: z.string(),
+  laptop: z.string(),
+  headline: z.string(), // one sentence
+  incident: IncidentView,
+  summary: OutageSummary.optional(), // absent in files from earlier versions
+});
+export type IncidentReport = z.infer<typeof IncidentReport>;

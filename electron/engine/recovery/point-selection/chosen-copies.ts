@@ -1,0 +1,99 @@
+/** Pure functions that derive a run's readiness and audit log data from its selected restore points. */
+import { WORST_FIRST } from '../../../contract/proof-tree.ts';
+import { type ChosenCopy, type CopySlot, warnOfNewerMatch, warnOfSuspectSlot } from '../../../contract/copies.ts';
+import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
+import { readinessStateOf } from '../../checks/readiness/build-readiness-report.ts';
+import { blocksRecovery } from '../../audit-log/service-status/dependencies.ts';
+import type { CopyOffer } from './offer-copies.ts';
+import { toMark } from './proof-marks.ts';
+import { isReadyToRun } from '../../../contract/vocabulary.ts';
+
+export function toSlot(offer: CopyOffer): CopySlot {
+  const { name, title, called, before, covered, suspicions, check, copies, chosen, problem } = offer;
+  return { name, title, called, before, covered, suspicions, check, copies, chosen, problem };
+}
+
+export function asChosen({ name: slot, title, copies, chosen }: CopySlot): ChosenCopy | null {
+  if (chosen === null) return null;
+  const { value: _, files_bytes: _files, database_bytes: _database, ...copy } = chosen;
+  const newer = copies.filter(({ made_at }) => Date.parse(made_at) > Date.parse(copy.made_at));
+  const failed = newer.filter(({ standing }) => standing === 'failed');
+  const proven = newer.filter(({ proven_at }) => proven_at !== null);
+  const suspect = newer.filter((one) => one.suspect !== undefined);
+  const counts = {
+    newer: newer.length,
+    newer_failed: failed.length,
+    newer_proven: proven.length,
+    ...(suspect.length === 0 ? {} : { newer_suspect: suspect.length }),
+  };
+  const warning = warnOfNewerMatch({ title, copies }, chosen);
+  return { ...copy, slot, title, ...counts, ...(warning === null ? {} : { newer_match: warning }) };
+}
+
+/** Pins the selected restore points, so that a backup that arrives later is not restored instead. */
+export function pinnedValues(offers: readonly CopyOffer[]): Record<string, string> {
+  return Object.fromEntries(
+    offers.flatMap(({ name, chosen, mayPin }) => (chosen === null || !mayPin ? [] : [[name, chosen.value]])),
+  );
+}
+
+const rankOf = ({ outcome, expired }: CheckResult): number =>
+  Math.min(
+    WORST_FIRST.findIndex((one) => one === outcome),
+    expired ? 1 : Infinity,
+  );
+
+/**
+ * Adjusts the readiness report to the selected restore points. A check result for a different restore point does not
+ * apply.
+ * @param idOf Maps a check of a called runbook to the corresponding check in the report.
+ */
+export function judgeByCopies(
+  report: ReadinessReport,
+  offers: readonly CopyOffer[],
+  idOf: (check: string) => string | undefined,
+): ReadinessReport {
+  if (offers.length === 0) return report;
+  const judging = offers.map((offer) => ({ offer, ids: offer.checks.map(idOf) }));
+  const checks = report.checks.map((check) => {
+    if (check.override !== null || 'dead' in check.evidence) return check;
+    const results = judging.filter(({ ids }) => ids.includes(check.id)).map(({ offer }) => ofChosenCopy(check, offer));
+    return results.toSorted((a, b) => rankOf(a) - rankOf(b))[0] ?? check;
+  });
+  const isBlocked = report.missing_runbooks !== undefined || report.dependencies.some(blocksRecovery);
+  const state = isBlocked ? 'NOT_READY' : readinessStateOf(checks);
+  // A suspect backup needs a reason even if its check is optional or overridden.
+  const isSuspect = offers.some((offer) => warnOfSuspectSlot(offer) !== undefined);
+  return { ...report, checks, state: isSuspect && isReadyToRun(state) ? 'NEEDS_VERIFICATION' : state };
+}
+
+function ofChosenCopy(check: CheckResult, { chosen, mark, isChosen, obstacle, problem }: CopyOffer): CheckResult {
+  const { checked_at: at, evidence, summary, id } = check;
+  if (obstacle !== null) {
+    const outcome = obstacle === 'open' ? 'unknown' : 'fail';
+    return { ...check, outcome, summary: problem ?? '', evidence: {}, expired: false, remedy: null };
+  }
+  if (chosen?.suspect !== undefined && chosen.standing !== 'failed')
+    return { ...check, outcome: 'unknown', summary: chosen.suspect, evidence: {}, expired: false, remedy: null };
+  if (chosen === null || at === null) return check;
+  const own = toMark(evidence, { at, outcome: 'pass', summary, check: id });
+  if (isChosen(own) && (mark === null || Date.parse(mark.at) <= Date.parse(at))) return check;
+  if (mark === null || chosen.standing === 'none') {
+    const unproven = `Backup ${chosen.name} is not verified. ${chosen.note}`.trim();
+    return { ...check, outcome: 'unknown', summary: unproven, evidence: {}, expired: false, remedy: null };
+  }
+  const outcome =
+    chosen.standing === 'failed' || (mark.fault === 'too-old' && isChosen(own))
+      ? 'fail'
+      : mark.outcome === 'pass'
+        ? 'pass'
+        : 'warn';
+  return {
+    ...check,
+    outcome,
+    summary: mark.summary,
+    evidence: mark.evidence,
+    checked_at: mark.at,
+    expired: chosen.standing === 'outdated',
+  };
+}

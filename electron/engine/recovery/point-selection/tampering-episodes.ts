@@ -1,0 +1,108 @@
+/** Finds the periods in which one backup series showed tampering. No side effects. */
+import { findAlarm, howToAccept } from '../../../contract/comparison.ts';
+import type { Suspicion } from '../../../contract/suspicion.ts';
+import { iso } from '../../../contract/wording.ts';
+import { nameOfCopy } from '../../backups/comparison/identify-backup.ts';
+import { isProof, type ProofMark, SAME_TIME_MS, timeOfMark } from './proof-marks.ts';
+
+export type Episode = Omit<Suspicion, 'system' | 'backup'>;
+
+interface TestedCopy {
+  name: string;
+  at: number;
+  /** Its latest result, which only a test that read the data can change once it shows tampering. */
+  mark: ProofMark;
+  /** The position of its first test among all tests of the series. */
+  firstTest: number;
+  isAccepted: boolean;
+}
+
+const MOST_CHARACTERS = 500;
+
+const isTampered = ({ mark }: TestedCopy): boolean => mark.fault === 'ransomware';
+
+/**
+ * An episode runs from the last clean backup through consecutive tampered ones. It ends with a recovery or the next
+ * clean backup. Accepting the changes in one of its backups lifts it up to that one.
+ * @param marks In the order in which they were recorded.
+ * @param recoveries When live recoveries of the system were completed.
+ */
+export function findEpisodes(marks: readonly ProofMark[], recoveries: readonly number[]): Episode[] {
+  const copies = listTestedCopies(marks);
+  const episodes: Episode[] = [];
+  let clean: TestedCopy | undefined;
+  let tampered: TestedCopy[] = [];
+  for (const [index, copy] of copies.entries()) {
+    if (isTampered(copy)) tampered.push(copy);
+    else if (copy.isAccepted) {
+      clean = copy;
+      tampered = [];
+    } else if (isProof(copy.mark) && !isInsideKnownAttack(copy, tampered, copies.slice(index + 1))) {
+      episodes.push(...toEpisode(clean, tampered, [...recoveries, copy.at]));
+      clean = copy;
+      tampered = [];
+    }
+  }
+  return [...episodes, ...toEpisode(clean, tampered, recoveries)];
+}
+
+/** A backup between two that were already known to be tampered is not clean, even if its own test finds nothing. */
+function isInsideKnownAttack(copy: TestedCopy, before: readonly TestedCopy[], after: readonly TestedCopy[]): boolean {
+  const wasKnown = (one: TestedCopy): boolean => one.firstTest < copy.firstTest;
+  if (!before.some(wasKnown)) return false;
+  const next = after.find((one) => wasKnown(one) && (isTampered(one) || one.isAccepted || isProof(one.mark)));
+  return next !== undefined && isTampered(next);
+}
+
+/** @param ends Times at which the data was sound again. */
+function toEpisode(clean: TestedCopy | undefined, tampered: readonly TestedCopy[], ends: readonly number[]): Episode[] {
+  const first = tampered[0];
+  const last = tampered.at(-1);
+  if (first === undefined || last === undefined) return [];
+  const until = Math.min(...ends.filter((at) => at > last.at));
+  return [
+    {
+      last_clean_at: findLastClean(clean, first),
+      first_sign_at: iso(first.at),
+      until: Number.isFinite(until) ? iso(until) : null,
+      text: describeSigns(first.mark),
+      accept_id: findAlarm(last.mark.evidence)?.accept_id ?? null,
+    },
+  ];
+}
+
+/** The baseline of the comparison may have been tested before the backup was saved as a system. */
+function findLastClean(clean: TestedCopy | undefined, first: TestedCopy): string | null {
+  const baseline = Date.parse(findAlarm(first.mark.evidence)?.last_clean_at ?? '');
+  const isUsable = baseline < first.at && baseline > (clean?.at ?? -Infinity) - SAME_TIME_MS;
+  return iso(isUsable ? baseline : (clean?.at ?? null));
+}
+
+/**
+ * The first sentence of the summary is the alarm, which `describeSuspicion` words for all systems of the host. The advice
+ * to accept the change has no place in a recovery or its report.
+ */
+function describeSigns({ summary, evidence }: ProofMark): string {
+  const found = summary.replace(howToAccept({ id: findAlarm(evidence)?.accept_id ?? null }), '').trim();
+  const [, ...signs] = found.split(/(?<=\.) /u);
+  return (signs.join(' ') || found).slice(0, MOST_CHARACTERS);
+}
+
+/** Oldest backup first. */
+function listTestedCopies(marks: readonly ProofMark[]): TestedCopy[] {
+  const byName = new Map<string, TestedCopy[]>();
+  for (const [index, mark] of marks.entries()) {
+    const at = timeOfMark(mark);
+    if (!Number.isFinite(at)) continue;
+    const name = nameOfCopy({ snapshot: mark.snapshot ?? mark.label ?? mark.path ?? '' });
+    const named = byName.get(name) ?? [];
+    byName.set(name, named);
+    const known = named.find((one) => Math.abs(one.at - at) < SAME_TIME_MS);
+    if (known === undefined) named.push({ name, at, mark, firstTest: index, isAccepted: mark.isAccepted });
+    else {
+      known.isAccepted ||= mark.isAccepted;
+      if (!isTampered(known) || isProof(mark) || mark.fault === 'ransomware') known.mark = mark;
+    }
+  }
+  return [...byName.values()].flat().sort((a, b) => a.at - b.at);
+}

@@ -1,0 +1,80 @@
+/** Determines how much of a real recovery a run carried out. */
+import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
+import type { RunCoverage } from '../../../../contract/recovery-time.ts';
+import { runbookOf } from '../../../../contract/run/plan.ts';
+import { type RunState, stepAndCallers, type StepState } from '../../../../contract/run/state.ts';
+import { actionsOf, isRebuild as rebuilds, stageRequestOf } from '../../../../contract/step.ts';
+
+/** A call is represented by its steps. The others take no machine time. */
+const NO_WORK: ReadonlySet<string> = new Set(['call', 'approve', 'decide', 'notify']);
+
+const hasRun = ({ state, simulated }: StepState): boolean => state === 'succeeded' && !simulated;
+const hasRunAsWritten = (step: StepState): boolean => hasRun(step) && step.byHand === null;
+
+function isPartOfRecovery(run: RunState, step: StepState): boolean {
+  return (
+    !NO_WORK.has(step.plan.block.kind) &&
+    stepAndCallers(run, step).every(
+      ({ offPath, plan: { block } }) => !offPath && block.teardown !== true && (block.modes?.live ?? 'run') === 'run',
+    )
+  );
+}
+
+function healthCheckOf(run: RunState, { plan }: StepState): 'content' | 'status' | undefined {
+  return runbookOf(run.plan, plan.scope).steps.find(({ id }) => id === plan.block.id)?.health_check;
+}
+
+type StepEnd = Pick<StepState, 'state' | 'attempts' | 'missing' | 'stopped' | 'captures'> & {
+  plan: Pick<StepState['plan'], 'block'>;
+};
+
+/**
+ * A missing program, a stop by the operator, an unsuitable target or a backup that cannot be read says nothing about
+ * the system. A backup that was read, but that its target rejects, does.
+ */
+export function showsSystemFault({ state, attempts, missing, stopped, captures, plan: { block } }: StepEnd): boolean {
+  const stage = stageRequestOf(block);
+  const tasks = actionsOf(block).map(({ task }) => task?.name);
+  const isOfTarget =
+    block.at?.verb === 'check-target' ||
+    tasks.includes('cluster-push') ||
+    (tasks.includes('cluster-isolate') && !(IS_ISOLATED in captures));
+  const hasBegun = !isOfTarget && (stage === undefined || `${stage.prefix}_copy` in captures);
+  return (state === 'failed' || state === 'overridden') && attempts > 0 && missing.length === 0 && !stopped && hasBegun;
+}
+
+export function measureCoverage(run: RunState): RunCoverage {
+  const counted = run.order.filter((step) => isPartOfRecovery(run, step));
+  const healthCheck = counted.findLast((step) => healthCheckOf(run, step) !== undefined);
+  const isRebuild = rebuilds({ steps: counted.map(({ plan }) => plan) });
+  const untested = counted.filter((step) => !(isRebuild ? hasRunAsWritten : hasRun)(step)).length;
+  const isHealthy = healthCheck !== undefined && hasRunAsWritten(healthCheck);
+  const procedure = run.plan.snapshot.root.runbook.system?.procedure;
+  const isRemote = Object.values(run.plan.snapshot.root.runbook.front.scratch ?? {}).some(
+    (spec) => spec.kind === 'namespace' || (spec.kind === 'host' && spec.on !== undefined),
+  );
+  return {
+    scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, isHealthy, isRebuild }),
+    untested_steps: untested,
+    is_rebuild: isRebuild,
+    ...(isRemote ? { is_remote: true } : {}),
+    snapshot: run.order.findLast(({ captures }) => 'snapshot_id' in captures)?.captures['snapshot_id'] ?? null,
+    is_content_verified: isHealthy && healthCheckOf(run, healthCheck) === 'content',
+    failed_step: counted.find(showsSystemFault)?.plan.title ?? null,
+    ...(procedure === undefined ? {} : { procedure }),
+  };
+}
+
+function scopeOfRehearsal(
+  run: RunState,
+  steps: readonly StepState[],
+  { untested, isHealthy, isRebuild }: { untested: number; isHealthy: boolean; isRebuild: boolean },
+): RunCoverage['scope'] {
+  const done = steps.filter(hasRun);
+  const isRestore = (step: StepState): boolean => step.plan.block.at?.does === 'restore';
+  const isPreparation = ({ plan }: StepState): boolean => ['manual', 'secret'].includes(plan.block.kind);
+  const isDataOnly = untested > 0 || done.every((step) => isRestore(step) || isPreparation(step));
+  if (!isHealthy && done.some(isRestore) && isDataOnly) return 'data';
+  const isEmulated = run.plan.snapshot.root.runbook.front.rehearsal_emulates !== undefined;
+  return untested > 0 || isEmulated || (isRebuild && !isHealthy) ? 'partial' : 'full';
+}

@@ -1,0 +1,174 @@
+/**
+ * Compiles a `restore` step. The backup is read, loaded next to the existing data and counted before it is swapped in.
+ */
+import { STAGE_FACTS, type StageRequest } from '../../../contract/stage-request.ts';
+import type { StepAction } from '../../../contract/step.ts';
+import type { Backup, Place } from '../../../contract/system.ts';
+import type { WrittenStepOf } from '../../../contract/written-step.ts';
+import { closestWord } from '../../base/files/lint-finding.ts';
+import { probeOfBackup } from './backups.ts';
+import { kindOf } from './targets/behaviour-of.ts';
+import { withQuotedValues } from './targets/command-words.ts';
+import { TargetError, type ResolvedPlace } from './targets/place-kind.ts';
+import { withClaimPod } from './rebuild/claim-actions.ts';
+import { GROUP_MAP, USER_MAP } from './rebuild/systemd-target.ts';
+import { ResolvedTargets } from './resolved-targets.ts';
+import type { StepPlacer } from './step-placer.ts';
+import type { LoadTarget } from '../../databases/core/load-target.ts';
+import { planLoad } from '../../databases/plan-load.ts';
+
+type Restore = WrittenStepOf<'restore'>;
+
+const SQL_QUOTES = { "'": 'sql', '"': 'sqlname' };
+const KINDS = {
+  postgres: { quotes: SQL_QUOTES, input: 'the dump' },
+  mysql: { quotes: { "'": 'mysql', '`': 'mysqlname' }, input: 'the dump, with any USE statements removed,' },
+  sqlite: { quotes: SQL_QUOTES, input: 'the database file' },
+  mongodb: { quotes: {}, input: "the archive, or a tar archive of the dump folder's contents," },
+  folder: { quotes: {}, input: "a tar archive of the folder's contents" },
+} as const;
+
+export function compileRestore(
+  step: Restore,
+  placer: StepPlacer,
+): Pick<Restore, 'needs_alive'> & { actions: StepAction[] } {
+  const backup = findBackup(step, placer.scene);
+  const place = placer.place();
+  const into = kindOf(place.definition).replace('volume', 'folder');
+  if (!isTarget(into))
+    throw new TargetError(
+      `Target ${place.name} does not support restores.`,
+      'Specify a postgres, mysql, mongodb, sqlite, folder or volume target.',
+    );
+  const mode = modeOf(step, into);
+  const prefix = step.id.replaceAll('-', '_').slice(0, 48);
+  const named = (word: string): string => `${prefix}_${word}`;
+  const { owner } = place.behaviour.fields;
+  const target = targetOf(place);
+  const { definition } = place;
+  const isNewHost = step.new_host === true && !place.isTemporary;
+  const loadTarget: LoadTarget = {
+    into,
+    mode,
+    owner,
+    named,
+    name: target,
+    isTemporary: place.isTemporary,
+    isNewHost,
+    mysqlClient: typeof definition === 'object' && 'mysql' in definition ? definition.client : undefined,
+    client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
+    withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],
+    onMachine: (argv, readsInput) => placer.onMachineOf(place, argv, readsInput),
+    fact: (fact) => `{{${named(fact)}}}`,
+  };
+  const { system } = placer.scene;
+  const stage: StageRequest = {
+    name: step.backup,
+    backup: probeOfBackup({ ...backup, only: step.only ?? backup.only }),
+    needs_alive: backup.needs_alive ?? [],
+    secrets: secretsOf(backup).filter((name) => system?.secrets?.[name] !== undefined),
+    time: step.time,
+    before: step.before ?? '',
+    copy: step.copy,
+    replace: mode === 'all-databases' ? false : step.replace,
+    all_databases: mode === 'all-databases' ? true : undefined,
+    newest: withQuotedValues(backup.newest ?? '', KINDS[into].quotes),
+    into,
+    known_as: nameInBackup(
+      new ResolvedTargets(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on),
+    ),
+    target,
+    owner: owner ?? '',
+    is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
+    was_occupied: isNewHost ? '{{target_occupied}}' : undefined,
+    new_ids: newIdsOf(loadTarget, placer.scene),
+    prefix,
+  };
+  const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
+  return {
+    actions: [stageAction(stage, loadTarget), ...withClaimPod(placer, place, planLoad(loadTarget))],
+    needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
+  };
+}
+
+const isTarget = (kind: string): kind is StageRequest['into'] => Object.hasOwn(KINDS, kind);
+
+/** A MongoDB dump always specifies its own databases. */
+function modeOf({ all_databases: isAll, replace }: Restore, into: StageRequest['into']): LoadTarget['mode'] {
+  if (isAll !== true && into !== 'mongodb') return replace === false ? 'new' : 'replace';
+  if (into === 'folder' || into === 'sqlite')
+    throw new TargetError('all_databases requires a database server.', 'Remove it, or specify a different target.', [
+      'all_databases',
+    ]);
+  if (replace === true)
+    throw new TargetError('This restore cannot replace existing data.', 'Remove replace, and use an empty server.', [
+      'replace',
+    ]);
+  return 'all-databases';
+}
+
+/** Only a rebuild of systemd services creates accounts. A container brings its own ids. */
+function newIdsOf({ into, isNewHost }: LoadTarget, { system }: ResolvedTargets): StageRequest['new_ids'] {
+  const hasAccounts = isNewHost === true && system?.snapshot !== undefined && 'systemd' in system.snapshot;
+  return hasAccounts && into === 'folder' ? { users: `{{${USER_MAP}}}`, groups: `{{${GROUP_MAP}}}` } : undefined;
+}
+
+const isNewFolder = (place?: Place): boolean => typeof place === 'object' && 'folder' in place && place.new === true;
+
+const targetOf = ({ behaviour: { fields } }: ResolvedPlace): string => fields['database'] ?? fields['path'] ?? '';
+
+/** A backup of a volume may contain its path on a Docker host. */
+function nameInBackup(place: ResolvedPlace): string {
+  const { volume } = place.behaviour.fields;
+  return volume === undefined ? targetOf(place) : `/var/lib/docker/volumes/${volume}/_data`;
+}
+
+function findBackup({ backup: name }: Restore, { system }: ResolvedTargets): Backup {
+  const backup = system?.backups?.[name];
+  if (backup !== undefined) return backup;
+  const meant = closestWord(name, Object.keys(system?.backups ?? {}));
+  const fix = meant === null ? 'Add it to backups in the system file.' : `Did you mean ${meant}?`;
+  throw new TargetError(`Unknown backup: ${name}.`, fix, ['backup']);
+}
+
+/** `credentials` can refer to a secret, a profile or a file. */
+function secretsOf({ key, credentials, or_at: other }: Backup): string[] {
+  const names = [key, credentials, typeof other === 'object' ? other.credentials : undefined];
+  return names.flatMap((name) => name?.replace(/^secret:/u, '') ?? []);
+}
+
+export const describeTime = (time: string): string =>
+  `If a point in time is set (${time}), use the latest backup before it, and replay any WAL archive up to that time.`;
+
+function stageAction(stage: StageRequest, { named, fact }: LoadTarget): StepAction {
+  const { name, backup, before, into, all_databases: isAll = false } = stage;
+  const { at, or_at: other, only, cipher, endpoint, ca, wal } = backup;
+  const sentences = [
+    `Use the latest backup at ${at}${other === undefined ? '' : `, falling back to ${other.at}`}.`,
+    ...(endpoint === undefined
+      ? []
+      : [`The object store is ${endpoint}${ca === undefined ? '' : `, with the CA ${ca}`}.`]),
+    ...(wal === undefined ? [] : [`The WAL archive is at ${wal}.`]),
+    ...(stage.time === undefined ? [] : [describeTime(stage.time)]),
+    ...(before === '' ? [] : [`If a cutoff is set (${before}), the backup must be older than that.`]),
+    ...(stage.copy === undefined ? [] : ['If the run specifies a restore point, use that instead.']),
+    `Fetch it${cipher === undefined ? '' : `, decrypt it with ${cipher.secret}`} and unpack it.`,
+    ...(only === undefined ? [] : [`Extract ${only} from it.`]),
+    `Save ${isAll && into !== 'mongodb' ? 'the whole dump' : KINDS[into].input} as ${fact('staged')}/data.`,
+    ...(stage.new_ids === undefined ? [] : ['Give its files the ids that their owners have on the new host.']),
+    ...(isAll ? [] : [`Choose two unused names for ${fact('new')} and ${fact('kept')}.`]),
+    ...(into === 'mongodb' ? ['In the file "collections", write one DATABASE COLLECTION line per collection.'] : []),
+    ...(into === 'postgres' || (into === 'mysql' && isAll)
+      ? ['Instead of running roles.sql, create the roles that the dump refers to.']
+      : []),
+    ...(into === 'postgres' || into === 'mysql'
+      ? ['Instead of running counts.sql, count the rows in the main tables.']
+      : []),
+  ];
+  return {
+    title: `Select a restore point for ${name}, fetch it and read it in full`,
+    stage,
+    by_hand: sentences.join(' '),
+    capture: Object.fromEntries(STAGE_FACTS.map((one) => [named(one), { json: `/${one}`, type: 'string' }])),
+  };
+}

@@ -1,0 +1,179 @@
+/** Compiles a step or check to commands for standard tools, for one mode. */
+import { CheckBlock } from '../../../contract/check.ts';
+import { type StepAction, StepBlock } from '../../../contract/step.ts';
+import type { WrittenCheck, WrittenStep, WrittenStepOf } from '../../../contract/written-step.ts';
+import { isRecord } from '../../base/files/plain-data.ts';
+import { kindOf } from './targets/behaviour-of.ts';
+import { TargetError } from './targets/place-kind.ts';
+import { compileRebuild, REBUILD_BUDGETS, requireSnapshots } from './rebuild/compile-rebuild.ts';
+import { listDatabases } from './rebuild/database-actions.ts';
+import { compileRestore } from './compile-restore.ts';
+import { describePlace, machineOf, type ResolvedTargets } from './resolved-targets.ts';
+import { probeOfRestoredData } from './snapshot-checks.ts';
+import { expectations, StepPlacer } from './step-placer.ts';
+import { compileStopOrStart } from './stop-and-start.ts';
+import { isHealthCheckStep, asWaitStep } from './works.ts';
+
+type Fields = Record<string, unknown>;
+
+const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = { sql: '1m', stop: '2m', start: '5m', restore: '15m' };
+
+/** @throws TargetError, or NoSandbox in a rehearsal. */
+export function compileStep(written: WrittenStep, scene: ResolvedTargets): StepBlock {
+  if (isHealthCheckStep(written, scene.system)) return compileStep(asWaitStep(written, scene), scene);
+  const step = scene.isRehearsal ? withRehearsalCommand(written) : written;
+  const verb = step.kind === 'rebuild' ? step.do : undefined;
+  const on = step.kind === 'rebuild' ? requireSnapshots(scene.system).settings.on : step.on;
+  const own = { ...step, on: undefined };
+  const budget = verb === undefined ? BUDGETS[step.kind] : REBUILD_BUDGETS[verb];
+  const placer = new StepPlacer(scene, on, step.kind === 'run' || step.kind === 'secret' || budget !== undefined);
+  const fields: Fields = { ...(budget === undefined ? {} : { budget }), ...own, ...compileWork(step, placer) };
+  if (Object.keys(placer.env).length > 0) fields['env'] = placer.env;
+  const instead = written.modes?.rehearsal;
+  // The live block only records that a rehearsal runs a different command.
+  if (typeof instead === 'object')
+    fields['modes'] = { ...written.modes, rehearsal: scene.isRehearsal ? commandIn(fields) : unplaced(instead) };
+  if (on !== undefined)
+    fields['at'] = {
+      name: on,
+      title: describePlace(placer.place()),
+      does: budget === undefined ? undefined : step.kind,
+      verb,
+      confined: scene.isRehearsal && placer.isConfined ? true : undefined,
+    };
+  return StepBlock.parse(finish(fields, scene));
+}
+
+/** @throws TargetError, or NoSandbox in a rehearsal. */
+export function compileCheck(written: WrittenCheck, scene: ResolvedTargets): CheckBlock {
+  if (!('on' in written)) return CheckBlock.parse(finish(written, scene));
+  const { on, ...check } = written;
+  const placer = new StepPlacer(scene, on, false);
+  const verify = check.verify.map((item) => placer.assertion(item));
+  return CheckBlock.parse(finish({ ...check, run: placer.at(placer.place(), check.run), verify }, scene));
+}
+
+/** In a rehearsal, the replacement command is compiled for the target instead of the step's own command. */
+function withRehearsalCommand(step: WrittenStep): WrittenStep {
+  const instead = step.modes?.rehearsal;
+  if (typeof instead !== 'object') return step;
+  if (step.kind === 'run') return { ...step, run: undefined, pipe: undefined, ...instead };
+  if (step.kind === 'secret' && 'run' in instead) return { ...step, ...instead };
+  if (step.kind !== 'sql') return step;
+  const { query: _, ...rest } = step;
+  return { ...rest, kind: 'run', budget: step.budget ?? BUDGETS.sql, ...instead };
+}
+
+type Instead = Extract<NonNullable<WrittenStep['modes']>['rehearsal'], object>;
+
+function unplaced(instead: Instead): Fields {
+  if ('run' in instead) return { run: instead.run };
+  return { pipe: instead.pipe.map((stage) => (Array.isArray(stage) ? stage : stage.run)) };
+}
+
+function commandIn({ run, pipe, modes }: Fields): unknown {
+  if (run !== undefined) return { run };
+  return pipe === undefined && isRecord(modes) ? modes['rehearsal'] : { pipe };
+}
+
+function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
+  switch (step.kind) {
+    case 'run':
+    case 'secret':
+      return compileProgram(step, placer);
+    case 'sql': {
+      const run = placer.sql(step.query);
+      return { kind: 'run', query: undefined, run, ...compileResults(step, placer) };
+    }
+    case 'restore': {
+      const { actions, needs_alive } = compileRestore(step, placer);
+      const written = { backup: undefined, before: undefined, copy: undefined, only: undefined, replace: undefined };
+      const options = { time: undefined, all_databases: undefined, new_host: undefined };
+      return { kind: 'run', ...written, ...options, needs_alive, ...withActions(step, actions, placer) };
+    }
+    case 'rebuild':
+      if (step.do === 'verify-data') {
+        const check = probeOfRestoredData(placer.scene, listDatabases(placer.scene, placer.place().name));
+        return { kind: 'check', do: undefined, check, ...compileResults(step, placer) };
+      }
+      return { kind: 'run', do: undefined, ...withActions(step, compileRebuild(step.do, placer), placer) };
+    case 'stop':
+    case 'start': {
+      const { actions, undo } = compileStopOrStart(step, placer);
+      return { kind: 'run', what: undefined, size: undefined, ...withActions(step, actions, placer, undo) };
+    }
+    default:
+      return compileResults(step, placer);
+  }
+}
+
+/** The step's own assertions are evaluated after its last action. */
+function withActions(
+  step: WrittenStep,
+  actions: StepAction[],
+  placer: StepPlacer,
+  ownUndo?: StepBlock['undo'],
+): Fields {
+  if (step.capture !== undefined || typeof step.modes?.rehearsal === 'object')
+    throw new TargetError(
+      `A ${step.kind} step does not support capture or a separate rehearsal command.`,
+      'Move it to a separate step.',
+      [step.capture === undefined ? 'modes' : 'capture'],
+    );
+  const { verify = [], undo = ownUndo, ...rest } = compileResults(step, placer);
+  const last = actions.at(-1);
+  if (last !== undefined && verify.length > 0) last.verify = [...(last.verify ?? []), ...verify];
+  return { ...rest, actions, undo, verify: undefined };
+}
+
+function compileProgram(step: WrittenStepOf<'run' | 'secret'>, placer: StepPlacer): Fields {
+  const { run, env = {}, cwd, on, stdin } = step;
+  const pipe = step.kind === 'run' ? step.pipe : undefined;
+  const place = placer.place();
+  const isWhole = pipe?.every((stage) => Array.isArray(stage) && place.behaviour.takes(stage)) ?? true;
+  // The step's env and cwd apply on the remote host, unless part of the pipeline runs locally.
+  const travels = isWhole && (machineOf(place)?.definition ?? 'laptop') !== 'laptop';
+  // A folder target would otherwise override the step's cwd.
+  const movesCwd = travels || (isWhole && kindOf(place.definition) === 'folder');
+  const settings = { ...(travels ? { env } : {}), ...(movesCwd ? { cwd } : {}) };
+  if (!travels) Object.assign(placer.env, env);
+  if (travels && step.kind === 'run' && step.tty === true)
+    throw new TargetError('A step on a remote host cannot use a terminal.', 'Remove tty.', ['tty']);
+  const main = (argv: string[]): string[] =>
+    on === undefined
+      ? placer.beside(argv, on)
+      : placer.at(place, argv, { ...settings, readsInput: stdin !== undefined });
+  const background = step.kind === 'run' ? step.background : undefined;
+  return {
+    ...(travels ? { env: undefined } : {}),
+    ...(movesCwd ? { cwd: undefined } : {}),
+    run: run && main(run),
+    pipe: pipe && placer.pipe(pipe, stdin !== undefined, on, settings),
+    background: background && { ...background, stop: placer.beside(background.stop, undefined, settings) },
+    ...compileResults(step, placer, settings),
+  };
+}
+
+function compileResults(step: WrittenStep, placer: StepPlacer, settings: Parameters<StepPlacer['beside']>[2] = {}) {
+  const { undo, alternate } = step;
+  const wait = 'wait_until' in step ? step.wait_until : undefined;
+  const expected = 'expect' in step && step.expect !== undefined ? expectations(step.expect) : [];
+  const verify = [...expected, ...(step.verify ?? []).map((item) => placer.assertion(item, settings))];
+  return {
+    expect: undefined,
+    verify: verify.length === 0 ? undefined : verify,
+    wait_until: wait && placer.wait(wait, settings),
+    undo: undo && { run: placer.beside(undo.run, undo.on, settings) },
+    alternate:
+      alternate?.run === undefined ? alternate : { ...alternate, run: placer.beside(alternate.run, undefined) },
+  };
+}
+
+/** Expands target templates and drops undefined fields. */
+function finish(fields: object, scene: ResolvedTargets): unknown {
+  return JSON.parse(
+    JSON.stringify(fields, (_key, value: unknown) =>
+      typeof value === 'string' && value.includes('{{place.') ? scene.fill(value) : value,
+    ),
+  );
+}

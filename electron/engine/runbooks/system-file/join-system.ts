@@ -1,0 +1,151 @@
+/**
+ * Merges a runbook with its system file during parsing. Compiles steps and checks to commands, and adds the derived
+ * checks.
+ */
+import { WORKS } from '../../../contract/application.ts';
+import type { CheckBlock } from '../../../contract/check.ts';
+import type { LintFinding, Runbook, Step } from '../../../contract/runbook.ts';
+import { isRebuild, type StepBlock } from '../../../contract/step.ts';
+import type { WrittenCheck, WrittenStep } from '../../../contract/written-step.ts';
+import { errorAt } from '../../base/files/lint-finding.ts';
+import type { FieldLocator } from '../format/draft.ts';
+import { deriveChecks } from './derived-checks.ts';
+import { TargetError } from './targets/place-kind.ts';
+import type { System } from './system.ts';
+import { namesPlace, rehearseStep } from './rehearsed-steps.ts';
+import { ResolvedTargets } from './resolved-targets.ts';
+import { compileCheck, compileStep } from './compile.ts';
+import { listPlaceFiles } from './place-files.ts';
+import { digestProcedure } from './procedure-digest.ts';
+import { defaultsOf } from './works-address.ts';
+import { expectsContent, isHealthCheckStep } from './works.ts';
+
+export class SystemJoiner {
+  readonly #system: System | null;
+  readonly #findings: LintFinding[];
+  readonly #live: ResolvedTargets;
+  readonly #steps = new Map<StepBlock, { written: WrittenStep; locate: FieldLocator }>();
+  readonly #checks: WrittenCheck[] = [];
+
+  /** @param findings Receives compilation errors. */
+  constructor(system: System | null, findings: LintFinding[]) {
+    this.#system = system;
+    this.#findings = findings;
+    this.#live = new ResolvedTargets(system?.definition ?? null, 'live');
+  }
+
+  /** Returns null if the step is invalid. */
+  step(written: WrittenStep, locate: FieldLocator): StepBlock | null {
+    const block = this.#trying(locate, () => compileStep(written, this.#live));
+    if (block !== null) this.#steps.set(block, { written, locate });
+    return block;
+  }
+
+  /** Returns null if the check is invalid. */
+  check(written: WrittenCheck, locate: FieldLocator): CheckBlock | null {
+    this.#checks.push(written);
+    if (written.id === WORKS && this.#live.system?.works !== undefined)
+      this.#findings.push(
+        errorAt(locate(['id']), 'system', 'The id "works" is reserved by the system file.', 'Choose another id.'),
+      );
+    return this.#trying(locate, () => compileCheck(written, new ResolvedTargets(this.#live.system, 'check')));
+  }
+
+  /**
+   * Call after all blocks have been read. Adds the rehearsal variant of each step.
+   * @param named Check ids that other blocks reference.
+   */
+  finish(
+    runbook: Pick<Runbook, 'front' | 'steps' | 'checks'>,
+    named: readonly string[],
+  ): Pick<Runbook, 'checks' | 'system'> {
+    const scene = new ResolvedTargets(this.#live.system, 'rehearsal');
+    const before: Step[] = [];
+    for (const step of runbook.steps) {
+      const read = this.#steps.get(step.block);
+      // Without a system file, the only possible target is this laptop.
+      if (read !== undefined && (this.#system !== null || step.block.at !== undefined))
+        this.#trying(read.locate, () =>
+          rehearseStep(step, read.written, { scene, checks: this.#checks, before, system: this.#system }),
+        );
+      const hasAddress = (written: WrittenStep): boolean =>
+        step.block.at !== undefined || namesPlace(written) || isHealthCheckStep(written, this.#live.system);
+      if (read !== undefined && this.#system !== null && hasAddress(read.written)) step.written = read.written;
+      const checksHealth = read !== undefined && isHealthCheckStep(read.written, this.#live.system);
+      if (this.#system !== null && (checksHealth || step.block.at?.verb === 'health-check'))
+        step.health_check = expectsContent(this.#system.definition) ? 'content' : 'status';
+      before.push(step);
+    }
+    if (this.#system === null) return { checks: runbook.checks };
+    const { file, definition, values } = this.#system;
+    const formerly = Object.values(this.#system.former.runbooks?.[runbook.front.id]?.checks ?? {});
+    const hosted = this.#rehearseOnHost(runbook.steps);
+    const scratch = { ...scene.scratch, ...hosted?.scratch };
+    // Mutate the check, because the linter looks up its line by object identity.
+    for (const check of runbook.checks) {
+      const written = this.#checks.find((one) => one.id === check.id && namesPlace(one));
+      if (written !== undefined) check.written = written;
+    }
+    const { blackstart, system, title, targets, secrets, backups, places, works } = definition;
+    const { snapshot, master_key, not_needed, depends_on } = definition;
+    const steps = runbook.steps.flatMap(({ block }) => this.#steps.get(block)?.written ?? []);
+    return {
+      checks: [...runbook.checks, ...deriveChecks(runbook, definition, [...named, ...formerly])],
+      system: {
+        file,
+        title,
+        definition: {
+          blackstart,
+          system,
+          title,
+          targets,
+          secrets,
+          backups,
+          places,
+          works,
+          snapshot,
+          master_key,
+          not_needed,
+          depends_on,
+        },
+        values: Object.keys(values),
+        own: [],
+        unasked: {},
+        renamed: {},
+        files: listPlaceFiles(definition),
+        pins: this.#live.pins(),
+        nightly: definition.application?.nightly,
+        ...(works === undefined ? {} : { procedure: digestProcedure(definition, steps, defaultsOf(runbook.front)) }),
+        rehearsal: { pins: (hosted ?? scene).pins(), scratch },
+      },
+    };
+  }
+
+  /** Adds the `hosted` variant of each step, and returns the targets that these use. */
+  #rehearseOnHost(steps: readonly Step[]): ResolvedTargets | null {
+    const scene = new ResolvedTargets(this.#live.system, 'hosted');
+    if (!isRebuild({ steps }) || scene.hosted === undefined) return null;
+    const before: Step[] = [];
+    for (const step of steps) {
+      const read = this.#steps.get(step.block);
+      const copy: Step = { ...step, rehearsed: undefined };
+      if (read !== undefined)
+        this.#trying(read.locate, () =>
+          rehearseStep(copy, read.written, { scene, checks: this.#checks, before, system: this.#system }),
+        );
+      if (JSON.stringify(copy.rehearsed) !== JSON.stringify(step.rehearsed)) step.hosted = copy.rehearsed ?? step.block;
+      before.push(copy);
+    }
+    return scene;
+  }
+
+  #trying<T>(locate: FieldLocator, spell: () => T): T | null {
+    try {
+      return spell();
+    } catch (thrown) {
+      if (!(thrown instanceof TargetError)) throw thrown;
+      this.#findings.push(errorAt(locate(thrown.path), 'place', thrown.message, thrown.fix));
+      return null;
+    }
+  }
+}

@@ -1,0 +1,255 @@
+/**
+ * During an incident, the server may have been replaced and the latest backup may be corrupt. A live run therefore
+ * exposes target addresses and restore points as parameters, which can be set at the start or changed later. Their
+ * defaults come from the system file.
+ */
+import { NAMESPACE_NAME } from '../../../contract/cluster-address.ts';
+import type { Param } from '../../../contract/front-matter.ts';
+import type { Check, ExposedParam, Runbook, Step } from '../../../contract/runbook.ts';
+import { actionsOf, isRebuild, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
+import type { Place, SystemFile } from '../../../contract/system.ts';
+import type { Mode } from '../../../contract/vocabulary.ts';
+import type { WrittenStep } from '../../../contract/written-step.ts';
+import { valuesFilledInto } from '../format/template.ts';
+import { deriveChecks, PLACE_CHECK_PREFIX } from './derived-checks.ts';
+import { addClaimDryRuns } from './rebuild/claim-dry-runs.ts';
+import { addressCapture, listOutsideDatabases } from './rebuild/outside-databases.ts';
+import { ResolvedTargets } from './resolved-targets.ts';
+import { compileCheck, compileStep } from './compile.ts';
+import {
+  ADDRESS_PATTERN,
+  defaultsOf,
+  findAddress,
+  findFollowedHosts,
+  withAddress,
+  WORKS_ADDRESS,
+} from './works-address.ts';
+import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
+import { withRecoveryTime } from './recovery-time-param.ts';
+
+interface OpenField {
+  /** `field` is the target's field, and `word` is the suffix of the parameter name. */
+  field: string;
+  word: string;
+  value: string;
+  /** Returns the field with its value replaced by a template. */
+  around?(template: string): string;
+}
+
+const PATTERNS: Readonly<Record<string, string>> = {
+  host: String.raw`^[\w.:/\[\]-]+$`,
+  login: String.raw`^(?:\w[\w.+-]*@)*[\w:[][\w.:\[\]-]*$`,
+  port: String.raw`^\d{0,5}$`,
+  path: '^/',
+  context: '^.*$',
+  namespace: NAMESPACE_NAME.source,
+  kubeconfig: '^.*$',
+  /** Credentials in the address would end up in process arguments and in the journal. */
+  address: '^[^@]+$',
+};
+
+function openFieldsOf(place: Place): OpenField[] {
+  if (place === 'laptop') return [];
+  const field = (name: string, word: string, value: string | number | undefined): OpenField[] =>
+    value === undefined ? [] : [{ field: name, word, value: String(value) }];
+  if ('ssh' in place) {
+    const login = place.ssh.slice(0, place.ssh.lastIndexOf('@') + 1);
+    const host = {
+      field: 'ssh',
+      word: 'host',
+      value: place.ssh.slice(login.length),
+      around: (text: string) => login + text,
+    };
+    return [host, ...field('port', 'port', place.port)];
+  }
+  if ('postgres' in place || 'mysql' in place) {
+    const [kind, database] = 'postgres' in place ? ['postgres', place.postgres] : ['mysql', place.mysql];
+    // A restore connects to the `postgres` database while it replaces another database.
+    const named = database === 'postgres' ? [] : field(kind, 'name', database);
+    return [
+      ...field('host', 'host', place.host),
+      ...field('port', 'port', place.port ?? ''),
+      ...field('user', 'user', place.user),
+      ...named,
+    ];
+  }
+  if ('mongodb' in place) return [...field('mongodb', 'address', place.mongodb), ...field('user', 'user', place.user)];
+  const paths: Readonly<Record<string, unknown>> = place;
+  return ['folder', 'sqlite', 'compose'].flatMap((name) => {
+    const path = paths[name];
+    return typeof path === 'string' && path.startsWith('/') ? field(name, 'path', path) : [];
+  });
+}
+
+/** A rebuild takes everything else from the snapshot. The new host may have another login and port. */
+function openFieldsOfNewHost(place: Place): OpenField[] {
+  if (place === 'laptop') return [];
+  if ('kubernetes' in place)
+    return [
+      { field: 'kubernetes', word: 'context', value: place.kubernetes === 'current' ? '' : place.kubernetes },
+      { field: 'namespace', word: 'namespace', value: place.namespace ?? '' },
+      { field: 'kubeconfig', word: 'kubeconfig', value: place.kubeconfig ?? '' },
+    ];
+  if (!('ssh' in place)) return [];
+  return [
+    { field: 'ssh', word: 'login', value: place.ssh },
+    { field: 'port', word: 'port', value: String(place.port ?? '') },
+  ];
+}
+
+/** The host of a database outside a cluster follows the parameter `addresses`, so that it is only entered once. */
+function openFieldsOfDatabaseHost(name: string, place: Place): OpenField[] {
+  const followed = `{{${addressCapture(name)}}}`;
+  return openFieldsOf(place).flatMap((one): OpenField[] => {
+    if (one.word === 'host') return [{ ...one, around: () => one.around?.(followed) ?? followed }];
+    return one.word === (typeof place === 'object' && 'ssh' in place ? 'port' : 'user') ? [one] : [];
+  });
+}
+
+const asName = (...words: string[]): string => words.join('_').replaceAll('-', '_');
+
+const copyValueOf = (backup: string): string => asName('copy_of', backup);
+
+class ParamExposer {
+  readonly params: Record<string, Param> = {};
+  readonly opened: Record<string, ExposedParam> = {};
+  readonly #isWanted: (name: string) => boolean;
+
+  constructor(isWanted: (name: string) => boolean) {
+    this.#isWanted = isWanted;
+  }
+
+  place(name: string, place: Place, open: readonly OpenField[]): Place {
+    if (place === 'laptop') return place;
+    const fields = open.flatMap(({ field, word, value, around = (text: string) => text }) => {
+      const own = asName(name, word);
+      if (value.includes('{{') || !this.#isWanted(own)) return [];
+      const pattern = PATTERNS[word] ?? '.';
+      if (!new RegExp(pattern, 'u').test(value)) return [];
+      this.params[own] = { type: 'string', default: value, pattern, prompt: `Target ${name} (${word})` };
+      this.opened[own] = { place: name, field };
+      return [[field, around(`{{${own}}}`)] as const];
+    });
+    return { ...place, ...Object.fromEntries(fields) };
+  }
+
+  /** A system that was read from a Compose file names no host, and must not be rebuilt on this laptop instead. */
+  unknownHost(name: string): Place {
+    const login = asName(name, 'login');
+    if (!this.#isWanted(login)) return 'laptop';
+    const place = { ssh: `{{${login}}}` };
+    this.params[login] = { type: 'string', pattern: PATTERNS['login'], prompt: `Target ${name} (login)` };
+    this.opened[login] = { place: name, field: 'ssh' };
+    return this.place(name, place, openFieldsOfNewHost(place));
+  }
+
+  /** @param system The system, with its targets already parameterised. */
+  works(system: SystemFile, front: Runbook['front']): SystemFile {
+    const defaults = defaultsOf({ params: { ...front.params, ...this.params } });
+    const address = findAddress(system, defaults);
+    if (system.works === undefined || address === undefined || !this.#isWanted(WORKS_ADDRESS)) return system;
+    const prompt = 'Health check address';
+    this.params[WORKS_ADDRESS] = { type: 'string', default: address, pattern: ADDRESS_PATTERN, prompt };
+    this.opened[WORKS_ADDRESS] = { follows: findFollowedHosts(system, address, defaults) };
+    return { ...system, works: withAddress(system.works, address, `{{${WORKS_ADDRESS}}}`) };
+  }
+
+  step(written: WrittenStep): WrittenStep {
+    if (written.kind !== 'restore' || written.copy !== undefined) return written;
+    const own = copyValueOf(written.backup);
+    if (!this.#isWanted(own)) return written;
+    this.params[own] = { type: 'string', default: '', prompt: `Restore point for backup “${written.backup}”` };
+    this.opened[own] = { backup: written.backup };
+    return { ...written, copy: `{{${own}}}` };
+  }
+}
+
+/**
+ * Idempotent.
+ * @param only The parameters to expose. Defaults to all.
+ */
+export function withExposedParams(runbook: Runbook, only?: readonly string[]): Runbook {
+  const { system, front } = runbook;
+  if (system === undefined || system.opened !== undefined) return runbook;
+  const taken = new Set([...Object.keys(front.params ?? {}), ...valuesFilledInto([runbook.steps, runbook.checks])]);
+  const opener = new ParamExposer((name) => !taken.has(name) && name.length <= 64 && (only?.includes(name) ?? true));
+  const { snapshot } = system.definition;
+  const newHost = isRebuild(runbook) ? snapshot?.on : undefined;
+  const isFromFile = snapshot !== undefined && 'file' in snapshot && snapshot.file !== undefined;
+  const outside = newHost === undefined ? [] : listOutsideDatabases(system.definition);
+  const places = Object.entries(system.definition.places ?? {}).map(([name, place]) => {
+    if (outside.some(({ holder }) => holder === name))
+      return [name, opener.place(name, place, openFieldsOfDatabaseHost(name, place))] as const;
+    if (name === newHost && place === 'laptop' && isFromFile) return [name, opener.unknownHost(name)] as const;
+    const open = newHost === undefined ? openFieldsOf(place) : name === newHost ? openFieldsOfNewHost(place) : [];
+    return [name, opener.place(name, place, open)] as const;
+  });
+  const placed = { ...system.definition, places: Object.fromEntries(places) };
+  // The health check of a rebuild keeps its real host name, and connects to the new host.
+  const definition = newHost === undefined ? opener.works(placed, front) : placed;
+  const scene = new ResolvedTargets(definition, 'live');
+  const steps = runbook.steps.map(({ written, ...step }): Step =>
+    written === undefined ? step : { ...step, block: asBefore(compileStep(opener.step(written), scene), step.block) },
+  );
+  if (newHost !== undefined) dependOnRestorePoints(steps);
+  addClaimDryRuns(steps, runbook.steps);
+  const exposed = {
+    ...runbook,
+    steps,
+    checks: recompileChecks({ ...runbook, steps }, definition),
+    front: { ...front, params: { ...front.params, ...opener.params } },
+    system: { ...system, definition, opened: opener.opened, pins: scene.pins() },
+  };
+  return (only?.includes(RECOVERY_TIME) ?? true) ? withRecoveryTime(exposed) : exposed;
+}
+
+/** A rehearsal has its own targets, but can also recover to a point in time. */
+export function withParamsOfMode(runbook: Runbook, mode: Mode): Runbook {
+  if (mode === 'tabletop') return runbook;
+  return mode === 'live' ? withExposedParams(runbook) : withRecoveryTime(runbook);
+}
+
+/** The restore point selects the snapshot, so changing it must affect that step too. */
+function dependOnRestorePoints(steps: readonly Step[]): void {
+  const copies = steps.flatMap(({ block }) => stageRequestOf(block)?.copy ?? []).join(' ');
+  for (const { task } of steps.flatMap(({ block }) => actionsOf(block)))
+    if (task?.name === 'select-snapshot') task.args['restore_points'] = copies;
+}
+
+/** Preserves a partial runbook's changes to the step, and the name that finds the database or folder in a backup. */
+function asBefore(compiled: StepBlock, before: StepBlock): StepBlock {
+  const { needs, when, restores_service } = before;
+  const order = stageRequestOf(compiled);
+  if (order !== undefined) order.known_as = stageRequestOf(before)?.known_as ?? order.known_as;
+  return { ...compiled, needs, when, restores_service };
+}
+
+function recompileChecks(runbook: Runbook, definition: SystemFile): Check[] {
+  const scene = new ResolvedTargets(definition, 'check');
+  const derived = deriveChecks({ ...runbook, checks: [] }, definition, []).filter(({ id }) =>
+    id.startsWith(PLACE_CHECK_PREFIX),
+  );
+  return runbook.checks.map(({ written, ...check }) => {
+    if (written !== undefined) return { ...check, block: compileCheck(written, scene) };
+    return (check.follows === undefined ? undefined : derived.find(({ id }) => id === check.id)) ?? check;
+  });
+}
+
+/**
+ * Returns the runbook and parameters for readiness checks. A check that is not affected by a changed address keeps its
+ * results.
+ */
+export function forReadiness(
+  runbook: Runbook,
+  given: Readonly<Record<string, string>>,
+): { runbook: Runbook; params: Record<string, string> } {
+  const foreign = Object.keys(given).filter((name) => runbook.front.params?.[name] === undefined);
+  if (foreign.length === 0) return { runbook, params: { ...given } };
+  const { front, system } = withExposedParams(runbook, foreign);
+  const isLeftOut = ([name, value]: [string, string]): boolean => {
+    const opened = system?.opened?.[name];
+    return opened !== undefined && (!('place' in opened) || front.params?.[name]?.default === value);
+  };
+  const params = Object.fromEntries(Object.entries(given).filter((entry) => !isLeftOut(entry)));
+  return { runbook: withExposedParams(runbook, Object.keys(params)), params };
+}

@@ -1,0 +1,220 @@
+/** Rebuilds a namespace. The images come from this laptop, through a registry that the operator names. */
+import { CLUSTER_PARAMS, IS_ISOLATED, TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
+import type { StepAction } from '../../../../contract/step.ts';
+import type { ResolvedPlace } from '../targets/place-kind.ts';
+import { APPLY, clusterArgs, RECORD_COUNT, TEMPORARY_LABEL } from './cluster-access.ts';
+import { restoredTargetOf } from './data-of-place.ts';
+import { listDatabases } from './database-actions.ts';
+import { ENDPOINT_CAPTURES, requestAction } from './health-actions.ts';
+import { addressCapture, hostParam, inspectServer, listOutsideDatabases, stateCapture } from './outside-databases.ts';
+import {
+  decryptCommand,
+  type RebuildSite,
+  type RebuildTarget,
+  type SiteActions,
+  task,
+  taskCaptures,
+} from './rebuild-target.ts';
+
+/** A signature policy decides what may run. Here images are only copied, by their digest. */
+export const PUSH = [
+  'skopeo',
+  '--insecure-policy',
+  'copy',
+  '--quiet',
+  '--all',
+  '--preserve-digests',
+  '--retry-times=2',
+];
+
+/** Each query returns 0 if no table has data. */
+export const FIND_DATA = {
+  // An extension such as PostGIS fills its own tables in an empty database.
+  postgres: `SELECT count(*) FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND pg_relation_size(oid) > 0 AND oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')`,
+  // The column table_rows is a cached estimate, so the tables themselves are read.
+  mysql: [
+    'SET SESSION group_concat_max_len = 16777216',
+    "SELECT concat('SELECT ', coalesce(group_concat('EXISTS (SELECT 1 FROM `', replace(table_name, '`', '``'), '`)' SEPARATOR ' OR '), '0')) INTO @query FROM information_schema.tables WHERE table_schema = database() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')",
+    'PREPARE find_data FROM @query',
+    'EXECUTE find_data',
+  ].join('; '),
+};
+
+/** A rehearsal never connects to the servers that the system file names. */
+const outsideOf = ({ system, placer }: RebuildSite) => (placer.scene.isRehearsal ? [] : listOutsideDatabases(system));
+
+export function clusterActions(site: RebuildSite): SiteActions {
+  const { placer, host } = site;
+  const args = clusterArgs(host);
+  const params = Object.fromEntries(['addresses', ...Object.keys(CLUSTER_PARAMS)].map((name) => [name, `{{${name}}}`]));
+  return {
+    args,
+    inspect: () => [
+      ...outsideOf(site).map((database): StepAction => {
+        const place = placer.place(database.place);
+        return {
+          title: `Inspect the server of ${place.name}`,
+          run: placer.at(place, inspectServer(place, database)),
+          ...task('cluster-database', { capture: stateCapture(place.name) }),
+          ...taskCaptures({ [stateCapture(place.name)]: 'string' }),
+        };
+      }),
+      {
+        title: 'Verify the snapshot, and inspect the cluster and the registry',
+        by_hand:
+          'Compare runtime in snapshot.json with the output of kubectl version, api-resources, auth can-i --list, and get nodes,storageclasses,ingressclasses. The namespace must not hold the system, and skopeo login must succeed for the registry.',
+        ...task('check-target', { ...args, ...params }),
+        ...taskCaptures(TARGET_CAPTURES),
+      },
+    ],
+    oldSiteByHand:
+      'No pod of the system may run in the old namespace, and its CronJobs must be suspended. If the old cluster is gone, its ingress addresses must not accept connections.',
+    handOver: () => task('hand-over', args),
+    requestUrl: (works) => [
+      {
+        title: 'Find the address in the new cluster',
+        by_hand: `Look up the address that serves ${works.http} with kubectl get ingresses,services. If there is none, use kubectl port-forward.`,
+        ...task('cluster-endpoint', { ...args, url: works.http }),
+        ...taskCaptures({ ...ENDPOINT_CAPTURES, health_forward: 'string' }),
+      },
+      requestAction(works, (argv) => argv, { name: 'cluster-request', args }),
+    ],
+  };
+}
+
+export function clusterTarget(site: RebuildSite): RebuildTarget {
+  const { system, placer, host, there } = site;
+  const args = clusterArgs(host);
+  const objects = `the objects in: ${decryptCommand(site, 'files.tar.age')}`;
+  const servers = site.databases.flatMap(({ name }) => restoredTargetOf(system, name)?.server ?? []).join(' ');
+  const own = (name: string): Pick<StepAction, 'task'> => task(`cluster-${name}`, { ...args, servers });
+  const apply = (title: string, name: string, byHand: string): StepAction => ({
+    title,
+    run: there(APPLY, true),
+    by_hand: byHand,
+    ...own(name),
+  });
+  const look = (title: string, name: string, byHand: string): StepAction => ({ title, by_hand: byHand, ...own(name) });
+  const removePods = (purpose: string): string[] =>
+    there(['kubectl', 'delete', 'pods', `--selector=${TEMPORARY_LABEL}=${purpose}`]);
+  return {
+    describe: () => findDatabaseHosts(site),
+    loadImages: (which) => [
+      {
+        title: 'Push the images',
+        run: ['xargs', '-0', ...PUSH],
+        by_hand:
+          'For each image, the input is its folder as dir:FOLDER, and docker://{{registry}}/PATH:TAG. The folder has the original manifests and blobs from {{data_dir}}/snapshots/images.',
+        ...task('cluster-push', { which, servers, registry: '{{registry}}' }),
+        ...taskCaptures({
+          [`pinned_${which}`]: 'string',
+          ...(which === 'database' ? { tool_image: 'string', probe_image: 'string' } : {}),
+        }),
+      },
+    ],
+    install: () => [
+      ...(placer.scene.isRehearsal
+        ? [
+            {
+              ...apply(
+                'Isolate the namespace',
+                'isolate',
+                'The input is a NetworkPolicy, and pods that try to connect to the API server before and after it.',
+              ),
+              ...taskCaptures({ [IS_ISOLATED]: 'bool' }),
+            },
+          ]
+        : []),
+      apply(
+        'Create the namespace, and apply its accounts, Secrets, ConfigMaps and Services',
+        'config',
+        `The input is ${objects}. Replace the addresses of the old site, and add Helm's release Secrets. First copy each existing Secret and ConfigMap that differs.`,
+      ),
+      {
+        title: 'Remove what a rebuild cannot update, if it exists',
+        run: there(['kubectl', 'delete', '--ignore-not-found', '--filename=-'], true),
+        by_hand:
+          "The input is the snapshot's Jobs, bare pods and autoscalers, and later revisions of its Helm releases.",
+        ...own('remove'),
+      },
+      { title: 'Remove the test pods of an earlier attempt', run: removePods('pull') },
+      {
+        ...apply(
+          'Test under which names the cluster pulls the images',
+          'pull',
+          'The input is a pod for each registry of the old site, with a tag that only the new registry has. If it cannot be pulled, rename those images to {{registry}}/PATH@DIGEST.',
+        ),
+        ...taskCaptures({ renamed_registries: 'string', pulls_with_login: 'bool' }),
+      },
+      { title: 'Remove the test pods', run: removePods('pull') },
+      {
+        ...apply(
+          'Create the claims, and apply the workloads without starting them',
+          'stopped',
+          'The input is the claims with their new classes, and the workloads with no replicas or suspended. Wait until none has a pod.',
+        ),
+        ...taskCaptures({ operator_instructions: 'string' }),
+      },
+    ],
+    startDatabase: () => [
+      apply(
+        'Start the database',
+        'start-database',
+        'The input is its workload with one replica, and archive_mode=off.',
+      ),
+    ],
+    start: () => [
+      look(
+        "Verify that the operators' databases were created",
+        'operators',
+        `Run kubectl get for each of operator_databases in snapshot.json. One without SQL needs a count above 0 in its annotation ${RECORD_COUNT}.`,
+      ),
+      ...requireData(site),
+      { title: 'Remove the temporary pods', run: removePods('claim') },
+      apply(
+        'Start the workloads that are not paused',
+        'start',
+        'The input is the custom resources and the workloads. Jobs, and what is under paused in the system file, stay stopped.',
+      ),
+      look(
+        'Wait for the pods, and verify their images',
+        'running',
+        'The imageID of each container must be a digest in snapshot.json.',
+      ),
+      apply(
+        'Apply the Ingresses and autoscalers',
+        'expose',
+        'The input is the remaining objects, except those of GitOps controllers, ACME clients and backup schedules.',
+      ),
+    ],
+  };
+}
+
+function findDatabaseHosts(site: RebuildSite): StepAction[] {
+  const followed = outsideOf(site).filter(({ holder, host }) => host === `{{${addressCapture(holder)}}}`);
+  if (followed.length === 0) return [];
+  const hosts = followed.map(({ holder }) => [hostParam(holder), `{{${hostParam(holder)}}}`] as const);
+  return [
+    {
+      title: 'Look up the new address of each database server',
+      by_hand: 'The parameter addresses has it.',
+      ...task('cluster-database-hosts', { addresses: '{{addresses}}', ...Object.fromEntries(hosts) }),
+      ...taskCaptures(Object.fromEntries(followed.map(({ holder }) => [addressCapture(holder), 'string'] as const))),
+    },
+  ];
+}
+
+/** An operator reports an empty database as healthy. The task ignores any other server. */
+function requireData({ system, placer, host }: RebuildSite): StepAction[] {
+  const isInPod = ({ parent }: ResolvedPlace): boolean => parent?.behaviour.fields['pod'] !== undefined;
+  return listDatabases(placer.scene, host.name).flatMap((name) => {
+    const { kind, server } = restoredTargetOf(system, name) ?? {};
+    if (server !== undefined || (kind !== 'postgres' && kind !== 'mysql') || !isInPod(placer.place(name))) return [];
+    return {
+      title: `Verify that ${name} is not empty`,
+      run: placer.sql(FIND_DATA[kind], name),
+      by_hand: 'The result must not be 0.',
+      ...task('cluster-filled', { place: name }),
+    };
+  });
+}

@@ -1,0 +1,112 @@
+/** Compiles a `rebuild` step to actions on the system's host or cluster. */
+import { type RebuildVerb, SITE_HANDOVER, SNAPSHOT_CAPTURES } from '../../../../contract/rebuild.ts';
+import type { StepAction } from '../../../../contract/step.ts';
+import { isOnCluster, type SnapshotSettings, type SystemFile } from '../../../../contract/system.ts';
+import { TargetError } from '../targets/place-kind.ts';
+import type { StepPlacer } from '../step-placer.ts';
+import { clusterActions, clusterTarget } from './cluster-target.ts';
+import { composeTarget } from './compose-target.ts';
+import { databaseActions, listDatabaseServers } from './database-actions.ts';
+import { healthActions } from './health-actions.ts';
+import { hostActions } from './host-actions.ts';
+import { type RebuildSite, type RebuildTarget, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
+import { systemdTarget } from './systemd-target.ts';
+
+export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
+  'check-target': '1m',
+  'check-old-site': '30s',
+  'load-database-images': '3m',
+  'load-images': '5m',
+  install: '1m',
+  'start-database': '2m',
+  'verify-data': '2m',
+  start: '2m',
+  'health-check': '5m',
+  'hand-over': '30s',
+  'update-system-file': '30s',
+};
+
+/** @throws TargetError if the system has no snapshots. */
+export function requireSnapshots(system: SystemFile | null): { system: SystemFile; settings: SnapshotSettings } {
+  if (system?.snapshot !== undefined) return { system, settings: system.snapshot };
+  throw new TargetError(
+    'A rebuild step requires a system with snapshots.',
+    'Run: blackstart system add NAME --from ssh://USER@HOST',
+    ['kind'],
+  );
+}
+
+function targetOf(site: RebuildSite, settings: SnapshotSettings): RebuildTarget & SiteActions {
+  if (isOnCluster(settings)) return { ...clusterActions(site), ...clusterTarget(site) };
+  if ('systemd' in settings) return { ...hostActions(site), ...systemdTarget(site) };
+  return { ...hostActions(site), ...composeTarget(site, settings.engine ?? engineOfPlaces(site.system)) };
+}
+
+const engineOfPlaces = ({ places = {} }: SystemFile): 'docker' | 'podman' =>
+  Object.values(places).flatMap((place) =>
+    typeof place === 'object' && 'compose' in place ? (place.engine ?? []) : [],
+  )[0] ?? 'docker';
+
+/** `verify-data` is compiled to a check instead. */
+type CommandVerb = Exclude<RebuildVerb, 'verify-data'>;
+
+export function compileRebuild(verb: CommandVerb, placer: StepPlacer): StepAction[] {
+  const { system, settings } = requireSnapshots(placer.scene.system);
+  const host = placer.place();
+  const site: RebuildSite = {
+    system,
+    placer,
+    host,
+    databases: listDatabaseServers(placer.scene, host.name),
+    there: (argv, readsInput) => placer.at(host, argv, { readsInput }),
+  };
+  const actions = actionsOfVerb(verb, site, targetOf(site, settings));
+  if (actions.length > 0) return actions;
+  throw new TargetError(`This system has nothing to do for ${verb}.`, 'Remove the step.', ['do']);
+}
+
+function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarget & SiteActions): StepAction[] {
+  const databases = site.databases.map((place) => databaseActions(site, place));
+  switch (verb) {
+    case 'check-target':
+      return [SELECT_SNAPSHOT, ...target.describe(), ...target.inspect()];
+    case 'check-old-site':
+      return [
+        {
+          title: 'Connect to the old site',
+          by_hand: target.oldSiteByHand,
+          ...task('old-site', target.args),
+        },
+      ];
+    case 'load-database-images':
+      return target.loadImages('database');
+    case 'load-images':
+      return target.loadImages('others');
+    case 'install':
+      return target.install();
+    case 'start-database':
+      return [...target.startDatabase(), ...databases.flatMap(({ wait, accounts }) => [wait, accounts])];
+    case 'start':
+      // A grant on a table only takes effect once the table has been restored.
+      return [...databases.map(({ accounts }) => accounts), ...target.start()];
+    case 'health-check':
+      return healthActions(site, target);
+    case 'hand-over':
+      return [
+        {
+          title: 'List the DNS records, the paused services, the kept items and the remaining work',
+          ...target.handOver(),
+          ...taskCaptures({ [SITE_HANDOVER]: 'string' }),
+        },
+      ];
+    case 'update-system-file':
+      return [{ title: `Save the new address of target ${site.host.name}`, ...task('move-site', target.args) }];
+  }
+}
+
+const SELECT_SNAPSHOT: StepAction = {
+  title: 'Select the snapshot',
+  by_hand: 'Use the last snapshot that was taken before the restore point.',
+  ...task('select-snapshot', { snapshot: '{{snapshot}}' }),
+  ...taskCaptures(SNAPSHOT_CAPTURES),
+};

@@ -1,0 +1,168 @@
+/** Rebuilds a Compose project on Docker or Podman. Nothing is pulled or built. */
+import type { StepAction } from '../../../../contract/step.ts';
+import { asShellLine } from '../targets/command-words.ts';
+import { composeProgram, serviceContainers } from '../targets/compose.ts';
+import { script } from '../../../databases/core/load-target.ts';
+import { installFiles, reinstallFiles } from './install-files.ts';
+import { MARK_PAUSED } from './paused-services.ts';
+import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
+
+type Engine = 'docker' | 'podman';
+
+/** The options are captured as quoted shell words. */
+const COMPOSE_CAPTURES = {
+  compose_folder: 'string',
+  compose_project: 'string',
+  compose_options: 'string',
+} as const;
+
+/** In podman-compose, `--pull` takes no value. The override file sets the pull policy for both engines. */
+export const upOptions = (engine: Engine): string =>
+  `--no-deps --no-build${engine === 'docker' ? ' --pull=never' : ''}`;
+
+const OF_PROJECT = '--filter "label=com.docker.compose.project=$1"';
+
+/** When Docker starts, it also starts the stopped containers whose restart policy is `always`. */
+const KEEP_STOPPED = [
+  `all=$(docker ps --all --quiet ${OF_PROJECT})`,
+  `always=$([ -z "$all" ] || docker inspect --format '{{{{.HostConfig.RestartPolicy.Name}} {{{{.Id}}' $all | sed -n 's/^always //p')`,
+  '[ -z "$always" ] || docker update --restart=unless-stopped $always',
+];
+
+const createVolume = (engine: Engine): string[] => [
+  `if ${engine} volume inspect -- "$1" >/dev/null 2>&1; then exit 0; fi`,
+  `${engine} volume create $2 \${3:+--opt=type=none --opt=o=bind "--opt=device=$3"} -- "$1"`,
+  '[ -n "$4" ] && [ "$(id -u)" = 0 ] || exit 0',
+  `d=$(${engine} volume inspect --format '{{{{.Mountpoint}}' -- "$1")`,
+  'chown -- "$4" "$d"',
+  'chmod -- "$5" "$d"',
+];
+
+export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget {
+  const { there } = site;
+  const databases = site.databases.flatMap(({ parent }) => parent?.behaviour.fields['container'] ?? []);
+  const up = (title: string, services: string): StepAction => {
+    const line = `${composeProgram({ engine }).join(' ')} {{compose_options}} up --detach ${upOptions(engine)} ${services}`;
+    return {
+      title,
+      run: there(script([`cd -- "$1" && ${line}`], '{{compose_folder}}')),
+      ...task('compose-up', { services }),
+    };
+  };
+  return {
+    describe: () => [
+      {
+        title: 'Read the Compose project from the snapshot',
+        by_hand: 'The folder, files and services are listed under runtime and workloads in snapshot.json.',
+        ...task('compose-project'),
+        ...taskCaptures(COMPOSE_CAPTURES),
+      },
+    ],
+    loadImages(which) {
+      const args = { which, databases: databases.join(' ') };
+      return [
+        {
+          title: 'Load the images',
+          run: there([engine, 'load', '--quiet'], true),
+          by_hand:
+            'For each image, the input is: skopeo copy oci:{{data_dir}}/snapshots/images:localhost/blackstart:SYSTEM-ID docker-archive:/dev/stdout:NAME. ID is the first 12 digits of the image id.',
+          ...task('compose-load', args),
+        },
+        {
+          title: 'Verify the image ids',
+          run: there(['xargs', '-0', engine, 'image', 'inspect', '--format={{{{.Id}}', '--'], true),
+          by_hand: 'The input is the image names. Compare the ids with snapshot.json.',
+          ...task('compose-loaded', args),
+        },
+      ];
+    },
+    install: () => [
+      {
+        title: "Stop the project's containers, if there are any",
+        run: there(
+          script(
+            [
+              'set -e',
+              ...(engine === 'docker' ? KEEP_STOPPED : []),
+              `ids=$(${engine} ps --quiet ${OF_PROJECT})`,
+              `[ -z "$ids" ] || ${engine} stop $ids`,
+            ],
+            '{{compose_project}}',
+          ),
+        ),
+      },
+      {
+        title: 'Mark the paused services',
+        run: there(['xargs', '-0', ...script(MARK_PAUSED)], true),
+        by_hand: 'The input is the project name, then each service that stays paused.',
+        ...task('compose-pause'),
+        ...taskCaptures({ compose_pause_folder: 'string' }),
+      },
+      {
+        title: 'Remove containers that have anonymous volumes, and keep the volumes',
+        run: there(
+          forEachInput(2, [`ids=$(${serviceContainers(engine, 'all')})`, `[ -z "$ids" ] || ${engine} rm $ids`]),
+          true,
+        ),
+        by_hand: 'The input is the project and the service of each anonymous volume in snapshot.json.',
+        ...task('compose-remove'),
+      },
+      ...installFiles(site),
+      {
+        title: 'Create missing external networks',
+        run: there(
+          forEachInput(2, [`${engine} network inspect -- "$1" >/dev/null 2>&1 || ${engine} network create $2 -- "$1"`]),
+          true,
+        ),
+        by_hand: 'The input is the name and subnet options of each one in snapshot.json.',
+        ...task('compose-networks'),
+      },
+      {
+        title: 'Create missing volumes',
+        run: there(forEachInput(5, createVolume(engine)), true),
+        by_hand:
+          'The input is the name, Compose labels, bound folder, UID:GID and mode of each external or restored volume.',
+        ...task('compose-volumes'),
+      },
+    ],
+    startDatabase: () =>
+      databases.length === 0
+        ? []
+        : [
+            ...reinstallFiles(site, 'database'),
+            {
+              title: 'Check that no wrapper can turn WAL archiving on',
+              run: there(['xargs', '-0', 'cat', '--'], true),
+              by_hand: 'If a wrapper script starts PostgreSQL, turn archive_mode off in it before the server starts.',
+              ...task('compose-archiving'),
+            },
+            up('Start the database', asShellLine(databases)),
+          ],
+    start: () => [
+      ...reinstallFiles(site, 'all'),
+      {
+        title: 'Select the services to start',
+        by_hand:
+          'Start the services that ran in production, except those under paused in the system file, and jobs that are not under not_paused.',
+        ...task('compose-services'),
+        ...taskCaptures({ compose_started: 'string' }),
+      },
+      up('Start the services that are not paused', '{{compose_started}}'),
+      {
+        title: 'Verify the running containers',
+        run: there(
+          script(
+            [
+              'set -e',
+              `ids=$(${engine} ps --quiet ${OF_PROJECT})`,
+              `[ -z "$ids" ] || ${engine} inspect --format '{{{{.Image}} {{{{index .Config.Labels "com.docker.compose.service"}}' $ids`,
+            ],
+            '{{compose_project}}',
+          ),
+        ),
+        by_hand: 'Each service must run the image id in snapshot.json, and no paused service may run.',
+        ...task('compose-running'),
+      },
+    ],
+  };
+}

@@ -1,0 +1,74 @@
+/**
+ * The interface that every platform implements to be rebuilt. It only places commands on the system's host or cluster, so
+ * the same steps run live and in a sandbox. The snapshot is selected at run time, so whatever depends on it is a task; see
+ * `rebuild/`.
+ */
+import type { Works } from '../../../../contract/application.ts';
+import type { StepAction } from '../../../../contract/step.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
+import { asShellLine } from '../targets/command-words.ts';
+import type { ResolvedPlace } from '../targets/place-kind.ts';
+import type { StepPlacer } from '../step-placer.ts';
+
+/** Every action must be repeatable, because each attempt of a step starts at its first action. */
+export interface RebuildTarget {
+  /** Runs after the snapshot is selected, and captures what the later commands need from it. */
+  describe(): StepAction[];
+  loadImages(which: 'database' | 'others'): StepAction[];
+  /** Stops whatever runs of the system, then installs configuration and secrets, and creates what files are restored into. */
+  install(): StepAction[];
+  /** Only starts the servers. Waiting for them and creating their accounts is the same for all platforms. */
+  startDatabase(): StepAction[];
+  /** Starts everything that is not paused. */
+  start(): StepAction[];
+}
+
+/** What differs between a host and a cluster. */
+export interface SiteActions {
+  /** Tell the tasks that all platforms share how to reach the site. */
+  args: Record<string, string>;
+  /** Changes nothing. The last action runs the task `check-target`. */
+  inspect(): StepAction[];
+  /** How to verify manually that the old site is down. */
+  oldSiteByHand: string;
+  /** The task `hand-over`, and its command if it needs one. */
+  handOver(): Pick<StepAction, 'task' | 'run'>;
+  /** The request goes to the new site, whatever DNS says. */
+  requestUrl(works: Extract<Works, { http: string }>): StepAction[];
+}
+
+export interface RebuildSite {
+  system: SystemFile;
+  placer: StepPlacer;
+  host: ResolvedPlace;
+  /** One target for each database server of the site. */
+  databases: readonly ResolvedPlace[];
+  /** Wraps a command for the host. */
+  there: (argv: readonly string[], readsInput?: boolean) => string[];
+}
+
+export const task = (name: string, args: Record<string, string> = {}): Pick<StepAction, 'task'> => ({
+  task: { name, args },
+});
+
+/** Declares the values that a task returns. */
+export function taskCaptures(types: Readonly<Record<string, 'string' | 'bool'>>): Pick<StepAction, 'capture'> {
+  return {
+    capture: Object.fromEntries(Object.entries(types).map(([name, type]) => [name, { json: `/${name}`, type }])),
+  };
+}
+
+/** Runs the lines once for every `count` NUL-terminated values on stdin, so no name is ever parsed by a shell. */
+export function forEachInput(count: number, lines: readonly string[]): string[] {
+  return ['xargs', '-0', '-r', '-n', String(count), 'sh', '-ec', lines.join('; '), 'sh'];
+}
+
+/** Where an operator without Blackstart finds the files of the selected snapshot. */
+const snapshotFolder = ({ system }: RebuildSite): string =>
+  `{{data_dir}}/snapshots/systems/${system.system}/{{snapshot_id}}`;
+
+export const decryptCommand = (site: RebuildSite, file: string): string =>
+  asShellLine(['age', '--decrypt', '--identity', 'KEY', `${snapshotFolder(site)}/${file}`]);
+
+/** Sets `$d` to the folder in which a rebuild stores its own files on a host. */
+export const FIND_STATE_FOLDER = 'd=${XDG_STATE_HOME:-$HOME/.local/state}; [ "$(id -u)" != 0 ] || d=/var/lib';

@@ -1,0 +1,176 @@
+/** Rebuilds systemd services. Installing their packages is the operator's step. */
+import type { StepAction } from '../../../../contract/step.ts';
+import { script } from '../../../databases/core/load-target.ts';
+import { installFiles } from './install-files.ts';
+import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
+import { keepFiles } from './keep-files.ts';
+
+/** The captures that translate the old host's ids to the new host's, such as `0=0,1500=998`. */
+export const USER_MAP = 'uid_map';
+export const GROUP_MAP = 'gid_map';
+
+/**
+ * While this drop-in exists, nothing can start the unit: neither a unit that depends on it, nor its package, nor a
+ * reboot.
+ */
+export const pauseFile = (unit: string): string => `/etc/systemd/system/${unit}.d/blackstart-paused.conf`;
+/** The database settings that a rebuild takes over from production. */
+export const POSTGRES_OVERRIDES = 'blackstart.conf';
+
+const withInput = (lines: readonly string[]): string[] => ['xargs', '-0', '-r', ...script(['set -e', ...lines])];
+
+/** systemctl exits with 5 for a unit that does not exist. */
+const PAUSE = [
+  'umask 022',
+  `for unit; do file="${pauseFile('$unit')}"; mkdir -p "$(dirname "$file")"; printf '[Unit]\\nConditionPathExists=!${pauseFile('%%n')}\\n' > "$file"; done`,
+  'systemctl daemon-reload',
+  'for unit; do systemctl stop -- "$unit" 2>/dev/null || [ $? = 5 ]; [ "$(systemctl is-enabled -- "$unit" 2>&1)" != enabled ] || systemctl disable -- "$unit"; done',
+];
+
+const CREATE_GROUP = [
+  'if getent group -- "$1"; then exit; fi',
+  'if getent group "$2" >/dev/null; then id=--system; else id=--gid=$2; fi',
+  'groupadd "$id" -- "$1"',
+  'getent group -- "$1"',
+];
+
+const CREATE_ACCOUNT = [
+  'if getent passwd "$2" >/dev/null; then id=--system; else id=--uid=$2; fi',
+  'case $5 in /home/*) home=--create-home ;; *) home=--no-create-home ;; esac',
+  'getent passwd -- "$1" >/dev/null || useradd "$id" $home --gid="$3" --home-dir="$5" --shell="$6" -- "$1"',
+  '[ -z "$4" ] || usermod --append --groups="$4" -- "$1"',
+  'getent passwd -- "$1"',
+];
+
+/** The first line of the input is the program's path. Nothing outside it is extracted. */
+const EXTRACT_PROGRAM = ['set -e', 'umask 022', 'IFS= read -r path'];
+const tar = (more = ''): string => `tar -x -p${more} -f - -C / --no-wildcards --no-unquote -- ".$path"`;
+
+/** A package enables these, and they conflict with production's own. */
+const REMOVE_DEFAULTS = [
+  'case $1 in nginx.service) set -- /etc/nginx/sites-enabled/default ;; *) set -- /etc/apache2/sites-enabled/000-default.conf /etc/apache2/mods-enabled/* ;; esac',
+  'for link; do [ ! -h "$link" ] || rm -- "$link"; done',
+];
+
+const START_SERVER = [
+  `line="include_if_exists = '${POSTGRES_OVERRIDES}'"`,
+  '[ -z "$2" ] || grep -qxF "$line" "$2" || echo "$line" >> "$2"',
+  '[ "$3" != enable ] || systemctl enable -- "$1"',
+  'systemctl restart -- "$1"',
+];
+
+const RELEASE = [
+  `for unit; do rm -f "${pauseFile('$unit')}"; rmdir "/etc/systemd/system/$unit.d" 2>/dev/null || true; done`,
+  'systemctl daemon-reload',
+];
+
+const SHOW_STATE = ['for unit; do state=$(systemctl is-active -- "$unit") || true; echo "$unit $state"; done'];
+
+export function systemdTarget(site: RebuildSite): RebuildTarget {
+  const action = (title: string, name: string, command: readonly string[], input: string): StepAction => ({
+    title,
+    run: site.there(command, true),
+    by_hand: `The input is ${input}.`,
+    ...task(`systemd-${name}`),
+  });
+  const programs = "each program's path on one line, then its layer from {{data_dir}}/snapshots/images";
+  return {
+    describe: () => [],
+    loadImages: (which) =>
+      which === 'database'
+        ? []
+        : [
+            action(
+              'Stop and pause the units, if they exist',
+              'pause',
+              withInput(PAUSE),
+              'the units in snapshot.json, except database servers',
+            ),
+            {
+              ...action(
+                'Create missing groups',
+                'groups',
+                forEachInput(2, CREATE_GROUP),
+                'the name and gid of each group in snapshot.json',
+              ),
+              ...taskCaptures({ [GROUP_MAP]: 'string' }),
+            },
+            {
+              ...action(
+                'Create missing accounts',
+                'accounts',
+                forEachInput(6, CREATE_ACCOUNT),
+                'the name, uid, group, other groups, home and shell of each account in snapshot.json. If an id differs on this host, use the new one for all files and data',
+              ),
+              ...taskCaptures({ [USER_MAP]: 'string' }),
+            },
+            keepFiles(site, 'systemd-keep-programs'),
+            action('Extract the programs', 'programs', script([...EXTRACT_PROGRAM, tar()]), programs),
+          ],
+    install: () => [
+      action(
+        "Disable the proxy's default site",
+        'defaults',
+        forEachInput(1, REMOVE_DEFAULTS),
+        'nginx.service or apache2.service, if snapshot.json lists it',
+      ),
+      ...installFiles(site),
+      action(
+        'Set the owners and modes of the folders',
+        'owners',
+        forEachInput(3, ['chown -- "$1" "$3"', 'chmod -- "$2" "$3"']),
+        'UID:GID, mode and path of each folder in snapshot.json',
+      ),
+      { title: 'Reload systemd', run: site.there(['systemctl', 'daemon-reload']) },
+      action(
+        'Create the runtime folders',
+        'tmpfiles',
+        ['xargs', '-0', '-r', 'systemd-tmpfiles', '--create', '--'],
+        'the files below /etc/tmpfiles.d in snapshot.json',
+      ),
+    ],
+    startDatabase: () => [
+      action(
+        'Start the database',
+        'database',
+        forEachInput(3, START_SERVER),
+        'the unit of each server, the path of postgresql.conf, and "enable" if it starts at boot',
+      ),
+    ],
+    start: () => [
+      action(
+        'Put back programs and settings that the backup of their folder lacks',
+        'put-back',
+        script([...EXTRACT_PROGRAM, tar(' --skip-old-files')]),
+        `${programs}. Skip this if none is inside a data folder`,
+      ),
+      action(
+        'Release the units that are not paused',
+        'release',
+        withInput(RELEASE),
+        'the units in snapshot.json, except timers, those in snapshot.paused, and jobs that are not in snapshot.not_paused',
+      ),
+      action(
+        'Enable the units',
+        'enable',
+        ['xargs', '-0', '-r', 'systemctl', 'enable', '--'],
+        'those of them that were enabled',
+      ),
+      action(
+        'Start the units',
+        'start',
+        withInput([
+          'systemctl reset-failed -- "$@" 2>/dev/null || true',
+          'systemctl start -- "$@" || { for unit; do systemctl is-active --quiet -- "$unit" || journalctl --quiet --lines=4 --output=cat --unit="$unit"; done >&2; exit 1; }',
+        ]),
+        'those of them that were running or enabled',
+      ),
+      action(
+        'Verify the state of the units',
+        'running',
+        withInput(SHOW_STATE),
+        'all units. Those that were running must be active, and no paused one may be',
+      ),
+    ],
+  };
+}

@@ -1,0 +1,54 @@
+/** Adds the parameter that recovers all backups of a run to one point in time. */
+import type { Param } from '../../../contract/front-matter.ts';
+import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
+import type { Runbook, Step } from '../../../contract/runbook.ts';
+import { actionsOf, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
+import { describeTime } from './compile-restore.ts';
+
+const PARAM: Extract<Param, { type: 'datetime' }> = {
+  type: 'datetime',
+  format: 'rfc3339',
+  default: '',
+  prompt: 'Point in time',
+};
+const TEMPLATE = `{{${RECOVERY_TIME}}}`;
+
+/** Idempotent. A runbook may declare the parameter itself, for example to require it. */
+export function withRecoveryTime(runbook: Runbook): Runbook {
+  const { system, front, steps } = runbook;
+  const own = front.params?.[RECOVERY_TIME];
+  const mayRestore = steps.some(({ block }) => block.kind === 'call' || stageRequestOf(block) !== undefined);
+  if (system === undefined || !mayRestore || (own !== undefined && own.type !== 'datetime')) return runbook;
+  const param = own?.required === true ? own : { ...PARAM, ...own };
+  const { [RECOVERY_TIME]: _, ...unasked } = system.unasked;
+  const opened = own === undefined ? { ...system.opened, [RECOVERY_TIME]: { is_time: true as const } } : system.opened;
+  return {
+    ...runbook,
+    steps: steps.map(withTimeInStep),
+    front: { ...front, params: { ...front.params, [RECOVERY_TIME]: param } },
+    system: { ...system, unasked, opened },
+  };
+}
+
+function withTimeInStep({ block, rehearsed, hosted, ...step }: Step): Step {
+  return {
+    ...step,
+    block: withTimeInBlock(block),
+    ...(rehearsed === undefined ? {} : { rehearsed: withTimeInBlock(rehearsed) }),
+    ...(hosted === undefined ? {} : { hosted: withTimeInBlock(hosted) }),
+  };
+}
+
+function withTimeInBlock(given: StepBlock): StepBlock {
+  if (!actionsOf(given).some(({ stage, task }) => stage !== undefined || task?.name === 'select-snapshot'))
+    return given;
+  const block = structuredClone(given);
+  for (const action of actionsOf(block)) {
+    // The time selects the snapshot, so changing it must affect that step too.
+    if (action.task?.name === 'select-snapshot') action.task.args[RECOVERY_TIME] = TEMPLATE;
+    if (action.stage === undefined || action.stage.time !== undefined) continue;
+    action.stage.time = TEMPLATE;
+    action.by_hand = `${action.by_hand ?? ''} ${describeTime(TEMPLATE)}`;
+  }
+  return block;
+}

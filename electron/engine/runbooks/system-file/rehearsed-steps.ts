@@ -1,0 +1,99 @@
+/** Compiles the rehearsal variant of each step, which runs in a sandbox, runs on a temporary target, or is omitted. */
+import { Probe } from '../../../contract/check.ts';
+import type { Step } from '../../../contract/runbook.ts';
+import { capturesOf, type StepBlock } from '../../../contract/step.ts';
+import type { WrittenCheck, WrittenStep } from '../../../contract/written-step.ts';
+import { NoSandbox, type ResolvedTargets } from './resolved-targets.ts';
+import { compileCheck, compileStep } from './compile.ts';
+import { isHealthCheckStep, NoHealthCheckTarget } from './works.ts';
+import { compileApplicationCheck } from './application-steps.ts';
+import type { System } from './system.ts';
+import { valuesFilledInto } from '../format/template.ts';
+
+const OF_CHECK_ALONE = /^(?:id|title|severity|expires|remedy|suspects|needs_alive|covers|target)$/u;
+
+interface RehearsalContext {
+  scene: ResolvedTargets;
+  checks: readonly WrittenCheck[];
+  before: readonly Step[];
+  system: System | null;
+}
+
+/**
+ * Sets `rehearsed` if it differs from the live block.
+ * @throws TargetError
+ */
+export function rehearseStep(
+  step: Step,
+  written: WrittenStep,
+  { scene, checks, before, system }: RehearsalContext,
+): void {
+  if (isLeftOut(step.block)) return;
+  const block = inSandbox(step.block, written, { scene, checks, before, system });
+  const missing = scene.system === null ? undefined : findOmittedDependency(block, before);
+  const rehearsed = missing === undefined ? block : notProven(step.block, `A rehearsal of step ${missing}.`);
+  if (JSON.stringify(rehearsed) !== JSON.stringify(step.block)) step.rehearsed = rehearsed;
+}
+
+export const isLeftOut = ({ modes }: StepBlock): boolean =>
+  modes?.rehearsal === 'simulate' || modes?.rehearsal === 'skip';
+
+function inSandbox(
+  live: StepBlock,
+  written: WrittenStep,
+  { scene, checks, before, system }: RehearsalContext,
+): StepBlock {
+  try {
+    const hasNothingToAsk = scene.hosted === undefined && scene.system?.rehearsal?.works === undefined;
+    if (system !== null && isHealthCheckStep(written, scene.system) && hasNothingToAsk)
+      return compileApplicationCheck(written, { scene, system, before });
+    const block = compileStep(written, scene);
+    const check = block.kind === 'check' ? checks.find(({ id }) => id === block.check) : undefined;
+    if (block.kind !== 'check' || check === undefined || !namesPlace(check)) return block;
+    const fields = Object.entries(compileCheck(check, scene)).filter(([field]) => !OF_CHECK_ALONE.test(field));
+    return { ...block, check: Probe.parse(Object.fromEntries(fields)) };
+  } catch (thrown) {
+    if (!(thrown instanceof NoSandbox)) throw thrown;
+    if (thrown instanceof NoHealthCheckTarget) return notProven(live, thrown.message);
+    // Interactive steps still run, unless they have assertions that would query the live target.
+    if (['decide', 'approve', 'notify'].includes(live.kind) && live.verify === undefined) return live;
+    return notProven(live, thrown.requires);
+  }
+}
+
+export const namesPlace = (block: WrittenCheck | WrittenStep): boolean =>
+  /"on":|\{\{place\./u.test(JSON.stringify(block));
+
+function notProven(live: StepBlock, provenBy: string): StepBlock {
+  const rehearsal = live.kind === 'decide' ? 'skip' : 'simulate';
+  return { ...live, modes: { ...live.modes, rehearsal }, proven_by: live.proven_by ?? provenBy };
+}
+
+/**
+ * An omitted step captures nothing, so any step that uses its captures is omitted too.
+ * @returns The id of the first omitted step that this block depends on.
+ */
+function findOmittedDependency(block: StepBlock, before: readonly Step[]): string | undefined {
+  if (isLeftOut(block) || ['decide', 'approve', 'notify', 'manual'].includes(block.kind)) return undefined;
+  const names = [...valuesFilledInto({ ...block, at: undefined }), ...(block.when?.match(/\w+/gu) ?? [])];
+  return findOmittedProducer(names, before);
+}
+
+/**
+ * Removes the condition from an omitted step if it uses a value that is never captured in the rehearsal, so the step
+ * does not wait for it.
+ */
+export function withoutOpenCondition(step: Step, steps: readonly Step[]): Step {
+  const producer = findOmittedProducer(step.block.when?.match(/\w+/gu) ?? [], steps);
+  // The conditions that a rebuild's check captures select the steps of a live run.
+  if (steps.some(({ id, block }) => id === producer && block.at?.verb === 'check-target'))
+    return { ...step, block: { ...step.block, when: 'false', modes: undefined } };
+  const isOpen = isLeftOut(step.block) && producer !== undefined;
+  return isOpen ? { ...step, block: { ...step.block, when: undefined } } : step;
+}
+
+function findOmittedProducer(names: readonly string[], before: readonly Step[]): string | undefined {
+  return names
+    .map((name) => before.filter((step) => name in capturesOf(step.block)))
+    .find((takers) => takers.length > 0 && takers.every((step) => isLeftOut(step.rehearsed ?? step.block)))?.[0]?.id;
+}

@@ -1,0 +1,102 @@
+/** Derives the checks of a system's snapshot, one for each prerequisite. */
+import { CheckBlock, type ProbeOf } from '../../../contract/check.ts';
+import type { FrontMatter } from '../../../contract/front-matter.ts';
+import { Prerequisite, SNAPSHOT_CHECK_PREFIX } from '../../../contract/prerequisites.ts';
+import type { Step } from '../../../contract/runbook.ts';
+import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
+import { stageRequestOf } from '../../../contract/step.ts';
+import type { SystemFile } from '../../../contract/system.ts';
+import { checkIdOfBackup } from './backups.ts';
+import { restoredTargetOf } from './rebuild/data-of-place.ts';
+import type { ResolvedTargets } from './resolved-targets.ts';
+import { PSQL } from '../../databases/core/clients.ts';
+import { StepPlacer } from './step-placer.ts';
+import { defaultsOf, findAddress } from './works-address.ts';
+
+const TITLES: Readonly<Record<Prerequisite, string>> = {
+  backups: 'All data in production has a backup',
+  keys: 'The stored keys and passwords fit the latest backup',
+  tls: 'The stored TLS certificate is valid',
+  images: 'The stored images are complete and current',
+  config: 'The stored config is intact and current',
+};
+
+/** Only a rebuild uses the snapshot, so the checks follow its steps and never block a restore in place. */
+export function deriveSnapshotChecks(
+  steps: readonly Step[],
+  system: SystemFile,
+  front: FrontMatter,
+): { block: CheckBlock; steps: Step[]; isNamed: true }[] {
+  if (system.snapshot === undefined) return [];
+  const restores = restoresOf(steps, system);
+  const excluded = Object.keys(system.snapshot.exclude ?? {});
+  const fields = {
+    backups: { restores, excluded },
+    keys: { restores },
+    tls: { restores, names: hostNamesOf(system, front) },
+    images: { restores },
+    config: {},
+  };
+  return Prerequisite.options
+    .filter((prerequisite) => system.not_needed?.[prerequisite] === undefined)
+    .map((prerequisite) => {
+      const block: CheckBlock = {
+        kind: 'snapshot',
+        system: system.system,
+        prerequisite,
+        ...fields[prerequisite],
+        id: `${SNAPSHOT_CHECK_PREFIX}${prerequisite}`,
+        title: TITLES[prerequisite],
+        severity: 'blocker',
+        expires: '7d',
+      };
+      return {
+        block: CheckBlock.parse(JSON.parse(JSON.stringify(block))),
+        steps: steps.filter((step) => step.block.at?.does === 'rebuild'),
+        isNamed: true,
+      };
+    });
+}
+
+function restoresOf(steps: readonly Step[], system: SystemFile): NonNullable<ProbeOf<'snapshot'>['restores']> {
+  return steps.flatMap(({ block }) => {
+    const stage = stageRequestOf(block);
+    const backup = system.backups?.[stage?.name ?? ''];
+    const target = restoredTargetOf(system, block.at?.name ?? '');
+    if (stage === undefined || backup === undefined || target === null) return [];
+    const into = { ...target, all_databases: stage.all_databases };
+    return [{ into, check: checkIdOfBackup(stage.name, backup), backup: stage.backup }];
+  });
+}
+
+/** No certificate is issued for a loopback address. */
+function hostNamesOf(system: SystemFile, front: FrontMatter): string[] {
+  const defaults = defaultsOf(front);
+  const address =
+    system.works !== undefined && 'http' in system.works ? system.works.http : findAddress(system, defaults);
+  const url = URL.parse((address ?? '').replace(/\{\{(\w+)\}\}/gu, (whole, name: string) => defaults[name] ?? whole));
+  const host = url?.protocol === 'https:' ? url.hostname.replace(/^\[|\]$/gu, '') : '';
+  return /^(?:localhost|127\.[\d.]+|::1|)$|\{/u.test(host) ? [] : [host];
+}
+
+/**
+ * Returns the probe that a rebuild runs after the restore and before the application starts.
+ * @param places The names of the restored targets. Only databases are examined.
+ */
+export function probeOfRestoredData(scene: ResolvedTargets, places: readonly string[]): ProbeOf<'snapshot'> {
+  const system = scene.system ?? { system: '', places: {} };
+  const placer = new StepPlacer(scene, undefined, false);
+  const databases = places.flatMap((name) => {
+    const into = restoredTargetOf(system, name);
+    if (into?.kind !== 'postgres' && into?.kind !== 'mysql') return [];
+    const place = scene.place(name);
+    const { definition } = place;
+    const client =
+      typeof definition === 'object' && 'mysql' in definition
+        ? [definition.client ?? 'mariadb', '--batch', '--raw', '--skip-column-names']
+        : [...PSQL, '-At', '--field-separator=\t', '--file=-'];
+    return [{ into, run: placer.at(place, client, { readsInput: true }) }];
+  });
+  const restored = { snapshot: '{{snapshot_id}}', secret: SNAPSHOT_KEY, databases };
+  return { kind: 'snapshot', system: system.system, prerequisite: 'keys', restored };
+}

@@ -1,0 +1,84 @@
+/** Creates the throwaway host on a server that the system names, unless that server may be production. */
+import { randomUUID } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { EngineError } from '../../contract/errors.ts';
+import { shellText } from '../../contract/quoting.ts';
+import type { Snapshot } from '../../contract/snapshot.ts';
+import { createRedactor } from '../base/secrets/create-redactor.ts';
+import { createTemporaryFolder } from '../base/tool/temporary-folder.ts';
+import type { RunTool, ToolOutcome, ToolRequest } from '../base/tool/tool.ts';
+import { START_REMOTE_HOST } from './scripts/host-scripts.ts';
+import { awaitHost, hostArgs, type HostPlan, type Keeper, type ThrowawayHost } from './throwaway-host.ts';
+
+const HOST_KEYS = 'for key in /etc/ssh/ssh_host_*.pub; do ssh-keygen -l -f "$key"; done; true';
+/** Keeps the remote script's stdin open while the folder exists. Writing makes it notice a lost connection. */
+const HOLD = 'while [ -d "$0" ] && echo; do sleep 0.5; done';
+
+export interface Laptop {
+  dataDir: string;
+  runTool: RunTool;
+  env: Readonly<Record<string, string>>;
+}
+
+export class SandboxServer {
+  readonly name: string;
+  readonly #ssh: readonly string[];
+  readonly #laptop: Laptop;
+
+  /** @param ssh The command that starts a shell there. */
+  constructor(ssh: readonly string[], laptop: Laptop) {
+    this.name = ssh.at(-2) ?? '';
+    this.#ssh = ssh;
+    this.#laptop = laptop;
+  }
+
+  #shell(args: readonly string[]): string[] {
+    const line = [this.#ssh.at(-1), ...args.map(shellText)].join(' ');
+    return this.#ssh.with(-1, line);
+  }
+
+  #run(request: Pick<ToolRequest, 'stages' | 'onOutput' | 'timeoutMs'>): Promise<ToolOutcome> {
+    return this.#laptop.runTool({
+      ...request,
+      cwd: this.#laptop.dataDir,
+      env: this.#laptop.env,
+      marker: `sandbox/${randomUUID()}`,
+      okExitCodes: [0],
+      redactor: createRedactor([]),
+      output: { write() {}, ready: async () => {}, finish: async () => ({ sha256: '', size: 0 }) },
+    });
+  }
+
+  /** Runs `sh` with these arguments. */
+  ask(...args: string[]): Promise<ToolOutcome> {
+    return this.#run({ stages: [this.#shell(args)], timeoutMs: 120_000 });
+  }
+
+  /** @throws EngineError `refused` unless the host keys show that it is not production. */
+  async refuseProduction(snapshots: readonly Snapshot[]): Promise<void> {
+    const refuse = (why: string, hint: string): EngineError =>
+      new EngineError('refused', `${this.name} cannot be used as a sandbox. ${why}`, { hint });
+    const another = 'Name another server under "rehearsal.places", or remove the entry to rehearse on this laptop.';
+    const production = snapshots.flatMap(({ host }) => host?.host_keys ?? []);
+    if (production.length === 0)
+      throw refuse("No snapshot has production's host keys, so it may be production.", another);
+    const { ok, reason, stdout } = await this.ask('-c', HOST_KEYS);
+    if (!ok) throw refuse(reason ?? '', 'Check that you can log in with ssh, and that its host key is known.');
+    const keys: string[] = stdout.text.match(/SHA256:\S+/gu) ?? [];
+    if (keys.length === 0) throw refuse('Its host keys are not in /etc/ssh, so it may be production.', another);
+    if (keys.some((key) => production.includes(key))) throw refuse("It has production's host key.", another);
+  }
+
+  /** @throws MissingPrerequisiteError */
+  start(plan: HostPlan): Promise<ThrowawayHost> {
+    const keeper: Keeper = (onOutput) => {
+      const held = createTemporaryFolder(join(this.#laptop.dataDir, 'scratch'));
+      const release = (): void => rmSync(held, { recursive: true, force: true });
+      const stages = [['sh', '-c', HOLD, held], this.#shell(['-c', START_REMOTE_HOST, 'sh', ...hostArgs(plan)])];
+      const ended = this.#run({ stages, onOutput: (bytes) => onOutput(Buffer.from(bytes).toString('utf8')) });
+      return { ended: ended.then(({ reason }) => onOutput(`\n${reason ?? ''}`)).finally(release), release };
+    };
+    return awaitHost(keeper, this.name, async (path) => !(await this.ask('-c', '[ ! -e "$0" ]', path)).ok);
+  }
+}

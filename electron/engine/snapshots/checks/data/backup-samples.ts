@@ -1,0 +1,160 @@
+/** Samples the databases in the latest backups, while their own checks have them restored. */
+import { type PartRestore, type ProbeOf } from '../../../../contract/check.ts';
+import { describeError } from '../../../../contract/errors.ts';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import type { MasterKey } from '../../../../contract/system.ts';
+import type { OpenedContent } from '../../../backups/core/context.ts';
+import { commonFolder } from '../../../backups/core/restored-files.ts';
+import { matchesPath } from '../../../backups/names/selection.ts';
+import { recogniseNamed, sourcesOf } from '../../../backups/recognise/recognise-named.ts';
+import type { ProbeContext } from '../../../checks/readiness/probe.ts';
+import { runBackupProbe } from '../../../checks/readiness/run-probe.ts';
+import { type Finding, notChecked } from '../finding.ts';
+import { type DatabaseSample, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
+import { factsOf } from '../../../../contract/backup-facts.ts';
+
+/** A rebuild selects the snapshot before it opens the backup, so it only knows the time in the listing. */
+export interface BackupTime {
+  stated: number;
+  listed: number;
+  /** When the nested dump that a recovery restores was created. */
+  dumped?: number | undefined;
+}
+
+export interface BackupListing {
+  databases: string[];
+  /** One for each archive. `top` is the folder that all its files are in, and `paths` are its files and folders. */
+  trees: { top: string; paths: string[] }[];
+}
+
+interface Sampled {
+  listing: BackupListing;
+  result: ProbeResult;
+  samples: DatabaseSample[];
+  time: BackupTime | null;
+  error: string | null;
+}
+
+export interface SampledData {
+  databases: RestoredSample[];
+  /** When each of their backups was made. */
+  times: BackupTime[];
+  /** One for each database backup that could not be examined. */
+  problems: Finding[];
+}
+
+interface NamedBackup {
+  system: string;
+  check: string;
+  backup: ProbeOf<'backup'>;
+}
+
+export class BackupSamples {
+  readonly #taken = new Map<string, Promise<Sampled>>();
+
+  /** Runs the check of a backup, and keeps its samples. */
+  take(
+    { system, check, backup }: NamedBackup,
+    masterKey: MasterKey | undefined,
+    context: ProbeContext,
+  ): Promise<Sampled> {
+    const taking = restoreAndSample(backup, masterKey, context);
+    this.#taken.set(`${system}/${check}`, taking);
+    return taking;
+  }
+
+  /** Only restores a backup whose check has not run. */
+  async #once(named: NamedBackup, masterKey: MasterKey | undefined, context: ProbeContext): Promise<Sampled> {
+    return (
+      this.#taken.get(`${named.system}/${named.check}`) ?? this.take(named, masterKey, { ...context, hidesData: true })
+    );
+  }
+
+  async list(named: NamedBackup, masterKey: MasterKey | undefined, context: ProbeContext): Promise<BackupListing> {
+    return (await this.#once(named, masterKey, context)).listing;
+  }
+
+  async collect(
+    { system, restores = [] }: ProbeOf<'snapshot'>,
+    masterKey: MasterKey | undefined,
+    context: ProbeContext,
+  ): Promise<SampledData> {
+    const ofDatabases = restores.filter(({ into }) => into.kind !== 'volume' && into.kind !== 'folder');
+    // An application without a database server may keep an SQLite file among its files.
+    const isSearching = ofDatabases.length === 0 && masterKey !== undefined && 'secret' in masterKey;
+    const data: SampledData = { databases: [], times: [], problems: [] };
+    for (const { into, check, backup } of isSearching ? restores : ofDatabases) {
+      const probe = { ...backup, restores: partsRestoredFrom(check, restores) };
+      const { result, samples, time, error } = await this.#once({ system, check, backup: probe }, masterKey, context);
+      const selected = samples.filter(({ part }) => backup.only !== undefined && matchesPath(backup.only, part));
+      const named = selected.length > 0 ? selected : samples;
+      // Older dumps of the series may be from other software, and are not restored.
+      const parts = factsOf(result.evidence).restored_parts ?? [];
+      const restored = named.filter(({ part }) => parts.some(({ path }) => path === part));
+      const found = samplesFor(into, restored.length > 0 ? restored : named);
+      const dump = parts.find(({ path }) => restored.some(({ part }) => part === path));
+      data.databases.push(...found);
+      if (time !== null && found.length > 0) data.times.push({ ...time, dumped: dump && Date.parse(dump.made_at) });
+      const isRestored = result.outcome === 'pass' || result.outcome === 'warn';
+      if (error !== null || (found.length === 0 && !(isSearching && isRestored))) {
+        const why = error ?? (isRestored ? 'It contains no such database.' : result.summary);
+        data.problems.push(
+          notChecked('not-restored', `The backup of ${into.name} was not compared with the snapshot. ${why}`),
+        );
+      }
+    }
+    return data;
+  }
+}
+
+export function partsRestoredFrom(check: string, restores: ProbeOf<'snapshot'>['restores'] = []): PartRestore[] {
+  return restores
+    .filter((one) => one.check === check)
+    .map(({ into: { kind }, backup: { only } }) => ({ into: kind === 'volume' ? 'folder' : kind, only }));
+}
+
+async function restoreAndSample(
+  backup: ProbeOf<'backup'>,
+  masterKey: MasterKey | undefined,
+  context: ProbeContext,
+): Promise<Sampled> {
+  const sampled: Omit<Sampled, 'result'> = {
+    listing: { databases: [], trees: [] },
+    samples: [],
+    time: null,
+    error: null,
+  };
+  const onOpened = async (content: OpenedContent): Promise<void> => {
+    try {
+      const { databases = [], files } = content.restored ?? {};
+      sampled.listing.databases.push(...databases.map(({ name }) => name));
+      if (files !== undefined) {
+        const paths = [...files.folders(), ...files.list.map(({ name }) => name)];
+        sampled.listing.trees.push({ top: commonFolder(files.list), paths });
+      }
+      sampled.samples.push(...(await sampleBackup(content, masterKey, context)));
+      if (sampled.samples.length > 0) sampled.time ??= await dateBackup(backup, content, context);
+    } catch (thrown) {
+      // The backup has been restored, so this must not change the result of its check.
+      sampled.error = describeError(thrown);
+    }
+  };
+  const result = await runBackupProbe(backup, { ...context, onOpened });
+  return { ...sampled, result };
+}
+
+async function dateBackup(
+  backup: ProbeOf<'backup'>,
+  { name, madeMs }: OpenedContent,
+  context: ProbeContext,
+): Promise<BackupTime> {
+  const stated = Math.trunc(madeMs);
+  for (const source of sourcesOf(backup)) {
+    const found = await recogniseNamed(source, { ...context, passwordSecret: backup.cipher?.secret });
+    const copies = 'outcome' in found ? [] : found.copies;
+    // A backup that appeared during the restore is not the one that was restored.
+    const restored = copies.find((copy) => copy.name === name) ?? copies[0];
+    if (restored !== undefined) return { stated, listed: Date.parse(restored.made_at) };
+  }
+  return { stated, listed: stated };
+}

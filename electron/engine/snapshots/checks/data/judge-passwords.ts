@@ -1,0 +1,79 @@
+/** Checks that the application can log in to the restored database with the password in its configuration. */
+import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
+import type { OpenedSnapshot } from '../../store/source.ts';
+import { failed, type Finding, passed } from '../finding.ts';
+import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-place.ts';
+import { findLogins, type Login, loginsOfWorkload } from './find-logins.ts';
+import { passwordFits } from './password-hashes.ts';
+import type { RestoredSample } from './sample-database.ts';
+
+type Hashes = RestoredSample['hashes'];
+const MOST_LOGINS = 50;
+const LOCAL = /^(?:localhost|127\.[\d.]+|\[?::1\]?|\/.*)$/u;
+
+/** MySQL has one account for each user and host. */
+function hashesByUser(accounts: Readonly<Record<string, string>>, { engine }: DatabaseServer): Hashes {
+  const userOf = (account: string): string =>
+    engine === 'postgres' ? account : account.replace(/@[^@]*$/u, '').replace(/^(['`])(.*)\1$/u, '$2');
+  const grouped = Map.groupBy(Object.entries(accounts), ([account]) => userOf(account));
+  return new Map([...grouped].map(([user, all]) => [user, all.map(([, hash]) => hash)]));
+}
+
+export async function judgePasswords(
+  snapshot: Snapshot,
+  opened: OpenedSnapshot,
+  databases: readonly Pick<RestoredSample, 'into' | 'hashes'>[],
+): Promise<Finding[]> {
+  const servers = new Map(
+    databases.flatMap(({ into, hashes }) => serversOf(snapshot, into).map((server) => [server, hashes] as const)),
+  );
+  if (servers.size === 0) return [];
+  const findings: Finding[] = [];
+  for (const login of findLogins(snapshot.workloads, opened).slice(0, MOST_LOGINS)) {
+    const { user, password, foundIn } = login;
+    const results: { fits: boolean | null; isMeant: boolean }[] = [];
+    for (const [server, ofData] of servers) {
+      const isMeant = connectsTo(login, server, snapshot);
+      const ofSnapshot = hashesByUser(opened.values.database_accounts[server.id]?.hashes ?? {}, server);
+      const hashes = ofData.get(user) ?? ofSnapshot.get(user);
+      for (const hash of hashes ?? []) results.push({ fits: await passwordFits(hash, user, password), isMeant });
+      // Without a stored hash, a new container creates the account from its own variables.
+      const container = hashes === undefined ? snapshot.workloads.find(({ name }) => name === server.id) : undefined;
+      const created = container?.role === 'database' ? loginsOfWorkload(container, opened) : [];
+      for (const account of created.filter((one) => one.user === user))
+        results.push({ fits: account.password === password, isMeant });
+    }
+    const meant = results.filter(({ isMeant }) => isMeant);
+    if ((meant.length > 0 ? meant : results).some(({ fits }) => fits === true))
+      findings.push(passed(`The database password of ${user} fits.`));
+    else if (meant.length > 0 && meant.every(({ fits }) => fits === false))
+      findings.push(
+        failed(
+          `The database password in ${foundIn} does not fit the restored account ${user}. Make them match in production, then refresh the snapshot.`,
+          { account: user },
+        ),
+      );
+  }
+  // A login through a socket needs no password, so this is not a reason for "Not checked".
+  return findings.length > 0 ? findings : [passed('No database password could be compared.')];
+}
+
+/** An account of the same name on another server is no evidence. */
+function connectsTo({ host }: Login, { id, hosts = [] }: DatabaseServer, snapshot: Snapshot): boolean {
+  const { host: machine, runtime, workloads, database_servers: servers } = snapshot;
+  // A snapshot does not list container names or aliases. With one server, a short name that no service has means it.
+  const isAlias =
+    runtime.kind === 'compose' &&
+    servers.length === 1 &&
+    /^[\w-]+$/u.test(host ?? '') &&
+    !workloads.some(({ name }) => name === host);
+  return (
+    isAlias ||
+    host === null ||
+    host === id ||
+    hosts.includes(host) ||
+    LOCAL.test(host) ||
+    host === machine?.name ||
+    machine?.ip_addresses.includes(host) === true
+  );
+}

@@ -1,0 +1,79 @@
+/** Reads what is needed to compare a restored database with the software. A sample stays in memory. */
+import type { RestoredTarget } from '../../../../contract/check.ts';
+import type { MasterKey } from '../../../../contract/system.ts';
+import type { RestoredQuery } from '../../../backups/contents/count-tables.ts';
+import { MYSQL, POSTGRES, SQLITE } from '../../../backups/contents/sql-dialects.ts';
+import type { BackupContext, OpenedContent } from '../../../backups/core/context.ts';
+import { FORMATS } from '../../../backups/formats/formats.ts';
+import { type DumpNeeds, readDumpNeeds } from '../../../backups/formats/postgres-dump/dump-needs.ts';
+import { openOrFail } from '../../../backups/formats/postgres-dump/open-dump.ts';
+import { withDump } from '../../../backups/formats/postgres-dump/pg-restore-fallback.ts';
+import { type EncryptedValues, findEncryptedValues } from '../master-key/find-values.ts';
+
+export const DIALECTS = { postgres: POSTGRES, mysql: MYSQL, sqlite: SQLITE };
+type Engine = keyof typeof DIALECTS;
+const ENGINES = ['postgres', 'mysql', 'sqlite'] as const;
+const MOST_DATABASES = 20;
+
+export interface DatabaseSample {
+  engine: Engine;
+  /** The file in the backup. */
+  part: string;
+  /** Null unless the backup has several databases. */
+  name: string | null;
+  /** Server name and version, such as "PostgreSQL 16". */
+  dumpedFrom: string | undefined;
+  extensions: readonly string[];
+  /** Password hashes by account, if the data has them. */
+  hashes: ReadonlyMap<string, readonly string[]>;
+  encrypted: EncryptedValues;
+}
+
+export type RestoredSample = DatabaseSample & { into: RestoredTarget };
+
+/** Returns nothing for a backup that is not an SQL database. */
+export async function sampleBackup(
+  content: OpenedContent,
+  masterKey: MasterKey | undefined,
+  context: BackupContext,
+): Promise<DatabaseSample[]> {
+  const { restored, dumpedFrom, name: part } = content;
+  const engine = ENGINES.find((one) => DIALECTS[one] === FORMATS[content.engine].content.dialect);
+  if (engine === undefined) return [];
+  const needs = await readNeeds(content, context);
+  const hashes = new Map([...(needs?.hashes ?? [])].map(([role, hash]) => [role, [hash]]));
+  // Without a temporary server, a dump still says what it needs.
+  if (restored === null) {
+    const extensions = (needs?.extensions ?? []).flatMap(({ name, database }) => (database === null ? name : []));
+    const encrypted = { columns: [], error: 'the backup was not restored into a database server' };
+    return [{ engine, part, name: null, dumpedFrom, extensions, hashes, encrypted }];
+  }
+  const named = (restored.databases ?? []).slice(0, MOST_DATABASES);
+  const samples: DatabaseSample[] = [];
+  for (const { name, query } of named.length > 1 ? named : [{ name: null, query: restored.query }]) {
+    const ofDump = needs?.extensions.filter(({ database }) => name === null || (database ?? name) === name);
+    const extensions = ofDump?.map((one) => one.name) ?? (engine === 'postgres' ? await askExtensions(query) : []);
+    const encrypted = await findEncryptedValues(DIALECTS[engine], query, masterKey);
+    samples.push({ engine, part, name, dumpedFrom, extensions, hashes, encrypted });
+  }
+  return samples;
+}
+
+/** The temporary server cannot say what a dump needs, because it skips the extensions that this laptop lacks. */
+async function readNeeds({ engine, path }: OpenedContent, context: BackupContext): Promise<DumpNeeds | null> {
+  if (path === null || !['postgres-custom', 'postgres-plain', 'postgres-dumpall'].includes(engine)) return null;
+  return withDump(path, context, async (open) =>
+    readDumpNeeds((await openOrFail(open)).items, engine !== 'postgres-dumpall'),
+  );
+}
+
+const askExtensions = async (query: RestoredQuery): Promise<string[]> =>
+  (await query('SELECT extname FROM pg_extension')).split('\n').filter((name) => name !== '');
+
+/** Selects the databases that a step restores from all that its backup contains. */
+export function samplesFor(into: RestoredTarget, samples: readonly DatabaseSample[]): RestoredSample[] {
+  const engine = into.kind === 'postgres' || into.kind === 'mysql' ? into.kind : 'sqlite';
+  const fitting = samples.filter((sample) => sample.engine === engine);
+  const named = into.all_databases === true ? [] : fitting.filter(({ name }) => name === into.name);
+  return (named.length > 0 ? named : fitting).map((sample) => ({ ...sample, into }));
+}

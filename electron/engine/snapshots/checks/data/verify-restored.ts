@@ -1,0 +1,92 @@
+/** Checks the data against the software during a rebuild, before the application starts. */
+import type { ProbeOf, RestoredTarget } from '../../../../contract/check.ts';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import type { Snapshot } from '../../../../contract/snapshot.ts';
+import type { OpenedContent } from '../../../backups/core/context.ts';
+import { QueryFailed } from '../../../backups/core/restored.ts';
+import { lastErrorLine } from '../../../backups/core/run-program.ts';
+import { answerOrError } from '../../../backups/open/ask-queries.ts';
+import type { ProbeContext } from '../../../checks/readiness/probe.ts';
+import { runWithSecrets } from '../../../checks/readiness/run-with-secrets.ts';
+import { CheckNotes } from '../check-notes.ts';
+import { SnapshotStore } from '../../store/store.ts';
+import { type Finding, notChecked, summarize } from '../finding.ts';
+import { findEncryptedValues } from '../master-key/find-values.ts';
+import { type DataHost, judgeSecrets } from './judge-data.ts';
+import { judgeServers } from './judge-servers.ts';
+import { DIALECTS, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
+
+type Restored = NonNullable<ProbeOf<'snapshot'>['restored']>;
+
+const QUERY_MS = 10 * 60_000;
+const ANSWER_BYTES = 16 * 1024 * 1024;
+/** Names are in hex too, so that a tab or a line break in one cannot split a row. */
+const ACCOUNTS = {
+  postgres: `SELECT encode(convert_to(rolname, 'UTF8'), 'hex'), encode(convert_to(rolpassword, 'UTF8'), 'hex') FROM pg_authid WHERE rolpassword IS NOT NULL`,
+  mysql: `SELECT hex(user), hex(authentication_string) FROM mysql.user WHERE authentication_string <> ''`,
+};
+
+/** Returns the problems that would make loading this backup fail. The dump has not reached the target yet. */
+export async function judgeBeforeLoading(
+  { system, id }: Pick<Snapshot, 'system' | 'id'>,
+  into: RestoredTarget,
+  content: OpenedContent,
+  context: ProbeContext,
+): Promise<Finding[]> {
+  const store = new SnapshotStore(context.dataDir);
+  const snapshot = store.find(system, id);
+  if (snapshot === null) return [];
+  const databases = samplesFor(into, await sampleBackup(content, undefined, context));
+  const findings = await judgeServers(snapshot, databases, {
+    store,
+    context,
+    notes: new CheckNotes(context.dataDir, system),
+  });
+  return findings.filter(({ outcome }) => outcome === 'fail');
+}
+
+/** Only evidence of a fault stops a rebuild, so what could not be checked is a warning. */
+export async function verifyRestoredData(system: string, restored: Restored, host: DataHost): Promise<ProbeResult> {
+  const snapshot = host.store.get(system, restored.snapshot);
+  const databases = await Promise.all(restored.databases.map((database) => sampleTarget(database, host)));
+  const problems = databases.flatMap(({ into, encrypted: { error } }) =>
+    error === undefined
+      ? []
+      : notChecked('not-read', `The restored database ${into.name} was not examined, because ${error}.`),
+  );
+  const result = summarize([...problems, ...(await judgeSecrets(snapshot, databases, 'the restored data', host))]);
+  const outcome = result.outcome === 'unknown' ? 'warn' : result.outcome;
+  return { ...result, outcome, evidence: { ...result.evidence, snapshot: snapshot.id } };
+}
+
+async function sampleTarget(
+  { into, run }: Restored['databases'][number],
+  { context, masterKey }: DataHost,
+): Promise<RestoredSample> {
+  const engine = into.kind === 'mysql' ? 'mysql' : 'postgres';
+  const query = async (sql: string): Promise<string> => {
+    const stdin = { bytes: Buffer.from(`${sql};\n`) };
+    const outcome = await runWithSecrets(context, {
+      argv: run,
+      cwd: context.scratchDir,
+      stdin,
+      timeoutMs: QUERY_MS,
+      keepBytes: ANSWER_BYTES,
+    });
+    if (outcome.ok) return outcome.stdout.text.replace(/\n$/u, '');
+    throw new QueryFailed(lastErrorLine({ ...outcome, stdout: { ...outcome.stdout, text: '' } }));
+  };
+  const [accounts, encrypted] = await Promise.all([
+    // Only an administrator can read the hashes. Those in the snapshot are used otherwise.
+    answerOrError(query, ACCOUNTS[engine]),
+    findEncryptedValues(DIALECTS[engine], query, masterKey),
+  ]);
+  const rows = (accounts instanceof QueryFailed ? '' : accounts)
+    .split('\n')
+    .map((line) => line.split('\t').map((cell) => Buffer.from(cell, 'hex')));
+  const byUser = Map.groupBy(rows, ([user]) => user?.toString('utf8') ?? '');
+  const hashes = new Map(
+    [...byUser].map(([user, all]) => [user, all.map(([, hash]) => hash?.toString('latin1') ?? '')]),
+  );
+  return { into, engine, part: '', name: into.name, dumpedFrom: undefined, extensions: [], hashes, encrypted };
+}

@@ -1,0 +1,98 @@
+/** Checks that a backup brings back everything that production writes. No side effects. */
+import { posix } from 'node:path';
+import type { RestoredTarget } from '../../../contract/check.ts';
+import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
+import { joinWithAnd, pluralize } from '../../../contract/wording.ts';
+import { listSome } from '../../backups/contents/list-some.ts';
+import { isOn, serversOf, standsFor } from '../../runbooks/system-file/rebuild/data-of-place.ts';
+import { failed, type Finding, notChecked, passed } from './finding.ts';
+
+type Data = Pick<Deployment, 'data' | 'database_servers'>;
+
+/** Says whether the backup of a target contains an item that is only inside that target. */
+export type Holds = (target: RestoredTarget, item: DataItem) => boolean;
+
+/** A target can also restore what is inside it: the folders below a folder, or all databases of a server. */
+function restores(deployment: Data, target: RestoredTarget, item: DataItem, holds: Holds): boolean {
+  if (item.kind === 'database')
+    return (
+      serversOf(deployment, target).some(({ id }) => isOn(item, id)) &&
+      (target.all_databases === true ? holds(target, item) : standsFor(target, item))
+    );
+  const isBelow = target.kind === 'folder' && item.path?.startsWith(posix.join(target.name, '/')) === true;
+  return standsFor(target, item) || (isBelow && holds(target, item));
+}
+
+export const isRestored = (
+  deployment: Data,
+  targets: readonly RestoredTarget[],
+  item: DataItem,
+  holds: Holds = () => true,
+): boolean => targets.some((target) => restores(deployment, target, item, holds));
+
+/** The target of an outside or an operator's database names no server, so one backup would pass for several. */
+function lacksOwnTarget(
+  deployment: Data,
+  targets: readonly RestoredTarget[],
+  excluded: readonly string[],
+  item: DataItem,
+): boolean {
+  const serverOf = (one: DataItem) => deployment.database_servers.find(({ id }) => isOn(one, id));
+  if (serverOf(item)?.placement === undefined) return false;
+  const namesakes = deployment.data.filter(
+    (one) => one.name === item.name && serverOf(one)?.engine === serverOf(item)?.engine && !excluded.includes(one.id),
+  );
+  return (
+    targets.filter((target) => namesakes.some((one) => isRestored(deployment, [target], one))).length < namesakes.length
+  );
+}
+
+/** The files of a server are not listed if its databases are, because their dumps replace the files. */
+export function findUncovered(
+  deployment: Data,
+  targets: readonly RestoredTarget[],
+  excluded: readonly string[],
+  holds?: Holds,
+): DataItem[] {
+  const { data } = deployment;
+  const isKept = (item: DataItem): boolean =>
+    excluded.includes(item.id) ||
+    (isRestored(deployment, targets, item, holds) && !lacksOwnTarget(deployment, targets, excluded, item));
+  const hasKeptFiles = (item: DataItem): boolean =>
+    data.some(
+      (files) => files.files_of !== null && isOn(item, files.files_of) && isRestored(deployment, targets, files, holds),
+    );
+  const hasDumps = ({ files_of: server }: DataItem): boolean =>
+    server !== null &&
+    (data.some((one) => isOn(one, server)) ||
+      targets.some((target) => serversOf(deployment, target).some(({ id }) => id === server)));
+  return data.filter((item) => !isKept(item) && !hasKeptFiles(item) && !hasDumps(item));
+}
+
+export function judgeCoverage(
+  snapshot: Data,
+  targets: readonly RestoredTarget[],
+  excluded: readonly string[],
+): Finding {
+  const { data } = snapshot;
+  const uncovered = findUncovered(snapshot, targets, excluded);
+  const [first] = uncovered;
+  if (first !== undefined)
+    return failed(
+      `No backup covers ${listSome(uncovered.map(({ kind, name }) => `the ${kind} ${name}`))}. Add a backup, or list ${first.id} with a reason under snapshot.exclude in the system file.`,
+      { uncovered: uncovered.map(({ id }) => id) },
+    );
+  if (data.length === 0 && targets.length > 0)
+    return notChecked(
+      'no-proof',
+      'The snapshot lists no volumes, folders or databases, so the backups were not compared with production.',
+    );
+  const left = data.filter(({ id }) => excluded.includes(id));
+  const counts = (['database', 'volume', 'folder'] as const).flatMap((kind) => {
+    const count = data.filter((item) => item.kind === kind && item.files_of === null && !left.includes(item)).length;
+    return count === 0 ? [] : [pluralize(count, kind, `${kind}s`)];
+  });
+  const covered =
+    counts.length === 0 ? 'Production has no data that needs a backup.' : `Backups cover ${joinWithAnd(counts)}.`;
+  return passed(left.length === 0 ? covered : `${covered} Excluded: ${listSome(left.map(({ name }) => name))}.`);
+}

@@ -1,0 +1,20 @@
+/** Fernet tokens, as Airflow and many other Python applications store them. */
+import { hash } from 'node:crypto';
+import { proveFernet } from '../../../keys/verify/prove-fernet.ts';
+import { toSample } from '../../../keys/verify/sample.ts';
+import type { Scheme } from './scheme.ts';
+
+const KEY_LIST = /^[\w+/-]{43}=(?:\s*,\s*[\w+/-]{43}=)*$/u;
+
+export const FERNET: Scheme = {
+  name: 'Fernet',
+  secretNames: [/FERNET_?KEYS?$/iu],
+  shape: /^gAAAAA[\w-]{90,}={0,2}$/u,
+  // An application may derive the Fernet key from any other secret, in a way that is not known here.
+  isCertain: ({ value }) => KEY_LIST.test(value),
+  prepare({ value: secret }) {
+    const keys = KEY_LIST.test(secret) ? secret : hash('sha256', secret, 'base64');
+    const key = Buffer.from(keys.replaceAll('+', '-').replaceAll('/', '_'));
+    return (value) => proveFernet({ kind: 'fernet' }, key, toSample(Buffer.from(value)), 0).opens;
+  },
+};

@@ -1,0 +1,31 @@
+/** Tries common ciphers on values of an unknown application. Success proves the key, but failure proves nothing. */
+import { KnownAnswer } from '../../../../contract/known-answer.ts';
+import { proveAead } from '../../../keys/verify/prove-aead.ts';
+import { proveOpensslEnc } from '../../../keys/verify/prove-cbc.ts';
+import { toSample } from '../../../keys/verify/sample.ts';
+import { likelyCiphers } from './likely-ciphers.ts';
+import type { Scheme } from './scheme.ts';
+
+function opens(written: unknown, key: Buffer, value: Buffer): boolean {
+  const answer = KnownAnswer.parse(written);
+  if (answer.kind === 'aead') return proveAead(answer, key, toSample(value)).opens === true;
+  return answer.kind === 'openssl-enc' && proveOpensslEnc(answer, key, toSample(value)).opens === true;
+}
+
+/** The nonce, the ciphertext and the tag are in base64. */
+export function opensGcm(key: Buffer, nonce: string, ciphertext: string, tag: string): boolean {
+  const value = Buffer.concat([nonce, ciphertext, tag].map((part) => Buffer.from(part, 'base64')));
+  return opens({ kind: 'aead', alg: key.length === 16 ? 'aes-128-gcm' : 'aes-256-gcm' }, key, value);
+}
+
+export const GUESSED: Scheme = {
+  name: 'a common cipher',
+  secretNames: [],
+  // A nonce and a tag take at least 38 characters.
+  shape: /^(?:\\x|(?:[a-z]{1,8}\d?:){0,2})[\w+/-]{38,}={0,2}$/u,
+  isCertain: () => false,
+  prepare({ value: secret }) {
+    const key = Buffer.from(secret.replace(/^base64:/u, ''));
+    return (value) => likelyCiphers(value, key).some((answer) => opens(answer, key, Buffer.from(value)));
+  },
+};

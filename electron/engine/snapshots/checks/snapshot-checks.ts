@@ -1,0 +1,144 @@
+/** Runs the `snapshot` checks. An instance restores each backup once, so it must not outlive a round of checks or a night. */
+import type { ProbeOf } from '../../../contract/check.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { SNAPSHOT_KEY, type Snapshot } from '../../../contract/snapshot.ts';
+import type { MasterKey } from '../../../contract/system.ts';
+import { verdictFromError } from '../../backups/core/finding-of.ts';
+import type { ProbeContext, SnapshotProber } from '../../checks/readiness/probe.ts';
+import { runBackupProbe } from '../../checks/readiness/run-probe.ts';
+import { SnapshotStore } from '../store/store.ts';
+import { CheckNotes } from './check-notes.ts';
+import { stateOfSnapshots } from './current-results.ts';
+import { BackupSamples, partsRestoredFrom } from './data/backup-samples.ts';
+import { type DataHost, findFittingSnapshot, openSnapshot } from './data/judge-data.ts';
+import { verifyRestoredData } from './data/verify-restored.ts';
+import { failed, type Finding, needsRefresh, notChecked, passed, summarize } from './finding.ts';
+import { judgeConfig } from './judge-config.ts';
+import { judgeContents } from './judge-contents.ts';
+import { judgeCoverage } from './judge-coverage.ts';
+import { judgeFreshness } from './judge-freshness.ts';
+import { judgeImages, judgeToolImage } from './judge-images.ts';
+import { judgeTls } from './judge-tls.ts';
+import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
+
+type OfSystem = Pick<Runbook, 'system'>;
+type SnapshotProbe = ProbeOf<'snapshot'>;
+
+export class SnapshotChecks implements SnapshotProber {
+  readonly #store: SnapshotStore;
+  readonly #samples = new BackupSamples();
+
+  constructor(dataDir: string) {
+    this.#store = new SnapshotStore(dataDir);
+  }
+
+  async probeBackup(
+    check: string,
+    probe: ProbeOf<'backup'>,
+    context: ProbeContext,
+    { system }: OfSystem,
+  ): Promise<ProbeResult> {
+    if (system?.definition.snapshot === undefined) return runBackupProbe(probe, context);
+    const { system: name, master_key: masterKey } = system.definition;
+    return (await this.#samples.take({ system: name, check, backup: probe }, masterKey, context)).result;
+  }
+
+  async probe(probe: SnapshotProbe, context: ProbeContext, runbook: OfSystem): Promise<ProbeResult> {
+    const store = this.#store;
+    const { system, prerequisite, restored } = probe;
+    const masterKey: MasterKey | undefined = runbook.system?.definition.master_key;
+    const host = { store, masterKey, context, notes: new CheckNotes(store.dataDir, system) };
+    if (restored !== undefined) return verifyRestoredData(system, restored, host);
+    const state = stateOfSnapshots(store, system, prerequisite);
+    const snapshot = store.latest(system);
+    const result = await this.#judge(probe, snapshot, host).then(summarize, (thrown: unknown) =>
+      verdictFromError(thrown, context.signal),
+    );
+    return { ...result, evidence: { ...result.evidence, ...state } };
+  }
+
+  async #judge(probe: SnapshotProbe, snapshot: Snapshot | null, host: DataHost): Promise<Finding[]> {
+    const { system, prerequisite } = probe;
+    if (snapshot === null)
+      return this.#store.ids(system).length === 0
+        ? [notChecked('no-snapshot', `There is no snapshot of ${system} yet.`)]
+        : [needsRefresh('fail', `All snapshots of ${system} are corrupt.`)];
+    const gaps = snapshot.gaps
+      .filter((gap) => gap.prerequisite === prerequisite)
+      .map(({ severity, text }) =>
+        severity === 'unknown' ? notChecked('not-read', text) : { outcome: severity, text },
+      );
+    const own = await this.#judgeContent(probe, snapshot, host);
+    return [
+      ...gaps,
+      ...own,
+      ...judgeFreshness(snapshot, this.#store.history(system), prerequisite, host.context.clock.now()),
+    ];
+  }
+
+  async #judgeContent(probe: SnapshotProbe, snapshot: Snapshot, host: DataHost): Promise<Finding[]> {
+    const targets = (probe.restores ?? []).map(({ into }) => into);
+    switch (probe.prerequisite) {
+      case 'backups':
+        return [
+          judgeCoverage(snapshot, targets, probe.excluded ?? []),
+          ...(await judgeContents(snapshot, probe, ({ check, backup }) =>
+            this.#samples.list(
+              {
+                system: probe.system,
+                check,
+                backup: { ...backup, restores: partsRestoredFrom(check, probe.restores) },
+              },
+              host.masterKey,
+              host.context,
+            ),
+          )),
+        ];
+      case 'keys':
+        return this.#judgeKeys(probe, snapshot, host);
+      case 'tls':
+        return judgeTls({ snapshot, targets, now: host.context.clock.now() }, probe.names ?? []);
+      case 'images':
+        return this.#judgeImages(probe, snapshot, host);
+      case 'config':
+        return judgeConfig(this.#store, snapshot);
+    }
+  }
+
+  async #judgeKeys(probe: SnapshotProbe, latest: Snapshot, host: DataHost): Promise<Finding[]> {
+    const { context, notes, masterKey } = host;
+    if (context.secrets.get(SNAPSHOT_KEY) === null) {
+      const corrupt = this.#store.verifySealed(latest);
+      return corrupt.length > 0
+        ? [failed(corrupt.join(' '))]
+        : [await judgeLockedKeys(notes, latest, masterKey, context)];
+    }
+    const opened = await openSnapshot(latest, host);
+    const findings = 'outcome' in opened ? [opened] : await this.#judgeSecrets(probe, latest, host);
+    if (!context.signal.aborted) rememberKeys(notes, latest, masterKey, findings, context.clock.now());
+    return findings;
+  }
+
+  async #judgeSecrets(probe: SnapshotProbe, latest: Snapshot, host: DataHost): Promise<Finding[]> {
+    const data = await this.#samples.collect(probe, host.masterKey, host.context);
+    const { snapshot, keys } = await findFittingSnapshot(latest, data, host);
+    const earlier = passed(`The latest backup belongs to snapshot ${snapshot.id}.`, { fits: snapshot.id });
+    return [...data.problems, ...keys, ...(snapshot.id === latest.id ? [] : [earlier])];
+  }
+
+  async #judgeImages(probe: SnapshotProbe, latest: Snapshot, host: DataHost): Promise<Finding[]> {
+    const own = await judgeImages(this.#store.images, latest, host.context);
+    const targets = (probe.restores ?? []).map(({ into }) => into);
+    // A corrupt image would be taken for one without the programs.
+    if (own.every(({ outcome }) => outcome === 'pass'))
+      own.push(...(await judgeToolImage(this.#store.images, latest, targets)));
+    const restores = (probe.restores ?? []).filter(({ into }) => into.kind === 'postgres' || into.kind === 'mysql');
+    const data = await this.#samples.collect({ ...probe, restores }, host.masterKey, host.context);
+    const { snapshot, servers } = await findFittingSnapshot(latest, data, host);
+    const images = snapshot.images.filter((image) => !latest.images.some(({ id }) => id === image.id));
+    const earlier = await this.#store.images.verify({ ...snapshot, images }, { signal: host.context.signal });
+    const lost = earlier.map(({ text }) => failed(`${text} The latest backup needs it. Make a new backup.`));
+    return [...own, ...lost, ...data.problems, ...servers];
+  }
+}

@@ -1,0 +1,164 @@
+/** Heuristics that classify an item by its names and values. They do not decide whether it is covered. */
+import { VARIABLE } from '../compose-file/variables.ts';
+
+const DATABASES: readonly { family: string; image: RegExp; data: RegExp }[] = [
+  {
+    family: 'PostgreSQL',
+    image: /^(?:postgres(?:ql)?|postgis|timescaledb(?:-ha)?|pgvector|pgvecto-rs|pgautoupgrade|spilo-\d+)$/u,
+    data: /^\/(?:var\/lib|bitnami)\/postgresql(?:\/data(?:\/pgdata)?|\/\d+\/\w+)?\/?$/u,
+  },
+  {
+    family: 'MySQL',
+    image: /^(?:mysql|mariadb|percona)(?:-server|-galera|[-_]xtradb[-_]cluster[\d_]*)?$/u,
+    data: /^\/(?:var\/lib|bitnami)\/(?:mysql|mariadb)\/?$/u,
+  },
+  { family: 'MongoDB', image: /^mongo(?:db(?:-community-server)?)?$/u, data: /^\/(?:data\/db|bitnami\/mongodb)\/?$/u },
+  { family: 'Redis', image: /^(?:redis(?:mod|-stack(?:-server)?)?|valkey|keydb)$/u, data: /^\/data\/?$/u },
+];
+const OTHER_DATABASE =
+  /(?:^|\/)(elasticsearch|opensearch|cassandra|couchdb|influxdb|clickhouse|cockroach|neo4j|etcd|rethinkdb|mssql|azure-sql-edge)(?:[-/]server)?$/u;
+
+/** A custom image is identified by its data directory. */
+export function databaseFamily(image: string, mounts: readonly string[]): string | null {
+  const repository = image.replace(/@.*/u, '').replace(/:(?:\$\{.*|[^/]*)$/u, '');
+  const name = repository.split('/').at(-1) ?? '';
+  const known =
+    DATABASES.find((one) => one.image.test(name)) ??
+    DATABASES.find(({ family, data }) => family !== 'Redis' && mounts.some((mount) => data.test(mount)));
+  return known?.family ?? OTHER_DATABASE.exec(repository)?.[1] ?? null;
+}
+
+const SERVER_PROGRAM =
+  /(?:^|[\s/'"])(?:postgres|postmaster|pg_ctl|patroni|mysqld(?:_safe)?|mariadbd(?:-safe)?|mongod|(?:redis|valkey|keydb)(?:-stack)?-server|docker-entrypoint\.sh)(?:[\s'";]|$)/u;
+const CLIENT_PROGRAM =
+  /\b(?:pg_dump(?:all)?|pg_restore|pg_isready|psql|mysqldump|mysqladmin|mariadb-(?:dump|admin)|mongo(?:dump|restore|sh)|(?:redis|valkey)-cli)\b/u;
+
+/**
+ * Returns true if a container only uses a database image for its client tools, or only reads another database's files.
+ * @param command The container's entrypoint and arguments, if it overrides them.
+ * @param hasData Whether the container can write to the data directory for this database type.
+ */
+export function isDatabaseHelper(family: string, command: readonly string[], hasData: boolean): boolean {
+  const [first = '-'] = command;
+  if (first.startsWith('-') || !DATABASES.some((one) => one.family === family)) return false;
+  // "postgres" is also a common user, database and host name.
+  const starts = command
+    .join(' ')
+    .split(/[;&|\n]/u)
+    .filter((part) => !CLIENT_PROGRAM.test(part));
+  if (starts.some((part) => SERVER_PROGRAM.test(part)) || first.endsWith('.conf')) return false;
+  return !hasData || CLIENT_PROGRAM.test(command.join(' '));
+}
+
+/**
+ * Returns the family of the database that a container serves, or null. A helper that only dumps another database or
+ * reads its files serves none.
+ * @param written The mounts that it can write to. `isShared` means that a database server also mounts the source.
+ */
+export function servedDatabase(
+  image: string,
+  command: readonly string[],
+  written: readonly { target: string; isShared: boolean }[],
+): string | null {
+  const own = written.filter(({ isShared }) => !isShared).map(({ target }) => target);
+  const family = databaseFamily(image, own);
+  const hasData = written.some(({ target }) => isDataFolder(family, target));
+  return family === null || isDatabaseHelper(family, command, hasData) ? null : family;
+}
+
+/** Returns the database that an official image creates on its first start. */
+export function databaseNameIn(family: string | null, environment: ReadonlyMap<string, string>): string | undefined {
+  const keys = ['POSTGRES_DB', 'POSTGRES_USER', 'MARIADB_DATABASE', 'MYSQL_DATABASE', 'MONGO_INITDB_DATABASE'];
+  return keys.flatMap((key) => environment.get(key) ?? [])[0] ?? (family === 'PostgreSQL' ? 'postgres' : undefined);
+}
+
+const ACME_CLIENT = /(?:^|[\s/_.-])(?:certbot|acme|lego|dehydrated|letsencrypt)(?:$|[\s_.-])/u;
+const JOB_NAME =
+  /(?:^|[_.-])(?:(?:db|pg)?backups?|restic|borg(?:matic)?|kopia|duplicati|duplicity|pgbackrest|barman|wal-?g|litestream|rclone|prune|(?:super)?cron(?:ic|d|jobs?)?|ofelia|scheduler?|(?:celery)?beat|workers?|queues?|jobs?|consumers?|mailer|sidekiq|celery|horizon|runner|watchtower|ddclient|ddns)\d*(?:$|[_.-])/u;
+const JOB_COMMAND =
+  /(?:^|[\s/])(?:crond?|cron\.sh|supercronic|sidekiq|(?:rq|celery)?worker|beat|horizon|(?:queue|schedule|jobs):(?:work|listen|run)|messenger:consume|restic|borg|wal-g)(?:\s|$)/u;
+const PROXY_IMAGE =
+  /^(?:nginx(?:-unprivileged|-proxy(?:-manager)?)?|openresty|caddy(?:-docker-proxy)?|traefik|haproxy|envoy|swag|https-portal)$/u;
+
+const imageName = (image: string): string =>
+  image
+    .replace(/@.*/u, '')
+    .replace(/:[^/]*$/u, '')
+    .split('/')
+    .at(-1) ?? '';
+
+/** Returns true for a service that acts on the outside world by itself: a backup, cron, queue worker or ACME client. */
+export function isJob(service: {
+  name: string;
+  image: string;
+  command: readonly string[];
+  hasPorts: boolean;
+}): boolean {
+  const { name, image, command, hasPorts } = service;
+  const line = command.join(' ');
+  if (isProxy(image)) return false;
+  if (
+    ACME_CLIENT.test(name) ||
+    /certbot|acme-companion|acme\.sh|go-acme|letsencrypt/u.test(`${image} ${line.split(' ')[0] ?? ''}`)
+  )
+    return true;
+  if (hasPorts || /^(?:app|web|server|api|frontend|backend)$/u.test(name)) return false;
+  const usesClient = CLIENT_PROGRAM.test(line) && databaseFamily(image, []) !== null;
+  return JOB_NAME.test(name) || JOB_NAME.test(imageName(image)) || JOB_COMMAND.test(line) || usesClient;
+}
+
+export function fullImageName(name: string): string {
+  const short = name.replace(/^(?:(?:index\.)?docker\.io\/)?(?:library\/)?/u, '');
+  return /:[^/]+$/u.test(short) ? short : `${short}:latest`;
+}
+
+export const isProxy = (image: string): boolean => PROXY_IMAGE.test(imageName(image));
+
+export function isDataFolder(family: string | null, mount: string): boolean {
+  return DATABASES.some((one) => one.family === family && one.data.test(mount));
+}
+
+/** Maps a backup engine, dump program or URL scheme to a database family. */
+export function familyOf(word: string): string | null {
+  if (/^(?:postgres|pg)/u.test(word)) return 'PostgreSQL';
+  if (/^(?:mysql|mariadb|mydumper)/u.test(word)) return 'MySQL';
+  if (word.startsWith('sqlite')) return 'SQLite';
+  return word.startsWith('mongo') ? 'MongoDB' : null;
+}
+
+export function isSecretVariable(name: string, value = ''): boolean {
+  if (/:\/\/[^\s/]*:\S+@|password=/iu.test(value)) return true;
+  if (/_(?:FILE|PATH|DIR|LOCATION|ENABLED)$|ALLOW_EMPTY|RANDOM_ROOT|^PWD$/iu.test(name)) return false;
+  return /PASSW|PASSPHRASE|SECRET|TOKEN|CREDENTIAL|(?:PASS|PWD|_PW|KEYS?|SALT)(?:_|$)/iu.test(name);
+}
+
+/** Returns the database that a variable points to. Never print `host`, because an unusual password can end up in it. */
+export function databaseNamedBy(name: string, value: string): { family: string; host: string } | null {
+  const [, scheme, host = ''] =
+    /^(?:jdbc:)?(postgres|mysql|mariadb|mongodb)[\w+]*:\/\/(?:.*@)?([^:/?]*)/u.exec(value) ?? [];
+  if (scheme !== undefined) return { family: familyOf(scheme) ?? '', host };
+  const [, word] =
+    /(?:^|_)(DB|DATABASE|PG|POSTGRES(?:QL|DB)?|MYSQL|MARIADB|MONGO(?:DB)?)_{0,2}HOST(?:NAME)?$/iu.exec(name) ?? [];
+  return word === undefined || value === ''
+    ? null
+    : { family: familyOf(word.toLowerCase()) ?? '', host: value.replace(/:\d+$/u, '') };
+}
+
+/**
+ * Expands `$NAME`, `${NAME}` and `${NAME:-default}`. Unknown and secret variables remain `${NAME}`, so the result is
+ * safe to print.
+ */
+export function expandVariables(text: string, values: ReadonlyMap<string, string>): string {
+  return text.replace(VARIABLE, (whole, bare?: string, braced?: string, rest: string = '') => {
+    const name = bare ?? braced;
+    if (name === undefined) return whole;
+    const fallback = /^:?-(.*)$/su.exec(rest)?.[1];
+    const given = values.get(name);
+    const isUnset = given === undefined || (given === '' && rest.startsWith(':'));
+    const value = isUnset && fallback !== undefined ? expandVariables(fallback, values) : given;
+    const isUnderstood = /^(?:$|:?[-?])/u.test(rest) && value !== undefined && value.length < LONGEST_VALUE;
+    return isUnderstood && !isSecretVariable(name, value) ? value : `\${${name}}`;
+  });
+}
+
+const LONGEST_VALUE = 4096;

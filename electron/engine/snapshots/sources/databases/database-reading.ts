@@ -1,0 +1,16 @@
+import type { DataItem, DatabaseServer } from '../../../../contract/snapshot.ts';
+import type { PrivateValues } from '../../store/source.ts';
+
+/** Everything that a snapshot holds about one database server. */
+export interface DatabaseReading {
+  server: DatabaseServer;
+  /** The hashes are keyed as in `server.accounts`: by role for PostgreSQL, and by USER@HOST for MySQL and MariaDB. */
+  accounts: PrivateValues['database_accounts'][string];
+  /** One item for each database that needs a backup. */
+  data: DataItem[];
+}
+
+export function databaseItem(server: string, name: string, size: number | null): DataItem {
+  const id = `database:${server}/${name}`;
+  return { id, kind: 'database', name, path: null, workloads: [server], owner: null, size, files_of: null };
+}

@@ -1,0 +1,116 @@
+/** How to log in to a production host, and the errors of a login. */
+import { homedir } from 'node:os';
+import { resolve } from 'node:path';
+import { EngineError } from '../../../contract/errors.ts';
+import { describeHostKey, type HostKey, hostKeyAdvice } from '../../../contract/host-key.ts';
+import type { PlaceOf } from '../../../contract/system.ts';
+import { parseTypedPath } from '../../base/files/typed-path.ts';
+import { toolEnvironment } from '../../base/tool/environment.ts';
+import { lastWords } from '../../base/tool/last-words.ts';
+import { startSshSession } from '../../base/tool/ssh/ssh-session.ts';
+import { type Session, startSession } from '../../base/tool/start-session.ts';
+import { createHostKeyReader } from '../../audit-log/journal/host-keys.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
+
+/** The part of a data folder that reading production needs. */
+export interface SourceFolder {
+  dataDir: string;
+  journal: Pick<JournalReader, 'events' | 'head'>;
+  options: { env: Readonly<Record<string, string | undefined>> };
+}
+
+export interface HostAccess {
+  folder: SourceFolder;
+  place: PlaceOf<'ssh'> | 'laptop';
+  /** The key from `snapshot.identity`. It replaces the target's own key. */
+  identity?: string | undefined;
+  /** The folder that relative key paths start from. */
+  baseDir?: string | undefined;
+  /** Receives the host's Unix time in milliseconds at each login. */
+  onTime?: ((host: string, time: number) => void) | undefined;
+  onRequest?: ((request: HostRequest) => void) | undefined;
+}
+
+export interface HostRequest {
+  verb: string;
+  args: readonly string[];
+}
+
+/** Show `key` to the user, record their consent with `acceptHostKey`, and try again. */
+export class HostKeyError extends EngineError {
+  readonly key: HostKey;
+
+  constructor(key: HostKey) {
+    super('waiting', describeHostKey(key), { reason: 'host-key', hint: hostKeyAdvice(key) });
+    this.key = key;
+  }
+}
+
+/** An ordinary login prints this line and then reads a script. A forced command prints its greeting instead. */
+export const SHELL_READY = 'blackstart-shell';
+const SSH_FAILED = 255;
+const ENGINE_VARIABLES = ['DOCKER_HOST', 'DOCKER_CONTEXT', 'DOCKER_CONFIG', 'CONTAINER_HOST', 'XDG_RUNTIME_DIR'];
+
+export interface Login extends Session {
+  /** Returns the error for a login that ended before the script had started. */
+  failure(): Promise<EngineError>;
+}
+
+export const addressOf = ({ place }: HostAccess): string => (place === 'laptop' ? 'this laptop' : place.ssh);
+
+export const keyPathOf = ({ folder, baseDir = '.' }: HostAccess, key: string): string =>
+  resolve(baseDir, parseTypedPath(key, folder.options.env['HOME'] ?? homedir()));
+
+export function logIn(access: HostAccess): Login {
+  const { folder, place } = access;
+  const { env } = folder.options;
+  const ready = `echo; echo ${SHELL_READY}; exec`;
+  if (place === 'laptop') {
+    const session = startSession('/bin/sh', ['-c', `${ready} /bin/sh`], toolEnvironment(env, ENGINE_VARIABLES));
+    return { ...session, failure: async () => noShell(access, (await session.ended).stderr) };
+  }
+  const key = access.identity ?? place.identity;
+  const keyPath = key === undefined ? key : keyPathOf(access, key);
+  const session = startSshSession(
+    {
+      destination: place.ssh,
+      options: Object.entries({ '-J': place.via, '-p': place.port, '-i': keyPath }).flatMap(([option, value]) =>
+        value === undefined ? [] : [option, String(value)],
+      ),
+      withoutAgent: access.identity !== undefined,
+      processEnv: env,
+      accepted: createHostKeyReader(folder.journal)(),
+    },
+    `${ready} ${place.sudo === true ? 'sudo -n sh' : 'sh'}`,
+  );
+  return {
+    ...session,
+    async failure() {
+      const { exitCode, stderr } = await session.ended;
+      if (exitCode !== SSH_FAILED) return noShell(access, stderr);
+      const { problem, reason } = session.explain(stderr);
+      if (problem.kind === 'host-key') return new HostKeyError(problem.key);
+      if (!/Permission denied \(|Too many authentication failures/u.test(stderr))
+        return new EngineError('not-found', reason, {
+          reason: 'unreachable',
+          hint: 'Check the address, and that the host is running.',
+        });
+      return new EngineError('refused', `The host ${place.ssh} refused the SSH login.`, {
+        reason: 'login-refused',
+        hint:
+          access.identity === undefined
+            ? 'Check the user name, and load your key with ssh-add. Blackstart cannot enter a password or passphrase.'
+            : `Check that the key ${keyPath ?? ''} exists, and that it is in the account's authorized keys.`,
+      });
+    },
+  };
+}
+
+function noShell(access: HostAccess, stderr: string): EngineError {
+  return new EngineError('refused', `Could not start reading ${addressOf(access)} (${lastWords(stderr)}).`, {
+    reason: 'login-refused',
+    hint: /\bsudo\b/u.test(stderr)
+      ? 'Allow this account to use sudo without a password, or log in as root.'
+      : 'The account needs a POSIX shell, or the forced command from: blackstart system access NAME',
+  });
+}

@@ -1,0 +1,30 @@
+/** Reads what identifies a production host, and what a replacement must match. */
+import { hash } from 'node:crypto';
+import { isIP } from 'node:net';
+import type { SnapshotHost } from '../../../contract/snapshot.ts';
+import { processorOfMachine } from '../store/processors.ts';
+import type { ProductionHost } from './production-host.ts';
+
+/** Docker and Podman number their bridges from these ranges, in the order in which networks are created. */
+const BRIDGE_ADDRESS = /^(?:172\.(?:1[7-9]|2\d|3[01])\.0|10\.8[89]\.\d+)\.1$/u;
+const MOST_VALUES = 100;
+
+export async function readHostFacts(host: ProductionHost): Promise<SnapshotHost> {
+  const { stdout } = await host.ask('facts');
+  const lines = stdout.toString().split('\n', MOST_VALUES);
+  const [name = '', kernel = '', processor = '', os = '', addresses = '', ...keys] = lines;
+  return {
+    address: host.address,
+    name,
+    platform: `${kernel.toLowerCase()}/${processorOfMachine(processor)}`,
+    os,
+    host_keys: keys
+      .flatMap((line) => line.split(' ')[1] ?? [])
+      .map((key) => `SHA256:${hash('sha256', Buffer.from(key, 'base64'), 'base64').replace(/=+$/u, '')}`)
+      .sort(),
+    ip_addresses: addresses
+      .split(' ', MOST_VALUES)
+      .filter((address) => isIP(address) !== 0 && !BRIDGE_ADDRESS.test(address))
+      .sort(),
+  };
+}

@@ -1,0 +1,48 @@
+/** Reads the file names and table names of production's data, so that its backups can be recognised. */
+import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
+import { nonEmptyLines } from '../../base/files/characters.ts';
+import type { FolderSample } from '../inventory/match-data.ts';
+import { serverOf } from '../../runbooks/system-file/rebuild/data-of-place.ts';
+import type { HostAccess } from './host-access.ts';
+import { ProductionHost } from './production-host.ts';
+import { SAMPLE_BYTES } from './script/sample-verbs.ts';
+
+/** Keyed by the id of the data item. An item that could not be read is absent. */
+export interface DataSamples {
+  folders: Map<string, FolderSample>;
+  tables: Map<string, string[]>;
+}
+
+/** @param access Null if there is no production to read. */
+export async function sampleData(
+  access: HostAccess | null,
+  deployment: Deployment,
+  signal: AbortSignal,
+): Promise<DataSamples> {
+  const samples: DataSamples = { folders: new Map(), tables: new Map() };
+  const { runtime, data } = deployment;
+  const sampleItem = async (host: ProductionHost, item: DataItem): Promise<void> => {
+    const server = serverOf(deployment, item);
+    if (server !== undefined) {
+      const container = runtime.kind === 'compose' ? [runtime.engine, runtime.project, server.id] : [];
+      const { status, stdout } = await host.ask('tables', [server.engine, item.name, ...container]);
+      if (status === 0) samples.tables.set(item.id, nonEmptyLines(stdout.toString()));
+    } else if (item.path !== null) {
+      const { status, stdout } = await host.ask('sample', [item.path]);
+      if (status === 0) samples.folders.set(item.id, parseSample(stdout.toString()));
+    }
+  };
+  if (access !== null)
+    await ProductionHost.use(access, null, signal, (host) => Promise.all(data.map((item) => sampleItem(host, item))));
+  return samples;
+}
+
+function parseSample(listing: string): FolderSample {
+  const files = listing.split(/(?:^|\n)\/\//u).flatMap((entry) => {
+    const [, size, seconds, name] = /^(\d+) (\d+) \.\/(.+?)\n?$/su.exec(entry) ?? [];
+    return name === undefined ? [] : [{ name, size: Number(size), mtimeMs: Number(seconds) * 1000 }];
+  });
+  const bytes = files.reduce((sum, { name }) => sum + Buffer.byteLength(`./${name}\0`), 0);
+  // The name at which the listing was cut off is missing from it.
+  return { files, isComplete: bytes < SAMPLE_BYTES - 4096 };
+}

@@ -1,0 +1,34 @@
+/** IPC handlers for the summary of a period and the audit pack. */
+import type { PeriodRequest, YearReport } from '../../contract/year.ts';
+import { writeReport } from '../reports/run-report/write-report.ts';
+import { signPaper } from '../reports/signed-pages/paper.ts';
+import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
+import { exportAuditPack } from '../features/tasks/export-audit-pack.ts';
+import { readSummary } from '../features/year/read-summary.ts';
+import { resolvePeriod } from '../features/year/report-period.ts';
+import { yearCsv } from '../features/year/year-csv.ts';
+import { yearPaper } from '../features/year/year-page.ts';
+import { withYearSources } from '../features/year/year-sources.ts';
+import type { Handlers } from './serve-page.ts';
+
+export function auditHandlers(folder: DataFolder) {
+  const { options, journal } = folder;
+  const summaryOf = (period: PeriodRequest): Promise<YearReport> =>
+    withYearSources(options, (sources) => readSummary(sources, resolvePeriod(period, options.clock.now())));
+  return {
+    'summary.html': async (period) => {
+      const summary = await summaryOf(period);
+      return { from: summary.from, to: summary.to, html: signPaper(journal, yearPaper(summary)) };
+    },
+    'summary.write': async ({ period, format, path }) => {
+      const summary = await summaryOf(period);
+      writeReport(path, format === 'csv' ? yearCsv(summary) : signPaper(journal, yearPaper(summary)));
+      return { path };
+    },
+    'pack.export': async ({ period, path }) =>
+      exportAuditPack(folder, resolvePeriod(period, options.clock.now()), path),
+    // The zip reader is large, so it is not loaded at startup.
+    'pack.verify': async ({ path }) =>
+      (await import('../features/audit-pack/verify-pack.ts')).verifyPack(folder.dataDir, path, []),
+  } satisfies Partial<Handlers>;
+}

@@ -1,0 +1,92 @@
+/** Opens backups for the window, and caches the last passphrase so the user only enters it once. */
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { EngineError } from '../../contract/errors.ts';
+import type { BackupSource, RecognisedBackup } from '../../contract/prove.ts';
+import { toSentence } from '../../contract/wording.ts';
+import { parseTypedPath } from '../base/files/typed-path.ts';
+import { attempt } from '../base/platform/attempt.ts';
+import type { BackupProofs } from '../checks/restore-test/proofs.ts';
+
+const HOLD_MS = 30 * 60_000;
+
+/** Resolves relative paths against the home folder, because the window has no meaningful working directory. */
+export function resolveTypedPath(typed: string): string {
+  const text = existsSync(typed) ? typed : parseTypedPath(typed, homedir());
+  return /^\w{2,}:\/\//u.test(text) ? (attempt(() => fileURLToPath(text)) ?? text) : resolve(homedir(), text);
+}
+
+export function resolveSource({ at, key_file, credentials, ca, ...rest }: BackupSource): BackupSource {
+  if (at.trim() === '') throw new EngineError('usage', 'No backup was specified.', { hint: 'Enter a path or URL.' });
+  return {
+    ...rest,
+    at: resolveTypedPath(at),
+    key_file: key_file && resolveTypedPath(key_file),
+    ca: ca && resolveTypedPath(ca),
+    credentials: credentials && parseTypedPath(credentials, homedir()),
+  };
+}
+
+export class BackupOpener {
+  readonly #proofs: BackupProofs;
+  #held: { backup: RecognisedBackup; passphrase: Uint8Array; timer: NodeJS.Timeout } | null = null;
+
+  constructor(proofs: BackupProofs) {
+    this.#proofs = proofs;
+  }
+
+  /** @param typed Wiped after use. */
+  async recognise(given: BackupSource, typed: Uint8Array | undefined): Promise<RecognisedBackup> {
+    try {
+      const source = resolveSource(given);
+      const backup = await this.#proofs.recognise(source, { passphrase: typed ?? this.#heldFor(source) });
+      if (typed !== undefined && backup.needs === null) {
+        this.forget();
+        this.#held = {
+          backup,
+          passphrase: Uint8Array.from(typed),
+          timer: setTimeout(() => this.forget(), HOLD_MS).unref(),
+        };
+      }
+      return backup;
+    } finally {
+      typed?.fill(0);
+    }
+  }
+
+  /** `work` receives its own copy of the passphrase, which `forget` does not wipe. */
+  async withBackup<T>(
+    given: BackupSource,
+    signal: AbortSignal,
+    work: (opened: { backup: RecognisedBackup; passphrase: Uint8Array | undefined }) => Promise<T>,
+  ): Promise<T> {
+    const source = resolveSource(given);
+    const passphrase = this.#heldFor(source)?.slice();
+    try {
+      const backup = await this.#proofs.recognise(source, { passphrase, signal });
+      if (backup.needs !== null)
+        throw new EngineError('waiting', toSentence(backup.summary), {
+          hint: 'Open the backup again and provide its passphrase or key.',
+        });
+      return await work({ backup, passphrase });
+    } finally {
+      passphrase?.fill(0);
+    }
+  }
+
+  forget(): void {
+    clearTimeout(this.#held?.timer);
+    this.#held?.passphrase.fill(0);
+    this.#held = null;
+  }
+
+  #heldFor({ at, key_file }: BackupSource): Uint8Array | undefined {
+    if (this.#held === null) return undefined;
+    const { source, pattern } = this.#held.backup;
+    return source.key_file === key_file && [source.at, pattern].map(resolveTypedPath).includes(at)
+      ? this.#held.passphrase
+      : undefined;
+  }
+}

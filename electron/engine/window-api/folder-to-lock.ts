@@ -1,0 +1,61 @@
+/**
+ * Decides which IPC calls need the data folder lock. The window only holds the lock during these calls and while a run
+ * is active.
+ */
+import { isDemoId } from '../../contract/demo.ts';
+import type { MethodName } from '../../contract/methods.ts';
+import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
+import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
+
+/**
+ * These methods are read-only, change only memory, write outside the data folder, or append entries that do not depend
+ * on earlier ones.
+ */
+const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
+  ...(['app.echo', 'home.view', 'drill.calendar'] as const),
+  ...(['demo.open', 'demo.break'] as const), // These lock the demo's folder themselves.
+  ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look', 'runbook.compose'] as const),
+  ...(['runbook.identify', 'runbook.open', 'runbook.check', 'runbook.review', 'runbook.save'] as const),
+  ...(['readiness.view', 'readiness.start', 'readiness.cancel'] as const),
+  ...(['readiness.secret', 'readiness.secrets', 'readiness.forget'] as const),
+  ...(['prove.is-runbook', 'prove.recognise', 'prove.start', 'prove.keep', 'prove.search', 'prove.stop'] as const),
+  ...(['prove.activity', 'prove.dismiss', 'prove.list', 'prove.get', 'prove.page', 'prove.write'] as const),
+  ...(['prove.accept', 'prove.starter', 'timer.view', 'timer.set', 'timer.remove'] as const),
+  ...(['add.view', 'add.scan', 'add.edit', 'add.backups', 'add.confirm', 'add.cancel', 'add.close'] as const),
+  ...(['escrow.view', 'escrow.record', 'escrow.network', 'escrow.samples', 'escrow.ceremony.abort'] as const),
+  ...(['escrow.card', 'escrow.write', 'escrow.report', 'escrow.system-backups'] as const),
+  ...(['sheets.view', 'sheets.programs', 'sheets.sample', 'sheets.split', 'sheets.forget'] as const),
+  ...(['kit.view', 'kit.summary', 'kit.look', 'kit.signer', 'kit.cancel', 'outage.view', 'finding.plan'] as const),
+  ...(['device.view', 'device.unlock', 'credentials.view', 'credentials.unlock'] as const),
+  ...(['comms.contacts', 'comms.write', 'contacts.view', 'contacts.tree', 'people.list', 'people.roles'] as const),
+  ...(['record.verify', 'record.checkpoint', 'record.export', 'record.match', 'record.imported'] as const),
+  ...(['record.replications', 'record.replicate', 'record.replicate.stop'] as const),
+  ...(['report.status', 'report.verify', 'report.html', 'report.write'] as const),
+  ...(['summary.html', 'summary.write', 'pack.export', 'pack.verify'] as const),
+  ...(['run.prepare', 'run.list', 'run.view', 'run.output', 'run.hot-wash'] as const),
+  ...(['incident.prepare', 'incident.check'] as const),
+  ...(['run.snapshots', 'incident.timeline', 'cluster.contexts'] as const),
+  ...(['recovery-plan.view', 'recovery-plan.build', 'recovery-plan.printed', 'recovery-plan.write'] as const),
+  ...(['tabletop.stock', 'tabletop.paper'] as const),
+  ...(['system.view', 'system.paper-alone', 'run.test-places', 'run.prove-copy', 'run.copies'] as const),
+  ...(['system.refresh', 'system.refresh.stop'] as const),
+  ...(['scenario.list', 'scenario.company', 'scenario.prepare', 'scenario.save', 'scenario.remove'] as const),
+  ...(['scenario.import', 'scenario.export', 'scenario.paper'] as const),
+  ...(['incident.list', 'incident.view', 'incident.runs', 'incident.summary'] as const),
+]);
+
+/**
+ * Returns the folder to lock, or null if the call needs no lock. This is the folder of the call's run or runbook, or
+ * the main data folder by default.
+ */
+export async function findFolderToLock(
+  folders: RealAndDemoFolders,
+  method: MethodName,
+  params: object,
+): Promise<DataFolder | null> {
+  if (WITHOUT_LOCK.has(method)) return null;
+  if ('run' in params && typeof params.run === 'string') return folders.findRun(params.run) ?? folders.real;
+  return 'id' in params && typeof params.id === 'string' && isDemoId(params.id)
+    ? folders.openForWrite(params.id)
+    : folders.real;
+}

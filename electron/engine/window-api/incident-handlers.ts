@@ -1,0 +1,57 @@
+/** IPC handlers for incidents and for taking over a run from another laptop. Both use the main audit log. */
+import { EngineError } from '../../contract/errors.ts';
+import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
+import { isDemoId } from '../../contract/demo.ts';
+import { withOwner } from './resume-run.ts';
+import type { Handlers } from './serve-page.ts';
+import { checkIncident } from '../features/start-incident/check-incident.ts';
+import type { IncidentConductor } from '../features/start-incident/conductor.ts';
+import { prepareIncident } from '../features/start-incident/prepare-incident.ts';
+import { closeOutage } from '../features/tasks/close-outage.ts';
+
+/** @param changed Called after every incident update. */
+export function incidentHandlers(folder: DataFolder, conductor: IncidentConductor, changed: () => void) {
+  const { incidents, imported } = folder;
+  const said = <T>(view: T): T => {
+    // A removed dependency may let a system start.
+    conductor.advance();
+    changed();
+    return view;
+  };
+  return {
+    'incident.list': () => ({ incidents: conductor.list() }),
+    'incident.view': ({ id }) => conductor.show(id),
+    'incident.prepare': (request) => prepareIncident(folder, request),
+    'incident.check': (request) => checkIncident(folder, request),
+    'incident.start': (request) => {
+      refuseDrill(request.systems);
+      return conductor.start(request);
+    },
+    'incident.resume': (request) => conductor.resume(request),
+    'incident.start-system': (request) => conductor.startSystem(request),
+    'incident.hand-over': (request) => conductor.handOver(request),
+    'incident.open': (opening) => {
+      refuseDrill(opening.runbooks);
+      return said(incidents.open(opening));
+    },
+    'incident.add': ({ id, ...what }) => {
+      refuseDrill(what.runbooks);
+      return said(incidents.add(id, what));
+    },
+    'incident.remove': ({ id, ...what }) => said(incidents.remove(id, what)),
+    'incident.close': async (closing) => said(await closeOutage(folder, closing)),
+    'incident.mark-up': ({ system, by }) => said(incidents.markUp(system, by)),
+    'incident.runs': ({ id }) => ({ runs: incidents.runs(id).map((view) => withOwner(folder.runs, view)) }),
+    'incident.summary': ({ id }) => folder.reports.summaryOfIncident(id),
+    'run.takeover': async ({ run, ...request }) => ({
+      run: (await imported.takeOver(run, { ...request, pace: 'step' })).id,
+    }),
+  } satisfies Partial<Handlers>;
+}
+
+function refuseDrill(runbooks: readonly string[]): void {
+  if (runbooks.some(isDemoId))
+    throw new EngineError('refused', 'The demo cannot be part of an incident because it uses a separate data folder.', {
+      hint: 'Select runbooks for your own systems.',
+    });
+}

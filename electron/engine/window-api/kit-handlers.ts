@@ -1,0 +1,98 @@
+/** IPC handlers for the recovery kit: overview, packing, import and opening. */
+import { EngineError } from '../../contract/errors.ts';
+import type { KitImportProgress } from '../../contract/kit.ts';
+import { parseVerifier } from '../base/signed-note/note.ts';
+import { keyFingerprint } from '../audit-log/journal/hash-to-words.ts';
+import { kitSummaryPaper } from '../runbooks/kit/summary-paper.ts';
+import { viewKit } from '../data-folder/open/kit-facts.ts';
+import { addTrustedKey } from '../data-folder/open/trusted-keys.ts';
+import { canPackProgram } from '../data-folder/installation/pack-program.ts';
+import { loadKitStatus } from '../features/recovery-plan/load-kit-status.ts';
+import { packKit } from '../features/kit/pack-kit.ts';
+import { findUnknownSigner, openKit, setUpKit } from '../features/kit/set-up-kit.ts';
+import type { EventPublisher, Handlers } from './serve-page.ts';
+import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
+
+interface Watch {
+  signal: AbortSignal;
+  onProgress(progress: KitImportProgress): void;
+}
+
+/** Packs or imports one kit at a time. */
+class KitCopy {
+  readonly #say: EventPublisher;
+  #now: { stop: AbortController; done: Promise<unknown> } | null = null;
+
+  constructor(say: EventPublisher) {
+    this.#say = say;
+  }
+
+  async run<T>(work: (watch: Watch) => Promise<T>): Promise<T> {
+    if (this.#now !== null)
+      throw new EngineError('refused', 'Another kit is still being copied.', { hint: 'Wait for it to finish.' });
+    const stop = new AbortController();
+    const done = work({
+      signal: stop.signal,
+      onProgress: (progress) => this.#say.emit({ event: 'kit.progress', progress }),
+    });
+    this.#now = { stop, done };
+    try {
+      return await done;
+    } finally {
+      this.#now = null;
+      this.#say.emitWithHomeChange({ event: 'runbooks.changed' });
+    }
+  }
+
+  stop(): void {
+    this.#now?.stop.abort();
+  }
+
+  async ended(): Promise<void> {
+    await this.#now?.done.catch(() => undefined);
+  }
+}
+
+/** Running steps may be reading from the current kit. */
+function refuseDuringRuns(folders: RealAndDemoFolders): void {
+  const live = folders.liveRuns().map(({ id }) => id);
+  if (live.length > 0)
+    throw new EngineError('refused', `Cannot import a recovery kit while a run is in progress (${live.join(', ')}).`, {
+      hint: 'Finish the run first, then import the kit.',
+    });
+}
+
+/** Returns the handlers, and the copy that must be cancelled when the engine closes. */
+export function kitHandlers(folders: RealAndDemoFolders, say: EventPublisher) {
+  const { real } = folders;
+  const copy = new KitCopy(say);
+  const overview = () =>
+    viewKit(real.options, real, (runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook));
+  return {
+    copy,
+    handlers: {
+      'kit.view': async () => ({ ...overview(), status: await loadKitStatus(real, real.options.clock.now()) }),
+      'kit.summary': () => ({ html: real.exportPaper(kitSummaryPaper(overview())) }),
+      'kit.pack': async ({ to, by, kept_at: keptAt }) => {
+        const withProgram = canPackProgram(real.options.env);
+        const packed = await copy.run((watch) => packKit(real, { to, by, keptAt, withProgram, ...watch }));
+        return { packed, fingerprint: keyFingerprint(packed.signer) };
+      },
+      'kit.signer': ({ folder }) => ({ signer: findUnknownSigner(real, folder) }),
+      'kit.look': async ({ folder, trust }) => real.kits.plan(folder, trust === undefined ? [] : [trust]),
+      'kit.import': async ({ trust, keeps_trust, ...request }) => {
+        refuseDuringRuns(folders);
+        if (trust !== undefined && keeps_trust === true) addTrustedKey(real.dataDir, parseVerifier(trust));
+        const { kit, overridden } = await copy.run((watch) =>
+          setUpKit(real, { ...request, trust: trust === undefined ? [] : [trust], ...watch }),
+        );
+        return { kit, overridden };
+      },
+      'kit.cancel': () => {
+        copy.stop();
+        return {};
+      },
+      'kit.open': (request) => openKit(real, request).finally(() => say.emit({ event: 'home.changed' })),
+    } satisfies Partial<Handlers>,
+  };
+}

@@ -1,0 +1,427 @@
+/**
+ * The engine API for the window. It implements every contract method over the main and demo data folders, and routes
+ * each call by its runbook or run.
+ */
+import { statfs } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { describeError } from '../../contract/errors.ts';
+import type { EngineEvent } from '../../contract/methods.ts';
+import type { Runbook } from '../../contract/runbook.ts';
+import type { ParticipantsView } from '../../contract/tabletop/view.ts';
+import { viewParticipants } from '../recovery/run/state/tabletop/view-exercise.ts';
+import { formatBytes } from '../../contract/wording.ts';
+import type { Greeting, HomeView } from '../../contract/home.ts';
+import type { DataFolderOptions } from '../data-folder/open/folder-options.ts';
+import { createDrillCalendar } from '../data-folder/exercises/calendar.ts';
+import { listDueDrills } from '../data-folder/exercises/due-drills.ts';
+import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
+import { decodeTextOrThrow } from '../base/files/read-text-file.ts';
+import { readTimer } from '../data-folder/open/read-timer.ts';
+import { createHomeView, type HomeFacts } from '../features/status/home-view.ts';
+import { listEscrowedKeys } from '../features/status/read-escrowed-keys.ts';
+import { readLaptopFacts } from '../features/status/read-laptop-facts.ts';
+import { systemRow } from '../features/status/system-row.ts';
+import { readOutageStatus } from '../audit-log/service-status/outage.ts';
+import { hasProvenBackup } from '../checks/restore-test/read-proofs.ts';
+import { createSecretCache } from '../checks/readiness/secret-cache.ts';
+import { lintPaths } from '../runbooks/format/lint.ts';
+import { type LibraryEntry, listUnloaded } from '../runbooks/format/library.ts';
+import { AddSystemHandlers } from './add-system-handlers.ts';
+import { addedRunbookHandlers, authoringHandlers } from './authoring-handlers.ts';
+import { auditHandlers } from './audit-handlers.ts';
+import { commsHandlers } from './comms-handlers.ts';
+import { actionItemHandlers, createCombinedPlan } from './action-item-handlers.ts';
+import { credentialHandlers } from './credential-handlers.ts';
+import { demoHandlers } from './demo-handlers.ts';
+import { incidentHandlers } from './incident-handlers.ts';
+import { kitHandlers } from './kit-handlers.ts';
+import { proveHandlers } from './prove-handlers.ts';
+import { timerHandlers } from './timer-handlers.ts';
+import { keepSecret, readinessHandlers } from './readiness-handlers.ts';
+import { recordHandlers } from './record-handlers.ts';
+import { recoveryPlanHandlers } from './recovery-plan-handlers.ts';
+import { loadKitStatus } from '../features/recovery-plan/load-kit-status.ts';
+import { readPlanStatus } from '../features/recovery-plan/plan-status.ts';
+import { refreshHandlers } from './refresh-handlers.ts';
+import { peopleHandlers, runHandlers } from './run-handlers.ts';
+import { createPageRunView } from './resume-run.ts';
+import { RunPublisher } from './run-publisher.ts';
+import type { Handlers, PageEngine, EventPublisher } from './serve-page.ts';
+import { RealAndDemoFolders } from './real-and-demo-folders.ts';
+import { findFolderToLock } from './folder-to-lock.ts';
+import { watchClock } from './watch-clock.ts';
+import { watchOthers } from './watch-others.ts';
+import { attempt } from '../base/platform/attempt.ts';
+import { watchSurvivors } from './watch-survivors.ts';
+import { areExamplesHidden, isExample, withoutHiddenExamples } from '../runbooks/format/examples.ts';
+import { markOutage, viewOutage } from '../features/tasks/outage.ts';
+import { summariseRunbook } from '../features/tasks/runbooks.ts';
+import { readProofMarks } from '../recovery/point-selection/proof-marks.ts';
+import { viewSystem } from '../features/status/system-view.ts';
+import { IncidentConductor } from '../features/start-incident/conductor.ts';
+import { editSystem } from '../features/tasks/edit-system.ts';
+import { scenarioHandlers } from './scenario-handlers.ts';
+import { SheetHandlers } from './sheet-handlers.ts';
+import { onlyOfSystem } from '../../contract/paper-alone.ts';
+import { setSecretLocation, viewPaperAlone } from '../features/tasks/paper-alone.ts';
+import { compareTitles } from '../runbooks/format/compare-titles.ts';
+import { compareCodeUnits } from '../../contract/compare-code-units.ts';
+import { isRebuild } from '../../contract/step.ts';
+import { readDependencies } from '../data-folder/open/system-dependencies.ts';
+
+/** Throws the same errors as `openDataFolder`. */
+export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
+  return new ConsoleEngine(options);
+}
+
+export class ConsoleEngine implements PageEngine {
+  readonly handlers: Handlers;
+  readonly #options: DataFolderOptions;
+  readonly #folders: RealAndDemoFolders;
+  readonly #listeners = new Set<(event: EngineEvent) => void>();
+  readonly #publisher: EventPublisher = {
+    emit: (event) => this.#listeners.forEach((listener) => listener(event)),
+    emitWithHomeChange: (event) => {
+      this.#publisher.emit(event);
+      this.#publisher.emit({ event: 'home.changed' });
+    },
+  };
+  readonly #runPublisher: RunPublisher;
+  readonly #stopSurvivorWatch: () => void;
+  readonly #stopOthersWatch: () => void;
+  readonly #stopClockWatch: () => void;
+  readonly #secrets = createSecretCache();
+  readonly #escrow: EscrowHandlers;
+  readonly #sheets: SheetHandlers;
+  readonly #kit: ReturnType<typeof kitHandlers>;
+  readonly #prove: ReturnType<typeof proveHandlers>;
+  readonly #addSystem: AddSystemHandlers;
+  readonly #conductor: IncidentConductor;
+  readonly #closing = new AbortController();
+  #replicating: Promise<unknown> | null = null;
+
+  constructor(options: DataFolderOptions) {
+    this.#options = {
+      ...options,
+      isShared: true,
+      onProgress: (progress) => this.#publisher.emit({ event: 'readiness.progress', progress }),
+      onReadiness: (report) => this.#publisher.emitWithHomeChange({ event: 'readiness.changed', report }),
+    };
+    this.#runPublisher = new RunPublisher({
+      view: (run) => createPageRunView(this.#folders.ofRun(run).runs, run),
+      activeRunIds: () => (this.#listeners.size === 0 ? [] : this.#folders.liveRuns().map(({ id }) => id)),
+      publisher: this.#publisher,
+    });
+    this.#folders = new RealAndDemoFolders(this.#options, (folder) => this.#runPublisher.watch(folder));
+    this.#escrow = new EscrowHandlers(
+      this.#folders.real.escrow.host,
+      {
+        findSecretName: (run, step) =>
+          this.#folders.ofRun(run).runs.live(run)?.runState.steps.get(step)?.waitingDetail ?? step,
+        receiveKey: async (to, key, source) => this.#takeKey(to, key, source),
+      },
+      (view) => this.#publisher.emitWithHomeChange({ event: 'escrow.changed', view }),
+    );
+    this.#sheets = new SheetHandlers(this.#folders.real, () =>
+      this.#publisher.emitWithHomeChange({ event: 'escrow.changed', view: this.#escrow.view() }),
+    );
+    this.#stopSurvivorWatch = watchSurvivors(() => this.#folders.liveRuns());
+    this.#stopOthersWatch = watchOthers(this.#folders, this.#publisher);
+    this.#stopClockWatch = watchClock(options.clock, this.#publisher);
+    this.#kit = kitHandlers(this.#folders, this.#publisher);
+    this.#prove = proveHandlers(this.#folders.real, this.#publisher);
+    this.#addSystem = new AddSystemHandlers(this.#folders.real, this.#publisher);
+    this.#conductor = new IncidentConductor(this.#folders.real, {
+      pace: 'step',
+      isContinuous: true,
+      extendsNamedIncident: true,
+      onChange: () => this.#publisher.emit({ event: 'home.changed' }),
+      onFault: (text) => this.#publisher.emit({ event: 'notice', level: 'alarm', text }),
+    });
+    this.handlers = this.#createHandlers();
+    void this.#unlockAtStart();
+  }
+
+  readonly around: PageEngine['around'] = async (method, params, answer) => {
+    // Ignore errors here. The watcher reports an unreadable audit log, and this call may be the one that verifies it.
+    attempt(() => this.#folders.catchUp());
+    const folder = await findFolderToLock(this.#folders, method, params);
+    return folder === null ? answer() : folder.exclusively(answer);
+  };
+
+  async greeting(): Promise<Greeting> {
+    return { event: 'greeting', home: await this.#home() };
+  }
+
+  subscribe(listener: (event: EngineEvent) => void): () => void {
+    this.#listeners.add(listener);
+    return () => {
+      this.#listeners.delete(listener);
+      if (this.#listeners.size > 0) return;
+      // The last window has disconnected, so wipe the secrets that the user entered.
+      this.#secrets.forgetAll();
+      this.#sheets.forget();
+      this.#prove.forget();
+      this.#addSystem.forget();
+    };
+  }
+
+  /** Returns the view that participants are allowed to see, or null if the exercise does not exist. */
+  participants(run: string): ParticipantsView | null {
+    const view = this.#folders.findRun(run)?.runs.view(run);
+    if (view?.exercise === undefined) return null;
+    return viewParticipants(view, view.exercise);
+  }
+
+  async close(): Promise<void> {
+    this.#kit.copy.stop();
+    this.#closing.abort();
+    this.#runPublisher.close();
+    this.#stopSurvivorWatch();
+    this.#stopOthersWatch();
+    this.#stopClockWatch();
+    this.#secrets.forgetAll();
+    this.#escrow.close();
+    this.#sheets.forget();
+    this.#prove.forget();
+    await this.#conductor.close();
+    await this.#prove.worker.stop();
+    await this.#addSystem.close();
+    await this.#kit.copy.ended();
+    await this.#replicating?.catch(() => undefined);
+    await this.#folders.close();
+  }
+
+  #createHandlers(): Handlers {
+    const folders = this.#folders;
+    const { real } = folders;
+    const { clock, runbookDirs } = this.#options;
+    const changedHome = (): void => this.#publisher.emit({ event: 'home.changed' });
+    return {
+      ...this.#createReadHandlers(),
+      ...this.#kit.handlers,
+      ...authoringHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
+      ...this.#prove.handlers,
+      ...this.#addSystem.handlers,
+      ...timerHandlers(this.#options),
+      ...addedRunbookHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
+      ...runHandlers(folders, runbookDirs),
+      ...demoHandlers(folders),
+      ...scenarioHandlers(real),
+      ...recoveryPlanHandlers(real, changedHome),
+      ...refreshHandlers(real, this.#publisher, this.#closing.signal),
+      ...peopleHandlers(folders, changedHome),
+      ...this.#escrow.handlers,
+      ...this.#sheets.handlers,
+      ...readinessHandlers({ folders, secrets: this.#secrets, publisher: this.#publisher }),
+      ...recordHandlers({
+        real,
+        clock,
+        folders: () => folders.all(),
+        folderOfRun: (run) => folders.findRun(run),
+        closing: this.#closing.signal,
+        onReplication: (progress) => this.#publisher.emit({ event: 'replication.progress', progress }),
+        underWay: (work) => {
+          this.#replicating = work;
+        },
+      }),
+      ...auditHandlers(real),
+      ...commsHandlers({
+        clock,
+        exportPaper: real.exportPaper,
+        library: real.library.inUse,
+        runsOf: (run) => folders.ofRun(run).runs,
+      }),
+      ...credentialHandlers(real, changedHome),
+      ...incidentHandlers(real, this.#conductor, () =>
+        this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' }),
+      ),
+      'system.view': async ({ system }) => {
+        // A hidden example has a page too. The user's own system takes precedence over an example of the same name.
+        const all = real.library.list().filter(({ runbook }) => runbook?.front.system === system);
+        const own = all.filter((entry) => !isExample(entry));
+        const row = systemRow(system, await this.#homeFacts(own.length > 0 ? own : all));
+        return viewSystem(folders.ofRunbook(row.runbooks[0] ?? ''), row);
+      },
+      'system.paper-alone': ({ system }) => onlyOfSystem(viewPaperAlone(real, clock.now()), system),
+      'system.secret-kept': (said) => {
+        setSecretLocation(real, said);
+        changedHome();
+        return {};
+      },
+      'system.edit': async ({ system, edit, by }) => {
+        const signed = await editSystem(real, system, edit, by);
+        this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' });
+        return { signed };
+      },
+      ...actionItemHandlers(folders, (id) => this.#publishActionItems(id)),
+    };
+  }
+
+  #publishActionItems(id: string): void {
+    const folders = this.#folders;
+    const runbook = folders.listRunbooks().find(({ front }) => front.id === id);
+    if (runbook !== undefined) this.#publishReadiness(runbook);
+    this.#publisher.emit({ event: 'home.changed' });
+  }
+
+  #publishReadiness(runbook: Runbook): void {
+    this.#publisher.emit({
+      event: 'readiness.changed',
+      report: this.#folders.ofRunbook(runbook.front.id).readiness.view(runbook),
+    });
+  }
+
+  #createReadHandlers() {
+    const { real } = this.#folders;
+    return {
+      'app.echo': ({ text }) => ({ text }),
+      'drill.calendar': () =>
+        createDrillCalendar(real.library.inUse.runbooks(), this.#folders.listRunSummaries(), this.#options.clock.now()),
+      'home.view': async () => this.#home(),
+      'runbook.list': () => {
+        const hidesExamples = areExamplesHidden(real.dataDir);
+        const rows = real.library.list().map((entry) => runbookRow(entry, hidesExamples));
+        return { runbooks: rows.sort((a, b) => compareCodeUnits(a.system, b.system) || compareTitles(a, b)) };
+      },
+      'runbook.get': ({ id }) => {
+        const { runbook, signature, bytes } = this.#folders.findRunbook(id);
+        return {
+          runbook,
+          signature,
+          text: decodeTextOrThrow(bytes, null).text,
+          called: real.library.calledBy(runbook),
+        };
+      },
+      'runbook.lint': ({ id }) =>
+        lintPaths([this.#folders.findRunbook(id).path], {
+          at: new Date(this.#options.clock.now()),
+          installed: () => readDependencies(this.#folders.real.library),
+        }),
+      'outage.view': () => viewOutage(real),
+      'outage.mark': ({ dead, by }) => {
+        const view = markOutage(real, dead, by);
+        for (const runbook of real.library.runbooks()) this.#publishReadiness(runbook);
+        this.#publisher.emit({ event: 'home.changed' });
+        return view;
+      },
+    } satisfies Partial<Handlers>;
+  }
+
+  /** Passes a key released by a ceremony to a run or to the checks, as an in-memory handle. */
+  async #takeKey(to: KeyTarget, key: Uint8Array, source: string): Promise<void> {
+    if ('run' in to) {
+      await this.#folders
+        .ofRun(to.run)
+        .runs.executeCommand(to.run, { do: 'secret', step: to.step, value: Uint8Array.from(key) }, { source });
+      return;
+    }
+    const plan = this.#folders.ofRunbook(to.runbook).readiness.plan(this.#folders.findRunbook(to.runbook).runbook);
+    keepSecret(this.#secrets, plan, to.secret, key, source);
+  }
+
+  /** Unlocks the device key in the background, because the keyring may respond slowly or not at all. */
+  async #unlockAtStart(): Promise<void> {
+    const { real } = this.#folders;
+    if (real.journal.device.locked === null) return;
+    try {
+      const { locked } = await real.deviceKey.unlock();
+      if (locked !== null)
+        this.#publisher.emit({
+          event: 'notice',
+          level: 'attention',
+          text: `The device key is locked: ${locked}. Runs will continue but will not be signed. Unlock the key in Settings.`,
+        });
+    } catch (thrown) {
+      if (!this.#closing.signal.aborted)
+        this.#publisher.emit({ event: 'notice', level: 'attention', text: describeError(thrown) });
+    }
+    this.#publisher.emit({ event: 'home.changed' });
+  }
+
+  #home(): Promise<HomeView> {
+    const { library, dataDir } = this.#folders.real;
+    return library.withOneListing(async () => {
+      const all = library.list();
+      const examples = all.filter(isExample).flatMap(({ runbook }) => runbook ?? []);
+      const home = createHomeView({
+        ...(await this.#homeFacts(withoutHiddenExamples(dataDir, all))),
+        examples: { hidden: areExamplesHidden(dataDir), runbooks: examples },
+      });
+      const { real } = this.#folders;
+      const now = this.#options.clock.now();
+      return { ...home, kit_status: await loadKitStatus(real, now), plan: await readPlanStatus(real, now) };
+    });
+  }
+
+  async #homeFacts(entries: readonly LibraryEntry[]): Promise<Omit<HomeFacts, 'examples'>> {
+    const folders = this.#folders;
+    const { journal, people, dataDir, escrow } = folders.real;
+    const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
+    const runs = folders.listLatestRunSummaries();
+    return {
+      ...readLaptopFacts(journal, dataDir, listEscrowedKeys(escrow.host.registerState(), this.#options.clock.now())),
+      runbooks,
+      unloaded: listUnloaded(entries),
+      runs,
+      drills: listDueDrills(runbooks, runs, this.#options.clock.now()),
+      findings: createCombinedPlan(folders, runbooks).findings,
+      kit: await this.#kitLines(entries),
+      people: people.list().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
+      hasProvenBackup: hasProvenBackup(journal),
+      hasTimer: readTimer({ dataDir }) !== null,
+      marks: readProofMarks(journal),
+      suspicions: folders.real.suspicions(),
+      now: this.#options.clock.now(),
+      dead: readOutageStatus(journal).dead,
+      incidents: this.#conductor.listCurrent(),
+      readiness: new Map(
+        runbooks.map((runbook) => [runbook.front.id, folders.ofRunbook(runbook.front.id).readiness.view(runbook)]),
+      ),
+    };
+  }
+
+  async #kitLines(entries: readonly LibraryEntry[]): Promise<HomeView['kit']> {
+    const { bavail, bsize } = await statfs(this.#options.dataDir);
+    const { people: roster, journal } = this.#folders.real;
+    const signed = entries.filter(({ signature }) => signature.state === 'signed').length;
+    const people = roster.list().filter(({ revoked_at }) => revoked_at === null).length;
+    const { guards, locked } = journal.device;
+    return [
+      {
+        title: 'Signed runbooks',
+        value: `${signed} of ${entries.length}`,
+        state: signed > 0 && signed === entries.length ? 'good' : 'due',
+      },
+      { title: 'Enrolled people', value: String(people), state: people >= 2 ? 'good' : 'due' },
+      { title: 'Free disk space', value: formatBytes(bavail * bsize), state: bavail * bsize > 10e9 ? 'good' : 'due' },
+      {
+        title: 'Device key',
+        value:
+          locked !== null
+            ? 'locked'
+            : guards.length === 0
+              ? 'not protected by a passphrase'
+              : `protected by ${guards.join(' or ')}`,
+        state: locked === null && guards.length > 0 ? 'good' : 'due',
+      },
+    ];
+  }
+}
+
+function runbookRow(entry: LibraryEntry, hidesExamples: boolean) {
+  const row = summariseRunbook(entry);
+  const name = basename(entry.path);
+  return {
+    ...row,
+    id: row.id ?? name,
+    title: row.title ?? name,
+    system: row.system ?? '',
+    severity: row.severity ?? '',
+    scenario: entry.runbook?.front.scenario ?? '',
+    is_rebuild: entry.runbook !== null && isRebuild(entry.runbook),
+    example: isExample(entry),
+    hidden: hidesExamples && isExample(entry),
+    rto: entry.runbook?.front.targets?.rto ?? null,
+  };
+}

@@ -1,0 +1,152 @@
+/** IPC handlers for testing a backup, and for saving, bisecting and printing the results. */
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { isProven } from '../../contract/nightly.ts';
+import type { KeptRunbook } from '../../contract/proposed-check.ts';
+import type { ProofView } from '../../contract/prove-methods.ts';
+import type { BackupProof } from '../../contract/prove.ts';
+import { namesInFolder } from '../base/files/file-access.ts';
+import { checkKeepRequest, saveProofsAsSystem } from '../features/system-plan/keep-proof.ts';
+import { isRehearsalUnisolated } from '../features/system-plan/rehearse-saved.ts';
+import { offerParts } from '../features/system-plan/offer-parts.ts';
+import { listOwnSystems } from '../features/system-plan/own-systems.ts';
+import { proposeChecks } from '../features/system-plan/propose-checks.ts';
+import { normalizeWords } from '../features/nightly/auditor-pick.ts';
+import { signPaper } from '../reports/signed-pages/paper.ts';
+import { proofPaper } from '../reports/signed-pages/proof-page.ts';
+import { writeReport } from '../reports/run-report/write-report.ts';
+import { RUNBOOK_SUFFIX } from '../runbooks/format/library.ts';
+import { savePlan } from '../features/system-plan/save-plan.ts';
+import { planStarter } from '../features/system-plan/templates/plan-starter.ts';
+import { readStarter, starterFor, takesBackup } from '../features/system-plan/templates/starters.ts';
+import { BackupOpener, resolveTypedPath } from './backup-opener.ts';
+import { ProveWorker } from './prove-worker.ts';
+import type { EventPublisher, Handlers } from './serve-page.ts';
+import { findSinceWhen, proveBackup, requireTable } from '../features/tasks/prove.ts';
+import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
+import { accountName } from '../base/platform/account-name.ts';
+
+function isRunbook(path: string): boolean {
+  if (/\.(?:md|markdown|html?|sh|ya?ml)$/iu.test(path)) return true;
+  return [path, join(path, 'runbooks')].flatMap(namesInFolder).some((name) => name.endsWith(RUNBOOK_SUFFIX));
+}
+
+export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
+  const { clock } = folder.options;
+  const { proofs, library } = folder;
+  const opener = new BackupOpener(proofs);
+  const worker = new ProveWorker(opener, clock, publisher);
+  const kept = new Map<string, KeptRunbook>();
+  const searches = new Map<string, ProofView['search']>();
+  const pickedRows = new Map<string, ProofView['picked_rows']>();
+  const about = ({ id, backup }: BackupProof) => ({
+    proof: id,
+    name: backup.name,
+    source: { ...backup.source, at: backup.pattern },
+  });
+  const handlers = {
+    'prove.is-runbook': ({ path }) => isRunbook(path),
+    'prove.recognise': async ({ source, passphrase }) => ({
+      backup: await opener.recognise(source, passphrase),
+      by: accountName(),
+    }),
+    'prove.start': ({ source, name, by, copy, words: typed, full_size: fullSize }) => {
+      const words = typed && normalizeWords(typed);
+      worker.start({ task: 'restore', name, source, proof: null }, async (task) => {
+        if (words === undefined) task.onStage(copy ?? task.backup.copies[0]?.name ?? name);
+        const { proof, rows } = await proveBackup(folder, { ...task, by, copy, words, fullSize });
+        pickedRows.set(proof.id, rows);
+        return proof.id;
+      });
+      return {};
+    },
+    'prove.keep': ({ id, checks, secret, name, into: typed, answers, rehearse, depends_on }) => {
+      const proof = proofs.get(id);
+      const into = resolveTypedPath(typed);
+      const knownSecret = secret && { ...secret, key_file: secret.key_file && resolveTypedPath(secret.key_file) };
+      const request = { name, into, answers, rehearse, depends_on, backups: [{ proof, checks, knownSecret }] };
+      checkKeepRequest(folder, request); // Reject a duplicate name while the form is still open.
+      worker.start({ task: 'keep', ...about(proof) }, async (task) => {
+        const backups = [{ proof, checks, knownSecret, passphrase: task.passphrase }];
+        const runbook = await saveProofsAsSystem(folder, { ...task, ...request, backups });
+        kept.set(runbook.proof.id, runbook);
+        publisher.emit({ event: 'runbooks.changed' });
+        return runbook.proof.id;
+      });
+      return {};
+    },
+    'prove.search': ({ id, table }) => {
+      const proof = proofs.get(id);
+      worker.start({ task: 'search', ...about(proof) }, async (task) => {
+        let restores = 0;
+        const onChecked = (): void => task.onStage(`Bisecting: restore ${(restores += 1)}`);
+        onChecked();
+        const emptied = table === null ? undefined : requireTable(proof, table);
+        searches.set(id, { ...(await findSinceWhen(folder, { ...task, by: proof.by, onChecked }, emptied)), table });
+        return id;
+      });
+      return {};
+    },
+    'prove.activity': () => ({ activity: worker.activity }),
+    'prove.stop': () => {
+      void worker.stop();
+      return {};
+    },
+    'prove.dismiss': () => {
+      worker.dismiss();
+      return {};
+    },
+    'prove.list': () => ({
+      proofs: proofs
+        .list()
+        .map(({ id, copy, ended_at, outcome, level, summary }) => ({ id, copy, ended_at, outcome, level, summary }))
+        .reverse(),
+    }),
+    'prove.get': ({ id }) => {
+      const proof = proofs.get(id);
+      const runbook = library.runbooks().some(({ front }) => front.id === proof.runbook) ? proof.runbook : null;
+      return {
+        proof,
+        runbook,
+        proposed: isProven(proof.outcome) ? proposeChecks(proof) : [],
+        parts: offerParts(proof),
+        is_unisolated: isRehearsalUnisolated(folder, [proof]),
+        systems: runbook === null ? listOwnSystems(folder) : [],
+        folder: join(homedir(), 'runbooks'),
+        kept: runbook === null ? null : (kept.get(id) ?? null),
+        search: searches.get(id) ?? null,
+        picked_rows: pickedRows.get(id) ?? [],
+        accepted_by: proof.comparison?.id == null ? null : proofs.acceptedBy(proof.comparison.id),
+        starter: starterFor(proof),
+      };
+    },
+    'prove.accept': ({ id, by }) => {
+      proofs.accept(id, by);
+      publisher.emit({ event: 'home.changed' });
+      return {};
+    },
+    'prove.page': ({ id }) => {
+      const proof = proofs.get(id);
+      return { copy: proof.copy.name, html: signPaper(folder.journal, proofPaper(folder, proof)) };
+    },
+    'prove.write': ({ id, path }) => {
+      writeReport(path, signPaper(folder.journal, proofPaper(folder, proofs.get(id))));
+      return { path };
+    },
+    'prove.starter': ({ id, name, into }) => {
+      const { by, backup } = proofs.get(id);
+      const starter = readStarter(name);
+      const backups = takesBackup(starter, backup) ? backup.pattern : null;
+      // A runbook saved from the same restore test may already use the template's default id and file name.
+      const ownId = `${starter.name}-recovery`;
+      const path = join(into, `${ownId}${RUNBOOK_SUFFIX}`);
+      savePlan(planStarter(starter, { path, id: ownId, author: { owner: by, now: new Date(clock.now()) }, backups }));
+      return { path };
+    },
+  } satisfies Partial<Handlers>;
+  const forget = (): void => {
+    opener.forget();
+    pickedRows.clear();
+  };
+  return { handlers, worker, forget };
+}

@@ -1,0 +1,75 @@
+/** IPC handlers for runs and operators. */
+import { readStockInjects } from '../recovery/tabletop/stock-injects.ts';
+import { resumeBeforeCommand, createPageRunView } from './resume-run.ts';
+import type { Handlers } from './serve-page.ts';
+import { systemsByRole } from '../audit-log/people/known-roles.ts';
+import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
+import { toSlot } from '../recovery/point-selection/chosen-copies.ts';
+import { proveOfferedCopy } from '../features/tasks/prove-offered-copy.ts';
+import { testPlaces } from '../features/test-targets/test-places.ts';
+import { exercisePaper, paperSourceOf } from '../recovery/tabletop/exercise-papers.ts';
+import { acceptHostKey } from '../audit-log/journal/host-keys.ts';
+import { offerSnapshots } from '../features/tasks/offer-snapshots.ts';
+import { readRestoreTimeline } from '../features/tasks/restore-timeline.ts';
+
+export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly string[]) {
+  return {
+    'run.prepare': async (request) => (await folders.openForWrite(request.id)).runs.prepare(request),
+    'run.start': async (request) => ({
+      run: (await (await folders.openForWrite(request.id)).runs.start(request, 'step')).id,
+    }),
+    'run.test-places': async ({ id, params, run }) => ({
+      tests: await testPlaces(folders.ofRunbook(id), id, params, run),
+    }),
+    'run.snapshots': (request) => offerSnapshots(folders.ofRunbook(request.id), request),
+    'incident.timeline': (request) => readRestoreTimeline(folders.ofRunbook(request.runbooks[0] ?? ''), request),
+    'run.accept-host-key': ({ key, by }) => {
+      acceptHostKey(folders.real.journal, key, { by, unattended: false });
+      return {};
+    },
+    'run.prove-copy': async (request) => ({ summary: (await proveOfferedCopy(folders.real, request)).summary }),
+    'run.copies': async ({ run }) => ({
+      copies: ((await folders.ofRun(run).runs.live(run)?.offerCopies()) ?? []).map(toSlot),
+    }),
+    'run.correct-outage': (request) => folders.ofRun(request.run).runs.correctOutageTime(request),
+    'run.list': () => ({ runs: folders.listRunSummaries() }),
+    'run.view': ({ run }) => createPageRunView(folders.ofRun(run).runs, run),
+    'run.resume': async ({ run, operator, passphrase, runbook }) => {
+      const { runs } = folders.ofRun(run);
+      await runs.resume(run, { operator, passphrase, pace: 'step', runbook });
+      return createPageRunView(runs, run);
+    },
+    'run.command': async ({ run, command }) => {
+      const { runs } = folders.ofRun(run);
+      await resumeBeforeCommand(runs, run);
+      return runs.executeCommand(run, command);
+    },
+    'tabletop.paper': ({ run, paper }) => {
+      const { runs, exportPaper } = folders.ofRun(run);
+      return { html: exportPaper(exercisePaper(paper, paperSourceOf(runs.view(run)))) };
+    },
+    'tabletop.stock': () => ({ injects: readStockInjects(runbookDirs) }),
+    'run.output': ({ run, step, offset, length }) => {
+      const found = folders.ofRun(run).runs.readOutput(run, step, offset, length);
+      return { ...found, bytes: Uint8Array.from(found.bytes) };
+    },
+  } satisfies Partial<Handlers>;
+}
+
+export function peopleHandlers(folders: RealAndDemoFolders, changed: () => void) {
+  const { people } = folders.real;
+  return {
+    'people.list': ({ run }) => ({ people: (run === undefined ? people : folders.ofRun(run).people).list() }),
+    'people.roles': () => ({ roles: systemsByRole(folders.real.library.inUse.runbooks()) }),
+    'people.enroll': async (enrolment) => people.enroll(enrolment).finally(changed),
+    'people.endorse': async ({ id, by, passphrase }) => {
+      await people.endorse(id, by, passphrase);
+      return {};
+    },
+    'people.revoke': async ({ id }) => {
+      await people.revoke(id);
+      changed();
+      return {};
+    },
+  } satisfies Partial<Handlers>;
+}

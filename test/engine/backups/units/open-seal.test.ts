@@ -1,0 +1,41 @@
+// @needs gpg
+import { execSync } from 'node:child_process';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { KnownAnswer } from '../../../../electron/contract/known-answer.ts';
+import { decryptSealedBackup } from '../../../../electron/engine/backups/layers/open-seal.ts';
+import { runTool } from '../../../../electron/engine/base/tool/run-tool.ts';
+import { makeBench } from '../../../support/probe.ts';
+
+const bench = makeBench({ right: 'right-words', wrong: 'wrong-words' });
+const at = (name: string): string => join(bench.folder, name);
+const open = ({ secret = 'right', from = 'sealed', to = 'plain', kind = 'openpgp' }, context = bench.context()) =>
+  decryptSealedBackup({ secret, answer: KnownAnswer.parse({ kind }) }, at(from), at(to), context);
+const UNKNOWN = { reason: 'not-decrypted' };
+
+beforeAll(() => {
+  execSync(
+    'seq 5000 | gpg --homedir . --batch --no-autostart --no-symkey-cache --s2k-count 65536 --passphrase right-words -c >sealed && head -c 900 sealed >cut && mkfifo stalled',
+    { cwd: bench.folder, stdio: 'pipe' },
+  );
+});
+afterAll(() => bench.remove());
+
+it('fails a wrong key and a backup that is cut off', async () => {
+  expect(await open({})).toMatchObject({ ok: true });
+  expect(await open({ secret: 'wrong' })).toMatchObject({ ok: false });
+  expect(await open({ from: 'cut' })).toMatchObject({ ok: false });
+});
+
+it('blames neither when gpg cannot write', async () => {
+  await expect(open({ to: 'gone/plain' })).rejects.toMatchObject(UNKNOWN);
+});
+
+it('blames neither when gpg runs out of time', async () => {
+  const hurried = bench.context({ runTool: (request) => runTool({ ...request, timeoutMs: 100 }) });
+  await expect(open({ from: 'stalled' }, hurried)).rejects.toMatchObject(UNKNOWN);
+});
+
+it('blames neither for an encryption that Blackstart cannot open', async () => {
+  await expect(open({ kind: 'fernet' })).rejects.toMatchObject(UNKNOWN);
+});

@@ -1,0 +1,97 @@
+// @integration
+/** Tests which steps of an example a demo runs, and that the others cannot be made to run. */
+import { expect, it, onTestFinished } from 'vitest';
+import { demoIdOf, Example } from '../../../../electron/contract/demo.ts';
+import type { Runbook } from '../../../../electron/contract/runbook.ts';
+import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
+import { findInstallation } from '../../../../electron/engine/base/tool/installation.ts';
+import { readDemoFile } from '../../../../electron/engine/features/demo/examples/demo-file.ts';
+import { toDemoRunbook } from '../../../../electron/engine/features/demo/examples/demo-runbook.ts';
+import { openConsoleEngine } from '../../../../electron/engine/window-api/page-engine.ts';
+import { commandLinesOf } from '../../../../electron/engine/runbooks/format/commands.ts';
+import { valueTypes } from '../../../../electron/engine/runbooks/format/expression.ts';
+import { findRunbook } from '../../../../electron/engine/runbooks/format/library.ts';
+import { callEngine } from '../../../support/call-engine.ts';
+import { commandFolder } from '../../../support/command-folder.ts';
+
+const { node, launcher, runbooks } = findInstallation();
+
+function derive(example: Example, canRestore: boolean, lacks = '') {
+  const demo = readDemoFile(example);
+  const source = findRunbook(demo.runbook, [runbooks]).runbook;
+  const sample = {
+    made_at: '2026-01-01T00:00:00Z',
+    format: demo.backup.format,
+    backup: 'b',
+    image_digest: '0'.repeat(64),
+  };
+  const laptop = { canRestore, hasProgram: (name: string) => name !== lacks };
+  return { demo, source, ...toDemoRunbook(example, source, { demo, sample, laptop }) };
+}
+
+const isSimulated = ({ block }: Runbook['steps'][number]): boolean => block.modes?.rehearsal === 'simulate';
+const executed = ({ steps }: Runbook) => steps.filter((step) => !isSimulated(step) && step.block.kind !== 'decide');
+
+it.each(Example.options)('%s: the demo file names only what the runbook has', (example) => {
+  const { demo, source, runbook } = derive(example, true);
+  expect(source.steps.map(({ id }) => id)).toEqual(expect.arrayContaining([demo.restore.step, ...demo.local_steps]));
+  const offered = runbook.steps.flatMap(({ block }) =>
+    block.kind === 'decide' ? [[block.as, Object.keys(block.options)]] : [],
+  );
+  expect(Object.fromEntries(offered)).toMatchObject(demo.decisions);
+  expect([...valueTypes(source).keys()]).toEqual(expect.arrayContaining(Object.keys(demo.params)));
+});
+
+it.each(Example.options)('%s: no step that runs can reach a real system', (example) => {
+  const { runbook } = derive(example, true);
+  expect(runbook.system).toBeUndefined();
+  const lines = executed(runbook).flatMap(({ block }) => commandLinesOf(block).map(({ argv }) => argv.join(' ')));
+  expect(lines.length).toBeGreaterThan(0);
+  expect(lines.filter((line) => /\b(?:kubectl|helm|aws|curl|ssh|terraform|velero)\b|:\/\//u.test(line))).toEqual([]);
+  const logins = lines.filter((line) => /^(?:psql|pg_restore) /u.test(line));
+  expect(logins.filter((line) => !line.includes('--host={{scratch.'))).toEqual([]);
+  // An operator can trigger an undo or an assertion even on a simulated step.
+  const uses = runbook.steps.filter(isSimulated).flatMap(({ block }) => commandLinesOf(block).map(({ use }) => use));
+  expect(uses.filter((use) => use !== 'run' && use !== 'pipe')).toEqual([]);
+});
+
+it.each(Example.options.filter((one) => one !== 'kravn'))('%s: needs no PostgreSQL', (example) => {
+  const { runbook, missing } = derive(example, false);
+  expect(missing).toEqual(['PostgreSQL']);
+  expect(runbook.front.scratch).toEqual({});
+  const left = executed(runbook).map(({ block }) => (block.kind === 'check' ? block.check : block.id));
+  expect(['keys', 'tls', 'images', 'config']).toEqual(expect.arrayContaining(left));
+});
+
+it('restores SQLite on a laptop without any SQLite program or shell', () => {
+  const restores = (lacks: string) =>
+    executed(derive('kravn', true, lacks).runbook).filter(
+      ({ block }) => block.at?.does === 'restore' || (block.kind === 'check' && block.check === 'backups'),
+    );
+  expect(restores('sqlite3')).not.toEqual([]);
+  expect(restores('sh')).not.toEqual([]);
+});
+
+it('breaks and repairs in the window, and refuses a live run', { timeout: 120_000 }, async () => {
+  const here = commandFolder();
+  const options = { dataDir: here.data, clock: systemClock(), nodePath: node, launcher, runbookDirs: [runbooks] };
+  const engine = openConsoleEngine({ ...options, env: {} });
+  onTestFinished(() => engine.close().finally(() => here.remove()));
+  const example = 'kravn' as const;
+  const id = demoIdOf('kravn');
+  await callEngine(engine, 'demo.open', { example });
+  const broken = await callEngine(engine, 'demo.break', { example, prerequisite: 'backups', is_broken: true });
+  expect(broken).toMatchObject({ broken: ['backups'], prerequisites: { backups: { state: 'failed' } } });
+  const reopened = await callEngine(engine, 'demo.open', { example });
+  expect(reopened).toMatchObject({ broken: [], prerequisites: { backups: { state: 'ok' } } });
+  await expect(callEngine(engine, 'run.start', { id, mode: 'tabletop', params: {} })).rejects.toThrow(
+    /only run as a rehearsal/u,
+  );
+  await callEngine(engine, 'run.start', { id, mode: 'rehearsal', params: {} });
+  await expect(
+    callEngine(engine, 'demo.break', { example, prerequisite: 'tls', is_broken: true }),
+  ).rejects.toMatchObject({ code: 'refused' });
+  await here.run('examples', 'show');
+  const { examples } = await callEngine(engine, 'home.view', {});
+  expect(examples.systems.find(({ system }) => system === example)).toMatchObject({ checked: false });
+});

@@ -1,0 +1,65 @@
+import { describe, expect, it } from 'vitest';
+import { searchCopies } from '../../../../electron/engine/features/nightly/search-copies.ts';
+
+/**
+ * @param days one character per backup, oldest first: `+` good, `-` bad, `?` unknown. Each backup is named after its
+ * zero-based day.
+ */
+function search(days: string, crossChecks?: number, engine: 'tar' | 'pgbackrest' = 'tar') {
+  const copies = Array.from(days, (_, day) => ({
+    name: String(day),
+    size: 1,
+    made_at: new Date(day * 86_400_000).toISOString(),
+  }));
+  return searchCopies({
+    copies: copies.reverse(),
+    crossChecks,
+    engine,
+    prove: async ({ name }) => {
+      const sign = days[Number(name)];
+      return { id: name, summary: '', outcome: sign === '+' ? 'pass' : sign === '-' ? 'fail' : 'unknown' };
+    },
+  });
+}
+
+describe('the search for the first broken copy', () => {
+  it('finds each day among 90 in seven restores, and accounts for every other copy', async () => {
+    for (let day = 0; day <= 90; day += 1) {
+      const found = await search('+'.repeat(day).padEnd(90, '-'), 0);
+      expect(found.first_bad?.name).toBe(day === 90 ? undefined : String(day));
+      expect(found.checked.length).toBeLessThanOrEqual(7);
+      expect(found.not_checked.reduce((sum, { count }) => sum + count, found.checked.length)).toBe(90);
+    }
+  });
+
+  it('takes an unknown result for neither good nor bad', async () => {
+    const found = await search('+++??---');
+    expect(found).toMatchObject({ answer: 'broken', last_good: { name: '2' }, first_bad: { name: '5' } });
+    expect(found.summary).toContain('2 backups in between have no result');
+    expect((await search('++++?')).answer).toBe('unknown');
+  });
+
+  it('gives up when this laptop can judge nothing', async () => {
+    const found = await search('?'.repeat(90));
+    expect(found).toMatchObject({ answer: 'unknown', first_bad: null, last_good: null });
+    expect(found.checked.length).toBeLessThanOrEqual(10);
+  });
+
+  it('says so when it was broken and is good again', async () => {
+    expect(await search('++-----+')).toMatchObject({ answer: 'not-broken', is_monotonic: false });
+  });
+
+  it('finds the recent good copies when the old ones are too small for the checks', async () => {
+    const found = await search(`${'-'.repeat(80)}+++++++---`);
+    expect(found).toMatchObject({ first_bad: { name: '87' }, is_monotonic: false });
+  });
+
+  it('says that pgBackRest copies do not show the data of their own day', async () => {
+    expect((await search('---', 0, 'pgbackrest')).summary).toContain('not when data was lost');
+    expect((await search('---', 0)).summary).not.toContain('pgBackRest');
+  });
+
+  it('checks every copy when asked to', async () => {
+    expect(await search('-+++++++--', 10)).toMatchObject({ is_monotonic: false, not_checked: [] });
+  });
+});

@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { screenSteps } from '../../../../electron/engine/features/recovery-plan/screen-steps.ts';
+import { type StockStep, stockStep } from '../../../../electron/engine/features/printed-steps/stock-step.ts';
+
+function screen(fields: Partial<StockStep>) {
+  const stages = [{ title: 'Restore', steps: [stockStep('Load', fields)] }];
+  const procedure = { runbook: 'wiki', title: 'Wiki', scenario: '', isRebuild: false, stages };
+  const { procedures, ...found } = screenSteps([procedure], ['/home/kim']);
+  return { ...found, step: procedures[0]?.stages[0]?.steps[0] };
+}
+
+it.each([
+  ['psql postgres://app:hunter2@db/shop', 'psql postgres://app:REMOVED@db/shop'],
+  ["curl 'https://status.test/up?site=2&api_key=hunter2'", "curl 'https://status.test/up?site=2&api_key=REMOVED'"],
+  ["PGPASSWORD='hunter2' psql", "PGPASSWORD='REMOVED' psql"],
+  ['mariadb --password=hunter2 shop', 'mariadb --password=REMOVED shop'],
+])('removes the secret from %s', (written, printed) => {
+  expect(screen({ commands: [written], prose: `Run \`${written}\`` })).toMatchObject({
+    step: { commands: [printed], prose: expect.not.stringContaining('hunter2') },
+    stepsWithSecrets: ['Load'],
+  });
+});
+
+it.each([
+  'psql "postgres://app:$PASSWORD@db/shop"',
+  "curl 'https://shop.test:8443/a@b?page=2'",
+  'PGPASSWORD="$(cat "$RAM"/password)" psql',
+  'restic --password-file=key snapshots',
+  'ls /srv/home/kim/files',
+])('leaves %s as it is', (line) => {
+  expect(screen({ commands: [line] })).toMatchObject({
+    step: { commands: [line], text: [] },
+    stepsWithSecrets: [],
+    stepsWithLaptopFiles: [],
+  });
+});
+
+it('names a step that needs a file of the laptop, unless it runs on a server', () => {
+  const commands = ["sh '/home/kim/restore it.sh'"];
+  expect(screen({ commands }).stepsWithLaptopFiles).toEqual(['Load']);
+  expect(screen({ commands, where: 'the new server' }).stepsWithLaptopFiles).toEqual([]);
+});

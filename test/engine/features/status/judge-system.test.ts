@@ -1,0 +1,231 @@
+import { describe, expect, it } from 'vitest';
+import { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
+import type { CheckResult } from '../../../../electron/contract/readiness.ts';
+import { describeCoverage, type RunCoverage } from '../../../../electron/contract/recovery-time.ts';
+import { toRunSummary } from '../../../../electron/engine/recovery/run/state/run-document.ts';
+import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
+import { DAY_MS, iso } from '../../../../electron/contract/wording.ts';
+import { readinessStateOf } from '../../../../electron/engine/checks/readiness/build-readiness-report.ts';
+import { selectLatestRuns } from '../../../../electron/engine/recovery/run/manager/latest-runs.ts';
+import { judgeSystem, type VerdictFacts } from '../../../../electron/engine/features/status/judge-system.ts';
+import { chooseRecoveryTime, listAttempts } from '../../../../electron/engine/features/status/rehearsals.ts';
+import { runView } from '../../../support/run-view.ts';
+import { REBUILT, RESTORED } from '../../../support/system-row.ts';
+
+const NOW = Date.parse('2026-09-22T08:00:00Z');
+const OLD = '20260901T020000Z-00000001';
+const NEW = '20260920T020000Z-00000002';
+
+const check = (kind: string, more: Partial<CheckResult> = {}): CheckResult => ({
+  id: kind,
+  title: kind,
+  kind,
+  severity: 'blocker',
+  outcome: 'pass',
+  expired: false,
+  summary: 'Found it.',
+  evidence: {},
+  checked_at: iso(NOW),
+  expires_at: null,
+  duration_ms: 1,
+  remedy: null,
+  suspects: [],
+  override: null,
+  ...more,
+});
+const BACKUP = check('backup', { evidence: { level: 'restored' } });
+const five = (changes: Partial<Record<Prerequisite, Partial<CheckResult>>> = {}): CheckResult[] => [
+  BACKUP,
+  ...Prerequisite.options.map((one) => check('snapshot', { id: `snapshot-${one}`, ...changes[one] })),
+];
+
+function run(daysAgo: number, coverage: Partial<RunCoverage> = {}, more: Partial<RunSummary> = {}): RunSummary {
+  const finished_at = iso(NOW - daysAgo * DAY_MS);
+  return { ...toRunSummary(runView()), finished_at, coverage: { ...REBUILT, ...coverage }, ...more };
+}
+const failure = (daysAgo: number, snapshot: string | null, more: Partial<RunSummary> = {}): RunSummary =>
+  run(daysAgo, { snapshot, scope: 'partial', failed_step: 'Start the application' }, { state: 'aborted', ...more });
+
+function judge(checks: CheckResult[], runs: RunSummary[] = [], more: Partial<VerdictFacts> = {}) {
+  const hasSnapshots = checks.some(({ kind }) => kind === 'snapshot');
+  return judgeSystem({
+    system: 'shop',
+    checks,
+    state: readinessStateOf(checks),
+    why: 'Disk: full.',
+    now: NOW,
+    down: null,
+    notNeeded: {},
+    isFromLocalFile: false,
+    recoveryTime: chooseRecoveryTime(runs, []),
+    lacksSandbox: false,
+    backups: { lostSeconds: 60, latest: 'It is a minute old.', problem: null },
+    snapshot: hasSnapshots ? { latest: OLD, isBehind: false } : undefined,
+    attempts: listAttempts(runs, [], hasSnapshots, []),
+    ...more,
+  });
+}
+const states = (...args: Parameters<typeof judge>) =>
+  Object.values(judge(...args).prerequisites).map(({ state }) => state);
+
+describe('a prerequisite', () => {
+  it.each<[string, Partial<CheckResult>, string, string]>([
+    ['passed', {}, 'ok', 'ready'],
+    ['warns', { outcome: 'warn' }, 'warning', 'at-risk'],
+    ['failed', { outcome: 'fail' }, 'failed', 'not-ready'],
+    ['failed long ago', { outcome: 'fail', expired: true }, 'failed', 'not-ready'],
+    ['failed but is optional', { outcome: 'fail', severity: 'warning' }, 'warning', 'at-risk'],
+    ['could not tell', { outcome: 'unknown' }, 'not-checked', 'data-only'],
+    ['never ran', { outcome: 'unknown', checked_at: null }, 'not-checked', 'data-only'],
+    ['has expired', { expired: true }, 'not-checked', 'data-only'],
+    [
+      'was overridden',
+      { outcome: 'overridden', override: { by: 'Kim', reason: 'Soon', at: '' } },
+      'warning',
+      'at-risk',
+    ],
+  ])('whose check %s', (_, tls, state, verdict) => {
+    expect(judge(five({ tls }), [run(1)])).toMatchObject({ verdict, prerequisites: { tls: { state } } });
+  });
+
+  it('counts the checks that a runbook declares', () => {
+    const declared = ['known-answer', 'tls', 'image', 'manifests'].map((kind) => check(kind));
+    expect(states([BACKUP, ...declared])).toEqual(['ok', 'ok', 'ok', 'ok', 'ok']);
+    expect(judge([BACKUP, ...declared], [run(1, { is_rebuild: false, snapshot: null })]).verdict).toBe('ready');
+    expect(states([check('backup', { evidence: { level: 'key-proven' } })])[1]).toBe('ok');
+  });
+
+  it('is not OK because a backup exists, is covered, or has key shares', () => {
+    const weak = [check('backup', { evidence: { level: 'intact' } }), check('s3-object'), check('escrow')];
+    expect(new Set(states(weak))).toEqual(new Set(['not-checked']));
+    expect(judge(five().slice(1), [run(1)])).toMatchObject({ verdict: 'not-checked', fix: { action: 'check' } });
+  });
+
+  it('is not needed if a person says so, unless a check of it fails', () => {
+    const others = five().filter(({ id }) => id !== 'snapshot-tls');
+    const notNeeded = { tls: 'It ends at the balancer' };
+    expect(judge(others, [run(1)], { notNeeded })).toMatchObject({
+      verdict: 'ready',
+      prerequisites: { tls: { state: 'not-needed', summary: 'It ends at the balancer.' } },
+    });
+    expect(states([...others, check('tls', { outcome: 'fail' })], [], { notNeeded })[2]).toBe('failed');
+  });
+});
+
+describe('the verdict', () => {
+  it('is "Data only" without a snapshot, and names a target that was never reached', () => {
+    const target = check('command', { id: 'place-server', severity: 'warning', outcome: 'unknown', checked_at: null });
+    expect(judge([BACKUP, target], [run(1, RESTORED)])).toMatchObject({
+      verdict: 'data-only',
+      answer: 'Data only',
+      recoverable: 'yes',
+      fix: { action: 'add' },
+      because: 'Backups restore, but only to an existing server. Target server is not checked.',
+    });
+  });
+
+  it.each<[Partial<CheckResult>, string]>([
+    [{ outcome: 'fail' }, 'not-ready'],
+    [{ expired: true }, 'not-checked'],
+    [{ outcome: 'overridden' }, 'at-risk'],
+  ])('does not hide a required check of another kind: %j', (disk, verdict) => {
+    expect(judge([...five(), check('disk', disk)], [run(1)])).toMatchObject({ verdict, because: 'Disk: full.' });
+  });
+
+  it('stays "down" whatever the checks say', () => {
+    const down = {
+      since: NOW,
+      answer: 'Down since 07:00 UTC',
+      because: 'Recovery has not started.',
+      isLeftDown: false,
+    };
+    expect(judge(five(), [run(1)], { down })).toMatchObject({
+      verdict: 'down',
+      recoverable: 'down',
+      answer: down.answer,
+    });
+  });
+
+  it('asks for a refresh after drift', () => {
+    const snapshot = { latest: OLD, isBehind: true };
+    expect(judge(five({ images: { outcome: 'warn' } }), [], { snapshot }).fix?.action).toBe('refresh');
+  });
+
+  it.each<[Partial<CheckResult>, string]>([
+    [{ outcome: 'warn', evidence: { is_fixed_by_refresh: true } }, 'refresh'],
+    [{ outcome: 'fail', evidence: { is_fixed_by_refresh: true } }, 'refresh'],
+    [{ outcome: 'fail', evidence: { uncovered: ['volume:exports'] } }, 'add-backup'],
+    [{ outcome: 'fail' }, 'open'],
+  ])('offers the fix of a check: %j', (backups, action) => {
+    expect(judge(five({ backups })).fix?.action).toBe(action);
+  });
+
+  it('proposes no rehearsal of a namespace that has no sandbox', () => {
+    const found = judge(five(), [], { lacksSandbox: true });
+    expect(found).toMatchObject({ verdict: 'not-rehearsed', fix: { action: 'add-sandbox' } });
+  });
+
+  it('says that a local file shows no drift', () => {
+    expect(judge(five(), [run(1)], { isFromLocalFile: true }).because).toContain('drift is not checked');
+  });
+
+  it('is the same from the latest runs as from all', () => {
+    const runs = [run(1, {}, { id: 'd' }), failure(2, OLD, { id: 'c' }), failure(3, NEW, { id: 'b' })];
+    expect(judge(five(), selectLatestRuns(runs)).verdict).toBe('not-ready');
+  });
+
+  it.each<[string, RunSummary[], string]>([
+    ['none', [], 'not-rehearsed'],
+    ['one 90 days ago', [run(90)], 'ready'],
+    ['one 91 days ago', [run(91)], 'not-rehearsed'],
+    ['one in the future', [run(-2)], 'not-rehearsed'],
+    ['a live rebuild', [run(1, { scope: 'live' }, { mode: 'live' })], 'ready'],
+    [
+      'a live rebuild with a skipped step',
+      [run(1, { scope: 'live', untested_steps: 1 }, { mode: 'live' })],
+      'not-rehearsed',
+    ],
+    ['a restore in place', [run(1, { scope: 'live', is_rebuild: false }, { mode: 'live' })], 'not-rehearsed'],
+    ['one that restored only the data', [run(1, { scope: 'data', untested_steps: 6 })], 'not-rehearsed'],
+    ['one whose health check expects no content', [run(1, { is_content_verified: false })], 'not-rehearsed'],
+    ['one of a procedure that no runbook has', [run(1, { procedure: 'earlier' })], 'not-rehearsed'],
+    ['one that left data behind', [run(1, {}, { left_behind: ['host'] })], 'not-rehearsed'],
+    ['a failure with a newer snapshot', [failure(1, NEW), run(5)], 'not-ready'],
+    ['a failure with a newer snapshot, then the old one again', [run(1), failure(2, NEW)], 'not-ready'],
+    ['a failure that was fixed', [run(1, { snapshot: NEW }), failure(2, NEW)], 'ready'],
+    ['a failure with an older snapshot', [failure(1, OLD), run(5, { snapshot: NEW })], 'ready'],
+    ['one that could not start on this laptop', [failure(1, null), run(5)], 'ready'],
+    ['a live rebuild that failed on its target', [failure(1, NEW, { mode: 'live' }), run(5)], 'ready'],
+  ])('depends on the rehearsals: %s', (_, runs, verdict) => {
+    expect(judge(five(), runs).verdict).toBe(verdict);
+  });
+
+  it('names the rehearsed snapshot only after a change', () => {
+    expect(judge(five(), [run(1)]).because).not.toContain(OLD);
+    expect(judge(five(), [run(1)], { snapshot: { latest: NEW, isBehind: false } }).because).toContain(OLD);
+  });
+
+  it.each<[string, RunSummary[], string]>([
+    ['only an earlier one has passed', [run(5)], 'at-risk'],
+    ['a person has rehearsed it', [run(1, { snapshot: NEW }), run(5)], 'ready'],
+    ['none has ever passed', [], 'not-rehearsed'],
+  ])('after the nightly run could not rehearse the latest snapshot, and %s', (_, runs, verdict) => {
+    const snapshot = { latest: NEW, isBehind: false, whyUnrehearsed: 'The key is locked.' };
+    expect(judge(five(), runs, { snapshot }).verdict).toBe(verdict);
+  });
+
+  it('counts the failure of a nightly rehearsal', () => {
+    const night = { system: 'shop', at: iso(NOW), seconds: 9, coverage: { ...REBUILT, snapshot: NEW } };
+    const attempts = listAttempts([run(5)], [{ ...night, outcome: 'fail' }], true, []);
+    expect(judge(five(), [], { attempts })).toMatchObject({ verdict: 'not-ready', recoverable: 'no' });
+  });
+});
+
+it('says that a live rebuild skipped steps', () => {
+  expect(describeCoverage({ ...REBUILT, scope: 'live', untested_steps: 2 })).toContain('2 steps not run as written');
+});
+
+it('keeps the time of a full rebuild when a data restore follows', () => {
+  const runs = [run(1, RESTORED), run(5)];
+  expect(chooseRecoveryTime(runs, listAttempts(runs, [], true, []))?.scope).toBe('full');
+});

@@ -1,0 +1,122 @@
+// @integration
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { showsSystemFault } from '../../../../electron/engine/recovery/run/state/coverage.ts';
+import type { Runbook } from '../../../../electron/contract/runbook.ts';
+import { stageRequestOf } from '../../../../electron/contract/step.ts';
+import { SystemFile } from '../../../../electron/contract/system.ts';
+import { DAY_MS } from '../../../../electron/contract/wording.ts';
+import { findDueRehearsal, pruneUnneeded } from '../../../../electron/engine/features/nightly/night-snapshots.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
+import { runbookForMode } from '../../../../electron/engine/runbooks/system-file/for-mode.ts';
+import { recordNightlyRehearsal } from '../../../../electron/engine/features/status/rehearsals.ts';
+import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
+import { sampleReading, tarOf } from '../../../support/snapshots.ts';
+import { REBUILT } from '../../../support/system-row.ts';
+import { sampleShop, sampleShopFiles } from '../../rebuild/sample-shop.ts';
+
+const { deployment } = await sampleShop();
+const FILE = 'shop-rebuild.runbook.md';
+
+function rebuildWith(more: Partial<SystemFile> = {}, edit = (text: string) => text): Runbook {
+  const files = sampleShopFiles(deployment, more);
+  const read = (file: string): Buffer | null => (files[file] === undefined ? null : Buffer.from(edit(files[file])));
+  const { runbook, findings } = parseRunbook(read(FILE) ?? Buffer.alloc(0), `/shop/${FILE}`, read);
+  return runbook ?? expect.fail(JSON.stringify(findings));
+}
+
+const fileOf = (runbook: Runbook) => ({
+  path: '',
+  definition: SystemFile.parse(runbook.system?.definition),
+  runbooks: [runbook],
+});
+
+describe('a rehearsal', () => {
+  const original = rebuildWith();
+
+  it.each([
+    ['Teapot', 'Kettle', false],
+    ['/mnt/nas/shop/volume', '/mnt/usb/volume', false],
+    ['- {do: verify-data', '# {do: verify-data', false],
+    ['root@shop.example.com', 'root@new.example.com', true],
+    ['rto: 4h', 'rto: 2h', true],
+    ['Restore the volume uploads', 'Restore the uploads', true],
+    ['## Hand over', '## Go live', true],
+  ])('after changing "%s" to "%s" still counts: %s', (before, after, counts) => {
+    const edited = rebuildWith({}, (text) => text.replace(before, after));
+    expect(edited).not.toEqual(original);
+    expect(edited.system?.procedure === original.system?.procedure).toBe(counts);
+  });
+
+  it.each(['live', 'rehearsal'] as const)('has the same procedure in a %s run', (mode) => {
+    expect(runbookForMode(original, mode, []).system?.procedure).toBe(original.system?.procedure ?? expect.fail());
+  });
+
+  it.each([
+    [{ http: 'https://shop.example.com/products/Teapot', contains: 'Teapot' }, 'content'],
+    [{ http: 'https://shop.example.com/search?q=Storm+lantern', contains: 'Storm lantern' }, 'status'],
+    [{ http: 'https://shop.example.com/', contains: 'example.com' }, 'status'],
+    [{ http: 'https://shop.example.com/', contains: 'Welcome', unverified: true }, 'status'],
+  ])('with the health check %j verifies the %s', (works, verifies) => {
+    expect(rebuildWith({ works }).steps.flatMap((step) => step.health_check ?? [])).toEqual([verifies]);
+  });
+
+  it.each([
+    ['check-target', false, false],
+    ['restore-db', false, false],
+    ['restore-db', true, true],
+    ['start', false, true],
+  ])('that fails at %s (backup was read: %s) blames the system: %s', (id, isRead, blames) => {
+    const { block } = original.steps.find((step) => step.id === id) ?? expect.fail(id);
+    const captures = isRead ? { [`${stageRequestOf(block)?.prefix ?? ''}_copy`]: 'db.dump' } : {};
+    const step = { state: 'failed', attempts: 1, missing: [], stopped: false, captures, plan: { block } } as const;
+    expect(showsSystemFault(step)).toBe(blames);
+  });
+
+  it('is repeated at night after the health check has changed, and a week before it expires', async () => {
+    const shop = new CheckedSystem();
+    const { id } = await shop.snapshot(await sampleReading());
+    const coverage = { ...REBUILT, snapshot: id, procedure: original.system?.procedure ?? expect.fail('no procedure') };
+    recordNightlyRehearsal(shop.folder.journal, { system: 'shop', outcome: 'pass', coverage, seconds: 9 });
+    const isDue = (runbook: Runbook): boolean => findDueRehearsal(shop.folder, fileOf(runbook)) !== null;
+    expect([original, rebuildWith({}, (text) => text.replace('Teapot', 'Kettle'))].map(isDue)).toEqual([false, true]);
+    shop.aheadMs = 85 * DAY_MS;
+    expect(isDue(original)).toBe(true);
+  });
+});
+
+it('removes no snapshot until the backups have passed their test and are not suspect', async () => {
+  const shop = new CheckedSystem();
+  const places = { media: { folder: '/srv/shop/media', on: 'server' } };
+  shop.define({ places, backups: { media: { at: `${shop.backups}/media.tar` } } }, { media: 'media' });
+  const archive = await tarOf({ 'a.txt': 'Teapot' });
+  shop.backUp('media.tar', hoursAgo(1), (path) => writeFileSync(path, archive));
+  for (const hours of [48, 24])
+    await shop.snapshot(await sampleReading({ secrets: { APP_KEY: `key ${hours}` } }), hoursAgo(hours));
+  await pruneUnneeded(shop.folder, fileOf(shop.runbook));
+  expect(shop.store.ids('shop')).toHaveLength(2);
+  await shop.run(['backup-media']);
+  const sign = { system: 'wiki', backup: 'pages', text: '', accept_id: null, last_clean_at: null, until: null };
+  const suspicions = () => new Map([['shop', [{ ...sign, first_sign_at: '2026-01-01T00:00:00Z' }]]]);
+  await pruneUnneeded({ ...shop.folder, suspicions }, fileOf(shop.runbook));
+  expect(shop.store.ids('shop')).toHaveLength(2);
+  await pruneUnneeded(shop.folder, fileOf(shop.runbook));
+  expect(shop.store.ids('shop')).toHaveLength(1);
+});
+
+it('keeps the snapshot of a weekly backup if the system restores from last/', async () => {
+  const shop = new CheckedSystem();
+  const places = { media: { folder: '/srv/shop/media', on: 'server' } };
+  shop.define({ places, backups: { media: { at: `${shop.backups}/last/media-*.tar` } } }, { media: 'media' });
+  for (const [tier, hours] of Object.entries({ last: 1, weekly: 36 })) {
+    const archive = await tarOf({ 'a.txt': tier });
+    const name = `${tier}/media-${Math.floor(hoursAgo(hours) / 1000)}.tar`;
+    mkdirSync(`${shop.backups}/${tier}`);
+    shop.backUp(name, hoursAgo(hours), (path) => writeFileSync(path, archive));
+  }
+  for (const hours of [72, 48, 24])
+    await shop.snapshot(await sampleReading({ secrets: { APP_KEY: `key ${hours}` } }), hoursAgo(hours));
+  await shop.run(['backup-media']);
+  await pruneUnneeded(shop.folder, fileOf(shop.runbook));
+  expect(shop.store.ids('shop')).toHaveLength(2);
+});

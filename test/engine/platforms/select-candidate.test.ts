@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { EngineError } from '../../../electron/contract/errors.ts';
+import type { Candidate } from '../../../electron/engine/snapshots/sources/candidate.ts';
+import { selectCandidate } from '../../../electron/engine/platforms/select-candidate.ts';
+
+const service = (name: string): Candidate => ({
+  kind: 'systemd',
+  name,
+  detail: '',
+  isRunning: true,
+  workloads: [`${name}.service`, `${name}-worker.service`],
+  settings: { systemd: [`${name}.service`], paused: [`${name}-worker.service`], on: 'server' },
+});
+
+it('finds a service by the name of any of its units, and pauses the workers of all that are selected', () => {
+  const found = { candidates: [service('wiki'), service('blog')], problems: [] };
+  expect(selectCandidate(found, [], 'shop')).toBeNull();
+  expect(selectCandidate(found, ['wiki.service', 'blog-worker'], 'shop')?.settings).toEqual({
+    systemd: ['wiki.service', 'blog.service'],
+    paused: ['wiki-worker.service', 'blog-worker.service'],
+    on: 'server',
+  });
+});
+
+it('does not take the proxy for the system if the account has no access to the containers', () => {
+  const denied = new EngineError('refused', 'The account has no access to Docker.', { hint: 'Use sudo.' });
+  const found = { candidates: [service('nginx')], problems: [denied] };
+  for (const wanted of [[], ['shop']]) expect(() => selectCandidate(found, wanted, 'shop')).toThrow(denied);
+  expect(selectCandidate(found, ['nginx'], 'shop')?.name).toBe('nginx');
+});

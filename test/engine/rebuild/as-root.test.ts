@@ -1,0 +1,20 @@
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { asRoot } from '../../../electron/engine/runbooks/system-file/targets/command-words.ts';
+import { commandFolder } from '../../support/command-folder.ts';
+
+it.skipIf(process.platform === 'win32')('uses sudo only if the login is not root', () => {
+  const cli = commandFolder();
+  onTestFinished(() => cli.remove());
+  const standIn = (name: string, line: string) =>
+    writeFileSync(join(cli.folder, name), `#!/bin/sh\n${line}\n`, { mode: 0o755 });
+  standIn('sudo', 'echo sudo "$@"');
+  const [program = '', ...args] = asRoot({ argv: ['echo', 'a  $b'], env: {} }).argv;
+  const runAs = (uid: number): string => {
+    standIn('id', `echo ${uid}`);
+    return execFileSync(program, args, { env: { PATH: `${cli.folder}:/usr/bin:/bin` }, encoding: 'utf8' });
+  };
+  expect([runAs(0), runAs(1000)]).toEqual(['a  $b\n', 'sudo -n -u root -- echo a  $b\n']);
+});

@@ -1,0 +1,179 @@
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join, posix } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import type { Snapshot } from '../../../electron/contract/snapshot.ts';
+import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
+import { withNewSite } from '../../../electron/engine/data-folder/open/conclude-rebuild.ts';
+import { ComposeModel } from '../../../electron/engine/snapshots/compose-file/compose-model.ts';
+import { MARK_PAUSED, pauseGuards } from '../../../electron/engine/runbooks/system-file/rebuild/paused-services.ts';
+import { script } from '../../../electron/engine/databases/core/load-target.ts';
+import { optionalJobs } from '../../../electron/engine/features/system-plan/plan-added.ts';
+import { withOverrideFiles } from '../../../electron/engine/platforms/compose/rebuild/override-files.ts';
+import { projectOf } from '../../../electron/engine/platforms/compose/rebuild/project.ts';
+import type { TaskContext } from '../../../electron/engine/rebuild/task.ts';
+import { runTask } from '../../../electron/engine/platforms/tasks.ts';
+import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
+import { SAMPLE_KEY, storeSnapshot } from '../../support/snapshots.ts';
+import { sampleShop } from './sample-shop.ts';
+
+const home = mkdtempSync(join(tmpdir(), 'safeguards-'));
+afterAll(() => rmSync(home, { recursive: true }));
+const store = new SnapshotStore(home);
+const shop = await storeSnapshot(home, await sampleShop());
+const opened = await store.open(shop, SAMPLE_KEY);
+const settings = { compose: 'shop', on: 'server' };
+const env = { PATH: process.env['PATH'] ?? '', HOME: home };
+const answer = (stdout: string) => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' });
+
+const contextOf = (snapshot: Snapshot, more: Partial<TaskContext> = {}): TaskContext => ({
+  args: {},
+  values: {},
+  defaults: {},
+  isLive: true,
+  system: { system: 'shop' },
+  settings,
+  hosts: null,
+  store,
+  records: null,
+  env,
+  runDir: home,
+  clock: systemClock(),
+  signal: new AbortController().signal,
+  print: () => undefined,
+  snapshot: () => snapshot,
+  measure: async () => snapshot,
+  open: async () => opened,
+  run: async () => answer(''),
+  findRestorePoint: async () => null,
+  ...more,
+});
+
+describe('a remote volume', () => {
+  it.each([
+    [{ driver_opts: { type: 'nfs', o: 'addr=nas', device: ':/pg' } }, 'nfs'],
+    [{ driver: 'rclone' }, 'rclone'],
+    [{ driver: 'local', driver_opts: { type: 'none', o: 'bind', device: '/pg' } }, undefined],
+    [{ driver_opts: { type: 'tmpfs', device: 'tmpfs' } }, undefined],
+    [null, undefined],
+  ])('is recognised in %j', (pg, expected) => {
+    const files = [{ file: '/srv/compose.yaml', value: { volumes: { pg } } }];
+    expect(new ComposeModel(files, { paths: posix, expand: String, read: () => null }).remoteOf('pg')).toBe(expected);
+  });
+
+  it('is replaced with a local one in a rehearsal', async () => {
+    const volumes = [{ key: 'pg', name: 'shop_pg', is_external: false, remote: 'nfs' }];
+    let input = '';
+    const run: TaskContext['run'] = async (given) => {
+      if (given !== undefined && 'bytes' in given) input = Buffer.from(given.bytes).toString();
+      return answer('');
+    };
+    await runTask(
+      'compose-volumes',
+      contextOf({ ...shop, runtime: { ...projectOf(shop), volumes } }, { isLive: false, run }),
+    );
+    expect(input.split('\0').slice(0, 3)).toEqual(['shop_pg', expect.not.stringContaining('--opt'), '']);
+  });
+});
+
+describe('a job', () => {
+  it('is only started if the system file says so', async () => {
+    const started = async (more: object) =>
+      (await runTask('compose-services', contextOf(shop, { settings: { ...settings, ...more } }))).captures;
+    expect(await started({})).toEqual({ compose_started: 'db web proxy' });
+    expect(await started({ not_paused: optionalJobs(shop) })).toEqual({ compose_started: 'db web worker proxy' });
+  });
+
+  it('stays paused in a restore in place, until it has been seen running', () => {
+    const bin = join(home, 'bin');
+    mkdirSync(bin);
+    // The stand-ins keep the marks in this test's folder, and report the containers in $IDS.
+    writeFileSync(join(bin, 'id'), '#!/bin/sh\necho 1000\n', { mode: 0o755 });
+    writeFileSync(join(bin, 'stand-in'), '#!/bin/sh\nif [ $1 = ps ]; then echo $IDS; else echo "$*"; fi\n', {
+      mode: 0o755,
+    });
+    const run = ([program = '', ...args]: string[], IDS = ''): string =>
+      execFileSync(program, args, { env: { ...env, PATH: `${bin}:${env.PATH}`, IDS }, encoding: 'utf8' }).trim();
+    const { start, stop } = pauseGuards('stand-in', 'shop');
+    expect(run(start('worker', ['echo', 'up']), 'a1')).toBe('up');
+    run(script(MARK_PAUSED, 'shop', 'worker'));
+    run(stop('worker', ['true']));
+    expect(run(start('worker', ['echo', 'up']))).toBe('worker stays paused.');
+    expect(run(start('db', ['echo', 'up']), 'b2')).toBe('start b2');
+    run(stop('worker', ['true']), 'a1');
+    expect(run(start('worker', ['echo', 'up']), 'a1')).toBe('start a1');
+  });
+});
+
+it('only stops for an old site that answers, and does not call one down that it cannot probe', async () => {
+  const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const address = server.address();
+  const old = {
+    destination: '127.0.0.1',
+    host: '127.0.0.1',
+    port: String(typeof address === 'object' && address?.port),
+  };
+  const check = async (place: object = {}, host = old.host) => {
+    const system = { system: 'shop', places: { server: { ssh: old.destination, ...place } } };
+    const hosts = { old: { ...old, host }, now: { ...old, host: 'new' } };
+    const lines: string[] = [];
+    const print = (line: string): void => void lines.push(line);
+    const { problem } = await runTask(
+      'old-site',
+      contextOf({ ...shop, host: null, workloads: [] }, { system, hosts, print }),
+    );
+    expect(problem !== undefined).toBe(server.listening);
+    return problem ?? lines.join(' ');
+  };
+  expect(await check({ via: 'gate' })).toContain('still answers');
+  await once(server.close(), 'close');
+  expect(await check()).toContain('does not answer');
+  // The resolver rejects an empty label without a query.
+  expect(await check({}, 'old..invalid')).toContain('unknown, because this laptop cannot resolve');
+  expect(await check({}, '')).toContain('unknown, because the system file');
+  expect(await check({ via: 'gate' })).toContain('unknown, because it is behind a jump host');
+  mkdirSync(join(home, '.ssh'));
+  writeFileSync(join(home, '.ssh', 'config'), 'Host 127.0.0.1\n  ProxyJump gate\n', { mode: 0o600 });
+  expect(await check()).toContain('unknown, because it is behind a jump host');
+});
+
+it.each([
+  [['sh', '-c', 'exec postgres -c archive_mode=on'], true, true],
+  [['/my-entrypoint.sh', 'postgres'], undefined, true],
+  [['/wrapper'], false, false],
+  [['docker-entrypoint.sh', 'postgres', '-c', 'archive_mode=on'], true, false],
+])('holds back PostgreSQL behind a wrapper until archiving is off: %j', async (command, is_archiving, isHeld) => {
+  const snapshot = { ...shop, database_servers: shop.database_servers.map((one) => ({ ...one, is_archiving })) };
+  const own = { ...opened, values: { ...opened.values, workloads: { db: { command, environment: {} } } } };
+  const file = Buffer.from(withOverrideFiles(contextOf(snapshot), own).at(-1)?.content ?? []).toString();
+  const check = (text: string) =>
+    runTask('compose-archiving', contextOf(snapshot, { open: async () => own, run: async () => answer(text) }));
+  expect(await check(file)).toEqual(isHeld ? { problem: expect.stringContaining('db was not started') } : {});
+  expect(await check(file.replace(/^# WAL.*\n/mu, ''))).toEqual({});
+});
+
+it('mounts an anonymous volume under a name', () => {
+  const data = shop.data.map((item) => (item.kind === 'volume' ? { ...item, name: 'web/var/www/html' } : item));
+  const file = withOverrideFiles(contextOf({ ...shop, data }), opened).at(-2);
+  const key = expect.stringMatching(/^web_[0-9a-f]{64}$/u);
+  expect(parse(Buffer.from(file?.content ?? []).toString())).toMatchObject({
+    services: { web: { volumes: [{ source: key, target: '/var/www/html' }] } },
+  });
+});
+
+it("drops the old host's read-only key from the system file", () => {
+  const text = 'places:\n  server: { ssh: root@old }\nsnapshot:\n  compose: shop\n  identity: ssh/shop\n  on: server\n';
+  const fields = [
+    { path: ['places', 'server', 'ssh'], value: 'root@new' },
+    { path: ['places', 'server', 'port'], value: 22, isDefault: true },
+  ];
+  expect(parse(withNewSite(text, fields))).toEqual({
+    places: { server: { ssh: 'root@new' } },
+    snapshot: settings,
+  });
+});

@@ -1,0 +1,150 @@
+// @needs hosts
+/** Tests the throwaway host on real machines: as root and as an ordinary user, with Docker, Podman and systemd. */
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { runTool } from '../../../electron/engine/base/tool/run-tool.ts';
+import { PLACE_OPTION } from '../../../electron/contract/ssh-place.ts';
+import { SshTransport } from '../../../electron/engine/base/tool/ssh/ssh-transport.ts';
+import { type HostSpec, startHostFor } from '../../../electron/engine/sandbox/rebuild-host.ts';
+import { FIRST_START_MS, type HostLab, startHostLab } from '../../support/hosts/host-lab.ts';
+import type { Host, HostOptions } from '../../support/hosts/host.ts';
+import { imageArchive } from '../../support/hosts/images.ts';
+import { MAIL_PORT } from '../../support/hosts/mail-sink.ts';
+import { quote } from '../../support/hosts/shell.ts';
+import { sampleReading, storeSnapshot } from '../../support/snapshots.ts';
+import { isLongRun } from '../../support/property-seed.ts';
+
+const SLOW = { timeout: FIRST_START_MS };
+const PROJECT = `services:
+  web: { image: IMAGE, user: '999', command: [httpd, -f, -p, '8080', -h, /etc], ports: ['443:8080'], environment: [KEY=canary] }
+  tool: { image: IMAGE, command: [sleep, '600'], cap_add: [ALL], volumes: ['/:/host', 'files:/files'] }
+volumes: { files: {} }`;
+const ADD_USER = `useradd -m kim; cp -r /root/.ssh /home/kim/; chown -R kim /home/kim/.ssh; usermod -p '*' kim`;
+/** A user namespace can only mount these if they are visible without masks, as they are outside a container. */
+const LIKE_A_MACHINE = `mkdir -m 700 /run/whole; for kind in proc sysfs; do mkdir /run/whole/$kind; mount -t $kind none /run/whole/$kind; done`;
+/** The test hosts have no PAM module for systemd. */
+const START_SESSION = `mkdir -p /run/systemd/system/user@.service.d; cd /run/systemd/system/user@.service.d
+printf '[Service]\\nEnvironment=XDG_RUNTIME_DIR=/run/user/%%i\\n' >runtime.conf; systemctl daemon-reload; systemctl start user@$(id -u kim)`;
+
+let lab: HostLab;
+beforeAll(async () => void (lab = await startHostLab()), FIRST_START_MS);
+afterAll(() => lab.close());
+
+async function startServer(options: HostOptions): Promise<Host> {
+  const server = await lab.startHost({ ...options, packages: ['curl', 'uidmap'] });
+  onTestFinished(() => server.destroy());
+  await server.run(`${ADD_USER}; ${LIKE_A_MACHINE}; echo private >/srv/note`);
+  return server;
+}
+
+async function sandboxOn(
+  server: Host,
+  user: string,
+  runs: HostSpec['runs'],
+  host_keys = ['SHA256:production'],
+  platform = 'linux/amd64',
+) {
+  const dataDir = mkdtempSync(join(tmpdir(), 'sandbox-'));
+  const ssh = new SshTransport({ runTool, processEnv: lab.env, acceptedKeys: () => [] });
+  onTestFinished(() => {
+    ssh.close();
+    rmSync(dataDir, { recursive: true });
+  });
+  const host = { address: '', name: '', os: '', platform, host_keys, ip_addresses: [] };
+  await storeSnapshot(dataDir, await sampleReading({ deployment: { host } }));
+  const on = ['ssh', `${PLACE_OPTION}server`, '--', `${user}@${server.address}`, 'sh'];
+  const env = { ...lab.env, PATH: process.env['PATH'] ?? '' };
+  const start = () =>
+    startHostFor({ kind: 'host', system: 'shop', runs, on }, { dataDir, runTool: ssh.runTool, env }, true);
+  return { start, dataDir };
+}
+
+const leftOn = (server: Host): Promise<string> => server.run('ls /var/tmp | grep blackstart-host || true');
+
+const ENGINE_USERS = [
+  { engine: 'podman', user: 'kim' },
+  { engine: 'docker', user: 'kim' },
+  { engine: 'docker', user: 'root' },
+] as const;
+
+// The rebuild tests rehearse with Docker and systemd, as root.
+it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(0, 1))(
+  'runs a project on an empty $engine for $user, cut off from its machine',
+  SLOW,
+  async ({ user, ...options }) => {
+    const server = await startServer(options);
+    const { start, dataDir } = await sandboxOn(server, user, 'containers');
+    const sandbox = await start();
+    const inside = (script: string, input?: Buffer): Promise<string> =>
+      server.run(
+        `cd /; runuser -u ${user} -- sh ${sandbox.path}/enter -- sh -ec ${quote(script)}`,
+        input === undefined ? {} : { input },
+      );
+    expect(await inside('docker images -q; ls -A /srv /home /root | grep -v "^/\\|^$\\|^\\." || true')).toBe('');
+    const image =
+      /image: (\S+)/u.exec(await inside('docker load -q', readFileSync(await imageArchive('busybox'))))?.[1] ?? '';
+    await inside(
+      'mkdir /srv/shop; cd /srv/shop; cat >compose.yaml; docker compose up -d',
+      Buffer.from(PROJECT.replaceAll('IMAGE', image)),
+    );
+    const tool = (script: string): Promise<string> =>
+      inside(`docker exec $(docker ps -qf label=com.docker.compose.service=tool) sh -c ${quote(script)}`);
+    expect(await tool('wget -qO- http://web:8080/passwd')).toContain('root:');
+    expect(await inside('curl -sS http://192.0.2.10:443/passwd')).toContain('root:');
+
+    const mail = `${lab.address} ${MAIL_PORT}`;
+    const sshd = `${server.address} 22`;
+    expect(await server.run(`echo >/dev/tcp/${mail.replace(' ', '/')} && echo reached`)).toBe('reached\n');
+    expect(await tool(`for at in '${mail}' '${sshd}'; do echo QUIT | nc -w 2 $at || echo cut off; done`)).toBe(
+      'cut off\ncut off\n',
+    );
+    expect(await tool('cat /host/srv/note || echo hidden; touch /host/usr/bin/new || echo read-only')).toBe(
+      'hidden\nread-only\n',
+    );
+    await tool('mkdir /files/own; touch /files/own/row; chown -R 999 /files/own');
+    expect(Number(await server.run(`find ${sandbox.path} -name row -printf %U`))).toBeGreaterThan(65_536);
+    expect(await server.run(`grep -rlF KEY=canary ${sandbox.path} || true`)).toBe('');
+
+    if (user === 'kim') {
+      // As after a power failure, only the files remain. The next host removes them.
+      await server.run(
+        `kill -KILL $(cat ${sandbox.path}/keeper); while sh ${sandbox.path}/enter -- true; do sleep 0.2; done`,
+      );
+      await expect(sandbox.stop()).rejects.toMatchObject({ code: 'disk' });
+      await (await start()).stop();
+    } else await sandbox.stop();
+    expect(await leftOn(server)).toBe('');
+    expect(await server.run('grep -l "^httpd" /proc/[0-9]*/comm || true')).toBe('');
+    expect(readdirSync(join(dataDir, 'scratch'))).toEqual([]);
+  },
+);
+
+it.runIf(isLongRun).each(['root', 'kim'])(
+  'boots systemd for %s, without the services of its machine',
+  SLOW,
+  async (user) => {
+    const server = await startServer({ systemd: true });
+    await server.run(START_SESSION);
+    const sandbox = await (await sandboxOn(server, user, 'systemd')).start();
+    const script =
+      'systemd-run --quiet --wait --pipe --property=User=postgres id -un; systemctl is-active postgresql nginx || true';
+    expect(await server.run(`sh ${sandbox.path}/enter -- sh -c ${quote(script)} | cat`)).toBe(
+      'postgres\ninactive\ninactive\n',
+    );
+    await sandbox.stop();
+    expect(await leftOn(server)).toBe('');
+  },
+);
+
+it('refuses production, an unidentified server, another processor and a server without an engine', SLOW, async () => {
+  const server = await startServer({ systemd: true });
+  const refusal = async (keys?: string[]) => (await sandboxOn(server, 'root', 'containers', keys)).start();
+  await expect(refusal([server.fingerprint])).rejects.toThrow("It has production's host key.");
+  await expect(refusal([])).rejects.toThrow('it may be production');
+  await expect(refusal()).rejects.toThrow('A container engine on root@');
+  const other = await sandboxOn(server, 'root', 'systemd', undefined, 'linux/s390x');
+  await expect(other.start()).rejects.toThrow('s390x processor');
+  expect(await leftOn(server)).toBe('');
+});

@@ -1,0 +1,150 @@
+// @needs postgres
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import type { DatabaseServer } from '../../../../electron/contract/snapshot.ts';
+import { SnapshotChecks } from '../../../../electron/engine/snapshots/checks/snapshot-checks.ts';
+import { probeOfRestoredData } from '../../../../electron/engine/runbooks/system-file/snapshot-checks.ts';
+import { ResolvedTargets } from '../../../../electron/engine/runbooks/system-file/resolved-targets.ts';
+import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
+import { type Source, startSource } from '../../../support/postgres.ts';
+import { makeBench } from '../../../support/probe.ts';
+import { sealedSample } from '../../../support/secret-traces.ts';
+import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleImage, sampleReading } from '../../../support/snapshots.ts';
+
+const PASSWORD = 'made-up$password';
+const EXTENSIONS = 'usr/share/postgresql/extension';
+const CONTRIB = { [`${EXTENSIONS}/plpgsql.control`]: '', [`${EXTENSIONS}/citext.control`]: '' };
+
+const bench = makeBench({ snapshot_key: SAMPLE_KEY });
+let source: Source;
+let hash: string;
+let shop: CheckedSystem;
+
+beforeAll(async () => {
+  const bytes = Buffer.from(sealedSample(SAMPLE_APP_KEY).slice('enc:v1:'.length), 'base64url').toString('hex');
+  source = await startSource(
+    bench,
+    `CREATE EXTENSION citext; CREATE ROLE shop LOGIN PASSWORD '${PASSWORD}';
+    CREATE TYPE charge_state AS ENUM ('paid');
+    CREATE TABLE "Orders" (id serial PRIMARY KEY, email citext, card text, iban bytea, note json, tags text[], state charge_state);
+    INSERT INTO "Orders" (card, iban) VALUES ('${sealedSample(SAMPLE_APP_KEY)}', '\\x${bytes}')`,
+  );
+  hash = await source.server.query(`SELECT rolpassword FROM pg_authid WHERE rolname = 'shop'`);
+});
+
+afterAll(async () => {
+  await source.server.stop();
+  bench.remove();
+});
+
+beforeEach(() => {
+  shop = new CheckedSystem();
+  const places = { db: { postgres: 'ampora', on: 'server' } };
+  shop.define(
+    { places, backups: { db: { at: join(shop.backups, 'shop.dump') } }, master_key: { secret: 'APP_KEY' } },
+    { db: 'db' },
+  );
+  shop.backUp('shop.dump', Date.now(), (path) => writeFileSync(path, source.dump(['-Fc'])));
+});
+
+interface Production {
+  server?: Partial<DatabaseServer>;
+  layers?: Record<string, string>[];
+  variables?: string[];
+  secrets?: Record<string, string>;
+}
+
+async function take({ server = {}, layers = [CONTRIB], variables = [], secrets = {} }: Production = {}) {
+  const described: DatabaseServer = {
+    id: 'db',
+    engine: 'postgres',
+    version: `${source.server.programs.major}.1`,
+    administrator: 'postgres',
+    port: 5432,
+    available_extensions: ['citext', 'plpgsql'],
+    databases: [],
+    accounts: ['shop'],
+    ...server,
+  };
+  const reading = await sampleReading({
+    images: { db: await sampleImage('postgres:latest', layers, variables) },
+    deployment: { database_servers: [described] },
+    secrets: { APP_KEY: SAMPLE_APP_KEY, DB_USER: 'shop', DB_PASSWORD: PASSWORD, ...secrets },
+    values: { database_accounts: { db: { sql: '', hashes: { shop: hash } } } },
+  });
+  return shop.snapshot(reading, hoursAgo(20 - shop.store.ids('shop').length));
+}
+
+describe('the latest backup', () => {
+  it('is compared with each new state of production, from one restore', async () => {
+    const snapshots = new SnapshotChecks(shop.folder.dataDir);
+    const after = async (prerequisite: string, production: Production) => {
+      await take(production);
+      return shop.check(prerequisite, { snapshots });
+    };
+    await take();
+    const { checks } = await shop.run(['snapshot-keys', 'snapshot-images', 'backup-db'], { snapshots });
+    expect(checks.filter(({ checked_at }) => checked_at !== null).map(({ outcome }) => outcome)).toEqual([
+      'pass',
+      'pass',
+      'pass',
+    ]);
+    expect(shop.shown('keys').summary).toMatch(/2 of 2 samples.*password of shop fits/u);
+    expect(await after('keys', { secrets: { DB_PASSWORD: 'changed' } })).toMatchObject({
+      outcome: 'fail',
+      evidence: { account: 'shop' },
+    });
+    const missing = { outcome: 'fail', evidence: { missing_extensions: ['citext'] } };
+    // The running server has the extension in both cases, but a container made from the image would not.
+    expect(await after('images', { layers: [{ [`${EXTENSIONS}/plpgsql.control`]: '' }] })).toMatchObject(missing);
+    expect(await after('images', { layers: [CONTRIB, { [`${EXTENSIONS}/.wh.citext.control`]: '' }] })).toMatchObject(
+      missing,
+    );
+    expect(await after('images', { layers: [{ other: '' }], server: { available_extensions: [] } })).toMatchObject(
+      missing,
+    );
+    const older = source.server.programs.major - 1;
+    expect((await after('images', { server: { version: `${older}.9` } })).summary).toContain(
+      `has PostgreSQL ${older}.`,
+    );
+    const unasked = { version: null, available_extensions: null };
+    expect((await after('images', { server: unasked, variables: [`PG_MAJOR=${older}`] })).outcome).toBe('fail');
+    expect((await after('images', { server: unasked, variables: [`PG_MAJOR=${older + 2}`] })).outcome).toBe('pass');
+    expect((await after('images', { server: unasked })).outcome).toBe('unknown');
+  });
+
+  it('has the last word on a password if it contains the roles', async () => {
+    const { programs, host, port, user } = source.server;
+    const dump = execFileSync(join(programs.folder, 'pg_dumpall'), ['-h', host, '-p', String(port), '-U', user]);
+    shop.backUp('shop.dump', Date.now(), (path) => writeFileSync(path, dump));
+    const own = hash;
+    hash = `md5${'0'.repeat(32)}`;
+    await take().finally(() => (hash = own));
+    const { outcome, summary } = await shop.check('keys');
+    expect([outcome, summary]).toEqual(['pass', expect.stringContaining('password of shop fits')]);
+  });
+});
+
+describe('a rebuild', () => {
+  it('asks the restored server before the application starts', async () => {
+    const { host, port, user } = source.server;
+    const places = { db: { postgres: 'ampora', host, port, user } };
+    const probe = probeOfRestoredData(
+      new ResolvedTargets({ blackstart: 1, system: 'shop', title: 'Shop', places }, 'live'),
+      ['db'],
+    );
+    const verify = async (production: Production) => {
+      const restored = probe.restored && { ...probe.restored, snapshot: (await take(production)).id };
+      return new SnapshotChecks(shop.folder.dataDir).probe({ ...probe, restored }, bench.context(), shop.runbook);
+    };
+    const fitting = await verify({});
+    expect([fitting.outcome, fitting.summary]).toEqual([
+      'pass',
+      expect.stringMatching(/2 of 2 samples.*password of shop fits/u),
+    ]);
+    expect((await verify({ secrets: { DB_PASSWORD: 'changed' } })).outcome).toBe('fail');
+    expect((await verify({ secrets: { APP_KEY: 'another key' } })).outcome).toBe('fail');
+  });
+});

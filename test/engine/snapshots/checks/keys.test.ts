@@ -1,0 +1,228 @@
+// @integration
+import { execFileSync } from 'node:child_process';
+import { renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import Database from 'better-sqlite3';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { SNAPSHOT_KEY } from '../../../../electron/contract/snapshot.ts';
+import { CheckNotes } from '../../../../electron/engine/snapshots/checks/check-notes.ts';
+import { passed } from '../../../../electron/engine/snapshots/checks/finding.ts';
+import { judgeLockedKeys, rememberKeys } from '../../../../electron/engine/snapshots/checks/locked-keys.ts';
+import { SnapshotChecks } from '../../../../electron/engine/snapshots/checks/snapshot-checks.ts';
+import { generateSnapshotKey } from '../../../../electron/engine/snapshots/store/key.ts';
+import { MANIFEST_FILE } from '../../../../electron/engine/snapshots/store/paths.ts';
+import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
+import { filesWith, sealedSample } from '../../../support/secret-traces.ts';
+import { sampleFile, sampleImage, sampleReading } from '../../../support/snapshots.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
+
+const OLD = 'the-key-before-the-rotation';
+const NEW = 'the-key-after-the-rotation';
+const withKey = (key: string, more = {}) => sampleReading({ secrets: { APP_KEY: key }, ...more });
+
+let shop: CheckedSystem;
+
+function define(masterKey: object | undefined): void {
+  const places = { db: { sqlite: '/srv/shop/shop.db', on: 'server' } };
+  shop.define({ places, backups: { db: { at: join(shop.backups, 'shop.db') } }, master_key: masterKey }, { db: 'db' });
+}
+
+function backUp(cards: readonly string[], madeAt = hoursAgo(2)): void {
+  shop.backUp('shop.db', madeAt, (path) => {
+    rmSync(path, { force: true });
+    const database = new Database(path);
+    database.exec('CREATE TABLE orders (id INTEGER PRIMARY KEY, session TEXT, payment TEXT)');
+    const insert = database.prepare('INSERT INTO orders (session, payment) VALUES (hex(randomblob(32)), ?)');
+    database.transaction(() => cards.map((card) => insert.run(card)))();
+    database.close();
+  });
+}
+const cardsFor = (key: string, count = 3): string[] => Array.from({ length: count }, () => sealedSample(key));
+
+beforeEach(() => {
+  shop = new CheckedSystem();
+  define({ secret: 'APP_KEY' });
+});
+
+describe('the master key', () => {
+  it('decrypts values of an unknown application, and fails once it is rotated without a refresh', async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    backUp(cardsFor(OLD), hoursAgo(26));
+    expect(await shop.check('keys')).toMatchObject({
+      outcome: 'pass',
+      summary: 'The master key APP_KEY decrypts 3 of 3 samples from orders.payment.',
+    });
+    backUp(cardsFor(NEW));
+    const rotated = await shop.check('keys');
+    expect(rotated).toMatchObject({ outcome: 'fail', evidence: { master_key: { samples: 3, opened: 0 } } });
+    expect(rotated.summary).toContain('The stored master key cannot decrypt the latest backup');
+    for (const secret of [OLD, 'the vault is the right one'])
+      expect(filesWith(shop.folder.dataDir, secret)).toEqual([]);
+  });
+
+  it.each([
+    ['before', OLD, 0, hoursAgo(2)],
+    ['after', NEW, 1, hoursAgo(22)],
+  ])(
+    'survives a rotation with a backup from %s it, although the other snapshot is nearer',
+    async (_, key, fitting, madeAt) => {
+      const snapshots = [
+        await shop.snapshot(await withKey(OLD), hoursAgo(24)),
+        await shop.snapshot(await withKey(NEW), hoursAgo(1)),
+      ];
+      backUp(cardsFor(key), madeAt);
+      expect(shop.store.forBackup('shop', madeAt)[0]?.id).not.toBe(snapshots[fitting]?.id);
+      expect((await shop.check('keys')).outcome).toBe('pass');
+      expect(shop.store.forBackup('shop', madeAt)[0]?.id).toBe(snapshots[fitting]?.id);
+    },
+  );
+
+  it('pairs an archive with the snapshot of the dump in it', async () => {
+    const places = { db: { sqlite: '/srv/shop/shop.db', on: 'server' } };
+    shop.define(
+      { places, backups: { db: { at: join(shop.backups, 'shop.tar') } }, master_key: { secret: 'APP_KEY' } },
+      { db: 'db' },
+    );
+    const earlier = await shop.snapshot(await withKey(OLD), hoursAgo(9));
+    await shop.snapshot(
+      await withKey(OLD, { images: { web: await sampleImage('shop/web:9', [{ version: '9' }]) } }),
+      hoursAgo(3),
+    );
+    backUp(cardsFor(OLD), hoursAgo(4));
+    renameSync(join(shop.backups, 'shop.db'), join(shop.backups, 'dump.db'));
+    const archived = hoursAgo(2);
+    shop.backUp('shop.tar', archived, (path) => execFileSync('tar', ['-cf', path, '-C', shop.backups, 'dump.db']));
+    expect((await shop.check('keys')).outcome).toBe('pass');
+    expect(shop.store.forBackup('shop', archived)[0]?.id).toBe(earlier.id);
+  });
+
+  it('pairs a backup with the latest snapshot if its own is corrupt and the key fits', async () => {
+    const corrupt = await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    const latest = await shop.snapshot(await withKey(OLD), hoursAgo(1));
+    const madeAt = hoursAgo(40);
+    backUp(cardsFor(OLD), madeAt);
+    rmSync(join(shop.store.folderOf(corrupt), MANIFEST_FILE));
+    expect(shop.store.forBackup('shop', madeAt)).toEqual([]);
+    expect((await shop.check('keys')).outcome).toBe('pass');
+    expect(shop.store.forBackup('shop', madeAt)[0]?.id).toBe(latest.id);
+  });
+
+  it('warns if only the latest of many rows have another key', async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    backUp([...cardsFor(OLD, 1200), ...cardsFor(NEW, 2)]);
+    expect(await shop.check('keys')).toMatchObject({
+      outcome: 'warn',
+      evidence: { master_key: { samples: 10, opened: 8 } },
+    });
+  });
+
+  it('is not checked if no key has ever decrypted the values, because the cipher may be another one', async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    backUp(cardsFor(NEW));
+    expect(await shop.check('keys')).toMatchObject({ outcome: 'unknown', evidence: { reason: 'no-proof' } });
+    const answer = {
+      kind: 'aead',
+      alg: 'aes-256-gcm',
+      encoding: 'base64url',
+      prefix: 'enc:v1:',
+      key: { kdf: 'sha256' },
+    };
+    define({ secret: 'APP_KEY', query: 'SELECT payment FROM orders', answer });
+    expect(shop.shown('keys').checked_at).toBeNull();
+    expect((await shop.check('keys')).outcome).toBe('fail');
+  });
+
+  it("runs a person's command on the values of the query", async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    const run = ['sh', '-c', 'grep -qxF "for $(cat "$0")" samples', '{{secret_file}}'];
+    define({ secret: 'APP_KEY', query: 'SELECT payment FROM orders', answer: { kind: 'command', run } });
+    backUp([`for ${OLD}`]);
+    expect((await shop.check('keys')).outcome).toBe('pass');
+    backUp([`for ${NEW}`]);
+    expect((await shop.check('keys')).outcome).toBe('fail');
+  });
+
+  it('needs a name or a reason, and a secret of that name', async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    backUp(['plain']);
+    const snapshots = new SnapshotChecks(shop.folder.dataDir);
+    const outcomes = [];
+    for (const masterKey of [
+      { secret: 'APP_KEY' },
+      undefined,
+      { none: 'Nothing is encrypted' },
+      { secret: 'constructor' },
+    ]) {
+      define(masterKey);
+      outcomes.push((await shop.check('keys', { snapshots })).outcome);
+    }
+    expect(outcomes).toEqual(['unknown', 'unknown', 'pass', 'fail']);
+  });
+
+  it("uses the restore of the backup's check, and is not checked without a backup", async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    backUp(cardsFor(OLD));
+    const snapshots = new SnapshotChecks(shop.folder.dataDir);
+    await shop.run(['backup-db'], { snapshots });
+    rmSync(join(shop.backups, 'shop.db'));
+    expect((await shop.check('keys', { snapshots })).outcome).toBe('pass');
+    expect(await shop.check('keys')).toMatchObject({ outcome: 'unknown', evidence: { reason: 'not-restored' } });
+  });
+});
+
+describe('the snapshot key', () => {
+  const keychain = (kind: 'locked' | 'absent') => ({ keychain: { read: async () => ({ kind }) } });
+  const whileKeyIs = (kind: 'locked' | 'absent') =>
+    judgeLockedKeys(
+      new CheckNotes(shop.folder.dataDir, 'shop'),
+      shop.store.get('shop', shop.store.ids('shop').at(-1) ?? ''),
+      { secret: 'APP_KEY' },
+      keychain(kind),
+    );
+
+  it('leaves the last dated result while it is locked, until a secret changes or the key is gone', async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    backUp(cardsFor(OLD));
+    expect(await shop.check('keys', { key: null })).toMatchObject({
+      outcome: 'unknown',
+      evidence: { missing_secret: SNAPSHOT_KEY },
+    });
+    const { checked_at: checkedAt } = await shop.check('keys');
+    await shop.snapshot(await withKey(OLD, { files: [sampleFile('/srv/shop/nginx.conf', 'gzip on;')] }), hoursAgo(1));
+    const locked = await whileKeyIs('locked');
+    expect(locked.outcome).toBe('pass');
+    expect(locked.text).toContain(checkedAt?.slice(0, 10));
+    expect((await whileKeyIs('absent')).outcome).toBe('unknown');
+    await shop.snapshot(await withKey(NEW));
+    expect((await whileKeyIs('locked')).outcome).toBe('unknown');
+  });
+
+  it('takes a short secret as unchanged while its file is', async () => {
+    const reading = (password: string, certificate: string) =>
+      withKey(OLD, {
+        secrets: { APP_KEY: OLD, PASSWORD: password },
+        files: [sampleFile('/srv/site.pem', certificate)],
+      });
+    const checked = await shop.snapshot(await reading('one', 'old'), hoursAgo(30));
+    rememberKeys(new CheckNotes(shop.store.dataDir, 'shop'), checked, { secret: 'APP_KEY' }, [passed('It fits.')], 0);
+    await shop.snapshot(await reading('one', 'renewed'), hoursAgo(20));
+    expect((await whileKeyIs('locked')).outcome).toBe('pass');
+    await shop.snapshot(await reading('two', 'renewed'));
+    expect((await whileKeyIs('locked')).outcome).toBe('unknown');
+  });
+
+  it('does not take a short secret, which has no hint, as unchanged', async () => {
+    await shop.snapshot(await withKey('short-one'), hoursAgo(30));
+    backUp(cardsFor('short-one'));
+    expect((await shop.check('keys')).outcome).toBe('pass');
+    await shop.snapshot(await withKey('short-two'));
+    expect((await whileKeyIs('locked')).outcome).toBe('unknown');
+  });
+
+  it('does not blame the snapshot for a key that belongs to other snapshots', async () => {
+    await shop.snapshot(await withKey(OLD));
+    expect((await shop.check('keys', { key: await generateSnapshotKey() })).outcome).toBe('unknown');
+  });
+});

@@ -1,0 +1,243 @@
+// @needs hosts, postgres, mariadb, age, restic, ssss, skopeo
+/** Types the commands of the recovery plan into bash, after the old site and the laptop are gone. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
+import { firstSteps, lastSteps } from '../../electron/engine/features/printed-steps/shared-steps.ts';
+import { type StockStep, stockStep } from '../../electron/engine/features/printed-steps/stock-step.ts';
+import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
+import type { Host } from '../support/hosts/host.ts';
+import { startCluster } from '../support/hosts/kubernetes/cluster.ts';
+import { type Laptop, laptopFor } from '../support/hosts/laptop.ts';
+import { installBilling, takeBillingUid } from '../support/hosts/projects/billing.ts';
+import { installGitea } from '../support/hosts/projects/gitea.ts';
+import { installHelmShop, NAMESPACE } from '../support/hosts/projects/helm-shop.ts';
+import { ATTACHMENT, composeCommand, inService, openBrowser } from '../support/hosts/projects/project.ts';
+import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
+import { installWordPress } from '../support/hosts/projects/wordpress.ts';
+import { startRegistry } from '../support/hosts/registry.ts';
+import { filesWith } from '../support/secret-traces.ts';
+import { ssssShares } from '../support/shares.ts';
+import { SAMPLE_KEY } from '../support/snapshots.ts';
+import { flatSteps, followSteps, stepsIn, writeStepFiles } from '../support/printed-steps.ts';
+import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { isLongRun } from '../support/property-seed.ts';
+
+const OPTIONS = { timeout: FIRST_START_MS };
+const BACKUP_PASSPHRASE = "the backup's passphrase";
+const ARCHIVE = '/var/backups/shop/wal';
+
+async function start(): Promise<HostLab> {
+  const lab = await startHostLab();
+  onTestFinished(() => lab.close());
+  return lab;
+}
+
+async function openLaptop(lab: HostLab, system: string, env = {}): Promise<Laptop> {
+  const laptop = laptopFor(lab, system, { ...env, SAMPLE_KEY, BACKUP_PASSPHRASE });
+  onTestFinished(laptop.remove);
+  await laptop.run('credentials', 'set', SNAPSHOT_CREDENTIAL, '--value-env', 'SAMPLE_KEY');
+  return laptop;
+}
+
+/** Makes the kit and the steps, and deletes the laptop's data. */
+async function loseLaptop(lab: HostLab, laptop: Laptop, env = {}) {
+  const kit = join(lab.folder, 'the kit');
+  const steps = stepsIn(laptop.folder, laptop.data);
+  const packed = await laptop.run('kit', 'pack', kit, '--no-program');
+  expect(existsSync(join(kit, 'MANIFEST')), packed.stdout + packed.stderr).toBe(true);
+  rmSync(laptop.data, { recursive: true });
+  const all = flatSteps(steps.procedures[0]);
+  const inPlace = flatSteps(steps.procedures[1]);
+  const isRelease = ({ title }: StockStep): boolean => title.startsWith('Release');
+  const latest = (name: string): string => `$(ls ${laptop.nas}/*-${name}-*)`;
+  const follow = (own: readonly StockStep[], values: Record<string, string>) =>
+    followSteps([...firstSteps({ threshold: 3 }), ...own, ...lastSteps()], {
+      folder: lab.folder,
+      env: { SSH_OPTIONS: `-F ${lab.sshConfig}`, ...env },
+      typed: ssssShares(SAMPLE_KEY, 5, 3, ['-s', '640']).slice(1, 4).join(''),
+      values: { KIT: `'${kit}'`, BACKUP_DB: latest('db'), BACKUP_FILES: latest('files'), ...values },
+    });
+  const succeed = async (...args: Parameters<typeof follow>): Promise<void> => {
+    const { isDone, output } = await follow(...args);
+    expect(isDone, output).toBe(true);
+  };
+  const prepare = steps.procedures[0]?.stages[0]?.steps ?? [];
+  const release = [...prepare, ...all.filter(isRelease)];
+  return { kit, follow, succeed, inPlace, release, rebuild: all.filter((step) => !isRelease(step)) };
+}
+
+const on = ({ address }: Host) => ({ SERVER: `root@${address}`, ADDRESS: address });
+
+/** Puts the dump and the uploads into one restic snapshot. */
+function backUpWithRestic(folder: string, repository: string, { database, files }: Record<string, string>): void {
+  mkdirSync(join(folder, 'uploads'));
+  execFileSync('tar', ['-xpf', files ?? '', '--numeric-owner', '-C', join(folder, 'uploads')]);
+  const env = { PATH: process.env['PATH'], RESTIC_REPOSITORY: repository, RESTIC_PASSWORD: BACKUP_PASSPHRASE };
+  for (const args of [['init'], ['backup', database ?? '', join(folder, 'uploads')]])
+    execFileSync('restic', ['--no-cache', ...args], { env });
+}
+
+const ENGINES = isLongRun ? (['docker', 'podman'] as const) : (['docker'] as const);
+
+it.each(ENGINES)('rebuilds the shop from restic with %s', OPTIONS, async (engine) => {
+  const lab = await start();
+  const laptop = await openLaptop(lab, 'shop');
+  const old = await lab.startHost({ engine });
+  const shop = await installShop(lab, old);
+  // Production archives WAL, and binds its proxy to its own address.
+  await old.write(
+    '/tmp/db.yaml',
+    "    command: [postgres, -c, archive_mode=on, -c, 'archive_command=cp %p /wal/%f']\n",
+  );
+  await old.run(`cd ${SHOP.folder}; install -d -m 777 ${ARCHIVE}
+    sed -i "s/'443:443'/'${old.address}:443:443'/; /image: postgres/r /tmp/db.yaml" compose.yaml
+    sed -i '/- db-data:/a\\      - ${ARCHIVE}:/wal' compose.yaml
+    ${composeCommand(old)} down; ${composeCommand(old)} up --detach`);
+  await vi.waitFor(() => shop.logInAndOpenAttachment(old.address), { timeout: 60_000, interval: 1000 });
+  const staging = join(lab.folder, 'staging');
+  backUpWithRestic(staging, laptop.nas, await shop.backUp(staging));
+  await laptop.add(old, '--no-rehearse', '--passphrase-env', 'BACKUP_PASSPHRASE');
+  const { kit, follow, succeed, rebuild, release, inPlace } = await loseLaptop(lab, laptop);
+  for (const secret of [SHOP.databasePassword, SHOP.appKey, BACKUP_PASSPHRASE, 'SCRAM-SHA-256$']) {
+    expect(filesWith(join(kit, 'rebuild'), secret)).toEqual([]);
+    expect(JSON.stringify(rebuild)).not.toContain(secret);
+  }
+
+  const empty = await lab.startHost({ engine });
+  const values = { ...on(empty), BACKUP_NAS: 'latest' };
+  expect((await follow(rebuild, { ...values, ...on(old) })).output).toMatch(/already holds this system[^$]*FAILED\n$/u);
+  expect((await follow(rebuild, values)).output).toMatch(/still answers.*\nFAILED\n$/u);
+  await old.destroy();
+  const mails = lab.mail.messages.length;
+  await succeed(rebuild, values);
+  expect(await shop.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
+  expect(await empty.run(`stat -c '%u %a' ${SHOP.folder}/.env; ls ${ARCHIVE}`)).toBe('0 600\n');
+  expect(lab.mail.messages).toHaveLength(mails);
+
+  await succeed(release, values);
+  await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
+  const sql = (): string => `${inService(empty, 'shop', 'db')} psql -U shop -Atc`;
+  await expect.poll(() => empty.run(`${sql()} 'SHOW archive_mode' || true`)).toBe('on\n');
+  if (engine === 'podman') return;
+
+  await empty.run(`${sql()} 'DELETE FROM orders'; ${inService(empty, 'shop', 'web')} rm /app/uploads/invoice.txt`);
+  const moved = inPlace
+    .filter(({ title }) => title !== 'Run the health check')
+    .map((step) => ({ ...step, commands: step.commands.map((line) => line.replace(old.address, empty.address)) }));
+  await succeed(moved, values);
+  await expect.poll(() => shop.logInAndOpenAttachment(empty.address).catch(String)).toBe(ATTACHMENT);
+});
+
+it.runIf(isLongRun).each([
+  { name: 'blog', install: installWordPress },
+  { name: 'gitea', install: installGitea },
+])('rebuilds $name on another Docker version', OPTIONS, async ({ name, install }) => {
+  const lab = await start();
+  const laptop = await openLaptop(lab, name);
+  const [old, registry] = await Promise.all([lab.startHost({ engine: 'docker' }), startRegistry(lab)]);
+  const project = await install(lab, old, registry);
+  await project.backUp(laptop.nas);
+  await laptop.add(old, '--no-rehearse');
+  await Promise.all([old.destroy(), registry.host.destroy()]);
+  const { succeed, rebuild } = await loseLaptop(lab, laptop);
+  const daemon = { features: { 'containerd-snapshotter': name === 'gitea' } };
+  const empty = await lab.startHost({ engine: 'docker', debian: 13, daemon });
+  await succeed(rebuild, on(empty));
+  expect(await project.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
+});
+
+it.runIf(isLongRun)('rebuilds a systemd service on a host where its uid is taken', OPTIONS, async () => {
+  const lab = await start();
+  const laptop = await openLaptop(lab, 'billing');
+  const old = await lab.startHost({ systemd: true });
+  const billing = await installBilling(lab, old);
+  await billing.backUp(laptop.nas);
+  await laptop.add(old, '--no-rehearse');
+  await old.destroy();
+  const { succeed, rebuild, release } = await loseLaptop(lab, laptop);
+  const empty = await lab.startHost({ systemd: true });
+  await takeBillingUid(empty);
+  const mails = lab.mail.messages.length;
+  await succeed(rebuild, on(empty));
+  expect(await billing.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
+  expect(await empty.run('find /etc /var/lib/billing -user deploy')).toBe('');
+  expect(lab.mail.messages).toHaveLength(mails);
+  await succeed(release, on(empty));
+  await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
+});
+
+it.runIf(isLongRun)('rebuilds a Helm release on a cluster with other classes', OPTIONS, async () => {
+  const lab = await start();
+  const prod = await startCluster(lab, { context: 'prod', storageClass: 'fast', ingressClass: 'nginx' });
+  const laptop = await openLaptop(lab, 'shop', prod.env);
+  const shop = await installHelmShop(lab, prod);
+  await shop.backUp(laptop.nas);
+  await laptop.add({ url: `kubernetes://prod/${NAMESPACE}` }, '--backup-for', `uploads=${laptop.nas}`, '--no-rehearse');
+  await shop.destroy();
+  const { succeed, rebuild, release } = await loseLaptop(lab, laptop, prod.env);
+  const [target, registry] = await Promise.all([
+    startCluster(lab, { context: 'dr', storageClass: 'disk', ingressClass: 'traefik' }),
+    startRegistry(lab),
+  ]);
+  await target.useRegistry(registry);
+  const values = {
+    CONTEXT: 'dr',
+    REGISTRY: registry.address,
+    ADDRESS: target.host.address,
+    STORAGE_CLASS: 'disk',
+    INGRESS_CLASS: 'traefik',
+  };
+  // The step's text says to add this for a registry without TLS.
+  const plain = (line: string): string => (line === 'push_images' ? `${line} --dest-tls-verify=false` : line);
+  await succeed(
+    rebuild.map((step) => ({ ...step, commands: step.commands.map(plain) })),
+    values,
+  );
+  const browse = openBrowser(lab, SHOP.hostName, target.host.address);
+  const pages = await Promise.all(['/', '/card', '/uploads/invoice.txt'].map((path) => browse(path)));
+  expect(pages).toEqual([`${SHOP.order}\n`, `${SHOP.card}\n`, ATTACHMENT]);
+  expect(JSON.parse(await target.helm(['list', '-n', NAMESPACE, '-o', 'json']))).toMatchObject([{ name: 'shop' }]);
+  const suspended = ['get', 'cronjob/reminders', '-n', NAMESPACE, '--output=jsonpath={.spec.suspend}'];
+  expect(await target.kubectl(suspended)).toBe('true');
+  const assignments = rebuild.flatMap(({ variables }) => variables);
+  const [first, ...rest] = release;
+  await succeed(first === undefined ? [] : [{ ...first, variables: assignments }, ...rest], values);
+  expect(await target.kubectl(suspended)).toBe('false');
+});
+
+it('passes a secret to a remote step in a file, and removes it', OPTIONS, async () => {
+  const lab = await start();
+  const host = await lab.startHost();
+  const run = ['sh', '-c', 'echo "$PWD $TOKEN" > /tmp/seen'];
+  const step = {
+    id: 'use',
+    kind: 'run',
+    on: 'server',
+    run,
+    cwd: '/etc',
+    env: { TOKEN: { secret: 'token' } },
+    budget: '1m',
+  };
+  const fields = { places: { server: { ssh: `root@${host.address}` } }, secrets: { token: { sources: ['prompt'] } } };
+  const folder = writeSystem(join(lab.folder, 'shop'), fields, { 'shop-use': runbookText('shop-use', [step]) });
+  const steps = stepsIn(folder, join(lab.folder, 'data'));
+  await writeStepFiles(folder, 'shop', steps);
+  // The connection test would consume the typed secret, because stdin is not a terminal here.
+  const own = flatSteps(steps.procedures[0]).map((one) => ({
+    ...one,
+    commands: one.commands.filter((line) => !line.includes('uname')),
+  }));
+  const setUp = stockStep('', { commands: [`KIT=${folder} RAM=$(mktemp -d -p /dev/shm)`] });
+  const operator = {
+    folder: lab.folder,
+    values: {},
+    env: { SSH_OPTIONS: `-F ${lab.sshConfig}` },
+    typed: "it's secret",
+  };
+  const { isDone, output } = await followSteps([setUp, ...own], operator);
+  expect(isDone, output).toBe(true);
+  expect(await host.run('cat /tmp/seen; ls /dev/shm')).toBe("/etc it's secret\n");
+});

@@ -1,0 +1,76 @@
+/** An operator who has a kit and types the printed commands into bash. Blackstart does not run. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { globSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import type { Runbook } from '../../electron/contract/runbook.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { readRuns } from '../../electron/engine/data-folder/open/runs-reader.ts';
+import { rebuildPath } from '../../electron/engine/runbooks/kit/kit-layout.ts';
+import type { StockProcedure, StockStep } from '../../electron/engine/features/printed-steps/stock-step.ts';
+import { type SystemSteps, systemSteps } from '../../electron/engine/features/printed-steps/system-steps.ts';
+import { loadRunbook } from './load-runbook.ts';
+
+/** Returns the steps of the runbooks in a folder. */
+export const stepsIn = (folder: string, dataDir: string, isLost = (): boolean => false): SystemSteps =>
+  stepsOf(globSync(join(folder, '*.runbook.md')).map(loadRunbook), dataDir, isLost);
+
+export function stepsOf(runbooks: readonly Runbook[], dataDir: string, isLost = (): boolean => false): SystemSteps {
+  const reader = readRuns({ dataDir, clock: systemClock(), runbookDirs: [], nodePath: '', launcher: '', env: {} });
+  try {
+    return systemSteps({ dataDir, journal: reader.journal, isLost }, runbooks);
+  } finally {
+    reader.close();
+  }
+}
+
+export const flatSteps = (procedure: StockProcedure | undefined): StockStep[] =>
+  procedure?.stages.flatMap(({ steps }) => steps) ?? [];
+
+/** Writes the files of a system that has no snapshot and no secrets. */
+export async function writeStepFiles(kit: string, system: string, steps: SystemSteps): Promise<void> {
+  for (const { name, bytes } of await steps.files('')) {
+    const path = join(kit, rebuildPath(system, name));
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, bytes);
+  }
+}
+
+/** The last step, which removes these folders, is not reached after a failure. The steps may start an SSH agent. */
+const START = `exec 2>&1; trap '[ -z "$SSH_AGENT_PID" ] || kill "$SSH_AGENT_PID"
+  case $RAM in /dev/shm/?*) rm -rf "$RAM" ;; esac; case $WORK in /var/tmp/?*) rm -rf "$WORK" ;; esac' EXIT\n`;
+
+interface Operator {
+  /** The home folder is created in it. */
+  folder: string;
+  /** What the operator types after `NAME=`. */
+  values: Readonly<Record<string, string>>;
+  env?: Readonly<Record<string, string>>;
+  /** For the first command that prompts. */
+  typed?: string;
+}
+
+/** Stops at the first command that fails. `output` has each command and what it printed. */
+export async function followSteps(
+  steps: readonly StockStep[],
+  { folder, values, env = {}, typed = '' }: Operator,
+): Promise<{ isDone: boolean; output: string; home: string }> {
+  const lines = steps.flatMap(({ commands, variables }) => [
+    ...commands,
+    ...variables.map(({ name }) => `${name}=${values[name] ?? `\${${name}?the test has no value}`}`),
+  ]);
+  const home = mkdtempSync(join(folder, 'operator-'));
+  const shown = (line: string): string => `'$ ${line.replaceAll("'", String.raw`'\''`)}'`;
+  // `||` would turn off `set -e` inside the functions.
+  const script = lines.map((line) => `printf '%s\\n' ${shown(line)}\n${line}\n[ $? = 0 ] || exit 1\n`);
+  writeFileSync(join(home, 'typed.sh'), [START, ...script].join(''));
+  const child = spawn('bash', ['typed.sh'], {
+    cwd: home,
+    env: { PATH: '/usr/bin:/bin:/usr/sbin', ...env, HOME: home },
+  });
+  child.stdin.on('error', () => undefined);
+  child.stdin.end(typed);
+  const [output] = await Promise.all([text(child.stdout), once(child, 'close')]);
+  return { isDone: child.exitCode === 0, output, home };
+}
