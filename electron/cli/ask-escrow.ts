@@ -6,7 +6,7 @@ import { StoreOptions } from '../contract/escrow-register.ts';
 import { type NewKeyKind, SHEET_RETENTION_WARNINGS } from '../contract/escrow-sheets.ts';
 import { ShareScheme } from '../contract/escrow.ts';
 import { suggestPathInMemory } from '../engine/base/platform/path-in-memory.ts';
-import type { BackupsPlace, KeyChoice } from '../engine/features/tasks/choose-escrow-key.ts';
+import type { BackupsLocation, KeyChoice } from '../engine/features/tasks/choose-escrow-key.ts';
 import { requireSplitPlan, type SplitPlan } from '../engine/features/tasks/escrow-draft.ts';
 import type { ShareInput } from '../engine/keys/quorum/quorum.ts';
 import { currentGeneration, currentVersion, type RegisteredKey } from '../engine/keys/register/register-state.ts';
@@ -56,7 +56,7 @@ export async function askBackups(
   { backups }: EscrowRegisterHost,
   options: CreateOptions,
   isKnown: boolean,
-): Promise<BackupsPlace | null> {
+): Promise<BackupsLocation | null> {
   const mayAsk = session.terminal.interactive && !isKnown;
   const known = mayAsk && options.backups === undefined ? backups.listSystemBackups().map(({ set }) => set) : [];
   if (known.length > 0) session.terminal.progress('To select a backup of a system, enter its number:');
@@ -72,7 +72,7 @@ export async function askBackups(
   return { at, endpoint, region, credentials, ca, stanza };
 }
 
-export async function askKeyId(session: Session, backups: BackupsPlace | null): Promise<string> {
+export async function askKeyId(session: Session, backups: BackupsLocation | null): Promise<string> {
   requireTerminal(session, '--key', 'Specify a short key ID, for example --key workshop.');
   const offered = /[a-z][a-z0-9-]{0,40}[a-z0-9]/u.exec(basename(backups?.at ?? '').toLowerCase())?.[0] ?? 'backups';
   return (await askLine(session, `Key ID [${offered}]: `)) || offered;

@@ -1,5 +1,5 @@
 /** Formats a run for the terminal: one line per step, followed by the timings. */
-import { describeLateCopy } from '../contract/copies.ts';
+import { describeLateBackup } from '../contract/copies.ts';
 import { NOT_ISOLATED } from '../contract/isolation.ts';
 import type { RunDocument, RunStepDocument, RunView, StepStatus } from '../contract/run.ts';
 import { isLineStep, LINE_STATUS_LABELS, linesOfRun, type LineStatus, type RunLine } from '../contract/run/lines.ts';
@@ -141,7 +141,7 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
   const met = time === null ? null : isWithinRto(time);
   terminal.line(`Recovery time: ${formatRecoveryTime(time)}; ${compared({ ...rto, met }, SPELLED_OUT.RTO)}`);
   terminal.line(`Data loss:     ${span(rpo.achieved_s)}; ${compared(rpo, SPELLED_OUT.RPO)}`);
-  if (rpo.has_late_copy) terminal.line(terminal.paint('amber', describeLateCopy(rpo.has_future_copy).warning));
+  if (rpo.has_late_copy) terminal.line(terminal.paint('amber', describeLateBackup(rpo.has_future_copy).warning));
   terminal.line(
     `Time spent: automated ${span(clocks.tool_s)}, manual ${span(clocks.human_s)}, waiting for third parties ${span(clocks.blocked_s)}`,
   );

@@ -9,7 +9,7 @@ import { isLiving, type ProcessEntry, readProcess } from '../engine/base/tool/pr
 const VARIABLE = 'BLACKSTART_LAUNCHER_PID';
 const POLL_MS = 25;
 /** A shell and our launcher may sit between npm and this process. */
-const MOST_ANCESTORS = 3;
+const MAX_ANCESTORS = 3;
 
 /** Treats the launcher's exit as SIGTERM, so a run stops its programs and records the result. */
 export function stopWithLauncher(): void {
@@ -37,7 +37,7 @@ function findNpm(): ProcessEntry | null {
   if (process.platform !== 'linux' || !['blackstart', 'start'].includes(process.env['npm_lifecycle_event'] ?? ''))
     return null;
   let ancestor = readProcess(process.ppid);
-  for (let level = 0; ancestor !== null && level < MOST_ANCESTORS; level += 1) {
+  for (let level = 0; ancestor !== null && level < MAX_ANCESTORS; level += 1) {
     if (nameOf(ancestor.pid).startsWith('npm')) return ancestor;
     ancestor = readProcess(ancestor.parent);
   }

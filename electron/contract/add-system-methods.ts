@@ -4,14 +4,14 @@ import { AddedSystem, AddSettings, ScanRequest, SystemProposal } from './add-sys
 import { ErrorEnvelope } from './errors.ts';
 import { Fingerprint, HostKey } from './host-key.ts';
 import { none, Typed } from './method-shapes.ts';
-import { BackupSource, ProofProgress } from './prove.ts';
+import { BackupSource, RestoreTestProgress } from './prove.ts';
 import { SourceKind } from './system.ts';
 
 /** The window adds one system at a time. The engine holds its state, so that leaving the screen loses nothing. */
 export const AddView = z.object({
   request: ScanRequest.nullable(),
   by: z.string(),
-  work: ProofProgress.pick({ doing: true, done_bytes: true, total_bytes: true }).nullable(),
+  work: RestoreTestProgress.pick({ doing: true, done_bytes: true, total_bytes: true }).nullable(),
   error: ErrorEnvelope.nullable(),
   /** What the last scan needs answered. */
   host_key: HostKey.nullable(),

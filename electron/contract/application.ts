@@ -6,7 +6,7 @@ import { EnvValue } from './step.ts';
 import { Expected } from './written-step.ts';
 
 /** The name that a `check` step uses to refer to the system's health check. */
-export const WORKS = 'works';
+export const HEALTH_CHECK = 'works';
 
 /** Values of `at.does` for the rehearsal steps that start the application and run its health check. */
 export const STARTS_APPLICATION = 'start-application';
@@ -23,7 +23,7 @@ export const SANDBOX_ADDRESS = '192.0.2.10';
 
 const asked = { on: Id.optional(), within: Duration.optional() };
 
-export const Works = z.union([
+export const HealthCheck = z.union([
   z.strictObject({
     http: z
       .string()
@@ -40,7 +40,7 @@ export const Works = z.union([
   }),
   z.strictObject({ run: Argv, expect: Expected.optional(), ...asked }),
 ]);
-export type Works = z.infer<typeof Works>;
+export type HealthCheck = z.infer<typeof HealthCheck>;
 
 const started = {
   /** Port for the health check (`works`), if it differs from the port of the live URL. */

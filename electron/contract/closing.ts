@@ -3,15 +3,15 @@ import { z } from 'zod';
 
 const Line = z.string().trim().max(300);
 
-export const WorksAnswer = z.enum(['yes', 'partly', 'no']);
-export type WorksAnswer = z.infer<typeof WorksAnswer>;
+export const HealthCheckAnswer = z.enum(['yes', 'partly', 'no']);
+export type HealthCheckAnswer = z.infer<typeof HealthCheckAnswer>;
 
 export const OpenWork = z.object({ title: Line.min(1), owner: Line.max(80), due: z.iso.date().nullable() });
 export type OpenWork = z.infer<typeof OpenWork>;
 
 export const ClosingAnswers = z.object({
   /** Keyed by system. A system is absent if no answer was given for it. */
-  works: z.record(z.string(), WorksAnswer),
+  works: z.record(z.string(), HealthCheckAnswer),
   /** When service was restored, if the runs did not record the time or recorded it incorrectly. */
   works_at: z.string().nullable(),
   /** How the operator confirmed this. */

@@ -82,14 +82,14 @@ export const describeLastClean = ({ last_clean_at: at }: Pick<RansomwareAlarm, '
 export const describeAlarm = (where: string, alarm: Pick<RansomwareAlarm, 'last_clean_at'>): string =>
   `${RANSOMWARE} in ${where}; ${describeLastClean(alarm)}.`;
 
-const MOST_LEFT_OUT = 10;
+const MAX_LEFT_OUT = 10;
 
 /** Returns a sentence, or null if the list is empty. */
 export function describeLeftOut(tables: readonly LeftOutTable[] = []): string | null {
   if (tables.length === 0) return null;
   const named = tables
     .toSorted((a, b) => b.before - b.now - (a.before - a.now))
-    .slice(0, MOST_LEFT_OUT)
+    .slice(0, MAX_LEFT_OUT)
     .map(({ name, before, now }) => `${name} (${before.toLocaleString('en-US')} → ${now.toLocaleString('en-US')})`);
   const more = tables.length > named.length ? ` and ${tables.length - named.length} more` : '';
   return `These tables look like sessions, caches, queues or logs and only count toward the total: ${named.join(', ')}${more}.`;

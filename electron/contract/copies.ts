@@ -6,10 +6,10 @@ import { formatBytes } from './wording.ts';
 import { describeSuspicion, findSuspicion, Suspicion } from './suspicion.ts';
 
 /** `outdated`: verified, but longer ago than its check allows. `none`: this restore point has never been tested. */
-export const CopyTestStatus = z.enum(['proven', 'outdated', 'failed', 'none']);
-export type CopyTestStatus = z.infer<typeof CopyTestStatus>;
+export const RestorePointTestStatus = z.enum(['proven', 'outdated', 'failed', 'none']);
+export type RestorePointTestStatus = z.infer<typeof RestorePointTestStatus>;
 
-export const OfferedCopy = z.object({
+export const OfferedRestorePoint = z.object({
   name: z.string(),
   /** The parameter value that selects this restore point. */
   value: z.string(),
@@ -17,7 +17,7 @@ export const OfferedCopy = z.object({
   source: z.string(),
   size: z.int(),
   made_at: z.string(),
-  standing: CopyTestStatus,
+  standing: RestorePointTestStatus,
   /** Result of its restore test, or the reason why it may be unreliable. */
   note: z.string(),
   proven_at: z.string().nullable(),
@@ -37,7 +37,7 @@ export const OfferedCopy = z.object({
   files_bytes: z.int().optional(),
   database_bytes: z.int().optional(),
 });
-export type OfferedCopy = z.infer<typeof OfferedCopy>;
+export type OfferedRestorePoint = z.infer<typeof OfferedRestorePoint>;
 
 /** A backup that a runbook restores, and the parameter that selects its restore point. */
 export const CopySlot = z.object({
@@ -55,16 +55,20 @@ export const CopySlot = z.object({
   /** The id of the check for this backup. */
   check: z.string().nullable(),
   /** Latest first. */
-  copies: z.array(OfferedCopy),
+  copies: z.array(OfferedRestorePoint),
   /** The restore point that the current parameters select, or null if unknown. */
-  chosen: OfferedCopy.nullable(),
+  chosen: OfferedRestorePoint.nullable(),
   /** Why the restore points cannot be listed, or why the requested one is not used. */
   problem: z.string().nullable(),
 });
 export type CopySlot = z.infer<typeof CopySlot>;
 
 /** A selected restore point as stored in the audit log. `newer` is the number of newer restore points. */
-export const ChosenCopy = OfferedCopy.omit({ value: true, files_bytes: true, database_bytes: true }).extend({
+export const ChosenRestorePoint = OfferedRestorePoint.omit({
+  value: true,
+  files_bytes: true,
+  database_bytes: true,
+}).extend({
   slot: z.string(),
   title: z.string(),
   newer: z.int(),
@@ -76,7 +80,7 @@ export const ChosenCopy = OfferedCopy.omit({ value: true, files_bytes: true, dat
   /** The warning about a newer backup that matches the pattern, but is not part of the series. */
   newer_match: z.string().exactOptional(),
 });
-export type ChosenCopy = z.infer<typeof ChosenCopy>;
+export type ChosenRestorePoint = z.infer<typeof ChosenRestorePoint>;
 
 /** The backup that a step restored. `kept` is the name under which the previous data was preserved. */
 export const RestoredCopy = z.object({
@@ -94,9 +98,9 @@ export const RestoredCopy = z.object({
 });
 
 /** Returns the latest verified restore point, or else the latest one that has not failed. A suspect one comes last. */
-export function recommendCopy({ copies }: Pick<CopySlot, 'copies'>): OfferedCopy | undefined {
+export function recommendRestorePoint({ copies }: Pick<CopySlot, 'copies'>): OfferedRestorePoint | undefined {
   const own = copies.filter(({ is_other_series }) => is_other_series !== true);
-  const bestOf = (some: readonly OfferedCopy[]): OfferedCopy | undefined =>
+  const bestOf = (some: readonly OfferedRestorePoint[]): OfferedRestorePoint | undefined =>
     some.find(({ standing }) => standing === 'proven') ?? some.find(({ standing }) => standing !== 'failed');
   return bestOf(own.filter(({ suspect }) => suspect === undefined)) ?? bestOf(own) ?? own[0];
 }
@@ -117,7 +121,7 @@ export const suspicionsOf = (slots: readonly CopySlot[]): Suspicion[] =>
 /** Returns a warning if a newer backup matches the pattern, but is not part of the series. */
 export function warnOfNewerMatch(
   { title, copies }: Pick<CopySlot, 'title' | 'copies'>,
-  selected: OfferedCopy | null,
+  selected: OfferedRestorePoint | null,
 ): string | null {
   if (selected === null) return null;
   const newer = copies.find(
@@ -136,56 +140,58 @@ export function holdCopies(held: HeldCopies, slots: readonly CopySlot[]): HeldCo
   return Object.fromEntries(
     slots.flatMap(({ name, before, copies }) => {
       const former = held[name];
-      const value = former !== undefined && former.before === before ? former.value : recommendCopy({ copies })?.value;
+      const value =
+        former !== undefined && former.before === before ? former.value : recommendRestorePoint({ copies })?.value;
       return value === undefined ? [] : [[name, { value, before }]];
     }),
   );
 }
 
 /** Returns the time that selects the snapshot. With a WAL archive, the data is newer than the base backup. */
-export const timeOfData = ({ made_at, newest_at, has_wal_archive }: OfferedCopy): number =>
+export const timeOfData = ({ made_at, newest_at, has_wal_archive }: OfferedRestorePoint): number =>
   Date.parse(has_wal_archive === true ? (newest_at ?? made_at) : made_at);
 
 /** A backup taken after the incident started may contain the damage, even if its rows are recent. */
-export const isLateCopy = ({ made_at }: Pick<OfferedCopy, 'made_at'>, outage: number): boolean =>
+export const isLateBackup = ({ made_at }: Pick<OfferedRestorePoint, 'made_at'>, outage: number): boolean =>
   Date.parse(made_at) > outage;
 
-export const LATE_COPY = {
+export const LATE_BACKUP = {
   short: 'may contain the damage',
   warning: 'This backup was taken after the incident started and may contain the damage.',
   advice: 'If data was deleted or changed, select an older backup.',
 };
 
-export const FUTURE_COPY = {
+export const FUTURE_BACKUP = {
   short: 'dated in the future',
   warning: "This backup is dated in the future, so the data loss is unknown. This laptop's clock may be wrong.",
   advice: 'Check the date and time.',
 };
 
 /** A backup from the future is later than any incident, which says nothing about its data. */
-export const describeLateCopy = (isFromFuture = false): typeof LATE_COPY => (isFromFuture ? FUTURE_COPY : LATE_COPY);
+export const describeLateBackup = (isFromFuture = false): typeof LATE_BACKUP =>
+  isFromFuture ? FUTURE_BACKUP : LATE_BACKUP;
 
 /**
  * Returns the data loss in seconds, or null for a backup taken after the incident started or an untested WAL archive.
  */
 export function secondsLostWith(
-  copy: Pick<OfferedCopy, 'made_at' | 'newest_at' | 'has_wal_archive'>,
+  copy: Pick<OfferedRestorePoint, 'made_at' | 'newest_at' | 'has_wal_archive'>,
   outage: number,
 ): number | null {
-  if (isLateCopy(copy, outage) || (copy.has_wal_archive && copy.newest_at === null)) return null;
+  if (isLateBackup(copy, outage) || (copy.has_wal_archive && copy.newest_at === null)) return null;
   return Math.max(0, Math.round((outage - Date.parse(copy.newest_at ?? copy.made_at)) / 1000));
 }
 
 /** Explains why `secondsLostWith` returned null. */
 export const whyLossUnknown = (
-  copy: Pick<OfferedCopy, 'made_at' | 'is_from_future'>,
+  copy: Pick<OfferedRestorePoint, 'made_at' | 'is_from_future'>,
   outage: number,
 ): { short: string; warning: string } =>
-  isLateCopy(copy, outage)
-    ? describeLateCopy(copy.is_from_future)
+  isLateBackup(copy, outage)
+    ? describeLateBackup(copy.is_from_future)
     : { short: 'data loss unknown', warning: 'The data loss is unknown because the WAL archive has not been tested.' };
 
-const COPY_STATUS_LABELS: Readonly<Record<CopyTestStatus, string>> = {
+const RESTORE_POINT_STATUS_LABELS: Readonly<Record<RestorePointTestStatus, string>> = {
   proven: 'Verified',
   outdated: 'Verified (outdated)',
   failed: 'Failed',
@@ -193,11 +199,14 @@ const COPY_STATUS_LABELS: Readonly<Record<CopyTestStatus, string>> = {
 };
 
 /** Older versions of restic record no size. */
-export const describeCopySize = ({ size }: OfferedCopy): string => (size === 0 ? 'size unknown' : formatBytes(size));
+export const describeBackupSize = ({ size }: OfferedRestorePoint): string =>
+  size === 0 ? 'size unknown' : formatBytes(size);
 
 export const TAMPERING_LABELS = { tampered: 'Signs of tampering', suspect: 'Suspect' } as const;
 
-export function describeCopyStatus({ standing, suspect, is_tampered }: OfferedCopy): string {
+export function describeRestorePointStatus({ standing, suspect, is_tampered }: OfferedRestorePoint): string {
   if (is_tampered === true) return TAMPERING_LABELS.tampered;
-  return suspect === undefined || standing === 'failed' ? COPY_STATUS_LABELS[standing] : TAMPERING_LABELS.suspect;
+  return suspect === undefined || standing === 'failed'
+    ? RESTORE_POINT_STATUS_LABELS[standing]
+    : TAMPERING_LABELS.suspect;
 }

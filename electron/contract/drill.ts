@@ -1,6 +1,6 @@
 /** The exercise schedule and history: what is due when, and how past exercises performed against their RTO and RPO. */
 import { z } from 'zod';
-import { DrillKind, Mode } from './vocabulary.ts';
+import { ExerciseKind, Mode } from './vocabulary.ts';
 import { TabletopSummary } from './tabletop/result.ts';
 
 /**
@@ -11,12 +11,12 @@ export function describeEmulation(emulated: string): string {
 }
 
 /** A recurring exercise, with its next due date and what it would verify. */
-export const ScheduledDrill = z.object({
+export const ScheduledExercise = z.object({
   runbook: z.string(),
   runbook_title: z.string(),
   system: z.string(),
   title: z.string(),
-  kind: DrillKind,
+  kind: ExerciseKind,
   every: z.string(), // as written in the runbook: `90d`, `3mo`
   at: z.string(),
   last: z.string().nullable(),
@@ -27,20 +27,20 @@ export const ScheduledDrill = z.object({
   success: z.array(z.string()),
   rehearsal_emulates: z.string().optional(),
 });
-export type ScheduledDrill = z.infer<typeof ScheduledDrill>;
+export type ScheduledExercise = z.infer<typeof ScheduledExercise>;
 
 /** An exercise that is triggered by an event, such as a key rotation, and has no due date. */
-export const TriggeredDrill = z.object({
+export const TriggeredExercise = z.object({
   runbook: z.string(),
   runbook_title: z.string(),
   system: z.string(),
   title: z.string(),
-  kind: DrillKind,
+  kind: ExerciseKind,
   after: z.string(),
   rehearsal_emulates: z.string().optional(),
   last: z.string().nullable(),
 });
-export type TriggeredDrill = z.infer<typeof TriggeredDrill>;
+export type TriggeredExercise = z.infer<typeof TriggeredExercise>;
 
 /**
  * Result of an exercise or recovery. Durations are in seconds. `run` is null for a result from the runbook's `history`.
@@ -63,9 +63,9 @@ export const DrillResult = z.object({
 });
 export type DrillResult = z.infer<typeof DrillResult>;
 
-export const DrillCalendar = z.object({
-  drills: z.array(ScheduledDrill), // most overdue first
-  after_events: z.array(TriggeredDrill),
+export const ExerciseCalendar = z.object({
+  drills: z.array(ScheduledExercise), // most overdue first
+  after_events: z.array(TriggeredExercise),
   results: z.array(DrillResult), // latest first
 });
-export type DrillCalendar = z.infer<typeof DrillCalendar>;
+export type ExerciseCalendar = z.infer<typeof ExerciseCalendar>;

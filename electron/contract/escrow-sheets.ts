@@ -1,7 +1,7 @@
 /** Public metadata of the share sheets that Blackstart prints. The format is specified in docs/spec/escrow.md. */
 import { z } from 'zod';
 
-export const MOST_SHEETS = 16;
+export const MAX_SHEETS = 16;
 
 export const SheetLayout = z.object({
   /** Number of lines in the share, or 0 for a sealed copy. */

@@ -130,8 +130,8 @@ export const KeyVerdict = z.object({ state: KeyState, detail: z.string(), facts:
 export type KeyVerdict = z.infer<typeof KeyVerdict>;
 
 /** The L4 result for one sample or a set of samples. The caller assigns `id`. */
-export const NamedProof = z.object({ id: z.string(), proof: KeyProof });
-export type NamedProof = z.infer<typeof NamedProof>;
+export const NamedRestoreTest = z.object({ id: z.string(), proof: KeyProof });
+export type NamedRestoreTest = z.infer<typeof NamedRestoreTest>;
 
 export const EscrowLevel = z.enum(['L0', 'L1', 'L2', 'L3', 'L4', 'L5']);
 export type EscrowLevel = z.infer<typeof EscrowLevel>;
@@ -153,7 +153,7 @@ export const EscrowVerdict = z.object({
   /** Indexes of the shares that were used to reconstruct the key. */
   used: z.array(z.int()),
   key: KeyVerdict,
-  proofs: z.array(NamedProof),
+  proofs: z.array(NamedRestoreTest),
 });
 export type EscrowVerdict = z.infer<typeof EscrowVerdict>;
 

@@ -1,7 +1,7 @@
 /** The YAML front matter of a runbook. */
 import { z } from 'zod';
 import { Day, Duration, Id, Name, Period } from './scalars.ts';
-import { DrillKind } from './vocabulary.ts';
+import { ExerciseKind } from './vocabulary.ts';
 
 const TargetValues = { rto: Duration.optional(), rpo: Duration.optional() };
 export const Targets = z.strictObject({
@@ -162,7 +162,7 @@ export const WrittenFrontMatter = z.strictObject({
   drills: z
     .array(
       z.strictObject({
-        kind: DrillKind,
+        kind: ExerciseKind,
         title: z.string(),
         every: Period.optional(),
         after: z.string().optional(),

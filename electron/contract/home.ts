@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { IncidentView } from './incident-view.ts';
 import { RunSummary } from './run/summary.ts';
-import { DrillKind, ActionItemStatus, ProofLevel, ReadinessState } from './vocabulary.ts';
+import { ExerciseKind, ActionItemStatus, ProofLevel, ReadinessState } from './vocabulary.ts';
 import { RansomwareAlarm } from './comparison.ts';
 import { Fix, Prerequisites, Verdict } from './prerequisites.ts';
 import { PlanStatus } from './recovery-plan.ts';
@@ -120,7 +120,7 @@ export const HomeView = z.object({
     z.object({
       title: z.string(),
       runbook: z.string(),
-      kind: DrillKind.optional(),
+      kind: ExerciseKind.optional(),
       at: z.string(),
       overdue_days: z.int(),
     }),

@@ -1,13 +1,13 @@
 /** The pre-flight check of all systems of an incident, and the one rule that may call it ready. */
 import { z } from 'zod';
 import { HostKey } from './host-key.ts';
-import { PlaceFinding } from './place-tests.ts';
+import { TargetFinding } from './place-tests.ts';
 import { OldSiteProbe, RebuildCheck } from './rebuild.ts';
 
 export const SystemCheck = z.object({
   system: z.string(),
   /** The findings for each target, with free space already evaluated. A rebuild has one target. */
-  targets: z.array(z.object({ title: z.string(), findings: z.array(PlaceFinding) })),
+  targets: z.array(z.object({ title: z.string(), findings: z.array(TargetFinding) })),
   /** The details of a rebuild's check, such as `brief` for table cells. Null for a data restore. */
   rebuild: RebuildCheck.nullable(),
 });

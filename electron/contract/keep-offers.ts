@@ -5,13 +5,13 @@
 import { RECOVERY_TIME } from './point-in-time.ts';
 import { REBUILD_PARAMS } from './rebuild.ts';
 import type { RunView } from './run.ts';
-import type { ChangedValue, UnplannedCommand } from './run/unplanned.ts';
+import type { ChangedValue, AdHocCommand } from './run/unplanned.ts';
 import { systemName } from './wording.ts';
 
 /** `cautions` has one sentence for each earlier command that the step may depend on but that cannot be saved. */
 export type KeepOffer = { id: string; runbook: string; words: string; cautions: string[] } & (
   | { value: ChangedValue }
-  | { command: UnplannedCommand }
+  | { command: AdHocCommand }
 );
 
 /**
@@ -27,11 +27,11 @@ function lastingChanges({ changed_values, copies, rebuild }: RunView): ChangedVa
 }
 
 /** A command that used a secret cannot be replayed, because passwords are not recorded and secrets are masked. */
-const hadSecret = ({ with_password, text }: UnplannedCommand): boolean => with_password || text.includes('‹');
+const hadSecret = ({ with_password, text }: AdHocCommand): boolean => with_password || text.includes('‹');
 
 const oneLine = (text: string): string => text.replace(/\s+/gu, ' ');
 
-function describeNotKept({ text }: UnplannedCommand): string {
+function describeNotKept({ text }: AdHocCommand): string {
   const line = oneLine(text);
   const shown = line.length > 120 ? `${line.slice(0, 119)}…` : line;
   return `The earlier command “${shown}” contained a secret and cannot be saved. If the new step depends on it, add it to the runbook manually, or the step will fail next time.`;

@@ -8,7 +8,7 @@ export const KIT_SUMMARY = {
   columns: ['Status', 'Item', 'Result', 'Checked', 'Valid until'],
 } as const;
 
-export const KIT_ROW_WORDS: Readonly<Record<KitRowState, string>> = {
+export const KIT_ROW_LABELS: Readonly<Record<KitRowState, string>> = {
   measured: 'verified',
   said: 'signed off manually',
   overridden: 'overridden',
@@ -19,7 +19,7 @@ export const KIT_ROW_WORDS: Readonly<Record<KitRowState, string>> = {
 
 /** The "Valid until" cell of a row. */
 export function describeValidity({ state, good_until }: KitRow, now: number, toDay: (at: string) => string): string {
-  if (state === 'failed') return KIT_ROW_WORDS.failed;
+  if (state === 'failed') return KIT_ROW_LABELS.failed;
   if (good_until === null) return 'unknown';
-  return Date.parse(good_until) <= now ? KIT_ROW_WORDS.expired : toDay(good_until);
+  return Date.parse(good_until) <= now ? KIT_ROW_LABELS.expired : toDay(good_until);
 }

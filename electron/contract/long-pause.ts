@@ -1,6 +1,6 @@
 /** The warning that is shown first when no backup has been tested for a long time. */
 import type { HomeView } from './home.ts';
-import { NIGHT_OVERDUE_MS } from './nightly.ts';
+import { NIGHTLY_RUN_OVERDUE_MS } from './nightly.ts';
 import { DAY_MS } from './wording.ts';
 
 const LONG_WITHOUT_TIMER_MS = 28 * DAY_MS;
@@ -13,7 +13,7 @@ export function describeLongPause(
   if (last === undefined || [...incidents, ...runs].some(({ mode }) => mode === 'live')) return null;
   if (clock !== undefined) return null;
   const pause = now - Date.parse(last.at);
-  if (pause <= (last.has_timer ? NIGHT_OVERDUE_MS : LONG_WITHOUT_TIMER_MS)) return null;
+  if (pause <= (last.has_timer ? NIGHTLY_RUN_OVERDUE_MS : LONG_WITHOUT_TIMER_MS)) return null;
   const cause = last.has_timer ? ' The laptop was off, or the nightly run could not test any backups.' : '';
   return {
     headline: `No backup has been tested on this laptop for ${Math.floor(pause / DAY_MS)} days.`,

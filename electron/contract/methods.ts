@@ -7,11 +7,11 @@ import { AUTHORING_METHODS } from './authoring.ts';
 import { ActionItemCorrection, ImprovementPlan, ActionItem, NewActionItem } from './after-action.ts';
 import { AudienceContacts, ContactBook, OutgoingMessage } from './comms.ts';
 import { CredentialName, CredentialStore, CredentialsView, DeviceKeyView } from './credentials.ts';
-import { DrillCalendar } from './drill.ts';
+import { ExerciseCalendar } from './drill.ts';
 import { EscrowView } from './escrow-register.ts';
 import { KitImportProgress } from './kit.ts';
 import { KIT_METHODS } from './kit-methods.ts';
-import { OutageView } from './outage.ts';
+import { ServiceStatusView } from './outage.ts';
 import { Person } from './record.ts';
 import { ReplicationProgress } from './replication.ts';
 import { CheckProgress, ReadinessReport } from './readiness.ts';
@@ -57,7 +57,7 @@ const givenValues = z.record(z.string(), z.string()).optional();
 export const METHODS = {
   'app.echo': { params: z.object({ text: z.string() }), result: z.object({ text: z.string() }) },
   'home.view': { params: none, result: HomeView },
-  'drill.calendar': { params: none, result: DrillCalendar },
+  'drill.calendar': { params: none, result: ExerciseCalendar },
   'finding.plan': { params: none, result: ImprovementPlan },
   'finding.raise': { params: NewActionItem, result: ActionItem },
   'finding.change': { params: ActionItemCorrection, result: ActionItem },
@@ -122,9 +122,9 @@ export const METHODS = {
   'readiness.secrets': { params: id, result: held },
   /** Forgets one secret, or all secrets of this runbook. */
   'readiness.forget': { params: z.strictObject({ id: z.string(), secret: z.string().optional() }), result: held },
-  'outage.view': { params: none, result: OutageView },
+  'outage.view': { params: none, result: ServiceStatusView },
   /** Replaces the full set of services that are down. An empty list marks everything as up. */
-  'outage.mark': { params: z.strictObject({ dead: z.array(z.string()), by: z.string() }), result: OutageView },
+  'outage.mark': { params: z.strictObject({ dead: z.array(z.string()), by: z.string() }), result: ServiceStatusView },
   /** Returns how the device key is protected and whether it is unlocked. */
   'device.view': { params: none, result: DeviceKeyView },
   /** Tries the keyring, and the passphrase if given. If the key stays locked, the result includes the reason. */

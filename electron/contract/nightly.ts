@@ -1,6 +1,6 @@
 /** Schemas for the result of a nightly run and for the search for the first bad backup. */
 import { z } from 'zod';
-import { DatedCopy } from './prove.ts';
+import { DatedRestorePoint } from './prove.ts';
 import { ProbeResult } from './readiness.ts';
 import { Timestamp } from './scalars.ts';
 import { DAY_MS } from './wording.ts';
@@ -8,7 +8,7 @@ import { RansomwareAlarm } from './comparison.ts';
 import { Prerequisites, Verdict } from './prerequisites.ts';
 import { RefreshResult } from './snapshot.ts';
 
-export const NIGHT_OVERDUE_MS = 2 * DAY_MS;
+export const NIGHTLY_RUN_OVERDUE_MS = 2 * DAY_MS;
 
 const Outcome = ProbeResult.shape.outcome;
 
@@ -103,30 +103,30 @@ export const WEBHOOK_SERVICE_NAMES: Readonly<Record<WebhookService, string>> = {
 export const TimerSystem = z.enum(['systemd', 'cron', 'launchd', 'task-scheduler']);
 export type TimerSystem = z.infer<typeof TimerSystem>;
 
-export const SearchedCopy = z.object({
-  copy: DatedCopy,
+export const SearchedRestorePoint = z.object({
+  copy: DatedRestorePoint,
   outcome: Outcome,
   summary: z.string(),
   proof: z.string(),
   is_cross_check: z.boolean(),
 });
-export type SearchedCopy = z.infer<typeof SearchedCopy>;
+export type SearchedRestorePoint = z.infer<typeof SearchedRestorePoint>;
 
-export const CopySearch = z.object({
+export const RestorePointSearch = z.object({
   /** Whether the backup is currently broken. */
   answer: z.enum(['broken', 'not-broken', 'unknown']),
   summary: z.string(),
-  last_good: DatedCopy.nullable(),
-  first_bad: DatedCopy.nullable(),
+  last_good: DatedRestorePoint.nullable(),
+  first_bad: DatedRestorePoint.nullable(),
   /** False if a failed backup is older than a good one. True does not imply anything about untested backups. */
   is_monotonic: z.boolean(),
   /** In the order in which they were restored. */
-  checked: z.array(SearchedCopy),
+  checked: z.array(SearchedRestorePoint),
   /** Oldest first. */
   not_checked: z.array(z.object({ from: z.string(), to: z.string(), count: z.int() })),
 });
-export type CopySearch = z.infer<typeof CopySearch>;
+export type RestorePointSearch = z.infer<typeof RestorePointSearch>;
 
-export function isProven(outcome: ProbeResult['outcome'] | undefined): boolean {
+export function isVerified(outcome: ProbeResult['outcome'] | undefined): boolean {
   return outcome === 'pass' || outcome === 'warn';
 }

@@ -1,17 +1,17 @@
 /** Lists what is still open after an incident, most urgent first. */
 import type { IncidentFacts, OpenActionItem } from './incident-facts.ts';
-import type { Attempt, OutageSummary, OutageSystem } from './outage-summary.ts';
+import type { Attempt, IncidentSummary, IncidentSystem } from './incident-summary.ts';
 import { describeCreatedRole } from './run/created-roles.ts';
 import { ROTATION_TEXTS } from './secret-rotation.ts';
 import { joinWithAnd, pluralize, systemName, toSentence } from './wording.ts';
 
-const MOST_NAMES = 5;
+const MAX_NAMES = 5;
 
 /** Shortens a long list to its first names and a count. */
 export function nameSystems(systems: readonly string[]): string {
   const names = [...new Set(systems)].map(systemName);
-  const rest = names.length - MOST_NAMES + 1;
-  return joinWithAnd(rest < 2 ? names : [...names.slice(0, MOST_NAMES - 1), `${rest} other systems`]);
+  const rest = names.length - MAX_NAMES + 1;
+  return joinWithAnd(rest < 2 ? names : [...names.slice(0, MAX_NAMES - 1), `${rest} other systems`]);
 }
 
 export interface SystemNote {
@@ -22,7 +22,7 @@ export interface SystemNote {
 /** Says each text once, after the names of its systems. If the incident has only one system, its name is left out. */
 export function mergeNotes(
   notes: readonly SystemNote[],
-  systems: readonly OutageSystem[],
+  systems: readonly IncidentSystem[],
   name = nameSystems,
 ): string[] {
   return [...Map.groupBy(notes, ({ text }) => text)].map(([text, same]) =>
@@ -31,25 +31,25 @@ export function mergeNotes(
 }
 
 /** After an attack, or any sign of tampering, a newer backup is never worth a try. */
-export const areNewerBackupsSuspect = ({ incident }: OutageSummary, { copies }: OutageSystem): boolean =>
+export const areNewerBackupsSuspect = ({ incident }: IncidentSummary, { copies }: IncidentSystem): boolean =>
   incident?.is_attack === true || copies.some(({ newer_suspect = 0 }) => newer_suspect > 0);
 
-export const hasSuspectCopy = ({ copies }: OutageSystem): boolean =>
+export const hasSuspectBackup = ({ copies }: IncidentSystem): boolean =>
   copies.some(({ suspect }) => suspect !== undefined);
 
 const nameAll = (systems: readonly string[]): string => joinWithAnd([...new Set(systems)].map(systemName));
 
 /** @param isComplete Names every system, however many there are. */
-export function listOpenItems(outage: OutageSummary, isComplete = false): string[] {
+export function listOpenItems(outage: IncidentSummary, isComplete = false): string[] {
   const { systems, attempts, closing, incident, roles_to_mend = [] } = outage;
   const name = isComplete ? nameAll : nameSystems;
   const merge = (notes: readonly SystemNote[]): string[] => mergeNotes(notes, systems, name);
-  const about = (test: (system: OutageSystem) => boolean, say: (names: string) => string): string[] => {
+  const about = (test: (system: IncidentSystem) => boolean, say: (names: string) => string): string[] => {
     const found = systems.filter(test).map(({ system }) => system);
     return found.length === 0 ? [] : [say(name(found))];
   };
   const lastOfEach = systems.flatMap(({ system }) => attempts.findLast((one) => one.system === system) ?? []);
-  const isTrusted = (system: OutageSystem): boolean => !areNewerBackupsSuspect(outage, system);
+  const isTrusted = (system: IncidentSystem): boolean => !areNewerBackupsSuspect(outage, system);
   return [
     ...about(
       ({ state }) => state === 'down' || state === 'partly',
@@ -60,7 +60,7 @@ export function listOpenItems(outage: OutageSummary, isComplete = false): string
       (names) => `Confirm the recovery of ${names} with a health check.`,
     ),
     ...about(
-      (system) => system.has_late_copy === true || hasSuspectCopy(system),
+      (system) => system.has_late_copy === true || hasSuspectBackup(system),
       (names) => `Check that the restored data of ${names} does not contain the damage.`,
     ),
     ...about(
@@ -127,7 +127,7 @@ function listLeftByAttempt({
 }
 
 /** Closing an incident turns the remaining work into action items. From then on, their status decides. */
-const isRaisedAtClosing = ({ incident, closing }: OutageSummary, title: string): boolean =>
+const isRaisedAtClosing = ({ incident, closing }: IncidentSummary, title: string): boolean =>
   incident?.closed != null && closing?.open.some((work) => work.title === title) === true;
 
 function describeWork({ title, owner, due }: Pick<OpenActionItem, 'title' | 'owner' | 'due'>): string {
@@ -136,7 +136,7 @@ function describeWork({ title, owner, due }: Pick<OpenActionItem, 'title' | 'own
 }
 
 /** The work that was entered at the closing is about the whole incident, although it is stored with one run. */
-function listActionItems(outage: OutageSummary, merge: (notes: readonly SystemNote[]) => string[]): string[] {
+function listActionItems(outage: IncidentSummary, merge: (notes: readonly SystemNote[]) => string[]): string[] {
   const items = outage.incident?.action_items.filter(({ is_rotation }) => !is_rotation);
   if (items === undefined)
     return merge(

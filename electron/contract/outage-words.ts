@@ -1,8 +1,14 @@
 /** Builds the incident summary for readers who were not involved. The report and the closing screen both show it. */
-import { type ChosenCopy, describeLateCopy } from './copies.ts';
+import { type ChosenRestorePoint, describeLateBackup } from './copies.ts';
 import type { IncidentFacts } from './incident-facts.ts';
-import { areNewerBackupsSuspect, hasSuspectCopy, listOpenItems, mergeNotes, nameSystems } from './outage-open-items.ts';
-import { type Attempt, metRpo, metRto, type OutageSummary, type OutageSystem } from './outage-summary.ts';
+import {
+  areNewerBackupsSuspect,
+  hasSuspectBackup,
+  listOpenItems,
+  mergeNotes,
+  nameSystems,
+} from './outage-open-items.ts';
+import { type Attempt, metRpo, metRto, type IncidentSummary, type IncidentSystem } from './incident-summary.ts';
 import {
   capitalize,
   joinWithAnd,
@@ -34,7 +40,7 @@ export interface OutageRow {
 
 export const OUTAGE_COLUMNS = ['System', 'Status', 'Downtime', 'RTO', 'Restored to', 'Data loss', 'RPO'];
 
-export interface OutagePage {
+export interface IncidentPage {
   headline: string;
   /** The downtime and the data loss of the whole incident. */
   figures: OutageFigure[];
@@ -67,17 +73,17 @@ function measuredDuration(seconds: number, target: number | null = null): string
 }
 
 /** Page one lists this many entries of a kind. The annex has all of them. */
-const MOST = { signs: 2, attempts: 3, replaced: 3, kept: 3, open: 10 };
+const MAX_COUNT = { signs: 2, attempts: 3, replaced: 3, kept: 3, open: 10 };
 
 function withRest(texts: readonly string[], most: number, one: string, many: string): string[] {
   if (texts.length <= most) return [...texts];
   return [...texts.slice(0, most), `The annex lists ${pluralize(texts.length - most, `more ${one}`, `more ${many}`)}.`];
 }
 
-export function describeOutage(outage: OutageSummary): OutagePage {
+export function describeOutage(outage: IncidentSummary): IncidentPage {
   const { systems, closing, since } = outage;
   const only = systems.length === 1 ? systems[0] : undefined;
-  const kept = withRest(closing?.kept ?? [], MOST.kept, 'change', 'changes');
+  const kept = withRest(closing?.kept ?? [], MAX_COUNT.kept, 'change', 'changes');
   return {
     headline: headlineOf(outage),
     figures: only === undefined ? totalsOf(outage) : figuresOf(only, since),
@@ -98,7 +104,7 @@ export function describeOutage(outage: OutageSummary): OutagePage {
 }
 
 /** Returns the figures and the table as lines of text. */
-export function describeFigures({ figures, systems }: Pick<OutagePage, 'figures' | 'systems'>): string[] {
+export function describeFigures({ figures, systems }: Pick<IncidentPage, 'figures' | 'systems'>): string[] {
   return [
     ...figures.map(({ label, value, judgement }) => `${label}: ${value}, ${judgement}`),
     ...systems.map(
@@ -109,11 +115,12 @@ export function describeFigures({ figures, systems }: Pick<OutagePage, 'figures'
 }
 
 function describeReplaced(names: readonly string[] = []): string[] {
-  if (names.length > MOST.replaced) return ['The data that the restores replaced is preserved. The annex says where.'];
+  if (names.length > MAX_COUNT.replaced)
+    return ['The data that the restores replaced is preserved. The annex says where.'];
   return names.length === 0 ? [] : [`The data that the restore replaced is preserved as ${joinWithAnd(names)}.`];
 }
 
-function headlineOf({ systems, incident }: OutageSummary): string {
+function headlineOf({ systems, incident }: IncidentSummary): string {
   const [first] = systems;
   if (first === undefined) return 'This incident has no systems.';
   const text = systems.length === 1 ? headlineOfOne(first) : headlineOfMany(systems);
@@ -122,7 +129,7 @@ function headlineOf({ systems, incident }: OutageSummary): string {
   return text.startsWith(systemName(first.system)) ? text : capitalize(text);
 }
 
-function headlineOfOne({ system, state, down_s, rto_s, said }: OutageSystem): string {
+function headlineOfOne({ system, state, down_s, rto_s, said }: IncidentSystem): string {
   const name = systemName(system);
   const down = `${name} was down for ${measuredDuration(down_s ?? 0, rto_s)}.`;
   switch (state) {
@@ -139,10 +146,10 @@ function headlineOfOne({ system, state, down_s, rto_s, said }: OutageSystem): st
 
 const STATUS = { back: 'recovered', partly: 'partially working', restored: 'not confirmed', down: 'still down' };
 
-const longestDowntime = (systems: readonly OutageSystem[]): number =>
+const longestDowntime = (systems: readonly IncidentSystem[]): number =>
   Math.max(...systems.map((one) => one.down_s ?? 0));
 
-function headlineOfMany(systems: readonly OutageSystem[]): string {
+function headlineOfMany(systems: readonly IncidentSystem[]): string {
   const back = systems.filter(({ state }) => state === 'back').length;
   if (back === systems.length)
     return `all ${back} systems were recovered in ${measuredDuration(longestDowntime(systems))}.`;
@@ -159,7 +166,7 @@ function downtimeLabel(since: string, until: string | null): string {
   return until === null ? `Down since ${from} UTC` : `Downtime, ${from} to ${timeInOutage(until, since)} UTC`;
 }
 
-function figuresOf(one: OutageSystem, since: string): [OutageFigure, OutageFigure] {
+function figuresOf(one: IncidentSystem, since: string): [OutageFigure, OutageFigure] {
   const judge = (met: boolean | null, target: number | null, word: string): string =>
     target === null
       ? `no ${word} set`
@@ -182,7 +189,7 @@ function figuresOf(one: OutageSystem, since: string): [OutageFigure, OutageFigur
 }
 
 /** The column says which objective it is, so a row gives only the target and the result. */
-function rowOf(one: OutageSystem, since: string): OutageRow {
+function rowOf(one: IncidentSystem, since: string): OutageRow {
   const [downtime, loss] = figuresOf(one, since);
   const judge = (met: boolean | null, target: number | null): string =>
     target === null ? 'not set' : `${formatDuration(target)}${met === null ? '' : met ? ' met' : ' missed'}`;
@@ -204,7 +211,7 @@ function judgeAll(results: readonly (boolean | null)[], word: string): Pick<Outa
   return { met: null, judgement: `${word} not evaluated for ${count(null)} of ${results.length}` };
 }
 
-function totalsOf({ systems, since }: OutageSummary): OutageFigure[] {
+function totalsOf({ systems, since }: IncidentSummary): OutageFigure[] {
   if (systems.length === 0) return [];
   const isOver = systems.every(({ back_at }) => back_at !== null);
   const last = isOver ? systems.find(({ down_s }) => down_s === longestDowntime(systems)) : undefined;
@@ -226,7 +233,7 @@ function totalsOf({ systems, since }: OutageSummary): OutageFigure[] {
   ];
 }
 
-function whatHappened(outage: OutageSummary): string[] {
+function whatHappened(outage: IncidentSummary): string[] {
   const { since, what, incident, closing } = outage;
   // An incident that was opened before its runs has only a title. That of an attack is generated, and the signs say more.
   const hasOwnTitle = outage.systems.length > 1 && incident?.tampering == null;
@@ -251,13 +258,13 @@ function describeSigns({ is_attack, tampering }: IncidentFacts, since: string): 
   return [
     ...attack,
     `The first backup with signs of ransomware is from ${timeInOutage(tampering.first_sign_at, since)}.`,
-    ...withRest(tampering.signs.map(toSentence), MOST.signs, 'sign', 'signs'),
+    ...withRest(tampering.signs.map(toSentence), MAX_COUNT.signs, 'sign', 'signs'),
   ];
 }
 
 function describeRestorePoint(
   { restore_point: point, tampering }: IncidentFacts,
-  { since, systems }: OutageSummary,
+  { since, systems }: IncidentSummary,
 ): string[] {
   if (point === null) return [];
   const selected = `The selected restore point was ${timeInOutage(point, since)}`;
@@ -277,7 +284,7 @@ function describeRestorePoint(
   ];
 }
 
-function describeSites({ systems, incident }: OutageSummary): string[] {
+function describeSites({ systems, incident }: IncidentSummary): string[] {
   const placed = systems.flatMap(({ system, site }) => {
     if (site === undefined || (site.old === site.new && incident?.is_attack !== true)) return [];
     return { system, where: describeSite(site) };
@@ -286,18 +293,18 @@ function describeSites({ systems, incident }: OutageSummary): string[] {
     ([where, same]) =>
       `${nameSystems(same.map(({ system }) => system))} ${same.length === 1 ? 'was' : 'were'} restored ${where}.`,
   );
-  return withRest(moves, MOST.attempts, 'target', 'targets');
+  return withRest(moves, MAX_COUNT.attempts, 'target', 'targets');
 }
 
 /** A target is only called new if the old one is known. */
-function describeSite({ old, new: now }: NonNullable<OutageSystem['site']>): string {
+function describeSite({ old, new: now }: NonNullable<IncidentSystem['site']>): string {
   if (old === null) return `on ${now}`;
   if (old === now) return `in place, on ${now}`;
   return `on the new ${now.startsWith('kubernetes://') ? 'cluster' : 'server'} ${now}, instead of ${old}`;
 }
 
 /** With several systems, only the attempts that did not go as planned are described. */
-function describeAttempts({ attempts, systems, since }: OutageSummary): string[] {
+function describeAttempts({ attempts, systems, since }: IncidentSummary): string[] {
   const [first] = attempts;
   const start = ({ operators, begun_at }: Attempt, what: string): string =>
     `${operators[0] ?? 'Blackstart'} started ${what} at ${timeInOutage(begun_at, since)}.`;
@@ -323,7 +330,7 @@ function describeAttempts({ attempts, systems, since }: OutageSummary): string[]
   );
   return [
     [start(first, 'the recovery'), ...describeTakeovers(attempts), ...describeInterruptions(attempts)].join(' '),
-    ...withRest(deviations, MOST.attempts, 'deviation', 'deviations'),
+    ...withRest(deviations, MAX_COUNT.attempts, 'deviation', 'deviations'),
   ];
 }
 
@@ -344,7 +351,7 @@ const ANSWERS = [
   ['no', 'not working'],
 ] as const;
 
-function describeEnds({ systems, closing, since }: OutageSummary): string[] {
+function describeEnds({ systems, closing, since }: IncidentSummary): string[] {
   const byStep = systems.flatMap(({ system, back_at, back_by }) =>
     systems.length > 1 || back_at === null || back_by === null
       ? []
@@ -396,18 +403,18 @@ function describeDeviations(attempt: Attempt, since: string): string[] {
   ].filter((sentence) => sentence !== false);
 }
 
-const SUSPECT_COPY = 'A restored backup is suspect and may contain the attacker’s changes.';
+const SUSPECT_BACKUP = 'A restored backup is suspect and may contain the attacker’s changes.';
 const NEWER_SUSPECT = 'Newer backups were not used, because they may contain the attacker’s changes.';
 
-function listWarnings(one: OutageSystem, outage: OutageSummary): string[] {
+function listWarnings(one: IncidentSystem, outage: IncidentSummary): string[] {
   return [
-    ...(one.has_late_copy ? [describeLateCopy(one.has_future_copy).warning] : []),
-    ...(hasSuspectCopy(one) ? [SUSPECT_COPY] : []),
+    ...(one.has_late_copy ? [describeLateBackup(one.has_future_copy).warning] : []),
+    ...(hasSuspectBackup(one) ? [SUSPECT_BACKUP] : []),
     ...(areNewerBackupsSuspect(outage, one) && one.copies.some(({ newer }) => newer > 0) ? [NEWER_SUSPECT] : []),
   ];
 }
 
-function whatIsLost(one: OutageSystem, outage: OutageSummary): string {
+function whatIsLost(one: IncidentSystem, outage: IncidentSummary): string {
   const { copies } = one;
   const isSuspect = areNewerBackupsSuspect(outage, one);
   return [
@@ -420,9 +427,9 @@ function whatIsLost(one: OutageSystem, outage: OutageSummary): string {
 }
 
 /** The table has each system's figures, so the text adds only their meaning and the exceptions. */
-function describeLosses(outage: OutageSummary): string[] {
+function describeLosses(outage: IncidentSummary): string[] {
   const { systems, since } = outage;
-  const isLost = ({ lost_s, newest_at }: OutageSystem): boolean => (lost_s ?? 0) > 0 && newest_at !== null;
+  const isLost = ({ lost_s, newest_at }: IncidentSystem): boolean => (lost_s ?? 0) > 0 && newest_at !== null;
   const lost = systems.filter(isLost);
   const [from, ...others] = new Set(lost.map(({ newest_at }) => timeInOutage(newest_at ?? since, since)));
   const start = others.length === 0 ? from : 'the time under “Restored to”';
@@ -448,7 +455,7 @@ function describeLosses(outage: OutageSummary): string[] {
   );
 }
 
-function describeLoss({ lost_s, newest_at, is_by_copy, has_late_copy, state }: OutageSystem, since: string): string {
+function describeLoss({ lost_s, newest_at, is_by_copy, has_late_copy, state }: IncidentSystem, since: string): string {
   if (lost_s === null || newest_at === null) {
     if (has_late_copy) return 'The data loss is unknown.';
     return state === 'down'
@@ -468,7 +475,7 @@ const TEST_RESULTS = {
 };
 
 function describeCopy(
-  { title, made_at, standing, newer, newer_failed, newer_proven }: ChosenCopy,
+  { title, made_at, standing, newer, newer_failed, newer_proven }: ChosenRestorePoint,
   since: string,
   isNamed: boolean,
 ): string {
@@ -485,10 +492,10 @@ function describeCopy(
   return `${isNamed ? `For ${title}, the` : 'The'} backup from ${timeInOutage(made_at, since)} was restored. It ${TEST_RESULTS[standing]}.${others}${why}`;
 }
 
-function whatIsOpen(outage: OutageSummary): OutagePage['sections'][number] {
+function whatIsOpen(outage: IncidentSummary): IncidentPage['sections'][number] {
   const { closing, incident } = outage;
   const title = 'Open items';
-  const items = withRest(listOpenItems(outage), MOST.open, 'open item', 'open items');
+  const items = withRest(listOpenItems(outage), MAX_COUNT.open, 'open item', 'open items');
   if (closing === null && incident?.closed == null)
     items.push('The incident is not closed yet, so this list may be incomplete.');
   if (closing?.unattended === true) items.push('The incident was closed unattended, so open items were not reviewed.');

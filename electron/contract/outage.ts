@@ -35,9 +35,9 @@ export const ServiceDependency = z.object({
 });
 export type ServiceDependency = z.infer<typeof ServiceDependency>;
 
-export const OutageView = z.object({
+export const ServiceStatusView = z.object({
   /** Who last updated the service status and when, or null if it was never set. */
   marked: z.object({ by: z.string(), at: z.string() }).nullable(),
   lifelines: z.array(ServiceDependency), // down services first, then by number of dependents
 });
-export type OutageView = z.infer<typeof OutageView>;
+export type ServiceStatusView = z.infer<typeof ServiceStatusView>;

@@ -5,14 +5,14 @@ import { HostKey } from './host-key.ts';
 import { RebuildFinding } from './rebuild.ts';
 import { formatBytes } from './wording.ts';
 
-export const PlaceFinding = z.object({
+export const TargetFinding = z.object({
   about: z.enum(['room', ...RebuildFinding.shape.about.options]),
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   words: z.string(),
   /** The login was not tried, because this key has not been accepted. */
   host_key: HostKey.optional(),
 });
-export type PlaceFinding = z.infer<typeof PlaceFinding>;
+export type TargetFinding = z.infer<typeof TargetFinding>;
 
 /**
  * Free space at a target. It is evaluated by the caller that knows the selected restore points, so changing the
@@ -30,19 +30,19 @@ export const TargetDiskSpace = z.object({
 });
 export type TargetDiskSpace = z.infer<typeof TargetDiskSpace>;
 
-export const PlaceTest = z.object({
+export const TargetTest = z.object({
   title: z.string(),
-  findings: z.array(PlaceFinding),
+  findings: z.array(TargetFinding),
   room: TargetDiskSpace.optional(),
 });
-export type PlaceTest = z.infer<typeof PlaceTest>;
+export type TargetTest = z.infer<typeof TargetTest>;
 
 /** A login that could not be attempted, for example without a route to the host, is `unknown` and also counts. */
-type Finding = Pick<PlaceFinding, 'about' | 'outcome'>;
+type Finding = Pick<TargetFinding, 'about' | 'outcome'>;
 
 export function findFailure(
   tests: readonly { title?: string; findings: readonly Finding[] }[],
-): PlaceFinding['about'] | null {
+): TargetFinding['about'] | null {
   const isFailure = ({ about, outcome }: Finding): boolean =>
     outcome === 'fail' || (about === 'login' && outcome === 'unknown');
   return tests.flatMap(({ findings }) => findings).find(isFailure)?.about ?? null;
@@ -50,9 +50,9 @@ export function findFailure(
 
 /** Lists the test results, and compares each target's free space with all backups that will be restored to its disk. */
 export function listFindings(
-  tests: readonly PlaceTest[],
+  tests: readonly TargetTest[],
   slots: readonly CopySlot[],
-): { title: string; findings: PlaceFinding[] }[] {
+): { title: string; findings: TargetFinding[] }[] {
   return mergeLoginFailures(tests).map(({ title, findings, room }) => {
     if (room === undefined) return { title, findings };
     const needs = tests.flatMap((other) => (other.room?.disk === room.disk ? other.room.needs : []));
@@ -71,7 +71,7 @@ export function sumNeeds(needs: TargetDiskSpace['needs'], slots: readonly CopySl
 }
 
 /** All targets on an unreachable host report the same error, which is listed once. */
-function mergeLoginFailures(tests: readonly PlaceTest[]): PlaceTest[] {
+function mergeLoginFailures(tests: readonly TargetTest[]): TargetTest[] {
   const groups = Map.groupBy(tests, (test) => {
     const [only, ...more] = test.findings;
     return only?.about === 'login' && only.outcome !== 'pass' && more.length === 0 ? only.words : test;
@@ -82,7 +82,7 @@ function mergeLoginFailures(tests: readonly PlaceTest[]): PlaceTest[] {
 }
 
 /** Requires twice the restored size, because a restore needs extra space, for example for the database log. */
-function checkFreeSpace(free: number, needed: number, isShared: boolean): PlaceFinding {
+function checkFreeSpace(free: number, needed: number, isShared: boolean): TargetFinding {
   const about = 'room';
   if (Number.isNaN(needed))
     return { about, outcome: 'unknown', words: `${formatBytes(free)} free. The required space is unknown.` };

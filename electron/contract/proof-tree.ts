@@ -7,7 +7,7 @@ export type ProofOutcome = z.infer<typeof ProofOutcome>;
 
 export const WORST_FIRST = ['fail', 'unknown', 'warn', 'pass'] as const;
 
-export interface ProofNode {
+export interface RestoreTestNode {
   /** For a nested part, its path inside the parent node. */
   name: string;
   /** For example "PostgreSQL 16 dump". */
@@ -24,10 +24,10 @@ export interface ProofNode {
   outcome: ProofOutcome;
   /** What was restored, what is wrong, or why the node was not opened. */
   summary: string;
-  parts: ProofNode[];
+  parts: RestoreTestNode[];
 }
 
-export const ProofNode: z.ZodType<ProofNode, ProofNode> = z.object({
+export const RestoreTestNode: z.ZodType<RestoreTestNode, RestoreTestNode> = z.object({
   name: z.string(),
   title: z.string(),
   engine: BackupEngine.optional(),
@@ -36,16 +36,16 @@ export const ProofNode: z.ZodType<ProofNode, ProofNode> = z.object({
   outcome: ProofOutcome,
   summary: z.string(),
   get parts() {
-    return z.array(ProofNode);
+    return z.array(RestoreTestNode);
   },
 });
 
 /** Returns the nodes in display order (depth first). */
-export function flattenTree(node: ProofNode, depth = 0): (ProofNode & { depth: number })[] {
+export function flattenTree(node: RestoreTestNode, depth = 0): (RestoreTestNode & { depth: number })[] {
   return [{ ...node, depth }, ...node.parts.flatMap((part) => flattenTree(part, depth + 1))];
 }
 
-export function describeNodeOutcome({ outcome, parts }: ProofNode): string {
+export function describeNodeOutcome({ outcome, parts }: RestoreTestNode): string {
   if (outcome === 'fail') return parts.some((part) => part.outcome === 'fail') ? 'Part failed' : 'Failed';
   if (outcome === 'unknown') return parts.length === 0 ? 'Not opened' : 'Not verified';
   return outcome === 'pass' ? 'Verified' : 'Warning';

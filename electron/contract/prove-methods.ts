@@ -5,9 +5,9 @@
 import { z } from 'zod';
 import { ErrorEnvelope } from './errors.ts';
 import { Typed, id, none } from './method-shapes.ts';
-import { CopySearch, TimerSystem, WebhookService } from './nightly.ts';
+import { RestorePointSearch, TimerSystem, WebhookService } from './nightly.ts';
 import { KeptRunbook, KnownSecret, ProposedCheck } from './proposed-check.ts';
-import { BackupProof, BackupSource, ProofProgress, RecognisedBackup } from './prove.ts';
+import { BackupProof, BackupSource, RestoreTestProgress, RecognisedBackup } from './prove.ts';
 import { Size } from './scalars.ts';
 import { OwnSystem, SystemAnswers, SystemPart } from './system-answers.ts';
 
@@ -20,7 +20,7 @@ export const ProveActivity = z.object({
   started_at: z.number(),
   /** Current stage, if the task has several. */
   stage: z.string().nullable(),
-  progress: ProofProgress.nullable(),
+  progress: RestoreTestProgress.nullable(),
   /** The id of the restore test that the task is using or has produced. */
   proof: z.string().nullable(),
   was_stopped: z.boolean(),
@@ -28,7 +28,7 @@ export const ProveActivity = z.object({
 });
 export type ProveActivity = z.infer<typeof ProveActivity>;
 
-const ProofView = z.object({
+const RestoreTestView = z.object({
   proof: BackupProof,
   proposed: z.array(ProposedCheck),
   parts: z.array(SystemPart),
@@ -42,14 +42,14 @@ const ProofView = z.object({
   kept: KeptRunbook.nullable(),
   /** The runbook that contains its checks, if that runbook is still on this laptop. */
   runbook: z.string().nullable(),
-  search: CopySearch.extend({ table: z.string().nullable() }).nullable(),
+  search: RestorePointSearch.extend({ table: z.string().nullable() }).nullable(),
   /** Production rows selected by the auditor's seed words. They are held in memory only. */
   picked_rows: z.array(z.object({ title: z.string(), text: z.string() })),
   /** Who accepted the changes that the comparison found. */
   accepted_by: z.string().nullable(),
   starter: z.object({ name: z.string(), title: z.string() }).nullable(),
 });
-export type ProofView = z.infer<typeof ProofView>;
+export type RestoreTestView = z.infer<typeof RestoreTestView>;
 
 const TimerView = z.object({
   at: z.string(),
@@ -108,7 +108,7 @@ export const PROVE_METHODS = {
       ),
     }),
   },
-  'prove.get': { params: id, result: ProofView },
+  'prove.get': { params: id, result: RestoreTestView },
   /** Searches for the first backup that fails, or the first in which `table` is empty. */
   'prove.search': { params: id.extend({ table: z.string().nullable() }), result: none },
   /** `id` is a comparison id. */

@@ -9,7 +9,7 @@ import { Evidence } from './readiness.ts';
 import { CoveredRange } from './point-in-time.ts';
 import { Timestamp } from './scalars.ts';
 import { ProofLevel } from './vocabulary.ts';
-import { ProofNode } from './proof-tree.ts';
+import { RestoreTestNode } from './proof-tree.ts';
 import { capitalize } from './wording.ts';
 import { Comparison } from './comparison.ts';
 
@@ -55,14 +55,14 @@ export const locationOf = (backup: BackupSource): StoreSettings & Pick<BackupSou
 });
 
 /** A restore point: a file, a snapshot or a backup set. */
-export const DatedCopy = z.object({
+export const DatedRestorePoint = z.object({
   name: z.string(),
   size: Count,
   made_at: Timestamp,
   /** Full path or URL. Absent for a snapshot or a backup set. */
   at: z.string().optional(),
 });
-export type DatedCopy = z.infer<typeof DatedCopy>;
+export type DatedRestorePoint = z.infer<typeof DatedRestorePoint>;
 
 /** Files at the given location that were skipped for the same reason. `names` lists the first few of `count`. */
 export const SkippedFiles = z.object({
@@ -96,7 +96,7 @@ export const RecognisedBackup = z.object({
   /** Matches current and future backups of this series, but no other backup in the same folder. */
   pattern: z.string(),
   /** Latest first. */
-  copies: z.array(DatedCopy),
+  copies: z.array(DatedRestorePoint),
   /** The times that its WAL archive covers. Only set if the archive has been read. */
   coverage: z.array(CoveredRange).optional(),
   /** The WAL archive that was named for a backup that is not a base backup. It is not saved with the backup. */
@@ -104,7 +104,7 @@ export const RecognisedBackup = z.object({
   /** Patterns for the other backup series at the same location. */
   others: z.array(z.string()),
   /** The latest backups of those series, latest first, if the address is a pattern that matches them too. */
-  other_copies: z.array(DatedCopy).optional(),
+  other_copies: z.array(DatedRestorePoint).optional(),
   /** Folders of plain files at the same location. They do not make the path ambiguous. */
   other_folders: z.array(z.string()).optional(),
   /**
@@ -136,7 +136,7 @@ export const CountedTable = z.object({
 });
 export type CountedTable = z.infer<typeof CountedTable>;
 
-export const ProofProgress = z.object({
+export const RestoreTestProgress = z.object({
   doing: z.string(),
   level: ProofLevel,
   done_bytes: Count.nullable(),
@@ -145,10 +145,10 @@ export const ProofProgress = z.object({
   left_ms: Count.nullable(),
   tables: z.array(z.object({ name: z.string(), rows: Count.nullable(), is_done: z.boolean() })),
 });
-export type ProofProgress = z.infer<typeof ProofProgress>;
+export type RestoreTestProgress = z.infer<typeof RestoreTestProgress>;
 
 /** Why this restore point was selected. It is recorded before the restore starts. */
-export const CopyChoice = z.object({
+export const RestorePointChoice = z.object({
   by: z.enum(['newest', 'person', 'chance', 'search', 'auditor']),
   /** The seed words that the auditor supplied. */
   words: z.string().optional(),
@@ -161,7 +161,7 @@ export const CopyChoice = z.object({
    */
   draw: z.object({ position: Count, attempt: Count, list: z.object({ sha256: z.string(), size: Count }) }).optional(),
 });
-export type CopyChoice = z.infer<typeof CopyChoice>;
+export type RestorePointChoice = z.infer<typeof RestorePointChoice>;
 
 export const BackupProof = z.object({
   id: z.string(),
@@ -175,8 +175,8 @@ export const BackupProof = z.object({
     warnings: true,
     needs: true,
   }),
-  copy: DatedCopy,
-  choice: CopyChoice,
+  copy: DatedRestorePoint,
+  choice: RestorePointChoice,
   by: z.string(),
   started_at: Timestamp,
   ended_at: Timestamp,
@@ -191,7 +191,7 @@ export const BackupProof = z.object({
   /** The backup's own tables, largest first, followed by those of its nested parts. */
   tables: z.array(CountedTable),
   /** Absent in results from older versions. */
-  tree: ProofNode.optional(),
+  tree: RestoreTestNode.optional(),
   /** Comparison with the previous backup. Absent if no earlier backup was verified on this laptop. */
   comparison: Comparison.optional(),
   /** `is_sample` marks a row that was read for an auditor and has no expected value. */
@@ -240,7 +240,7 @@ export function titleOfGroup({ part, units: { group } }: TableGroup): string {
 }
 
 /** Prefers the latest database entry over a file timestamp, which may only be the time of the dump. */
-export function findNewestEntry(proof: Pick<BackupProof, 'tables' | 'backup' | 'ended_at'>) {
+export function findLatestEntry(proof: Pick<BackupProof, 'tables' | 'backup' | 'ended_at'>) {
   const dated = groupTables(proof).flatMap(({ units, tables }) =>
     tables.flatMap(({ name, newest }) => (newest === null ? [] : [{ name, isFile: units.item === 'file', ...newest }])),
   );

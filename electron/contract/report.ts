@@ -24,7 +24,7 @@ import { ExerciseView, InjectView } from './tabletop/view.ts';
 import { Mode, ReadinessState, RunStatus } from './vocabulary.ts';
 import { TakeoverOrigin } from './run/summary.ts';
 import { OutageCorrection } from './outage-correction.ts';
-import { OutageSummary } from './outage-summary.ts';
+import { IncidentSummary } from './incident-summary.ts';
 import { ExerciseOutcome } from './tabletop/result.ts';
 import { RunCoverage } from './recovery-time.ts';
 import { RebuildProgress } from './rebuild.ts';
@@ -220,10 +220,10 @@ const ReportData = z.object({
   keys: z.array(z.object({ secret: z.string(), source: z.string(), fingerprint: Text, length: z.int() })),
 });
 
-const Target = z.object({ target_s: Seconds, achieved_s: Seconds, met: z.boolean().nullable() });
+const Objective = z.object({ target_s: Seconds, achieved_s: Seconds, met: z.boolean().nullable() });
 const Results = z.object({
-  rto: Target,
-  rpo: Target,
+  rto: Objective,
+  rpo: Objective,
   /** What the recovery time covers. Absent in a tabletop exercise, and in reports from earlier versions. */
   coverage: RunCoverage.optional(),
   clocks: z.object({ tool_s: z.number(), human_s: z.number(), blocked_s: z.number() }),
@@ -288,7 +288,7 @@ export const Report = z.object({
    * The whole incident, for a live run and for the last run of a rehearsal of several systems. Absent in reports from
    * earlier versions.
    */
-  outage: OutageSummary.optional(),
+  outage: IncidentSummary.optional(),
   identity: Identity,
   scope: Scope,
   objectives: Objectives,

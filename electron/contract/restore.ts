@@ -1,6 +1,6 @@
 /** Result of a restore to a permanent target. It contains names and counts, never rows or passwords. */
 import { z } from 'zod';
-import { DatedCopy } from './prove.ts';
+import { DatedRestorePoint } from './prove.ts';
 
 const Count = z.int().nonnegative();
 
@@ -8,7 +8,7 @@ export const BackupRestore = z.object({
   id: z.string(),
   /** Backup name, such as "shop". */
   name: z.string(),
-  copy: DatedCopy,
+  copy: DatedRestorePoint,
   /** Set after a point-in-time recovery. */
   recovered_to: z.string().exactOptional(),
   /** A folder, an SQLite file or a database URL. */

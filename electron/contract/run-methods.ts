@@ -9,11 +9,11 @@ import { IncidentMode, IncidentView } from './incident-view.ts';
 import { RunSummary } from './run/summary.ts';
 import { Mode, ReadinessState } from './vocabulary.ts';
 import { none, id } from './method-shapes.ts';
-import { OutageSummary } from './outage-summary.ts';
+import { IncidentSummary } from './incident-summary.ts';
 import { OutageCorrectionRequest } from './outage-correction.ts';
 import { CopySlot } from './copies.ts';
 import { ClosingAnswers } from './closing.ts';
-import { PlaceTest } from './place-tests.ts';
+import { TargetTest } from './place-tests.ts';
 import { ExercisePaper } from './tabletop/papers.ts';
 import { ClusterParams } from './cluster-address.ts';
 import { HostParams } from './host-address.ts';
@@ -87,7 +87,7 @@ export const RUN_METHODS = {
    */
   'run.test-places': {
     params: z.strictObject({ id: z.string(), params: Values, run: z.string().optional() }),
-    result: z.object({ tests: z.array(PlaceTest) }),
+    result: z.object({ tests: z.array(TargetTest) }),
   },
   'run.snapshots': { params: z.strictObject({ id: z.string(), mode: Mode, params: Values }), result: SnapshotChoice },
   /** Accepts the key that `incident.check` reported, before the run starts. */
@@ -176,7 +176,7 @@ export const RUN_METHODS = {
   /** Lists runs, oldest first. Without `id`, lists the runs of all incidents. */
   'incident.runs': { params: id.partial(), result: z.object({ runs: z.array(RunView) }) },
   /** The content of the first page of the incident's report, with its open action items and the secrets to rotate. */
-  'incident.summary': { params: id, result: OutageSummary },
+  'incident.summary': { params: id, result: IncidentSummary },
   'run.correct-outage': { params: OutageCorrectionRequest, result: RunView },
   'run.list': { params: none, result: z.object({ runs: z.array(RunSummary) }) },
   'run.view': { params: z.strictObject({ run: z.string() }), result: RunView },

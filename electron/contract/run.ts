@@ -13,7 +13,7 @@ import { ExerciseView } from './tabletop/view.ts';
 import { WaitingFor } from './vocabulary.ts';
 import { HostKey } from './host-key.ts';
 import { Closing } from './closing.ts';
-import { ChosenCopy, RestoredCopy } from './copies.ts';
+import { ChosenRestorePoint, RestoredCopy } from './copies.ts';
 import { StepPath } from './run/step-path.ts';
 import {
   ChangedValue,
@@ -21,7 +21,7 @@ import {
   CommandView,
   SentStatus,
   StepOrTerminal,
-  UNPLANNED_COMMANDS,
+  AD_HOC_COMMANDS,
   ValueView,
 } from './run/unplanned.ts';
 import { CreatedRole } from './run/created-roles.ts';
@@ -318,7 +318,7 @@ export const RunView = RunDocument.extend({
   changed_values: z.array(ChangedValue).default([]),
   /** Host addresses with which a live data restore started, where they differ from the system file. */
   moved_hosts: z.array(ChangedValue).optional(),
-  copies: z.array(ChosenCopy).default([]),
+  copies: z.array(ChosenRestorePoint).default([]),
   restored: z.array(RestoredCopy).default([]),
   rebuild: RebuildProgress.optional(),
   created_roles: z.array(CreatedRole).optional(),
@@ -446,6 +446,6 @@ export const RunCommand = z.discriminatedUnion('do', [
   z.object({ do: z.literal('attest-time'), time: Timestamp, source: z.string() }),
   z.object({ do: z.literal('input'), step: StepOrTerminal, text: z.string() }), // terminal input; never journaled
   z.object({ do: z.literal('abort'), reason: z.string() }),
-  ...UNPLANNED_COMMANDS,
+  ...AD_HOC_COMMANDS,
 ]);
 export type RunCommand = z.infer<typeof RunCommand>;

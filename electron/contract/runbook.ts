@@ -248,7 +248,7 @@ export interface Check extends z.infer<typeof CheckFields> {
 export const Check: z.ZodType<Check> = CheckFields;
 
 /** A cluster whose context and address are pinned for the duration of a run. */
-export const PinnedPlace = z.object({
+export const PinnedTarget = z.object({
   name: Id,
   /** Command that prints the context and the address, one per line. */
   ask: z.array(z.string()),
@@ -257,7 +257,7 @@ export const PinnedPlace = z.object({
   kubeconfig: z.string(),
   is_new: z.boolean(),
 });
-export type PinnedPlace = z.infer<typeof PinnedPlace>;
+export type PinnedTarget = z.infer<typeof PinnedTarget>;
 
 const ExposedParam = z.union([
   z.object({ place: Id, field: z.string() }),
@@ -298,12 +298,12 @@ const InheritedSystem = z.object({
   unused_services: z.array(Id).optional(),
   /** Local paths that the system's targets refer to: key files and the locations of live data. */
   files: z.object({ keys: z.array(z.string()), live: z.array(z.string()) }),
-  pins: z.array(PinnedPlace),
+  pins: z.array(PinnedTarget),
   /** Whether `prove --all` starts its application. */
   nightly: z.boolean().optional(),
   /** A digest of the steps, targets, backups and health check. Absent if there is no health check. */
   procedure: z.string().optional(),
-  rehearsal: z.object({ pins: z.array(PinnedPlace), scratch: z.record(Name, ScratchSpec) }),
+  rehearsal: z.object({ pins: z.array(PinnedTarget), scratch: z.record(Name, ScratchSpec) }),
 });
 export type InheritedSystem = z.infer<typeof InheritedSystem>;
 

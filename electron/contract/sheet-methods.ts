@@ -1,13 +1,13 @@
 /** RPC methods for setting up a key escrow. The key and the share sheets stay in the engine's memory. */
 import { z } from 'zod';
 import { EscrowKeyId, ShareResult, StoreOptions, VerificationRecord } from './escrow-register.ts';
-import { MOST_SHEETS, NewKeyKind, SheetTarget } from './escrow-sheets.ts';
+import { MAX_SHEETS, NewKeyKind, SheetTarget } from './escrow-sheets.ts';
 import { none } from './method-shapes.ts';
 
 const Bytes = z.instanceof(Uint8Array);
 const Line = z.string().min(1).max(100);
 export const LabelledShare = z.strictObject({ label: z.string().max(200), bytes: Bytes });
-const Place = StoreOptions.extend({ at: z.string().min(1).max(1000) });
+const Target = StoreOptions.extend({ at: z.string().min(1).max(1000) });
 /** Number of the sheet to reprint. Defaults to all sheets. */
 const only = z.int().min(1).optional();
 
@@ -64,7 +64,7 @@ export const SHEET_METHODS = {
         z.strictObject({ snapshots: z.literal(true) }),
         z.strictObject({ shares: z.array(LabelledShare).max(255) }),
       ]),
-      backups: Place.nullable(),
+      backups: Target.nullable(),
       is_unused: z.boolean(),
     }),
     result: EscrowSetupView,
@@ -72,7 +72,7 @@ export const SHEET_METHODS = {
   'sheets.split': {
     params: z.strictObject({
       threshold: z.int(),
-      people: z.array(z.string()).max(MOST_SHEETS),
+      people: z.array(z.string()).max(MAX_SHEETS),
       organisation: Line.nullable(),
       by: z.string().min(1).max(200),
     }),

@@ -31,7 +31,7 @@ export const ModeWord = z.enum(['run', 'simulate', 'skip']);
 const ModeRule = z.union([ModeWord, z.strictObject({ run: Argv }), z.strictObject({ pipe: z.array(Argv).min(2) })]);
 
 /** The target that a step acts on. */
-const StepPlace = z.strictObject({
+const StepTarget = z.strictObject({
   name: Id,
   /** Display name, as a template. */
   title: z.string(),
@@ -45,7 +45,7 @@ const StepPlace = z.strictObject({
 
 const common = {
   id: Id,
-  at: StepPlace.optional(),
+  at: StepTarget.optional(),
   /** The step was imported and has not been reviewed. This prevents the runbook from running. */
   unreviewed: z.literal(true).optional(),
   role: z.string().optional(),

@@ -168,7 +168,7 @@ function serviceProblem(text: string): string | null {
   return 'Enter systemd unit names, such as gitea, or a Compose folder and its services, such as /srv/shop web.';
 }
 
-function worksProblem(text: string): string | null {
+function healthCheckProblem(text: string): string | null {
   if (isAddress(text))
     return /^https?:\/\/[^\s/@]+(?:\/\S*)?$/u.test(text)
       ? null
@@ -188,7 +188,7 @@ export function answerProblem(field: TextAnswer, typed: string): string | null {
   if (field === 'host' || field === 'via')
     return parseLogin(text) === null ? 'Enter USER@HOST or USER@HOST:PORT.' : null;
   if (field === 'service') return serviceProblem(text);
-  return field === 'works' ? worksProblem(text) : null;
+  return field === 'works' ? healthCheckProblem(text) : null;
 }
 
 export const isOnServer = ({ kind }: SystemPart): boolean => kind === 'postgres' || kind === 'mysql';

@@ -16,8 +16,8 @@ import {
 } from './snapshot.ts';
 
 /** `no-copy` means that the check found no backup, or none that was recent enough. */
-export const NightState = z.enum(['proven', 'suspect', 'failed', 'no-copy', 'untried']);
-export type NightState = z.infer<typeof NightState>;
+export const NightlyRunState = z.enum(['proven', 'suspect', 'failed', 'no-copy', 'untried']);
+export type NightlyRunState = z.infer<typeof NightlyRunState>;
 
 export const BackupHistory = z.object({
   runbook: z.string(),
@@ -31,7 +31,7 @@ export const BackupHistory = z.object({
   nights: z.array(
     z.object({
       day: z.string(),
-      state: NightState,
+      state: NightlyRunState,
       size: z.number().nullable(),
       /** Total across all databases. `item` is the unit, such as `row`. */
       rows: z.object({ count: z.number(), item: z.string() }).nullable(),

@@ -1,6 +1,6 @@
 /** The system file (`system.yaml`), which contains the settings that all runbooks of a system share. */
 import { z } from 'zod';
-import { Application, Works } from './application.ts';
+import { Application, HealthCheck } from './application.ts';
 import { BackupAge, BackupEngine, BackupToProve, keeping, OtherSource, RowCount } from './check.ts';
 import { WrittenFrontMatter, Param } from './front-matter.ts';
 import { KnownAnswer } from './known-answer.ts';
@@ -26,7 +26,7 @@ const login = {
 };
 
 /** All target kinds, keyed by the field that identifies the kind. */
-export const PLACE_KINDS = {
+export const TARGET_KINDS = {
   ssh: z.strictObject({
     ssh: Text,
     via: Text.optional(),
@@ -106,12 +106,12 @@ export const PLACE_KINDS = {
     endpoints: z.record(Id, Text).optional(),
   }),
 } as const;
-export type PlaceKindName = keyof typeof PLACE_KINDS;
-export type PlaceOf<K extends PlaceKindName> = z.infer<(typeof PLACE_KINDS)[K]>;
+export type TargetKindName = keyof typeof TARGET_KINDS;
+export type TargetOf<K extends TargetKindName> = z.infer<(typeof TARGET_KINDS)[K]>;
 
 /** `laptop` means that the system runs on the same machine as Blackstart. */
-export const Place = z.union([z.literal('laptop'), ...Object.values(PLACE_KINDS)]);
-export type Place = z.infer<typeof Place>;
+export const Target = z.union([z.literal('laptop'), ...Object.values(TARGET_KINDS)]);
+export type Target = z.infer<typeof Target>;
 
 export const Backup = z.strictObject({
   ...OtherSource.shape,
@@ -232,17 +232,17 @@ export const SystemFile = z.strictObject({
   depends_on: DependsOn.optional(),
   values: z.record(Name, z.union([Scalar, Param])).optional(),
   backups: z.record(Id, Backup).optional(),
-  places: z.record(Id, Place).optional(),
+  places: z.record(Id, Target).optional(),
   snapshot: SnapshotSettings.optional(),
   master_key: MasterKey.optional(),
   not_needed: z.partialRecord(Prerequisite, Reason).optional(),
-  works: Works.optional(),
+  works: HealthCheck.optional(),
   application: Application.optional(),
   rehearsal: z
     .strictObject({
-      works: Works.optional(),
+      works: HealthCheck.optional(),
       values: z.record(Name, Scalar).optional(),
-      places: z.record(Id, z.union([z.enum(['temporary', 'none']), ...Object.values(PLACE_KINDS)])).optional(),
+      places: z.record(Id, z.union([z.enum(['temporary', 'none']), ...Object.values(TARGET_KINDS)])).optional(),
     })
     .optional(),
 });

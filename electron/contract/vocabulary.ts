@@ -34,8 +34,8 @@ export function isReadyToRun(state: ReadinessState): boolean {
   return state === 'READY' || state === 'READY_WITH_OVERRIDES';
 }
 
-export const DrillKind = z.enum(['rehearsal', 'tabletop', 'restore-test', 'escrow']);
-export type DrillKind = z.infer<typeof DrillKind>;
+export const ExerciseKind = z.enum(['rehearsal', 'tabletop', 'restore-test', 'escrow']);
+export type ExerciseKind = z.infer<typeof ExerciseKind>;
 
 /** `accepted` means that someone has accepted the risk and no action will be taken. */
 export const ActionItemStatus = z.enum(['open', 'in-work', 'done', 'accepted']);

@@ -6,7 +6,7 @@ import { MANIFEST_PATH, PACK_LIMITS, parseManifest, type ListedFile } from './ma
 import { readExactly, readSmallFile, type PackSource, type SourceFile } from './pack-source.ts';
 import { readZip } from './read-zip.ts';
 import { openSelfSignedNote } from './signed-note.ts';
-import { isSystemFile, MOST_SYSTEM_BYTES } from './system-files.ts';
+import { isSystemFile, MAX_SYSTEM_BYTES } from './system-files.ts';
 import { rejected, type Inspection } from './verdict.ts';
 
 const FILE_PROBLEMS = {
@@ -81,11 +81,11 @@ async function compareFiles(
     unlisted.delete(root + expected.path);
   }
   const ignored: string[] = [];
-  let budget = MOST_SYSTEM_BYTES;
+  let budget = MAX_SYSTEM_BYTES;
   for (const [path, file] of unlisted) {
     if (budget > 0 && (await isSystemFile(file))) ignored.push(shown(path));
     else problems.push(fileProblem('file.added', shown(path)));
-    budget -= Math.min(file.size, MOST_SYSTEM_BYTES / 16);
+    budget -= Math.min(file.size, MAX_SYSTEM_BYTES / 16);
   }
   return { problems, ignored };
 }

@@ -15,11 +15,11 @@ import { PACK_LIMITS } from './manifest.ts';
 import { readExactly, type PackSource, type SourceFile } from './pack-source.ts';
 
 /** macOS adds a second entry for each file, and folders have entries too. */
-const MOST_ENTRIES = 3 * PACK_LIMITS.files;
+const MAX_ENTRIES = 3 * PACK_LIMITS.files;
 /** A browser takes milliseconds for each read from a file, so a zip of normal size is read at once. */
-const MOST_BUFFERED = 256 * 1024 * 1024;
+const MAX_BUFFERED = 256 * 1024 * 1024;
 /** A data descriptor takes up to 24 bytes after an entry's data. The smallest local header takes 31. */
-const MOST_GAP_BYTES = 24;
+const MAX_GAP_BYTES = 24;
 /** Duplicates are reported by name instead. */
 const HARMLESS_WARNINGS = [
   WARNING_DUPLICATE_FILENAME,
@@ -69,10 +69,10 @@ function toSourceFile(entry: Entry): SourceFile {
 function hasGaps(entries: readonly Entry[], directoryOffset: number): boolean {
   let end = 0;
   for (const { offset, localDirectory, compressedSize } of entries.toSorted((a, b) => a.offset - b.offset)) {
-    if (localDirectory === undefined || offset - end > MOST_GAP_BYTES) return true;
+    if (localDirectory === undefined || offset - end > MAX_GAP_BYTES) return true;
     end = localDirectory.dataOffset + compressedSize;
   }
-  return directoryOffset - end > MOST_GAP_BYTES;
+  return directoryOffset - end > MAX_GAP_BYTES;
 }
 
 const isEmptyFolder = (entry: Entry): boolean =>
@@ -81,11 +81,11 @@ const isEmptyFolder = (entry: Entry): boolean =>
 /** Returns null if the zip is truncated or corrupt, or has more entries than any pack. */
 export async function readZip(zip: Blob): Promise<PackSource | null> {
   const bytes =
-    zip.size <= MOST_BUFFERED ? new Uint8ArrayReader(new Uint8Array(await zip.arrayBuffer())) : new BlobReader(zip);
+    zip.size <= MAX_BUFFERED ? new Uint8ArrayReader(new Uint8Array(await zip.arrayBuffer())) : new BlobReader(zip);
   const reader = new ZipReader(bytes, { useWebWorkers: false, filenameValidation: 'tolerant' });
   const entries: Entry[] = [];
   try {
-    for await (const entry of reader.getEntriesGenerator()) if (entries.push(entry) > MOST_ENTRIES) return null;
+    for await (const entry of reader.getEntriesGenerator()) if (entries.push(entry) > MAX_ENTRIES) return null;
   } catch {
     return null;
   }

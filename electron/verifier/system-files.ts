@@ -14,7 +14,7 @@ const SYSTEM_FILES = [
   { name: /^\._/u, start: /^\0\x05\x16\x07\0\x02\0\0/u, limit: 8 * KIB, forbidden: ANY_TAG },
 ];
 /** Limits the work that a zip full of such files can cause. */
-export const MOST_SYSTEM_BYTES = 64 * 1024 * KIB;
+export const MAX_SYSTEM_BYTES = 64 * 1024 * KIB;
 
 export async function isSystemFile(file: SourceFile): Promise<boolean> {
   const kind = SYSTEM_FILES.find(({ name }) => name.test(file.path.slice(file.path.lastIndexOf('/') + 1)));

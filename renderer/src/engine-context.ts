@@ -61,7 +61,7 @@ export interface Query<T> {
   reload(): void;
 }
 
-const LONGEST_PAUSE_MS = 2_000;
+const MAX_PAUSE_MS = 2_000;
 
 type Answer<T> = { of: string; result: T | null; error: ErrorEnvelope | null };
 
@@ -98,8 +98,7 @@ export function useQuery<M extends MethodName>(
       if (isStale()) return;
       setAnswer(next);
       // The pause leaves the engine time for its runs, however long an answer takes.
-      if (own.isOutdated)
-        setTimeout(() => isStale() || nextRound(), Math.min(performance.now() - begun, LONGEST_PAUSE_MS));
+      if (own.isOutdated) setTimeout(() => isStale() || nextRound(), Math.min(performance.now() - begun, MAX_PAUSE_MS));
       else call.current = null;
     };
     client.call(method, params).then(

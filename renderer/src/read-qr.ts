@@ -3,13 +3,13 @@ import { decodeQR, decodeQRBatch } from 'qr/decode.js';
 import { EngineError } from '../../electron/contract/errors.ts';
 
 /** Larger images are scaled down, because decoding needs only a few pixels per module. */
-const LONGEST_SIDE = 2_000;
+const MAX_SIDE = 2_000;
 /** Sizes to try for a full page. Small codes need a high resolution, while downscaling reduces noise and blur. */
 const SIDES_OF_A_PAGE = [3_200, 2_000, 1_300];
 
 /** @throws EngineError with code `bad` if the blob is not an image or contains no readable QR code. */
 export async function readQrCode(picture: Blob): Promise<string> {
-  const pixels = await pixelsOf(picture, LONGEST_SIDE);
+  const pixels = await pixelsOf(picture, MAX_SIDE);
   try {
     return decodeQR(pixels, { timeLimit: 4_000, effort: 8 });
   } catch (cause) {

@@ -3,15 +3,15 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { z } from 'zod';
-import { DrillCalendar, ScheduledDrill } from '../../electron/contract/drill.ts';
+import { ExerciseCalendar, ScheduledExercise } from '../../electron/contract/drill.ts';
 import { commandFolder, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 
-const Schedule = DrillCalendar.omit({ drills: true }).extend({
-  schedule: z.array(ScheduledDrill),
+const Schedule = ExerciseCalendar.omit({ drills: true }).extend({
+  schedule: z.array(ScheduledExercise),
   ics: z.string().nullable(),
 });
 const WORK = `\n## Work\n${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals: hello } }]')}`;
-const DRILLS =
+const EXERCISES =
   'drills: [{ kind: rehearsal, title: Monthly drill, every: 30d, objective: It restores }, { kind: tabletop, title: After a rotation, after: rotation }]\nhistory: [{ test: Monthly drill, date: 2001-01-01, rto: 1h, status: pass }]\n';
 
 let here: CommandFolder;
@@ -21,7 +21,7 @@ beforeEach(() => {
 afterEach(() => here.remove());
 
 it('shows the dates to come, late ones first, those that follow an event, and what was achieved', async () => {
-  here.write('wiki.runbook.md', wikiRunbook(WORK, DRILLS));
+  here.write('wiki.runbook.md', wikiRunbook(WORK, EXERCISES));
   const { status, json } = await here.run('drill', 'schedule', '--days', '90', '--runbooks', here.folder, '--json');
   const answer = Schedule.parse(json());
   expect(status).toBe(0);
@@ -40,7 +40,7 @@ it('shows the dates to come, late ones first, those that follow an event, and wh
 });
 
 it('writes them for the calendar that people look at', async () => {
-  here.write('wiki.runbook.md', wikiRunbook(WORK, DRILLS));
+  here.write('wiki.runbook.md', wikiRunbook(WORK, EXERCISES));
   expect(
     (await here.run('drill', 'schedule', '--days', '40', '--ics', 'drills.ics', '--runbooks', here.folder)).status,
   ).toBe(0);
@@ -50,7 +50,7 @@ it('writes them for the calendar that people look at', async () => {
 });
 
 it('says in the lists and in the calendar file that a rehearsal on an emulation does not count', async () => {
-  here.write('wiki.runbook.md', wikiRunbook(WORK, `${DRILLS}rehearsal_emulates: AWS\n`));
+  here.write('wiki.runbook.md', wikiRunbook(WORK, `${EXERCISES}rehearsal_emulates: AWS\n`));
   const note = 'A rehearsal does not count because it only emulates AWS.';
   for (const words of [['due'], ['schedule', '--ics', 'drills.ics']])
     expect((await here.run('drill', ...words, '--runbooks', here.folder)).stdout.split(note)).toHaveLength(2);

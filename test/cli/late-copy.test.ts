@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { LATE_COPY } from '../../electron/contract/copies.ts';
+import { LATE_BACKUP } from '../../electron/contract/copies.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 
@@ -25,12 +25,12 @@ it('leaves the data loss unjudged in the terminal, in JSON and in the report', a
     '--param',
     `copy_of_files=${copyOfDay(3)}`,
   );
-  expect(run.stdout + run.stderr).toContain(LATE_COPY.warning);
+  expect(run.stdout + run.stderr).toContain(LATE_BACKUP.warning);
   const { rpo } = Status.parse((await cli.run('status', 'last', '--json')).json()).run;
   expect(rpo).toMatchObject({ achieved_s: null, met: null, has_late_copy: true });
   await cli.run('report', 'last', '--format', 'html', '-o', 'report.html');
   const report = readFileSync(join(cli.folder, 'report.html'), 'utf8');
-  expect(/The data loss is unknown\.[^<]*/u.exec(report)?.[0]).toContain(LATE_COPY.warning);
+  expect(/The data loss is unknown\.[^<]*/u.exec(report)?.[0]).toContain(LATE_BACKUP.warning);
   expect(report).toContain('not evaluated against');
 });
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { KitOverview, PinnedTool } from '../../electron/contract/kit.ts';
-import { OutageView } from '../../electron/contract/outage.ts';
+import { ServiceStatusView } from '../../electron/contract/outage.ts';
 import { ReadinessReport } from '../../electron/contract/readiness.ts';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
@@ -25,10 +25,10 @@ beforeEach(() => {
 });
 afterEach(() => here.remove());
 
-const isDead = (view: OutageView, id: string): boolean | undefined =>
+const isDead = (view: ServiceStatusView, id: string): boolean | undefined =>
   view.lifelines.find((lifeline) => lifeline.id === id)?.dead;
-async function shown(): Promise<OutageView> {
-  return OutageView.parse((await here.run('outage', 'show', '--json')).json());
+async function shown(): Promise<ServiceStatusView> {
+  return ServiceStatusView.parse((await here.run('outage', 'show', '--json')).json());
 }
 
 describe('the outage switchboard', () => {

@@ -9,7 +9,7 @@ import { ReadinessReport } from '../../electron/contract/readiness.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
-import { testPlaces } from '../../electron/engine/features/test-targets/test-places.ts';
+import { testTargets } from '../../electron/engine/features/test-targets/test-targets.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { startMariaDbSource } from '../support/mariadb.ts';
@@ -140,7 +140,7 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
         launcher: 'blackstart',
         env: { ...process.env, HOME: lab.home },
       });
-      const tests = await testPlaces(folder, 'whole', {}).finally(() => folder.close());
+      const tests = await testTargets(folder, 'whole', {}).finally(() => folder.close());
       return tests.flatMap(({ findings }) => findings.map(({ words }) => words));
     };
     expect(await found()).toEqual([

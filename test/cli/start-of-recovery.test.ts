@@ -8,9 +8,9 @@ import { listFindings } from '../../electron/contract/place-tests.ts';
 import { parseDatabase, withDatabaseLogin } from '../../electron/contract/system-answers.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
-import { proveOfferedCopy } from '../../electron/engine/features/tasks/prove-offered-copy.ts';
-import { testPlaces } from '../../electron/engine/features/test-targets/test-places.ts';
-import type { CopyListings } from '../../electron/engine/recovery/point-selection/offer-copies.ts';
+import { proveOfferedRestorePoint } from '../../electron/engine/features/tasks/prove-offered-restore-point.ts';
+import { testTargets } from '../../electron/engine/features/test-targets/test-targets.ts';
+import type { RestorePointListings } from '../../electron/engine/recovery/point-selection/offer-restore-points.ts';
 import { type CommandFolder, errorOf } from '../support/command-folder.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
 import { isLongRun } from '../support/property-seed.ts';
@@ -27,7 +27,7 @@ function open({ data }: CommandFolder) {
     env: process.env,
   });
   onTestFinished(() => folder.close());
-  const prepare = (id: string, params: Record<string, string> = {}, listings?: CopyListings) =>
+  const prepare = (id: string, params: Record<string, string> = {}, listings?: RestorePointListings) =>
     folder.runs.prepare({ id, mode: 'live', params }, listings);
   return { folder, prepare };
 }
@@ -59,7 +59,7 @@ it('offers, recommends and judges only copies from before the time, also those o
     });
   }
 
-  const listings: CopyListings = new Map();
+  const listings: RestorePointListings = new Map();
   await prepare('restore-files', {}, listings);
   rmSync(join(cli.folder, 'backups', copyOfDay(1)));
   expect((await prepare('restore-files', {}, listings)).copies[0]?.copies).toHaveLength(3);
@@ -83,7 +83,12 @@ it('offers a newer backup that matches the pattern under another name, and never
   const { folder, prepare } = open(cli);
   const { copies: slots } = await prepare('restore-files');
   expect(slots[0]?.copies[0]).toMatchObject({ name, value: path, is_other_series: true });
-  await proveOfferedCopy(folder, { id: 'restore-files', check: slots[0]?.check ?? null, copy: name, by: KIM.name });
+  await proveOfferedRestorePoint(folder, {
+    id: 'restore-files',
+    check: slots[0]?.check ?? null,
+    copy: name,
+    by: KIM.name,
+  });
   const tested = await prepare('restore-files');
   expect(tested.copies[0]?.copies[0]?.standing).toBe('proven');
   expect(holdCopies({}, tested.copies)['copy_of_files']?.value).toBe(copyOfDay(3));
@@ -133,7 +138,7 @@ it('says what a folder holds and how much room it has, and changes nothing', asy
   const { folder, prepare } = open(cli);
   const live = join(cli.folder, 'live');
   const find = async (params: Record<string, string> = {}) =>
-    listFindings(await testPlaces(folder, 'restore-files', params), (await prepare('restore-files', params)).copies)
+    listFindings(await testTargets(folder, 'restore-files', params), (await prepare('restore-files', params)).copies)
       .flatMap(({ findings }) => findings)
       .map(({ outcome, words }) => `${outcome}: ${words}`);
 

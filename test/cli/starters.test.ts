@@ -6,7 +6,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { z } from 'zod';
 import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
-import { listStarters, starterFor } from '../../electron/engine/features/system-plan/templates/starters.ts';
+import { listTemplates, templateFor } from '../../electron/engine/features/system-plan/templates/templates.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 
 let here: CommandFolder;
@@ -27,7 +27,7 @@ async function lint(path: string): Promise<unknown> {
   return (await here.run('runbook', 'lint', path, '--json')).json();
 }
 
-it.each(listStarters())('the copy of $name is short, passes the linter and says what is untried', async (starter) => {
+it.each(listTemplates())('the copy of $name is short, passes the linter and says what is untried', async (starter) => {
   const path = await copy(starter.name, '--backup', "/nas/Kim's $& {a,b}/*.gz");
   const runbook = read(path);
   // Nextcloud's occ is a script that the linter cannot analyse.
@@ -138,7 +138,7 @@ it.each([
   ['postgres-dumpall', ['pages'], undefined],
   ['sqlite', ['pages'], undefined],
 ] as const)('for %s with %j offers %s', (engine, tableNames, name) => {
-  expect(starterFor({ backup: { engine }, tables: tableNames.map((table) => ({ name: table })) })?.name).toBe(name);
+  expect(templateFor({ backup: { engine }, tables: tableNames.map((table) => ({ name: table })) })?.name).toBe(name);
 });
 
 it('prove offers the recovery that fits, and gives it no backup that it cannot take', async () => {

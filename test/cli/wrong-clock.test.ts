@@ -2,7 +2,7 @@
 /** Only `Date` is changed, so the uptime shows that the clock was set, as it does on a real laptop. */
 import { truncateSync } from 'node:fs';
 import { afterEach, expect, it, vi } from 'vitest';
-import { FUTURE_COPY, LATE_COPY } from '../../electron/contract/copies.ts';
+import { FUTURE_BACKUP, LATE_BACKUP } from '../../electron/contract/copies.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import { prepareLedger } from '../support/ledger.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
@@ -53,8 +53,8 @@ it.each([
   expect(status, output).toBe(0);
   const report = await ledger.run('report', 'last', '--format', 'md');
   for (const text of [stdout, stderr, report.stdout]) expect(text).toContain('clock may be wrong: it');
-  expect(output).not.toContain(LATE_COPY.warning);
-  expect(output.includes(FUTURE_COPY.warning)).toBe(days < 0);
+  expect(output).not.toContain(LATE_BACKUP.warning);
+  expect(output.includes(FUTURE_BACKUP.warning)).toBe(days < 0);
 });
 
 it('still fails a corrupt backup, and refuses to start with it', async () => {

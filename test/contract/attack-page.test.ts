@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { IncidentFacts } from '../../electron/contract/incident-facts.ts';
 import { listKeepOffers } from '../../electron/contract/keep-offers.ts';
 import { listOpenItems } from '../../electron/contract/outage-open-items.ts';
-import { summariseOutage } from '../../electron/contract/outage-summary.ts';
+import { summariseIncident } from '../../electron/contract/incident-summary.ts';
 import { describeOutage } from '../../electron/contract/outage-words.ts';
 import type { RunView } from '../../electron/contract/run.ts';
 import { at, nightClosing, nightFacts, nightRun } from '../support/attack-night.ts';
@@ -12,7 +12,7 @@ const SYSTEMS = ['login', 'shop', 'wiki'];
 const ALL = SYSTEMS.map((system) => nightRun(system));
 
 function pageOf(runs: readonly RunView[], facts: Partial<IncidentFacts> = {}, closing = nightClosing({})) {
-  const page = describeOutage(summariseOutage(runs, closing, nightFacts(SYSTEMS, facts)));
+  const page = describeOutage(summariseIncident(runs, closing, nightFacts(SYSTEMS, facts)));
   const [happened = '', lost = '', open = ''] = page.sections.map(({ paragraphs }) => paragraphs.join('\n'));
   return { ...page, happened, lost, open };
 }
@@ -106,7 +106,7 @@ describe('page one after an attack', () => {
   it('shortens the open items of thirty systems, and keeps all of them for the annex', () => {
     const many = Array.from({ length: 30 }, (_, index) => `app-${index + 1}`);
     const runs = many.map((system) => nightRun(system, { open_warnings: [`Check ${system}.`] }));
-    const summary = summariseOutage(runs, nightClosing({}), nightFacts(many));
+    const summary = summariseIncident(runs, nightClosing({}), nightFacts(many));
     const { systems, sections } = describeOutage(summary);
     expect([systems.length, sections[2]?.paragraphs.at(-1)]).toEqual([30, 'The annex lists 22 more open items.']);
     expect(sections[0]?.paragraphs.join(' ')).toContain('App 4 and 26 other systems were restored');

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { NOTHING_SAID } from '../../electron/contract/closing.ts';
-import { type ChosenCopy, LATE_COPY } from '../../electron/contract/copies.ts';
-import { type OutageSummary, summariseOutage } from '../../electron/contract/outage-summary.ts';
+import { type ChosenRestorePoint, LATE_BACKUP } from '../../electron/contract/copies.ts';
+import { type IncidentSummary, summariseIncident } from '../../electron/contract/incident-summary.ts';
 import { describeOutage } from '../../electron/contract/outage-words.ts';
 import { runView } from '../support/run-view.ts';
 
-const COPY: ChosenCopy = {
+const COPY: ChosenRestorePoint = {
   slot: 'copy_of_database',
   title: 'database',
   name: 'shop-2026-03-03.sql',
@@ -22,11 +22,11 @@ const COPY: ChosenCopy = {
 };
 
 function firstPage(
-  copy: Partial<ChosenCopy>,
+  copy: Partial<ChosenRestorePoint>,
   unkept: string[] = [],
-  loss: Partial<OutageSummary['systems'][number]> = {},
+  loss: Partial<IncidentSummary['systems'][number]> = {},
 ): string {
-  const outage: OutageSummary = {
+  const outage: IncidentSummary = {
     since: '2026-03-04T03:20:00Z',
     what: '',
     attempts: [],
@@ -62,7 +62,7 @@ describe('the first page of an outage', () => {
     const handover = { dns: [], paused: [], action_items: ['Backups of the new site are not running yet'] };
     const run = runView({ mode: 'live', rebuild: { site: 'server', server: null, snapshot: null, handover } });
     const closing = { ...NOTHING_SAID, unkept: [], by: 'Kim', at: '2026-03-04T04:10:00Z', unattended: false };
-    const { sections } = describeOutage(summariseOutage([run, { ...run, id: 'second' }], closing));
+    const { sections } = describeOutage(summariseIncident([run, { ...run, id: 'second' }], closing));
     expect(sections.flatMap(({ paragraphs }) => paragraphs).filter((text) => text.startsWith('Backups of'))).toEqual([
       'Backups of the new site are not running yet.',
     ]);
@@ -80,7 +80,7 @@ describe('the first page of an outage', () => {
     );
     const late = firstPage({}, [], { lost_s: null, newest_at: null, has_late_copy: true });
     expect(late).toContain('The data loss is unknown.');
-    expect(late).toContain(LATE_COPY.warning);
+    expect(late).toContain(LATE_BACKUP.warning);
     expect(late).toContain('does not contain the damage');
   });
 

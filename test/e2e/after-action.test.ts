@@ -57,7 +57,7 @@ const CROWDED = {
     ...many(30, (number) => ({ kind: 'decision', text: words(20 + 3 * number), who: 'Aylin Kaya' })),
   ],
 };
-const LONGEST = {
+const MAX_LENGTH = {
   plan: {
     title: `Longest ${words(190)}`,
     organisation: words(200),
@@ -83,7 +83,7 @@ describe('the report of a tabletop', { timeout: 600_000 }, () => {
 
   beforeAll(async () => {
     mkdirSync(pictures, { recursive: true });
-    for (const [name, exercise] of Object.entries({ longest: LONGEST, crowded: CROWDED, usual: USUAL })) {
+    for (const [name, exercise] of Object.entries({ longest: MAX_LENGTH, crowded: CROWDED, usual: USUAL })) {
       const answers = here.write('table.yaml', JSON.stringify({ exercise }));
       const held = await here.run(
         'tabletop',

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { summariseOutage } from '../../electron/contract/outage-summary.ts';
+import { summariseIncident } from '../../electron/contract/incident-summary.ts';
 import { reportPaper } from '../../electron/engine/reports/run-report/html.ts';
 import { nightClosing, nightFacts, nightRun } from '../support/attack-night.ts';
 import { fullReport } from '../support/full-report.ts';
@@ -40,7 +40,7 @@ async function printNight(systems: readonly string[]): Promise<string[]> {
     note: 'I logged in, placed an order and edited a page',
     kept: systems.map((system) => `New step: systemctl restart ${system}`),
   });
-  const html = htmlOf(reportPaper({ ...fullReport(), outage: summariseOutage(runs, closing, nightFacts(systems)) }));
+  const html = htmlOf(reportPaper({ ...fullReport(), outage: summariseIncident(runs, closing, nightFacts(systems)) }));
   const pdf = await opened.app.evaluate(async ({ BrowserWindow }, encoded) => {
     const window = new BrowserWindow({ show: false, webPreferences: { partition: 'a-browser' } });
     await window.loadURL(`data:text/html;charset=utf-8;base64,${encoded}`);

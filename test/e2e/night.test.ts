@@ -29,7 +29,7 @@ import { enginePids } from '../support/engine-processes.ts';
 import { choose, more, press, sendWords, write } from '../support/fill-in.ts';
 import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
-import { type Night, NINA, prepareNight, ROLE_PASSWORD } from '../support/night.ts';
+import { type NightlyRun, NINA, prepareNight, ROLE_PASSWORD } from '../support/night.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { filesWith, wholePage } from '../support/secret-traces.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
@@ -74,7 +74,7 @@ async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
   await submitStart(page);
 }
 
-async function changePort(opened: LaunchedConsole, night: Night): Promise<void> {
+async function changePort(opened: LaunchedConsole, night: NightlyRun): Promise<void> {
   const { page } = opened;
   const dialog = page.getByRole('dialog');
   await enterUntilLabel(opened, TOOLS.change);
@@ -90,7 +90,7 @@ async function changePort(opened: LaunchedConsole, night: Night): Promise<void> 
   await sendDialog(opened);
 }
 
-async function mendPort(opened: LaunchedConsole, night: Night): Promise<void> {
+async function mendPort(opened: LaunchedConsole, night: NightlyRun): Promise<void> {
   const { page } = opened;
   await changePort(opened, night);
   await enterUntil(page, () => page.locator('.step-head', { hasText: /Fill the cache\s*Running/u }).isVisible());

@@ -14,7 +14,7 @@ import { type ShopProduction, startShopProduction } from '../support/hosts/kuber
 
 const NEW_KEY = `base64:${Buffer.from('another made-up key, 32 letters!').toString('base64')}`;
 const RPO_MINUTES = 2;
-const Night = z.object({ backups: z.array(NightlyItem), systems: z.tuple([NightlySystem]) });
+const NightlyRun = z.object({ backups: z.array(NightlyItem), systems: z.tuple([NightlySystem]) });
 const failed = (text: string) => ({ state: 'failed', summary: expect.stringContaining(text) });
 
 describe('the nightly run of a namespace', { timeout: 600_000 }, () => {
@@ -23,7 +23,7 @@ describe('the nightly run of a namespace', { timeout: 600_000 }, () => {
 
   async function runNight() {
     const result = await production.laptop.run('prove', '--all', '--json');
-    const { backups, systems } = Night.parse(result.json());
+    const { backups, systems } = NightlyRun.parse(result.json());
     const [{ refresh, prerequisites }] = systems;
     const changes = (refresh?.changes ?? []).map(describeChange).join('\n');
     const database = backups.find(({ check }) => check === 'backup-main');

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../electron/contract/snapshot.ts';
 import { firstSteps, lastSteps } from '../../electron/engine/features/printed-steps/shared-steps.ts';
-import { type StockStep, stockStep } from '../../electron/engine/features/printed-steps/stock-step.ts';
+import { type PrintedStep, printedStep } from '../../electron/engine/features/printed-steps/printed-step.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
 import { startCluster } from '../support/hosts/kubernetes/cluster.ts';
@@ -51,9 +51,9 @@ async function loseLaptop(lab: HostLab, laptop: Laptop, env = {}) {
   rmSync(laptop.data, { recursive: true });
   const all = flatSteps(steps.procedures[0]);
   const inPlace = flatSteps(steps.procedures[1]);
-  const isRelease = ({ title }: StockStep): boolean => title.startsWith('Release');
+  const isRelease = ({ title }: PrintedStep): boolean => title.startsWith('Release');
   const latest = (name: string): string => `$(ls ${laptop.nas}/*-${name}-*)`;
-  const follow = (own: readonly StockStep[], values: Record<string, string>) =>
+  const follow = (own: readonly PrintedStep[], values: Record<string, string>) =>
     followSteps([...firstSteps({ threshold: 3 }), ...own, ...lastSteps()], {
       folder: lab.folder,
       env: { SSH_OPTIONS: `-F ${lab.sshConfig}`, ...env },
@@ -230,7 +230,7 @@ it('passes a secret to a remote step in a file, and removes it', OPTIONS, async 
     ...one,
     commands: one.commands.filter((line) => !line.includes('uname')),
   }));
-  const setUp = stockStep('', { commands: [`KIT=${folder} RAM=$(mktemp -d -p /dev/shm)`] });
+  const setUp = printedStep('', { commands: [`KIT=${folder} RAM=$(mktemp -d -p /dev/shm)`] });
   const operator = {
     folder: lab.folder,
     values: {},

@@ -48,13 +48,13 @@ const PLAN: DayPlan = {
 const FULL_ROUND = troubles.indexOf('full-disk');
 
 /** A day of 24 rounds grows by less than 2 MiB, from step state and compiled code. */
-const MOST_GROWTH = 12 * MIB;
+const MAX_GROWTH = 12 * MIB;
 
 /** Uses the end of the first round as the baseline, when everything has been loaded and used once. */
 function findGrowth([first, ...later]: readonly Usage[]): string[] {
   if (first === undefined) throw new Error('Nothing was measured.');
   return later.flatMap(({ bytes, openFiles }, index) => [
-    ...(bytes - first.bytes > MOST_GROWTH ? [`round ${index + 1}: ${bytes - first.bytes} more bytes`] : []),
+    ...(bytes - first.bytes > MAX_GROWTH ? [`round ${index + 1}: ${bytes - first.bytes} more bytes`] : []),
     // Allow a few transient files. One more per round would be a leak.
     ...(openFiles - first.openFiles > 5 ? [`round ${index + 1}: ${openFiles - first.openFiles} more open files`] : []),
   ]);

@@ -2,14 +2,14 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
 import { canMakeRoots, installWithApt, makeCleanRoot } from '../install/clean-root.ts';
-import { installBlackstart, type Night, prepareNight, SLOWLY, startNtfy } from './nights.ts';
+import { installBlackstart, type NightlyRun, prepareNight, SLOWLY, startNtfy } from './nights.ts';
 import { makeVirtualLaptop, type VirtualLaptop } from './virtual-laptop.ts';
 
 const ADVICE = 'loginctl enable-linger';
 const DAY_MS = 86_400_000;
 const TODAY = Date.now();
 let laptop: VirtualLaptop;
-let night: Night;
+let night: NightlyRun;
 
 /** Dates are relative to today, because systemd rejects a clock that is earlier than its own release. */
 const onDay = (day: number, time: string): Date =>

@@ -20,7 +20,7 @@ const Message = z.object({ title: z.string(), message: z.string(), priority: z.i
 
 type Laptop = Pick<RunningRoot, 'must'>;
 
-export interface Night {
+export interface NightlyRun {
   /** Runs Blackstart on the data folder and returns its output. Throws if it fails. */
   run(words: string): string;
   setTimer(at: string, more?: string): string;
@@ -51,13 +51,13 @@ export async function startNtfy(laptop: Laptop): Promise<void> {
 }
 
 /** Creates a data folder with one backup, and an ntfy topic with the same name. */
-export function prepareNight(laptop: Laptop, name: string, query?: string): Night {
+export function prepareNight(laptop: Laptop, name: string, query?: string): NightlyRun {
   laptop.must(`mkdir -p ${name}/own; cd ${name}; echo http://${NTFY}/${name} >hook
     sqlite3 wiki.db 'CREATE TABLE pages AS SELECT 1'
     echo ${Buffer.from(nightlyRunbook({ query })).toString('base64')} | base64 -d >own/wiki.runbook.md`);
-  const run: Night['run'] = (words) =>
+  const run: NightlyRun['run'] = (words) =>
     laptop.must(`cd ${name}; blackstart --data-dir "Kim's 5%" --runbooks own ${words}`);
-  const messages: Night['messages'] = () =>
+  const messages: NightlyRun['messages'] = () =>
     (laptop.must(`curl -sf 'http://${NTFY}/${name}/json?poll=1'`).match(/.+/gu) ?? []).map((line) =>
       Message.parse(JSON.parse(line)),
     );

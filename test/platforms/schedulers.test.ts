@@ -7,13 +7,13 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
 import { canMakeRoots, type CleanRoot, installWithApt, makeCleanRoot } from '../install/clean-root.ts';
 import { ENDLESS_QUERY, nightlyRunbook } from '../support/nightly-runbook.ts';
-import { installBlackstart, type Night, prepareNight, SLOWLY, startNtfy } from './nights.ts';
+import { installBlackstart, type NightlyRun, prepareNight, SLOWLY, startNtfy } from './nights.ts';
 import { type RunningRoot, startRoot } from './running-root.ts';
 
 let root: CleanRoot;
 let laptop: RunningRoot;
 
-const prepare = (name: string, query?: string): Night => prepareNight(laptop, name, query);
+const prepare = (name: string, query?: string): NightlyRun => prepareNight(laptop, name, query);
 
 /** Returns a time (HH:MM) that is at least 30 seconds away. */
 const soon = (): string => laptop.must("date -d '90 seconds' +%H:%M").trim();

@@ -10,9 +10,9 @@ import { parse as parseYaml } from 'yaml';
 import { z } from 'zod';
 import { BLOCKS, Contacts, type Runbook, type Step } from '../../electron/contract/runbook.ts';
 import { SystemFile } from '../../electron/contract/system.ts';
-import { createDrillCalendar } from '../../electron/engine/data-folder/exercises/calendar.ts';
+import { createExerciseCalendar } from '../../electron/engine/data-folder/exercises/calendar.ts';
 import { linesOfRunbook } from '../../electron/contract/run/lines.ts';
-import { listDueDrills } from '../../electron/engine/data-folder/exercises/due-drills.ts';
+import { listDueExercises } from '../../electron/engine/data-folder/exercises/due-drills.ts';
 import { lintPaths } from '../../electron/engine/runbooks/format/lint.ts';
 import { stubRunSummary } from '../support/paper-drills.ts';
 import { plansIn } from '../released/questions.ts';
@@ -183,13 +183,13 @@ describe.each(runbooks.map((runbook) => [runbook.front.id, runbook] as const))('
   });
 });
 
-type DrillKind = NonNullable<Runbook['front']['drills']>[number]['kind'];
+type ExerciseKind = NonNullable<Runbook['front']['drills']>[number]['kind'];
 
 /**
  * A tabletop exercise needs an inject, an escrow exercise needs an escrowed key, and the others need a step that really
  * runs.
  */
-function canHold(runbook: Runbook, kind: DrillKind): boolean {
+function canHold(runbook: Runbook, kind: ExerciseKind): boolean {
   switch (kind) {
     case 'tabletop':
       return runbook.injects.length > 0;
@@ -207,7 +207,7 @@ function rehearses({ block }: Step): boolean {
 }
 
 describe('the calendar of drills', () => {
-  const due = listDueDrills(runbooks, [], Date.parse('2026-11-21T00:00:00Z'));
+  const due = listDueExercises(runbooks, [], Date.parse('2026-11-21T00:00:00Z'));
 
   it('holds every drill with a period, once', () => {
     const periodic = [...runbooks, ...parts].flatMap(({ front }) =>
@@ -233,7 +233,7 @@ describe('the calendar of drills', () => {
       state: 'succeeded',
       finished_at: at,
     });
-    const { drills, after_events, results } = createDrillCalendar(inFolder('veza'), [held], Date.parse(at));
+    const { drills, after_events, results } = createExerciseCalendar(inFolder('veza'), [held], Date.parse(at));
     expect(drills.filter(({ last }) => last !== null)).toMatchObject([
       { runbook: 'veza-restore-test', at: '2026-12-25T00:00:00.000Z' },
     ]);

@@ -12,7 +12,7 @@ import { abortCommand } from '../../electron/cli/commands/abort.ts';
 import { checkGroupsOf } from '../../electron/contract/check-groups.ts';
 import { BackupEngine, CheckBlock } from '../../electron/contract/check.ts';
 import { StepBlock } from '../../electron/contract/step.ts';
-import { PLACE_KINDS } from '../../electron/contract/system.ts';
+import { TARGET_KINDS } from '../../electron/contract/system.ts';
 import { WrittenStep } from '../../electron/contract/written-step.ts';
 import { detectEngine, FORMATS, KINDS_READ } from '../../electron/engine/backups/formats/formats.ts';
 import { zip } from '../../electron/engine/backups/formats/zip/zip.ts';
@@ -100,7 +100,7 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
     'entries.ts': hasCode(/route: \{ screen: 'services' \}/u),
   },
   aws: {
-    'system.ts': () => expect(PLACE_KINDS.aws.parse({ aws: 'eu-west-1' })).toEqual({ aws: 'eu-west-1' }),
+    'system.ts': () => expect(TARGET_KINDS.aws.parse({ aws: 'eu-west-1' })).toEqual({ aws: 'eu-west-1' }),
     'aws.ts': () => expect(awsRegion({ aws: 'eu-west-1' }).title).toContain('eu-west-1'),
     'behaviour-of.ts': (file) => {
       expect(ALLOWED_PARENTS).toHaveProperty('aws');

@@ -1,6 +1,6 @@
 /** The runs and facts of an incident in which ransomware hit every system on one server. */
 import { type Closing, NOTHING_SAID } from '../../electron/contract/closing.ts';
-import type { ChosenCopy } from '../../electron/contract/copies.ts';
+import type { ChosenRestorePoint } from '../../electron/contract/copies.ts';
 import type { IncidentFacts } from '../../electron/contract/incident-facts.ts';
 import type { RunView } from '../../electron/contract/run.ts';
 import { runView, stepView } from './run-view.ts';
@@ -12,7 +12,7 @@ const OUTAGE = '05:40';
 interface NightRun extends Partial<RunView> {
   /** The time of the restored backup. */
   from?: string;
-  copy?: Partial<ChosenCopy>;
+  copy?: Partial<ChosenRestorePoint>;
 }
 
 export function nightRun(system: string, { from = '02:00', copy = {}, ...view }: NightRun = {}): RunView {

@@ -17,7 +17,7 @@ const LONG = { factor: 100, milliseconds: 60_000 };
  * Samples are only kilobytes in size. A parser that trusted the numbers below as lengths would allocate far more than
  * this.
  */
-const MOST_ALLOCATED = 128 * 1024 * 1024;
+const MAX_ALLOCATED = 128 * 1024 * 1024;
 
 const NUMBERS = ['00', 'ff', '80', '00000000', 'ffffffff', 'ffffff7f', '7fffffff', '00000080', '00000020', '20000000'];
 const TEXTS = ['\n', '\r\n', ' ', '\0', '-1', '0', '999999999999', '1e400', '__proto__', 'constructor', 'é', '\u202e'];
@@ -284,7 +284,7 @@ export async function fuzz<T>(
       }
       // Discard the message style problems, because the messages quote the mutated input.
       takeFaultsOfErrors();
-      expect(getHeapStatistics().external_memory - before).toBeLessThan(MOST_ALLOCATED);
+      expect(getHeapStatistics().external_memory - before).toBeLessThan(MAX_ALLOCATED);
     }),
     isLongRun
       ? // The per-input timeout makes fast-check report the input on which a parser hangs.

@@ -50,7 +50,7 @@ verify: [{ title: The cache is there, file: '${folder}/cache', exists: true }]
 \`\`\`
 `;
 
-export interface Night {
+export interface NightlyRun {
   cli: CommandFolder;
   port: string;
   copies: { proven: string; cutOff: string };
@@ -62,7 +62,7 @@ export interface Night {
   report(): Promise<Report>;
 }
 
-export async function prepareNight(): Promise<Night> {
+export async function prepareNight(): Promise<NightlyRun> {
   const bench = makeBench();
   const newest = new Date(Date.now() - 7 * HOUR_MS).toISOString();
   const source = await startSource(

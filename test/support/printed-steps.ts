@@ -8,7 +8,7 @@ import type { Runbook } from '../../electron/contract/runbook.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { readRuns } from '../../electron/engine/data-folder/open/runs-reader.ts';
 import { rebuildPath } from '../../electron/engine/runbooks/kit/kit-layout.ts';
-import type { StockProcedure, StockStep } from '../../electron/engine/features/printed-steps/stock-step.ts';
+import type { PrintedProcedure, PrintedStep } from '../../electron/engine/features/printed-steps/printed-step.ts';
 import { type SystemSteps, systemSteps } from '../../electron/engine/features/printed-steps/system-steps.ts';
 import { loadRunbook } from './load-runbook.ts';
 
@@ -25,7 +25,7 @@ export function stepsOf(runbooks: readonly Runbook[], dataDir: string, isLost = 
   }
 }
 
-export const flatSteps = (procedure: StockProcedure | undefined): StockStep[] =>
+export const flatSteps = (procedure: PrintedProcedure | undefined): PrintedStep[] =>
   procedure?.stages.flatMap(({ steps }) => steps) ?? [];
 
 /** Writes the files of a system that has no snapshot and no secrets. */
@@ -53,7 +53,7 @@ interface Operator {
 
 /** Stops at the first command that fails. `output` has each command and what it printed. */
 export async function followSteps(
-  steps: readonly StockStep[],
+  steps: readonly PrintedStep[],
   { folder, values, env = {}, typed = '' }: Operator,
 ): Promise<{ isDone: boolean; output: string; home: string }> {
   const lines = steps.flatMap(({ commands, variables }) => [

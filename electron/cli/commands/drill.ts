@@ -1,8 +1,8 @@
 import { describeEmulation } from '../../contract/drill.ts';
 import { DEMO_TOOLS, runDemoTool } from '../../engine/features/demo/demo-tool.ts';
-import { createDrillCalendar, listDrillDates } from '../../engine/data-folder/exercises/calendar.ts';
-import { renderDrillCalendar } from '../../engine/data-folder/exercises/calendar-file.ts';
-import { listDueDrills } from '../../engine/data-folder/exercises/due-drills.ts';
+import { createExerciseCalendar, listExerciseDates } from '../../engine/data-folder/exercises/calendar.ts';
+import { renderExerciseCalendar } from '../../engine/data-folder/exercises/calendar-file.ts';
+import { listDueExercises } from '../../engine/data-folder/exercises/due-drills.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { drillFirstCommand } from './demo.ts';
@@ -32,7 +32,7 @@ function dueCommand(): CliCommand {
     .handle(({ terminal, reader }) => {
       const { library, runs } = reader();
       const runbooks = library.inUse.runbooks();
-      const due = listDueDrills(runbooks, runs.summaries(), Date.now());
+      const due = listDueExercises(runbooks, runs.summaries(), Date.now());
       terminal.document({
         drills: due.map(({ runbook, title, kind, at, last, overdue_days, rehearsal_emulates }) => ({
           runbook,
@@ -71,9 +71,9 @@ function scheduleCommand(): CliCommand {
     .handle(({ terminal, reader, path }, { days, ics }: { days: number; ics?: string }) => {
       const { library, runs } = reader();
       const now = Date.now();
-      const { drills, after_events, results } = createDrillCalendar(library.inUse.runbooks(), runs.summaries(), now);
-      const dates = listDrillDates(drills, now, now + days * DAY_MS);
-      if (ics !== undefined) writeReport(path(ics), renderDrillCalendar(dates, now));
+      const { drills, after_events, results } = createExerciseCalendar(library.inUse.runbooks(), runs.summaries(), now);
+      const dates = listExerciseDates(drills, now, now + days * DAY_MS);
+      if (ics !== undefined) writeReport(path(ics), renderExerciseCalendar(dates, now));
       terminal.document({
         schedule: dates.map(({ at, drill }) => ({ ...drill, at })),
         after_events,

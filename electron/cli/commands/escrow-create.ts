@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
 import {
-  MOST_SHEETS,
+  MAX_SHEETS,
   NEW_KEY_ADVICE,
   NewKeyKind,
   OLD_SHEETS_STILL_WORK,
@@ -54,7 +54,7 @@ export function escrowCreateCommand(): CliCommand {
     .option('--key <id>', 'short key ID')
     .option('--backups <place>', 'folder, repository or URL of the backups encrypted with the key')
     .option('--people <name...>', 'custodians; a single custodian gets a sealed copy of the full key')
-    .option('--threshold <k>', 'number of shares required to reconstruct the key', wholeNumber(1, MOST_SHEETS))
+    .option('--threshold <k>', 'number of shares required to reconstruct the key', wholeNumber(1, MAX_SHEETS))
     .option('--secret-file <file>', 'passphrase or key file; - reads standard input')
     .option('--snapshot-key', 'split the key that opens the recovery kit and the snapshots')
     .choiceOption('--generate <kind>', 'generate a new key and show it once', NewKeyKind.options)

@@ -140,7 +140,7 @@ function nameOf({ generation }: SheetReadBack, x: number): string {
 
 /** Prompts for the unread sheets first, then for as many others as are needed to reach the threshold. */
 async function askForSheets(session: Session, readBack: SheetReadBack): Promise<Reading[]> {
-  const { unread, is_proven: isProven } = readBack.progress();
+  const { unread, is_proven: isVerified } = readBack.progress();
   const others = [...readBack.generation.shares.keys()].filter((x) => !unread.includes(x));
   const readings: Reading[] = [];
   if (unread.length > 0)
@@ -149,7 +149,7 @@ async function askForSheets(session: Session, readBack: SheetReadBack): Promise<
     );
   for (const x of [...unread, ...others]) {
     if (others.includes(x)) {
-      if (isProven || readBack.needed === 0) break;
+      if (isVerified || readBack.needed === 0) break;
       session.terminal.progress(
         `Decrypting a backup requires ${pluralize(readBack.needed, 'more share sheet', 'more share sheets')}.`,
       );
@@ -210,8 +210,8 @@ async function prove({ terminal, command }: Session, readBack: SheetReadBack): P
 }
 
 export function printNextStep({ terminal, command }: Session, readBack: SheetReadBack): void {
-  const { unread, is_proven: isProven } = readBack.progress();
-  if (unread.length === 0 && isProven) {
+  const { unread, is_proven: isVerified } = readBack.progress();
+  if (unread.length === 0 && isVerified) {
     terminal.line(
       `${terminal.paint('green', 'Escrow setup complete.')} Hand out the share sheets and delete all files and photos of them.`,
     );
@@ -220,7 +220,7 @@ export function printNextStep({ terminal, command }: Session, readBack: SheetRea
   const { threshold } = readBack.generation.enrolled;
   terminal.line(terminal.paint('amber', 'Escrow setup is incomplete.'));
   for (const x of unread) terminal.line(`  ${nameOf(readBack, x)}: not read back yet.`);
-  if (!isProven)
+  if (!isVerified)
     terminal.line(
       `  The key is not verified until ${threshold === 1 ? 'the sheet has' : `${threshold} sheets, read in one session, have`} decrypted a backup.`,
     );

@@ -3,7 +3,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { isWholeKeyFormat } from '../../contract/escrow.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { describeBackupInSet } from '../../contract/tried-copies.ts';
-import { findBackupsOfSet } from '../../engine/keys/register/backup-places.ts';
+import { findBackupsOfSet } from '../../engine/keys/register/backup-locations.ts';
 import { defineBackupSet, removeBackupSet } from '../../engine/keys/register/backup-sets.ts';
 import { parseKnownAnswer } from '../../engine/keys/register/known-answer-file.ts';
 import { currentGeneration, currentVersion } from '../../engine/keys/register/register-state.ts';

@@ -5,7 +5,7 @@ import { CliCommand } from '../cli-command.ts';
 import { incidentReportText } from '../../engine/features/tasks/export-report.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { wholeNumber } from '../option-values.ts';
-import { NOTHING_SAID, OpenWork, WorksAnswer } from '../../contract/closing.ts';
+import { NOTHING_SAID, OpenWork, HealthCheckAnswer } from '../../contract/closing.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { closeOutage } from '../../engine/features/tasks/close-outage.ts';
 import { askToClose } from '../run-in-terminal/closing.ts';
@@ -127,7 +127,7 @@ function closeCommand(): CliCommand {
     .choiceOption(
       '--recovered <answer>',
       'whether the systems are working again; prompted for in a terminal',
-      WorksAnswer.options,
+      HealthCheckAnswer.options,
     )
     .repeatableOption('--open <text>', 'remaining work, saved as an action item')
     .example('blackstart incident close last --by "Priya Raman" --recovered yes')
@@ -140,7 +140,7 @@ function closeCommand(): CliCommand {
           reason,
           recovered: works,
           open,
-        }: { by: string; reason?: string; recovered?: WorksAnswer; open: string[] },
+        }: { by: string; reason?: string; recovered?: HealthCheckAnswer; open: string[] },
       ) => {
         const folder = await session.signing();
         const { mode, members, state } = folder.incidents.show(id);

@@ -14,7 +14,7 @@ import {
   withSourceOptions,
 } from '../prove/open-backup.ts';
 import { checkKeepOptions, type KeepOptions, withKeepOptions } from '../prove/keep-options.ts';
-import { saveSystems, type ProvenBackup } from '../prove/keep.ts';
+import { saveSystems, type VerifiedBackup } from '../prove/keep.ts';
 import {
   printPick,
   readSampleSeed,
@@ -23,14 +23,14 @@ import {
   searchSinceWhen,
   withKeepProvingOptions,
 } from '../prove/keep-proving.ts';
-import { printAmended, printProof, printProofList, withProgressLine } from '../prove/print-proof.ts';
+import { printAmended, printRestoreTest, printRestoreTestList, withProgressLine } from '../prove/print-restore-test.ts';
 import { parsePageFile, writePages } from '../prove/write-page.ts';
 import type { Session } from '../session.ts';
-import { offerStarters } from '../starters.ts';
+import { offerTemplates } from '../templates.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
-import { isProven } from '../../contract/nightly.ts';
+import { isVerified } from '../../contract/nightly.ts';
 import { otherSources, proveBackup, type ProveRequest } from '../../engine/features/tasks/prove.ts';
-import { ProvenSystem } from '../../engine/checks/restore-test/proven-system.ts';
+import { VerifiedSystem } from '../../engine/checks/restore-test/verified-system.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
 import { hasSystemDumpName, mayBeEmpty } from '../../engine/backups/contents/system-dumps.ts';
 import { findAlarm } from '../../contract/comparison.ts';
@@ -106,7 +106,7 @@ function parseSize(text: string): string {
 function listProofs(session: Session): ExitStatus {
   const proofs = session.reader().proofs.list();
   session.terminal.document({ proofs });
-  printProofList(session.terminal, proofs);
+  printRestoreTestList(session.terminal, proofs);
   return EXIT.good;
 }
 
@@ -121,8 +121,8 @@ async function provePaths(
   const results: Results = { proofs: [], runbooks: [], errors: [], unsaved: [] };
   const sources = paths.map((path) => sourceOf(session, path, options));
   const typed: Uint8Array[] = [];
-  const proven: ProvenBackup[] = [];
-  const system = new ProvenSystem();
+  const proven: VerifiedBackup[] = [];
+  const system = new VerifiedSystem();
   const deferred = new Map<BackupSource, number>();
   session.writer();
   try {
@@ -181,7 +181,7 @@ function* inProvingOrder(sources: readonly BackupSource[], deferred: ReadonlyMap
 
 async function evaluateAndSave(
   session: Session,
-  { proven, system, results }: { proven: readonly ProvenBackup[]; system: ProvenSystem; results: Results },
+  { proven, system, results }: { proven: readonly VerifiedBackup[]; system: VerifiedSystem; results: Results },
   options: Options,
   run: { signal: AbortSignal; isAlone: boolean },
 ): Promise<void> {
@@ -202,7 +202,7 @@ async function evaluateAndSave(
     if (again === undefined || keepsFirstResult) results.proofs.push(together?.proof ?? first);
     if (again !== undefined) results.proofs.push(again);
   }
-  offerStarters(
+  offerTemplates(
     session,
     proven.map(({ proof }) => proof).filter(({ runbook }) => runbook === null),
   );
@@ -235,7 +235,7 @@ async function proveOne(
   const { proof } = result;
   if (words !== undefined) printPick(session, result, recordRows);
   for (const note of time === undefined ? [] : describeNearest(opened.backup, proof.copy, time)) terminal.line(note);
-  printProof(terminal, proof);
+  printRestoreTest(terminal, proof);
   const passedOver = describeSkippedFiles(opened.backup);
   if (passedOver !== null) terminal.line(`  ${passedOver}`);
   if (proof.runbook !== null)
@@ -257,7 +257,7 @@ function printSummary(
     ...proofs.map((proof) => proof.outcome),
     ...errors.map(({ error }) => (error.code === 'bad' ? 'fail' : 'unknown')),
   ];
-  const good = proofs.filter(({ outcome }) => isProven(outcome)).length;
+  const good = proofs.filter(({ outcome }) => isVerified(outcome)).length;
   terminal.document({
     outcome: ['fail', 'unknown', 'warn'].find((worst) => outcomes.some((one) => one === worst)) ?? 'pass',
     proofs,

@@ -1,6 +1,6 @@
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
-import { isProven } from '../../contract/nightly.ts';
+import { isVerified } from '../../contract/nightly.ts';
 import type { RecognisedBackup } from '../../contract/prove.ts';
 import type { BackupRestore } from '../../contract/restore.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
@@ -10,7 +10,7 @@ import type { RestoreRequest } from '../../engine/checks/restore-test/restore-to
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { openBackup, sourceOf, type SourceOptions, withSourceOptions } from '../prove/open-backup.ts';
-import { withProgressLine } from '../prove/print-proof.ts';
+import { withProgressLine } from '../prove/print-restore-test.ts';
 import { askSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
 import { toPasteable } from '../own-command.ts';
@@ -56,7 +56,7 @@ export function restoreCommand(): CliCommand {
           session.terminal.line(`${session.terminal.paint('bold', opened.backup.name)}: ${opened.backup.summary}`);
           const restore = await restoreWithPassword(session, { ...opened, target, only, copy, time, by, signal });
           printRestore(session, restore);
-          return isProven(restore.outcome) ? EXIT.good : EXIT.bad;
+          return isVerified(restore.outcome) ? EXIT.good : EXIT.bad;
         } finally {
           opened.passphrase?.fill(0);
         }

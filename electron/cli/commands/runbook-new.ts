@@ -7,7 +7,7 @@ import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import { newRunbookPath, OUT_OPTION } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
-import { copyStarter, printStarters } from '../starters.ts';
+import { copyTemplate, printTemplates } from '../templates.ts';
 import { parseTypedPath } from '../../engine/base/files/typed-path.ts';
 import { composeRunbook } from '../../engine/features/tasks/runbooks.ts';
 import { savePlan } from '../../engine/features/system-plan/save-plan.ts';
@@ -62,7 +62,7 @@ export function runbookNewCommand(): CliCommand {
     .option(...OUT_OPTION)
     .example('blackstart runbook new')
     .handle(async (session, options: NewOptions) => {
-      if (options.from === true) return printStarters(session);
+      if (options.from === true) return printTemplates(session);
       const example = listExamples().find(({ name }) => name === String(options.from).toLowerCase());
       if (example !== undefined) return copyExampleSystem(session, example.name, options);
       if ((options.as ?? options.param) !== undefined)
@@ -77,7 +77,7 @@ export function runbookNewCommand(): CliCommand {
           throw new EngineError('usage', `${unused.flag} cannot be used with --from.`, {
             hint: 'Omit it, and edit the runbook afterwards.',
           });
-        return copyStarter(session, options.from, options);
+        return copyTemplate(session, options.from, options);
       }
       const { terminal } = session;
       const answers = await askMissing(session, options);

@@ -1,10 +1,10 @@
-import type { OutageView } from '../../contract/outage.ts';
+import type { ServiceStatusView } from '../../contract/outage.ts';
 import { pluralize } from '../../contract/wording.ts';
 import { printDependent } from '../print-dependency.ts';
 import type { Terminal } from '../terminal.ts';
 import { CliCommand } from '../cli-command.ts';
 import { incidentCorrectCommand } from './incident-correct.ts';
-import { markOutage, viewOutage } from '../../engine/features/tasks/outage.ts';
+import { markOutage, viewServiceStatus } from '../../engine/features/tasks/outage.ts';
 
 export function serviceStatusCommand(): CliCommand {
   return new CliCommand('service-status')
@@ -18,7 +18,7 @@ function showCommand(): CliCommand {
   return new CliCommand('show')
     .description('show the status of every service that runbooks depend on')
     .example('blackstart service-status show')
-    .handle(({ terminal, reader }) => printOutage(terminal, viewOutage(reader())));
+    .handle(({ terminal, reader }) => printOutage(terminal, viewServiceStatus(reader())));
 }
 
 function markCommand(): CliCommand {
@@ -32,7 +32,7 @@ function markCommand(): CliCommand {
     });
 }
 
-function printOutage(terminal: Terminal, view: OutageView): void {
+function printOutage(terminal: Terminal, view: ServiceStatusView): void {
   terminal.document(view);
   if (view.marked !== null) terminal.line(`Set by ${view.marked.by} at ${view.marked.at}:`);
   for (const { id, dead, runbooks } of view.lifelines) {

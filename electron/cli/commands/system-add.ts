@@ -31,7 +31,7 @@ import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { Dialog } from '../prove/dialog.ts';
 import { openBackup } from '../prove/open-backup.ts';
-import { withProgressLine } from '../prove/print-proof.ts';
+import { withProgressLine } from '../prove/print-restore-test.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';

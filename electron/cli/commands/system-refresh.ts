@@ -22,7 +22,7 @@ import type { Terminal } from '../terminal.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
 import { readSuspicions } from '../../engine/data-folder/open/read-suspicions.ts';
 
-const MOST_CHANGES_SHOWN = 20;
+const MAX_CHANGES_SHOWN = 20;
 const PROGRESS_MS = 5_000;
 
 export function refreshCommand(): CliCommand {
@@ -133,8 +133,8 @@ function copyProgress(terminal: Terminal): (progress: CopyProgress) => void {
 }
 
 function printChanges(terminal: Terminal, changes: readonly SnapshotChange[]): void {
-  for (const change of changes.slice(0, MOST_CHANGES_SHOWN)) terminal.line(`  ${describeChange(change)}`);
-  const more = changes.length - MOST_CHANGES_SHOWN;
+  for (const change of changes.slice(0, MAX_CHANGES_SHOWN)) terminal.line(`  ${describeChange(change)}`);
+  const more = changes.length - MAX_CHANGES_SHOWN;
   if (more > 0) terminal.line(`  ${pluralize(more, 'more change', 'more changes')}; use --json to list all.`);
 }
 

@@ -1,6 +1,6 @@
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import { NIGHT_OVERDUE_MS, TimerSystem, WEBHOOK_SERVICE_NAMES } from '../../contract/nightly.ts';
+import { NIGHTLY_RUN_OVERDUE_MS, TimerSystem, WEBHOOK_SERVICE_NAMES } from '../../contract/nightly.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
 import { readLastResult } from '../../engine/features/nightly/deliver-result.ts';
 import { warnOfLingering } from '../../engine/features/nightly/lingering.ts';
@@ -114,7 +114,7 @@ async function showStatus({ terminal, folderOptions: host }: Session): Promise<E
   const timer = readTimer(host);
   const isActive = timer !== null && hasLauncher(timer) && (await isTimerActive(host, timer));
   const last = readLastResult(host.dataDir);
-  const isOverdue = last !== null && host.clock.now() - Date.parse(last.ended_at) > NIGHT_OVERDUE_MS;
+  const isOverdue = last !== null && host.clock.now() - Date.parse(last.ended_at) > NIGHTLY_RUN_OVERDUE_MS;
   terminal.document({ timer, is_active: isActive, is_overdue: isOverdue, last });
   if (timer === null) terminal.line(`${NO_TIMER} To schedule one, run: blackstart timer set`);
   else if (isActive)

@@ -45,7 +45,7 @@ export function proposeChoice({ path }: Session, backups: KeepChoice['backups'])
   };
 }
 
-export function chosenProofs({ backups, answers }: KeepChoice): BackupProof[] {
+export function chosenRestoreTests({ backups, answers }: KeepChoice): BackupProof[] {
   return backups.map(({ proof }) => proof).filter((proof) => answers.parts.some((part) => isPartOf(part, proof)));
 }
 
@@ -67,7 +67,7 @@ export async function askWhatToKeep(dialog: Dialog, proposed: KeepChoice): Promi
   const others = answers.extends ? [] : listOtherSystems(dialog.session.writer().library, systemIdOf(named.name));
   const depends_on = others.length === 0 ? [] : await askDependencies(dialog, others, named.depends_on ?? []);
   const choice = { ...named, answers, depends_on };
-  if (isRehearsalUnisolated(dialog.session.writer(), chosenProofs(choice)))
+  if (isRehearsalUnisolated(dialog.session.writer(), chosenRestoreTests(choice)))
     return { ...choice, rehearse: await askWithoutIsolation(dialog) };
   dialog.say('\nA rehearsal restores to a temporary sandbox on this laptop.');
   return { ...choice, rehearse: await dialog.agrees('Rehearse now?') };

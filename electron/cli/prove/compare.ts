@@ -6,7 +6,7 @@ import { compareTwoCopies } from '../../engine/features/tasks/prove.ts';
 import type { CliCommand } from '../cli-command.ts';
 import type { Session } from '../session.ts';
 import { openBackup, refuseSeveral, type OpenedBackup, sourceOf, type SourceOptions } from './open-backup.ts';
-import { printProof, withProgressLine } from './print-proof.ts';
+import { printRestoreTest, withProgressLine } from './print-restore-test.ts';
 
 export interface CompareOptions extends SourceOptions {
   compare?: string | true;
@@ -60,7 +60,7 @@ export async function compareInTerminal(
       return compareTwoCopies(session.writer(), first, second);
     });
     for (const proof of proofs) {
-      printProof(session.terminal, proof);
+      printRestoreTest(session.terminal, proof);
       session.terminal.line();
     }
     if (proofs[1].comparison === undefined) session.terminal.line('Only verified restore points can be compared.');

@@ -13,14 +13,14 @@ import { deliverResult } from '../../engine/features/nightly/deliver-result.ts';
 import { emptyNightlyResult, proveAll } from '../../engine/features/nightly/prove-all.ts';
 import { reachBackups } from '../../engine/features/nightly/reach-backups.ts';
 import { killedRunResult, withTimeLimit } from '../../engine/features/nightly/time-limit.ts';
-import { recordUnfinishedNight } from '../../engine/features/nightly/untested-nights.ts';
+import { recordUnfinishedNightlyRun } from '../../engine/features/nightly/untested-nights.ts';
 import { attempt } from '../../engine/base/platform/attempt.ts';
 import { type CliCommand, givenFlags } from '../cli-command.ts';
 import type { Session } from '../session.ts';
 import { withNightlyOptions } from './nightly-options.ts';
 import { openBackup, refuseSeveral, sourceOf, type SourceOptions } from './open-backup.ts';
 import { isNightlyRunSuccessful, outcomeSign, printNightlyResult } from './print-night.ts';
-import { CLEAR_LINE, withProgressLine } from './print-proof.ts';
+import { CLEAR_LINE, withProgressLine } from './print-restore-test.ts';
 import { findSinceWhen } from '../../engine/features/tasks/prove.ts';
 import { resolveChannels, type NightlyOptions } from '../../engine/features/tasks/timer.ts';
 import { wholeNumber } from '../option-values.ts';
@@ -53,7 +53,7 @@ const SOURCE_FLAGS = [
   '--ca',
   '--wal',
 ];
-const NIGHT_FLAGS = [
+const NIGHTLY_RUN_FLAGS = [
   '--older-every',
   '--skip',
   '--prometheus',
@@ -67,13 +67,13 @@ const NIGHT_FLAGS = [
 ];
 const PICK_FLAGS = ['--pick', '--pick-qr'];
 const NEEDS = new Map<string, string[]>([
-  ...NIGHT_FLAGS.map((flag): [string, string[]] => [flag, ['--all']]),
+  ...NIGHTLY_RUN_FLAGS.map((flag): [string, string[]] => [flag, ['--all']]),
   ['--cross-checks', ['--bisect']],
   ['--record-rows', PICK_FLAGS],
   ['--runbook', ['--bisect', ...PICK_FLAGS]],
 ]);
 const COMPATIBLE_FLAGS = new Map<string, (other: string) => boolean>([
-  ['--all', (other) => ['--by', ...NIGHT_FLAGS].includes(other)],
+  ['--all', (other) => ['--by', ...NIGHTLY_RUN_FLAGS].includes(other)],
   ['--bisect', (other) => ['--by', '--cross-checks', '--runbook', ...SOURCE_FLAGS].includes(other)],
   ['--compare', (other) => ['--by', '--restore-point', '--report', ...SOURCE_FLAGS].includes(other)],
   ['--accept', (other) => other === '--by'],
@@ -159,7 +159,7 @@ export async function runNightlyTests(session: Session, options: Options, signal
   const delivered = await deliverResult(folderOptions, result, channels);
   // This follows the delivery, because the data folder may be the reason why the run did not finish.
   if (result.systems === undefined && failure !== EXIT.locked)
-    attempt(() => recordUnfinishedNight(session.writer().journal, delivered.summary));
+    attempt(() => recordUnfinishedNightlyRun(session.writer().journal, delivered.summary));
   terminal.document(delivered);
   printNightlyResult(terminal, delivered);
   return isNightlyRunSuccessful(delivered) ? EXIT.good : failure;

@@ -1,9 +1,9 @@
 /** Saves tested backups as a system with a runbook, based on flags or interactive prompts. */
 import { describeError, EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
-import { isProven } from '../../contract/nightly.ts';
+import { isVerified } from '../../contract/nightly.ts';
 import type { KeptRunbook, KnownSecret, ProposedCheck } from '../../contract/proposed-check.ts';
 import type { BackupProof } from '../../contract/prove.ts';
-import { saveProofsAsSystem, type KeepRequest } from '../../engine/features/system-plan/keep-proof.ts';
+import { saveRestoreTestsAsSystem, type KeepRequest } from '../../engine/features/system-plan/keep-proof.ts';
 import { isServersOwn, offerParts } from '../../engine/features/system-plan/offer-parts.ts';
 import { proposeChecks, proposeRowCount } from '../../engine/features/system-plan/propose-checks.ts';
 import { isRehearsalUnisolated } from '../../engine/features/system-plan/rehearse-saved.ts';
@@ -15,17 +15,17 @@ import { findBackupContaining } from './ask-checks.ts';
 import {
   askWhatToKeep,
   askWithoutIsolation,
-  chosenProofs,
+  chosenRestoreTests,
   type KeepChoice,
   proposeChoice,
 } from './ask-what-to-keep.ts';
 import { Dialog } from './dialog.ts';
 import type { KeepOptions } from './keep-options.ts';
 import { offerSigning, printKept, printNextSteps } from './print-kept.ts';
-import { withProgressLine } from './print-proof.ts';
+import { withProgressLine } from './print-restore-test.ts';
 import { isInteractiveSession } from '../terminal.ts';
 
-export interface ProvenBackup {
+export interface VerifiedBackup {
   proof: BackupProof;
   passphrase: Uint8Array | undefined;
 }
@@ -40,12 +40,12 @@ export interface Kept {
 /** @param isAlone true if this is the only backup, in which case an error fails the whole command */
 export async function saveSystems(
   session: Session,
-  all: readonly ProvenBackup[],
+  all: readonly VerifiedBackup[],
   options: KeepOptions,
   { signal, isAlone }: { signal: AbortSignal; isAlone: boolean },
 ): Promise<Kept> {
   const kept: Kept = { runbooks: [], unsaved: [] };
-  const proven = all.filter(({ proof }) => proof.choice.by !== 'auditor' && isProven(proof.outcome));
+  const proven = all.filter(({ proof }) => proof.choice.by !== 'auditor' && isVerified(proof.outcome));
   if (options.save === false || signal.aborted) return kept;
   if (options.save !== true) return { ...kept, runbooks: await offerSystem(session, proven, signal) };
   for (const group of groupBySystem(proven, options)) {
@@ -84,14 +84,14 @@ async function mayRehearse(session: Session, proofs: readonly BackupProof[], sig
  * Omits roles and maintenance databases from a group. They only pass alongside data, so their check would fail in every
  * nightly run.
  */
-function groupBySystem(proven: readonly ProvenBackup[], { name }: KeepOptions): ProvenBackup[][] {
+function groupBySystem(proven: readonly VerifiedBackup[], { name }: KeepOptions): VerifiedBackup[][] {
   if (name === undefined || proven.length < 2) return proven.map((one) => [one]);
   const data = proven.filter(({ proof }) => !isServersOwn(proof));
   return [data.length === 0 ? [...proven] : data];
 }
 
 /** With several backups, each option applies to the backup that contains its table. */
-function withOptions({ path }: Session, group: readonly ProvenBackup[], options: KeepOptions): BackupToKeep[] {
+function withOptions({ path }: Session, group: readonly VerifiedBackup[], options: KeepOptions): BackupToKeep[] {
   const { minRows = [], canary, appKey } = options;
   const secret: KnownSecret | undefined =
     (canary && { place: canary[0], value: canary[1] }) ?? (appKey && { place: appKey[0], key_file: path(appKey[1]) });
@@ -114,7 +114,7 @@ function withOptions({ path }: Session, group: readonly ProvenBackup[], options:
 
 async function offerSystem(
   session: Session,
-  proven: readonly ProvenBackup[],
+  proven: readonly VerifiedBackup[],
   signal: AbortSignal,
 ): Promise<Kept['runbooks']> {
   const backups = proven
@@ -132,7 +132,7 @@ async function offerSystem(
       const runbook = await save(session, { ...choice, signal });
       const files = { files: runbook.files, sign_paths: [runbook.sign_path] };
       printNextSteps(session, runbook, await offerSigning(dialog, files, runbook.proof.by));
-      return [{ runbook, from: chosenProofs(choice) }];
+      return [{ runbook, from: chosenRestoreTests(choice) }];
     } catch (thrown) {
       if (thrown instanceof QuestionCancelled) return [];
       if (!(thrown instanceof EngineError) || signal.aborted) throw thrown;
@@ -146,7 +146,7 @@ async function save(session: Session, request: KeepRequest): Promise<KeptRunbook
   const kept = await withProgressLine(session, (onProgress) => {
     const nothing = { done_bytes: null, total_bytes: null, elapsed_ms: 0, left_ms: null, tables: [] };
     const onStage = (doing: string): void => onProgress({ doing, level: 'restored', ...nothing });
-    return saveProofsAsSystem(folder, { ...request, onProgress, onStage });
+    return saveRestoreTestsAsSystem(folder, { ...request, onProgress, onStage });
   });
   printKept(session, kept);
   return kept;

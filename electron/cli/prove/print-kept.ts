@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import type { AddedSystem } from '../../contract/add-system.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { describeTried, type KeptRunbook } from '../../contract/proposed-check.ts';
-import { isProven } from '../../contract/nightly.ts';
+import { isVerified } from '../../contract/nightly.ts';
 import { formatElapsed, formatUtcDateTime } from '../../contract/wording.ts';
 import { planSigning, signFiles } from '../../engine/features/system-plan/save-plan.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
@@ -23,7 +23,7 @@ export function printKept({ terminal }: Session, kept: KeptRunbook): void {
     const until = good_until === null ? '' : ` until ${formatUtcDateTime(good_until)}`;
     const key = proof.level === 'key-proven' ? 'The key decrypts the stored secrets. ' : '';
     terminal.line(
-      isProven(proof.outcome)
+      isVerified(proof.outcome)
         ? `${key}${proof.backup.name} is verified${until} (restore test ${proof.id}).`
         : terminal.paint('red', `Not verified: ${proof.summary}`),
     );

@@ -1,4 +1,4 @@
-import { isProven, type NightlyItem, type NightlySystem } from '../../contract/nightly.ts';
+import { isVerified, type NightlyItem, type NightlySystem } from '../../contract/nightly.ts';
 import type { DeliveredResult } from '../../engine/features/nightly/deliver-result.ts';
 import { nameItem } from '../../engine/features/nightly/format-result.ts';
 import type { Colour, Terminal } from '../terminal.ts';
@@ -24,7 +24,7 @@ export function outcomeSign(terminal: Terminal, outcome: NightlyItem['outcome'])
 }
 
 export function isNightlyRunSuccessful({ outcome, deliveries }: DeliveredResult): boolean {
-  return isProven(outcome) && deliveries.every(({ problem }) => problem === null);
+  return isVerified(outcome) && deliveries.every(({ problem }) => problem === null);
 }
 
 function printSystem(terminal: Terminal, { system, verdict, because, ...more }: NightlySystem): void {

@@ -6,7 +6,7 @@ import type { BackupProof } from '../../contract/prove.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { createPrivateFolder, withDiskErrors } from '../../engine/base/files/durable-file.ts';
 import { signPaper } from '../../engine/reports/signed-pages/paper.ts';
-import { proofPaper } from '../../engine/reports/signed-pages/proof-page.ts';
+import { restoreTestPaper } from '../../engine/reports/signed-pages/proof-page.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import type { Session } from '../session.ts';
 
@@ -25,7 +25,7 @@ export function writePage(session: Session, folder: DataFolder, proof: BackupPro
   const name = `${proof.backup.name.replace(/[^\w-]+/gu, '-').slice(0, 40)}-${proof.ended_at.slice(0, 10)}-${proof.id}.html`;
   const path = file === undefined ? join(pages, name) : session.path(file);
   if (file === undefined) withDiskErrors('writing the test report', () => createPrivateFolder(pages));
-  writeReport(path, signPaper(folder.journal, proofPaper(folder, proof)));
+  writeReport(path, signPaper(folder.journal, restoreTestPaper(folder, proof)));
   session.terminal.line(`Test report: ${path}`);
   return path;
 }

@@ -1,8 +1,8 @@
 /** Prompts for one restore point for all backups of all systems. */
 import {
   type CopySlot,
-  describeCopyStatus,
-  isLateCopy,
+  describeRestorePointStatus,
+  isLateBackup,
   secondsLostWith,
   warnOfNewerMatch,
   whyLossUnknown,
@@ -22,8 +22,8 @@ import {
 } from '../../contract/restore-timeline.ts';
 import { parseTypedTime } from '../../contract/typed-time.ts';
 import { iso } from '../../contract/wording.ts';
-import { proveOfferedCopy } from '../../engine/features/tasks/prove-offered-copy.ts';
-import { chooseCopy } from '../run-in-terminal/choose-copy.ts';
+import { proveOfferedRestorePoint } from '../../engine/features/tasks/prove-offered-restore-point.ts';
+import { chooseRestorePoint } from '../run-in-terminal/choose-restore-point.ts';
 import { describePoint, describeSelection, describeSigns } from './restore-point-text.ts';
 import type { StartDraft } from './start-draft.ts';
 
@@ -122,7 +122,7 @@ async function testPoint(draft: StartDraft, timeline: RestoreTimeline, at: strin
 async function testBackup(draft: StartDraft, id: string, check: string | null, copy: string): Promise<void> {
   const { questions, folder, request } = draft;
   questions.say(`Testing ${copy}…`);
-  const tested = proveOfferedCopy(folder, { id, check, copy, by: request.operator ?? '' });
+  const tested = proveOfferedRestorePoint(folder, { id, check, copy, by: request.operator ?? '' });
   questions.say(await tested.then(({ summary }) => summary, describeError));
 }
 
@@ -139,11 +139,11 @@ async function askBackup(draft: StartDraft, outlook: SystemOutlook | undefined, 
   if (warning !== null) questions.say(joinLines(draft.about(system, warning)));
   const outage = Date.parse(draft.incidentStart());
   const isSound =
-    slot.chosen.suspect === undefined && slot.chosen.standing === 'proven' && !isLateCopy(slot.chosen, outage);
+    slot.chosen.suspect === undefined && slot.chosen.standing === 'proven' && !isLateBackup(slot.chosen, outage);
   const copy =
     (isSound && warning === null) || slot.copies.length === 1
       ? slot.chosen
-      : await chooseCopy(questions, slot, outage, (one) =>
+      : await chooseRestorePoint(questions, slot, outage, (one) =>
           testBackup(draft, slot.called ?? outlook.runbook, slot.check, one.name),
         );
   if (copy === null) return askBackup(draft, await draft.outlookOf(system), name);
@@ -151,7 +151,7 @@ async function askBackup(draft: StartDraft, outlook: SystemOutlook | undefined, 
   const lost = secondsLostWith(copy, outage);
   const loss = lost === null ? whyLossUnknown(copy, outage).warning : `Estimated data loss: ${roundedDuration(lost)}.`;
   questions.say(
-    draft.about(system, `Restore point for ${slot.title}: ${copy.name}. ${describeCopyStatus(copy)}. ${loss}`),
+    draft.about(system, `Restore point for ${slot.title}: ${copy.name}. ${describeRestorePointStatus(copy)}. ${loss}`),
   );
 }
 

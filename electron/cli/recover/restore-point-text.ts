@@ -10,7 +10,7 @@ import {
 import { describeSuspicion } from '../../contract/suspicion.ts';
 import { formatUtcDateTime, systemName } from '../../contract/wording.ts';
 
-const MOST_NAMES = 4;
+const MAX_NAMES = 4;
 
 export function describeSigns({ signs }: RestoreTimeline): string[] {
   if (signs.length === 0) return [];
@@ -24,10 +24,10 @@ export function describeSigns({ signs }: RestoreTimeline): string[] {
 export function describePoint({ at, status, systems }: RestorePoint, lastClean: string | null): string {
   const doubts = PointStatus.options.flatMap((one) => {
     const names = systems.filter((row) => row.status === one).map(({ system }) => systemName(system));
-    const more = names.length > MOST_NAMES ? ` and ${names.length - MOST_NAMES} more` : '';
+    const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
     return one === 'verified' || names.length === 0
       ? []
-      : [`${POINT_STATUS_LABELS[one]}: ${names.slice(0, MOST_NAMES).join(', ')}${more}`];
+      : [`${POINT_STATUS_LABELS[one]}: ${names.slice(0, MAX_NAMES).join(', ')}${more}`];
   });
   const result = systems.length > 1 && doubts.length > 0 ? doubts.join('. ') : POINT_STATUS_LABELS[status];
   return `${formatUtcDateTime(at)}  ${result}${at === lastClean ? ' (last clean)' : ''}`;

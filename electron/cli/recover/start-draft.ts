@@ -8,7 +8,7 @@ import { readRestoreTimeline } from '../../engine/features/tasks/restore-timelin
 import { checkIncident } from '../../engine/features/start-incident/check-incident.ts';
 import { prepareIncident } from '../../engine/features/start-incident/prepare-incident.ts';
 import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
-import type { CopyListings } from '../../engine/recovery/point-selection/offer-copies.ts';
+import type { RestorePointListings } from '../../engine/recovery/point-selection/offer-restore-points.ts';
 import { parseIncidentTime } from '../../engine/recovery/incident/incident-times.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
@@ -18,7 +18,7 @@ export class StartDraft {
   readonly folder: DataFolder;
   readonly request: IncidentStart;
   readonly isSeveral: boolean;
-  readonly #listings: CopyListings = new Map();
+  readonly #listings: RestorePointListings = new Map();
 
   constructor({ io }: Session, folder: DataFolder, request: IncidentStart, isSeveral: boolean) {
     this.questions = new Questions(io);

@@ -9,7 +9,7 @@ import { askApprover } from './approval.ts';
 import { chooseFrom } from './choose-from.ts';
 import { switchPace } from './start-stage.ts';
 import { availableStepActions, type StepAction } from './step-actions.ts';
-import { askCommands, askOtherCopy, askStatus, askTerminal, askToChange, printRunbook } from './unplanned.ts';
+import { askCommands, askOtherRestorePoint, askStatus, askTerminal, askToChange, printRunbook } from './unplanned.ts';
 
 /** Maximum number of output bytes to show. */
 const SHOWN_BYTES = 8000;
@@ -78,7 +78,7 @@ async function performAction(
     case 'change':
       return askToChange(at, view, step);
     case 'copy':
-      return askOtherCopy(at, view, step);
+      return askOtherRestorePoint(at, view, step);
     case 'command':
       return askCommands(at, view, step);
     case 'terminal':

@@ -3,7 +3,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { NOT_ISOLATED } from '../../contract/isolation.ts';
 import type { ParamQuestion } from '../../contract/run-methods.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
-import type { CopyListings } from '../../engine/recovery/point-selection/offer-copies.ts';
+import type { RestorePointListings } from '../../engine/recovery/point-selection/offer-restore-points.ts';
 import type { StartRequest } from '../../engine/recovery/run/manager/start.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
@@ -18,7 +18,7 @@ export async function askBeforeRehearsal(
   { isScripted }: { isScripted: boolean },
 ): Promise<StartRequest> {
   const questions = new Questions(session.io);
-  const listings: CopyListings = new Map();
+  const listings: RestorePointListings = new Map();
   return failIfCancelled(async () => {
     const params = { ...request.params };
     for (;;) {

@@ -1,8 +1,8 @@
 /** Questions asked when an incident is closed: system health, remaining work, runbook changes, and a signature. */
-import { type ClosingAnswers, NOTHING_SAID, type WorksAnswer } from '../../contract/closing.ts';
+import { type ClosingAnswers, NOTHING_SAID, type HealthCheckAnswer } from '../../contract/closing.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { listKeepOffers } from '../../contract/keep-offers.ts';
-import { listRebuildItems, listRolesToFix } from '../../contract/outage-summary.ts';
+import { listRebuildItems, listRolesToFix } from '../../contract/incident-summary.ts';
 import { describeFigures, describeOutage } from '../../contract/outage-words.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
 import { systemName } from '../../contract/wording.ts';
@@ -13,7 +13,7 @@ import { QuestionCancelled } from '../question-cancelled.ts';
 import { Questions } from './questions.ts';
 import { askPassphrase, askYesOrNo } from './terminal-prompt.ts';
 
-const ANSWERS: Readonly<Record<string, WorksAnswer>> = {
+const ANSWERS: Readonly<Record<string, HealthCheckAnswer>> = {
   y: 'yes',
   yes: 'yes',
   p: 'partly',

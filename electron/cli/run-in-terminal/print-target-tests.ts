@@ -1,5 +1,5 @@
 /** Prints the results of the target tests, one line per result. */
-import type { PlaceFinding } from '../../contract/place-tests.ts';
+import type { TargetFinding } from '../../contract/place-tests.ts';
 import { capitalize } from '../../contract/wording.ts';
 import type { Questions } from './questions.ts';
 
@@ -7,7 +7,7 @@ const LABELS = { pass: 'ok', warn: 'note', fail: 'FAILED', unknown: 'unknown' };
 
 export function printTargetTests(
   questions: Questions,
-  targets: readonly { title: string; findings: readonly Omit<PlaceFinding, 'about'>[] }[],
+  targets: readonly { title: string; findings: readonly Omit<TargetFinding, 'about'>[] }[],
 ): void {
   for (const { title, findings } of targets) {
     questions.say(`${capitalize(title)}:`);

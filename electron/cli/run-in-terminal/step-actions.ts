@@ -1,6 +1,6 @@
 /** Pure function that lists the actions available for a waiting step. It offers only what the engine would accept. */
 import type { RunView, StepView } from '../../contract/run.ts';
-import { canBeDoneByHand } from '../../contract/run/by-hand.ts';
+import { canBeDoneManually } from '../../contract/run/by-hand.ts';
 
 export interface StepAction {
   key: string;
@@ -37,7 +37,7 @@ export function availableStepActions(view: RunView, step: StepView): StepAction[
   const survivors = view.survivors.filter(({ step: id }) => id === step.id).map(({ pid }) => pid);
   const isStillRunning = survivors.length > 0;
   const typed = step.typed_secrets ?? [];
-  const byHand = canBeDoneByHand(step.kind);
+  const byHand = canBeDoneManually(step.kind);
   const actions: [isOffered: boolean, key: string, way: StepAction['way'], words: string][] = [
     [isStillRunning, 'k', 'kill', `stop the processes that are still running (PID ${survivors.join(', ')})`],
     [isStillRunning, 'w', 'look', 'check again whether they are still running'],

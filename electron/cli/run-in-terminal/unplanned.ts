@@ -11,9 +11,9 @@ import type { CommandTarget, ValueView } from '../../contract/run/unplanned.ts';
 import { parseTypedDuration } from '../../contract/typed-duration.ts';
 import { durationSeconds } from '../../contract/scalars.ts';
 import { iso, toSentence } from '../../contract/wording.ts';
-import { testPlaces } from '../../engine/features/test-targets/test-places.ts';
+import { testTargets } from '../../engine/features/test-targets/test-targets.ts';
 import { attachTerminal } from './attach-terminal.ts';
-import { chooseCopy } from './choose-copy.ts';
+import { chooseRestorePoint } from './choose-restore-point.ts';
 import { printTargetTests } from './print-target-tests.ts';
 import { chooseFrom } from './choose-from.ts';
 import {
@@ -42,14 +42,14 @@ export async function askToChange(at: TerminalPrompt, view: RunView, step: StepV
   ).trim();
   if (now === '') return 'again';
   if (view.mode === 'live' && !value.name.includes('/')) {
-    const tests = await testPlaces(at.folder, view.runbook.id, { [value.name]: now }, view.id).catch(() => []);
+    const tests = await testTargets(at.folder, view.runbook.id, { [value.name]: now }, view.id).catch(() => []);
     printTargetTests(at.questions, listFindings(tests, []));
   }
   return finishChange(at, view, step, value, now);
 }
 
-export async function askOtherCopy(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
-  const slots = (await at.folder.runs.live(view.id)?.offerCopies()) ?? [];
+export async function askOtherRestorePoint(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
+  const slots = (await at.folder.runs.live(view.id)?.offerRestorePoints()) ?? [];
   const ofStep = slots.filter(({ name }) =>
     view.values.some((value) => value.name === name && value.used_by.includes(step.id)),
   );
@@ -60,7 +60,7 @@ export async function askOtherCopy(at: TerminalPrompt, view: RunView, step: Step
       : offered[0]) ?? {};
   const value = view.values.find(({ name }) => name === slot?.name);
   if (slot === undefined || value === undefined) return 'again';
-  const copy = await chooseCopy(at.questions, slot, Date.parse(view.outage_at ?? ''));
+  const copy = await chooseRestorePoint(at.questions, slot, Date.parse(view.outage_at ?? ''));
   return copy === null ? say(at, slot.problem ?? '') : finishChange(at, view, step, value, copy.value);
 }
 

@@ -2,7 +2,7 @@
  * Measures a run's automated, manual and blocked time, and its RTO and RPO. Internal values are in milliseconds, and
  * documents use seconds.
  */
-import { isLateCopy } from '../copies.ts';
+import { isLateBackup } from '../copies.ts';
 import type { RunDocument } from '../run.ts';
 import { durationSeconds } from '../scalars.ts';
 import type { ExerciseState } from '../tabletop/state.ts';
@@ -95,7 +95,7 @@ export function measureRpo(run: RunState): RunDocument['rpo'] {
     (a, b) => b.achievedMs - a.achievedMs || Date.parse(a.newestAt) - Date.parse(b.newestAt),
   )[0];
   const atLeast = measured === undefined ? null : wholeSeconds(measured.achievedMs);
-  const hasLateCopy = [...run.restoredCopies.values()].some((copy) => isLateCopy(copy, outageStart(run)));
+  const hasLateCopy = [...run.restoredCopies.values()].some((copy) => isLateBackup(copy, outageStart(run)));
   const achieved_s = hasLateCopy && (atLeast ?? 0) <= (target_s ?? Infinity) ? null : atLeast;
   return {
     target_s,
@@ -103,12 +103,12 @@ export function measureRpo(run: RunState): RunDocument['rpo'] {
     met: target_s === null || achieved_s === null ? null : achieved_s <= target_s,
     newest_at: measured?.newestAt ?? null,
     ...(hasLateCopy ? { has_late_copy: true } : {}),
-    ...(hasFutureCopy(run) ? { has_future_copy: true } : {}),
+    ...(hasFutureBackup(run) ? { has_future_copy: true } : {}),
   };
 }
 
 /** Uses the clock as it was set when the run started, because the incident start does too. */
-function hasFutureCopy({ createdAt, last, restoredCopies }: RunState): boolean {
+function hasFutureBackup({ createdAt, last, restoredCopies }: RunState): boolean {
   const now = createdAt.wall + elapsedMs(createdAt, last);
-  return [...restoredCopies.values()].some((copy) => isLateCopy(copy, now + MAX_CLOCK_SKEW_MS));
+  return [...restoredCopies.values()].some((copy) => isLateBackup(copy, now + MAX_CLOCK_SKEW_MS));
 }

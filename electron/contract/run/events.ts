@@ -15,7 +15,7 @@ import { RunIncident, TakeoverOrigin } from './summary.ts';
 import { Mode, WaitingFor } from '../vocabulary.ts';
 import { OutageTimeChange } from '../outage-correction.ts';
 import { HostKey } from '../host-key.ts';
-import { UNPLANNED_EVENTS } from './unplanned.ts';
+import { AD_HOC_EVENTS } from './unplanned.ts';
 import { Closing } from '../closing.ts';
 import { RestoredCopy } from '../copies.ts';
 
@@ -161,7 +161,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('outage.marked', { dead: z.array(z.string()), by: z.string() }), // the full set of services that are down
   defineEvent('inject.fired', { inject: Id, by: z.string(), h_ms: z.int().optional() }), // `by` is `schedule` for a timed inject; `h_ms` is exercise time
   ...EXERCISE_EVENTS,
-  ...UNPLANNED_EVENTS,
+  ...AD_HOC_EVENTS,
   /** For a `restore` step, `newest_of` tells whether the time is from the latest row, the WAL or only the backup. */
   defineEvent('rpo.measured', {
     newest_at: z.string(),

@@ -74,13 +74,13 @@ const BUILT_IN_VARIABLES = {
   audience: ({ audience }) => audience?.title ?? audience?.id ?? '',
   rto: ({ runState }) => formatRto(frontOf(runState).targets?.rto),
   rto_left: (moment) => describeRtoRemaining(moment),
-  mode: ({ runState }) => MODE_WORDS[runState.mode],
+  mode: ({ runState }) => MODE_LABELS[runState.mode],
   now: ({ now }) => dayAndTime(iso(now)),
 } satisfies Record<string, (moment: MessageContext) => string>;
 
 export const MESSAGE_VARIABLES: readonly string[] = Object.keys(BUILT_IN_VARIABLES);
 
-const MODE_WORDS: Readonly<Record<Mode, string>> = {
+const MODE_LABELS: Readonly<Record<Mode, string>> = {
   live: 'live recovery',
   rehearsal: 'rehearsal',
   tabletop: 'tabletop exercise',

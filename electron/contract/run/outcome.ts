@@ -1,5 +1,5 @@
 /** Judges how a finished run went. A run is only a plain success if nothing deviated from the runbook. */
-import { describeLateCopy } from '../copies.ts';
+import { describeLateBackup } from '../copies.ts';
 import { exampleOfDemo } from '../demo.ts';
 import type { RunView, StepView } from '../run.ts';
 import { formatDuration, pluralize, systemName, toSentence } from '../wording.ts';
@@ -75,7 +75,7 @@ function objectiveWarnings({ rto, rpo, wrong_clock: wrongClock }: RunView): stri
     rto.met === false && `The recovery time exceeded the RTO by ${excess(rto)}.`,
     rpo.met === false && `The data loss exceeded the RPO by ${excess(rpo)}.`,
     rpo.has_late_copy === true
-      ? describeLateCopy(rpo.has_future_copy).warning
+      ? describeLateBackup(rpo.has_future_copy).warning
       : rpo.target_s !== null && rpo.achieved_s === null && 'The data loss was not measured.',
   ].filter((warning) => warning !== false);
 }

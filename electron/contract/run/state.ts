@@ -10,8 +10,8 @@ import type { Mode, WaitingFor } from '../vocabulary.ts';
 import type { ClockReading } from './clock-reading.ts';
 import type { OutageCorrection } from '../outage-correction.ts';
 import type { HostKey } from '../host-key.ts';
-import type { ChosenCopy } from '../copies.ts';
-import type { ChangedValue, SentStatus, UnplannedCommand } from './unplanned.ts';
+import type { ChosenRestorePoint } from '../copies.ts';
+import type { ChangedValue, SentStatus, AdHocCommand } from './unplanned.ts';
 import type { Closing } from '../closing.ts';
 import type { CreatedRole } from './created-roles.ts';
 
@@ -160,18 +160,18 @@ export interface RunState {
   /** The data that restores have moved aside. It stays on the target when a step is repeated. */
   keptData: { step: string; copy: string }[];
   /** Keyed by the parameter that selects the restore point. */
-  chosenCopies: Map<string, ChosenCopy>;
+  chosenCopies: Map<string, ChosenRestorePoint>;
   /**
    * Restore points that were replaced by a later selection, oldest first. `done` records when each step had succeeded
    * up to that point.
    */
-  replacedCopies: { copy: ChosenCopy; done: ReadonlyMap<string, number> }[];
+  replacedCopies: { copy: ChosenRestorePoint; done: ReadonlyMap<string, number> }[];
   /** Live runs only. Entries survive a retry of their step, because the retry finds that the roles already exist. */
   createdRoles: CreatedRole[];
   changedValues: ChangedValue[];
   /** Overrides of frozen parameters, keyed by `NAME` or `CALL/NAME`. */
   ownValues: Map<string, string>;
-  commands: UnplannedCommand[];
+  commands: AdHocCommand[];
   statusUpdates: SentStatus[];
   /** Number of times that the owning process exited unexpectedly. */
   interruptions: number;

@@ -1,6 +1,6 @@
 /** Operator actions outside the runbook: parameter changes, ad-hoc commands, terminals and status updates. */
 import { z } from 'zod';
-import { ChosenCopy } from '../copies.ts';
+import { ChosenRestorePoint } from '../copies.ts';
 import { Sha256 } from '../scalars.ts';
 import { defineEvent } from './define-event.ts';
 import { StepPath } from './step-path.ts';
@@ -57,11 +57,11 @@ const StatusUpdate = z.object({
   by: z.string(),
 });
 
-export const UNPLANNED_EVENTS = [
+export const AD_HOC_EVENTS = [
   defineEvent('value.changed', ValueChange.shape),
   /** Propagates a parameter change to a call that has already started. */
   defineEvent('value.passed', { call: StepPath, params: z.record(z.string(), z.string()) }),
-  defineEvent('copy.chosen', ChosenCopy.shape),
+  defineEvent('copy.chosen', ChosenRestorePoint.shape),
   defineEvent('command.started', CommandStart.shape),
   defineEvent('command.ended', CommandEnd.shape),
   defineEvent('command.kept', { number: z.int(), output: Blob, by: z.string() }),
@@ -76,17 +76,17 @@ export type ChangedValue = z.infer<typeof ChangedValue>;
 export const SentStatus = StatusUpdate.extend(at);
 export type SentStatus = z.infer<typeof SentStatus>;
 
-export const UnplannedCommand = CommandStart.extend({
+export const AdHocCommand = CommandStart.extend({
   ...at,
   /** `unknown` means that Blackstart stopped while the command was running. */
   state: z.enum(['running', 'succeeded', 'failed', 'unknown']),
   end: CommandEnd.omit({ number: true }).nullable(),
   kept: Blob.nullable(),
 });
-export type UnplannedCommand = z.infer<typeof UnplannedCommand>;
+export type AdHocCommand = z.infer<typeof AdHocCommand>;
 
 /** `output` is the tail of the output, if it is still in memory or stored in the audit log. */
-export const CommandView = UnplannedCommand.extend({ output: z.string().nullable() });
+export const CommandView = AdHocCommand.extend({ output: z.string().nullable() });
 export type CommandView = z.infer<typeof CommandView>;
 
 /** A run parameter as shown for editing. */
@@ -103,7 +103,7 @@ export const ValueView = z.object({
 });
 export type ValueView = z.infer<typeof ValueView>;
 
-export const LONGEST_COMMAND = 3000;
+export const MAX_COMMAND_LENGTH = 3000;
 
 /**
  * Returns the pseudo step path that carries an ad-hoc terminal's input and output. It cannot collide with a real step.
@@ -116,11 +116,11 @@ export const TerminalSize = z.object({ columns: Cells, rows: Cells });
 export type TerminalSize = z.infer<typeof TerminalSize>;
 
 /** Returns the label of a command in a list. */
-export function describeCommand({ terminal, text, target }: UnplannedCommand): string {
+export function describeCommand({ terminal, text, target }: AdHocCommand): string {
   return terminal === true ? `Terminal on ${target.title}` : text;
 }
 
-export const UNPLANNED_COMMANDS = [
+export const AD_HOC_COMMANDS = [
   /** Retries `step`. `repeat` lists completed steps to rerun with the new value. */
   z.object({
     do: z.literal('change'),
@@ -139,7 +139,10 @@ export const UNPLANNED_COMMANDS = [
     target: z.string(),
     text: z
       .string()
-      .max(LONGEST_COMMAND, `A command is limited to ${LONGEST_COMMAND} characters. Put longer commands in a file.`),
+      .max(
+        MAX_COMMAND_LENGTH,
+        `A command is limited to ${MAX_COMMAND_LENGTH} characters. Put longer commands in a file.`,
+      ),
     step: StepPath.nullable(),
     password: z.string().optional(),
     terminal: TerminalSize.optional(),

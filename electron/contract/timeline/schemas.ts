@@ -1,6 +1,6 @@
 /** The data of the restore point timeline, and of a selection from it. */
 import { z } from 'zod';
-import { OfferedCopy, TAMPERING_LABELS } from '../copies.ts';
+import { OfferedRestorePoint, TAMPERING_LABELS } from '../copies.ts';
 import { CoveredRange } from '../point-in-time.ts';
 import { Timestamp } from '../scalars.ts';
 import { DatedSnapshot } from '../snapshot-pairing.ts';
@@ -24,7 +24,7 @@ export const POINT_STATUS_LABELS: Readonly<Record<PointStatus, string>> = {
 };
 
 /** One backup. To test it, pass its `name` with the track's `runbook` and `check` to `run.prove-copy`. */
-export const TimelinePoint = OfferedCopy.pick({
+export const TimelinePoint = OfferedRestorePoint.pick({
   name: true,
   value: true,
   size: true,

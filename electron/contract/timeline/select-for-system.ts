@@ -1,5 +1,5 @@
 /** Turns the picked backups of one system into its run parameters, data loss and warnings. */
-import { isLateCopy, secondsLostWith } from '../copies.ts';
+import { isLateBackup, secondsLostWith } from '../copies.ts';
 import { RECOVERY_TIME } from '../point-in-time.ts';
 import { pairSnapshots } from '../snapshot-pairing.ts';
 import { describeSuspicion, findSuspicion } from '../suspicion.ts';
@@ -83,7 +83,7 @@ function warnOfBackup({ system, suspicions }: TimelineSystem, picked: PickedBack
     [isSuspect && status !== 'tampered', 'suspect', `${subject} is suspect. ${why}`],
     [status === 'failed', 'failed', `${subject} failed its restore test. ${point.note}`],
     [isTooLate, 'none-early', `${subject} is later than the restore point, but no earlier one exists.`],
-    [isLateCopy(point, outage), 'late', `${subject} ${late}`],
+    [isLateBackup(point, outage), 'late', `${subject} ${late}`],
     [status === 'untested', 'untested', `${subject} is not verified.`],
   ];
   return all.flatMap(([applies, code, text]): Warning[] => (applies ? [[code, text.trim()]] : []));

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { parseClusterAddress } from '../../contract/cluster-address.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { parseHostAddress } from '../../contract/host-address.ts';
-import type { PlaceOf } from '../../contract/system.ts';
+import type { TargetOf } from '../../contract/system.ts';
 import type { Discovery } from '../snapshots/sources/candidate.ts';
 import { discoverLocalProject, discoverProjects } from './compose/read/discover-projects.ts';
 import type { SourceFolder } from '../snapshots/sources/host-access.ts';
@@ -11,7 +11,10 @@ import { discoverNamespaces } from './kubernetes/read/discover-namespaces.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
 import { discoverServices } from './systemd/read/discover-services.ts';
 
-export type DiscoverFrom = { host: PlaceOf<'ssh'> | 'laptop' } | { cluster: PlaceOf<'kubernetes'> } | { file: string };
+export type DiscoverFrom =
+  | { host: TargetOf<'ssh'> | 'laptop' }
+  | { cluster: TargetOf<'kubernetes'> }
+  | { file: string };
 
 /** Parses `ssh://[USER@]HOST[:PORT]`, `kubernetes://CONTEXT[/NAMESPACE]` or the path of a Compose file. */
 export function parseFrom(text: string, cwd: string): DiscoverFrom {
@@ -28,7 +31,7 @@ export function parseFrom(text: string, cwd: string): DiscoverFrom {
   };
 }
 
-function parseCluster(text: string): PlaceOf<'kubernetes'> {
+function parseCluster(text: string): TargetOf<'kubernetes'> {
   const address = parseClusterAddress(text);
   if (address === null)
     throw new EngineError('usage', 'The source is not a valid address of a namespace.', {

@@ -8,11 +8,11 @@ import type { RebuildTask } from '../rebuild/task.ts';
 const CAPTURE_BYTES = 7_500;
 
 /** More than this never fit, and a replaced program folder can have thousands of files. */
-const MOST_ENTRIES = 200;
+const MAX_ENTRIES = 200;
 
 function shorten(all: SiteHandover & { kept: KeptItem[] }, items: readonly string[]): SiteHandover {
   const total = all.dns.length + all.paused.length + all.kept.length;
-  for (let count = Math.min(total, MOST_ENTRIES); ; count -= 1) {
+  for (let count = Math.min(total, MAX_ENTRIES); ; count -= 1) {
     const dns = all.dns.slice(0, count);
     const paused = all.paused.slice(0, count);
     const kept = all.kept.slice(0, count);

@@ -2,7 +2,7 @@
 import { sqlText } from '../../contract/quoting.ts';
 import type { DatabaseServer } from '../../contract/snapshot.ts';
 import { isOnCluster } from '../../contract/system.ts';
-import { findServer } from '../runbooks/system-file/rebuild/data-of-place.ts';
+import { findServer } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../runbooks/system-file/rebuild/database-actions.ts';
 import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
 

@@ -6,7 +6,7 @@ import { type ExpiredCertificate, findExpiredCertificates } from '../snapshots/c
 import { warning } from './findings.ts';
 import type { TaskContext } from './task.ts';
 
-const MOST_CERTIFICATES = 5;
+const MAX_CERTIFICATES = 5;
 const TITLE_CHARACTERS = 200;
 
 const locationOf = ({ runtime }: Snapshot, { path }: ExpiredCertificate): string =>
@@ -22,7 +22,7 @@ export function describeRenewal(snapshot: Snapshot, certificate: ExpiredCertific
 
 export async function checkCertificates(snapshot: Snapshot, now: number): Promise<RebuildFinding[]> {
   const expired = await findExpiredCertificates(snapshot, now);
-  return expired.slice(0, MOST_CERTIFICATES).map((one) => {
+  return expired.slice(0, MAX_CERTIFICATES).map((one) => {
     const text = one.in_data === null ? one.fault : `${one.fault} The backup may have a newer one.`;
     return warning('certificate', text, describeRenewal(snapshot, one));
   });
@@ -41,7 +41,7 @@ export async function listRenewals(context: TaskContext): Promise<string[]> {
   const expired = await findExpiredCertificates(snapshot, context.clock.now());
   const titles = expired
     .filter((one) => seen !== '' || !isOfHealthCheck(context, one))
-    .slice(0, MOST_CERTIFICATES)
+    .slice(0, MAX_CERTIFICATES)
     .map((one) => `Renew the expired certificate for ${one.names[0] ?? ''} in ${locationOf(snapshot, one)}`);
   if (seen !== undefined && seen !== '' && !expired.some((one) => isOfHealthCheck(context, one)))
     titles.push(`Replace the certificate for ${checkedHostOf(context)}, which failed the health check`);

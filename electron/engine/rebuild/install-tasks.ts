@@ -1,6 +1,6 @@
 /** The tasks of `install` on a host. Decrypted files only exist in memory and in the pipe to the host. */
 import { pluralize } from '../../contract/wording.ts';
-import { contains, holdsDatabaseFiles } from '../runbooks/system-file/rebuild/data-of-place.ts';
+import { contains, holdsDatabaseFiles } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { archiveOf } from '../snapshots/store/files-archive.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
 import { parseAddressMap, withNewAddresses } from './addresses.ts';

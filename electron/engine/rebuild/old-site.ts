@@ -12,8 +12,8 @@ import { ownAddresses } from './addresses.ts';
 import type { ProbeRequest } from './platform.ts';
 
 const PATIENCE_MS = 2_000;
-const MOST_PORTS = 20;
-const MOST_ADDRESSES = 4;
+const MAX_PORTS = 20;
+const MAX_ADDRESSES = 4;
 
 /** These errors say nothing about the host: its name has no address, or this laptop has no route to it. */
 const UNTOLD = ['ENOTFOUND', 'EAI_AGAIN', 'ENETUNREACH'];
@@ -61,7 +61,7 @@ export async function probeOldHost(request: ProbeRequest): Promise<OldSiteProbe 
     .filter(({ protocol, address, port }) => protocol === 'tcp' && port > 0 && !/^(?:127\.|\[?::1)/u.test(address))
     .map(({ port }) => port);
   // Without a published port, only a host that is off or fenced shows that nothing runs there.
-  const ports = published.length === 0 ? [Number(old.port || 22)] : [...new Set(published)].slice(0, MOST_PORTS);
+  const ports = published.length === 0 ? [Number(old.port || 22)] : [...new Set(published)].slice(0, MAX_PORTS);
   const probe = async (host: string) => {
     const results = await Promise.all(ports.map((port) => answers(host, port, signal)));
     return { host, isTold: !results.includes(null), open: ports.filter((_, index) => results[index] === true) };
@@ -70,7 +70,7 @@ export async function probeOldHost(request: ProbeRequest): Promise<OldSiteProbe 
   const targetAddress = await request.findTargetAddress();
   // The name may be an alias in the SSH configuration, or DNS may be down.
   const known = ownAddresses(snapshot).filter((address) => address !== targetAddress);
-  const probed = byName.isTold ? [byName] : await Promise.all(known.slice(0, MOST_ADDRESSES).map(probe));
+  const probed = byName.isTold ? [byName] : await Promise.all(known.slice(0, MAX_ADDRESSES).map(probe));
   for (const { host, open } of probed)
     if (open.length > 0)
       return {

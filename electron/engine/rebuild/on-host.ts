@@ -33,7 +33,7 @@ export function onHost(platform: HostPlatform): RebuildPlatform {
   };
 }
 
-const MOST_NAMES = 12;
+const MAX_NAMES = 12;
 
 /** @param healthUrl Empty if the health check is not a URL. */
 export function hostNames({ certificates }: Snapshot, healthUrl: string): string[] {
@@ -44,7 +44,7 @@ export function hostNames({ certificates }: Snapshot, healthUrl: string): string
     .flatMap((entry) => /^DNS:(.+)/u.exec(entry)?.[1] ?? []);
   return [...new Set([checked ?? '', ...certified])]
     .filter((name) => /^[\w*.-]{1,253}$/u.test(name) && name.includes('.') && isIP(name) === 0)
-    .slice(0, MOST_NAMES);
+    .slice(0, MAX_NAMES);
 }
 
 function listDnsRecords(context: TaskContext): SiteHandover['dns'] {

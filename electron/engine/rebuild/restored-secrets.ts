@@ -8,7 +8,7 @@ import type { SystemFile } from '../../contract/system.ts';
 import { toCanonicalJson } from '../base/files/canonical-json.ts';
 import type { RestoredSecret } from '../audit-log/action-items/listed-secrets.ts';
 import { siteOfBackup, siteOfHost } from '../runbooks/system-file/site-of.ts';
-import { fillValues } from '../runbooks/system-file/works-address.ts';
+import { fillValues } from '../runbooks/system-file/health-check-address.ts';
 
 export interface RestoredSystem {
   /** The runbook of the run, and those that it calls. */

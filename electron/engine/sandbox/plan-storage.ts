@@ -1,7 +1,7 @@
 /** Decides what a throwaway host keeps on disk. A snapshot's files may hold secrets, so they stay in memory. */
 import { posix } from 'node:path';
 import type { Snapshot } from '../../contract/snapshot.ts';
-import { contains } from '../runbooks/system-file/rebuild/data-of-place.ts';
+import { contains } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { deviceOf } from '../snapshots/compose-file/bound-volumes.ts';
 import { ON_DISK } from './scripts/build.ts';
 import type { HostMount } from './throwaway-host.ts';

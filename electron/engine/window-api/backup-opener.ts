@@ -8,7 +8,7 @@ import type { BackupSource, RecognisedBackup } from '../../contract/prove.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { parseTypedPath } from '../base/files/typed-path.ts';
 import { attempt } from '../base/platform/attempt.ts';
-import type { BackupProofs } from '../checks/restore-test/proofs.ts';
+import type { BackupRestoreTests } from '../checks/restore-test/proofs.ts';
 
 const HOLD_MS = 30 * 60_000;
 
@@ -30,10 +30,10 @@ export function resolveSource({ at, key_file, credentials, ca, ...rest }: Backup
 }
 
 export class BackupOpener {
-  readonly #proofs: BackupProofs;
+  readonly #proofs: BackupRestoreTests;
   #held: { backup: RecognisedBackup; passphrase: Uint8Array; timer: NodeJS.Timeout } | null = null;
 
-  constructor(proofs: BackupProofs) {
+  constructor(proofs: BackupRestoreTests) {
     this.#proofs = proofs;
   }
 

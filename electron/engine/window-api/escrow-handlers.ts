@@ -15,7 +15,7 @@ import { parseKnownAnswer } from '../keys/register/known-answer-file.ts';
 import { inspectNetwork } from '../keys/register/network.ts';
 import { custodianCardsPaper, renderEscrowDocument, verificationPaper } from '../keys/register/escrow-documents.ts';
 import { readVerificationRecord, viewEscrowRegister, type EscrowRegisterHost } from '../keys/register/register.ts';
-import { findBackupsOfSet } from '../keys/register/backup-places.ts';
+import { findBackupsOfSet } from '../keys/register/backup-locations.ts';
 import { defineBackupSet, removeBackupSet, withSystemSets } from '../keys/register/backup-sets.ts';
 import { viewBackupSet } from '../keys/register/coverage-matrix.ts';
 import type { Handlers } from './serve-page.ts';

@@ -24,18 +24,18 @@ export function incidentHandlers(folder: DataFolder, conductor: IncidentConducto
     'incident.prepare': (request) => prepareIncident(folder, request),
     'incident.check': (request) => checkIncident(folder, request),
     'incident.start': (request) => {
-      refuseDrill(request.systems);
+      refuseExercise(request.systems);
       return conductor.start(request);
     },
     'incident.resume': (request) => conductor.resume(request),
     'incident.start-system': (request) => conductor.startSystem(request),
     'incident.hand-over': (request) => conductor.handOver(request),
     'incident.open': (opening) => {
-      refuseDrill(opening.runbooks);
+      refuseExercise(opening.runbooks);
       return said(incidents.open(opening));
     },
     'incident.add': ({ id, ...what }) => {
-      refuseDrill(what.runbooks);
+      refuseExercise(what.runbooks);
       return said(incidents.add(id, what));
     },
     'incident.remove': ({ id, ...what }) => said(incidents.remove(id, what)),
@@ -49,7 +49,7 @@ export function incidentHandlers(folder: DataFolder, conductor: IncidentConducto
   } satisfies Partial<Handlers>;
 }
 
-function refuseDrill(runbooks: readonly string[]): void {
+function refuseExercise(runbooks: readonly string[]): void {
   if (runbooks.some(isDemoId))
     throw new EngineError('refused', 'The demo cannot be part of an incident because it uses a separate data folder.', {
       hint: 'Select runbooks for your own systems.',

@@ -12,8 +12,8 @@ import { viewParticipants } from '../recovery/run/state/tabletop/view-exercise.t
 import { formatBytes } from '../../contract/wording.ts';
 import type { Greeting, HomeView } from '../../contract/home.ts';
 import type { DataFolderOptions } from '../data-folder/open/folder-options.ts';
-import { createDrillCalendar } from '../data-folder/exercises/calendar.ts';
-import { listDueDrills } from '../data-folder/exercises/due-drills.ts';
+import { createExerciseCalendar } from '../data-folder/exercises/calendar.ts';
+import { listDueExercises } from '../data-folder/exercises/due-drills.ts';
 import { EscrowHandlers, type KeyTarget } from './escrow-handlers.ts';
 import { decodeTextOrThrow } from '../base/files/read-text-file.ts';
 import { readTimer } from '../data-folder/open/read-timer.ts';
@@ -22,7 +22,7 @@ import { listEscrowedKeys } from '../features/status/read-escrowed-keys.ts';
 import { readLaptopFacts } from '../features/status/read-laptop-facts.ts';
 import { systemRow } from '../features/status/system-row.ts';
 import { readOutageStatus } from '../audit-log/service-status/outage.ts';
-import { hasProvenBackup } from '../checks/restore-test/read-proofs.ts';
+import { hasVerifiedBackup } from '../checks/restore-test/read-restore-tests.ts';
 import { createSecretCache } from '../checks/readiness/secret-cache.ts';
 import { lintPaths } from '../runbooks/format/lint.ts';
 import { type LibraryEntry, listUnloaded } from '../runbooks/format/library.ts';
@@ -54,9 +54,9 @@ import { watchOthers } from './watch-others.ts';
 import { attempt } from '../base/platform/attempt.ts';
 import { watchSurvivors } from './watch-survivors.ts';
 import { areExamplesHidden, isExample, withoutHiddenExamples } from '../runbooks/format/examples.ts';
-import { markOutage, viewOutage } from '../features/tasks/outage.ts';
+import { markOutage, viewServiceStatus } from '../features/tasks/outage.ts';
 import { summariseRunbook } from '../features/tasks/runbooks.ts';
-import { readProofMarks } from '../recovery/point-selection/proof-marks.ts';
+import { readRestoreTestMarks } from '../recovery/point-selection/proof-marks.ts';
 import { viewSystem } from '../features/status/system-view.ts';
 import { IncidentConductor } from '../features/start-incident/conductor.ts';
 import { editSystem } from '../features/tasks/edit-system.ts';
@@ -277,7 +277,11 @@ export class ConsoleEngine implements PageEngine {
     return {
       'app.echo': ({ text }) => ({ text }),
       'drill.calendar': () =>
-        createDrillCalendar(real.library.inUse.runbooks(), this.#folders.listRunSummaries(), this.#options.clock.now()),
+        createExerciseCalendar(
+          real.library.inUse.runbooks(),
+          this.#folders.listRunSummaries(),
+          this.#options.clock.now(),
+        ),
       'home.view': async () => this.#home(),
       'runbook.list': () => {
         const hidesExamples = areExamplesHidden(real.dataDir);
@@ -298,7 +302,7 @@ export class ConsoleEngine implements PageEngine {
           at: new Date(this.#options.clock.now()),
           installed: () => readDependencies(this.#folders.real.library),
         }),
-      'outage.view': () => viewOutage(real),
+      'outage.view': () => viewServiceStatus(real),
       'outage.mark': ({ dead, by }) => {
         const view = markOutage(real, dead, by);
         for (const runbook of real.library.runbooks()) this.#publishReadiness(runbook);
@@ -364,13 +368,13 @@ export class ConsoleEngine implements PageEngine {
       runbooks,
       unloaded: listUnloaded(entries),
       runs,
-      drills: listDueDrills(runbooks, runs, this.#options.clock.now()),
+      drills: listDueExercises(runbooks, runs, this.#options.clock.now()),
       findings: createCombinedPlan(folders, runbooks).findings,
       kit: await this.#kitLines(entries),
       people: people.list().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
-      hasProvenBackup: hasProvenBackup(journal),
+      hasVerifiedBackup: hasVerifiedBackup(journal),
       hasTimer: readTimer({ dataDir }) !== null,
-      marks: readProofMarks(journal),
+      marks: readRestoreTestMarks(journal),
       suspicions: folders.real.suspicions(),
       now: this.#options.clock.now(),
       dead: readOutageStatus(journal).dead,

@@ -1,24 +1,24 @@
 /** IPC handlers for testing a backup, and for saving, bisecting and printing the results. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { isProven } from '../../contract/nightly.ts';
+import { isVerified } from '../../contract/nightly.ts';
 import type { KeptRunbook } from '../../contract/proposed-check.ts';
-import type { ProofView } from '../../contract/prove-methods.ts';
+import type { RestoreTestView } from '../../contract/prove-methods.ts';
 import type { BackupProof } from '../../contract/prove.ts';
 import { namesInFolder } from '../base/files/file-access.ts';
-import { checkKeepRequest, saveProofsAsSystem } from '../features/system-plan/keep-proof.ts';
+import { checkKeepRequest, saveRestoreTestsAsSystem } from '../features/system-plan/keep-proof.ts';
 import { isRehearsalUnisolated } from '../features/system-plan/rehearse-saved.ts';
 import { offerParts } from '../features/system-plan/offer-parts.ts';
 import { listOwnSystems } from '../features/system-plan/own-systems.ts';
 import { proposeChecks } from '../features/system-plan/propose-checks.ts';
 import { normalizeWords } from '../features/nightly/auditor-pick.ts';
 import { signPaper } from '../reports/signed-pages/paper.ts';
-import { proofPaper } from '../reports/signed-pages/proof-page.ts';
+import { restoreTestPaper } from '../reports/signed-pages/proof-page.ts';
 import { writeReport } from '../reports/run-report/write-report.ts';
 import { RUNBOOK_SUFFIX } from '../runbooks/format/library.ts';
 import { savePlan } from '../features/system-plan/save-plan.ts';
-import { planStarter } from '../features/system-plan/templates/plan-starter.ts';
-import { readStarter, starterFor, takesBackup } from '../features/system-plan/templates/starters.ts';
+import { planTemplate } from '../features/system-plan/templates/plan-template.ts';
+import { readTemplate, templateFor, takesBackup } from '../features/system-plan/templates/templates.ts';
 import { BackupOpener, resolveTypedPath } from './backup-opener.ts';
 import { ProveWorker } from './prove-worker.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
@@ -37,8 +37,8 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
   const opener = new BackupOpener(proofs);
   const worker = new ProveWorker(opener, clock, publisher);
   const kept = new Map<string, KeptRunbook>();
-  const searches = new Map<string, ProofView['search']>();
-  const pickedRows = new Map<string, ProofView['picked_rows']>();
+  const searches = new Map<string, RestoreTestView['search']>();
+  const pickedRows = new Map<string, RestoreTestView['picked_rows']>();
   const about = ({ id, backup }: BackupProof) => ({
     proof: id,
     name: backup.name,
@@ -68,7 +68,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       checkKeepRequest(folder, request); // Reject a duplicate name while the form is still open.
       worker.start({ task: 'keep', ...about(proof) }, async (task) => {
         const backups = [{ proof, checks, knownSecret, passphrase: task.passphrase }];
-        const runbook = await saveProofsAsSystem(folder, { ...task, ...request, backups });
+        const runbook = await saveRestoreTestsAsSystem(folder, { ...task, ...request, backups });
         kept.set(runbook.proof.id, runbook);
         publisher.emit({ event: 'runbooks.changed' });
         return runbook.proof.id;
@@ -108,7 +108,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       return {
         proof,
         runbook,
-        proposed: isProven(proof.outcome) ? proposeChecks(proof) : [],
+        proposed: isVerified(proof.outcome) ? proposeChecks(proof) : [],
         parts: offerParts(proof),
         is_unisolated: isRehearsalUnisolated(folder, [proof]),
         systems: runbook === null ? listOwnSystems(folder) : [],
@@ -117,7 +117,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
         search: searches.get(id) ?? null,
         picked_rows: pickedRows.get(id) ?? [],
         accepted_by: proof.comparison?.id == null ? null : proofs.acceptedBy(proof.comparison.id),
-        starter: starterFor(proof),
+        starter: templateFor(proof),
       };
     },
     'prove.accept': ({ id, by }) => {
@@ -127,20 +127,20 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
     },
     'prove.page': ({ id }) => {
       const proof = proofs.get(id);
-      return { copy: proof.copy.name, html: signPaper(folder.journal, proofPaper(folder, proof)) };
+      return { copy: proof.copy.name, html: signPaper(folder.journal, restoreTestPaper(folder, proof)) };
     },
     'prove.write': ({ id, path }) => {
-      writeReport(path, signPaper(folder.journal, proofPaper(folder, proofs.get(id))));
+      writeReport(path, signPaper(folder.journal, restoreTestPaper(folder, proofs.get(id))));
       return { path };
     },
     'prove.starter': ({ id, name, into }) => {
       const { by, backup } = proofs.get(id);
-      const starter = readStarter(name);
+      const starter = readTemplate(name);
       const backups = takesBackup(starter, backup) ? backup.pattern : null;
       // A runbook saved from the same restore test may already use the template's default id and file name.
       const ownId = `${starter.name}-recovery`;
       const path = join(into, `${ownId}${RUNBOOK_SUFFIX}`);
-      savePlan(planStarter(starter, { path, id: ownId, author: { owner: by, now: new Date(clock.now()) }, backups }));
+      savePlan(planTemplate(starter, { path, id: ownId, author: { owner: by, now: new Date(clock.now()) }, backups }));
       return { path };
     },
   } satisfies Partial<Handlers>;

@@ -1,7 +1,7 @@
 /** Runs one restore at a time for the window, independently of the current screen. */
 import { EngineError, toEnvelope } from '../../contract/errors.ts';
 import type { ProveActivity } from '../../contract/prove-methods.ts';
-import type { ProofProgress, RecognisedBackup } from '../../contract/prove.ts';
+import type { RestoreTestProgress, RecognisedBackup } from '../../contract/prove.ts';
 import type { Clock } from '../base/platform/clock.ts';
 import type { BackupOpener } from './backup-opener.ts';
 import type { EventPublisher } from './serve-page.ts';
@@ -10,7 +10,7 @@ export interface ProveTask {
   backup: RecognisedBackup;
   passphrase: Uint8Array | undefined;
   signal: AbortSignal;
-  onProgress(progress: ProofProgress): void;
+  onProgress(progress: RestoreTestProgress): void;
   onStage(stage: string): void;
 }
 

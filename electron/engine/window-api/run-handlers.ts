@@ -5,8 +5,8 @@ import type { Handlers } from './serve-page.ts';
 import { systemsByRole } from '../audit-log/people/known-roles.ts';
 import type { RealAndDemoFolders } from './real-and-demo-folders.ts';
 import { toSlot } from '../recovery/point-selection/chosen-copies.ts';
-import { proveOfferedCopy } from '../features/tasks/prove-offered-copy.ts';
-import { testPlaces } from '../features/test-targets/test-places.ts';
+import { proveOfferedRestorePoint } from '../features/tasks/prove-offered-restore-point.ts';
+import { testTargets } from '../features/test-targets/test-targets.ts';
 import { exercisePaper, paperSourceOf } from '../recovery/tabletop/exercise-papers.ts';
 import { acceptHostKey } from '../audit-log/journal/host-keys.ts';
 import { offerSnapshots } from '../features/tasks/offer-snapshots.ts';
@@ -19,7 +19,7 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
       run: (await (await folders.openForWrite(request.id)).runs.start(request, 'step')).id,
     }),
     'run.test-places': async ({ id, params, run }) => ({
-      tests: await testPlaces(folders.ofRunbook(id), id, params, run),
+      tests: await testTargets(folders.ofRunbook(id), id, params, run),
     }),
     'run.snapshots': (request) => offerSnapshots(folders.ofRunbook(request.id), request),
     'incident.timeline': (request) => readRestoreTimeline(folders.ofRunbook(request.runbooks[0] ?? ''), request),
@@ -27,9 +27,9 @@ export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly s
       acceptHostKey(folders.real.journal, key, { by, unattended: false });
       return {};
     },
-    'run.prove-copy': async (request) => ({ summary: (await proveOfferedCopy(folders.real, request)).summary }),
+    'run.prove-copy': async (request) => ({ summary: (await proveOfferedRestorePoint(folders.real, request)).summary }),
     'run.copies': async ({ run }) => ({
-      copies: ((await folders.ofRun(run).runs.live(run)?.offerCopies()) ?? []).map(toSlot),
+      copies: ((await folders.ofRun(run).runs.live(run)?.offerRestorePoints()) ?? []).map(toSlot),
     }),
     'run.correct-outage': (request) => folders.ofRun(request.run).runs.correctOutageTime(request),
     'run.list': () => ({ runs: folders.listRunSummaries() }),

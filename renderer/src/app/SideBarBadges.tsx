@@ -52,7 +52,7 @@ export function LaptopBadge({ home: { kit } }: BadgeProps) {
   return <Badge count={bad.length} shape="failed" words={NAVIGATION.laptop(bad.join(', '))} />;
 }
 
-export function DrillsBadge({ home: { drills } }: BadgeProps) {
+export function ExercisesBadge({ home: { drills } }: BadgeProps) {
   return <Badge count={overdue(drills)} shape="needs" words={NAVIGATION.lateDrills(overdue(drills))} />;
 }
 

@@ -8,7 +8,7 @@ import type { HomeView } from '../../../electron/contract/home.ts';
 import type { Route } from './route.ts';
 import {
   ActionItemsBadge,
-  DrillsBadge,
+  ExercisesBadge,
   EscrowBadge,
   LaptopBadge,
   RecoverBadge,
@@ -56,7 +56,7 @@ export function listEntries(home: HomeView | null): Entry[] {
   return [
     { ...entry('systems', Server, SystemsBadge, { screen: 'home' }), shortcut: 'h' },
     entry('recover', RotateCcw, RecoverBadge, partsOfRecover(home)),
-    entry('exercises', Presentation, DrillsBadge, { screen: 'drills' }),
+    entry('exercises', Presentation, ExercisesBadge, { screen: 'drills' }),
     entry('keys', KeyRound, EscrowBadge, { screen: 'escrow', id: null }),
     entry('reports', ScrollText, ActionItemsBadge, [
       { title: PART_TITLES.reports, route: { screen: 'reports' } },

@@ -37,11 +37,13 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     entry: 'systems',
   },
   proof: {
-    component: lazyScreen(async () => (await import('../screens/prove/ProofScreen.tsx')).ProofScreen),
+    component: lazyScreen(async () => (await import('../screens/prove/RestoreTestScreen.tsx')).RestoreTestScreen),
     entry: 'systems',
   },
   'proof-page': {
-    component: lazyScreen(async () => (await import('../screens/prove/ProofPageScreen.tsx')).ProofPageScreen),
+    component: lazyScreen(
+      async () => (await import('../screens/prove/RestoreTestPageScreen.tsx')).RestoreTestPageScreen,
+    ),
     entry: 'systems',
   },
   runbook: {
@@ -77,7 +79,7 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     entry: null,
   },
   drills: {
-    component: lazyScreen(async () => (await import('../screens/drills/DrillsScreen.tsx')).DrillsScreen),
+    component: lazyScreen(async () => (await import('../screens/drills/ExercisesScreen.tsx')).ExercisesScreen),
     entry: 'exercises',
   },
   escrow: {

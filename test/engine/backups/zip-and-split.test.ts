@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findCopies } from '../../../electron/engine/backups/restore-points/find-copies.ts';
+import { findRestorePoints } from '../../../electron/engine/backups/restore-points/find-restore-points.ts';
 import { THIS_LAPTOP } from '../../../electron/engine/backups/restore-points/this-laptop.ts';
 import { commandFolder, type CommandFolder } from '../../support/command-folder.ts';
 import { flipped } from '../../support/damage.ts';
@@ -13,7 +13,7 @@ import { ITEMS, LAMPS_SQL, PASSPHRASE, runIn, writeDocuments } from './conforman
 let here: CommandFolder;
 let bench: Bench;
 const at = (name: string): string => join(here.folder, name);
-const splitOf = async (path: string) => (await findCopies(path, THIS_LAPTOP)).copies.map(({ split }) => split);
+const splitOf = async (path: string) => (await findRestorePoints(path, THIS_LAPTOP)).copies.map(({ split }) => split);
 const pack = (...argv: string[]): string => runIn(at('app'), argv);
 
 beforeAll(() => {

@@ -10,7 +10,7 @@ import { parseWalSegment } from '../../../electron/engine/backups/contents/postg
 import { POSTGRES } from '../../../electron/engine/backups/contents/sql-dialects.ts';
 import { scanOnDisk, StreamScan } from '../../../electron/engine/backups/file-types/run-scan.ts';
 import { readBundleHeader } from '../../../electron/engine/backups/formats/git/bundle-chain.ts';
-import { DumpDamaged } from '../../../electron/engine/backups/formats/postgres-dump/dump-item.ts';
+import { CorruptDump } from '../../../electron/engine/backups/formats/postgres-dump/dump-item.ts';
 import { filterPsqlInput } from '../../../electron/engine/backups/formats/postgres-dump/filter-psql-input.ts';
 import { passwordFits } from '../../../electron/engine/snapshots/checks/data/password-hashes.ts';
 import { SCHEMES } from '../../../electron/engine/snapshots/checks/master-key/schemes.ts';
@@ -82,7 +82,7 @@ it('a corrupt SQL dump reaches psql the same way in any chunks, or is refused', 
     return (await buffer(filterPsqlInput(streamOf(bytes, size), options))).toString('latin1');
   };
   const inputs = damaged(sample, [...'\\\'";$`', '/*', '--', '\\.\n']);
-  return fuzz(inputs, { rounds: 100, refusals: [DumpDamaged] }, async (bytes) => {
+  return fuzz(inputs, { rounds: 100, refusals: [CorruptDump] }, async (bytes) => {
     expect(await filter(bytes, 7)).toBe(await filter(bytes, 1000));
   });
 });

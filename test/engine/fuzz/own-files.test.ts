@@ -18,7 +18,7 @@ import { importRunbook } from '../../../electron/engine/runbooks/authoring/impor
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
 import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { withExposedParams } from '../../../electron/engine/runbooks/system-file/open-values.ts';
-import { readStarter } from '../../../electron/engine/features/system-plan/templates/starters.ts';
+import { readTemplate } from '../../../electron/engine/features/system-plan/templates/templates.ts';
 import { damaged, fuzz, STRAY_VALUE, withOtherValue, YAML_MARKS } from '../../support/fuzz.ts';
 import { makeBench } from '../../support/probe.ts';
 
@@ -30,7 +30,7 @@ const withSystem = (text: string, system: Buffer | null) =>
   parseRunbook(Buffer.from(text), 'own.runbook.md', (file) => (file === 'system.yaml' ? system : null));
 
 it.each(['postgres', 'wordpress', 'compose'])('a damaged system file is judged in words: %s', (name) => {
-  const { text, system } = readStarter(name);
+  const { text, system } = readTemplate(name);
   expect(withSystem(text, Buffer.from(system)).runbook).not.toBeNull();
   const names = (system.match(/(?<=^ {2})\w+(?=:)/gmu) ?? []).flatMap((one) => [one, `'{{${one}}}'`]);
   const inputs = fc.oneof(damaged(Buffer.from(system), YAML_MARKS), withOtherValue(system, names));

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { DumpDamaged, type DumpItems } from '../../../electron/engine/backups/formats/postgres-dump/dump-item.ts';
+import { CorruptDump, type DumpItems } from '../../../electron/engine/backups/formats/postgres-dump/dump-item.ts';
 import { openArchive } from '../../../electron/engine/backups/formats/postgres-dump/read-archive.ts';
 import { readSqlDump } from '../../../electron/engine/backups/formats/postgres-dump/read-sql.ts';
 import { SqlDumpNotes } from '../../../electron/engine/backups/formats/postgres-dump/sql-dump-notes.ts';
@@ -13,7 +13,7 @@ import { InconclusiveError } from '../../../electron/engine/backups/core/outcome
 
 const SAMPLES = fileURLToPath(new URL('../../fixtures/pg-dump', import.meta.url));
 const sample = (...name: string[]): Buffer => readFileSync(join(SAMPLES, ...name));
-const refusals = [DumpDamaged, InconclusiveError];
+const refusals = [CorruptDump, InconclusiveError];
 
 const bench = makeBench();
 afterAll(() => bench.remove());

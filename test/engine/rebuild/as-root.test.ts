@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { asRoot } from '../../../electron/engine/runbooks/system-file/targets/command-words.ts';
+import { asRoot } from '../../../electron/engine/runbooks/system-file/targets/command-wrappers.ts';
 import { commandFolder } from '../../support/command-folder.ts';
 
 it.skipIf(process.platform === 'win32')('uses sudo only if the login is not root', () => {

@@ -9,7 +9,7 @@ import { type ParsedRunbook, parseRunbook } from '../../../electron/engine/runbo
 import { ancestorsOf } from '../../../electron/engine/runbooks/format/rules/order-rules.ts';
 import { fillTemplate } from '../../../electron/engine/runbooks/format/template.ts';
 import { runbookForMode } from '../../../electron/engine/runbooks/system-file/for-mode.ts';
-import { dataItemOfPlace } from '../../../electron/engine/runbooks/system-file/rebuild/data-of-place.ts';
+import { dataItemOfTarget } from '../../../electron/engine/runbooks/system-file/rebuild/data-of-target.ts';
 import { paramsOfAddress } from '../../../electron/engine/runbooks/system-file/rebuild/host-params.ts';
 import { planRebuild } from '../../../electron/engine/features/system-plan/plan-rebuild.ts';
 import { sampleShop, sampleShopFiles } from './sample-shop.ts';
@@ -87,8 +87,8 @@ describe('the planned runbooks', () => {
     const { places, placeOfItem } = planRebuild({ deployment, host: 'server', restores, hasHealthCheck: true });
     const system = { places: { ...existing, ...places, inner: { folder: 'avatars', on: 'uploads' } } };
     for (const { id } of deployment.data)
-      expect(dataItemOfPlace(system, placeOfItem[id] ?? '', deployment)?.id).toBe(id);
-    expect(dataItemOfPlace(system, 'inner', deployment)).toBeNull();
+      expect(dataItemOfTarget(system, placeOfItem[id] ?? '', deployment)?.id).toBe(id);
+    expect(dataItemOfTarget(system, 'inner', deployment)).toBeNull();
   });
 });
 

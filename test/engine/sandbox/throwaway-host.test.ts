@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { runTool } from '../../../electron/engine/base/tool/run-tool.ts';
-import { PLACE_OPTION } from '../../../electron/contract/ssh-place.ts';
+import { TARGET_OPTION } from '../../../electron/contract/ssh-place.ts';
 import { SshTransport } from '../../../electron/engine/base/tool/ssh/ssh-transport.ts';
 import { type HostSpec, startHostFor } from '../../../electron/engine/sandbox/rebuild-host.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../support/hosts/host-lab.ts';
@@ -54,7 +54,7 @@ async function sandboxOn(
   });
   const host = { address: '', name: '', os: '', platform, host_keys, ip_addresses: [] };
   await storeSnapshot(dataDir, await sampleReading({ deployment: { host } }));
-  const on = ['ssh', `${PLACE_OPTION}server`, '--', `${user}@${server.address}`, 'sh'];
+  const on = ['ssh', `${TARGET_OPTION}server`, '--', `${user}@${server.address}`, 'sh'];
   const env = { ...lab.env, PATH: process.env['PATH'] ?? '' };
   const start = () =>
     startHostFor({ kind: 'host', system: 'shop', runs, on }, { dataDir, runTool: ssh.runTool, env }, true);

@@ -1,13 +1,18 @@
 /** A system's page after a month of nightly runs, the last of which failed. */
 import type { SystemRow } from '../../../electron/contract/home.ts';
-import type { BackupHistory, NightState, SnapshotView, SystemView } from '../../../electron/contract/system-view.ts';
+import type {
+  BackupHistory,
+  NightlyRunState,
+  SnapshotView,
+  SystemView,
+} from '../../../electron/contract/system-view.ts';
 import { DAY_MS, iso } from '../../../electron/contract/wording.ts';
 import { Prerequisite } from '../../../electron/contract/prerequisites.ts';
 import { RESTORED, sampleRow } from '../../support/system-row.ts';
 
-const GAPS: Readonly<Record<number, NightState>> = { 5: 'untried', 6: 'untried', 12: 'no-copy', 19: 'untried' };
+const GAPS: Readonly<Record<number, NightlyRunState>> = { 5: 'untried', 6: 'untried', 12: 'no-copy', 19: 'untried' };
 
-function backup(title: string, size: number, last: NightState): BackupHistory {
+function backup(title: string, size: number, last: NightlyRunState): BackupHistory {
   const nights = Array.from({ length: 30 }, (_, night) => {
     const state = night === 29 ? last : (GAPS[night] ?? 'proven');
     const day = iso(Date.now() - (29 - night) * DAY_MS).slice(0, 10);

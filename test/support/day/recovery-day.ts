@@ -35,7 +35,7 @@ export const JUMPS_MS = { 'clock-back': -120 * MINUTE, 'clock-forward': 30 * MIN
 export const UNPLANNED_BYTES = 1_000_000;
 const OPERATOR = { operator: 'kim-lee', passphrase: 'four quiet words here' };
 /** Upper bound on the notes that may still fit in the journal's write-ahead log when the disk is full. */
-const MOST_NOTES = 2000;
+const MAX_NOTES = 2000;
 
 export type Trouble = 'none' | 'window-closed' | 'sleep' | 'full-disk' | keyof typeof JUMPS_MS;
 
@@ -278,7 +278,7 @@ class Day {
   }
 
   async #noteUntilRefused(run: Day['runs'][number]): Promise<void> {
-    for (let count = 0; count < MOST_NOTES; count += 1) {
+    for (let count = 0; count < MAX_NOTES; count += 1) {
       try {
         await this.#note(run, `The disk is full, note ${count}`);
       } catch (thrown) {

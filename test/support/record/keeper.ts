@@ -16,8 +16,8 @@ import { editSystem } from '../../../electron/engine/features/tasks/edit-system.
 import { draftEscrow } from '../../../electron/engine/features/tasks/escrow-draft.ts';
 import { SheetReadBack } from '../../../electron/engine/keys/register/read-back.ts';
 import { savePlan } from '../../../electron/engine/features/system-plan/save-plan.ts';
-import { planStarter } from '../../../electron/engine/features/system-plan/templates/plan-starter.ts';
-import { readStarter } from '../../../electron/engine/features/system-plan/templates/starters.ts';
+import { planTemplate } from '../../../electron/engine/features/system-plan/templates/plan-template.ts';
+import { readTemplate } from '../../../electron/engine/features/system-plan/templates/templates.ts';
 import type { RunCommand } from '../../../electron/contract/run.ts';
 import { typedPage } from '../paper-sheets.ts';
 import { startS3StandIn } from '../s3-stand-in.ts';
@@ -135,7 +135,7 @@ async function keepSystem(): Promise<void> {
   const author = { owner: by, now: new Date() };
   say('begin');
   savePlan(
-    planStarter(readStarter('redis'), { path: join(own, 'cache.runbook.md'), id: 'cache', author, backups: null }),
+    planTemplate(readTemplate('redis'), { path: join(own, 'cache.runbook.md'), id: 'cache', author, backups: null }),
   );
   say('ack');
   await addSigned(own);

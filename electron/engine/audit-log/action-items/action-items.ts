@@ -184,7 +184,7 @@ export class ActionItems {
       throw new EngineError('refused', `Action item ${id} already exists in ${runbook}.`, {
         hint: 'Edit the existing item, or choose another ID.',
       });
-    this.#refuseDrill(runbook, said.retest_drill);
+    this.#refuseExercise(runbook, said.retest_drill);
     const made = id ?? freeId(said.title, taken);
     const event = this.#toEvent(
       ITEM_RAISED,
@@ -213,7 +213,7 @@ export class ActionItems {
       throw new EngineError('refused', 'No changes were specified for the action item.', {
         hint: 'Provide at least one new value, such as the status, severity, owner or due date.',
       });
-    this.#refuseDrill(finding.runbook, patch.retest_drill);
+    this.#refuseExercise(finding.runbook, patch.retest_drill);
     const retest =
       patch.retest_run === undefined || patch.retest_run === null
         ? patch.retest_run
@@ -311,7 +311,7 @@ export class ActionItems {
   }
 
   /** A planned retest must be an exercise that the runbook defines. */
-  #refuseDrill(runbook: string, drill: string | null | undefined): void {
+  #refuseExercise(runbook: string, drill: string | null | undefined): void {
     if (drill === undefined || drill === null) return;
     const drills = (withParts(this.#host.runbooks()).find(({ front }) => front.id === runbook)?.front.drills ?? []).map(
       ({ title }) => title,

@@ -15,7 +15,7 @@ import { attempt, parseJson } from '../../base/platform/attempt.ts';
 export type CredentialEntries = Map<string, Uint8Array>;
 
 const LARGEST_FILE = 4 * 1024 * 1024;
-const MOST_ENTRIES = 1_000;
+const MAX_ENTRIES = 1_000;
 /** Keys and passwords are always well below this limit. */
 export const MAX_CREDENTIAL_BYTES = 64 * 1024;
 const MAGIC = 'age-encryption.org/v1\n';
@@ -93,8 +93,8 @@ export async function writeCredentialFile(
   passphrase: Uint8Array,
   workFactor?: number,
 ): Promise<void> {
-  if (entries.size > MOST_ENTRIES)
-    throw new EngineError('refused', `The credential file can store at most ${MOST_ENTRIES} credentials.`, {
+  if (entries.size > MAX_ENTRIES)
+    throw new EngineError('refused', `The credential file can store at most ${MAX_ENTRIES} credentials.`, {
       hint: 'Remove credentials that you no longer need.',
     });
   const { Encrypter, passphraseRecipient } = await loadAge();

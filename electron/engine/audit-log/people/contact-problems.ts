@@ -8,7 +8,7 @@ const EXTENSION = /\s*(?:,|;|\/)?\s*(?:ext(?:ension)?\.?|extn\.?|x|#|,+|;ext=|dw
 /** Separates multiple numbers in one field. */
 const BETWEEN = /\s+(?:or|and|oder|\/|\|)\s+|\s*[;\n|]\s*/u;
 /** Upper bound for an E.164 number plus the dialling prefix that some countries use. */
-const MOST_DIGITS = 18;
+const MAX_DIGITS = 18;
 
 /** Returns why the number is invalid as a lower-case clause, or null if it is valid. */
 export function findPhoneProblem(written: string): string | null {
@@ -37,7 +37,7 @@ function faultOfOne(written: string): string | null {
   const digits = number.replace(/\D/gu, '');
   if (/.\+/u.test(number.replace(/^\(/u, ''))) return 'it has a "+" in the middle';
   if (digits.length < 3) return digits === '' ? 'it contains no digits' : 'it is too short';
-  if (digits.length > MOST_DIGITS) return `it is too long (${digits.length} digits)`;
+  if (digits.length > MAX_DIGITS) return `it is too long (${digits.length} digits)`;
   if (digits.length > 4 && new Set(digits).size === 1) return 'it is a placeholder';
   if (!/^\(?\+/u.test(number)) return null;
   if (digits.startsWith('0')) return 'a country code cannot start with 0';

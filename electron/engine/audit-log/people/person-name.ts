@@ -2,7 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { describeCharacter, findBadCharacter } from '../../base/files/characters.ts';
 
-const LONGEST_ID = 64;
+const MAX_ID_LENGTH = 64;
 
 /** Returns a comparison key that ignores case, spaces, punctuation and Latin accents. */
 export function nameKey(name: string): string {
@@ -15,7 +15,7 @@ export function nameKey(name: string): string {
     .replace(/^-|-$/gu, '');
 }
 
-const fullId = (name: string): string => Array.from(nameKey(name)).slice(0, LONGEST_ID).join('');
+const fullId = (name: string): string => Array.from(nameKey(name)).slice(0, MAX_ID_LENGTH).join('');
 
 /**
  * Converts `Priya Raman` to `priya-raman`, and `Маге Ловазу` to `маге-ловазу`. If a name contains ASCII letters, only
@@ -29,7 +29,7 @@ export function personId(name: string): string {
     .toLowerCase()
     .replace(/[^a-z0-9]+/gu, '-')
     .replace(/^-+|-+$/gu, '')
-    .slice(0, LONGEST_ID);
+    .slice(0, MAX_ID_LENGTH);
   const id = /^[a-z]/u.test(ascii) ? ascii : fullId(name);
   if (/\p{L}/u.test(id)) return id;
   throw new EngineError('refused', `The name "${name}" must contain a letter.`, { hint: 'Enter the person’s name.' });

@@ -3,7 +3,7 @@
  */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
-import type { ServiceDependency, OutageView } from '../../../contract/outage.ts';
+import type { ServiceDependency, ServiceStatusView } from '../../../contract/outage.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
@@ -12,7 +12,7 @@ import { closestWord } from '../../base/files/lint-finding.ts';
 import { dependentsOf, listDependencies } from './dependencies.ts';
 
 /** The latest event contains the complete set. An event that belongs to a run applies only to that run. */
-export const OUTAGE_EVENT_TYPE = 'outage.marked';
+export const SERVICE_STATUS_EVENT_TYPE = 'outage.marked';
 
 const Marked = z.object({ dead: z.array(z.string()), by: z.string() });
 
@@ -24,10 +24,13 @@ export interface OutageStatus {
 export const ALL_SERVICES_UP: OutageStatus = { dead: [], marked: null };
 
 /** Ignores events of other types and events that belong to a run. */
-export function reduceOutage(events: Iterable<JournalEvent>, from: OutageStatus = ALL_SERVICES_UP): OutageStatus {
+export function reduceServiceStatus(
+  events: Iterable<JournalEvent>,
+  from: OutageStatus = ALL_SERVICES_UP,
+): OutageStatus {
   let marks = from;
   for (const event of events) {
-    if (event.type !== OUTAGE_EVENT_TYPE || event.run !== null) continue;
+    if (event.type !== SERVICE_STATUS_EVENT_TYPE || event.run !== null) continue;
     const { dead, by } = Marked.parse(event.data);
     marks = { dead, marked: { by, at: event.wall } };
   }
@@ -35,7 +38,7 @@ export function reduceOutage(events: Iterable<JournalEvent>, from: OutageStatus 
 }
 
 export function readOutageStatus(journal: Pick<JournalReader, 'events'>): OutageStatus {
-  return reduceOutage(journal.events({ types: [OUTAGE_EVENT_TYPE] }));
+  return reduceServiceStatus(journal.events({ types: [SERVICE_STATUS_EVENT_TYPE] }));
 }
 
 /**
@@ -56,7 +59,7 @@ export function saveOutageStatus(
     });
   requireKnownDependencies(runbooks, down, ['No runbook depends on', 'Use one of the known services']);
   journal.append({
-    type: OUTAGE_EVENT_TYPE,
+    type: SERVICE_STATUS_EVENT_TYPE,
     run: null,
     actor: 'engine',
     data: { dead: [...new Set(down)].sort(), by: name },
@@ -102,7 +105,10 @@ export function findDownAtStart(
   return [...new Set(said)].sort();
 }
 
-export function createOutageView(runbooks: readonly Runbook[], { dead, marked }: OutageStatus): OutageView {
+export function createServiceStatusView(
+  runbooks: readonly Runbook[],
+  { dead, marked }: OutageStatus,
+): ServiceStatusView {
   const names = [...new Set([...runbooks.flatMap(listDependencies), ...dead])];
   const lifelines = names.map((id): ServiceDependency => ({
     id,

@@ -3,8 +3,8 @@ import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { parse as parseYaml } from 'yaml';
 import { attempt } from '../../base/platform/attempt.ts';
 
-const MOST_YAML_BYTES = 1024 * 1024;
-const MOST_ENTRY_CHARACTERS = 64 * 1024 * 1024;
+const MAX_YAML_BYTES = 1024 * 1024;
+const MAX_ENTRY_CHARACTERS = 64 * 1024 * 1024;
 
 const BLANKS = ' \t\r\n\ufeff';
 type ParserState = 'start' | 'before-entry' | 'after-entry' | 'end';
@@ -23,7 +23,7 @@ export async function readManifest(
   signal: AbortSignal,
 ): Promise<boolean> {
   if (!path.endsWith('.yml')) return readJsonEntries(path, onEntry, signal);
-  if (statSync(path).size > MOST_YAML_BYTES) return false;
+  if (statSync(path).size > MAX_YAML_BYTES) return false;
   const entry = attempt((): unknown => parseYaml(readFileSync(path, 'utf8'), { logLevel: 'error' }));
   onEntry(entry);
   return typeof entry === 'object' && entry !== null;
@@ -56,7 +56,7 @@ async function readJsonEntries(path: string, onEntry: (entry: unknown) => void, 
       }
     }
     if (objects > 0) entry += text.slice(start);
-    if (entry.length > MOST_ENTRY_CHARACTERS) return false;
+    if (entry.length > MAX_ENTRY_CHARACTERS) return false;
   }
   return place === 'end' && objects === 0;
 }

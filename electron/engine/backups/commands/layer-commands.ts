@@ -1,16 +1,16 @@
 /** Standard commands for decrypting and decompressing a file. Pipes keep the plaintext off the disk. */
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
-import type { StockInput } from './stock-command.ts';
+import type { PrintedInput } from './stock-command.ts';
 
 export const gpgUnlock = (file: string): string[] => ['--pinentry-mode=loopback', `--passphrase-file=${file}`];
 
 /** @param flag arguments that precede the file name */
-export function through<T extends StockInput>(input: T, argv: string[], ...flag: string[]): T {
+export function through<T extends PrintedInput>(input: T, argv: string[], ...flag: string[]): T {
   return { ...input, stages: [...input.stages, input.stages.length === 0 ? [...argv, ...flag, input.file] : argv] };
 }
 
 /** @param keyFile file with the passphrase or identity; age prompts for a passphrase instead */
-export function throughLayer<T extends StockInput>(
+export function throughLayer<T extends PrintedInput>(
   input: T,
   layer: string,
   cipher: KnownAnswer | undefined,

@@ -6,7 +6,7 @@ import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { type LoadTarget, STAGED } from '../../databases/core/load-target.ts';
 import { planLoad } from '../../databases/plan-load.ts';
 import { fillTemplate } from '../../runbooks/format/template.ts';
-import { feed, type StockCommand, type StockInput, type StockCommandInputs } from './stock-command.ts';
+import { feed, type StockCommand, type PrintedInput, type StockCommandInputs } from './stock-command.ts';
 
 export type Values = Readonly<Record<string, string>>;
 
@@ -14,7 +14,7 @@ export type Values = Readonly<Record<string, string>>;
 export interface StockDump {
   into: 'postgres' | 'mysql' | 'mongodb';
   form: 'sql' | 'archive';
-  input: StockInput;
+  input: PrintedInput;
   /** True if the dump creates its own databases. */
   isWholeServer?: boolean;
   /** Warning to show before the dump is loaded unmodified. */

@@ -4,28 +4,28 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { shellWord } from '../../../contract/quoting.ts';
 
 /** Has the same shape as a runbook step. */
-export interface StockProgram {
+export interface PrintedProgram {
   run?: string[];
   pipe?: string[][];
   stdin?: { file: string };
 }
 
 export type StockCommand =
-  | (StockProgram & { stdout?: string; cwd?: string })
+  | (PrintedProgram & { stdout?: string; cwd?: string })
   | { comment: string }
   | { variables: Record<string, string> };
 
 /** Describes how to read a backup's decrypted and decompressed content. */
-export interface StockInput {
+export interface PrintedInput {
   file: string;
   /** Pipeline that writes the content to stdout. Empty if `file` can be read directly. */
   stages: string[][];
 }
 
 export interface StockCommandInputs {
-  input: StockInput;
+  input: PrintedInput;
   /** Backups that an incremental backup depends on, oldest first. */
-  earlier: StockInput[];
+  earlier: PrintedInput[];
   isFolder: boolean;
   /** An empty folder to extract files to. */
   folder: string;
@@ -40,12 +40,12 @@ export interface StockCommandInputs {
 }
 
 /** Pipes the content to programs that read from stdin. */
-export function feed({ file, stages }: StockInput, first: string[], ...rest: string[][]): StockProgram {
+export function feed({ file, stages }: PrintedInput, first: string[], ...rest: string[][]): PrintedProgram {
   if (stages.length > 0) return { pipe: [...stages, first, ...rest] };
   return { ...(rest.length === 0 ? { run: first } : { pipe: [first, ...rest] }), stdin: { file } };
 }
 
-export function writePlain(input: StockInput, file: string): StockProgram {
+export function writePlain(input: PrintedInput, file: string): PrintedProgram {
   return input.stages.length === 0 ? { run: ['cp', input.file, file] } : feed(input, ['dd', 'bs=65536', `of=${file}`]);
 }
 
@@ -58,7 +58,7 @@ export function withPlainFile(
   return [writePlain(input, 'unpacked-backup'), ...use('unpacked-backup')];
 }
 
-export const copyFolder = (from: string, to: string): StockProgram => ({ run: ['cp', '-a', `${from}/.`, to] });
+export const copyFolder = (from: string, to: string): PrintedProgram => ({ run: ['cp', '-a', `${from}/.`, to] });
 
 /** Formats a command as one POSIX shell line. */
 export const formatStockCommand = (command: StockCommand): string => formatQuoted(command, shellWord);

@@ -6,9 +6,9 @@ export interface FoundChange extends Omit<CopyChange, 'path'> {
 }
 
 /** Smaller losses are normal day-to-day variation, even if they amount to a quarter of the items. */
-const FEWEST_LOST = 10;
+const MIN_LOST = 10;
 
 export const isSignificantLoss = (before: number, now: number): boolean =>
-  before - now >= Math.max(FEWEST_LOST, before / 4);
+  before - now >= Math.max(MIN_LOST, before / 4);
 
 export const formatCount = (count: number): string => count.toLocaleString('en-US');

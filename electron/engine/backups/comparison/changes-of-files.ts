@@ -6,11 +6,11 @@ import { formatCount, type FoundChange, isSignificantLoss } from './change.ts';
 import type { FileCounts, FolderCount } from './counts.ts';
 
 /** Above this count, top-level folders are probably per customer or per upload, so deleting one is normal. */
-const MOST_MAIN_FOLDERS = 40;
+const MAX_MAIN_FOLDERS = 40;
 /** Any other folder is compared only if it has at least this fraction of all files. */
 const LARGE_SHARE = 0.1;
-const FEWEST_LOST_BYTES = 100_000;
-const FEWEST_SAMPLED = 4;
+const MIN_LOST_BYTES = 100_000;
+const MIN_SAMPLED = 4;
 const NOTHING = { files: 0, bytes: 0, empty: 0 };
 
 const levelOf = (folder: string): number => folder.split('/').length - 1;
@@ -33,7 +33,7 @@ export function findChangesOfFiles(before: FileCounts, now: FileCounts): FoundCh
 }
 
 function findZeros(before: FileCounts, now: FileCounts): FoundChange[] {
-  if (Math.min(before.sampled, now.sampled) < FEWEST_SAMPLED) return [];
+  if (Math.min(before.sampled, now.sampled) < MIN_SAMPLED) return [];
   const [had = 0, has = 0] = [before, now].map(({ blank, sampled }) => Math.round((100 * blank) / sampled));
   const text = `${has}% of the sampled files are zero-filled (previously ${had}%).`;
   return has >= 50 && has - had >= 40 ? [{ kind: 'noise', text }] : [];
@@ -45,7 +45,7 @@ function changesOfFolders(before: FileCounts, now: FileCounts): FoundChange[] {
   const counted = (name: string): Omit<FolderCount, 'name'> =>
     present.get(seriesPattern(now.common.startsWith(name) ? now.common : name)) ?? NOTHING;
   const top = levelOf(before.common);
-  const hasFewAtTop = before.folders.filter(({ name }) => levelOf(name) === top + 1).length <= MOST_MAIN_FOLDERS;
+  const hasFewAtTop = before.folders.filter(({ name }) => levelOf(name) === top + 1).length <= MAX_MAIN_FOLDERS;
   const all = before.folders[0]?.files ?? 0;
   const found = before.folders.flatMap((folder) => {
     const level = levelOf(folder.name);
@@ -92,7 +92,7 @@ function changeOfFolder(had: FolderCount, has: Omit<FolderCount, 'name'>, name: 
       count: compared('Empty files', 'empty'),
       text: `${subject} has ${countOf(has.empty, 'empty file', 'empty files')} (previously ${formatCount(had.empty)}).`,
     };
-  if (had.bytes - has.bytes < Math.max(FEWEST_LOST_BYTES, had.bytes / 2)) return null;
+  if (had.bytes - has.bytes < Math.max(MIN_LOST_BYTES, had.bytes / 2)) return null;
   return {
     kind: 'smaller',
     count: compared('Total file size', 'bytes'),

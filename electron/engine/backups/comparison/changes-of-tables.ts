@@ -7,7 +7,7 @@ import { isTransientTable } from '../names/transient-data.ts';
 import type { DatabaseCounts } from './counts.ts';
 
 /** It is normal for a table with fewer rows than this to be empty the next day. */
-const FEWEST_OF_EMPTIED = 3;
+const MIN_OF_EMPTIED = 3;
 const LOOSE_LEFT = 0.1;
 
 export const totalRows = ({ tables }: DatabaseCounts): number => tables.reduce((sum, { rows }) => sum + rows, 0);
@@ -37,7 +37,7 @@ function compareTables(before: DatabaseCounts, now: DatabaseCounts): FoundChange
       return had === 0
         ? []
         : [{ kind: 'gone', count, text: `The ${group} ${name} is missing (previously ${amountOf(now, had)}).` }];
-    if (!isSignificantLoss(had, has) && (has > 0 || had < FEWEST_OF_EMPTIED)) return [];
+    if (!isSignificantLoss(had, has) && (has > 0 || had < MIN_OF_EMPTIED)) return [];
     return [
       {
         kind: 'fewer',

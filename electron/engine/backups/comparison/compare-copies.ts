@@ -10,8 +10,8 @@ import type { CountedCopy, Counts } from './counts.ts';
 import { findSignsInFirstBackup, findSignsSince } from './ransomware-signs.ts';
 import { compareRows, type DatabasePair, NO_PAST } from './rows/compare-rows.ts';
 
-const MOST_CHANGES = 50;
-const MOST_TOTALS = 6;
+const MAX_CHANGES = 50;
+const MAX_TOTALS = 6;
 
 interface Found {
   changes: (FoundChange & Pick<CopyChange, 'path'>)[];
@@ -39,7 +39,7 @@ export function compareCopies(before: CountedCopy, now: CountedCopy, past = NO_P
   return {
     before: { name: before.name, made_at: new Date(before.madeMs).toISOString() },
     changes: changes.map(({ kind, path, text }) => ({ kind, path, text })),
-    counts: [...changed, ...totals.slice(0, MOST_TOTALS), size],
+    counts: [...changed, ...totals.slice(0, MAX_TOTALS), size],
     ...(found.leftOut.length === 0 ? {} : { left_out: found.leftOut }),
     ...(rows.notCompared.length === 0 ? {} : { rows_not_compared: rows.notCompared }),
   };
@@ -57,7 +57,7 @@ export function examineFirstCopy({ counts }: CountedCopy): Differences | null {
 
 function signsFirst<Change extends CopyChange>(changes: readonly Change[]): Change[] {
   const rank = ({ kind }: Change): number => Number(kind !== 'ransomware');
-  return changes.toSorted((a, b) => rank(a) - rank(b)).slice(0, MOST_CHANGES);
+  return changes.toSorted((a, b) => rank(a) - rank(b)).slice(0, MAX_CHANGES);
 }
 
 /**

@@ -6,7 +6,7 @@ import {
   describeChange,
   hasRansomware,
 } from '../../../contract/comparison.ts';
-import type { ProofNode } from '../../../contract/proof-tree.ts';
+import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { compareCopies, examineFirstCopy } from './compare-copies.ts';
@@ -77,7 +77,11 @@ export function describeChanges(changes: readonly CopyChange[]): string {
 }
 
 /** Attaches each change to the part it affects and propagates the status to all parent parts. */
-export function markChangedParts(parts: readonly ProofNode[], changes: readonly CopyChange[], depth = 0): ProofNode[] {
+export function markChangedParts(
+  parts: readonly RestoreTestNode[],
+  changes: readonly CopyChange[],
+  depth = 0,
+): RestoreTestNode[] {
   return parts.map((node) => {
     const inside = changes.filter(({ path }) => path[depth] === node.name);
     if (inside.length === 0) return node;

@@ -12,7 +12,7 @@ import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { CountedCopy, Counts, hasDigests, withoutDigests } from './counts.ts';
 
 /** The system page charts row counts for the last 30 nights. */
-const MOST_COPIES = 30;
+const MAX_COPIES = 30;
 
 const KeptCopy = CountedCopy.extend({
   id: z.string(),
@@ -90,8 +90,8 @@ export class CountsStore {
     const others = this.copiesOf(backup);
     const place = others.findIndex(({ id }) => id === copy.id);
     const all = (place < 0 ? [...others, copy] : others.with(place, copy)).toSorted((a, b) => a.madeMs - b.madeMs);
-    const trusted = all.slice(0, -MOST_COPIES).findLast(isTrusted);
-    const copies = [...(trusted === undefined ? [] : [trusted]), ...all.slice(-MOST_COPIES)];
+    const trusted = all.slice(0, -MAX_COPIES).findLast(isTrusted);
+    const copies = [...(trusted === undefined ? [] : [trusted]), ...all.slice(-MAX_COPIES)];
     createPrivateFolder(this.#folder);
     if (hasDigests(whole.counts)) {
       createPrivateFolder(join(this.#folder, 'rows'));

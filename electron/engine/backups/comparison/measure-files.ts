@@ -9,8 +9,8 @@ import { isInTransientFolder, isTransientFile } from '../names/transient-data.ts
 import type { FileCounts, FolderCount } from './counts.ts';
 import { measureContent } from './measure-content.ts';
 
-const MOST_FOLDERS = 1000;
-const MOST_LEVELS = 4;
+const MAX_FOLDERS = 1000;
+const MAX_LEVELS = 4;
 
 /**
  * @param parts files and folders that are counted separately
@@ -53,19 +53,19 @@ function countFolders(
   files: readonly [folder: string, files: RestoredFile[]][],
   common: string,
 ): Pick<FileCounts, 'levels' | 'folders'> {
-  const byLevel = Array.from({ length: MOST_LEVELS + 1 }, () => new Map<string, FolderCount>());
+  const byLevel = Array.from({ length: MAX_LEVELS + 1 }, () => new Map<string, FolderCount>());
   for (const [path, all] of files) {
     const bytes = all.reduce((sum, { size }) => sum + size, 0);
     const empty = all.filter(({ size }) => size === 0).length;
     const steps = seriesPattern(path).match(/[^/]*\//gu) ?? [];
     for (const [level, folders] of byLevel.slice(0, steps.length + 1).entries()) {
-      if (folders.size > MOST_FOLDERS) break;
+      if (folders.size > MAX_FOLDERS) break;
       const name = `${common}${steps.slice(0, level).join('')}`;
       const sum = folders.get(name) ?? { files: 0, bytes: 0, empty: 0 };
       folders.set(name, { name, files: sum.files + all.length, bytes: sum.bytes + bytes, empty: sum.empty + empty });
     }
   }
-  const tooFull = byLevel.findIndex(({ size }) => size > MOST_FOLDERS);
+  const tooFull = byLevel.findIndex(({ size }) => size > MAX_FOLDERS);
   const whole = tooFull < 0 ? byLevel : byLevel.slice(0, tooFull);
   return { levels: whole.length - 1, folders: whole.flatMap((folders) => [...folders.values()]) };
 }

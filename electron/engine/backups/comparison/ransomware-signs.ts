@@ -9,8 +9,8 @@ import { formatCount, type FoundChange } from './change.ts';
 import type { ContentCounts, FileCounts } from './counts.ts';
 
 /** Below this count, affected files are only reported if they make up most of the backup. */
-const FEWEST_FILES = 5;
-const FEWEST_OF_SMALL_BACKUP = 3;
+const MIN_FILES = 5;
+const MIN_OF_SMALL_BACKUP = 3;
 /** This many affected files are reported regardless of backup size. */
 const MANY_FILES = 20;
 const LARGE_SHARE = 0.2;
@@ -21,7 +21,7 @@ const sum = (counts: readonly number[]): number => counts.reduce((total, count) 
 const countFiles = ({ groups }: ContentCounts): number => sum(groups.map(({ files }) => files));
 const isLargePart = (count: number, all: number): boolean => count >= Math.min(MANY_FILES, all * LARGE_SHARE);
 const isEnough = (count: number, all: number): boolean =>
-  count >= FEWEST_FILES || (count >= FEWEST_OF_SMALL_BACKUP && count * 2 > all);
+  count >= MIN_FILES || (count >= MIN_OF_SMALL_BACKUP && count * 2 > all);
 const asSigns = (texts: readonly (string | false)[]): FoundChange[] =>
   texts.flatMap((text) => (text === false ? [] : [{ kind: 'ransomware', text }]));
 
@@ -38,7 +38,7 @@ export function findSignsSince(before: FileCounts, now: FileCounts, hasLostPart:
   const all = countFiles(had);
   const encrypted = countEncrypted(had, has);
   const renamed = Math.min(has.renamed - had.renamed, all - had.renamed - (countFiles(has) - has.renamed) + has.notes);
-  const hasLocked = had.locked === 0 && has.locked >= (hasLostPart ? 1 : FEWEST_OF_SMALL_BACKUP);
+  const hasLocked = had.locked === 0 && has.locked >= (hasLostPart ? 1 : MIN_OF_SMALL_BACKUP);
   const [aboutFiles = false] = [
     isEnough(encrypted, all) && `At least ${formatCount(encrypted)} previously readable files are now encrypted.`,
     isEnough(renamed, all) &&
@@ -76,14 +76,14 @@ function countEncrypted(had: ContentCounts, has: ContentCounts): number {
 
 /** Fallback for counts from earlier versions, which stored only the fraction of high-entropy files. */
 function compareShareOfNoise(before: FileCounts, now: FileCounts): FoundChange[] {
-  if (Math.min(before.sampled, now.sampled) < FEWEST_FILES) return [];
+  if (Math.min(before.sampled, now.sampled) < MIN_FILES) return [];
   const [had = 0, has = 0] = [before, now].map(({ noise, sampled }) => Math.round((100 * noise) / sampled));
   return asSigns([has >= 50 && has - had >= 40 && `${has}% of the sampled files are encrypted (previously ${had}%).`]);
 }
 
 function findSignsWithoutHistory({ locked, notes, unreadable, renamed }: ContentCounts): FoundChange[] {
-  const isLocked = locked >= FEWEST_OF_SMALL_BACKUP;
-  const hasEncrypted = locked > 0 || Math.max(unreadable, renamed) >= FEWEST_OF_SMALL_BACKUP;
+  const isLocked = locked >= MIN_OF_SMALL_BACKUP;
+  const hasEncrypted = locked > 0 || Math.max(unreadable, renamed) >= MIN_OF_SMALL_BACKUP;
   return asSigns([isLocked && describeLocked(locked), notes > 0 && hasEncrypted && describeNotes(notes)]);
 }
 
@@ -97,7 +97,7 @@ export function findSignsInFirstBackup({ content }: FileCounts): FoundChange[] {
   if (signs.length > 0) return signs;
   const { documents, unreadable, notes } = content;
   if (notes > 0) return [{ kind: 'noise', text: describeNotes(notes) }];
-  if (unreadable < FEWEST_FILES || unreadable * 2 <= documents) return [];
+  if (unreadable < MIN_FILES || unreadable * 2 <= documents) return [];
   const text = `${unreadable} of ${documents} sampled documents and images contain random data. Unless the application encrypts them, this may indicate ransomware.`;
   return [{ kind: 'noise', text }];
 }

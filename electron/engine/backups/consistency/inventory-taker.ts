@@ -1,5 +1,5 @@
 /** Populates a backup's inventory while its content is available. */
-import type { ProofNode } from '../../../contract/proof-tree.ts';
+import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { findLayouts, type FoundLayout } from '../applications/find-layouts.ts';
@@ -13,11 +13,11 @@ import type { FoundFault } from '../core/fault.ts';
 import type { FoundPart } from '../parts/find-parts.ts';
 
 /** Only this many databases per server are inventoried, largest first. */
-const MOST_DATABASES = 10;
+const MAX_DATABASES = 10;
 
 interface TakenPart {
   found: FoundPart;
-  shown: ProofNode;
+  shown: RestoreTestNode;
   isDatabase: boolean;
 }
 
@@ -50,7 +50,7 @@ export class InventoryTaker {
       return null;
     }
     const queries = databases.length > 1 ? databases.map((one) => one.query) : [query];
-    for (const one of queries.slice(0, MOST_DATABASES)) await readDatabase(this.inventory, dialect, one, this.#copy);
+    for (const one of queries.slice(0, MAX_DATABASES)) await readDatabase(this.inventory, dialect, one, this.#copy);
     return null;
   }
 

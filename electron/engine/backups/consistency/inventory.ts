@@ -22,8 +22,8 @@ export interface NamedFiles {
 }
 
 /** Limits apply across all parts of a backup and all backups at a location. */
-const MOST_FILES = 1_000_000;
-const MOST_PATHS = 400_000;
+const MAX_FILES = 1_000_000;
+const MAX_PATHS = 400_000;
 
 /** Every `at` and `root` path in this class is relative to the backup's root directory. */
 export class Inventory {
@@ -50,8 +50,8 @@ export class Inventory {
   /** Discards data that would exceed the memory limits when combined with `others`. */
   limitBeside(others: readonly Inventory[]): void {
     const sizes = [this, ...others].map(({ size }) => size);
-    if (sizes.reduce((sum, { paths }) => sum + paths, 0) > MOST_PATHS) this.namedFiles.clear();
-    if (this.fileLists.length === 0 || sizes.reduce((sum, { files }) => sum + files, 0) <= MOST_FILES) return;
+    if (sizes.reduce((sum, { paths }) => sum + paths, 0) > MAX_PATHS) this.namedFiles.clear();
+    if (this.fileLists.length === 0 || sizes.reduce((sum, { files }) => sum + files, 0) <= MAX_FILES) return;
     this.fileLists.length = 0;
     this.hasUnlistedFiles = true;
   }

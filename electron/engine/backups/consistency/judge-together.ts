@@ -2,7 +2,7 @@
  * Checks that the parts of a system are consistent with each other, and returns result tree nodes and their effect on
  * the outcome.
  */
-import { type ProofNode, type ProofOutcome, WORST_FIRST } from '../../../contract/proof-tree.ts';
+import { type RestoreTestNode, type ProofOutcome, WORST_FIRST } from '../../../contract/proof-tree.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { Application } from '../applications/application.ts';
 import { APPLICATIONS } from '../applications/applications.ts';
@@ -15,7 +15,7 @@ import { trySettingsKeys } from './settings-key.ts';
 import type { Verdict } from '../core/outcome.ts';
 
 export interface Judged {
-  node: ProofNode;
+  node: RestoreTestNode;
   /** Findings whose outcome is not `pass`. */
   problems: Finding[];
 }

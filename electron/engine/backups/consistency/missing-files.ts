@@ -10,12 +10,12 @@ export interface JudgedRows {
 }
 
 /** A single match may be a coincidence. */
-const FEWEST_FOUND = 2;
+const MIN_FOUND = 2;
 /**
  * In a column whose name suggests files, this many matches are not a coincidence. Otherwise a large loss would look
  * better than a small one.
  */
-const FEWEST_OF_NAMED = { count: 3, share: 0.2 };
+const MIN_OF_NAMED = { count: 3, share: 0.2 };
 const NAMES_FILES = /\.\w*(?:file|path)\w*$/iu;
 
 /** @param beside the other backups at the same location */
@@ -31,15 +31,15 @@ export function findMissingFiles(own: Inventory, beside: readonly Inventory[]): 
     const countIn = (some: readonly Inventory[]): number =>
       paths.filter((path) => some.some((one) => foundIn.get(one)?.has(path))).length;
     const holdsThem = (some: readonly Inventory[]): boolean =>
-      (countIn(some) * 2 > paths.length && countIn(some) >= (known === null ? FEWEST_FOUND : 1)) ||
+      (countIn(some) * 2 > paths.length && countIn(some) >= (known === null ? MIN_FOUND : 1)) ||
       (NAMES_FILES.test(rows.label) &&
-        countIn(some) >= Math.max(FEWEST_OF_NAMED.count, FEWEST_OF_NAMED.share * paths.length)) ||
+        countIn(some) >= Math.max(MIN_OF_NAMED.count, MIN_OF_NAMED.share * paths.length)) ||
       some.some(({ layouts }) => layouts.some(({ application }) => application === known?.application));
     const missing = paths.length - countIn(system);
     const mayLieElsewhere = (holdsThem([own]) ? [own] : system).some(({ hasUnlistedFiles }) => hasUnlistedFiles);
     const isCompared = holdsThem(system) && (missing === 0 || !mayLieElsewhere);
     // These files may be in an object store, so report them as not checked rather than as a warning.
-    const isWorthNaming = known !== null || (NAMES_FILES.test(rows.label) && paths.length >= FEWEST_OF_NAMED.count);
+    const isWorthNaming = known !== null || (NAMES_FILES.test(rows.label) && paths.length >= MIN_OF_NAMED.count);
     return isCompared || isWorthNaming ? [{ rows, missing, isCompared }] : [];
   });
   // Keep the best column per table, because tables often store both the upload name and the storage name.

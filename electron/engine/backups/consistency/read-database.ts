@@ -9,13 +9,13 @@ import type { Inventory, NamedFiles } from './inventory.ts';
 import { QueryFailed } from '../core/restored.ts';
 
 /** Maximum values per column. Together with the length limit, this keeps results below the query size limit. */
-const MOST_VALUES = 50_000;
-const LONGEST_PATH = 300;
-const LONGEST_TOKEN = 4_000;
-const MOST_TOKENS = 20;
+const MAX_VALUES = 50_000;
+const MAX_PATH_LENGTH = 300;
+const MAX_TOKEN_LENGTH = 4_000;
+const MAX_TOKENS = 20;
 /** Maximum number of columns that are sampled, and that are read in full. */
-const MOST_SAMPLED = 300;
-const MOST_READ = 10;
+const MAX_SAMPLED = 300;
+const MAX_READ = 10;
 const COLUMNS_PER_QUERY = 100;
 
 const TEXT = /char|text|string|uuid|^$/u;
@@ -50,10 +50,10 @@ export async function readDatabase(
       named.push(...(await readKnownRows(rows, known, dialect, ask)));
   if (named.length === 0) {
     const samples = await sampleColumns(chooseColumns(tables, dialect), dialect, ask);
-    for (const column of samples.filter(mayNameFiles).slice(0, MOST_READ))
+    for (const column of samples.filter(mayNameFiles).slice(0, MAX_READ))
       named.push(await readColumn(column, dialect, ask));
-    for (const { from, quoted } of samples.filter(hasTokens).slice(0, MOST_READ)) {
-      const sql = `SELECT ${dialect.json(quoted, LONGEST_TOKEN)} FROM ${from} WHERE ${quoted} LIKE 'gAAAAA%' AND length(${quoted}) < ${LONGEST_TOKEN} LIMIT ${MOST_TOKENS}`;
+    for (const { from, quoted } of samples.filter(hasTokens).slice(0, MAX_READ)) {
+      const sql = `SELECT ${dialect.json(quoted, MAX_TOKEN_LENGTH)} FROM ${from} WHERE ${quoted} LIKE 'gAAAAA%' AND length(${quoted}) < ${MAX_TOKEN_LENGTH} LIMIT ${MAX_TOKENS}`;
       into.tokens.push(...((await ask(sql)) ?? []).flat().filter((value) => FERNET_TOKEN.test(value)));
     }
   }
@@ -86,13 +86,13 @@ async function readKnownRows(
 ): Promise<NamedFiles[]> {
   const field = /\{([^}:]+)(?::(\d+))?\}/gu;
   const columns = [...path.matchAll(field)].map(([, column = '']) => column);
-  const select = `SELECT ${columns.map((one) => dialect.json(one, LONGEST_PATH)).join(', ')} FROM ${from.replaceAll('%', prefix)} WHERE ${where} AND ${columns[0]} IS NOT NULL`;
+  const select = `SELECT ${columns.map((one) => dialect.json(one, MAX_PATH_LENGTH)).join(', ')} FROM ${from.replaceAll('%', prefix)} WHERE ${where} AND ${columns[0]} IS NOT NULL`;
   const rows =
-    (onlyIf === undefined ? null : await ask(`${select} AND ${onlyIf} LIMIT ${MOST_VALUES}`)) ??
-    (await ask(`${select} LIMIT ${MOST_VALUES}`));
+    (onlyIf === undefined ? null : await ask(`${select} AND ${onlyIf} LIMIT ${MAX_VALUES}`)) ??
+    (await ask(`${select} LIMIT ${MAX_VALUES}`));
   if (rows === null) return [];
   const paths = rows
-    .filter((cells) => cells.every(({ length }) => length < LONGEST_PATH))
+    .filter((cells) => cells.every(({ length }) => length < MAX_PATH_LENGTH))
     .map((cells) =>
       path.replace(
         field,
@@ -111,7 +111,7 @@ async function readKnownRows(
       label,
       known: { application, called },
       paths: [...new Set(paths)],
-      isPartial: rows.length === MOST_VALUES,
+      isPartial: rows.length === MAX_VALUES,
     },
   ];
 }
@@ -137,7 +137,7 @@ function chooseColumns(tables: Awaited<ReturnType<typeof listColumns>>, dialect:
         }));
     })
     .toSorted((a, b) => b.rank - a.rank)
-    .slice(0, MOST_SAMPLED);
+    .slice(0, MAX_SAMPLED);
 }
 
 type Sampled = Column & { values: string[] };
@@ -146,7 +146,7 @@ async function sampleColumns(columns: readonly Column[], dialect: SqlDialect, as
   const sampled = columns.map((column): Sampled => ({ ...column, values: [] }));
   const selects = columns.map(
     ({ from, quoted }, index) =>
-      `SELECT '"${index}"', v FROM (SELECT v FROM (SELECT ${dialect.json(quoted, LONGEST_PATH)} AS v FROM ${from} LIMIT 500) a WHERE length(v) > 4 LIMIT 10) b`,
+      `SELECT '"${index}"', v FROM (SELECT v FROM (SELECT ${dialect.json(quoted, MAX_PATH_LENGTH)} AS v FROM ${from} LIMIT 500) a WHERE length(v) > 4 LIMIT 10) b`,
   );
   for (let first = 0; first < selects.length; first += COLUMNS_PER_QUERY)
     for (const [index, value = ''] of (await ask(
@@ -158,17 +158,18 @@ async function sampleColumns(columns: readonly Column[], dialect: SqlDialect, as
 
 /** A long ID only counts if the column name suggests files, because some images are named after user IDs. */
 const isPath = ({ label }: Column, value: string): boolean =>
-  value.length < LONGEST_PATH && (FILE_NAME.test(value) || (SOUNDS_LIKE_FILES.test(label) && STORED_NAME.test(value)));
+  value.length < MAX_PATH_LENGTH &&
+  (FILE_NAME.test(value) || (SOUNDS_LIKE_FILES.test(label) && STORED_NAME.test(value)));
 const mayNameFiles = (column: Sampled): boolean =>
   column.values.filter((value) => isPath(column, value)).length * 2 > column.values.length;
 const hasTokens = ({ values }: Sampled): boolean => values.some((value) => FERNET_TOKEN.test(value));
 
 async function readColumn(column: Column, dialect: SqlDialect, ask: Ask): Promise<NamedFiles> {
   const { table, label, from, quoted, where } = column;
-  const sql = `SELECT ${dialect.json(quoted, LONGEST_PATH)} FROM ${from} WHERE ${quoted} IS NOT NULL${where} LIMIT ${MOST_VALUES}`;
+  const sql = `SELECT ${dialect.json(quoted, MAX_PATH_LENGTH)} FROM ${from} WHERE ${quoted} IS NOT NULL${where} LIMIT ${MAX_VALUES}`;
   const values = ((await ask(sql)) ?? []).flat();
   const paths = [...new Set(values.filter((value) => isPath(column, value)))].map(levelsOf);
-  return { table, label, known: null, paths: shortestEndings(paths), isPartial: values.length === MOST_VALUES };
+  return { table, label, known: null, paths: shortestEndings(paths), isPartial: values.length === MAX_VALUES };
 }
 
 /** Parent folders have different names in a backup, so each path is reduced to its shortest unique suffix. */

@@ -14,8 +14,8 @@ import { findSettingsFiles } from '../core/settings-files.ts';
 
 const FERNET_SETTING = /^[^#;\n]{0,200}?fernet_?keys?\b(.*)$/gimu;
 const FERNET_KEY = /(?<![\w+/-])[\w+/-]{43}=/gu;
-const MOST_KEYS = 20;
-const MOST_TOKENS = 200;
+const MAX_KEYS = 20;
+const MAX_TOKENS = 200;
 
 export async function readSettingsKeys(files: RestoredFiles): Promise<string[]> {
   const names = findSettingsFiles(files.list).map(({ name }) => name);
@@ -25,7 +25,7 @@ export async function readSettingsKeys(files: RestoredFiles): Promise<string[]> 
     .flatMap((name) => [...(tryReadText(join(folder, name)) ?? '').matchAll(FERNET_SETTING)])
     .flatMap(([, value = '']) => value.match(FERNET_KEY) ?? [])
     .map((key) => key.replaceAll('+', '-').replaceAll('/', '_'));
-  return [...new Set(keys)].slice(0, MOST_KEYS);
+  return [...new Set(keys)].slice(0, MAX_KEYS);
 }
 
 export async function trySettingsKeys(
@@ -38,7 +38,7 @@ export async function trySettingsKeys(
     {
       answer: KnownAnswer.parse({ kind: 'fernet' }),
       secret: Buffer.from(keys.join(',')),
-      samples: tokens.slice(0, MOST_TOKENS).map((token) => toSample(Buffer.from(token))),
+      samples: tokens.slice(0, MAX_TOKENS).map((token) => toSample(Buffer.from(token))),
       now: clock.now(),
     },
     { nodePath, signal },

@@ -5,7 +5,7 @@ import { toDisplayName } from './count-tables.ts';
 import { escapePattern } from '../names/series.ts';
 
 /** Above this count, folders are probably per customer or per upload rather than components of the system. */
-const MOST_FOLDERS = 40;
+const MAX_FOLDERS = 40;
 
 export interface CountedFiles {
   folders: CountedTable[];
@@ -16,7 +16,7 @@ export interface CountedFiles {
 export function countFiles(files: readonly RestoredFile[], now: number): CountedFiles {
   const common = commonFolder(files);
   const topOf = ({ name }: { name: string }): string => /^[^/]+\//u.exec(name.slice(common.length))?.[0] ?? '';
-  const isWhole = new Set(files.map(topOf)).size > MOST_FOLDERS;
+  const isWhole = new Set(files.map(topOf)).size > MAX_FOLDERS;
   const folders = [...Map.groupBy(files, (file) => (isWhole ? '' : topOf(file)))].map(([top, all]): CountedTable => {
     const path = `${common}${top}`;
     const pattern = `${escapePattern(path)}${top === '' && !isWhole ? '*' : '**'}`;

@@ -96,7 +96,7 @@ function countingQuery({ now, seconds }: SqlDialect, { from, dates }: Table, ind
   return `SELECT concat_ws(',', ${[index, 'count(*)', ...cells].join(', ')}) FROM ${from}`;
 }
 
-function newestQuery(dialect: SqlDialect, from: string, { quoted, instant }: Table['dates'][number]): string {
+function latestQuery(dialect: SqlDialect, from: string, { quoted, instant }: Table['dates'][number]): string {
   if (instant === quoted) return `SELECT max(${quoted}) FROM ${from} WHERE ${quoted} <= ${dialect.now}`;
   return `SELECT max(t) FROM (SELECT ${dialect.briefInstant(quoted)} AS t FROM ${from}) a WHERE t <= ${dialect.now}`;
 }
@@ -125,7 +125,7 @@ function readCounts(
         : {
             at: new Date(newest.ms).toISOString(),
             column: newest.column,
-            query: newestQuery(dialect, from, newest),
+            query: latestQuery(dialect, from, newest),
           },
   };
 }

@@ -11,7 +11,7 @@ import { kindOfEnding } from '../names/endings.ts';
 type File = Pick<RestoredFile, 'name' | 'size'>;
 type Entry = [path: string, files: File[]];
 
-const MOST_ROOTS = 8;
+const MAX_ROOTS = 8;
 
 function entriesOf(folder: string, files: readonly File[]): Entry[] {
   return [...Map.groupBy(files, ({ name }) => `${folder}${/^[^/]*\/?/u.exec(name.slice(folder.length))?.[0] ?? ''}`)];
@@ -31,7 +31,7 @@ export function findRoots(files: readonly File[]): string[] {
   const top = entriesOf('', files);
   const isWhole = top.length > 1 && !isCollected(top) && !top.some(([path]) => isSharedFolder(path));
   const roots = isWhole ? [] : top.flatMap((entry) => rootsOf(entry, '', top.length === 1));
-  return roots.length > MOST_ROOTS ? [] : roots;
+  return roots.length > MAX_ROOTS ? [] : roots;
 }
 
 /** @param isAlone whether this is the only entry in `above` */

@@ -31,7 +31,7 @@ export function queryKeyCounts(counts: KeyCounts): RestoredQuery {
 }
 
 /** Above this count, prefixes are data rather than structure. */
-const MOST_PREFIXES = 200;
+const MAX_PREFIXES = 200;
 const OTHER_KEYS = '(other keys)';
 
 /**
@@ -39,6 +39,6 @@ const OTHER_KEYS = '(other keys)';
  */
 export function countByPrefix(counts: Map<string, number>, key: string): void {
   const prefix = toDisplayName(/^(?:\/registry\/|\/)?[^/\s]{1,80}\//u.exec(key)?.[0] ?? OTHER_KEYS);
-  const group = counts.has(prefix) || counts.size < MOST_PREFIXES ? prefix : OTHER_KEYS;
+  const group = counts.has(prefix) || counts.size < MAX_PREFIXES ? prefix : OTHER_KEYS;
   counts.set(group, (counts.get(group) ?? 0) + 1);
 }

@@ -12,7 +12,7 @@ const MAINTENANCE =
   /^(?:postgres|template[01]|mysql|sys)(?:\.(?:custom|fc|dir|bin|out|dat|pg|psql|pgsql|pg_dump|mysqldump))?$/iu;
 const OF_MYSQL = ['tables_priv', 'proxies_priv', 'time_zone_name'];
 /** The mysql system database has fewer tables than this in every version. */
-const MOST_OF_MYSQL = 40;
+const MAX_OF_MYSQL = 40;
 
 export const ONLY_SYSTEM_DATA = 'The dump contains only roles or system data, and no application data.';
 
@@ -20,16 +20,16 @@ export const hasSystemDumpName = (name: string): boolean =>
   ROLES.test(backupName(name)) || MAINTENANCE.test(backupName(name));
 
 /** A dump of an empty table is smaller than this. */
-const MOST_EMPTY_BYTES = 8192;
+const MAX_EMPTY_BYTES = 8192;
 
 /** A system dump or tiny SQL file may be empty if another dump next to it has data, so it is tested last. */
 export const mayBeEmpty = ({ name, copies }: Pick<RecognisedBackup, 'name' | 'copies'>): boolean =>
-  hasSystemDumpName(name) || (/\.sql\b/iu.test(copies[0]?.name ?? '') && (copies[0]?.size ?? 0) < MOST_EMPTY_BYTES);
+  hasSystemDumpName(name) || (/\.sql\b/iu.test(copies[0]?.name ?? '') && (copies[0]?.size ?? 0) < MAX_EMPTY_BYTES);
 
 export function hasOnlySystemData(tables: readonly CountedTable[], name: string): boolean {
   if (tables.length === 0) return ROLES.test(name);
   const isOfMysql = OF_MYSQL.every((one) => tables.some((table) => table.name === one));
-  return isOfMysql && tables.length < MOST_OF_MYSQL && tables.every(({ part }) => part === undefined);
+  return isOfMysql && tables.length < MAX_OF_MYSQL && tables.every(({ part }) => part === undefined);
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import { groupOfFile, RANSOM_NOTES, READMES } from '../names/file-groups.ts';
 
-const MOST_PER_GROUP = 128;
+const MAX_PER_GROUP = 128;
 /** Smaller files are too short for an entropy test. */
 export const SMALLEST_SAMPLED = 96;
 
@@ -24,7 +24,7 @@ export class FileSample<Item> {
     const group = this.#groups.get(key) ?? { seen: 0, step: 1, items: [] };
     if (group.seen === 0) this.#groups.set(key, group);
     const index = group.seen++;
-    if (index % group.step === 0 && group.items.length === MOST_PER_GROUP) {
+    if (index % group.step === 0 && group.items.length === MAX_PER_GROUP) {
       group.items = group.items.filter((_, kept) => kept % 2 === 0);
       group.step *= 2;
     }

@@ -10,7 +10,7 @@ type Keeps = NonNullable<ProbeOf<'backup'>['keeps']>;
 /** Grace period for the job's own run time: a quarter of the interval, but at least ten minutes. */
 const lateness = (interval: number): number => Math.max(600, interval / 4);
 
-export interface CopyScheduleResult {
+export interface BackupScheduleResult {
   evidence: BackupFacts;
   /** Warnings as full sentences. Empty if the schedule and retention are met or cannot be evaluated. */
   warnings: string[];
@@ -20,11 +20,11 @@ export interface CopyScheduleResult {
  * @param copies creation times of the available backups in epoch milliseconds; retention is only checked with two or
  * more
  */
-export function judgeCopySchedule(
+export function judgeBackupSchedule(
   wanted: { schedule?: string | undefined; keeps?: Keeps | undefined },
   copies: readonly number[],
   now: number,
-): CopyScheduleResult {
+): BackupScheduleResult {
   const warnings: string[] = [];
   const evidence: BackupFacts = {};
   const newest = copies.reduce((a, b) => Math.max(a, b), -Infinity);

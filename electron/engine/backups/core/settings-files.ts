@@ -2,10 +2,10 @@
 import { type RestoredFile, commonFolder } from './restored-files.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
 
-const MOST_BYTES = 256 * 1024;
+const MAX_BYTES = 256 * 1024;
 /** Maximum depth below the common folder. */
 const DEEPEST = 4;
-const MOST_FILES = 200;
+const MAX_FILES = 200;
 
 const SETTINGS =
   /(?:^|\/)(?:\.env(?:\.(?!example|sample|dist|template)[\w-]+)?|[^/]+\.env|app\.ini|airflow\.cfg|gitlab\.rb|[\w.-]*(?:config|configuration|settings|secrets?|compose)(?:\.[\w-]+)?\.(?:php|json|ya?ml|toml|ini|conf|py|xml)|[^/]+\.(?:conf|key|pem|p12|pfx|jks|keytab)|rsa_key[^/]*|id_(?:rsa|ed25519|ecdsa))$/iu;
@@ -19,7 +19,7 @@ const isOurs = (path: string): boolean => !FOREIGN_FOLDERS.test(path) && !NOT_OU
 
 /** Depends only on the file itself, so it can be called while an archive is streaming. */
 export const mayBeSettings = ({ name, size }: Pick<RestoredFile, 'name' | 'size'>): boolean =>
-  size <= MOST_BYTES && SETTINGS.test(name);
+  size <= MAX_BYTES && SETTINGS.test(name);
 
 /**
  * @param list files sorted by name
@@ -31,5 +31,5 @@ export function findSettingsFiles(list: readonly RestoredFile[]): RestoredFile[]
   return list
     .filter((file) => mayBeSettings(file) && depthOf(file) <= DEEPEST && isOurs(file.name.slice(common.length)))
     .toSorted((a, b) => depthOf(a) - depthOf(b))
-    .slice(0, MOST_FILES);
+    .slice(0, MAX_FILES);
 }

@@ -56,7 +56,7 @@ export function readChecksumFile(path: string): ChecksumEntry[] {
   const folder = dirname(resolve(path));
   const names = sums.map(({ name }) => withoutStrayBlanks(name, folder));
   const paths = locate(names, folder);
-  return newestOfEach(
+  return latestOfEach(
     sums.map(({ algorithms, digest }, index) => ({
       algorithms,
       digest,
@@ -180,7 +180,7 @@ function hasExistingPath(paths: readonly (string | null)[]): boolean {
 }
 
 /** If a file is listed more than once, the last line wins, because rewriting it appends a new line. */
-function newestOfEach(entries: readonly ChecksumEntry[]): ChecksumEntry[] {
+function latestOfEach(entries: readonly ChecksumEntry[]): ChecksumEntry[] {
   const key = (entry: ChecksumEntry, index: number): string =>
     entry.path === null ? `${index}` : `${entry.algorithms.join()} ${entry.path}`;
   return [...new Map(entries.map((entry, index) => [key(entry, index), entry])).values()];

@@ -2,7 +2,7 @@
  * Converts reader reports into restore test progress: the level, the tables, and the time remaining in the current
  * stage.
  */
-import type { ProofProgress } from '../../../contract/prove.ts';
+import type { RestoreTestProgress } from '../../../contract/prove.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 
@@ -17,10 +17,10 @@ export interface ProgressTracker {
 
 export function trackProgress(
   clock: Clock,
-  onProgress: ((progress: ProofProgress) => void) | undefined,
+  onProgress: ((progress: RestoreTestProgress) => void) | undefined,
 ): ProgressTracker {
   const start = clock.uptime();
-  const tables = new Map<string, ProofProgress['tables'][number]>();
+  const tables = new Map<string, RestoreTestProgress['tables'][number]>();
   let stage: { doing: string; level: ProofLevel; since: number } = { doing: '', level: 'seen', since: start };
   let level: ProofLevel = 'seen';
   let bytes: { done: number; total: number } | null = null;

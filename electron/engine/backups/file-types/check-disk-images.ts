@@ -6,7 +6,7 @@
 import { isShorterThan, type RangeReader, type Structure, truncatedIf } from './structure.ts';
 
 const SECTOR = 512;
-const MOST_TABLE_BYTES = 32 * 1024 * 1024;
+const MAX_TABLE_BYTES = 32 * 1024 * 1024;
 const QCOW2_OFFSET = 0x00ff_ffff_ffff_fe00n;
 
 interface Tables {
@@ -19,7 +19,7 @@ interface Tables {
 
 /** Returns the table's offsets in ascending order, or null if the file ends inside the table. */
 function* readOffsets({ at, length, entryBytes, read }: Tables): RangeReader<number[] | null> {
-  if (length <= 0 || length > MOST_TABLE_BYTES) return [];
+  if (length <= 0 || length > MAX_TABLE_BYTES) return [];
   const table = yield { at, length };
   if (table === null) return [];
   if (table.length < length) return null;

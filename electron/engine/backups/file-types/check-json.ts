@@ -5,7 +5,7 @@
 import type { RangeReader, Structure } from './structure.ts';
 
 const CHUNK_BYTES = 64 * 1024;
-const MOST_DEPTH = 100_000;
+const MAX_DEPTH = 100_000;
 const [QUOTE, APOSTROPHE, BACKSLASH, SLASH, STAR, NEWLINE, SPACE, COMMA] = Buffer.from(`"'\\/*\n ,`);
 const [OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] = Buffer.from('{}[]');
 const LITERAL = /^\s*(?:true|false|null|-?\d[\d.e+-]*)\s*$/iu;
@@ -44,7 +44,7 @@ class JsonScanner {
       this.#quote = byte;
       this.hasValue = true;
     } else if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) {
-      this.isMalformed = this.#open.push(byte === OPEN_OBJECT ? CLOSE_OBJECT : CLOSE_ARRAY) > MOST_DEPTH;
+      this.isMalformed = this.#open.push(byte === OPEN_OBJECT ? CLOSE_OBJECT : CLOSE_ARRAY) > MAX_DEPTH;
       this.hasValue = true;
     } else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) this.isMalformed = this.#open.pop() !== byte;
     else if (this.#open.length === 0) this.isMalformed = true;

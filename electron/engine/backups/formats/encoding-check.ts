@@ -13,12 +13,12 @@ const CODE_PAGES = [
 ];
 /** Excludes the byte order mark, because the re-encoding tool adds it. */
 const NON_ASCII = /[^\p{ASCII}\ufeff]{1,600}/gu;
-const LEAST_GARBLED = 3;
-const MOST_SAMPLED = 100_000;
+const MIN_GARBLED = 3;
+const MAX_SAMPLED = 100_000;
 /**
  * Re-encoding garbles all text. A mix of garbled and correct rows comes from the source database and causes no warning.
  */
-const MOST_CORRECT = 20;
+const MAX_CORRECT = 20;
 /** A garbled run looks correct if it is at a chunk boundary or contains a byte that the code page does not define. */
 const GARBLED_PER_CORRECT = 50;
 
@@ -38,14 +38,14 @@ export class EncodingCheck {
 
   /** Returns at most one warning, without a trailing full stop. */
   warnings(): string[] {
-    if (this.#garbled < Math.max(LEAST_GARBLED, GARBLED_PER_CORRECT * this.#correct)) return [];
+    if (this.#garbled < Math.max(MIN_GARBLED, GARBLED_PER_CORRECT * this.#correct)) return [];
     return [
       'Text in the dump is double-encoded: "ä" appears as "Ã¤" or "├ñ". Unless the source database has the same problem, the file was re-encoded, for example by `>` in Windows PowerShell. Have the dump tool write the file directly (--file or --result-file)',
     ];
   }
 
   get #isDecided(): boolean {
-    return this.#garbled >= MOST_SAMPLED || this.#correct > MOST_CORRECT + this.#garbled / GARBLED_PER_CORRECT;
+    return this.#garbled >= MAX_SAMPLED || this.#correct > MAX_CORRECT + this.#garbled / GARBLED_PER_CORRECT;
   }
 }
 

@@ -6,7 +6,7 @@ import type { FoundFault } from '../core/fault.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import type { CoveredRange } from '../../../contract/point-in-time.ts';
 import type { Content } from '../contents/content.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 import type { FilePass } from '../core/file-pass.ts';
 import type { StockDump } from '../commands/load-commands.ts';
 import type { StockCommand, StockCommandInputs } from '../commands/stock-command.ts';
@@ -192,7 +192,7 @@ export interface ServerVersionText {
 export interface FileFormat extends FormatDescriptor, BackupReader {}
 
 /** A snapshot or backup set. `series` lists the values of `stanza` that select it. */
-export interface RepositoryCopy {
+export interface RepositoryRestorePoint {
   name: string;
   size: number;
   madeMs: number;
@@ -201,7 +201,7 @@ export interface RepositoryCopy {
 
 export interface RepositoryListing {
   /** Sorted latest first. A size that is expensive to compute is 0, except for the latest backup. */
-  copies: RepositoryCopy[];
+  copies: RepositoryRestorePoint[];
   /** Version of the source server. */
   version?: string | undefined;
   /** Only set on request, and only for a WAL archive that can be read. */

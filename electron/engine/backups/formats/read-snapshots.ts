@@ -6,7 +6,7 @@ import { basename } from 'node:path';
 import { formatBytes, toSentence } from '../../../contract/wording.ts';
 import { ageSeconds } from '../core/age.ts';
 import type { BackupContext } from '../core/context.ts';
-import type { RepositoryCopy, RepositoryListing } from './format.ts';
+import type { RepositoryRestorePoint, RepositoryListing } from './format.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
 import { backupFailed, FaultError, faultEmpty, type FoundFault } from '../core/fault.ts';
 import { isS3Address } from '../sources/s3/s3-address.ts';
@@ -27,8 +27,8 @@ export interface SnapshotReader {
   /** Describes what `check` verifies, or what the restore verifies if there is no `check`. */
   intact: string;
   /** If two snapshots have the same time, the later one in the list counts as newer. */
-  list(): Promise<RepositoryCopy[]>;
-  open(snapshot: RepositoryCopy): Promise<OpenedSnapshot>;
+  list(): Promise<RepositoryRestorePoint[]>;
+  open(snapshot: RepositoryRestorePoint): Promise<OpenedSnapshot>;
   check?(): Promise<void>;
 }
 
@@ -61,7 +61,7 @@ export function localRepositoryPath(spec: BackupSpec, title: string, context: Ba
 }
 
 /** Returns the snapshots, latest first. `stanza` selects a backup series, and `restore.set` a single snapshot. */
-async function chooseSnapshots(spec: BackupSpec, reader: SnapshotReader): Promise<RepositoryCopy[]> {
+async function chooseSnapshots(spec: BackupSpec, reader: SnapshotReader): Promise<RepositoryRestorePoint[]> {
   return (await reader.list())
     .filter(({ series }) => spec.stanza === undefined || series.includes(spec.stanza))
     .filter(({ name }) => spec.restore?.set === undefined || name === spec.restore.set)
@@ -104,7 +104,11 @@ export async function readSnapshots(task: ReadTask, reader: SnapshotReader): Pro
   return null;
 }
 
-async function readLatest(task: ReadTask, reader: SnapshotReader, snapshots: readonly RepositoryCopy[]): Promise<void> {
+async function readLatest(
+  task: ReadTask,
+  reader: SnapshotReader,
+  snapshots: readonly RepositoryRestorePoint[],
+): Promise<void> {
   const { spec, context, reading } = task;
   const [newest] = snapshots;
   if (newest === undefined)

@@ -29,7 +29,7 @@ import { notListable } from './read-snapshots.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { fileSystemLimit } from '../core/system-limits.ts';
 import { backupFailed, faultCorrupt, faultEmpty, prefixFault } from '../core/fault.ts';
-import type { RepositoryCopy, RepositoryFormat, RepositoryListing } from './format.ts';
+import type { RepositoryRestorePoint, RepositoryFormat, RepositoryListing } from './format.ts';
 import { isRoot, ownersInPass, ownersOnDisk } from '../streamed/file-owners.ts';
 import { FILES } from '../contents/content.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
@@ -235,7 +235,7 @@ async function withUnlocked<T>(
 async function listRepository(repository: Repository): Promise<RepositoryListing | Verdict> {
   const snapshots = await fetchSnapshots(repository);
   if (!Array.isArray(snapshots)) return notListable(repository.spec, snapshots);
-  const copies = snapshots.map(toRepositoryCopy);
+  const copies = snapshots.map(toRepositoryRestorePoint);
   // Before restic 0.17, snapshots do not record their size.
   if (snapshots[0] !== undefined && copies[0]?.size === 0) {
     const stats = await askStats(repository, snapshots[0]);
@@ -328,7 +328,7 @@ function undatedSeriesOf(snapshot: Snapshot): string[] {
   return seriesOf({ ...snapshot, paths: snapshot.paths.map((path) => (isDated(path) ? seriesPattern(path) : path)) });
 }
 
-function toRepositoryCopy(snapshot: Snapshot): RepositoryCopy {
+function toRepositoryRestorePoint(snapshot: Snapshot): RepositoryRestorePoint {
   const { id, time, summary } = snapshot;
   return {
     name: id.slice(0, 8),
@@ -445,7 +445,7 @@ function forbiddenPaths({ stderr }: ToolOutcome): string[] | null {
 }
 
 /** restic errors that indicate a fault in the repository rather than in the target directory. */
-const DAMAGED_DATA =
+const CORRUPT_DATA =
   /ciphertext verification failed|(?:invalid|wrong) data returned|not found in (?:repository|index)/iu;
 
 async function restoreSnapshot(repository: RepositoryTask, newest: Snapshot): Promise<void> {
@@ -459,7 +459,7 @@ async function restoreSnapshot(repository: RepositoryTask, newest: Snapshot): Pr
   const forbidden = outcome.ok ? [] : forbiddenPaths(outcome);
   if (forbidden === null) {
     const found = classifyResticError(spec, outcome, 'the repository cannot be opened');
-    const limit = DAMAGED_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outcome));
+    const limit = CORRUPT_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outcome));
     if (limit !== null) throw limit;
     return reading.fail('restored', 'restic restore', prefixFault('the restore failed', found));
   }

@@ -5,7 +5,7 @@ import { findStoredTables, TABLE_FILE } from '../contents/mariadb/table-files.ts
 import type { FoundFault } from '../core/fault.ts';
 import type { Marks } from './format.ts';
 import { findWalGFault } from './wal-g.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 
 export interface UnopenedKind {
   title: string;

@@ -95,7 +95,7 @@ async function inspectFolder(path: string, context: BackupContext): Promise<Back
     phaseFault(record) ??
     (existsSync(tarballIn(path)) ? null : faultCorrupt(`the tarball ${basename(tarballIn(path))} is missing`));
   if (fault !== null) return { ...notListed(fault, RECORD), facts: factsOfRecord(record) };
-  const damaged = await damagedFile(path, context);
+  const damaged = await corruptFile(path, context);
   if (damaged !== null) return { ...notListed(damaged), facts: factsOfRecord(record) };
   const inspection = await inspectTarball(tarballIn(path), resourceList(path), context);
   return { ...inspection, facts: { ...inspection.facts, ...factsOfRecord(record), volumes: volumesIn(path) } };
@@ -189,7 +189,7 @@ function resourceList(path: string): Set<string> | FoundFault | null {
   return new Set(Object.entries(list.data).flatMap(([type, names]) => names.map((name) => objectKey(type, name))));
 }
 
-async function damagedFile(path: string, context: BackupContext): Promise<FoundFault | null> {
+async function corruptFile(path: string, context: BackupContext): Promise<FoundFault | null> {
   for (const name of readdirSync(path).filter((one) => one.endsWith('.gz') && join(path, one) !== tarballIn(path))) {
     const read = await readOrDescribeFault(() => readCompressed(join(path, name), {}, context), context.signal, 'file');
     if ('fault' in read) return prefixFault(name, read);

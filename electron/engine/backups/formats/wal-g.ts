@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { findWalGap, segmentOf } from '../contents/postgres-files/wal-names.ts';
 import type { FoundFault } from '../core/fault.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 
 /** A completed backup has a sentinel file, named after its first WAL segment. */
 const FINISHED = /\/base_([0-9A-F]{24})\w*_backup_stop_sentinel\.json$/u;

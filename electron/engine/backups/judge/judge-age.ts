@@ -1,11 +1,11 @@
 /** Checks the age of a verified backup against `rpo`, `max_age`, `schedule` and `keeps`. */
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import { formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
 import { ageSeconds, formatPeriod, judgeAge } from '../core/age.ts';
 import { backupFailed } from '../core/fault.ts';
 import { unknown, type Verdict, warn } from '../core/outcome.ts';
 import type { BackupTiming } from '../core/reading.ts';
-import { judgeCopySchedule } from '../core/schedule.ts';
+import { judgeBackupSchedule } from '../core/schedule.ts';
 import type { BackupSpec } from '../core/spec.ts';
 
 export interface AgeDemands extends Pick<BackupSpec, 'rpo' | 'wal_rpo' | 'max_age' | 'schedule' | 'keeps'> {
@@ -16,7 +16,7 @@ export interface AgeDemands extends Pick<BackupSpec, 'rpo' | 'wal_rpo' | 'max_ag
 
 /** The evidence retains the verified levels, even if the backup is too old. */
 export function withAge(verdict: Verdict, label: string, timing: BackupTiming | null, demands: AgeDemands): Verdict {
-  if (timing === null || !isProven(verdict.outcome)) return verdict;
+  if (timing === null || !isVerified(verdict.outcome)) return verdict;
   const { rpo, max_age: maxAge, schedule, now } = demands;
   const source =
     timing.by === undefined
@@ -25,7 +25,7 @@ export function withAge(verdict: Verdict, label: string, timing: BackupTiming | 
   const tooOld = findTooOld(verdict, label, timing, demands);
   if (tooOld !== null)
     return tooOld.evidence.reason === 'time-zone' ? tooOld : { ...tooOld, summary: `${tooOld.summary}${source}` };
-  const copies = judgeCopySchedule(demands, timing.copies, now);
+  const copies = judgeBackupSchedule(demands, timing.copies, now);
   const evidence = { ...verdict.evidence, ...copies.evidence };
   const isShown = timing.isOtherThanFile === true && (rpo ?? maxAge ?? schedule) !== undefined;
   const summary = [`${verdict.summary}${isShown ? source : ''}`, ...copies.warnings].join(' ');

@@ -8,7 +8,7 @@ import {
   RANSOMWARE,
 } from '../../../contract/comparison.ts';
 import type { LevelRecord } from '../../../contract/backup-facts.ts';
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import { isSignificantLoss } from '../comparison/change.ts';
 import { describeChanges, markChangedParts } from '../comparison/compare-with-baseline.ts';
 import type { NodeVerdict } from './node-verdict.ts';
@@ -52,7 +52,9 @@ export function judgeComparison(verdict: NodeVerdict, comparison: Comparison, na
   return {
     ...verdict,
     outcome: 'fail',
-    summary: [describeAlarm(name, alarm), describeChanges(changes), ...(isProven(outcome) ? [] : [summary])].join(' '),
+    summary: [describeAlarm(name, alarm), describeChanges(changes), ...(isVerified(outcome) ? [] : [summary])].join(
+      ' ',
+    ),
     evidence: { ...evidence, ...alarm, fault: 'ransomware', rungs: withFailedContent(rungs) },
     parts,
   };

@@ -3,7 +3,7 @@ import { capitalize, countOf } from '../../../contract/wording.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { MainFiles } from '../parts/main-files.ts';
 
-const MOST_SHOWN = 2;
+const MAX_SHOWN = 2;
 
 /** @param onlyWarns never fail the backup on a file, for example because its main content is an embedded database */
 export function judgeMainFiles(
@@ -13,7 +13,7 @@ export function judgeMainFiles(
   const { findings = [], onlyRead = null } = mainFiles ?? {};
   const failed = onlyWarns ? undefined : findings.find(({ role }) => role === 'purpose');
   if (failed !== undefined) return { fault: { fault: failed.fault, detail: failed.detail } };
-  const shown = findings.slice(0, MOST_SHOWN).map(({ detail }) => capitalize(detail));
+  const shown = findings.slice(0, MAX_SHOWN).map(({ detail }) => capitalize(detail));
   const more = findings.length - shown.length;
   if (more > 0) shown.push(`${countOf(more, 'more file has', 'more files have')} errors`);
   if (shown.length > 0) return { warning: shown.join('. ') };

@@ -1,5 +1,5 @@
 /** Computes the verdict for one tree node, including the effect of its parts. */
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { hasOnlySystemData } from '../contents/system-dumps.ts';
 import { backupFailed } from '../core/fault.ts';
@@ -121,7 +121,7 @@ function withWarnings(level: LevelResult, more: readonly (string | undefined)[])
 /** The age is checked last, so that the result still shows how far an old backup was verified. */
 function withSeries(verdict: Verdict, node: OpenedNode, age: AgeDemands | undefined): Verdict {
   const aged = age === undefined ? verdict : withAge(verdict, node.label, node.timing, age);
-  const warnings = isProven(aged.outcome) ? node.seriesWarnings : [];
+  const warnings = isVerified(aged.outcome) ? node.seriesWarnings : [];
   const summary = [aged.summary, ...node.remarks, ...warnings].join(' ');
   return { ...aged, summary, outcome: warnings.length > 0 ? 'warn' : aged.outcome };
 }

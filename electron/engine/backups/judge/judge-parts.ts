@@ -1,7 +1,7 @@
 /** Aggregates the results of a backup's parts into a verdict for the whole backup. */
 import { posix } from 'node:path';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
-import type { ProofNode, ProofOutcome } from '../../../contract/proof-tree.ts';
+import type { RestoreTestNode, ProofOutcome } from '../../../contract/proof-tree.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
 import { capitalize, DAY_MS, iso, pluralize, toSentence } from '../../../contract/wording.ts';
@@ -12,7 +12,7 @@ import { isTransientTable } from '../names/transient-data.ts';
 import type { Content } from '../contents/content.ts';
 import type { PartNode, BackupNode } from '../tree/node.ts';
 import type { NodeVerdict } from './node-verdict.ts';
-import { MOST_SHARE } from '../parts/role-of-part.ts';
+import { MAX_SHARE } from '../parts/role-of-part.ts';
 import { isSuperseded } from '../parts/find-parts.ts';
 import { timeOfPart } from '../parts/date-parts.ts';
 
@@ -34,7 +34,7 @@ export interface PartsVerdict {
 
 export interface JudgedParts extends Pick<NodeVerdict, 'tables' | 'hasRows'> {
   /** The parts to display. */
-  listed: (JudgedPart & { shown: ProofNode })[];
+  listed: (JudgedPart & { shown: RestoreTestNode })[];
   /** Null if no part has a problem. */
   verdict: PartsVerdict | null;
   /** Facts that also apply to the whole backup. */
@@ -99,17 +99,17 @@ function excused(part: JudgedPart, all: readonly JudgedPart[]): JudgedPart {
   return result === part.result ? part : { ...part, result: { ...part.result, ...result, amount: '' } };
 }
 
-function describePart({ name, outcome, summary }: ProofNode): string {
+function describePart({ name, outcome, summary }: RestoreTestNode): string {
   const state = { fail: 'failed', unknown: 'is not verified', warn: 'has a warning', pass: 'is verified' }[outcome];
   return `The part ${name} ${state}. ${toSentence(summary)}`;
 }
 
 /** @param hasData whether any database in the backup has rows */
-function toNode(part: JudgedPart, hasData: boolean): ProofNode | null {
+function toNode(part: JudgedPart, hasData: boolean): RestoreTestNode | null {
   const { name, title, result } = part;
   const { amount, parts } = result;
   const time = part.node.state === 'opened' ? timeOfPart(part.found, part.node.timing) : undefined;
-  const node = (outcome: ProofOutcome, text: string): ProofNode => ({
+  const node = (outcome: ProofOutcome, text: string): RestoreTestNode => ({
     name,
     title,
     ...(part.node.state === 'opened' ? { engine: part.node.engine } : {}),
@@ -153,11 +153,15 @@ function judgeEmpty(part: JudgedPart, hasData: boolean): { outcome: ProofOutcome
 }
 
 /** Main content determines the overall outcome. A side part can only cause a warning. */
-function meaningOf({ found, isDatabase, result }: JudgedPart, { outcome }: ProofNode, hasData: boolean): ProofOutcome {
+function meaningOf(
+  { found, isDatabase, result }: JudgedPart,
+  { outcome }: RestoreTestNode,
+  hasData: boolean,
+): ProofOutcome {
   if (found.role === 'listed') return 'pass';
   // An application's schema or seed data does not have to load on its own, so only truncation counts as a fault.
   if (found.mayBeUnused && found.sniffed === 'dump' && result.evidence.fault !== 'cut-off') return 'pass';
   if (outcome === 'pass' || outcome === 'warn') return outcome;
-  const isMain = found.share > MOST_SHARE || found.layout?.isLocked === true || (isDatabase && !hasData);
+  const isMain = found.share > MAX_SHARE || found.layout?.isLocked === true || (isDatabase && !hasData);
   return found.role === 'main' && !isSuperseded(found) && (outcome === 'fail' || isMain) ? outcome : 'warn';
 }

@@ -1,6 +1,6 @@
 /** Evaluates the nested dumps and archives that a recovery restores. A recent archive can hold an old dump. */
 import type { PartRestore } from '../../../contract/check.ts';
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import { iso } from '../../../contract/wording.ts';
 import { DATABASE_CONTENTS, FILES } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
@@ -41,7 +41,7 @@ export function withRestoredParts(verdict: Verdict, tree: BackupNode, demands: P
     age_s: ageSeconds(time.at, demands.now),
   }));
   const measured = { ...verdict, evidence: { ...verdict.evidence, restored_parts: facts } };
-  if (!isProven(verdict.outcome)) return measured;
+  if (!isVerified(verdict.outcome)) return measured;
   const [problem] = parts.flatMap((part) => findProblem(measured, part, demands) ?? []);
   const warnings = parts.flatMap(({ successor }) => (successor === undefined ? [] : describeSuccessor(successor)));
   const summary = [(problem ?? measured).summary, ...new Set(warnings)].join(' ');

@@ -1,5 +1,5 @@
 /** Computes the verdict for an opened backup. Pure, and shared by `prove`, runbook checks and the nightly run. */
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import { backupFailed } from '../core/fault.ts';
 import { unknown, type Verdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
@@ -44,7 +44,7 @@ function findFirstFault(tree: BackupNode, demands: Demands): NodeVerdict {
 /** An item that appears to be missing may be in a part that this laptop could not open. */
 function withMissing(verdict: Verdict, missing: readonly (string | null)[]): Verdict {
   const sentences = missing.filter((one) => one !== null);
-  if (sentences.length === 0 || !isProven(verdict.outcome)) return verdict;
+  if (sentences.length === 0 || !isVerified(verdict.outcome)) return verdict;
   const summary = [
     verdict.summary,
     'However, the backup does not meet the requirements of the check.',

@@ -1,4 +1,4 @@
-import type { ProofNode } from '../../../contract/proof-tree.ts';
+import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { Verdict } from '../core/outcome.ts';
 
@@ -8,7 +8,7 @@ export interface NodeVerdict extends Verdict, Pick<BackupProof, 'tables' | 'chec
   amount: string;
   /** True if the backup is, or contains, a database with rows. */
   hasRows: boolean;
-  parts: ProofNode[];
+  parts: RestoreTestNode[];
   /** The database that was queried, if the backup names it. */
   database: string | undefined;
 }

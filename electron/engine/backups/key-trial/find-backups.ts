@@ -4,22 +4,22 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { BackupInSet } from '../../../contract/escrow-register.ts';
 import type { BackupPlace } from '../../keys/register/backup-access.ts';
 import type { BackupContext } from '../core/context.ts';
-import { findCopies, type FoundCopy } from '../restore-points/find-copies.ts';
-import { type CopySeries, groupSeries } from '../restore-points/group-series.ts';
+import { findRestorePoints, type FoundRestorePoint } from '../restore-points/find-restore-points.ts';
+import { type RestorePointSeries, groupSeries } from '../restore-points/group-series.ts';
 import { warnOfMissingCopies } from '../restore-points/missing-copies.ts';
 import { isUnfinishedOf } from '../restore-points/passed-over.ts';
 import type { RepositoryFormat } from '../formats/format.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { withoutGrowingCopies } from '../recognise/recognise.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 import { nameEncryption } from './try-file.ts';
 import { hasBackupName } from '../names/endings.ts';
 
-const MOST_BACKUPS = 20;
-const MOST_LOOKED_AT = 500;
+const MAX_BACKUPS = 20;
+const MAX_LOOKED_AT = 500;
 
-export interface FoundBackup extends CopySeries {
-  oldest: FoundCopy;
+export interface FoundBackup extends RestorePointSeries {
+  oldest: FoundRestorePoint;
   encryption: string | null;
   repository: { engine: BackupEngine; format: RepositoryFormat } | null;
 }
@@ -41,7 +41,7 @@ export async function findBackups(
   place: BackupLocation,
   context: BackupContext,
 ): Promise<FoundBackups> {
-  const found = await withoutGrowingCopies(await findCopies(at, place), place);
+  const found = await withoutGrowingCopies(await findRestorePoints(at, place), place);
   const [newest] = found.copies;
   const all =
     isOneBackup === true && newest !== undefined && !found.isNamedAlone
@@ -52,7 +52,7 @@ export async function findBackups(
   const backups = new Array<FoundBackup>();
   const warnings = new Array<string>();
   for (const [index, series] of (found.isNamedAlone ? all.slice(0, 1) : all).entries()) {
-    if (backups.length === MOST_BACKUPS || index === MOST_LOOKED_AT) {
+    if (backups.length === MAX_BACKUPS || index === MAX_LOOKED_AT) {
       obstacles.push(`Too many backup series at ${at}. Select one with a pattern, such as 'shop-*'`);
       break;
     }
@@ -72,7 +72,11 @@ export async function findBackups(
 const isBackup = ({ encryption, newest, copies }: FoundBackup): boolean =>
   encryption !== null || newest.folder !== undefined || copies.length > 1 || hasBackupName(newest.name);
 
-async function lookAtSeries(series: CopySeries, place: BackupLocation, context: BackupContext): Promise<FoundBackup> {
+async function lookAtSeries(
+  series: RestorePointSeries,
+  place: BackupLocation,
+  context: BackupContext,
+): Promise<FoundBackup> {
   const { newest, copies } = series;
   const oldest = copies.at(-1) ?? newest;
   const engine = newest.folder?.engine ?? null;
@@ -83,7 +87,7 @@ async function lookAtSeries(series: CopySeries, place: BackupLocation, context: 
 }
 
 export function viewBackup({ encryption, repository, copies, oldest, newest }: FoundBackup): BackupInSet {
-  const view = ({ name, at, size, madeMs }: FoundCopy): BackupInSet['newest'] => ({
+  const view = ({ name, at, size, madeMs }: FoundRestorePoint): BackupInSet['newest'] => ({
     name,
     at,
     size,

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { createPrivateTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import { sampleRefused, sampleUndecided, type SampleVerdict } from '../../keys/verify/judge-plain.ts';
 import type { BackupContext } from '../core/context.ts';
-import type { FoundCopy } from '../restore-points/find-copies.ts';
+import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import { writeJoined } from '../restore-points/split-file.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 import { NOT_ENCRYPTED, type SealedKind } from './sealed-kind.ts';
 import { detectProgramKind } from './try-by-program.ts';
 import { detectLayer } from './try-layer.ts';
@@ -14,7 +14,7 @@ import { tryKeyEncodings } from './try-spellings.ts';
 
 const HEAD_BYTES = 64 * 1024;
 
-type FileCopy = Pick<FoundCopy, 'at' | 'size' | 'split' | 'folder'>;
+type FileCopy = Pick<FoundRestorePoint, 'at' | 'size' | 'split' | 'folder'>;
 
 function copyBeginning(
   copy: FileCopy,

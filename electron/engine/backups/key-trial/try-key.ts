@@ -1,9 +1,9 @@
 /** Tests whether a key decrypts the backups at a location. Nothing is restored, and these functions never throw. */
 import type { BackupsInSet } from '../../../contract/escrow-register.ts';
 import { sampleUndecided } from '../../keys/verify/judge-plain.ts';
-import type { BackupPlace, CopyPosition, TriedCopy } from '../../keys/register/backup-access.ts';
+import type { BackupPlace, CopyPosition, TriedRestorePoint } from '../../keys/register/backup-access.ts';
 import type { BackupContext } from '../core/context.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 import { normalizeAddress, withPlace } from '../restore-points/with-place.ts';
 import { findBackups, type FoundBackup, type FoundBackups, viewBackup } from './find-backups.ts';
 import { tryKeyOnFile } from './try-file.ts';
@@ -18,9 +18,9 @@ export interface KeyTrial {
 }
 
 export interface TriedBackups {
-  backups: { pattern: string; newestAt: string; copies: TriedCopy[] }[];
+  backups: { pattern: string; newestAt: string; copies: TriedRestorePoint[] }[];
   /** Backups that could not be reached. */
-  missed: TriedCopy[];
+  missed: TriedRestorePoint[];
   warnings: string[];
 }
 
@@ -40,12 +40,12 @@ export function viewBackupsAt(source: BackupPlace, context: BackupContext): Prom
   })).catch((thrown: unknown) => ({ backups: [], obstacles: [describeObstacle(thrown, context)] }));
 }
 
-export function missPlace(at: string, positions: readonly CopyPosition[], why: string): TriedCopy[] {
-  return positions.map((which) => toTriedCopy({ ...sampleUndecided(why), which, name: at }, 'none'));
+export function missPlace(at: string, positions: readonly CopyPosition[], why: string): TriedRestorePoint[] {
+  return positions.map((which) => toTriedRestorePoint({ ...sampleUndecided(why), which, name: at }, 'none'));
 }
 
 export function tryKeyAt(source: BackupPlace, trial: KeyTrial, context: BackupContext): Promise<TriedBackups> {
-  const miss = (why: string, at = source.at): TriedCopy[] => missPlace(at, trial.positions, why);
+  const miss = (why: string, at = source.at): TriedRestorePoint[] => missPlace(at, trial.positions, why);
   return withBackups(source, context, async (found, place) => {
     const backups: TriedBackups['backups'] = [];
     for (const backup of found.backups) {
@@ -65,26 +65,29 @@ async function tryBackup(
   place: BackupLocation,
   trial: KeyTrial,
   context: BackupContext,
-): Promise<TriedCopy[]> {
+): Promise<TriedRestorePoint[]> {
   const { repository, newest, oldest } = backup;
   if (repository !== null) {
     const source = { ...locationOf(location), at: newest.at };
     const found = { ...repository, source, marks: newest.folder?.marks ?? [] };
     const verdicts = await tryKeyOnRepository(found, { ...trial, place, context });
-    return verdicts.map((verdict) => toTriedCopy(verdict, repository.engine));
+    return verdicts.map((verdict) => toTriedRestorePoint(verdict, repository.engine));
   }
-  const copies: TriedCopy[] = [];
+  const copies: TriedRestorePoint[] = [];
   for (const which of trial.positions) {
     const [same] = oldest === newest ? copies : [];
     if (same !== undefined) return [same, { ...same, which }];
     const { name, size, madeMs } = backup[which];
     const { kind, ...verdict } = await tryKeyOnFile(backup[which], place, trial.secrets, context);
-    copies.push(toTriedCopy({ ...verdict, which, name, size, madeMs }, kind));
+    copies.push(toTriedRestorePoint({ ...verdict, which, name, size, madeMs }, kind));
   }
   return copies;
 }
 
-function toTriedCopy({ which, name, opens, strength, detail, size, madeMs }: CopyVerdict, kind: string): TriedCopy {
+function toTriedRestorePoint(
+  { which, name, opens, strength, detail, size, madeMs }: CopyVerdict,
+  kind: string,
+): TriedRestorePoint {
   return {
     which,
     name,

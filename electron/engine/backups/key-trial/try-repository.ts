@@ -4,9 +4,9 @@ import { sampleOpened, sampleRefused, sampleUndecided, type SampleVerdict } from
 import type { CopyPosition } from '../../keys/register/backup-access.ts';
 import type { BackupContext } from '../core/context.ts';
 import { type FoundRepository, listRepository } from '../restore-points/list-repository.ts';
-import type { RepositoryCopy } from '../formats/format.ts';
+import type { RepositoryRestorePoint } from '../formats/format.ts';
 import { findManifests } from '../formats/duplicity/backup-sets.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 import { NOT_ENCRYPTED } from './sealed-kind.ts';
 import { tryKeyOnFile } from './try-file.ts';
 import { tryKeyEncodings } from './try-spellings.ts';
@@ -33,7 +33,7 @@ export async function tryKeyOnRepository(repository: FoundRepository, trial: Rep
   if (repository.engine === 'duplicity') return tryManifests(repository.source.at, trial);
   const closed = await listRepository(repository, trial.place, trial.context, NO_SECRET);
   const { source, other_stanzas: others = [] } = closed.known;
-  const verdict: SampleVerdict & { copies?: readonly RepositoryCopy[] } =
+  const verdict: SampleVerdict & { copies?: readonly RepositoryRestorePoint[] } =
     closed.state === 'locked'
       ? await tryKeyEncodings(trial.secrets, trial.context, (secret) => listWithKey(repository, secret, trial))
       : closed.state === 'listed'
@@ -56,7 +56,7 @@ async function listWithKey(
   repository: FoundRepository,
   secret: string,
   { place, context }: RepositoryTrial,
-): Promise<SampleVerdict & { copies: RepositoryCopy[] }> {
+): Promise<SampleVerdict & { copies: RepositoryRestorePoint[] }> {
   const listed = await listRepository(repository, place, context, secret);
   const { title } = repository.format.repository;
   if (listed.state === 'listed')

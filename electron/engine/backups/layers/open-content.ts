@@ -15,7 +15,7 @@ import { unpackZip } from './unpack-zip.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
 /** A gzipped dump inside a zip has two layers. The limit stops a file that decompresses to itself. */
-const MOST_LAYERS = 4;
+const MAX_LAYERS = 4;
 
 export interface UnpackedContent {
   content: Readable;
@@ -46,8 +46,8 @@ export async function openContent(
   try {
     for (let found = await findLayer(source); found !== null; found = await findLayer(source)) {
       if (keepsArchive && (found.compression === 'zip' || found.compression === '7z')) break;
-      if (layers.length === MOST_LAYERS)
-        throw new ContentFault('damaged', `it has more than ${MOST_LAYERS} compression layers`);
+      if (layers.length === MAX_LAYERS)
+        throw new ContentFault('damaged', `it has more than ${MAX_LAYERS} compression layers`);
       source = new ByteSource(unpack(found, { source, path, isOuter: layers.length === 0 }, context));
       layers.push(found);
     }

@@ -11,9 +11,9 @@ import { ContentFault } from './content-fault.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
 /** Maximum number of file names to include in a message. */
-const MOST_NAMED = 4;
+const MAX_NAMED = 4;
 /** With more entries than this, the other files count as data too. */
-const MOST_WRAPPED = 16;
+const MAX_WRAPPED = 16;
 /** 0 is stored and 8 is deflate. Other methods require an external tool. */
 const METHODS = [0, 8];
 
@@ -37,7 +37,7 @@ export async function wrapsOneFile(path: string): Promise<boolean> {
   let zip: ZipFile | undefined;
   try {
     zip = await openOrFault(path);
-    if (zip.entryCount > MOST_WRAPPED) return false;
+    if (zip.entryCount > MAX_WRAPPED) return false;
     const files = await filesIn(zip);
     onlyBackup(files);
     return !files.some(({ fileName, uncompressedSize }) => mayBeSettings({ name: fileName, size: uncompressedSize }));
@@ -129,8 +129,8 @@ function onlyBackup(files: readonly Entry[]): Entry {
 }
 
 function formatEntryNames(entries: readonly Entry[]): string {
-  const more = entries.length - MOST_NAMED;
-  return [...entries.slice(0, MOST_NAMED).map(({ fileName }) => fileName), ...(more > 0 ? [`${more} more`] : [])].join(
+  const more = entries.length - MAX_NAMED;
+  return [...entries.slice(0, MAX_NAMED).map(({ fileName }) => fileName), ...(more > 0 ? [`${more} more`] : [])].join(
     ', ',
   );
 }

@@ -3,7 +3,7 @@
  * can reset.
  */
 import { parseTimeInName } from '../../base/files/date-in-name.ts';
-import type { DatedCopy } from '../../../contract/prove.ts';
+import type { DatedRestorePoint } from '../../../contract/prove.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 
 /** Value of `dated_by` in the evidence. */
@@ -37,7 +37,7 @@ const SLACK_MS = 120_000;
 const BEHIND_MS = 12 * HOUR_MS;
 const AHEAD_MS = 14 * HOUR_MS;
 /** A backup that started late in the day may have finished the next day. */
-const NIGHT_MS = 6 * HOUR_MS;
+const NIGHTLY_RUN_MS = 6 * HOUR_MS;
 
 /**
  * The date can come from a folder within the series, or from parent folders whose names are only a date. Other parent
@@ -63,8 +63,8 @@ export function dateBackup(about: { name: string; fileMs: number; stated?: State
  * @param copies The series, latest first.
  */
 export function keepListedTime(
-  [latest]: readonly DatedCopy[],
-  copy: DatedCopy,
+  [latest]: readonly DatedRestorePoint[],
+  copy: DatedRestorePoint,
   madeAt: string | undefined,
 ): { listed_at?: string } {
   if (latest === undefined || latest.name === copy.name || madeAt === undefined) return {};
@@ -112,7 +112,7 @@ function byName(name: string, fileMs: number): Decision | null {
   const said = { by: 'its name', source: 'name' } as const;
   const isDay = named.until > named.from;
   // Clamp to the named day, so that a copied backup never sorts after the next day's backup.
-  if (isDay && fileMs <= named.until + NIGHT_MS)
+  if (isDay && fileMs <= named.until + NIGHTLY_RUN_MS)
     return { ...said, at: Math.min(fileMs, named.until), atLatest: fileMs, by: `${said.by} and ${BY_FILE_TIME}` };
   const latest = named.local ? Math.min(fileMs, inAnyZone(named.until).latest) : named.until;
   return { at: named.from, atLatest: Math.max(named.from, latest), ...said };

@@ -12,16 +12,18 @@ interface Dated {
  * Merges groups whose names differ only by version or ID. Those that are written side by side remain separate.
  * @param groups Latest first, and so is each group.
  */
-export function joinSuccessors<Copy extends Dated>(groups: ReadonlyMap<string, Copy[]>): Map<string, Copy[]> {
+export function joinSuccessors<StoredBackup extends Dated>(
+  groups: ReadonlyMap<string, StoredBackup[]>,
+): Map<string, StoredBackup[]> {
   const upgraded = joinAlike(groups, (name) => withoutVersions(seriesPattern(name)), isUpgrade);
   return joinAlike(upgraded, untaggedPattern, beginsOnLaterDay);
 }
 
-function joinAlike<Copy extends Dated>(
-  groups: ReadonlyMap<string, Copy[]>,
+function joinAlike<StoredBackup extends Dated>(
+  groups: ReadonlyMap<string, StoredBackup[]>,
   patternOf: (name: string) => string,
   follows: (newer: readonly Dated[], older: readonly Dated[]) => boolean,
-): Map<string, Copy[]> {
+): Map<string, StoredBackup[]> {
   const joined = new Map(groups);
   const dated = [...groups].filter(([, [latest]]) => isDated(latest?.name ?? ''));
   for (const alike of Map.groupBy(dated, ([, [latest]]) => patternOf(latest?.name ?? '')).values()) {
@@ -48,7 +50,7 @@ function isUpgrade(newer: readonly Dated[], older: readonly Dated[]): boolean {
 }
 
 /** @returns each series, latest first */
-export function splitIntoSeries<Copy extends Dated>(copies: readonly Copy[]): Copy[][] {
+export function splitIntoSeries<StoredBackup extends Dated>(copies: readonly StoredBackup[]): StoredBackup[][] {
   const sorted = copies.toSorted((a, b) => b.madeMs - a.madeMs);
   return [...joinSuccessors(Map.groupBy(sorted, ({ name }) => seriesPattern(name))).values()];
 }

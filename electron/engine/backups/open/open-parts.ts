@@ -18,14 +18,14 @@ import { hasOwnKey, specsOfRepository } from './open-repository.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { BACKUP_WORD } from '../names/part-names.ts';
 import { isDated } from '../names/series.ts';
-import { MOST_SHARE } from '../parts/role-of-part.ts';
+import { MAX_SHARE } from '../parts/role-of-part.ts';
 
 /** Maximum nesting depth, including the backup itself. */
 const DEEPEST = 6;
 /** Maximum number of parts per backup, across all depths. */
-const MOST_PARTS = 100;
+const MAX_PARTS = 100;
 /** Unopened dumps beyond this limit are counted but not listed. */
-const MOST_LISTED = 20;
+const MAX_LISTED = 20;
 
 export interface PartOpener {
   /** Depth of the backup that contains the parts, where 1 is the outermost. */
@@ -87,8 +87,8 @@ export async function* identifyParts(
 function listOnly(all: readonly FoundPart[]): PartNode[] {
   const why =
     'The file looks like a dump, but is stored among user or application files. To test it, restore it and then test it directly.';
-  return all.slice(0, MOST_LISTED).map((found, index) => {
-    const more = index === MOST_LISTED - 1 ? all.length - MOST_LISTED : 0;
+  return all.slice(0, MAX_LISTED).map((found, index) => {
+    const more = index === MAX_LISTED - 1 ? all.length - MAX_LISTED : 0;
     const rest = more === 0 ? '' : ` The same applies to ${pluralize(more, 'smaller file', 'smaller files')}.`;
     return closedPart(found, unknown('incidental', why + rest), 'Dump');
   });
@@ -125,8 +125,8 @@ async function identifyPart(
   if (!isReported(found, kind)) return [];
   if (opener.depth >= DEEPEST)
     return [closedPart(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} levels of nested archives.`))];
-  if (opener.opened.count >= MOST_PARTS)
-    return [closedPart(found, unknown('too-many', `Blackstart opens at most ${MOST_PARTS} parts per backup.`))];
+  if (opener.opened.count >= MAX_PARTS)
+    return [closedPart(found, unknown('too-many', `Blackstart opens at most ${MAX_PARTS} parts per backup.`))];
   if (engine === null || FORMATS[engine].content.isNumerous !== true) opener.opened.count += 1;
   if (kind.needs !== undefined) return [closedPart(found, hasOwnKey(), title)];
   if (engine === null)
@@ -150,7 +150,7 @@ function isReported(found: FoundPart, { engine, advice, needs, fault }: Identifi
   const { name, role, named, layout, sniffed, share } = found;
   if (engine !== null || advice !== undefined || needs !== undefined || layout !== undefined) return true;
   if (fault !== undefined) return named !== null;
-  const isOfJob = share > MOST_SHARE || BACKUP_WORD.test(name) || isDated(name);
+  const isOfJob = share > MAX_SHARE || BACKUP_WORD.test(name) || isDated(name);
   return role === 'main' && named !== null && (sniffed !== 'text' || isOfJob);
 }
 

@@ -10,7 +10,7 @@ import type { KeyTrial } from '../tree/node.ts';
 import { answerOrError } from './ask-queries.ts';
 
 /** More samples add no confidence, and each one costs a key derivation. */
-const MOST_SAMPLES = 1_000;
+const MAX_SAMPLES = 1_000;
 const BY = 'test decryption';
 
 type Key = NonNullable<BackupSpec['key']>;
@@ -47,7 +47,7 @@ async function decryptSamples(
       result: levelFailed(BY, faultUnproven('the query returned no encrypted values, so the key was not tested')),
     };
   context.progress('testing the key on an encrypted value');
-  const samples = values.slice(0, MOST_SAMPLES).map((value) => toSample(Buffer.from(value, 'utf8')));
+  const samples = values.slice(0, MAX_SAMPLES).map((value) => toSample(Buffer.from(value, 'utf8')));
   const proof = await proveKnownAnswer(
     { answer: key.answer, secret: secret.bytes(), samples, now: context.clock.now() },
     { nodePath: context.nodePath, signal: context.signal },

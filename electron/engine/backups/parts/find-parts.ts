@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { type FoundLayout, isRebuilt, layoutOfPart } from '../applications/find-layouts.ts';
-import type { FoundCopy } from '../restore-points/find-copies.ts';
+import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import { type JoinedItem, joinFolders } from '../restore-points/join-folders.ts';
 import { possiblePieces } from '../restore-points/split-file.ts';
 import { commonFolder, type RestoredFile, type RestoredFiles } from '../core/restored-files.ts';
@@ -12,11 +12,11 @@ import { endsIn, hasBackupName, kindOfEnding } from '../names/endings.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
 import { BACKUP_WORD, marksProject, MAY_BE_PART, UNNAMED_DUMP } from '../names/part-names.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
-import { isNearTop, mayBeUnused, MOST_SHARE, type PartRole, type PartSigns, roleOfPart } from './role-of-part.ts';
+import { isNearTop, mayBeUnused, MAX_SHARE, type PartRole, type PartSigns, roleOfPart } from './role-of-part.ts';
 import { type Sniffed, sniffPart } from './sniff-part.ts';
 import { dateParts, type PartDates } from './date-parts.ts';
 
-export interface FoundPart extends FoundCopy, PartDates, Pick<PartSigns, 'named' | 'share'> {
+export interface FoundPart extends FoundRestorePoint, PartDates, Pick<PartSigns, 'named' | 'share'> {
   role: PartRole;
   sniffed: Sniffed;
   /** True if having no rows is not a fault. */
@@ -33,9 +33,9 @@ export const isSuperseded = ({ rank, named }: FoundPart): boolean =>
   rank > 0 && (named === 'dump' || named === 'database');
 
 /** A top-level folder with more entries is treated as a collection of user files. */
-const MOST_AT_TOP = 50;
+const MAX_AT_TOP = 50;
 /** Number of large files with inconclusive names whose first bytes are sniffed. */
-const MOST_SNIFFED = 200;
+const MAX_SNIFFED = 200;
 const SOURCE_FILE = endsIn('source');
 
 type UndatedPart = Omit<FoundPart, keyof PartDates>;
@@ -62,7 +62,7 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
   const all = joinFolders(placed, root, { isInsideBackup: true }).toSorted((a, b) => b.size - a.size);
   const items = all.flatMap((item, rank): Item[] => {
     const name = item.at.slice(root.length + 1) || '.';
-    const mayBePart = rank < MOST_SNIFFED || item.folder !== undefined || MAY_BE_PART.test(name.slice(common.length));
+    const mayBePart = rank < MAX_SNIFFED || item.folder !== undefined || MAY_BE_PART.test(name.slice(common.length));
     if ((!mayBePart && layoutOfPart(layouts, name) === undefined) || isRebuilt(layouts, name)) return [];
     const sniffed = sniffPart(item, name, restored);
     return [{ ...item, name, sniffed, named: nameSays({ ...item, name, sniffed }) }];
@@ -71,8 +71,8 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
   const shareOf = (size: number): number => (bytes === 0 ? 1 : size / bytes);
   const atTop = all.filter(({ at }) => !at.includes('/', root.length + 1 + common.length)).length;
   const packed = items.filter(({ name, named }) => named !== null && isNearTop(name.slice(common.length)));
-  const isBundle = shareOf(packed.reduce((sum, { size }) => sum + size, 0)) > MOST_SHARE;
-  const top = atTop > MOST_AT_TOP || FOREIGN_FOLDERS.test(common) ? 'collection' : isBundle ? 'bundle' : 'other';
+  const isBundle = shareOf(packed.reduce((sum, { size }) => sum + size, 0)) > MAX_SHARE;
+  const top = atTop > MAX_AT_TOP || FOREIGN_FOLDERS.test(common) ? 'collection' : isBundle ? 'bundle' : 'other';
   const withSql = Map.groupBy(items.filter(isWrittenSql), ({ name }) => posix.dirname(name));
   let sourceTrees: SourceTrees | undefined;
   return items.flatMap((item): UndatedPart[] => {
@@ -111,7 +111,7 @@ function roleOfFolder(item: Item, signs: PartSigns): PartRole | null {
   if (isOfWorkingCopy(item.name)) return isNearTop(path) ? 'side' : null;
   if (sniffed === 'dump') return roleOfPart(signs);
   if (repositoryOf(engine) !== null) return isNearTop(path) ? 'main' : 'side';
-  return BACKUP_WORD.test(path) || signs.share > MOST_SHARE ? 'main' : null;
+  return BACKUP_WORD.test(path) || signs.share > MAX_SHARE ? 'main' : null;
 }
 
 function nameSays({ name, folder, split, sniffed }: Omit<Item, 'named'>): FoundPart['named'] {

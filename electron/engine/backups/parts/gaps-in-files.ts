@@ -13,7 +13,7 @@ const DATA_FOLDER =
   /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|storage|files|data|wp-content|photos)$/iu;
 const DEEPEST_LINK = 4;
 /** Limited because a streamed backup must write files to disk to verify them against a checksum list. */
-const MOST_CHECKED_BYTES = 256 * 1024 * 1024;
+const MAX_CHECKED_BYTES = 256 * 1024 * 1024;
 
 /** Returns warnings without a trailing full stop. */
 export async function findGapsInFiles(files: RestoredFiles, context: BackupContext): Promise<string[]> {
@@ -54,7 +54,7 @@ async function verifyChecksumLists(files: RestoredFiles, common: string, { signa
     });
     if (held.length === 0) continue;
     const others = held.filter(({ file }) => file.name !== name);
-    const checked = others.reduce((sum, { file }) => sum + file.size, 0) <= MOST_CHECKED_BYTES ? others : [];
+    const checked = others.reduce((sum, { file }) => sum + file.size, 0) <= MAX_CHECKED_BYTES ? others : [];
     await files.onDisk(checked.map(({ file }) => file.name));
     let differing = 0;
     for (const { entry, file } of checked)

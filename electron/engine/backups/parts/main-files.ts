@@ -25,11 +25,11 @@ export interface MainFiles {
   onlyRead: string | null;
 }
 
-const FEWEST_IN_GROUP = 3;
-const FEWEST_IDENTICAL = 5;
+const MIN_IN_GROUP = 3;
+const MIN_IDENTICAL = 5;
 /** In a backup with more files than this, a single small file is not the main content. */
-const MOST_IN_SMALL_BACKUP = 50;
-const MOST_DECOMPRESSED = 200;
+const MAX_IN_SMALL_BACKUP = 50;
+const MAX_DECOMPRESSED = 200;
 const LARGE_SHARE = 0.1;
 const SMALLEST_NOTED_BYTES = 1024 * 1024;
 const EXPORT = /realm|export|backup|dump|snapshot/iu;
@@ -71,10 +71,10 @@ export async function checkMainFiles(
 function describeBackup(list: readonly RestoredFile[]): Backup {
   const common = commonFolder(list);
   const few: RestoredFile[] = [];
-  for (const file of list) if (isOwnData(file.name, { common }) && few.push(file) > MOST_IN_SMALL_BACKUP) break;
+  for (const file of list) if (isOwnData(file.name, { common }) && few.push(file) > MAX_IN_SMALL_BACKUP) break;
   return {
     list,
-    few: few.length > MOST_IN_SMALL_BACKUP ? null : few,
+    few: few.length > MAX_IN_SMALL_BACKUP ? null : few,
     bytes: bytesOf(list),
     common,
   };
@@ -104,7 +104,7 @@ function chooseCompressed(scanned: readonly ScannedFile[], backup: Backup): Scan
   return all
     .filter(isMain)
     .toSorted((a, b) => b.size - a.size)
-    .slice(0, MOST_DECOMPRESSED);
+    .slice(0, MAX_DECOMPRESSED);
 }
 
 function judgeFile(file: ScannedFile, scanned: readonly ScannedFile[], backup: Backup): FileFinding | null {
@@ -152,7 +152,7 @@ function mayBeMain({ name, size, flaw, type }: ScannedFile, backup: Backup): boo
   // An export of an empty table is an empty file.
   const mayBeEmpty = type?.family === 'text' || /\.(?:jsonl|ndjson)$/u.test(withoutWrapping(name));
   if (isSourceTree(backup) || (flaw === 'empty' && mayBeEmpty)) return false;
-  return EXPORT.test(name.slice(common.length)) || few.length <= FEWEST_IN_GROUP || size >= bytes * LARGE_SHARE;
+  return EXPORT.test(name.slice(common.length)) || few.length <= MIN_IN_GROUP || size >= bytes * LARGE_SHARE;
 }
 
 /** Only the latest file in a series would be restored. */
@@ -180,7 +180,7 @@ function judgeGroup(group: readonly ScannedFile[], backup: Backup): FileFinding 
   const flawed = group.filter(({ flaw }) => flaw !== null && !(mayBeEmpty && flaw === 'empty'));
   const [usual] = [...Map.groupBy(flawed, ({ flaw }) => flaw).values()].toSorted((a, b) => b.length - a.length);
   const flaw = usual?.[0]?.flaw;
-  if (first?.type === undefined || flaw == null || flawed.length < FEWEST_IN_GROUP) return null;
+  if (first?.type === undefined || flaw == null || flawed.length < MIN_IN_GROUP) return null;
   const isMain = isMainFamily(first, backup);
   // Documents and images are never generated or intentionally invalid, so they count in any backup.
   const counts = isMain || first.type.family === 'document';
@@ -205,7 +205,7 @@ function findIdentical(group: readonly ScannedFile[], backup: Backup): FileFindi
   const same = [...alike.values()].find(({ length }) => length >= group.length * 0.8) ?? [];
   const names = new Set(same.map(({ name }) => withoutDates(posix.basename(name))));
   const [first] = same;
-  if (first?.type === undefined || names.size < FEWEST_IDENTICAL || !isMainFamily(first, backup)) return null;
+  if (first?.type === undefined || names.size < MIN_IDENTICAL || !isMainFamily(first, backup)) return null;
   const detail = `${same.length} of the ${countOf(group.length, ...first.type.called)} checked have identical content`;
   return { fault: 'wrong-content', detail, role: 'large' };
 }

@@ -37,7 +37,7 @@ export interface PartSigns {
 const NEAR_TOP = 3;
 /** A part with this fraction of the total size is significant regardless of its location. */
 export const LARGE_SHARE = 0.1;
-export const MOST_SHARE = 0.5;
+export const MAX_SHARE = 0.5;
 
 const OF_USERS = inFolderOf('users');
 const OF_PROGRAMS = inFolderOf('programs');
@@ -64,7 +64,7 @@ export function roleOfPart(signs: PartSigns): PartRole | null {
 }
 
 function roleOfDump({ path, share }: PartSigns): PartRole {
-  if (share > MOST_SHARE) return 'main';
+  if (share > MAX_SHARE) return 'main';
   if (OF_PROGRAMS.test(path) || OF_STATE.test(path)) return 'listed';
   if (OF_USERS.test(path)) return !isInBackupFolder(path) ? 'listed' : share >= LARGE_SHARE ? 'main' : 'side';
   return isNearTop(path) || share >= LARGE_SHARE ? 'main' : 'side';
@@ -82,13 +82,13 @@ function roleOfNamedDump(signs: PartSigns): PartRole | null {
   if (!isOfJob && (hasSourceName(path) || isAmongSql)) return null;
   if (sniffed === 'failed-job') return role;
   if (sniffed !== 'text') return role === 'main' ? role : null;
-  if (isOfJob || (share > MOST_SHARE && !isInSourceTree)) return role;
+  if (isOfJob || (share > MAX_SHARE && !isInSourceTree)) return role;
   // Short text may be an error message from an unknown dump tool.
   return isInSourceTree || !isNearTop(path) ? null : role;
 }
 
 function roleOfDatabase({ path, share, sniffed }: PartSigns): PartRole | null {
-  if (share > MOST_SHARE && !OF_STATE.test(path)) return 'main';
+  if (share > MAX_SHARE && !OF_STATE.test(path)) return 'main';
   if (OF_PROGRAMS.test(path) || OF_STATE.test(path) || (OF_USERS.test(path) && !isInBackupFolder(path))) return null;
   if (isNearTop(path)) return 'main';
   return sniffed === 'database' || sniffed === 'hidden' ? 'side' : null;
@@ -97,7 +97,7 @@ function roleOfDatabase({ path, share, sniffed }: PartSigns): PartRole | null {
 function roleOfArchive({ path, share, named, top }: PartSigns): PartRole | null {
   const isForeign = OF_PROGRAMS.test(path) || OF_STATE.test(path) || OF_USERS.test(path);
   if (isForeign) return isInBackupFolder(path) && share >= LARGE_SHARE ? 'main' : null;
-  if (named === null) return share > MOST_SHARE || BACKUP_WORD.test(path) ? 'main' : null;
+  if (named === null) return share > MAX_SHARE || BACKUP_WORD.test(path) ? 'main' : null;
   const isOfJob = top === 'bundle' || share >= LARGE_SHARE || !HANDMADE.test(path);
   if (BACKUP_WORD.test(path)) return isOfJob ? 'main' : null;
   return depthOf(path) === 1 && top !== 'collection' && isOfJob ? 'main' : null;
@@ -108,9 +108,9 @@ function roleOfArchive({ path, share, named, top }: PartSigns): PartRole | null 
  * or an application schema. If it had rows in the previous backup, the comparison still reports the loss.
  */
 export function mayBeUnused({ path, sniffed, named, share, isInSourceTree }: PartSigns): boolean {
-  if (sniffed === 'dump') return hasSourceName(path) && (isInSourceTree || share <= MOST_SHARE);
+  if (sniffed === 'dump') return hasSourceName(path) && (isInSourceTree || share <= MAX_SHARE);
   if (sniffed !== 'database' && named !== 'database') return false;
   if (isInBackupFolder(path) && !/\.rdb$/iu.test(path)) return false;
   if (isInSourceTree) return !/prod/iu.test(path);
-  return share <= MOST_SHARE && (depthOf(path) > 2 || /\.rdb$/iu.test(path));
+  return share <= MAX_SHARE && (depthOf(path) > 2 || /\.rdb$/iu.test(path));
 }

@@ -11,7 +11,7 @@ import { through, throughLayer } from '../commands/layer-commands.ts';
 import {
   formatStockCommand,
   type StockCommand,
-  type StockInput,
+  type PrintedInput,
   type StockCommandInputs,
 } from '../commands/stock-command.ts';
 import type { Level, OpenedPath } from './opened-path.ts';
@@ -40,7 +40,7 @@ export function planOpen({ at, source: given, way, hasPassphrase }: OpenedPath):
   let { file } = fetched;
   for (const [index, level] of way.entries()) {
     const { isFolder, name: copy, evidence } = level;
-    const open = (path: string): StockInput => openLayers(level, path, { ...source, keyFile }, commands);
+    const open = (path: string): PrintedInput => openLayers(level, path, { ...source, keyFile }, commands);
     const earlier = (evidence.depends_on ?? []).map((link, number) => {
       // A part's chain links were found in a temporary folder, so their paths must be rebased.
       if (index > 0) return open(posix.join(file, posix.relative(evidence.path ?? link, link)));
@@ -65,10 +65,10 @@ function openLayers(
   file: string,
   { keyFile, key_file: privateKey }: BackupSource & Pick<StockCommandInputs, 'keyFile'>,
   commands: StockCommand[],
-): StockInput {
+): PrintedInput {
   const format = FORMATS[engine];
   if ('repository' in format) return { file, stages: [] };
-  return layers.reduce<StockInput>(
+  return layers.reduce<PrintedInput>(
     (input, layer) => {
       if (layer === 'split') {
         const pieces = joinSplitFiles([{ at: file, size: 0, mtimeMs: 0 }])[0]?.split?.pieces.map(({ at }) => at);

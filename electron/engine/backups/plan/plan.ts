@@ -11,7 +11,7 @@ import { type OpenedPath, partOf, plainName, type RestoreTarget, type TakenDatab
 import { type LastLevel, makeFolder, planOpen, SPARE_DATABASE, unpack } from './plan-open.ts';
 
 /** Paths beyond this limit are only mentioned in a comment. */
-const MOST_PATHS = 10;
+const MAX_PATHS = 10;
 
 export interface Plan {
   /**
@@ -106,8 +106,8 @@ function intoFolder({ level, places }: LastLevel, { way, taken }: OpenedPath, ta
   const format = FORMATS[level.engine];
   if (taken?.kind === 'files' && taken.paths !== null) {
     const folder = posix.join(target, partOf(way));
-    const more = taken.paths.length - MOST_PATHS;
-    const copy = ['cp', '-a', '--parents', '--', ...taken.paths.slice(0, MOST_PATHS), folder];
+    const more = taken.paths.length - MAX_PATHS;
+    const copy = ['cp', '-a', '--parents', '--', ...taken.paths.slice(0, MAX_PATHS), folder];
     const rest = more > 0 ? [{ comment: `Copy the remaining ${more} paths the same way.` }] : [];
     return { open: [...unpack(level, places), makeFolder(folder), { cwd: places.folder, run: copy }, ...rest] };
   }

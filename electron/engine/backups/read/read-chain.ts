@@ -11,7 +11,7 @@ import {
   createTemporaryFolder,
   removeRestoredFolder,
 } from '../../base/tool/temporary-folder.ts';
-import { findCopies, type FoundCopy } from '../restore-points/find-copies.ts';
+import { findRestorePoints, type FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import type { BackupContext } from '../core/context.ts';
 import { faultCorrupt, faultEmpty, type FoundFault } from '../core/fault.ts';
 import type { LevelResult } from '../core/ladder.ts';
@@ -24,12 +24,12 @@ import { detectEncryption } from '../layers/detect-encryption.ts';
 import { decryptSealedBackup, intactByEncryption } from '../layers/open-seal.ts';
 import { chainName, levelInName, mayBeInChain } from '../names/chain-names.ts';
 import { escapePattern, isDated } from '../names/series.ts';
-import { DEEPEST } from '../sources/place.ts';
+import { DEEPEST } from '../sources/location.ts';
 import { judgeFileSums } from './file-sums.ts';
 import type { CopyLocation, FetchedBackup } from './taken-copy.ts';
 
 /** Enough for YEAR/MONTH/DAY. */
-const MOST_FOLDERS_UP = 3;
+const MAX_FOLDERS_UP = 3;
 
 export interface VerifiedChain extends Chain<BackupReader> {
   /** True if every earlier backup is covered by a checksum or authenticated encryption. */
@@ -110,7 +110,7 @@ function followLink(location: CopyLocation): CopyLocation {
 /** A chain can span folders that are named by date or level. */
 function folderOfChain(at: string): string {
   let folder = posix.dirname(at);
-  for (let up = 0; up < MOST_FOLDERS_UP; up += 1) {
+  for (let up = 0; up < MAX_FOLDERS_UP; up += 1) {
     const name = posix.basename(folder);
     const parent = posix.dirname(folder);
     const isOfChain = chainName(name) === '' && !/^backups?$/iu.test(name);
@@ -120,17 +120,21 @@ function folderOfChain(at: string): string {
   return folder;
 }
 
-async function listEarlier({ spec }: ReadTask, { copy, place }: CopyLocation, top: string): Promise<FoundCopy[]> {
-  const found = new Map<string, FoundCopy>();
+async function listEarlier(
+  { spec }: ReadTask,
+  { copy, place }: CopyLocation,
+  top: string,
+): Promise<FoundRestorePoint[]> {
+  const found = new Map<string, FoundRestorePoint>();
   const depth = copy.at.slice(top.length + 1).split('/').length;
   for (let level = 1; level <= depth + 1; level += 1) {
-    const { copies, aliases } = await findCopies(`${escapePattern(top)}${'/*'.repeat(level)}`, place, {
+    const { copies, aliases } = await findRestorePoints(`${escapePattern(top)}${'/*'.repeat(level)}`, place, {
       engine: spec.engine,
     });
     for (const one of [...copies, ...aliases]) found.set(one.at, { ...one, name: one.at.slice(top.length + 1) });
   }
   const own = found.get(copy.at) ?? { ...copy, name: copy.at.slice(top.length + 1) };
-  const isCandidate = ({ at, name, folder, split }: FoundCopy): boolean =>
+  const isCandidate = ({ at, name, folder, split }: FoundRestorePoint): boolean =>
     at !== own.at &&
     folder === undefined &&
     (mayBeInChain(split?.name ?? name) || chainName(name) === chainName(own.name));
@@ -138,7 +142,7 @@ async function listEarlier({ spec }: ReadTask, { copy, place }: CopyLocation, to
 }
 
 /** Copying changes file timestamps, so for undated names the backup level is more reliable. */
-function byAge(a: FoundCopy, b: FoundCopy): number {
+function byAge(a: FoundRestorePoint, b: FoundRestorePoint): number {
   const levels = (levelInName(a.name) ?? Number.NaN) - (levelInName(b.name) ?? Number.NaN) || 0;
   const byTime = a.madeMs - b.madeMs || a.mtimeMs - b.mtimeMs;
   const order = isDated(a.name) || isDated(b.name) ? byTime || levels : levels || byTime;
@@ -151,13 +155,13 @@ class EarlierFile implements EarlierBackup {
   readonly isRelated: boolean;
   readonly #task: ReadTask;
   readonly #location: CopyLocation;
-  readonly #copy: FoundCopy;
+  readonly #copy: FoundRestorePoint;
   readonly #folders: string[] = [];
   #opened: Promise<string | FoundFault> | null = null;
   #fetched: FetchedBackup | null = null;
   #seal: LevelResult | null = null;
 
-  constructor(task: ReadTask, location: CopyLocation, copy: FoundCopy, top: string) {
+  constructor(task: ReadTask, location: CopyLocation, copy: FoundRestorePoint, top: string) {
     this.#task = task;
     this.#location = location;
     this.#copy = copy;

@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
-import { findCopies } from '../restore-points/find-copies.ts';
+import { findRestorePoints } from '../restore-points/find-restore-points.ts';
 import { THIS_LAPTOP } from '../restore-points/this-laptop.ts';
 import { verdictFromReadError } from '../core/finding-of.ts';
 import { mapTexts } from '../core/map-texts.ts';
@@ -16,7 +16,7 @@ import { isS3Address } from '../sources/s3/s3-address.ts';
 import { type BackupNode, closedNode } from '../tree/node.ts';
 import { readFile } from './read-file.ts';
 import { readInS3 } from './read-in-s3.ts';
-import { readNewest } from './read-newest.ts';
+import { readLatest } from './read-newest.ts';
 import { readRemote } from './read-remote.ts';
 import { takeLocalCopy } from './taken-copy.ts';
 
@@ -58,10 +58,10 @@ async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict 
   if (isRemoteAddress(spec.at)) return readRemote(task, format);
   if ('repository' in format) return format.repository.read(task);
   if (isS3Address(spec.at)) return readInS3(task, format);
-  const found = await findCopies(toSlashes(context.resolve(spec.at)), THIS_LAPTOP, spec);
+  const found = await findRestorePoints(toSlashes(context.resolve(spec.at)), THIS_LAPTOP, spec);
   // A part has no series and cannot still be in progress.
   const [part] = isPart ? found.copies : [];
-  if (part === undefined) return readNewest(task, { place: THIS_LAPTOP, found, take: takeLocalCopy }, format);
+  if (part === undefined) return readLatest(task, { place: THIS_LAPTOP, found, take: takeLocalCopy }, format);
   const location = { copy: part, place: THIS_LAPTOP, take: takeLocalCopy, isPart };
   await readFile(task, { ...part, ...takeLocalCopy(part), name: basename(part.at), others: [], location }, format);
   return null;

@@ -9,10 +9,10 @@ import { hasUnfinishedName } from '../../base/files/unfinished.ts';
 import type { BackupContext } from '../core/context.ts';
 import { requireStorableName } from '../core/system-limits.ts';
 import { companionNames } from '../restore-points/companion-files.ts';
-import { findCopies, type FoundCopy } from '../restore-points/find-copies.ts';
+import { findRestorePoints, type FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import { backupFailed } from '../core/fault.ts';
 import type { FileFormat, Marks } from '../formats/format.ts';
-import { readNewest } from './read-newest.ts';
+import { readLatest } from './read-newest.ts';
 import { joinPieces, type TakenCopy } from './taken-copy.ts';
 import { type S3Address, readS3Address, writeS3Address } from '../sources/s3/s3-address.ts';
 import { archiveStateNow, describeArchived, findArchived } from '../sources/s3/s3-archive.ts';
@@ -42,15 +42,15 @@ export async function readInS3(task: ReadTask, format: FileFormat): Promise<Verd
   const unproven = emptyBackupFacts(spec);
   return withS3(spec, address, context, reading.facts, async (store) => {
     const place = placeInStore(store, context);
-    const found = await findCopies(writeS3Address(address), place, spec);
+    const found = await findRestorePoints(writeS3Address(address), place, spec);
     const gone = await deletedSince(store, address, found.copies[0], format.marks);
     if (gone !== null) return backupFailed('deleted', gone, unproven);
     const taking = { store, unproven, context };
-    const take = (copy: FoundCopy): Promise<TakenCopy | Verdict> =>
+    const take = (copy: FoundRestorePoint): Promise<TakenCopy | Verdict> =>
       (copy.folder ?? copy.split) === undefined
         ? takeObject(copy, format.beside ?? [], taking)
         : takeObjects(copy, taking);
-    return readNewest(task, { place, found, take }, format);
+    return readLatest(task, { place, found, take }, format);
   });
 }
 
@@ -61,7 +61,7 @@ export async function readInS3(task: ReadTask, format: FileFormat): Promise<Verd
 async function deletedSince(
   store: S3Store,
   address: S3Address,
-  newest: FoundCopy | undefined,
+  newest: FoundRestorePoint | undefined,
   marks: Marks,
 ): Promise<string | null> {
   const mark = marks.folderOfCheck ?? marks.folder;
@@ -77,7 +77,7 @@ async function deletedSince(
 }
 
 async function takeObject(
-  { at }: FoundCopy,
+  { at }: FoundRestorePoint,
   beside: readonly string[],
   { store, unproven, context }: Taking,
 ): Promise<TakenCopy | Verdict> {
@@ -124,7 +124,7 @@ async function fetchCompanion(
 
 /** Downloads a folder or the pieces of a split file. */
 async function takeObjects(
-  { at, split }: FoundCopy,
+  { at, split }: FoundRestorePoint,
   { store, unproven, context }: Taking,
 ): Promise<TakenCopy | Verdict> {
   const prefix = readS3Address(split === undefined ? at : posix.dirname(at)).key;

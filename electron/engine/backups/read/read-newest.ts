@@ -5,7 +5,7 @@
 import { basename } from 'node:path';
 import { toSentence } from '../../../contract/wording.ts';
 import { isBeingWritten } from '../../base/files/unfinished.ts';
-import type { FoundCopies, FoundCopy } from '../restore-points/find-copies.ts';
+import type { FoundRestorePoints, FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import { warnOfMissingCopies } from '../restore-points/missing-copies.ts';
 import { warnOfUnreadable } from '../restore-points/passed-over.ts';
 import { backupFailed } from '../core/fault.ts';
@@ -19,11 +19,11 @@ import { readFile } from './read-file.ts';
 import type { CopyLocation } from './taken-copy.ts';
 
 export interface CopySource extends Pick<CopyLocation, 'place' | 'take'> {
-  found: FoundCopies;
+  found: FoundRestorePoints;
 }
 
 /** Returns a verdict if there is nothing to read, or null otherwise. */
-export async function readNewest(task: ReadTask, source: CopySource, reader: BackupReader): Promise<Verdict | null> {
+export async function readLatest(task: ReadTask, source: CopySource, reader: BackupReader): Promise<Verdict | null> {
   const { spec, reading } = task;
   const { at, copies, unfinished, others, isNamedAlone } = source.found;
   const [newest] = copies;
@@ -86,7 +86,7 @@ async function readFirstComplete(task: ReadTask, source: CopySource, reader: Bac
   }
 }
 
-function refuseSpannedZip({ at, split }: FoundCopy, spec: BackupSpec): Verdict {
+function refuseSpannedZip({ at, split }: FoundRestorePoint, spec: BackupSpec): Verdict {
   const facts = emptyBackupFacts(spec, at);
   return split?.fault == null
     ? unknown('unsupported', SPANNED_ZIP.advice, facts)
@@ -94,12 +94,12 @@ function refuseSpannedZip({ at, split }: FoundCopy, spec: BackupSpec): Verdict {
 }
 
 /** File timestamps are compared with the system clock, which may differ from the check's clock. */
-function isStillWritten(copy: FoundCopy, { levels }: Reading): boolean {
+function isStillWritten(copy: FoundRestorePoint, { levels }: Reading): boolean {
   const fault = firstFailed(levels)?.fault;
   return (fault === 'cut-off' || fault === 'empty') && isBeingWritten(copy.at, copy, Date.now());
 }
 
-function noBackup(at: string, spec: BackupSpec, [unfinished]: readonly FoundCopy[]): Verdict {
+function noBackup(at: string, spec: BackupSpec, [unfinished]: readonly FoundRestorePoint[]): Verdict {
   const why =
     unfinished === undefined
       ? ''

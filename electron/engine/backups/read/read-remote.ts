@@ -2,13 +2,13 @@
 import { join, posix } from 'node:path';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
-import { findCopies, type FoundCopy } from '../restore-points/find-copies.ts';
+import { findRestorePoints, type FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import { backupFailed } from '../core/fault.ts';
 import type { Format } from '../formats/format.ts';
-import { readNewest } from './read-newest.ts';
+import { readLatest } from './read-newest.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { joinPieces, type TakenCopy } from './taken-copy.ts';
-import { RemotePlace } from '../sources/remote/remote-place.ts';
+import { RemoteLocation } from '../sources/remote/remote-location.ts';
 import { emptyBackupFacts } from '../core/spec.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
@@ -16,10 +16,10 @@ import type { ReadTask } from '../core/reading.ts';
 /** Returns a verdict if there is nothing to read, or null otherwise. */
 export async function readRemote(task: ReadTask, format: Format): Promise<Verdict | null> {
   const { spec, context, reading } = task;
-  const place = new RemotePlace(spec.credentials, context);
-  const found = await findCopies(spec.at, place, spec);
-  const take = (copy: FoundCopy): TakenCopy => takeRemoteCopy(copy, spec.credentials);
-  if (!('repository' in format)) return readNewest(task, { place, found, take }, format);
+  const place = new RemoteLocation(spec.credentials, context);
+  const found = await findRestorePoints(spec.at, place, spec);
+  const take = (copy: FoundRestorePoint): TakenCopy => takeRemoteCopy(copy, spec.credentials);
+  if (!('repository' in format)) return readLatest(task, { place, found, take }, format);
   const repository = found.copies.find(({ folder }) => folder !== undefined);
   if (repository === undefined)
     return backupFailed('missing', `No backup found at ${spec.at}.`, emptyBackupFacts(spec));
@@ -33,7 +33,7 @@ export async function readRemote(task: ReadTask, format: Format): Promise<Verdic
   });
 }
 
-function takeRemoteCopy(copy: FoundCopy, credentials: string | undefined): TakenCopy {
+function takeRemoteCopy(copy: FoundRestorePoint, credentials: string | undefined): TakenCopy {
   const { at, size, split } = copy;
   return {
     facts: { path: at, size },
@@ -42,7 +42,7 @@ function takeRemoteCopy(copy: FoundCopy, credentials: string | undefined): Taken
       context.progress('fetching the backup');
       const start = context.clock.uptime();
       const from = join(folder, 'fetched');
-      await fetchCopy(copy, from, new RemotePlace(credentials, context));
+      await fetchBackup(copy, from, new RemoteLocation(credentials, context));
       const facts = { fetch_ms: Math.round(context.clock.uptime() - start) };
       if (split !== undefined) return { ...(await joinPieces(split, folder, context.signal, from)), facts };
       const path = join(from, posix.basename(at));
@@ -52,7 +52,7 @@ function takeRemoteCopy(copy: FoundCopy, credentials: string | undefined): Taken
 }
 
 /** Also downloads the file's checksums, journal and other pieces. */
-async function fetchCopy(copy: FoundCopy, folder: string, place: RemotePlace): Promise<void> {
+async function fetchBackup(copy: FoundRestorePoint, folder: string, place: RemoteLocation): Promise<void> {
   const name = posix.basename(copy.at);
   if (copy.folder !== undefined) return place.copyFolder(copy.at, join(folder, name));
   const belongs = (other: string): boolean =>

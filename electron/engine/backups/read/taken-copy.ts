@@ -1,11 +1,11 @@
 /** A backup selected for a restore test, and how to transfer it to this laptop. */
 import { basename, join } from 'node:path';
 import type { BackupContext } from '../core/context.ts';
-import type { FoundCopy } from '../restore-points/find-copies.ts';
+import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import { type SplitFile, writeJoined } from '../restore-points/split-file.ts';
 import { levelFailed, type LevelResult } from '../core/ladder.ts';
 import type { Verdict } from '../core/outcome.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface FetchedBackup {
@@ -31,15 +31,15 @@ export interface TakenCopy {
 
 /** Where a backup was found. Its dependencies are looked up in the same location. */
 export interface CopyLocation {
-  copy: FoundCopy;
+  copy: FoundRestorePoint;
   place: BackupLocation;
   /** True if the backup is nested in another backup. */
   isPart: boolean;
   /** Returns a verdict if the location cannot provide this backup. */
-  take(copy: FoundCopy): TakenCopy | Promise<TakenCopy | Verdict>;
+  take(copy: FoundRestorePoint): TakenCopy | Promise<TakenCopy | Verdict>;
 }
 
-export function takeLocalCopy({ at, size, folder, split }: FoundCopy): TakenCopy {
+export function takeLocalCopy({ at, size, folder, split }: FoundRestorePoint): TakenCopy {
   return {
     facts: { path: at, size },
     toFetch: split?.size ?? 0,

@@ -1,10 +1,10 @@
 /** Builds the spec for testing one restore point of a recognised backup series. */
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import type { BackupContext } from '../core/context.ts';
 import { checkUnopened } from '../restore-points/check-unopened.ts';
 import { withWalArchive } from '../restore-points/detect-content.ts';
-import { findCopies } from '../restore-points/find-copies.ts';
+import { findRestorePoints } from '../restore-points/find-restore-points.ts';
 import { identifyCopy, resultOfUnopened } from '../restore-points/identify-copy.ts';
 import { backupFailed } from '../core/fault.ts';
 import { repositoryOf } from '../formats/formats.ts';
@@ -45,7 +45,7 @@ export interface SpecRequest {
 /** An older backup may have a different format than the latest. Returns a verdict if there is nothing to restore. */
 export async function buildSpec(
   request: SpecRequest,
-  copy: DatedCopy,
+  copy: DatedRestorePoint,
   context: BackupContext,
 ): Promise<BackupSpec | Verdict> {
   const { backup, key, fullSize, check, time } = request;
@@ -73,7 +73,7 @@ export async function buildSpec(
   const isKnown = check?.cipher !== undefined || backup.engine === 'folder';
   if (isKnown && backup.engine !== null) return probeOf(backup.engine, at, undefined);
   const kind = await withPlace(backup.source, context, async (place) => {
-    const [found] = (await findCopies(at, place)).copies;
+    const [found] = (await findRestorePoints(at, place)).copies;
     if (found === undefined) return null;
     const identified = withWalArchive(await identifyCopy(found, place, context), backup.source.wal);
     return identified.engine === null

@@ -1,10 +1,10 @@
 /** Formats a one-line backup summary, such as "PostgreSQL 16 dump, 1.2 GB, created 9 h ago; 41 older backups". */
-import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import { formatAgo, formatBytes, countOf } from '../../../contract/wording.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import { FORMATS, repositoryOf } from '../formats/formats.ts';
 
-export function describeBackup(title: string, [newest, ...older]: readonly DatedCopy[], now: number): string {
+export function describeBackup(title: string, [newest, ...older]: readonly DatedRestorePoint[], now: number): string {
   if (newest === undefined) return title;
   const others = older.length === 0 ? '' : `; ${countOf(older.length, 'older backup', 'older backups')}`;
   return `${title}, ${formatBytes(newest.size)}, created ${formatAgo(newest.made_at, now)}${others}`;

@@ -4,9 +4,9 @@ import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts'
 import { type BackupContext } from '../core/context.ts';
 import { describeBackup, traitsOf } from './describe-backup.ts';
 import { backupTitle } from '../restore-points/detect-content.ts';
-import type { FoundCopy } from '../restore-points/find-copies.ts';
+import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import { listRepository } from '../restore-points/list-repository.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
 import { backupName } from '../names/series.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
@@ -14,7 +14,7 @@ import type { RepositoryFormat } from '../formats/format.ts';
 
 export async function recogniseRepository(
   given: BackupSource,
-  repository: FoundCopy,
+  repository: FoundRestorePoint,
   { engine, format }: { engine: BackupEngine; format: RepositoryFormat },
   place: BackupLocation,
   context: BackupContext,

@@ -3,7 +3,7 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import {
   type BackupSource,
-  type DatedCopy,
+  type DatedRestorePoint,
   describeSkippedFiles,
   type SkippedFiles,
   type RecognisedBackup,
@@ -12,8 +12,12 @@ import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
 import { dateBackup } from '../names/made-at.ts';
 import type { BackupContext } from '../core/context.ts';
 import { describeBackup, traitsOf } from './describe-backup.ts';
-import { findCopies, type FoundCopies, type FoundCopy } from '../restore-points/find-copies.ts';
-import { type CopySeries, groupSeries } from '../restore-points/group-series.ts';
+import {
+  findRestorePoints,
+  type FoundRestorePoints,
+  type FoundRestorePoint,
+} from '../restore-points/find-restore-points.ts';
+import { type RestorePointSeries, groupSeries } from '../restore-points/group-series.ts';
 import {
   isUnfinishedOf,
   listPassedOver,
@@ -24,7 +28,7 @@ import {
 import { isGrowing } from '../../base/files/unfinished.ts';
 import { withWalArchive } from '../restore-points/detect-content.ts';
 import { type IdentifiedCopy, identifyCopy } from '../restore-points/identify-copy.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 import { withPlace, normalizeAddress } from '../restore-points/with-place.ts';
 import { refuseCertificate } from './refuse-certificate.ts';
 import { recogniseRepository } from './recognise-repository.ts';
@@ -38,8 +42,8 @@ import { hasBackupName } from '../names/endings.ts';
 import { joinRotations } from '../restore-points/join-rotations.ts';
 
 /** Maximum number of files with inconclusive names that are opened. */
-const MOST_OPENED = 500;
-const MOST_OTHER_COPIES = 20;
+const MAX_OPENED = 500;
+const MAX_OTHER_COPIES = 20;
 
 /** @param engine the format specified by a check */
 export async function recogniseBackup(
@@ -88,11 +92,11 @@ async function recogniseAt(
   engine: BackupEngine | undefined,
 ): Promise<RecognisedBackup> {
   if (place.isLocal && engine === undefined) refuseCertificate(source.at);
-  const listed = await findCopies(source.at, place, engine && { engine });
+  const listed = await findRestorePoints(source.at, place, engine && { engine });
   const { plain, ...joined } =
     place.isLocal && engine === undefined ? joinPlainFolders(listed) : { ...listed, plain: [] };
   const found = await withoutGrowingCopies(joined, place);
-  const isPlain = ({ newest }: CopySeries): boolean => plain.some(({ at }) => at === newest.at);
+  const isPlain = ({ newest }: RestorePointSeries): boolean => plain.some(({ at }) => at === newest.at);
   const rotations = joinRotations(await groupSeries(found, place), place);
   // A plain folder next to a dump is also tested, but the dump remains the primary backup at this address.
   const all = rotations.series.toSorted((a, b) => Number(isPlain(a)) - Number(isPlain(b)));
@@ -107,7 +111,7 @@ async function recogniseAt(
     // An explicitly requested backup is not tested again later, so its error must be thrown now.
     if (backup === undefined && found.isNamedAlone) break;
     if (backup === undefined) continue;
-    const isFurther = (other: CopySeries): boolean => isPlain(other) && !isPlain(series);
+    const isFurther = (other: RestorePointSeries): boolean => isPlain(other) && !isPlain(series);
     const { rest = [], further = [] } = Object.groupBy(
       backups.filter((other) => other !== series),
       (other) => (isFurther(other) ? 'further' : 'rest'),
@@ -137,11 +141,11 @@ async function recogniseAt(
   throw errorOfNoBackup(source.at, passed);
 }
 
-function latestCopiesOf(series: readonly CopySeries[]): DatedCopy[] {
+function latestCopiesOf(series: readonly RestorePointSeries[]): DatedRestorePoint[] {
   return series
     .flatMap(({ copies }) => copies)
     .toSorted((a, b) => b.madeMs - a.madeMs)
-    .slice(0, MOST_OTHER_COPIES)
+    .slice(0, MAX_OTHER_COPIES)
     .map(({ name, at, size, madeMs }) => ({ name, at, size, made_at: new Date(madeMs).toISOString() }));
 }
 
@@ -163,7 +167,7 @@ function errorOfNoBackup(at: string, passed: PassedFiles): EngineError {
 
 function recogniseOne(
   source: BackupSource,
-  series: CopySeries,
+  series: RestorePointSeries,
   place: BackupLocation,
   context: BackupContext,
 ): Promise<Omit<RecognisedBackup, 'others'>> {
@@ -175,7 +179,10 @@ function recogniseOne(
 }
 
 /** Marks growing files as incomplete, because a script may write directly to the final file name. */
-export async function withoutGrowingCopies(found: FoundCopies, place: BackupLocation): Promise<FoundCopies> {
+export async function withoutGrowingCopies(
+  found: FoundRestorePoints,
+  place: BackupLocation,
+): Promise<FoundRestorePoints> {
   if (!place.isLocal || found.copies.length < 2) return found;
   const files = found.copies.filter(({ folder, split }) => (folder ?? split) === undefined);
   const answers = await Promise.all(files.map((copy) => isGrowing(copy.at, copy)));
@@ -189,21 +196,21 @@ export async function withoutGrowingCopies(found: FoundCopies, place: BackupLoca
 
 /** Skips scripts and notes. Files that are named like backups are kept, so that a corrupt one is reported. */
 async function onlyBackups(
-  all: readonly CopySeries[],
-  { at, unfinished, others }: FoundCopies,
+  all: readonly RestorePointSeries[],
+  { at, unfinished, others }: FoundRestorePoints,
   place: BackupLocation,
   context: BackupContext,
-): Promise<{ backups: CopySeries[]; passed: PassedFiles }> {
-  const likelihood = ({ newest }: CopySeries): number => Number(looksLikeBackup(newest));
+): Promise<{ backups: RestorePointSeries[]; passed: PassedFiles }> {
+  const likelihood = ({ newest }: RestorePointSeries): number => Number(looksLikeBackup(newest));
   const doubtful = all
     .filter(
       ({ newest }) =>
         newest.at !== at && newest.folder === undefined && !hasBackupName(newest.split?.name ?? newest.name),
     )
     .toSorted((a, b) => likelihood(b) - likelihood(a) || b.newest.size - a.newest.size);
-  const reasons = new Map<CopySeries, SkippedFiles['reason']>();
+  const reasons = new Map<RestorePointSeries, SkippedFiles['reason']>();
   for (const [index, series] of doubtful.entries()) {
-    const reason = index < MOST_OPENED ? await whyNoBackup(series, place, context) : 'too-many';
+    const reason = index < MAX_OPENED ? await whyNoBackup(series, place, context) : 'too-many';
     if (reason !== null) reasons.set(series, reason);
   }
   // Next to another backup, a disk image is only listed. On its own, it is the backup to test.
@@ -214,14 +221,14 @@ async function onlyBackups(
     ...others.map((file) => ({ file, reason: file.closed ?? ('note' as const) })),
     ...[...reasons].flatMap(([{ copies }, reason]) => copies.map((file) => ({ file, reason }))),
   ];
-  const passed: Partial<Record<SkippedFiles['reason'], FoundCopy[]>> = {};
+  const passed: Partial<Record<SkippedFiles['reason'], FoundRestorePoint[]>> = {};
   for (const { file, reason } of files) (passed[reason] ??= []).push(file);
   return { backups: all.filter((series) => !reasons.has(series)), passed };
 }
 
 /** Returns the reason for skipping the series, or null if it is a backup. */
 async function whyNoBackup(
-  series: CopySeries,
+  series: RestorePointSeries,
   place: BackupLocation,
   context: BackupContext,
 ): Promise<SkippedFiles['reason'] | null> {
@@ -240,12 +247,12 @@ async function whyNoBackup(
 
 async function recogniseSeries(
   source: BackupSource,
-  series: CopySeries,
+  series: RestorePointSeries,
   place: BackupLocation,
   context: BackupContext,
 ): Promise<Omit<RecognisedBackup, 'others'>> {
   const { newest, pattern } = series;
-  const identify = async (copy: FoundCopy): Promise<IdentifiedCopy> =>
+  const identify = async (copy: FoundRestorePoint): Promise<IdentifiedCopy> =>
     withWalArchive(await identifyCopy(copy, place, context), source.wal);
   const own = await identify(newest);
   // A corrupt latest backup is still the latest. An older backup is only used to determine the expected format.

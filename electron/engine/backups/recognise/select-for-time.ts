@@ -1,6 +1,6 @@
 /** Selects the restore point for a point in time. Used by the commands, the `restore` step and the start of a run. */
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
-import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
 import { describeUncovered, endOfRanges, rangesAt } from '../contents/postgres-files/covered-ranges.ts';
 import { withPlace } from '../restore-points/with-place.ts';
@@ -19,7 +19,7 @@ export interface TimeLimit {
 
 export type TimeSelection =
   /** `copies` is sorted best first. `time` is the point that a WAL archive is replayed to. */
-  { copies: [DatedCopy, ...DatedCopy[]]; time: string } | { problem: string };
+  { copies: [DatedRestorePoint, ...DatedRestorePoint[]]; time: string } | { problem: string };
 
 /**
  * Reads which times the WAL archive covers, which takes a few segments. If it cannot be read that way, the restore
@@ -47,7 +47,7 @@ export async function withCoverage(backup: RecognisedBackup, context: BackupCont
 /** @param named The restore points to choose from, latest first. */
 export function selectForTime(
   { copies: all, coverage }: Pick<RecognisedBackup, 'copies' | 'coverage'>,
-  named: readonly DatedCopy[],
+  named: readonly DatedRestorePoint[],
   limit: TimeLimit,
 ): TimeSelection {
   const only = named.length < all.length ? named[0]?.name : undefined;
@@ -72,12 +72,12 @@ export function selectForTime(
 }
 
 /** Returns the time of the data if the restore point is recovered to the end of its archive. */
-export function latestTimeOf({ coverage = [] }: Pick<RecognisedBackup, 'coverage'>, copy: DatedCopy): number {
+export function latestTimeOf({ coverage = [] }: Pick<RecognisedBackup, 'coverage'>, copy: DatedRestorePoint): number {
   return Math.max(Date.parse(copy.made_at), endOfRanges(coverage.filter((range) => range.copy === copy.name)));
 }
 
 /** Says what a time means for a backup that cannot be recovered to it. Returns nothing if it has a WAL archive. */
-export function describeNearest({ engine, source }: RecognisedBackup, copy: DatedCopy, time: string): string[] {
+export function describeNearest({ engine, source }: RecognisedBackup, copy: DatedRestorePoint, time: string): string[] {
   if (hasWalArchive(engine, source.wal)) return [];
   const hint =
     engine === 'postgres-files' ? ' To replay its WAL, specify the archive with --wal or the field wal.' : '';

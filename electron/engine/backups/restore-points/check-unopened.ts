@@ -13,15 +13,15 @@ import { scanCompressed, scanOnDisk } from '../file-types/run-scan.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
 import { decryptSealedBackup } from '../layers/open-seal.ts';
-import type { BackupLocation } from '../sources/place.ts';
-import type { FoundCopy } from './find-copies.ts';
+import type { BackupLocation } from '../sources/location.ts';
+import type { FoundRestorePoint } from './find-restore-points.ts';
 import type { IdentifiedCopy } from './identify-copy.ts';
 import { writeJoined } from './split-file.ts';
 import { withoutWrapping } from '../names/endings.ts';
 
-const MOST_BACKING_FILES = 64;
+const MAX_BACKING_FILES = 64;
 
-type Copy = Pick<FoundCopy, 'at' | 'size' | 'split'>;
+type StoredBackup = Pick<FoundRestorePoint, 'at' | 'size' | 'split'>;
 type Scan = FileScan & { wrapping?: string };
 
 interface Reading {
@@ -35,7 +35,7 @@ interface Reading {
 /** Returns `kind` with either the fault or a description of what was verified added. */
 export async function checkUnopened(
   kind: IdentifiedCopy,
-  copy: FoundCopy,
+  copy: FoundRestorePoint,
   how: Omit<Reading, 'cipher'>,
 ): Promise<IdentifiedCopy> {
   if (copy.folder !== undefined || copy.split?.isSpannedZip === true) return kind;
@@ -51,12 +51,12 @@ export async function checkUnopened(
   return checked.length === 0 ? kind : { ...kind, checked: `No errors were found in ${checked.join(' or ')}.` };
 }
 
-async function checkFile(copy: Copy, reading: Reading, seen: Set<string>): Promise<Scan | FoundFault> {
+async function checkFile(copy: StoredBackup, reading: Reading, seen: Set<string>): Promise<Scan | FoundFault> {
   const scan = await readFile(copy, reading);
   if ('fault' in scan) return scan;
   if (scan.flaw !== null) return { fault: FLAWS[scan.flaw].fault, detail: `the file ${FLAWS[scan.flaw].one}` };
   seen.add(copy.at);
-  for (const path of reading.isPart || seen.size > MOST_BACKING_FILES ? [] : scan.refersTo) {
+  for (const path of reading.isPart || seen.size > MAX_BACKING_FILES ? [] : scan.refersTo) {
     const backing = await findBackingFile(copy.at, path, reading.place);
     const subject = `the file depends on the disk image ${toDisplayName(path.replace(/^.*[/\\]/su, ''))}`;
     if (backing === undefined) return faultCorrupt(`${subject}, which is missing`);
@@ -67,7 +67,7 @@ async function checkFile(copy: Copy, reading: Reading, seen: Set<string>): Promi
 }
 
 /** An absolute path refers to the image's original host, so only its file name is looked up, next to the image. */
-async function findBackingFile(at: string, path: string, place: BackupLocation): Promise<Copy | undefined> {
+async function findBackingFile(at: string, path: string, place: BackupLocation): Promise<StoredBackup | undefined> {
   const folder = posix.dirname(at);
   const name = path.replace(/^.*[/\\]/su, '');
   const wrapping = at.slice(withoutWrapping(at).length);
@@ -79,7 +79,7 @@ async function findBackingFile(at: string, path: string, place: BackupLocation):
   return undefined;
 }
 
-function readFile({ at, size, split }: Copy, { place, context, cipher }: Reading): Promise<Scan | FoundFault> {
+function readFile({ at, size, split }: StoredBackup, { place, context, cipher }: Reading): Promise<Scan | FoundFault> {
   const name = split?.name ?? posix.basename(at);
   const scan = async (path: string): Promise<Scan | FoundFault> =>
     detectCompression(firstBytes(path)) === null

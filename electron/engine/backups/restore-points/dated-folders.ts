@@ -11,7 +11,7 @@ import { readHead } from '../core/restored-files.ts';
 import { detectEngine } from '../formats/formats.ts';
 import { detectCompression, uncompressedHead } from '../layers/compression.ts';
 import { detectEncryption } from '../layers/detect-encryption.ts';
-import type { ListedFile } from '../sources/place.ts';
+import type { ListedFile } from '../sources/location.ts';
 import { detectUnopenedKind } from '../formats/unopened-kinds.ts';
 import { ROTATED, timeOfFolder, measureFolder } from './folder-time.ts';
 import { isDated, isPattern, seriesPattern, untaggedPattern } from '../names/series.ts';
@@ -20,9 +20,9 @@ import { joinFolders } from './join-folders.ts';
 import { anyEnding, hasBackupName } from '../names/endings.ts';
 
 /** A dated folder with fewer files is more likely left over from a failed job. */
-export const FEWEST_FILES = 6;
+export const MIN_FILES = 6;
 /** Number of large files near the top level that are sniffed to see whether they are backups. */
-const MOST_SNIFFED = 20;
+const MAX_SNIFFED = 20;
 export const JOB_FILES = new RegExp(`${anyEnding('job')}$|SUMS$`, 'iu');
 
 type Item = ListedFile & { folder?: unknown };
@@ -87,9 +87,7 @@ function holdsBackups(folder: string, items: readonly Item[]): boolean {
   if (items.some((item) => item.folder !== undefined && folder.startsWith(`${item.at}/`))) return true;
   const inside = below(folder, items).filter(({ at }) => !JOB_FILES.test(at));
   const near = inside.filter(({ at }) => at.slice(folder.length + 1).split('/').length <= 2);
-  const largest = (inside.length < FEWEST_FILES ? inside : near)
-    .toSorted((a, b) => b.size - a.size)
-    .slice(0, MOST_SNIFFED);
+  const largest = (inside.length < MIN_FILES ? inside : near).toSorted((a, b) => b.size - a.size).slice(0, MAX_SNIFFED);
   return near.some(isBackup) || inside.filter(isBackup).length * 2 > inside.length || largest.some(beginsAsBackup);
 }
 
@@ -104,20 +102,20 @@ function areWholeSystems(folders: readonly string[], named: string, items: reado
     return false;
   const nights = folders.map((folder) => {
     // If a single dated folder was requested, its siblings have not been listed yet.
-    const all = folders.includes(named) && folder !== named ? listNight(folder) : below(folder, items);
+    const all = folders.includes(named) && folder !== named ? listNightlyRun(folder) : below(folder, items);
     const inside = all
       .filter(({ at }) => !JOB_FILES.test(at))
       .map((item) => ({ name: item.at.slice(folder.length + 1), isBackup: isBackup(item) }));
     const backups = inside.filter((one) => one.isBackup).map(({ name }) => name);
     const plain = inside.filter((one) => !one.isBackup && one.name.includes('/') && !isCompanionFile(one.name)).length;
     const near = backups.filter((name) => name.split('/').length <= 2).map((name) => untaggedPattern(name));
-    return { near, hasFiles: plain >= FEWEST_FILES && plain > backups.length && near.length > 0 };
+    return { near, hasFiles: plain >= MIN_FILES && plain > backups.length && near.length > 0 };
   });
   const newest = new Set(nights[0]?.near);
   return nights.some(({ hasFiles }) => hasFiles) && nights.every(({ near }) => near.every((name) => newest.has(name)));
 }
 
-function listNight(folder: string): Item[] {
+function listNightlyRun(folder: string): Item[] {
   const files = attempt(() => listFiles(folder)) ?? [];
   return joinFolders(
     files.map(({ path, ...file }) => ({ ...file, at: toSlashes(path) })),
@@ -134,7 +132,7 @@ export function beginsAsBackup({ at }: Item): boolean {
 }
 
 function holdsFiles(folder: string): boolean {
-  let missing = ROTATED.test(folder) ? 1 : FEWEST_FILES;
+  let missing = ROTATED.test(folder) ? 1 : MIN_FILES;
   const folders = [folder];
   for (const parent of folders)
     for (const entry of readdirSync(parent, { withFileTypes: true })) {

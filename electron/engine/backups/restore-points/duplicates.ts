@@ -4,13 +4,13 @@ import { readAt, withFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { hasLatestName, rotationOf } from '../names/rotation.ts';
 import { isDated } from '../names/series.ts';
-import type { BackupLocation, ListedFile } from '../sources/place.ts';
+import type { BackupLocation, ListedFile } from '../sources/location.ts';
 
 /** A listing must stay fast, so larger files are compared in this many blocks, from the first to the last. */
 const BLOCKS = 16;
 const BLOCK_BYTES = 64 * 1024;
 /** The number of latest backups of the same size that an alias is compared with. */
-const MOST_COMPARED = 20;
+const MAX_COMPARED = 20;
 
 /** Remote files are not downloaded for this, so their names and sizes decide. */
 export function isSameBackup(a: ListedFile, b: ListedFile, place: BackupLocation): boolean {
@@ -35,10 +35,10 @@ function sampleOf({ at, size }: ListedFile): Buffer {
 }
 
 /** Returns the files such as shop-latest.sql that only repeat another of these backups. */
-export function findAliases<Copy extends ListedFile & { name: string }>(
-  copies: readonly Copy[],
+export function findAliases<StoredBackup extends ListedFile & { name: string }>(
+  copies: readonly StoredBackup[],
   place: BackupLocation,
-): Copy[] {
+): StoredBackup[] {
   const { aliases = [], originals = [] } = Object.groupBy(copies, ({ name }) =>
     hasLatestName(name) && !isDated(name) ? 'aliases' : 'originals',
   );
@@ -48,7 +48,7 @@ export function findAliases<Copy extends ListedFile & { name: string }>(
       alias.size > 0 &&
       bySize
         .get(alias.size)
-        ?.slice(0, MOST_COMPARED)
+        ?.slice(0, MAX_COMPARED)
         .some((one) => isSameBackup(alias, one, place)) === true,
   );
 }

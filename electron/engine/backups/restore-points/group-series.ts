@@ -1,22 +1,22 @@
 /** Groups the discovered backups into series. */
 import { parseTimeInName } from '../../base/files/date-in-name.ts';
-import type { BackupLocation } from '../sources/place.ts';
-import type { FoundCopies, FoundCopy } from './find-copies.ts';
+import type { BackupLocation } from '../sources/location.ts';
+import type { FoundRestorePoints, FoundRestorePoint } from './find-restore-points.ts';
 import { distinctPattern, escapePattern, exactPattern, isDated, isPattern, seriesPattern } from '../names/series.ts';
 import { joinSuccessors, splitIntoSeries } from '../names/successors.ts';
 
-export interface CopySeries {
+export interface RestorePointSeries {
   pattern: string;
-  newest: FoundCopy;
+  newest: FoundRestorePoint;
   /** Latest first. */
-  copies: FoundCopy[];
+  copies: FoundRestorePoint[];
 }
 
 /** Returns the series, starting with the one that has the latest backup. */
 export async function groupSeries(
-  { at, base, isNamedAlone, copies }: FoundCopies,
+  { at, base, isNamedAlone, copies }: FoundRestorePoints,
   place: BackupLocation,
-): Promise<CopySeries[]> {
+): Promise<RestorePointSeries[]> {
   const [named, ...inside] = copies;
   if (isNamedAlone && named !== undefined)
     return [await namedAlone(named, base, place), ...groupByName(null, base, inside)];
@@ -24,13 +24,13 @@ export async function groupSeries(
 }
 
 /** @param given the requested pattern, relative to `base` */
-function groupByName(given: string | null, base: string, copies: readonly FoundCopy[]): CopySeries[] {
+function groupByName(given: string | null, base: string, copies: readonly FoundRestorePoint[]): RestorePointSeries[] {
   // An explicit pattern such as backup-*.sql makes backup-17.sql and backup-18.sql one series.
-  const keyOf = ({ name }: FoundCopy): string =>
+  const keyOf = ({ name }: FoundRestorePoint): string =>
     given !== null && !given.startsWith('*') && !isDated(name) ? '' : seriesPattern(name);
   const groups = joinSuccessors(Map.groupBy(copies, keyOf));
   const samples = [...groups.values()].flatMap(([newest]) => newest?.name ?? []);
-  const patternOf = ({ name }: FoundCopy): string => {
+  const patternOf = ({ name }: FoundRestorePoint): string => {
     if (given === null)
       return isDated(name) ? `${escapePattern(base)}/${distinctPattern(name, samples)}` : `${base}/${name}`;
     return groups.size === 1 ? `${base}/${given}` : `${base}/${exactPattern(name)}`;
@@ -41,7 +41,7 @@ function groupByName(given: string | null, base: string, copies: readonly FoundC
 }
 
 /** The series contains only this backup, but its pattern also matches future ones. */
-async function namedAlone(newest: FoundCopy, base: string, place: BackupLocation): Promise<CopySeries> {
+async function namedAlone(newest: FoundRestorePoint, base: string, place: BackupLocation): Promise<RestorePointSeries> {
   if (!isDated(newest.name)) return { pattern: newest.at, newest, copies: [newest] };
   const names = (await place.neighbours(newest.at)).map((path) => path.slice(base.length + 1));
   const dated = names.map((name) => ({ name, madeMs: parseTimeInName(name)?.from ?? newest.madeMs }));

@@ -14,9 +14,9 @@ import {
   UNKNOWN_CONTENT,
   unopenedContent,
 } from './detect-content.ts';
-import type { FoundCopy } from './find-copies.ts';
+import type { FoundRestorePoint } from './find-restore-points.ts';
 import { writeJoined } from './split-file.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
 import { faultTruncated, faultEmpty, backupFailed, faultCorrupt, describeFault } from '../core/fault.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
@@ -36,7 +36,7 @@ export interface IdentifiedCopy extends DetectedContent {
 
 /** @param secret name of the decryption secret, if the backup is encrypted */
 export async function identifyCopy(
-  copy: FoundCopy,
+  copy: FoundRestorePoint,
   place: BackupLocation,
   context: BackupContext,
   secret: string = context.passwordSecret ?? BACKUP_SECRET,
@@ -71,7 +71,7 @@ export async function identifyCopy(
 }
 
 async function identifyFile(
-  copy: FoundCopy,
+  copy: FoundRestorePoint,
   place: BackupLocation,
   context: BackupContext,
   secret: string,
@@ -84,7 +84,7 @@ async function identifyFile(
 }
 
 function identifyBeginning(
-  copy: FoundCopy,
+  copy: FoundRestorePoint,
   bytes: number,
   place: BackupLocation,
   context: BackupContext,
@@ -135,7 +135,7 @@ function identifyBeginning(
  */
 export function resultOfUnopened(
   kind: IdentifiedCopy,
-  copy: Pick<FoundCopy, 'at' | 'size'> & { name: string | null },
+  copy: Pick<FoundRestorePoint, 'at' | 'size'> & { name: string | null },
   isLikeOthers = false,
 ): Verdict {
   const seen: BackupFacts = { path: copy.at, size: copy.size, level: 'seen' };

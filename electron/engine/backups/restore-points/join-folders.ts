@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { Marks } from '../formats/format.ts';
 import { ENGINES, FORMATS, repositoryOf } from '../formats/formats.ts';
-import type { ListedFile } from '../sources/place.ts';
+import type { ListedFile } from '../sources/location.ts';
 import { incompleteKindOf, UNOPENED_KINDS, type UnopenedKind } from '../formats/unopened-kinds.ts';
 import { backupTitle } from './detect-content.ts';
 import { type JoinedFile, joinSplitFiles } from './split-file.ts';

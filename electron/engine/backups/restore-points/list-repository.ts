@@ -3,10 +3,10 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import type { BackupContext } from '../core/context.ts';
 import { backupFailed } from '../core/fault.ts';
-import type { RepositoryCopy, RepositoryFormat } from '../formats/format.ts';
+import type { RepositoryRestorePoint, RepositoryFormat } from '../formats/format.ts';
 import { specFor, type BackupSpec } from '../core/spec.ts';
-import type { BackupLocation } from '../sources/place.ts';
-import { listRemoteCopies } from './list-remote.ts';
+import type { BackupLocation } from '../sources/location.ts';
+import { listRemoteRestorePoints } from './list-remote.ts';
 import { isRemoteAddress } from '../sources/remote/remote-address.ts';
 import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
 import { InconclusiveError, type Verdict } from '../core/outcome.ts';
@@ -27,7 +27,7 @@ export type ListedRepository = {
   | { state: 'locked'; lack: 'passphrase' | 'key' | 'right-key' }
   | { state: 'failed'; result: Verdict }
   /** `copies` belong to the series with the latest backup. If there are several series, `stanzas` names all of them. */
-  | { state: 'listed'; copies: RepositoryCopy[]; stanzas: string[]; version: string | null }
+  | { state: 'listed'; copies: RepositoryRestorePoint[]; stanzas: string[]; version: string | null }
 );
 
 /**
@@ -51,7 +51,9 @@ export async function listRepository(
   const hasSecret = context.secrets.get(secret) !== null;
   if (isEncrypted && !hasSecret) return { ...about, state: 'locked', lack: 'passphrase' };
   const listed = await withStoredCredentials(spec, { ...context, passwordSecret: secret }, (withKeys) =>
-    isRemoteAddress(spec.at) ? listRemoteCopies(spec, format, withKeys) : format.repository.copies(spec, withKeys),
+    isRemoteAddress(spec.at)
+      ? listRemoteRestorePoints(spec, format, withKeys)
+      : format.repository.copies(spec, withKeys),
   ).catch((thrown: unknown) => {
     // For some repositories, only their own tool can detect encryption.
     if (thrown instanceof InconclusiveError && thrown.reason === 'secret-missing') return thrown;
@@ -74,7 +76,10 @@ export async function listRepository(
 /**
  * Snapshots of another host or other paths form a separate series. Each series is named after its first unique word.
  */
-function splitSeries(listed: readonly RepositoryCopy[]): { copies: RepositoryCopy[]; stanzas: string[] } {
+function splitSeries(listed: readonly RepositoryRestorePoint[]): {
+  copies: RepositoryRestorePoint[];
+  stanzas: string[];
+} {
   const groups = [...Map.groupBy(listed, ({ series }) => series.join('\n')).values()];
   const words = groups.map(([newest]) => newest?.series ?? []);
   const stanzas = words.flatMap(

@@ -4,14 +4,14 @@ import { DAY_MS, pluralize } from '../../../contract/wording.ts';
 import { parseTimeInName } from '../../base/files/date-in-name.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
-import type { BackupLocation } from '../sources/place.ts';
-import type { FoundCopy } from './find-copies.ts';
-import type { CopySeries } from './group-series.ts';
+import type { BackupLocation } from '../sources/location.ts';
+import type { FoundRestorePoint } from './find-restore-points.ts';
+import type { RestorePointSeries } from './group-series.ts';
 import { backupName, seriesPattern } from '../names/series.ts';
 import { STALE_DAYS } from '../../../contract/tried-copies.ts';
 import { isInLongTermTier } from '../names/rotation.ts';
 
-type Copies = Omit<CopySeries, 'pattern'>;
+type Copies = Omit<RestorePointSeries, 'pattern'>;
 
 /**
  * @param unfinished incomplete files in this series
@@ -20,8 +20,8 @@ type Copies = Omit<CopySeries, 'pattern'>;
  */
 export async function warnOfMissingCopies(
   series: Copies,
-  unfinished: readonly FoundCopy[],
-  others: readonly CopySeries[],
+  unfinished: readonly FoundRestorePoint[],
+  others: readonly RestorePointSeries[],
   place: BackupLocation,
 ): Promise<string[]> {
   return [
@@ -55,7 +55,7 @@ export function warnOfStoppedJob(copies: readonly { name: string; made_at: strin
   return [`No new backup for ${days} days. Earlier backups were at most ${gap} apart. Check the backup job.`];
 }
 
-const placeOf = ({ at, name }: FoundCopy): string => at.slice(0, -name.length - 1);
+const placeOf = ({ at, name }: FoundRestorePoint): string => at.slice(0, -name.length - 1);
 const timeOf = (folder: string): number => parseTimeInName(posix.basename(folder))?.from ?? Number.NaN;
 
 function warnOfDanglingLink({ newest }: Copies, place: BackupLocation): string[] {
@@ -68,7 +68,7 @@ function warnOfDanglingLink({ newest }: Copies, place: BackupLocation): string[]
 }
 
 /** File timestamps are compared with the system clock, not the check's clock. */
-function warnOfAbandonedCopy({ newest }: Copies, unfinished: readonly FoundCopy[]): string[] {
+function warnOfAbandonedCopy({ newest }: Copies, unfinished: readonly FoundRestorePoint[]): string[] {
   const left = unfinished.find(({ mtimeMs }) => mtimeMs > newest.mtimeMs && Date.now() - mtimeMs > DAY_MS);
   if (left === undefined) return [];
   return [
@@ -77,7 +77,7 @@ function warnOfAbandonedCopy({ newest }: Copies, unfinished: readonly FoundCopy[
 }
 
 /** Returns the dated folder of a backup, which is either an ancestor or the backup itself. */
-function datedFolderOf(copy: FoundCopy | undefined): string | undefined {
+function datedFolderOf(copy: FoundRestorePoint | undefined): string | undefined {
   const folders = copy?.name.split('/').slice(0, copy.folder === undefined ? -1 : undefined) ?? [];
   const index = folders.findIndex((name) => !Number.isNaN(timeOf(name)));
   return copy === undefined || index < 0 ? undefined : [placeOf(copy), ...folders.slice(0, index + 1)].join('/');
@@ -105,7 +105,7 @@ async function warnOfFoldersWithoutBackup({ copies }: Copies, place: BackupLocat
   ];
 }
 
-function warnOfOlderBackups({ newest }: Copies, others: readonly CopySeries[]): string[] {
+function warnOfOlderBackups({ newest }: Copies, others: readonly RestorePointSeries[]): string[] {
   const [oldest] = others
     .map((other) => other.newest)
     // A repository's file timestamps do not reliably reflect its latest snapshot.

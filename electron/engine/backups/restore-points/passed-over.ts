@@ -5,11 +5,11 @@
 import { posix } from 'node:path';
 import { SkippedFiles } from '../../../contract/prove.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
-import type { FoundCopy } from './find-copies.ts';
+import type { FoundRestorePoint } from './find-restore-points.ts';
 import { isDated, seriesPattern } from '../names/series.ts';
 import { endsIn, hasBackupName } from '../names/endings.ts';
 
-export type PassedFiles = Partial<Record<SkippedFiles['reason'], readonly FoundCopy[]>>;
+export type PassedFiles = Partial<Record<SkippedFiles['reason'], readonly FoundRestorePoint[]>>;
 
 const NAMES_SHOWN = 3;
 const FOREIGN_ENDING = endsIn('foreign');
@@ -24,13 +24,13 @@ export function listPassedOver(files: PassedFiles): SkippedFiles[] {
 }
 
 /** For example, `shop-2026-10-02.sql.gz.part` is an incomplete file in the series of `shop-2026-10-01.sql.gz`. */
-export function isUnfinishedOf(file: FoundCopy, copy: FoundCopy): boolean {
-  const stemOf = ({ name }: FoundCopy): string => seriesPattern(name).replace(/\.[^/]*$/u, '');
+export function isUnfinishedOf(file: FoundRestorePoint, copy: FoundRestorePoint): boolean {
+  const stemOf = ({ name }: FoundRestorePoint): string => seriesPattern(name).replace(/\.[^/]*$/u, '');
   return stemOf(file) === stemOf(copy);
 }
 
 /** An unreadable folder could contain a newer backup. Returns warnings as full sentences. */
-export function warnOfUnreadable(files: readonly FoundCopy[]): string[] {
+export function warnOfUnreadable(files: readonly FoundRestorePoint[]): string[] {
   const closed = files.filter((file) => file.closed === 'unreadable');
   if (closed.length === 0) return [];
   return [`Permission denied reading ${nameSome(closed)}, which may contain a newer backup.`];
@@ -40,7 +40,7 @@ export function warnOfUnreadable(files: readonly FoundCopy[]): string[] {
  * @param proven the latest backup of each tested series
  * @returns warnings as full sentences
  */
-export function warnOfUnprovenBackups(files: PassedFiles, proven: readonly FoundCopy[]): string[] {
+export function warnOfUnprovenBackups(files: PassedFiles, proven: readonly FoundRestorePoint[]): string[] {
   const { unfinished = [], unreadable = [], 'too-many': unseen = [], 'unknown-kind': odd = [] } = files;
   const suspects = [
     ...unfinished.filter((file) => beginsWithBackupName(file) && !proven.some((copy) => isUnfinishedOf(file, copy))),
@@ -56,14 +56,14 @@ export function warnOfUnprovenBackups(files: PassedFiles, proven: readonly Found
   ];
 }
 
-export function looksLikeBackup({ name }: FoundCopy): boolean {
+export function looksLikeBackup({ name }: FoundRestorePoint): boolean {
   const own = posix.basename(name);
   return FOREIGN_ENDING.test(own) || (SILENT_ENDING.test(own) && (isDated(own) || /backup.|dump/iu.test(own)));
 }
 
-const beginsWithBackupName = ({ name }: FoundCopy): boolean =>
+const beginsWithBackupName = ({ name }: FoundRestorePoint): boolean =>
   hasBackupName(name) || hasBackupName(name.replace(/\.[^./]*(?:\.\d+)?$/u, ''));
 
-function nameSome(files: readonly FoundCopy[]): string {
+function nameSome(files: readonly FoundRestorePoint[]): string {
   return `${toDisplayName(files[0]?.name ?? '')}${files.length > 1 ? ` and ${files.length - 1} more` : ''}`;
 }

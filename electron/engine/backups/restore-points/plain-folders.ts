@@ -6,14 +6,14 @@ import { ANY_BACKUP_ENDING, endsIn, kindOfEnding } from '../names/endings.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
 import { hasSourceName, marksProject } from '../names/part-names.ts';
 import { isDated, seriesPattern } from '../names/series.ts';
-import { beginsAsBackup, FEWEST_FILES, JOB_FILES } from './dated-folders.ts';
-import { type FoundCopies, type FoundCopy, timestampCopy } from './find-copies.ts';
+import { beginsAsBackup, MIN_FILES, JOB_FILES } from './dated-folders.ts';
+import { type FoundRestorePoints, type FoundRestorePoint, timestampCopy } from './find-restore-points.ts';
 import { looksLikeBackup } from './passed-over.ts';
 import { THIS_LAPTOP } from './this-laptop.ts';
 import { measureFolder } from './folder-time.ts';
 
 /** Number of large files with inconclusive names whose first bytes are sniffed. */
-const MOST_SNIFFED = 20;
+const MAX_SNIFFED = 20;
 const DOCUMENT = endsIn('document');
 const SOURCE_FILE = endsIn('source');
 const ZIP = endsIn('zip');
@@ -30,7 +30,7 @@ type FileKind = 'backup' | 'packed' | 'plain' | 'job';
  * Replaces the files in each plain folder with one entry for the folder.
  * @returns `plain` lists these folders, which are also included in `copies`
  */
-export function joinPlainFolders(found: FoundCopies): FoundCopies & { plain: FoundCopy[] } {
+export function joinPlainFolders(found: FoundRestorePoints): FoundRestorePoints & { plain: FoundRestorePoint[] } {
   const { at, base, isNamedAlone, copies, unfinished, others } = found;
   const files = [...copies, ...unfinished, ...others].filter(({ closed }) => closed === undefined);
   const folders = isNamedAlone || !isFolder(at) ? [] : findPlainFolders(at, files, true);
@@ -38,7 +38,7 @@ export function joinPlainFolders(found: FoundCopies): FoundCopies & { plain: Fou
     const item = { at: folder, ...measureFolder(folder), folder: { engine: 'folder' as const, marks: [] } };
     return timestampCopy(item, folder === at ? posix.dirname(at) : base, THIS_LAPTOP);
   });
-  const isOutside = (file: FoundCopy): boolean => !folders.some((folder) => file.at.startsWith(`${folder}/`));
+  const isOutside = (file: FoundRestorePoint): boolean => !folders.some((folder) => file.at.startsWith(`${folder}/`));
   return {
     ...found,
     ...(folders[0] === at ? { base: posix.dirname(at), isNamedAlone: true } : {}),
@@ -50,7 +50,7 @@ export function joinPlainFolders(found: FoundCopies): FoundCopies & { plain: Fou
   };
 }
 
-function findPlainFolders(folder: string, files: readonly FoundCopy[], isNamed: boolean): string[] {
+function findPlainFolders(folder: string, files: readonly FoundRestorePoint[], isNamed: boolean): string[] {
   if (isPlain(folder, files, isNamed)) return [folder];
   const inner = Map.groupBy(files, ({ at }) => at.slice(0, Math.max(0, at.indexOf('/', folder.length + 1))));
   return [...inner].flatMap(([path, inside]) =>
@@ -59,9 +59,9 @@ function findPlainFolders(folder: string, files: readonly FoundCopy[], isNamed: 
 }
 
 /** @param isNamed the user requested this folder explicitly, so even a few documents count as a backup */
-function isPlain(folder: string, files: readonly FoundCopy[], isNamed: boolean): boolean {
-  if (files.length < FEWEST_FILES && !isNamed) return false;
-  const pathOf = ({ at }: FoundCopy): string => at.slice(folder.length + 1);
+function isPlain(folder: string, files: readonly FoundRestorePoint[], isNamed: boolean): boolean {
+  if (files.length < MIN_FILES && !isNamed) return false;
+  const pathOf = ({ at }: FoundRestorePoint): string => at.slice(folder.length + 1);
   const isProject = files.some(({ at }) => marksProject(posix.basename(at)) || SOURCE_FILE.test(at));
   const {
     backup = [],
@@ -69,19 +69,19 @@ function isPlain(folder: string, files: readonly FoundCopy[], isNamed: boolean):
     plain = [],
   } = Object.groupBy(files, (file) => kindOf(file, pathOf(file), isProject));
   // Deeper in the tree, an undated backup is treated as a part of the enclosing folder.
-  const standsAlone = (file: FoundCopy): boolean =>
+  const standsAlone = (file: FoundRestorePoint): boolean =>
     pathOf(file).split('/').length <= 2 || file.folder !== undefined || isDated(pathOf(file));
   if (backup.some(standsAlone) || plain.length <= 2 * (backup.length + packed.length)) return false;
   const isFew = isNamed && packed.length === 0 && plain.some(({ at }) => DOCUMENT.test(at) && !NOTE.test(at));
-  if ((plain.length < FEWEST_FILES && !isFew) || hasDatedCopies(plain.map(pathOf))) return false;
+  if ((plain.length < MIN_FILES && !isFew) || hasDatedCopies(plain.map(pathOf))) return false;
   const unclear = plain.filter((file) => !DOCUMENT.test(file.at) && pathOf(file).split('/').length <= 2);
   return !unclear
     .toSorted((a, b) => b.size - a.size)
-    .slice(0, MOST_SNIFFED)
+    .slice(0, MAX_SNIFFED)
     .some((file) => beginsAsBackup(file));
 }
 
-function kindOf(file: FoundCopy, path: string, isProject: boolean): FileKind {
+function kindOf(file: FoundRestorePoint, path: string, isProject: boolean): FileKind {
   if (file.folder !== undefined) return 'backup';
   if (JOB_FILES.test(path)) return 'job';
   if (DOCUMENT.test(path) || SOURCE_FILE.test(path) || FOREIGN_FOLDERS.test(path)) return 'plain';

@@ -13,7 +13,7 @@ import { faultTruncated, type FoundFault } from '../core/fault.ts';
 import { detectEngine } from '../formats/formats.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
-import type { BackupLocation, ListedFile } from '../sources/place.ts';
+import type { BackupLocation, ListedFile } from '../sources/location.ts';
 import { hasBackupName } from '../names/endings.ts';
 
 export interface SplitFile {

@@ -15,7 +15,7 @@ import { pipeline } from 'node:stream/promises';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt, errorCode } from '../../base/platform/attempt.ts';
 import { isDated, isPattern } from '../names/series.ts';
-import { DEEPEST, NO_BACKUPS, type BackupLocation, type ListedFile } from '../sources/place.ts';
+import { DEEPEST, NO_BACKUPS, type BackupLocation, type ListedFile } from '../sources/location.ts';
 import { ENGINES, repositoryOf } from '../formats/formats.ts';
 import { hasBackupName } from '../names/endings.ts';
 

@@ -9,9 +9,9 @@ import { placeInStore } from '../sources/s3/s3-place.ts';
 import { openS3 } from '../sources/s3/s3-store.ts';
 import { withStoredCredentials } from '../sources/s3/stored-credentials.ts';
 import { specFor } from '../core/spec.ts';
-import type { BackupLocation } from '../sources/place.ts';
+import type { BackupLocation } from '../sources/location.ts';
 import { isRemoteAddress } from '../sources/remote/remote-address.ts';
-import { RemotePlace } from '../sources/remote/remote-place.ts';
+import { RemoteLocation } from '../sources/remote/remote-location.ts';
 import { THIS_LAPTOP } from './this-laptop.ts';
 
 /** Returns an absolute, slash-separated address. Throws EngineError `refused` for an unsupported scheme. */
@@ -32,7 +32,7 @@ export async function withPlace<T>(
 ): Promise<T> {
   if (isRemoteAddress(source.at))
     return withStoredCredentials(specFor(source, 'tar'), context, (withKeys) =>
-      work(new RemotePlace(source.credentials, withKeys)),
+      work(new RemoteLocation(source.credentials, withKeys)),
     );
   if (!isS3Address(source.at)) return work(THIS_LAPTOP);
   const { bucket } = readS3Address(source.at);

@@ -61,7 +61,7 @@ export async function prepareDatabase(
   const { client } = dialect;
   if (client === undefined)
     return { facts: { ...facts, staged_sha256: await hashWithProgress(data, context) }, notes: [] };
-  const least = owned.databases === undefined ? leastCounts(demands, dialect) : [];
+  const least = owned.databases === undefined ? minimumCounts(demands, dialect) : [];
   write(STAGED.counts, countScript(client, tables.length > 0 ? tables : least));
   if (client.kind === 'mysql') {
     write(STAGED.roles, definerScript(owned));
@@ -87,7 +87,7 @@ export async function prepareDatabase(
 const PRIVATE = { uid: 0, gid: 0, mode: 0o700 };
 
 /** Returns minimum row counts for a dump that this laptop could read but not restore. */
-function leastCounts({ rows = [] }: Demands, { tableCount }: SqlDialect) {
+function minimumCounts({ rows = [] }: Demands, { tableCount }: SqlDialect) {
   const quoted = (table: string): string => table.split('.').map(sqlName).join('.');
   return [
     { name: 'The database has no tables', rows: 1, query: tableCount },

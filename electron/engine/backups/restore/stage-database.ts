@@ -11,7 +11,7 @@ import type { OpenCopy } from '../core/reading.ts';
 import { type RestoredContent, type RestoredDatabase, RestoreFailed } from '../core/restored.ts';
 import type { Format, OwnedDump } from '../formats/format.ts';
 import { isTable } from '../names/selection.ts';
-import { askNewestRow } from './newest-row.ts';
+import { askLatestRow } from './latest-row.ts';
 import type { BackupRestoreRequest, StagedDatabase } from './staged.ts';
 
 export interface DatabaseStaging {
@@ -71,7 +71,7 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
     file: owned === undefined ? file : DUMP,
     database: exported.isNamed ? name : null,
     names: names.filter((one) => one !== '' && (table === null || isTable(one, table, name))),
-    newest: await askNewestRow(query, order.step?.newest),
+    newest: await askLatestRow(query, order.step?.newest),
   };
 }
 
@@ -111,7 +111,7 @@ async function stageAllDatabases({ format, copy, order, folder, context }: Datab
   for (const { name, query } of databases)
     tables.push(...(await count(format.content, query)).map((one) => (name === '' ? one : { ...one, part: name })));
   const { query } = databases.find(({ name }) => name === order.database) ?? restored;
-  return { ...UNCOUNTED, tables, names: [], owned, newest: await askNewestRow(query, order.step?.newest) };
+  return { ...UNCOUNTED, tables, names: [], owned, newest: await askLatestRow(query, order.step?.newest) };
 }
 
 const databasesOf = ({ databases = [], exported, query }: RestoredContent): readonly Database[] =>

@@ -1,13 +1,13 @@
 /** Types for a restore request, and for the data that is staged before the target is modified. */
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { CountedTable, DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
+import type { CountedTable, DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import { type Content, MONGO_COLLECTIONS } from '../contents/content.ts';
 import type { FileOwners } from '../core/restored-files.ts';
 import type { OwnedDump } from '../formats/format.ts';
 import { repositoryOf } from '../formats/formats.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
 import type { Level, RestoreTarget, Taken, TakenDatabase } from '../plan/opened-path.ts';
-import type { NewestRow } from './newest-row.ts';
+import type { LatestRow } from './latest-row.ts';
 
 export interface BackupRestoreRequest {
   /** Only a `restore` step can use the target `all-databases`. */
@@ -34,7 +34,11 @@ export function programOfTarget(target: Exclude<BackupRestoreRequest['target'], 
   return (target.kind === 'all-databases' ? target.content : target).dialect?.client?.title ?? 'SQLite';
 }
 
-export function levelOfCopy({ layers, cipher }: RecognisedBackup, { name }: DatedCopy, engine: BackupEngine): Level {
+export function levelOfCopy(
+  { layers, cipher }: RecognisedBackup,
+  { name }: DatedRestorePoint,
+  engine: BackupEngine,
+): Level {
   return { engine, name, isFolder: repositoryOf(engine) !== null, layers, cipher, evidence: {} };
 }
 
@@ -44,7 +48,7 @@ export interface StagedDatabase extends TakenDatabase {
   /** Names of objects that must not already exist in the target. */
   names: string[];
   /** Result of the `newest` query. */
-  newest?: NewestRow | undefined;
+  newest?: LatestRow | undefined;
 }
 
 export type StagedContent = (Exclude<Taken, TakenDatabase> & { owners?: FileOwners | undefined }) | StagedDatabase;

@@ -10,7 +10,7 @@ import { KEY_FILE, type RestoreInstructions } from '../../keys/sheet/sheet-conte
 import { ENGINES, repositoryOf } from '../formats/formats.ts';
 import { fetchCommands } from '../commands/fetch-commands.ts';
 import { throughLayer } from '../commands/layer-commands.ts';
-import { formatStockCommand, type StockInput } from '../commands/stock-command.ts';
+import { formatStockCommand, type PrintedInput } from '../commands/stock-command.ts';
 import type { Level } from '../plan/opened-path.ts';
 import { printOpening } from '../plan/plan.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
@@ -19,7 +19,7 @@ import { resticRestore } from '../formats/restic-commands.ts';
 export type KeyKind = NewKeyKind | 'openpgp';
 
 const TARGET = 'restored';
-const NEWEST = 'NEWEST';
+const LATEST = 'NEWEST';
 
 /** Debian package for each program that may not be installed. */
 const PACKAGES: Readonly<Record<string, string>> = {
@@ -42,7 +42,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
 };
 
 /** How each repository tool refers to its latest backup. */
-const NEWEST_COPY: Partial<Record<BackupEngine, string>> = { restic: 'latest', duplicity: 'now' };
+const LATEST_BACKUP: Partial<Record<BackupEngine, string>> = { restic: 'latest', duplicity: 'now' };
 
 /**
  * @param backup null if no backup at the location can be recognised yet
@@ -88,7 +88,7 @@ function wayTo(at: string, given: BackupSource, level: Level, isPrivateKey = fal
 }
 
 function repositoryInstructions(source: BackupSource, engine: BackupEngine): Way {
-  const name = NEWEST_COPY[engine] ?? NEWEST;
+  const name = LATEST_BACKUP[engine] ?? LATEST;
   const commands = wayTo(source.at, source, {
     engine,
     name,
@@ -112,7 +112,7 @@ function repositoryInstructions(source: BackupSource, engine: BackupEngine): Way
       ? [formatStockCommand({ run: ['borg', 'list', fetchCommands(source.at, true, source).file] })]
       : [];
   return {
-    advice: `${restores}. ${name === NEWEST ? `Replace ${NEWEST} with its name. ` : ''}Use the key as the passphrase:`,
+    advice: `${restores}. ${name === LATEST ? `Replace ${LATEST} with its name. ` : ''}Use the key as the passphrase:`,
     commands: commands.toSpliced(Math.max(0, fetches), 0, ...list),
   };
 }
@@ -123,9 +123,9 @@ function fileInstructions(
 ): Way {
   const [newest] = copies;
   const isSeries = pattern.includes('*');
-  const at = isSeries ? `${pattern.slice(0, pattern.lastIndexOf('/', pattern.indexOf('*')))}/${NEWEST}` : pattern;
-  const example = newest?.at?.slice(at.length - NEWEST.length) ?? newest?.name ?? '';
-  const named = isSeries ? `Replace ${NEWEST} with the name of the latest backup, such as ${example}. ` : '';
+  const at = isSeries ? `${pattern.slice(0, pattern.lastIndexOf('/', pattern.indexOf('*')))}/${LATEST}` : pattern;
+  const example = newest?.at?.slice(at.length - LATEST.length) ?? newest?.name ?? '';
+  const named = isSeries ? `Replace ${LATEST} with the name of the latest backup, such as ${example}. ` : '';
   if (engine !== null) {
     const name = posix.basename(pattern).replaceAll('*', 'backup');
     const isPrivateKey = kind === 'openpgp';
@@ -134,7 +134,7 @@ function fileInstructions(
   }
   const fetched = fetchCommands(at, false, source);
   const answer = cipher ?? (layers[0] === 'age' && needs === 'key' ? AGE_IDENTITY : undefined);
-  const { stages } = layers.reduce<StockInput>((input, layer) => throughLayer(input, layer, answer, KEY_FILE), {
+  const { stages } = layers.reduce<PrintedInput>((input, layer) => throughLayer(input, layer, answer, KEY_FILE), {
     file: fetched.file,
     stages: [],
   });

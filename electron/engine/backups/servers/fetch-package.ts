@@ -12,7 +12,7 @@ import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
 import type { PinnedPackage } from './pinned-builds.ts';
 
 const SILENCE_MS = 30_000;
-const MOST_REDIRECTS = 5;
+const MAX_REDIRECTS = 5;
 
 export interface FetchContext {
   /** Provides the proxy settings. */
@@ -54,7 +54,7 @@ async function download(channel: URL, { path, size }: PinnedPackage, context: Fe
   const address = new URL(channel);
   address.pathname = `${channel.pathname.replace(/\/+$/u, '')}/${path}`;
   try {
-    return await readAtMost(await open(address, context, MOST_REDIRECTS), size);
+    return await readAtMost(await open(address, context, MAX_REDIRECTS), size);
   } catch (thrown) {
     context.signal.throwIfAborted();
     // Report only the host, because the URL of a private mirror can contain a token.

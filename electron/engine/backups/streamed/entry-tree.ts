@@ -7,7 +7,7 @@ import type { RestoredFile } from '../core/restored-files.ts';
 import type { PassedEntry } from '../core/file-pass.ts';
 
 /** Maximum length of a path segment on common file systems. */
-const LONGEST_NAME_BYTES = 255;
+const MAX_NAME_BYTES = 255;
 
 export interface StreamedFile extends RestoredFile {
   /** Index, within the pass, of the entry that holds the content. */
@@ -82,7 +82,5 @@ export function plainPath(name: string): string | null {
 }
 
 function hasTooLongPart(name: string): boolean {
-  return (
-    name.length * 3 > LONGEST_NAME_BYTES && name.split('/').some((part) => Buffer.byteLength(part) > LONGEST_NAME_BYTES)
-  );
+  return name.length * 3 > MAX_NAME_BYTES && name.split('/').some((part) => Buffer.byteLength(part) > MAX_NAME_BYTES);
 }

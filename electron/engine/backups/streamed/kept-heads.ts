@@ -3,7 +3,7 @@ import { FileSample, type SampledFile } from '../core/file-sample.ts';
 import { HEAD_BYTES } from '../core/restored-files.ts';
 
 /** Well above the number of files that part detection inspects. */
-const MOST_LARGEST = 2000;
+const MAX_LARGEST = 2000;
 
 interface Head {
   place: number;
@@ -20,8 +20,8 @@ class LargestFiles {
   }
 
   add(head: Head): void {
-    if (this.heads.push(head) < 2 * MOST_LARGEST) return;
-    this.heads = this.heads.toSorted((a, b) => b.size - a.size).slice(0, MOST_LARGEST);
+    if (this.heads.push(head) < 2 * MAX_LARGEST) return;
+    this.heads = this.heads.toSorted((a, b) => b.size - a.size).slice(0, MAX_LARGEST);
     this.#smallest = this.heads.at(-1)?.size ?? 0;
   }
 }

@@ -21,10 +21,10 @@ import { predictPart } from '../names/part-names.ts';
 import type { SampledFile } from '../core/file-sample.ts';
 
 /** Maximum number of files per category that the first pass writes speculatively. Any others need another pass. */
-const MOST_FORESEEN = 500;
-const MOST_FORESEEN_COMPRESSED = 20;
+const MAX_FORESEEN = 500;
+const MAX_FORESEEN_COMPRESSED = 20;
 const MANIFEST = /^(?:[^/]+\/){0,3}(?:manifest\.json|backup\.json|meta(?:data)?\.json|backup_information\.yml)$/u;
-const MOST_MANIFEST_BYTES = 16 * 1024 * 1024;
+const MAX_MANIFEST_BYTES = 16 * 1024 * 1024;
 
 /** Thrown to end a later pass early, once all requested files have been written. */
 class AllFetched extends Error {}
@@ -42,7 +42,7 @@ export class StreamedFiles implements RestoredFiles {
   readonly #writer: FileWriter;
   #heads = new Map<number, Buffer>();
   /** Remaining budget for speculative writes in the first pass. */
-  readonly #left = { bytes: 0, small: MOST_FORESEEN, parts: MOST_FORESEEN, compressed: MOST_FORESEEN_COMPRESSED };
+  readonly #left = { bytes: 0, small: MAX_FORESEEN, parts: MAX_FORESEEN, compressed: MAX_FORESEEN_COMPRESSED };
   /** Symlinks and empty folders, keyed by the nearest ancestor folder that contains a file. */
   #fileless = new Map<string, string[]>();
   #fetching: Promise<unknown> = Promise.resolve();
@@ -132,7 +132,7 @@ export class StreamedFiles implements RestoredFiles {
   #writesAtOnce(name: string, { size, stored }: PassedEntry, isWanted: boolean): boolean {
     const sort = isWanted ? 'parts' : mayBeMainCompressed(name, size) ? 'compressed' : 'small';
     if (this.#left[sort] === 0 || stored > this.#left.bytes) return false;
-    if (sort === 'small' && !mayBeSettings({ name, size }) && !(size <= MOST_MANIFEST_BYTES && MANIFEST.test(name)))
+    if (sort === 'small' && !mayBeSettings({ name, size }) && !(size <= MAX_MANIFEST_BYTES && MANIFEST.test(name)))
       return false;
     this.#left[sort] -= 1;
     this.#left.bytes -= stored;

@@ -3,7 +3,7 @@
  * and the nightly run.
  */
 import type { Comparison } from '../../../contract/comparison.ts';
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { CountedCopy, Counts } from '../comparison/counts.ts';
 import { compareWithBaseline } from '../comparison/compare-with-baseline.ts';
@@ -52,7 +52,7 @@ export async function verifyBackup(
   const counts = tally?.counts;
   if (counts === undefined || (counts.database ?? counts.files) === undefined || context.signal.aborted) return verdict;
   // A failed backup has incomplete counts, so it is only checked for signs of ransomware.
-  const isComplete = isProven(outcome);
+  const isComplete = isVerified(outcome);
   if (isComplete && isCheck === true && spec.assert === undefined && isEmpty(counts))
     return {
       ...verdict,

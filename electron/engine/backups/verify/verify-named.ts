@@ -1,6 +1,6 @@
 /** Runs a check on a backup whose format is detected from its content, as `prove` does. */
-import { isProven } from '../../../contract/nightly.ts';
-import type { DatedCopy } from '../../../contract/prove.ts';
+import { isVerified } from '../../../contract/nightly.ts';
+import type { DatedRestorePoint } from '../../../contract/prove.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { seriesPattern } from '../names/series.ts';
 import { verdictFromError } from '../core/finding-of.ts';
@@ -24,7 +24,7 @@ export async function proveNamedBackup(named: NamedBackup, given: BackupContext,
   const second = await proveAt(other);
   const summary = `${first.summary} At ${other.at}: ${second.summary}`;
   if (gaveNoCopy(second)) return { ...first, summary };
-  return { ...second, summary, outcome: isProven(second.outcome) ? 'warn' : second.outcome };
+  return { ...second, summary, outcome: isVerified(second.outcome) ? 'warn' : second.outcome };
 }
 
 async function proveSource(named: NamedBackup, context: BackupContext, prove: Prove): Promise<Verdict> {
@@ -49,8 +49,8 @@ async function proveSource(named: NamedBackup, context: BackupContext, prove: Pr
 }
 
 /** A recovery also offers a newer backup that matches the pattern, so the check must say that it did not test it. */
-function withNewerMatch(verdict: Verdict, tested: DatedCopy, others: readonly DatedCopy[]): Verdict {
-  const isNewer = ({ made_at }: DatedCopy): boolean => Date.parse(made_at) > Date.parse(tested.made_at);
+function withNewerMatch(verdict: Verdict, tested: DatedRestorePoint, others: readonly DatedRestorePoint[]): Verdict {
+  const isNewer = ({ made_at }: DatedRestorePoint): boolean => Date.parse(made_at) > Date.parse(tested.made_at);
   // A series that the job has always written alongside, such as a dump of the roles, is no reason for a warning.
   const usual = others.filter((one) => !isNewer(one)).map(({ name }) => seriesPattern(name));
   const unusual = others.find((one) => isNewer(one) && !usual.includes(seriesPattern(one.name)));
@@ -61,6 +61,6 @@ function withNewerMatch(verdict: Verdict, tested: DatedCopy, others: readonly Da
   return {
     ...verdict,
     summary: `${summary} If the backup job now uses this name, change the field at. Otherwise move the file.`,
-    outcome: isProven(verdict.outcome) ? 'warn' : verdict.outcome,
+    outcome: isVerified(verdict.outcome) ? 'warn' : verdict.outcome,
   };
 }

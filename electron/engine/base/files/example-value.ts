@@ -58,7 +58,7 @@ const FORMS: ReadonlyMap<unknown, string> = new Map<unknown, string>(
 const schemas = new WeakMap<z.ZodType, JsonSchema>();
 
 /** A longer suggestion is harder to read than the generic example. */
-const LONGEST = 200;
+const MAX_LENGTH = 200;
 
 /**
  * Returns an example of the field at `path`, such as `confirm: The owner has been notified.`, or null if the schema has
@@ -79,7 +79,7 @@ export function suggestCorrection(schema: z.ZodType, path: readonly (string | nu
   const { schema: field, data: written } = schemaAt(schema, path, data);
   const meant = field === null ? [] : meantValues(field, String(path.at(-1)), written);
   const shown = meant.map(write).join(' or ');
-  return shown === '' || shown.length > LONGEST ? null : writeField(path, shown);
+  return shown === '' || shown.length > MAX_LENGTH ? null : writeField(path, shown);
 }
 
 /** A list item is shown inside its list. */

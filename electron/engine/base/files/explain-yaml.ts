@@ -11,14 +11,14 @@ export interface Explanation {
 }
 
 /** Each explanation scans the text, and a large non-YAML file has an error on every line. */
-const MOST_EXPLAINED = 200;
+const MAX_EXPLAINED = 200;
 
 /**
  * Suppresses follow-on errors from the parser. Only the first error on each line is reported, and spurious unclosed
  * brackets are dropped.
  */
 export function explainYaml(document: Document, text: string): Explanation[] {
-  const errors = [...document.errors, ...document.warnings].slice(0, MOST_EXPLAINED);
+  const errors = [...document.errors, ...document.warnings].slice(0, MAX_EXPLAINED);
   const lineOf = (error: YAMLError): number => text.lastIndexOf('\n', error.pos[0] - 1);
   return errors
     .filter((error, at) => !errors.slice(0, at).some((earlier) => lineOf(earlier) === lineOf(error)))

@@ -102,6 +102,6 @@ export function listFiles(folder: string): FoundFile[] {
 }
 
 /** Returns the latest mtime. Spreading into `Math.max` would exceed the argument limit for a large folder. */
-export function newestTime(files: readonly FoundFile[]): number {
+export function latestTime(files: readonly FoundFile[]): number {
   return files.reduce((newest, { mtimeMs }) => Math.max(newest, mtimeMs), -Infinity);
 }

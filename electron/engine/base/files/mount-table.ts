@@ -22,7 +22,7 @@ const INDIRECT_TYPES = /^(?:fuse(?:\..*)?|autofs|9p|virtiofs|vboxsf|ceph|afs|lus
 const SERVER = /^(?:[/\\]{2}([^/\\]+)|(?:[^@/]+@)?(\[[^\]]+\]|[^:/]+):)/u;
 const PARTITION = /^(\/dev\/(?:nvme\d+n\d+|mmcblk\d+|(?:sd|vd|xvd)[a-z]+))p?\d*$/u;
 const GLOB = /[*?[{]/u;
-const MOST_LINKS = 40;
+const MAX_LINKS = 40;
 
 /** Parses /proc/self/mountinfo. */
 export function parseMountTable(text: string): Mount[] {
@@ -70,7 +70,7 @@ function followPath(pattern: string, mounts: readonly Mount[], links = 0): strin
     const rest = names.slice(index + 1);
     if (isRemote(mountOf(path, mounts))) return join(path, ...rest);
     if (lstatSync(path).isSymbolicLink())
-      return links < MOST_LINKS
+      return links < MAX_LINKS
         ? followPath(resolve(dirname(path), readlinkSync(path), ...rest), mounts, links + 1)
         : null;
   }

@@ -28,11 +28,11 @@ function readBootId(): string {
 }
 
 /** Maximum delay of a Node timer. A longer delay would fire immediately. */
-const LONGEST_MS = 2 ** 31 - 1;
+const MAX_MS = 2 ** 31 - 1;
 
 async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
-  for (let left = ms; left > 0 && signal?.aborted !== true; left -= LONGEST_MS)
-    await sleepOnce(Math.min(left, LONGEST_MS), signal);
+  for (let left = ms; left > 0 && signal?.aborted !== true; left -= MAX_MS)
+    await sleepOnce(Math.min(left, MAX_MS), signal);
 }
 
 function sleepOnce(ms: number, signal?: AbortSignal): Promise<void> {

@@ -1,6 +1,6 @@
 /** Generates the encodings in which a secret can appear in tool output. */
 
-import { LONGEST_WINDOW, type SearchPattern } from './multi-search.ts';
+import { MAX_WINDOW, type SearchPattern } from './multi-search.ts';
 
 /** Shorter secrets occur inside ordinary words. Masking them would garble the output and reveal the secret. */
 export const MIN_SECRET_BYTES = 6;
@@ -29,7 +29,7 @@ export function encodedFormsOf(secret: Uint8Array): SearchPattern[] {
   const raw = Buffer.from(secret);
   const plain = [raw, ...lineForms(raw), ...percentForms(raw), ...jsonForms(raw)];
   const folding = [...hexForms(raw), ...base64Forms(raw)].flatMap((form) =>
-    form.length < FOLDED ? [form] : [form, form.subarray(LONGEST_WINDOW)],
+    form.length < FOLDED ? [form] : [form, form.subarray(MAX_WINDOW)],
   );
   const forms = [
     ...plain.map((bytes) => ({ bytes, folds: false })),

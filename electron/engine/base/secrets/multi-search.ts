@@ -6,14 +6,14 @@
  * patterns cost little more than one. The stride is fixed, which lets the CPU pipeline the lookups.
  */
 
-export const LONGEST_WINDOW = 12;
+export const MAX_WINDOW = 12;
 const SAMPLE_BYTES = 4;
 
 export interface SearchPattern {
   /** Must be at least `SAMPLE_BYTES` long. */
   bytes: Uint8Array;
   /**
-   * Whether a match may contain line breaks, as inserted by `base64` and `xxd`, after its first `LONGEST_WINDOW` bytes.
+   * Whether a match may contain line breaks, as inserted by `base64` and `xxd`, after its first `MAX_WINDOW` bytes.
    */
   folds: boolean;
 }
@@ -42,7 +42,7 @@ export class MultiPatternSearch {
   /** @param patterns must not be empty */
   constructor(patterns: readonly SearchPattern[]) {
     this.#patterns = patterns;
-    this.#window = Math.min(LONGEST_WINDOW, ...patterns.map((pattern) => pattern.bytes.length));
+    this.#window = Math.min(MAX_WINDOW, ...patterns.map((pattern) => pattern.bytes.length));
     this.#longest = Math.max(...patterns.map((pattern) => pattern.bytes.length * (pattern.folds ? 3 : 1)));
     if (this.#window < SAMPLE_BYTES) throw new RangeError(`a pattern must be at least ${SAMPLE_BYTES} bytes long`);
     for (const index of longestFirst(patterns)) this.#learn(index);

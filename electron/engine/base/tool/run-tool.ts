@@ -30,7 +30,7 @@ import { attempt } from '../platform/attempt.ts';
 
 const KEEP_BYTES = 16 * 1024 * 1024;
 /** Maximum delay of a Node timer. */
-const LONGEST_TIMER = 2 ** 31 - 1;
+const MAX_TIMER = 2 ** 31 - 1;
 
 export interface RunToolOptions {
   /** Delay between SIGTERM and SIGKILL in milliseconds. */
@@ -125,7 +125,7 @@ class ToolRun {
     const limit =
       this.#request.timeoutMs === undefined
         ? null
-        : setTimeout(() => this.#end('timed-out'), Math.min(this.#request.timeoutMs, LONGEST_TIMER));
+        : setTimeout(() => this.#end('timed-out'), Math.min(this.#request.timeoutMs, MAX_TIMER));
     const abort = (): void => this.#end('killed');
     this.#request.signal?.addEventListener('abort', abort, { once: true });
     if (this.#request.signal?.aborted === true) abort(); // The abort happened during startup.

@@ -11,7 +11,7 @@ import type { StageOutcome } from './tool.ts';
  * Linux limits one argument to 128 KiB and all arguments to 2 MiB. The limits are checked in advance, because exec
  * errors are not reported through a PTY.
  */
-const LONGEST_ARGUMENT = 131_071;
+const MAX_ARGUMENT_LENGTH = 131_071;
 const ALL_ARGUMENTS = 2_000_000;
 
 /** @throws StartFailure */
@@ -93,7 +93,7 @@ const SIGNALS: readonly NodeJS.Signals[] = [
 function refuseLongArguments(stage: PipelineStage): void {
   const sizes = stage.arguments.map((argument) => Buffer.byteLength(argument) + 1);
   const all = sizes.reduce((sum, size) => sum + size, 0);
-  if (Math.max(0, ...sizes) <= LONGEST_ARGUMENT && all <= ALL_ARGUMENTS) return;
+  if (Math.max(0, ...sizes) <= MAX_ARGUMENT_LENGTH && all <= ALL_ARGUMENTS) return;
   throw new StartFailure(
     `${stage.program} could not be started: the argument list is too long (${all} bytes). Pass the long value in a file.`,
     [],

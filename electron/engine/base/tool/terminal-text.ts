@@ -17,7 +17,7 @@ type State = 'text' | 'escape' | 'sequence' | 'string' | 'string-escape' | 'retu
  * A control string that is longer than this or spans a line break is considered unterminated, and the rest is treated
  * as text.
  */
-const LONGEST_STRING = 4096;
+const MAX_STRING_LENGTH = 4096;
 /** Matches C0 controls except tab and newline, DEL, C1 controls and bidirectional controls. */
 const NEEDS_CARE = /(?![\t\n])[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/u;
 
@@ -94,7 +94,7 @@ class Cleaner {
 
   #sequence(character: string, code: number): string {
     this.#length += 1;
-    if (code >= 0x20 && code <= 0x3f && this.#length < LONGEST_STRING) return '';
+    if (code >= 0x20 && code <= 0x3f && this.#length < MAX_STRING_LENGTH) return '';
     this.#state = 'text';
     return code >= 0x40 && code <= 0x7e ? '' : this.#text(character, code);
   }
@@ -103,7 +103,7 @@ class Cleaner {
     this.#length += 1;
     if (code === 0x07 || code === 0x9c) return this.#become('text');
     if (code === 0x1b) return this.#become('string-escape');
-    if (code !== 0x0a && code !== 0x0d && this.#length < LONGEST_STRING) return '';
+    if (code !== 0x0a && code !== 0x0d && this.#length < MAX_STRING_LENGTH) return '';
     this.#state = 'text';
     return this.#text(character, code);
   }

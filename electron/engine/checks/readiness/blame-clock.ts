@@ -4,7 +4,7 @@
  */
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import type { Probe, ProbeOf } from '../../../contract/check.ts';
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { describeWrongClock, type WrongClock } from '../../../contract/wrong-clock.ts';
 import { judgeAge } from '../../backups/core/age.ts';
@@ -54,8 +54,8 @@ export async function blameClock(
 ): Promise<ProbeResult> {
   if (wrong === null) return result;
   if (probe.kind === 'backup') return judgeBackupAge(result, probe, wrong, context.clock.now());
-  if (isProven(result.outcome) || !comparesDates(probe)) return result;
+  if (isVerified(result.outcome) || !comparesDates(probe)) return result;
   const clock = { ...context.clock, now: () => context.clock.now() - wrong.offsetMs };
   const other = await runProbe(probe, { ...context, clock });
-  return isProven(other.outcome) ? asUnknown(result, wrong, `If the clock is right: ${result.summary}`) : result;
+  return isVerified(other.outcome) ? asUnknown(result, wrong, `If the clock is right: ${result.summary}`) : result;
 }

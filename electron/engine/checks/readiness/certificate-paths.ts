@@ -6,8 +6,8 @@ import type { X509Certificate } from 'node:crypto';
 import { attempt } from '../../base/platform/attempt.ts';
 
 /** These limits exceed any real chain, and bound the work that a malicious bundle can cause. */
-const LONGEST = 10;
-const MOST_PATHS = 200;
+const MAX_LENGTH = 10;
+const MAX_PATHS = 200;
 
 /**
  * Yields paths from the leaf to the trust anchor. Without anchors, a path ends at a self-signed certificate or at the
@@ -38,7 +38,7 @@ export function* certificatePaths(
       found += 1;
       yield path;
     }
-    if (path.length < LONGEST) for (const issuer of issuers) if (found < MOST_PATHS) yield* extend([...path, issuer]);
+    if (path.length < MAX_LENGTH) for (const issuer of issuers) if (found < MAX_PATHS) yield* extend([...path, issuer]);
   }
   yield* extend([leaf]);
 }

@@ -43,7 +43,7 @@ const FORGEABLE: ReadonlySet<string> = new Set([
   '1.2.840.10045.4.1',
   '1.2.840.10040.4.3',
 ]);
-const LEAST_RSA_BITS = 2048;
+const MIN_RSA_BITS = 2048;
 
 /**
  * Returns the reason why modern clients reject a formerly valid path, or null. A root's own signature is ignored,
@@ -54,9 +54,9 @@ export function outdatedAlgorithm(path: readonly X509Certificate[]): string | nu
     const name = one === path[0] ? 'The certificate' : `Issuer "${one.subject.replaceAll('\n', ', ')}"`;
     const bits =
       one.publicKey.asymmetricKeyType === 'rsa'
-        ? (one.publicKey.asymmetricKeyDetails?.modulusLength ?? LEAST_RSA_BITS)
-        : LEAST_RSA_BITS;
-    if (bits < LEAST_RSA_BITS) return `${name} has a ${bits}-bit key`;
+        ? (one.publicKey.asymmetricKeyDetails?.modulusLength ?? MIN_RSA_BITS)
+        : MIN_RSA_BITS;
+    if (bits < MIN_RSA_BITS) return `${name} has a ${bits}-bit key`;
     if (
       !one.checkIssued(one) &&
       FORGEABLE.has(Certificate.fromBER(new Uint8Array(one.raw).buffer).signatureAlgorithm.algorithmId)

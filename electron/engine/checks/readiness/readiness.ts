@@ -15,9 +15,9 @@ import { findContactsFile, toolboxFolders } from '../../base/files/kit-place.ts'
 import { stockToolFolders } from '../../runbooks/kit/kit-layout.ts';
 import { reducePinEvents, KIT_PINNED, type PinnedTools } from '../../runbooks/kit/pins.ts';
 import {
-  reduceOutage,
+  reduceServiceStatus,
   ALL_SERVICES_UP,
-  OUTAGE_EVENT_TYPE,
+  SERVICE_STATUS_EVENT_TYPE,
   type OutageStatus,
 } from '../../audit-log/service-status/outage.ts';
 import { attestationRefusal } from '../../audit-log/people/attestation-refusal.ts';
@@ -158,10 +158,10 @@ export class ReadinessChecks {
     const { size } = journal.head;
     if (size === this.#readTo) return;
     const events = [
-      ...journal.events({ after: this.#readTo, types: [...READINESS_EVENTS, OUTAGE_EVENT_TYPE, KIT_PINNED] }),
+      ...journal.events({ after: this.#readTo, types: [...READINESS_EVENTS, SERVICE_STATUS_EVENT_TYPE, KIT_PINNED] }),
     ];
     this.#recorded = reduceReadinessEvents(events, this.#recorded);
-    this.#outage = reduceOutage(events, this.#outage);
+    this.#outage = reduceServiceStatus(events, this.#outage);
     this.#pins = reducePinEvents(events, this.#pins);
     this.#readTo = size;
   }

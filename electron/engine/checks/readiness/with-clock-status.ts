@@ -1,5 +1,5 @@
 /** Marks the recorded results that a wrong clock affects, now or when they were recorded. No side effects. */
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import type { CheckResult, Evidence } from '../../../contract/readiness.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
 import type { ClockStatus } from '../../audit-log/journal/judge-clock.ts';
@@ -18,7 +18,7 @@ export function withClockStatus(
   const isBlamed = isBlamedOnClock(evidence);
   if (wrong !== null) {
     const isValid = Date.parse(expires) > now - wrong.offsetMs;
-    const depends = expired ? isValid && isProven(outcome) : isBlamed;
+    const depends = expired ? isValid && isVerified(outcome) : isBlamed;
     return depends ? { ...check, depends_on_clock: true, remedy: null } : check;
   }
   const wasWrong =

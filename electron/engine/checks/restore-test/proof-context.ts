@@ -19,7 +19,7 @@ import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-fo
 import type { RunTool } from '../../base/tool/tool.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
 
-export interface ProofDeps {
+export interface RestoreTestDeps {
   clock: Clock;
   runTool: RunTool;
   journal: Journal;
@@ -39,7 +39,7 @@ export interface BackupAccess {
 }
 
 export async function withProofContext<T>(
-  deps: Omit<ProofDeps, 'journal'>,
+  deps: Omit<RestoreTestDeps, 'journal'>,
   source: BackupSource,
   access: BackupAccess,
   work: (context: BackupContext) => Promise<T>,
@@ -76,7 +76,12 @@ export async function withProofContext<T>(
   }
 }
 
-function takeSecrets(secrets: SecretStore, source: BackupSource, access: BackupAccess, env: ProofDeps['env']): void {
+function takeSecrets(
+  secrets: SecretStore,
+  source: BackupSource,
+  access: BackupAccess,
+  env: RestoreTestDeps['env'],
+): void {
   for (const one of access.secrets?.all() ?? []) secrets.put(one.name, Buffer.from(one.bytes()), one.source);
   const { key_file: keyFile, passphrase_file: file, passphrase_env: variable } = source;
   if (keyFile !== undefined) {

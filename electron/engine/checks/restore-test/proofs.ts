@@ -1,16 +1,21 @@
 /** Runs restore tests without a runbook. Records the selected backup before each test and the counts after it. */
 import { randomBytes } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
-import { BackupProof, type BackupSource, type DatedCopy, type RecognisedBackup } from '../../../contract/prove.ts';
+import {
+  BackupProof,
+  type BackupSource,
+  type DatedRestorePoint,
+  type RecognisedBackup,
+} from '../../../contract/prove.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import { type BackupAccess, type ProofDeps, withProofContext } from './proof-context.ts';
+import { type BackupAccess, type RestoreTestDeps, withProofContext } from './proof-context.ts';
 import { removeLeftoverData } from './leftover-data.ts';
-import type { AmendedProof, ProvenSystem } from './proven-system.ts';
-import { findProof, PROOF_ENDED, PROOF_STARTED, readProofs } from './read-proofs.ts';
+import type { AmendedRestoreTest, VerifiedSystem } from './verified-system.ts';
+import { findRestoreTest, RESTORE_TEST_ENDED, RESTORE_TEST_STARTED, readRestoreTests } from './read-restore-tests.ts';
 import { recogniseBackup } from '../../backups/recognise/recognise.ts';
-import { type ProofRequest, restoreCopy } from './restore-copy.ts';
+import { type RestoreTestRequest, restoreCopy } from './restore-copy.ts';
 import { CountsStore } from '../../backups/comparison/kept-counts.ts';
 import { recordKeyUse } from '../../backups/key-trial/record-key-use.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
@@ -19,12 +24,12 @@ import { selectForTime, withCoverage } from '../../backups/recognise/select-for-
 import { keepListedTime } from '../../backups/names/made-at.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 
-export type { ProofRequest } from './restore-copy.ts';
+export type { RestoreTestRequest } from './restore-copy.ts';
 
-export class BackupProofs {
-  readonly #deps: ProofDeps;
+export class BackupRestoreTests {
+  readonly #deps: RestoreTestDeps;
 
-  constructor(deps: ProofDeps) {
+  constructor(deps: RestoreTestDeps) {
     this.#deps = deps;
     // A failed cleanup must not block a recovery.
     attempt(() => removeLeftoverData(deps.dataDir));
@@ -43,8 +48,8 @@ export class BackupProofs {
    * A failed backup is returned as a result, and so is a cancelled test (`unknown`).
    * @throws EngineError if the requested restore point does not exist.
    */
-  async prove(request: ProofRequest): Promise<BackupProof> {
-    const copy = chooseCopy(request);
+  async prove(request: RestoreTestRequest): Promise<BackupProof> {
+    const copy = chooseRestorePoint(request);
     removeLeftoverData(this.#deps.dataDir);
     return withProofContext(this.#deps, request.backup.source, request, (context) =>
       this.#record(request, copy, context),
@@ -55,8 +60,11 @@ export class BackupProofs {
    * Returns the restore point for a point in time. Does not write to the audit log.
    * @throws EngineError `refused` if the backup does not cover the time.
    */
-  async selectForTime(request: BackupAccess & Pick<ProofRequest, 'backup' | 'copy'>, time: string): Promise<DatedCopy> {
-    const chosen = chooseCopy(request);
+  async selectForTime(
+    request: BackupAccess & Pick<RestoreTestRequest, 'backup' | 'copy'>,
+    time: string,
+  ): Promise<DatedRestorePoint> {
+    const chosen = chooseRestorePoint(request);
     const backup = await this.withContext(request.backup.source, request, (context) =>
       withCoverage(request.backup, context).catch((thrown: unknown) => {
         if (!(thrown instanceof InconclusiveError)) throw thrown;
@@ -75,7 +83,7 @@ export class BackupProofs {
   }
 
   /** Records a restore test again under the same id if the cross-backup checks add to its result. */
-  async judgeTogether(system: ProvenSystem, signal: AbortSignal): Promise<AmendedProof[]> {
+  async judgeTogether(system: VerifiedSystem, signal: AbortSignal): Promise<AmendedRestoreTest[]> {
     const { clock, nodePath } = this.#deps;
     const amended = await system.judge({ clock, nodePath, signal });
     for (const { proof } of amended) this.#recordResult(proof);
@@ -86,19 +94,19 @@ export class BackupProofs {
   withContext<T>(
     source: BackupSource,
     access: BackupAccess,
-    work: (context: BackupContext, env: ProofDeps['env']) => Promise<T>,
+    work: (context: BackupContext, env: RestoreTestDeps['env']) => Promise<T>,
   ): Promise<T> {
     return withProofContext(this.#deps, source, access, (context) => work(context, this.#deps.env));
   }
 
   /** Sorted oldest first. */
   list(): BackupProof[] {
-    return readProofs(this.#deps.journal);
+    return readRestoreTests(this.#deps.journal);
   }
 
   /** @param id A full id, an id prefix or "last". */
   get(id: string): BackupProof {
-    return findProof(this.list(), id);
+    return findRestoreTest(this.list(), id);
   }
 
   /**
@@ -127,7 +135,7 @@ export class BackupProofs {
     );
   }
 
-  async #record(request: ProofRequest, copy: DatedCopy, context: BackupContext): Promise<BackupProof> {
+  async #record(request: RestoreTestRequest, copy: DatedRestorePoint, context: BackupContext): Promise<BackupProof> {
     const { journal, clock } = this.#deps;
     const { backup, by, runbook = null } = request;
     const choice = request.choice ?? {
@@ -137,7 +145,7 @@ export class BackupProofs {
     const about = { id: randomBytes(6).toString('hex'), name: backup.name, copy: copy.name };
     const { words, draw, ...how } = choice;
     const started = journal.append({
-      type: PROOF_STARTED,
+      type: RESTORE_TEST_STARTED,
       run: null,
       actor: 'engine',
       data: {
@@ -184,7 +192,7 @@ export class BackupProofs {
     const about = { id: proof.id, name: proof.backup.name, copy: proof.copy.name };
     const blob = journal.blobs.put(Buffer.from(JSON.stringify(proof), 'utf8'));
     journal.append({
-      type: PROOF_ENDED,
+      type: RESTORE_TEST_ENDED,
       run: null,
       actor: 'engine',
       data: { ...about, outcome: proof.outcome, level: proof.level, proof: { sha256: blob.sha256, size: blob.size } },
@@ -192,7 +200,7 @@ export class BackupProofs {
   }
 }
 
-export function chooseCopy({ backup, copy }: Pick<ProofRequest, 'backup' | 'copy'>): DatedCopy {
+export function chooseRestorePoint({ backup, copy }: Pick<RestoreTestRequest, 'backup' | 'copy'>): DatedRestorePoint {
   const [newest] = backup.copies;
   if (newest === undefined)
     throw new EngineError('refused', toSentence(backup.summary), {

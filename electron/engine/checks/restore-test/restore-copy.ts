@@ -1,6 +1,11 @@
 /** Runs a restore test on one restore point of a recognised backup. */
 import { factsOf } from '../../../contract/backup-facts.ts';
-import type { BackupProof, CopyChoice, DatedCopy, ProofProgress } from '../../../contract/prove.ts';
+import type {
+  BackupProof,
+  RestorePointChoice,
+  DatedRestorePoint,
+  RestoreTestProgress,
+} from '../../../contract/prove.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import type { BackupAccess } from './proof-context.ts';
@@ -10,14 +15,15 @@ import { type VerifyRequest, verifyBackup, type BackupResult } from '../../backu
 import { backupTitle } from '../../backups/restore-points/detect-content.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { withStoredCredentials } from '../../backups/sources/s3/stored-credentials.ts';
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import { excuseEmptyDump } from '../../backups/contents/system-dumps.ts';
 import { withoutContent } from '../../backups/judge/node-verdict.ts';
 
-export interface ProofRequest extends BackupAccess, SpecRequest, Omit<VerifyRequest, 'name' | 'isCheck' | 'pattern'> {
+export interface RestoreTestRequest
+  extends BackupAccess, SpecRequest, Omit<VerifyRequest, 'name' | 'isCheck' | 'pattern'> {
   /** An element of `backup.copies`, or its name. Defaults to the latest. */
-  copy?: DatedCopy | string | undefined;
-  choice?: CopyChoice | undefined;
+  copy?: DatedRestorePoint | string | undefined;
+  choice?: RestorePointChoice | undefined;
   by: string;
   /** True if another backup in the same location, from the same type of server, has rows. */
   isBesideData?: boolean | undefined;
@@ -25,8 +31,8 @@ export interface ProofRequest extends BackupAccess, SpecRequest, Omit<VerifyRequ
   /** Measures the restore time, which also writes the files to disk if there is enough space. */
   isTimed?: boolean | undefined;
   /** Returns warnings that a test of this backup alone cannot find. */
-  warnOf?: ((copy: DatedCopy) => string[]) | undefined;
-  onProgress?: ((progress: ProofProgress) => void) | undefined;
+  warnOf?: ((copy: DatedRestorePoint) => string[]) | undefined;
+  onProgress?: ((progress: RestoreTestProgress) => void) | undefined;
   onOpened?: BackupContext['onOpened'];
 }
 
@@ -34,8 +40,8 @@ type RestoreResult = Omit<BackupResult, 'amount' | 'parts' | 'hasRows'> & Pick<B
 
 /** Never throws. An inconclusive result is `unknown`. */
 export async function restoreCopy(
-  request: ProofRequest,
-  copy: DatedCopy,
+  request: RestoreTestRequest,
+  copy: DatedRestorePoint,
   given: BackupContext,
 ): Promise<RestoreResult> {
   const progress = trackProgress(given.clock, request.onProgress);
@@ -69,11 +75,11 @@ export async function restoreCopy(
   const summary = amount === '' || (parts.length === 0 && outcome !== 'pass') ? result.summary : `${verb} ${amount}.`;
   const tree = { name: copy.name, title, outcome, summary, parts };
   const warnings = listWarnings(request, copy);
-  if (warnings.length === 0 || !isProven(outcome)) return { ...result, tree };
+  if (warnings.length === 0 || !isVerified(outcome)) return { ...result, tree };
   return { ...result, outcome: 'warn', summary: [result.summary, ...warnings].join(' '), tree };
 }
 
-function listWarnings({ backup, copy: named, warnOf }: ProofRequest, copy: DatedCopy): string[] {
+function listWarnings({ backup, copy: named, warnOf }: RestoreTestRequest, copy: DatedRestorePoint): string[] {
   const ofSeries = named === undefined || copy === backup.copies[0] ? (backup.warnings ?? []) : [];
   return [...(warnOf?.(copy) ?? []), ...ofSeries];
 }
@@ -82,7 +88,7 @@ function listWarnings({ backup, copy: named, warnOf }: ProofRequest, copy: Dated
  * A backup selected at random, by bisection, by an auditor or by a time is not adjacent to a verified one, so it is not compared
  * or used as a baseline.
  */
-function comparingOf({ backup, choice, against, time }: ProofRequest): VerifyRequest {
+function comparingOf({ backup, choice, against, time }: RestoreTestRequest): VerifyRequest {
   const isDrawn = choice !== undefined && choice.by !== 'newest' && choice.by !== 'person';
   return { pattern: backup.pattern, against: isDrawn || time !== undefined ? 'nothing' : against };
 }

@@ -2,7 +2,7 @@
 import { mkdirSync, rmdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import type { DatedCopy } from '../../../contract/prove.ts';
+import type { DatedRestorePoint } from '../../../contract/prove.ts';
 import type { BackupRestore } from '../../../contract/restore.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { listFiles } from '../../base/files/file-access.ts';
@@ -46,12 +46,12 @@ import { trackProgress } from '../../backups/core/track-progress.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { buildSpec } from '../../backups/recognise/build-spec.ts';
-import type { ProofRequest } from './restore-copy.ts';
+import type { RestoreTestRequest } from './restore-copy.ts';
 import { BY_FILE_TIME } from '../../backups/names/made-at.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 
 export interface RestoreRequest extends Pick<
-  ProofRequest,
+  RestoreTestRequest,
   'backup' | 'copy' | 'time' | 'by' | 'passphrase' | 'secrets' | 'signal' | 'onProgress'
 > {
   target: RestoreTarget;
@@ -115,7 +115,7 @@ function refuseMismatch({ backup: { engine, version }, target, only }: RestoreRe
  */
 export async function restoreToTarget(
   request: RestoreRequest,
-  copy: DatedCopy,
+  copy: DatedRestorePoint,
   free: FreeTarget,
   given: BackupContext,
 ): Promise<RestoreResult & Pick<BackupRestore, 'commands'>> {

@@ -3,10 +3,10 @@ import { createHash } from 'node:crypto';
 import ical from 'ical-generator';
 import { describeEmulation } from '../../../contract/drill.ts';
 import { formatCalendar } from '../../base/files/calendar-text.ts';
-import type { DrillDate } from './calendar.ts';
+import type { ExerciseDate } from './calendar.ts';
 
 /** The UID is stable for a given exercise and day, so importing the file again creates no duplicates. */
-export function renderDrillCalendar(dates: readonly DrillDate[], now: number): string {
+export function renderExerciseCalendar(dates: readonly ExerciseDate[], now: number): string {
   const calendar = ical({ name: 'Recovery exercises', prodId: { company: 'Blackstart', product: 'Blackstart' } });
   for (const { at, drill } of dates) {
     calendar.createEvent({

@@ -1,47 +1,47 @@
 /** Builds the exercise schedule and past results from runbooks and runs. No side effects. */
-import type { DrillCalendar, DrillResult, TriggeredDrill, ScheduledDrill } from '../../../contract/drill.ts';
+import type { ExerciseCalendar, DrillResult, TriggeredExercise, ScheduledExercise } from '../../../contract/drill.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod, optionalSeconds } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
-import { describeDrill, listDueDrills, findLastDrill, isEmulatedRun } from './due-drills.ts';
+import { describeExercise, listDueExercises, findLastExercise, isEmulatedRun } from './due-drills.ts';
 import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import { isPassed } from '../../../contract/tabletop/result.ts';
 
 type History = NonNullable<Runbook['front']['history']>[number];
 
-export function createDrillCalendar(
+export function createExerciseCalendar(
   runbooks: readonly Runbook[],
   runs: readonly RunSummary[],
   now: number,
-): DrillCalendar {
+): ExerciseCalendar {
   const all = withParts(runbooks);
   return {
-    drills: listDueDrills(runbooks, runs, now),
-    after_events: all.flatMap((runbook) => eventDrills(runbook, runs)),
+    drills: listDueExercises(runbooks, runs, now),
+    after_events: all.flatMap((runbook) => eventExercises(runbook, runs)),
     results: [...all.flatMap((runbook) => results(runbook, runs)), ...runs.flatMap(ofTabletop)].sort((a, b) =>
       compareCodeUnits(b.at, a.at),
     ),
   };
 }
 
-export interface DrillDate {
+export interface ExerciseDate {
   at: string;
-  drill: ScheduledDrill;
+  drill: ScheduledExercise;
 }
 
 /**
  * Returns all due dates up to `until` (Unix time in milliseconds), in order. An overdue exercise is listed on its
  * missed date and again one period after `now`, because it cannot be held before `now`.
  */
-export function listDrillDates(drills: readonly ScheduledDrill[], now: number, until: number): DrillDate[] {
+export function listExerciseDates(drills: readonly ScheduledExercise[], now: number, until: number): ExerciseDate[] {
   return drills
     .flatMap((drill) => datesOf(drill, now, until))
     .sort((a, b) => compareCodeUnits(a.at, b.at) || compareCodeUnits(a.drill.runbook, b.drill.runbook));
 }
 
-function datesOf(drill: ScheduledDrill, now: number, until: number): DrillDate[] {
-  const dates: DrillDate[] = [];
+function datesOf(drill: ScheduledExercise, now: number, until: number): ExerciseDate[] {
+  const dates: ExerciseDate[] = [];
   let at = new Date(drill.at);
   while (at.getTime() <= until) {
     dates.push({ at: at.toISOString(), drill });
@@ -50,11 +50,11 @@ function datesOf(drill: ScheduledDrill, now: number, until: number): DrillDate[]
   return dates;
 }
 
-function eventDrills(runbook: Runbook, runs: readonly RunSummary[]): TriggeredDrill[] {
+function eventExercises(runbook: Runbook, runs: readonly RunSummary[]): TriggeredExercise[] {
   return (runbook.front.drills ?? []).flatMap((drill) =>
     drill.after === undefined
       ? []
-      : { ...describeDrill(runbook, drill, findLastDrill(runbook, drill, runs)), after: drill.after },
+      : { ...describeExercise(runbook, drill, findLastExercise(runbook, drill, runs)), after: drill.after },
   );
 }
 

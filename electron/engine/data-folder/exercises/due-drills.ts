@@ -5,7 +5,7 @@ import { optionalSeconds, addPeriod } from '../../../contract/scalars.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
-import type { ScheduledDrill } from '../../../contract/drill.ts';
+import type { ScheduledExercise } from '../../../contract/drill.ts';
 import { movesDueDate } from '../../../contract/tabletop/result.ts';
 
 type Drill = NonNullable<Runbook['front']['drills']>[number];
@@ -30,7 +30,7 @@ export function findPlannedRehearsal<Entry extends { runbook: Runbook }>(
 }
 
 /** `rehearsal_emulates` is set if a rehearsal would normally satisfy this exercise, and explains why it does not. */
-export function describeDrill({ front }: Runbook, { title, kind }: Drill, last: string | null) {
+export function describeExercise({ front }: Runbook, { title, kind }: Drill, last: string | null) {
   const { id: runbook, title: runbook_title, system, rehearsal_emulates } = front;
   const isEmulated = rehearsal_emulates !== undefined && COUNTS_AS[kind].includes('rehearsal');
   return { runbook, runbook_title, system, title, kind, last, ...(isEmulated ? { rehearsal_emulates } : {}) };
@@ -50,14 +50,14 @@ export function isHeldByScenario({ front }: Runbook, drill: Drill, systems: read
 }
 
 /** Lists recurring exercises, most overdue first. Event-triggered exercises (`after: EVENT`) have no due date. */
-export function listDueDrills(
+export function listDueExercises(
   runbooks: readonly Runbook[],
   runs: readonly RunSummary[],
   now: number,
-): ScheduledDrill[] {
+): ScheduledExercise[] {
   return withParts(runbooks)
     .flatMap((runbook) =>
-      (runbook.front.drills ?? []).flatMap((drill) => findDueDrill(runbook, drill, runs, now) ?? []),
+      (runbook.front.drills ?? []).flatMap((drill) => findDueExercise(runbook, drill, runs, now) ?? []),
     )
     .sort(
       (a, b) =>
@@ -68,14 +68,19 @@ export function listDueDrills(
 }
 
 /** Returns null if the exercise is not recurring. */
-function findDueDrill(runbook: Runbook, drill: Drill, runs: readonly RunSummary[], now: number): ScheduledDrill | null {
+function findDueExercise(
+  runbook: Runbook,
+  drill: Drill,
+  runs: readonly RunSummary[],
+  now: number,
+): ScheduledExercise | null {
   if (drill.every === undefined) return null;
-  const last = findLastDrill(runbook, drill, runs);
+  const last = findLastExercise(runbook, drill, runs);
   // An exercise that has never been held is due one period after the runbook's review date.
   const from = last ?? `${runbook.front.reviewed}T00:00:00.000Z`;
   const at = addPeriod(new Date(from), drill.every);
   return {
-    ...describeDrill(runbook, drill, last),
+    ...describeExercise(runbook, drill, last),
     every: drill.every,
     at: at.toISOString(),
     overdue_days: Math.max(0, Math.floor((now - at.getTime()) / DAY_MS)),
@@ -87,7 +92,7 @@ function findDueDrill(runbook: Runbook, drill: Drill, runs: readonly RunSummary[
 }
 
 /** Returns the finish time of the latest qualifying run or test, or null. */
-export function findLastDrill(runbook: Runbook, drill: Drill, runs: readonly RunSummary[]): string | null {
+export function findLastExercise(runbook: Runbook, drill: Drill, runs: readonly RunSummary[]): string | null {
   const finished = runs
     .filter(
       (run) =>

@@ -7,11 +7,11 @@ import { hexOfBinaryKey } from '../../keys/verify/key-spellings.ts';
 import type { BackupAccess, BackupPlace, KeyToTry } from '../../keys/register/backup-access.ts';
 import { missPlace, tryKeyAt, viewBackupsAt } from '../../backups/key-trial/try-key.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
-import type { BackupProofs } from '../../checks/restore-test/proofs.ts';
+import type { BackupRestoreTests } from '../../checks/restore-test/proofs.ts';
 import { type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
 import { listSystemBackups, type SystemSources } from './system-backups.ts';
 
-type Sources = CheckSources & SystemSources & { readonly proofs: BackupProofs };
+type Sources = CheckSources & SystemSources & { readonly proofs: BackupRestoreTests };
 
 /** @param folder Evaluated lazily, because the register is itself part of the data folder. */
 export function createBackupAccess(folder: () => Sources): BackupAccess {

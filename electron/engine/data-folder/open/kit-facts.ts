@@ -10,7 +10,7 @@ import { viewInstalledKit, type InstalledKitSources } from '../../runbooks/kit/k
 import { readPinnedTools } from '../../runbooks/kit/pins.ts';
 import { findWindowContext } from '../installation/find-window.ts';
 import { listProgramRows } from '../installation/program-rows.ts';
-import { readProofs } from '../../checks/restore-test/read-proofs.ts';
+import { readRestoreTests } from '../../checks/restore-test/read-restore-tests.ts';
 import { listNeededServers } from '../../checks/readiness/needed-servers.ts';
 import { withToolbox } from '../../checks/readiness/readiness.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
@@ -31,7 +31,7 @@ export function viewKit(
       runbook === null ? [] : [{ runbook, signature, report: withOwnChecks(readiness(runbook)) }],
     );
   // For each backup series, use the latest backup that recorded its source server.
-  const proofs = readProofs(journal)
+  const proofs = readRestoreTests(journal)
     .filter(({ evidence }) => 'dumped_from' in evidence)
     .toSorted((a, b) => Date.parse(a.copy.made_at) - Date.parse(b.copy.made_at));
   const backups = [

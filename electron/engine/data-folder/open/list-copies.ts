@@ -6,10 +6,10 @@ import type { BackupContext } from '../../backups/core/context.ts';
 import { readOutageStatus } from '../../audit-log/service-status/outage.ts';
 import type { RunToRestore } from '../../recovery/point-selection/copy-uses.ts';
 import type { CopyAccess } from '../../recovery/run/manager/run-manager-deps.ts';
-import { type CopyOffer, offerCopies } from '../../recovery/point-selection/offer-copies.ts';
-import { readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { type RestorePointOffer, offerRestorePoints } from '../../recovery/point-selection/offer-restore-points.ts';
+import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
-import type { BackupProofs } from '../../checks/restore-test/proofs.ts';
+import type { BackupRestoreTests } from '../../checks/restore-test/proofs.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import { builtInsOf, type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
 import { unknown } from '../../backups/core/outcome.ts';
@@ -19,7 +19,7 @@ import type { Suspicions } from '../../recovery/point-selection/spread-suspicion
 /** An unresponsive store must not block a recovery. */
 const LIST_TIMEOUT_MS = 20_000;
 
-type CopySources = CheckSources & { readonly journal: Journal; readonly proofs: BackupProofs };
+type CopySources = CheckSources & { readonly journal: Journal; readonly proofs: BackupRestoreTests };
 
 /** `held` has the secrets that the user provided. */
 export function recogniseOwnBackup(
@@ -49,16 +49,16 @@ export function recogniseOwnBackup(
   );
 }
 
-export function listCopies(
+export function listRestorePoints(
   folder: CopySources & { suspicions(): Suspicions },
   run: RunToRestore,
   { secrets: held, listings = new Map() }: CopyAccess,
-): Promise<CopyOffer[]> {
-  return offerCopies(run, {
+): Promise<RestorePointOffer[]> {
+  return offerRestorePoints(run, {
     recognise: (backup, runbook) => recogniseOwnBackup(folder, backup, runbook, { held, readsArchive: true }),
     listings,
     builtInsOf: (runbook) => builtInsOf(folder, runbook),
-    marks: () => readProofMarks(folder.journal),
+    marks: () => readRestoreTestMarks(folder.journal),
     suspicions: () => folder.suspicions(),
     dead: readOutageStatus(folder.journal).dead,
     now: folder.options.clock.now(),

@@ -18,7 +18,7 @@ import { kitRoot } from '../../base/files/kit-place.ts';
 import { createKitManager, type KitManager } from '../../runbooks/kit/kits.ts';
 import { recoverImport } from '../../runbooks/kit/recover-import.ts';
 import { createPeople, type People } from '../../audit-log/people/people.ts';
-import { BackupProofs } from '../../checks/restore-test/proofs.ts';
+import { BackupRestoreTests } from '../../checks/restore-test/proofs.ts';
 import { backupFaultsOf } from '../../checks/readiness/known-faults.ts';
 import { createReadinessChecks, withToolbox, type ReadinessChecks } from '../../checks/readiness/readiness.ts';
 import { RunManager } from '../../recovery/run/manager/run-manager.ts';
@@ -31,7 +31,7 @@ import { kitPlaceFacts } from './kit-facts.ts';
 import { createReportReader, type ReportReader } from './read-reports.ts';
 import { createRecordKeeper, type RecordKeeper } from './record-keeper.ts';
 import {
-  acceptNewestVersion,
+  acceptLatestVersion,
   libraryOptions,
   openLibrary,
   type RunbookLibrary,
@@ -50,7 +50,7 @@ import { forReadiness } from '../../runbooks/system-file/open-values.ts';
 import type { CheckPlan } from '../../checks/readiness/plan-checks.ts';
 import { createRebuildRecords } from './conclude-rebuild.ts';
 import { raiseRotationWhenRestored } from './raise-rotation.ts';
-import { listCopies } from './list-copies.ts';
+import { listRestorePoints } from './list-copies.ts';
 import { createBackupAccess } from './backup-access.ts';
 import { readSuspicions } from './read-suspicions.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
@@ -68,7 +68,7 @@ export interface DataFolder {
   readonly deviceKey: DeviceKeyKeeper;
   readonly escrow: EscrowRegister;
   readonly readiness: ReadinessChecks;
-  readonly proofs: BackupProofs;
+  readonly proofs: BackupRestoreTests;
   readonly kits: KitManager;
   readonly runs: RunManager;
   readonly incidents: Incidents;
@@ -96,7 +96,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
   const credentials = openCredentials(options, journal);
   const library = openLibrary(options, journal, device);
   const ownRunbooks = library.list().filter(({ path }) => !path.startsWith(kitRoot(dataDir)));
-  acceptNewestVersion(journal, options.runbookDirs, ownRunbooks);
+  acceptLatestVersion(journal, options.runbookDirs, ownRunbooks);
 
   const people = createPeople(journal);
   const onLaptop = withNodeLauncher(createRunTool({ node: nodePath }), { launcher: options.launcher, node: nodePath });
@@ -155,7 +155,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     readiness: (runbook, params) => judge(runbook, params).state,
     checked: judge,
     planChecks: (read, given) => planChecks(readiness, read, given),
-    offerCopies: (run, access) => listCopies(folder, run, access),
+    offerRestorePoints: (run, access) => listRestorePoints(folder, run, access),
     rebuildRecords: (of) => createRebuildRecords(folder, of),
     stock: () => readStockInjects(options.runbookDirs),
     faults: (runbook, params) => backupFaultsOf(judge(runbook, params)),
@@ -183,7 +183,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     deviceKey: keepDeviceKey(dataDir, journal, credentials),
     escrow,
     readiness,
-    proofs: new BackupProofs({ clock, runTool, journal, dataDir, nodePath, env, keychain: credentials }),
+    proofs: new BackupRestoreTests({ clock, runTool, journal, dataDir, nodePath, env, keychain: credentials }),
     kits: openKits(options, journal, library),
     options,
     runs,

@@ -5,8 +5,8 @@ import type { EscrowView, VerificationRecord } from '../../../contract/escrow-re
 import type { EscrowRegisterState } from '../../keys/register/register-state.ts';
 import { readRegister, readVerificationRecord, viewEscrowRegister } from '../../keys/register/register.ts';
 import { inspectDeviceKey } from '../../audit-log/journal/inspect-device-key.ts';
-import { findProof, readProofs } from '../../checks/restore-test/read-proofs.ts';
-import type { BackupProofs } from '../../checks/restore-test/proofs.ts';
+import { findRestoreTest, readRestoreTests } from '../../checks/restore-test/read-restore-tests.ts';
+import type { BackupRestoreTests } from '../../checks/restore-test/proofs.ts';
 import type { Credentials } from '../../audit-log/credentials/credentials.ts';
 import type { DataFolderOptions } from './folder-options.ts';
 import { readImportedRuns, type ImportedRuns } from './imported-runs.ts';
@@ -21,7 +21,7 @@ import { listSystemBackups } from './system-backups.ts';
 import { openCredentials } from './kit-secrets.ts';
 
 export interface DataFolderReader extends SystemsReader {
-  readonly proofs: Pick<BackupProofs, 'list' | 'get'>;
+  readonly proofs: Pick<BackupRestoreTests, 'list' | 'get'>;
   /** @param asOf Returns the register as it was at this time. */
   escrow(asOf?: number): {
     registerState: EscrowRegisterState;
@@ -46,7 +46,7 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
   const source = { reader, dataDir, clock, device };
   return {
     ...systems,
-    proofs: { list: () => readProofs(reader), get: (id) => findProof(readProofs(reader), id) },
+    proofs: { list: () => readRestoreTests(reader), get: (id) => findRestoreTest(readRestoreTests(reader), id) },
     escrow: (asOf) => {
       const registerState = readRegister(reader, asOf);
       return {

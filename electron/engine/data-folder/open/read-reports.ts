@@ -1,5 +1,5 @@
 /** Reads run reports by run name, and verifies report files against local data. */
-import type { OutageSummary } from '../../../contract/outage-summary.ts';
+import type { IncidentSummary } from '../../../contract/incident-summary.ts';
 import type { Report } from '../../../contract/report.ts';
 import type { ReportStatus, ReportVerification } from '../../../contract/report-signature.ts';
 import type { RunView } from '../../../contract/run.ts';
@@ -25,7 +25,7 @@ export interface ReportReader {
   /** Returns the stored file of a signed report, or renders a draft. Use `exportReportFile` to get a signed draft. */
   fileOfRun(run: string, format: ReportFormat, revision?: number): ReportFile;
   /** Returns the current content of the first page of an incident's report. */
-  summaryOfIncident(incident: string): OutageSummary;
+  summaryOfIncident(incident: string): IncidentSummary;
   /** Returns who has signed, who can sign, and which details are still missing. */
   statusOfRun(run: string): ReportStatus;
   /**

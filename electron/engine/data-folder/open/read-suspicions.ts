@@ -3,7 +3,7 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
-import { readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { spreadSuspicion, type Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { readIncidents } from '../../recovery/incident/read-incidents.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
@@ -17,7 +17,7 @@ export interface SuspicionSources {
 }
 
 export function readSuspicions({ journal, library, runs }: SuspicionSources): Suspicions {
-  const marks = readProofMarks(journal);
+  const marks = readRestoreTestMarks(journal);
   if (!marks.some(({ fault }) => fault === 'ransomware')) return new Map();
   const ofRunbook = Map.groupBy(marks, ({ runbook }) => runbook);
   const closings = new Map(readIncidents(journal).map(({ id, closed }) => [id, closed && Date.parse(closed.at)]));

@@ -121,7 +121,7 @@ export function acceptedVersion(journal: Pick<JournalReader, 'events'>): number 
 }
 
 /** Records the latest signed version to prevent a rollback to an older, validly signed set. */
-export function acceptNewestVersion(
+export function acceptLatestVersion(
   journal: Journal,
   folders: readonly string[],
   entries: readonly LibraryEntry[],

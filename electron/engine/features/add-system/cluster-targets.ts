@@ -1,6 +1,6 @@
 /** Finds the kubeconfig of a context, so that the system file also works in the nightly run, which has no KUBECONFIG. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { PlaceOf } from '../../../contract/system.ts';
+import type { TargetOf } from '../../../contract/system.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { defaultKubeconfig, listContexts } from '../../platforms/kubernetes/read/contexts.ts';
 
@@ -10,7 +10,7 @@ type Env = Readonly<Record<string, string | undefined>>;
  * @param kubeconfigs Searched in order. An empty path stands for the user's own files.
  * @throws EngineError `not-found`
  */
-export function targetOfContext(env: Env, context: string, kubeconfigs: readonly string[]): PlaceOf<'kubernetes'> {
+export function targetOfContext(env: Env, context: string, kubeconfigs: readonly string[]): TargetOf<'kubernetes'> {
   const contexts = kubeconfigs.flatMap((path) => listContexts(env, path).map((one) => ({ ...one, path })));
   const found = contexts.find(({ name }) => name === context);
   if (found === undefined) {

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import type { FoundBackup } from '../../../contract/add-system.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import { type BackupSource, ownTables, type RecognisedBackup, unitsOf, locationOf } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { toSentence } from '../../../contract/wording.ts';
@@ -46,7 +46,7 @@ export interface BackupSearch extends Work {
   onPrompt?: (() => void) | undefined;
 }
 
-const MOST_KNOWN = 10;
+const MAX_KNOWN = 10;
 
 const keyOf = ({ at, stanza }: BackupSource): string => `${at}\n${stanza ?? ''}`;
 
@@ -168,7 +168,7 @@ export class FoundBackups {
       onOpened: (opened) => collectContents(contents, opened),
     });
     search.signal.throwIfAborted();
-    const result = isProven(proof.outcome)
+    const result = isVerified(proof.outcome)
       ? { problem: null, tested: { ...contents, proof, passphrase, ownKey: this.#ownKeys.get(passphrase) } }
       : { problem: proof.summary };
     this.#found.set(keyOf(source), { name, source, needs, ...result });
@@ -232,6 +232,6 @@ export function listLikelyBackups({ proofs, options }: DataFolder, { samples, ac
       const fits = (tables: string[]): boolean => matchDatabase(dump, '', tables.map(plainTable))?.isMatch === true;
       return access === null || unitsOf(proof.backup).item === 'file' || [...samples.tables.values()].some(fits);
     })
-    .slice(-MOST_KNOWN)
+    .slice(-MAX_KNOWN)
     .map(({ backup }) => ({ ...backup.source, at: backup.pattern }));
 }

@@ -13,7 +13,7 @@ import { type SnapshotSettings, sourceKindOf } from '../../../contract/system.ts
 import { capitalize } from '../../../contract/wording.ts';
 import { findUncovered } from '../../snapshots/checks/judge-coverage.ts';
 import { proposeMasterKey } from '../../snapshots/checks/master-key/propose-master-key.ts';
-import { serverOf } from '../../runbooks/system-file/rebuild/data-of-place.ts';
+import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { ProposedHealthCheck } from '../system-plan/health-check/propose-health-check.ts';
 import { describeCertificates } from '../system-plan/health-check/site-address.ts';
 import type { TestedBackup } from '../system-plan/backup-contents.ts';

@@ -3,9 +3,9 @@ import { dirname, sep } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { ScanRequest } from '../../../contract/add-system.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import type { ProofProgress } from '../../../contract/prove.ts';
+import type { RestoreTestProgress } from '../../../contract/prove.ts';
 import { answerProblem } from '../../../contract/system-answers.ts';
-import { isOnCluster, type Place, type SnapshotSettings } from '../../../contract/system.ts';
+import { isOnCluster, type Target, type SnapshotSettings } from '../../../contract/system.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { placeSystem, requireFreeRunbook, systemIdOf } from '../system-plan/own-systems.ts';
 import { rebuildPathOf } from '../system-plan/plan-added.ts';
@@ -22,7 +22,7 @@ import { targetOfContext } from './cluster-targets.ts';
 
 export interface Work {
   signal: AbortSignal;
-  onProgress(progress: ProofProgress): void;
+  onProgress(progress: RestoreTestProgress): void;
 }
 
 export interface Scan {
@@ -30,7 +30,7 @@ export interface Scan {
   name: string;
   into: string;
   existing: OwnSystemFile | null;
-  host: Place;
+  host: Target;
   /** The one that was asked for, or empty. */
   kubeconfig: string;
   source: SourceRequest;
@@ -90,7 +90,7 @@ async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 
   return { ...scan, access, reading, samples: await sampleData(access, reading.deployment, work.signal) };
 }
 
-function targetOf(from: DiscoverFrom, settings: SnapshotSettings): Place {
+function targetOf(from: DiscoverFrom, settings: SnapshotSettings): Target {
   if ('cluster' in from && isOnCluster(settings)) {
     const { kubernetes, kubeconfig } = from.cluster;
     return { kubernetes, namespace: settings.kubernetes, ...(kubeconfig && { kubeconfig }) };
@@ -116,7 +116,7 @@ function withLogin({ options: { env } }: DataFolder, from: DiscoverFrom, request
 function isSameSource(
   from: DiscoverFrom,
   selected: readonly string[],
-  host: Place,
+  host: Target,
   settings: SnapshotSettings,
 ): boolean {
   if ('compose' in settings && selected.some((name) => name !== settings.compose)) return false;
@@ -126,7 +126,7 @@ function isSameSource(
     const isSameContext = typeof host === 'object' && 'kubernetes' in host && host.kubernetes === context;
     return isSameContext && isOnCluster(settings) && (namespace ?? settings.kubernetes) === settings.kubernetes;
   }
-  const addressOf = (place: Place) => (typeof place === 'object' && 'ssh' in place ? [place.ssh, place.port] : place);
+  const addressOf = (place: Target) => (typeof place === 'object' && 'ssh' in place ? [place.ssh, place.port] : place);
   return 'host' in from && isDeepStrictEqual(addressOf(from.host), addressOf(host));
 }
 

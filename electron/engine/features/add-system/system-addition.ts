@@ -12,11 +12,11 @@ import {
 } from '../../../contract/add-system.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
-import type { PlaceOf } from '../../../contract/system.ts';
+import type { TargetOf } from '../../../contract/system.ts';
 import { seriesPattern } from '../../backups/names/series.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
-import { isEchoed } from '../../runbooks/system-file/works.ts';
+import { isEchoed } from '../../runbooks/system-file/health-check.ts';
 import {
   isInSample,
   type ProposedHealthCheck,
@@ -180,7 +180,7 @@ export class SystemAddition {
   }
 
   /** @throws EngineError `not-found` if no kubeconfig has the context of the sandbox. */
-  findSandbox(): PlaceOf<'kubernetes'> | null {
+  findSandbox(): TargetOf<'kubernetes'> | null {
     const { host, existing } = this.#scan;
     const { sandbox } = this.settings;
     if (sandbox === '' || typeof host !== 'object' || !('kubernetes' in host)) return null;

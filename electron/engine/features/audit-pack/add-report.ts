@@ -3,7 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { verificationPaper } from '../../keys/register/escrow-documents.ts';
 import { unstartedIncidentPaper } from '../../reports/run-report/html.ts';
-import { proofPaper } from '../../reports/signed-pages/proof-page.ts';
+import { restoreTestPaper } from '../../reports/signed-pages/proof-page.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { Evidence, EvidenceReport } from './evidence.ts';
 import type { Included } from './index-page.ts';
@@ -23,7 +23,7 @@ export function createReportAdder(
   const render = (report: EvidenceReport): string | { reason: string } => {
     switch (report.kind) {
       case 'restore-test':
-        return sign(proofPaper({ library }, report.proof));
+        return sign(restoreTestPaper({ library }, report.proof));
       case 'backup-check': {
         const paper = backupCheckPaper(folder.journal, report.test, report.entry);
         return paper === null ? LOST : sign(paper);

@@ -16,7 +16,7 @@ import { parseJson } from '../../base/platform/attempt.ts';
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
-import { section, SIGN_BY_HAND } from '../../reports/signed-pages/paper.ts';
+import { section, SIGN_MANUALLY } from '../../reports/signed-pages/paper.ts';
 
 const StoredEvidence = z.object({ full_evidence: z.object({ sha256: z.string() }) });
 
@@ -40,7 +40,7 @@ export function backupCheckPaper(journal: JournalReader, test: RecordedTest, ent
     section('Tested backup', [renderPairs([...describeBackup(facts), source])]),
     ...(facts.server_isolated === false ? [h('p', NOT_ISOLATED.restoreTest)] : []),
   ];
-  return { title, body, css: '', signers: SIGN_BY_HAND };
+  return { title, body, css: '', signers: SIGN_MANUALLY };
 }
 
 /** Evidence that is too large for an entry is stored as a blob. */

@@ -34,18 +34,18 @@ export type Grouping = 'none' | 'month' | 'year';
 /** `earlier` is the number of tests that this one represents besides itself. */
 export type SelectedEvidence = Evidence & { earlier: number };
 
-const MOST_UNGROUPED = 200;
-const MOST_MONTHLY = 1500;
+const MAX_UNGROUPED = 200;
+const MAX_MONTHLY = 1500;
 
 /**
  * Keeps the latest test of each series, month and result, so a failure is never represented by a pass.
  * @param evidence Sorted oldest first.
  */
 export function selectEvidence(evidence: readonly Evidence[]): { grouping: Grouping; selected: SelectedEvidence[] } {
-  if (evidence.length <= MOST_UNGROUPED)
+  if (evidence.length <= MAX_UNGROUPED)
     return { grouping: 'none', selected: evidence.map((one) => ({ ...one, earlier: 0 })) };
   const monthly = keepLatest(evidence, 'YYYY-MM'.length);
-  return monthly.length <= MOST_MONTHLY
+  return monthly.length <= MAX_MONTHLY
     ? { grouping: monthly.length === evidence.length ? 'none' : 'month', selected: monthly }
     : { grouping: 'year', selected: keepLatest(evidence, 'YYYY'.length) };
 }

@@ -8,7 +8,7 @@ import type { Journal } from '../../audit-log/journal/journal.ts';
 import type { ReportPeriod } from '../year/report-period.ts';
 
 /** Windows limits a path to 260 characters, including the folder that the auditor extracts to. */
-const LONGEST_NAME = 70;
+const MAX_NAME_LENGTH = 70;
 
 export class PackFiles {
   readonly #files = new Map<string, Buffer>();
@@ -30,7 +30,7 @@ export class PackFiles {
         .toLowerCase()
         .replaceAll(/\p{M}/gu, '')
         .match(/[a-z0-9]+/gu) ?? [];
-    const stem = `${folder}/${words.join('-').slice(0, LONGEST_NAME)}`;
+    const stem = `${folder}/${words.join('-').slice(0, MAX_NAME_LENGTH)}`;
     for (let number = 1; ; number += 1) {
       const path = `${stem}${number === 1 ? '' : `-${number}`}.html`;
       if (!this.#files.has(path)) return path;

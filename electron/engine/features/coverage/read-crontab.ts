@@ -26,7 +26,7 @@ const DECLARES = /^(?:export|local|readonly)$/u;
 const LOCAL_HOSTS = ['localhost', '127.0.0.1'];
 /** The variables that set the database name in the official images. */
 const OWN_DATABASE = /^\$\{?(?:POSTGRES_DB|MYSQL_DATABASE|MARIADB_DATABASE|MONGO_INITDB_DATABASE)\}?$/u;
-const MOST_NESTING = 4;
+const MAX_NESTING = 4;
 
 interface Shell {
   inventory: Inventory;
@@ -120,7 +120,7 @@ function readCommand(shell: Shell, words: readonly string[], output: string | nu
     if (dump !== null) addDump(shell, started, dump, { output, container: containerOf(shell, programs) });
     if (!started.inside.every(isLocalWrapper)) continue;
     const inline = inlineShellScript(started.program, started.args);
-    if (inline !== null && shell.depth < MOST_NESTING) {
+    if (inline !== null && shell.depth < MAX_NESTING) {
       readScript({ ...shell, depth: shell.depth + 1 }, inline, output);
       return;
     }
@@ -199,7 +199,7 @@ function followScript(shell: Shell, { program, args }: StartedProgram, word: str
     inventory.notes.add(
       `${where} runs ${inventory.nameOf(file)}, which cannot be read on this laptop. Cannot determine what it backs up.`,
     );
-  else if (text !== null && depth < MOST_NESTING && (isShellText || /^#!.*sh\b/u.test(text)))
+  else if (text !== null && depth < MAX_NESTING && (isShellText || /^#!.*sh\b/u.test(text)))
     readScript({ ...shell, file, depth: depth + 1 }, text, null);
 }
 

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, posix, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { Place } from '../../../contract/system.ts';
+import type { Target } from '../../../contract/system.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { entryOf, RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
@@ -48,7 +48,7 @@ function fill({ values, folder }: CoveredSystem, text: string): string {
   );
 }
 
-function parentOf({ definition }: CoveredSystem, place: Place): Place {
+function parentOf({ definition }: CoveredSystem, place: Target): Target {
   return definition.places?.[parentNameOf(place) ?? ''] ?? 'laptop';
 }
 
@@ -56,7 +56,7 @@ function parentOf({ definition }: CoveredSystem, place: Place): Place {
  * Returns the host path of a folder, SQLite file or Compose project. Returns null for other targets and for paths
  * inside a container.
  */
-function pathOf(system: CoveredSystem, place: Place): string | null {
+function pathOf(system: CoveredSystem, place: Target): string | null {
   if (place === 'laptop') return system.folder;
   if ('ssh' in place) return '~';
   const own =
@@ -79,7 +79,7 @@ export function addSystem(inventory: Inventory, system: CoveredSystem): void {
   const user = `system ${system.definition.system}`;
   inventory.runbooks.push(...system.runbooks);
   for (const [name, place] of Object.entries(system.definition.places ?? {})) {
-    const id = addPlace(inventory, system, name, place, user);
+    const id = addTarget(inventory, system, name, place, user);
     const [check] = system.runbooks.flatMap((runbook) => backupChecksRestoring(runbook, name));
     if (id !== null && check !== undefined) inventory.statements[id] ??= { backup: check };
   }
@@ -119,11 +119,11 @@ function addBackupKeys(inventory: Inventory, { front, checks }: Runbook, system:
 }
 
 /** Returns the item id, or null if the target has no data of its own. */
-function addPlace(
+function addTarget(
   inventory: Inventory,
   system: CoveredSystem,
   name: string,
-  place: Place,
+  place: Target,
   user: string,
 ): string | null {
   if (place === 'laptop') return null;
@@ -168,7 +168,7 @@ function addPlace(
 }
 
 /** Returns names in the format of `Asset.database.containers`. For a pod, returns the workload name. */
-function serverNamesOf(system: CoveredSystem, server: Place): string[] {
+function serverNamesOf(system: CoveredSystem, server: Target): string[] {
   if (server === 'laptop') return [];
   if ('pod' in server) return [fill(system, server.pod).replace(/^\w+\/|-\d+$/gu, '')];
   if (!('container' in server)) return [];

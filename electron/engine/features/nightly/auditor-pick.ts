@@ -6,21 +6,26 @@ import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import { CopyChoice, type BackupProof, type CountedTable, type RecognisedBackup } from '../../../contract/prove.ts';
+import {
+  RestorePointChoice,
+  type BackupProof,
+  type CountedTable,
+  type RecognisedBackup,
+} from '../../../contract/prove.ts';
 import type { RestoredQuery } from '../../backups/contents/count-tables.ts';
-import { PROOF_STARTED } from '../../checks/restore-test/read-proofs.ts';
+import { RESTORE_TEST_STARTED } from '../../checks/restore-test/read-restore-tests.ts';
 import { findOwnBackup } from './own-backups.ts';
-import { proveCopy, type CopiesRequest } from './prove-copy.ts';
+import { proveCopy, type RestorePointsRequest } from './prove-copy.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 import { QueryFailed } from '../../backups/core/restored.ts';
 
 const ROWS = 3;
-const LONGEST_WORDS = 200;
-const LONGEST_ROW = 500;
+const MAX_WORDS_LENGTH = 200;
+const MAX_ROW_LENGTH = 500;
 
-export interface PickRequest extends CopiesRequest {
+export interface PickRequest extends RestorePointsRequest {
   words: string;
   /** Includes the row contents in the audit log and the test report. */
   recordRows?: boolean | undefined;
@@ -51,9 +56,9 @@ export function normalizeWords(given: string): string {
     .normalize('NFC')
     .replace(/[\s\p{Cc}]+/gu, ' ')
     .trim();
-  if (words !== '' && words.length <= LONGEST_WORDS) return words;
+  if (words !== '' && words.length <= MAX_WORDS_LENGTH) return words;
   throw new EngineError('usage', `The auditor’s seed is ${words === '' ? 'empty' : 'too long'}.`, {
-    hint: `Enter 1 to ${LONGEST_WORDS} characters.`,
+    hint: `Enter 1 to ${MAX_WORDS_LENGTH} characters.`,
   });
 }
 
@@ -71,7 +76,7 @@ export async function proveAuditorPick(folder: DataFolder, request: PickRequest)
   const earlier = listEarlierPicks(folder, backup);
   const list = backup.copies.map(({ name }) => `${name}\n`).reverse();
   const { sha256, size } = folder.journal.blobs.put(Buffer.from(list.join('')));
-  const choice: CopyChoice = {
+  const choice: RestorePointChoice = {
     by: 'auditor',
     words,
     among,
@@ -96,7 +101,13 @@ export async function proveAuditorPick(folder: DataFolder, request: PickRequest)
   return { proof, rows, earlier };
 }
 
-const Started = z.object({ id: z.string(), name: z.string(), at: z.string(), copy: z.string(), choice: CopyChoice });
+const Started = z.object({
+  id: z.string(),
+  name: z.string(),
+  at: z.string(),
+  copy: z.string(),
+  choice: RestorePointChoice,
+});
 
 /**
  * Uses start events, so cancelling an attempt does not hide it. Also matches by name, so moving the folder does not
@@ -104,7 +115,7 @@ const Started = z.object({ id: z.string(), name: z.string(), at: z.string(), cop
  */
 function listEarlierPicks(folder: DataFolder, backup: RecognisedBackup): AuditorPick['earlier'] {
   const outcomes = new Map(folder.proofs.list().map(({ id, outcome }) => [id, outcome]));
-  return [...folder.journal.events({ types: [PROOF_STARTED] })].flatMap(({ data, wall }) => {
+  return [...folder.journal.events({ types: [RESTORE_TEST_STARTED] })].flatMap(({ data, wall }) => {
     const started = Started.safeParse(data).data;
     if (started?.choice.by !== 'auditor') return [];
     const { id, name, at, copy, choice } = started;
@@ -124,7 +135,7 @@ async function pickRows(words: string, query: RestoredQuery, tables: readonly Co
     if (row === null) continue;
     const title = `${table.name}, item ${number} of ${table.rows}`;
     const line = row.replaceAll('\t', ' | ').replace(/[\p{Cc}\p{Cf}]/gu, ' ');
-    picked.set(title, { title, text: line.length > LONGEST_ROW ? `${line.slice(0, LONGEST_ROW)}…` : line });
+    picked.set(title, { title, text: line.length > MAX_ROW_LENGTH ? `${line.slice(0, MAX_ROW_LENGTH)}…` : line });
   }
   return [...picked.values()];
 }

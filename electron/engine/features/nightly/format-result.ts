@@ -3,7 +3,7 @@
  */
 import {
   alarmOf,
-  isProven,
+  isVerified,
   type NightlyItem,
   type NightlyResult,
   type NightlySystem,
@@ -22,7 +22,7 @@ import {
 import { describeChange, describeRefresh } from '../../../contract/snapshot-changes.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 
-const MOST_LINES = 100;
+const MAX_LINES = 100;
 
 const HEADLINES: Readonly<Record<NightlyResult['outcome'], string>> = {
   pass: 'Backups verified',
@@ -91,7 +91,7 @@ export function formatShortMessage(result: NightlyResult, mostBytes: number): st
   const lines = listLines({ ...result, backups }).map((line) =>
     line.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ' ').replace(/^(.{200}).{2,}(.{100})$/u, '$1…$2'),
   );
-  for (let count = Math.min(lines.length, MOST_LINES); ; count -= 1) {
+  for (let count = Math.min(lines.length, MAX_LINES); ; count -= 1) {
     const rest = count < lines.length ? [`- and ${lines.length - count} more`] : [];
     const text = withFooter([...lines.slice(0, count), ...rest], result.host);
     if (count === 0 || Buffer.byteLength(text) <= mostBytes) return text;
@@ -136,10 +136,10 @@ export function formatMetrics({ outcome, ended_at, backups, systems = [] }: Nigh
     [
       'prove_success',
       '1 if at least one backup exists, all backups were verified, and no system with snapshots is not ready.',
-      [['', Number(isProven(outcome))]],
+      [['', Number(isVerified(outcome))]],
     ],
     ['prove_last_run_timestamp_seconds', 'Unix time at which the last run ended.', [['', seconds(ended_at)]]],
-    ['backup_proven', '1 if the backup was verified.', each((item) => Number(isProven(item.outcome)))],
+    ['backup_proven', '1 if the backup was verified.', each((item) => Number(isVerified(item.outcome)))],
     ['backup_warning', '1 if the backup was verified with a warning.', each((item) => Number(item.outcome === 'warn'))],
     [
       'backup_failed',
@@ -155,7 +155,7 @@ export function formatMetrics({ outcome, ended_at, backups, systems = [] }: Nigh
       'backup_recoverable_timestamp_seconds',
       'Latest recoverable point as Unix time. Use this for RPO alerts.',
       each(({ outcome: result, is_suspect, made_at: made, recoverable_at: at = made }) =>
-        at === null || !isProven(result) || is_suspect === true ? null : seconds(at),
+        at === null || !isVerified(result) || is_suspect === true ? null : seconds(at),
       ),
     ],
     [

@@ -1,6 +1,6 @@
 /** The parts of the nightly run that concern systems with snapshots. A fault in one system never stops the run. */
 import { describeError } from '../../../contract/errors.ts';
-import { isProven, type NightlySystem } from '../../../contract/nightly.ts';
+import { isVerified, type NightlySystem } from '../../../contract/nightly.ts';
 import { measureCoverage } from '../../recovery/run/state/coverage.ts';
 import { measureRto } from '../../../contract/run/clocks.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -126,7 +126,7 @@ export async function pruneUnneeded(
   if (new SnapshotCatalog(folder.dataDir).ids(system).length < 2) return;
   if (findSuspicion(folder.suspicions().get(system) ?? [], Infinity) !== undefined) return;
   const tests = runbooks.flatMap((one) => folder.readiness.view(one).checks).filter(({ kind }) => kind === 'backup');
-  if (tests.some(({ outcome, expired }) => outcome === 'overridden' || !isProven(outcome) || expired)) return;
+  if (tests.some(({ outcome, expired }) => outcome === 'overridden' || !isVerified(outcome) || expired)) return;
   const times: number[] = [];
   for (const { runbook, check } of runbooks.flatMap((one) => backupsOf(folder, one))) {
     const sources = sourcesOf(check);

@@ -4,7 +4,7 @@ import { posix, resolve, sep } from 'node:path';
 import type { CheckBlock } from '../../../contract/check.ts';
 import { allIdsOfCheck } from '../../checks/readiness/current-check-id.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
-import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
+import type { BackupProof, DatedRestorePoint } from '../../../contract/prove.ts';
 import { shellWord } from '../../../contract/quoting.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -61,7 +61,7 @@ export function howToProvideSecret({ front }: Runbook, secret: string): string {
 export function coversBackup(
   { check }: OwnBackup,
   { pattern, source }: BackupProof['backup'],
-  copy?: DatedCopy,
+  copy?: DatedRestorePoint,
 ): boolean {
   const at = copy?.at ?? pattern;
   const differs = (field: 'stanza' | 'database'): boolean =>
@@ -79,7 +79,7 @@ export function coversBackup(
  */
 export function findOwnBackup(
   folder: DataFolder,
-  backup: BackupProof['backup'] & { copies: readonly DatedCopy[] },
+  backup: BackupProof['backup'] & { copies: readonly DatedRestorePoint[] },
   wanted: string | undefined,
 ): OwnBackup | null {
   const entries = wanted === undefined ? listOwnEntries(folder) : [folder.library.find(wanted)];

@@ -6,7 +6,7 @@ import { STALE_DAYS } from '../../../contract/tried-copies.ts';
 import { randomInt } from 'node:crypto';
 import { hostname } from 'node:os';
 import { describeError } from '../../../contract/errors.ts';
-import { isProven, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
+import { isVerified, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { DAY_MS, iso, pluralize } from '../../../contract/wording.ts';
 import { withRunbookSecrets, runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
@@ -22,13 +22,13 @@ import {
 import { proveCopy } from './prove-copy.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
-import { WORKS } from '../../../contract/application.ts';
+import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { listNightlyApplications, type NightlyApplication, rehearseUnattended } from './rehearse-unattended.ts';
 import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { warn, unknown } from '../../backups/core/outcome.ts';
 import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
-import { matchesRestorePoint, readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { matchesRestorePoint, readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { findRecoverableAt } from '../../recovery/point-selection/recoverable-at.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
@@ -58,7 +58,7 @@ const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
   'None of your runbooks has a backup to test. To create one, run: blackstart prove PATH --save';
 
-export interface NightRequest {
+export interface NightlyRunRequest {
   by: string;
   /** Interval in days, or 0 to disable. */
   olderEvery?: number | undefined;
@@ -70,22 +70,22 @@ export interface NightRequest {
   onSnapshot?: (system: string, doing: 'refresh' | 'check' | 'rehearse') => void;
 }
 
-type Night = NightRequest & { snapshots: SnapshotChecks; suspicions(): Suspicions };
+type NightlyRun = NightlyRunRequest & { snapshots: SnapshotChecks; suspicions(): Suspicions };
 
 /** Only a new alarm makes more backups suspect, so the suspicions are not read again without one. */
 function cacheSuspicions(folder: DataFolder): () => Suspicions {
   let last: { alarms: number; suspicions: Suspicions } | undefined;
   return () => {
-    const alarms = readProofMarks(folder.journal).filter(({ fault }) => fault === 'ransomware').length;
+    const alarms = readRestoreTestMarks(folder.journal).filter(({ fault }) => fault === 'ransomware').length;
     if (last?.alarms !== alarms) last = { alarms, suspicions: folder.suspicions() };
     return last.suspicions;
   };
 }
 
 /** Runs tests sequentially, so only one restore at a time needs disk space. A test that cannot run is `unknown`. */
-export async function proveAll(folder: DataFolder, given: NightRequest): Promise<NightlyResult> {
+export async function proveAll(folder: DataFolder, given: NightlyRunRequest): Promise<NightlyResult> {
   // One instance serves the whole night, so the snapshot checks reuse what the restore tests found.
-  const request: Night = {
+  const request: NightlyRun = {
     ...given,
     snapshots: new SnapshotChecks(folder.dataDir),
     suspicions: cacheSuspicions(folder),
@@ -119,7 +119,8 @@ export async function proveAll(folder: DataFolder, given: NightRequest): Promise
   attempt(() => recordUntestedBackups(folder.journal, entriesBefore, items));
   for (const application of listNightlyApplications(folder)) {
     const { id } = application.runbook.front;
-    if (skip.includes(id) || skip.includes(`${id}/${WORKS}`)) skipped.push(`${id}/${WORKS} (skipped with --skip)`);
+    if (skip.includes(id) || skip.includes(`${id}/${HEALTH_CHECK}`))
+      skipped.push(`${id}/${HEALTH_CHECK} (skipped with --skip)`);
     else items.push(await startApplication(folder, application, request));
   }
   const work = new Map<string, SnapshotWork>();
@@ -147,7 +148,7 @@ function withWrongClock(result: NightlyResult, { journal, options }: DataFolder)
 async function examineSnapshots(
   folder: DataFolder,
   file: OwnSystemFile,
-  { signal, snapshots, onSnapshot }: Night,
+  { signal, snapshots, onSnapshot }: NightlyRun,
 ): Promise<Omit<SnapshotWork, 'refresh'>> {
   const { system } = file.definition;
   const problems: string[] = [];
@@ -194,7 +195,7 @@ function markSuspect(folder: DataFolder, items: readonly NightlyItem[]): Nightly
     const times = [item.recoverable_at ?? [], item.made_at ?? []].flat().map((time) => Date.parse(time));
     const at = times.length === 0 ? Number.NaN : Math.max(...times);
     const suspicion = findSuspicion(suspicions.get(systems.get(item.runbook) ?? '') ?? [], at);
-    if (suspicion === undefined || !isProven(item.outcome)) return item;
+    if (suspicion === undefined || !isVerified(item.outcome)) return item;
     return {
       ...item,
       outcome: 'warn',
@@ -211,7 +212,7 @@ function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
   if (worst === undefined) return empty;
   const count = (kind: NightlyItem['copy'] | 'application', one: string, many: string): string[] => {
     const all = backups.filter((item) => (item.is_application === true ? 'application' : item.copy) === kind);
-    const good = all.filter(({ outcome, is_suspect }) => isProven(outcome) && is_suspect !== true);
+    const good = all.filter(({ outcome, is_suspect }) => isVerified(outcome) && is_suspect !== true);
     return all.length === 0 ? [] : [`${good.length} of ${pluralize(all.length, one, many)}`];
   };
   const counts = [
@@ -232,7 +233,7 @@ function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
 async function startApplication(
   folder: DataFolder,
   application: NightlyApplication,
-  request: NightRequest,
+  request: NightlyRunRequest,
 ): Promise<NightlyItem> {
   const { runbook } = application;
   request.onApplication?.(runbook);
@@ -240,17 +241,17 @@ async function startApplication(
   const result = await rehearseUnattended(folder, runbook, request.signal)
     .then(({ result }) => result)
     .catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
-  const item = toItem(runbook.front.id, WORKS, result);
+  const item = toItem(runbook.front.id, HEALTH_CHECK, result);
   const brief =
     result.outcome === 'fail' ? 'FAILED (the application does not work with the restored data)' : item.brief;
   return { ...item, is_application: true, brief, duration_ms: Math.round(folder.options.clock.uptime() - start) };
 }
 
-async function proveBackup(folder: DataFolder, own: OwnBackup, request: Night): Promise<NightlyItem[]> {
+async function proveBackup(folder: DataFolder, own: OwnBackup, request: NightlyRun): Promise<NightlyItem[]> {
   request.onBackup?.(own);
   const items: NightlyItem[] = [];
   for (const [copy, prove] of [
-    ['newest', proveNewest],
+    ['newest', proveLatest],
     ['older', proveOlder],
   ] as const) {
     const start = folder.options.clock.uptime();
@@ -268,16 +269,16 @@ async function proveBackup(folder: DataFolder, own: OwnBackup, request: Night): 
       copy,
       duration_ms: folder.options.clock.uptime() - start,
     });
-    if (!isProven(result.outcome)) break;
+    if (!isVerified(result.outcome)) break;
   }
   return items;
 }
 
 /** Runs the test as a runbook check, so the result also updates the runbook's readiness. */
-async function proveNewest(
+async function proveLatest(
   folder: DataFolder,
   { runbook, check }: OwnBackup,
-  { signal, snapshots }: Night,
+  { signal, snapshots }: NightlyRun,
 ): Promise<ProbeResult> {
   const { checks, wrong_clock: wrongClock } = await runReadinessChecks(folder, runbook, {
     only: [check.id],
@@ -308,12 +309,12 @@ function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check'], isAgeKn
     warnings.push('The contents were not checked. Add `assert` to the check.');
   if (isAgeKnown && (check.max_age ?? check.rpo) === undefined && days >= STALE_DAYS)
     warnings.push(`The backup is ${days} days old. Check the backup job, or add \`max_age\` to the check.`);
-  if (!isProven(result.outcome) || warnings.length === 0) return result;
+  if (!isVerified(result.outcome) || warnings.length === 0) return result;
   return warn([result.summary, ...warnings].join(' '), result.evidence);
 }
 
 /** Returns null if no test is due or there is no older backup. */
-async function proveOlder(folder: DataFolder, own: OwnBackup, request: Night): Promise<ProbeResult | null> {
+async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRun): Promise<ProbeResult | null> {
   const { by, signal, olderEvery = OLDER_EVERY_DAYS } = request;
   if (olderEvery === 0) return null;
   // Subtract half a day, because last week's test ended at a slightly later time of day than this one starts.
@@ -321,14 +322,14 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: Night): P
   const last = folder.proofs
     .list()
     .findLast(({ choice, backup, copy }) => choice.by === 'chance' && coversBackup(own, backup, copy));
-  if (last !== undefined && isProven(last.outcome) && Date.parse(last.ended_at) > since) return null;
+  if (last !== undefined && isVerified(last.outcome) && Date.parse(last.ended_at) > since) return null;
   return withRunbookSecrets(folder, own.runbook, async (secrets) => {
     const { database, cipher, ...named } = sourcesOf(own.check)[0] ?? own.check;
     const access = { secrets, signal, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
     const backup = await folder.proofs.recognise({ ...locationOf(named), database }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);
     // A backup from a past attack must not trigger the alert again.
-    const alarms = readProofMarks(folder.journal).filter(({ fault }) => fault === 'ransomware');
+    const alarms = readRestoreTestMarks(folder.journal).filter(({ fault }) => fault === 'ransomware');
     const place = { at: backup.source.at, check: own.check.id };
     const suspicions = request.suspicions().get(own.runbook.front.system) ?? [];
     const older = backup.copies
@@ -369,7 +370,7 @@ function describeBriefly({ outcome, evidence }: ProbeResult): string {
   if (outcome === 'warn' && changes !== undefined) return 'verified, but differs from the previous backup';
   if (outcome === 'warn' && unopened !== undefined)
     return 'verified with a warning (a database in the backup was not restored)';
-  if (isProven(outcome)) return outcome === 'pass' ? 'verified' : 'verified with a warning';
+  if (isVerified(outcome)) return outcome === 'pass' ? 'verified' : 'verified with a warning';
   const cause = outcome === 'fail' ? fault : reason;
   return `${outcome === 'fail' ? 'FAILED' : 'NOT verified'}${cause === undefined ? '' : ` (${cause.replaceAll('-', ' ')})`}`;
 }

@@ -4,15 +4,15 @@
  */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
-import type { ProofRequest } from '../../checks/restore-test/proofs.ts';
+import type { BackupProof, DatedRestorePoint } from '../../../contract/prove.ts';
+import type { RestoreTestRequest } from '../../checks/restore-test/proofs.ts';
 import { coversBackup, findOwnBackup, type OwnBackup } from './own-backups.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { SQLITE } from '../../backups/contents/sql-dialects.ts';
 import { isRecognisedByContent, sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
@@ -23,8 +23,8 @@ const LOWERED = ' (only 1 for older backups)';
  * Input for bisecting and for the auditor's selection. `runbook` is an id or path, and defaults to the runbook that
  * checks this backup.
  */
-export type CopiesRequest = Pick<
-  ProofRequest,
+export type RestorePointsRequest = Pick<
+  RestoreTestRequest,
   | 'backup'
   | 'time'
   | 'passphrase'
@@ -45,7 +45,7 @@ export type CopiesRequest = Pick<
 /** Applies the runbook's checks, if any, so that a retry cannot pass with weaker checks. */
 export async function proveWithKeptChecks(
   folder: DataFolder,
-  request: CopiesRequest,
+  request: RestorePointsRequest,
   name: string | undefined,
 ): Promise<BackupProof> {
   const { copies } = request.backup;
@@ -74,12 +74,12 @@ function updateCheck(
   isComplete: boolean,
 ): void {
   const hasFailed = readiness.view(runbook).checks.some((one) => one.id === check.id && isFailedBackup(one));
-  if (proof.outcome === 'fail' || (hasFailed && isComplete && isProven(proof.outcome)))
+  if (proof.outcome === 'fail' || (hasFailed && isComplete && isVerified(proof.outcome)))
     readiness.recordProof(runbook, check.id, proof);
 }
 
 /** Returns true if the user specified a single file from the runbook's series, which may not be the latest. */
-function isSingledOut({ check }: OwnBackup, { source, copies }: CopiesRequest['backup']): boolean {
+function isSingledOut({ check }: OwnBackup, { source, copies }: RestorePointsRequest['backup']): boolean {
   return copies.length === 1 && copies[0]?.at === source.at && check.at !== source.at;
 }
 
@@ -90,7 +90,7 @@ function isSingledOut({ check }: OwnBackup, { source, copies }: CopiesRequest['b
 export function proveCopy(
   folder: DataFolder,
   own: OwnBackup | null,
-  request: ProofRequest & { copy: DatedCopy },
+  request: RestoreTestRequest & { copy: DatedRestorePoint },
   minimums: 'same' | 'lowered',
 ): Promise<BackupProof> {
   if (own === null) return folder.proofs.prove(request);
@@ -135,7 +135,11 @@ export function proveCopy(
  * Returns the `rows` and `holds` requirements. A backup from before the runbook's review date may predate a table or
  * file.
  */
-function demandsOf({ check, runbook }: OwnBackup, copy: DatedCopy, isLowered: boolean): ProofRequest['check'] {
+function demandsOf(
+  { check, runbook }: OwnBackup,
+  copy: DatedRestorePoint,
+  isLowered: boolean,
+): RestoreTestRequest['check'] {
   const { rows, holds, only } = sourcesOf(check)[0] ?? check;
   if (!isLowered) return { rows, holds, only };
   if (copy.made_at.slice(0, 10) <= runbook.front.reviewed) return {};
@@ -150,7 +154,7 @@ function findLaterChecks(
   asked: readonly QueryAssertion[],
   beforeLowering: readonly QueryAssertion[],
   own: OwnBackup,
-  copy: DatedCopy,
+  copy: DatedRestorePoint,
   proofs: readonly BackupProof[],
 ): QueryAssertion[] {
   const made = new Date(copy.made_at);

@@ -1,5 +1,5 @@
 /** Ends a nightly run that times out or is stopped, and ensures that its result is still delivered. */
-import { isProven, type NightlyResult } from '../../../contract/nightly.ts';
+import { isVerified, type NightlyResult } from '../../../contract/nightly.ts';
 import { formatDuration } from '../../../contract/wording.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { emptyNightlyResult } from './prove-all.ts';
@@ -27,7 +27,7 @@ export async function withTimeLimit(
     const result = await Promise.race([prove(cancel.signal), giveUp()]);
     if (result === null)
       return unfinishedRunResult(clock, `${why()} A restore test is not responding. Check its disk or network share.`);
-    return cancel.signal.aborted && !isProven(result.outcome)
+    return cancel.signal.aborted && !isVerified(result.outcome)
       ? { ...result, summary: `${result.summary} ${why()}` }
       : result;
   } finally {

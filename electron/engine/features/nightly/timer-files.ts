@@ -37,7 +37,7 @@ export interface TimerPlan {
 }
 
 /** Leaves room for the scheduler's grace period, so a run always ends before the next one starts. */
-export const NIGHT_LIMIT_S = 22 * 3600;
+export const NIGHTLY_RUN_LIMIT_S = 22 * 3600;
 const TITLE = 'Blackstart nightly restore tests';
 const LOG_FILE = 'nightly.log';
 
@@ -58,7 +58,7 @@ export function planTimer(system: TimerSystem, place: TimerContext, job: TimerJo
 /**
  * The command enforces its own time limit and reports the timeout. The scheduler only kills it if it hangs beyond that.
  */
-const killAfterSeconds = (limit = NIGHT_LIMIT_S): number => limit + 300;
+const killAfterSeconds = (limit = NIGHTLY_RUN_LIMIT_S): number => limit + 300;
 
 type Planner = (place: TimerContext, job: TimerJob, time: { hour: string; minute: string }) => TimerPlan;
 
@@ -99,13 +99,13 @@ ExecStopPost=-/bin/sh -c '[ "$$EXIT_CODE" = exited ] || exec "$$@"' sh /usr/bin/
 };
 
 /** Debian's cron rejects longer commands. */
-const LONGEST_CRON_LINE = 990;
+const MAX_CRON_LINE_LENGTH = 990;
 
 const planCron: Planner = ({ name, dataDir }, { argv, path, limit_s }, { hour, minute }) => {
   const script = posix.join(dataDir, 'nightly.sh');
   // Outside quotes, `\%` works whether or not this cron implementation strips the backslash.
   const cronLine = `${Number(minute)} ${Number(hour)} * * * /bin/sh ${shellText(script).replaceAll('%', "'\\%'")} # ${name}`;
-  if (cronLine.length > LONGEST_CRON_LINE)
+  if (cronLine.length > MAX_CRON_LINE_LENGTH)
     throw new EngineError('refused', 'The data folder path is too long for cron.', {
       hint: 'Use a shorter path.',
     });

@@ -37,7 +37,7 @@ export async function dryRunSchedule(host: TimerHost, timer: Timer, channels: Re
   const problems = await runDry(host, timer);
   return [
     ...problems,
-    ...(problems.length === 0 ? [] : [explainNight(host, timer)]),
+    ...(problems.length === 0 ? [] : [explainNightlyRun(host, timer)]),
     ...warnOfWebhook(host, channels),
     ...(await warnOfLingering(host, timer.system)),
     ...(timer.system === 'cron' && isCronStopped()
@@ -48,7 +48,7 @@ export async function dryRunSchedule(host: TimerHost, timer: Timer, channels: Re
 
 const runsWithoutLogin = ({ system }: Timer): boolean => system === 'systemd' || system === 'cron';
 
-function nightEnvironment({ env, dataDir }: TimerHost, timer: Timer): Record<string, string> {
+function nightlyRunEnvironment({ env, dataDir }: TimerHost, timer: Timer): Record<string, string> {
   const network = networkVariablesOf(env);
   const kept = Object.entries(toolEnvironment(env, [])).filter(([name]) => !(name in network));
   // The keyring is unlocked at login. Set a dummy address, or the keyring library would find the current session's bus.
@@ -57,7 +57,11 @@ function nightEnvironment({ env, dataDir }: TimerHost, timer: Timer): Record<str
 }
 
 async function runDry(host: TimerHost, timer: Timer): Promise<string[]> {
-  const outcome = await runLauncher(host, [...timer.job.argv, '--dry-run', '--json'], nightEnvironment(host, timer));
+  const outcome = await runLauncher(
+    host,
+    [...timer.job.argv, '--dry-run', '--json'],
+    nightlyRunEnvironment(host, timer),
+  );
   const result = attempt(() => DryRunResult.parse(JSON.parse(outcome.stdout.text)));
   if (result !== null) return result.problems;
   if (outcome.how === 'timed-out')
@@ -68,7 +72,7 @@ async function runDry(host: TimerHost, timer: Timer): Promise<string[]> {
 }
 
 /** Explains why a command that works interactively can fail in the nightly run. */
-function explainNight({ env }: TimerHost, timer: Timer): string {
+function explainNightlyRun({ env }: TimerHost, timer: Timer): string {
   const keyring = runsWithoutLogin(timer) ? ', and no keyring (it requires a login)' : '';
   const region =
     (env['AWS_REGION'] ?? env['AWS_DEFAULT_REGION']) === undefined

@@ -4,14 +4,14 @@ import type { NightlyItem } from '../../../contract/nightly.ts';
 import type { Journal, JournalReader } from '../../audit-log/journal/journal.ts';
 
 const EVENT_TYPE = 'nightly.untested';
-const LONGEST_REASON = 500;
+const MAX_REASON_LENGTH = 500;
 
 /** `check` is null if the runbook is invalid, and `runbook` is null if the nightly run did not finish. */
 const Untested = z.object({ runbook: z.string().nullable(), check: z.string().nullable(), reason: z.string() });
 type Untested = z.infer<typeof Untested>;
 
 function record(journal: Journal, { runbook, check, reason }: Untested): void {
-  const data = { runbook, check, reason: reason.slice(0, LONGEST_REASON).toWellFormed() };
+  const data = { runbook, check, reason: reason.slice(0, MAX_REASON_LENGTH).toWellFormed() };
   journal.append({ type: EVENT_TYPE, run: null, actor: 'engine', data });
 }
 
@@ -25,7 +25,7 @@ export function recordUntestedBackups(journal: Journal, after: number, items: re
   }
 }
 
-export function recordUnfinishedNight(journal: Journal, reason: string): void {
+export function recordUnfinishedNightlyRun(journal: Journal, reason: string): void {
   record(journal, { runbook: null, check: null, reason });
 }
 

@@ -37,7 +37,7 @@ interface OwnSystem {
 }
 
 const SEVERITIES = ['critical', 'high', 'medium', 'low'];
-const MOST_NAMED = { systems: 4, items: 3, places: 2, people: 24 };
+const MAX_NAMED = { systems: 4, items: 3, places: 2, people: 24 };
 const Operated = z.object({ operator: z.object({ name: z.string() }) });
 const Seated = z.object({ name: z.string(), role: z.string() });
 
@@ -68,7 +68,7 @@ export async function readCompany(options: DataFolderOptions, more: GivenFacts =
       open_items: describeOpenItems(folder, examples),
       ...given,
       system,
-      systems: joinFirst([...new Set([system ?? [], systems.map(({ name }) => name)].flat())], MOST_NAMED.systems),
+      systems: joinFirst([...new Set([system ?? [], systems.map(({ name }) => name)].flat())], MAX_NAMED.systems),
     });
     const last = runs.find(
       ({ tabletop, runbook }) => tabletop !== undefined && movesDueDate(tabletop.outcome) && !examples.has(runbook.id),
@@ -76,7 +76,7 @@ export async function readCompany(options: DataFolderOptions, more: GivenFacts =
     return {
       facts,
       systems: systems.map(({ name, row }) => ({ id: row.system, name })),
-      people: people.slice(0, MOST_NAMED.people),
+      people: people.slice(0, MAX_NAMED.people),
       last_tabletop_at: last?.finished_at ?? null,
       preparation,
     };
@@ -145,7 +145,7 @@ function describeSystem(
     restore_time: last === undefined ? '' : `${duration(Math.max(1, last.rto.achieved_s ?? 0))} ${how}`,
     recovery_target: duration(row.rto_s),
     loss_target: duration(row.rpo_s),
-    backup_place: joinFirst([...new Set(places)], MOST_NAMED.places),
+    backup_place: joinFirst([...new Set(places)], MAX_NAMED.places),
     // With several regions, the files do not show which one is currently active.
     region: new Set(regions).size === 1 ? regions[0] : '',
   };
@@ -193,7 +193,7 @@ function describeOpenItems(folder: DataFolderReader, examples: ReadonlySet<strin
     const short = title.length > 200 ? `${title.slice(0, 199)}…` : title.replace(/\.$/u, '');
     return `“${short}”${owner === null ? '' : ` (${owner})`}`;
   });
-  return joinFirst(named, MOST_NAMED.items);
+  return joinFirst(named, MAX_NAMED.items);
 }
 
 /**

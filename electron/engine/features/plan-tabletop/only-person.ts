@@ -10,7 +10,7 @@ export interface RecordedTask {
   by: readonly string[];
 }
 
-const MOST_TASKS = 3;
+const MAX_TASKS = 3;
 
 /** If several people qualify, returns the one with the most tasks. */
 export function findOnlyPerson(tasks: readonly RecordedTask[]): Facts {
@@ -19,5 +19,5 @@ export function findOnlyPerson(tasks: readonly RecordedTask[]): Facts {
   );
   const [most = []] = [...Map.groupBy(alone, ({ name }) => nameKey(name)).values()].sort((a, b) => b.length - a.length);
   if (most[0] === undefined) return {};
-  return { only_person: most[0].name, only_done: joinWithAnd(most.slice(0, MOST_TASKS).map(({ done }) => done)) };
+  return { only_person: most[0].name, only_done: joinWithAnd(most.slice(0, MAX_TASKS).map(({ done }) => done)) };
 }

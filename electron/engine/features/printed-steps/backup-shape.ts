@@ -1,15 +1,15 @@
 /** Tells how a backup is packed. The system file does not say, so this comes from its restore tests. */
 import { factsOf } from '../../../contract/backup-facts.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
-import { isProven } from '../../../contract/nightly.ts';
-import type { ProofNode } from '../../../contract/proof-tree.ts';
+import { isVerified } from '../../../contract/nightly.ts';
+import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { hasBackupName } from '../../backups/names/endings.ts';
 import type { Level } from '../../backups/plan/opened-path.ts';
 import type { LastLevel } from '../../backups/plan/plan-open.ts';
-import { PROOF_ENDED, readProofs } from '../../checks/restore-test/read-proofs.ts';
+import { RESTORE_TEST_ENDED, readRestoreTests } from '../../checks/restore-test/read-restore-tests.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { toWritablePattern } from '../system-plan/writable-text.ts';
 
@@ -20,7 +20,7 @@ export interface BackupShape {
   /** Matches all restore points. */
   pattern: string;
   level: Level;
-  parts: readonly ProofNode[];
+  parts: readonly RestoreTestNode[];
   /** The top-level paths. That of a folder ends in a slash. */
   roots: readonly string[];
   databases: readonly string[];
@@ -74,7 +74,7 @@ export function levelOfName(engine: BackupEngine, name: string): Level {
 
 function shapeOf({ backup, copy, outcome, evidence, tree }: BackupProof): TestedShape[] {
   const { engine, pattern, source, layers, cipher } = backup;
-  if (engine === null || !isProven(outcome)) return [];
+  if (engine === null || !isVerified(outcome)) return [];
   const {
     roots = [],
     databases = [],
@@ -108,9 +108,9 @@ const READ = new WeakMap<object, { to: number; shapes: Map<string, TestedShape> 
 export function readShapes(journal: Pick<JournalReader, 'events' | 'blobs'>): TestedShape[] {
   const read = READ.get(journal) ?? { to: 0, shapes: new Map<string, TestedShape>() };
   READ.set(journal, read);
-  const events = [...journal.events({ after: read.to, types: [PROOF_ENDED] })];
+  const events = [...journal.events({ after: read.to, types: [RESTORE_TEST_ENDED] })];
   read.to = events.at(-1)?.seq ?? read.to;
-  for (const shape of readProofs({ blobs: journal.blobs, events: () => events.values() }).flatMap(shapeOf)) {
+  for (const shape of readRestoreTests({ blobs: journal.blobs, events: () => events.values() }).flatMap(shapeOf)) {
     const key = JSON.stringify([shape.pattern, shape.stanza]);
     const isChained = shape.isChained || read.shapes.get(key)?.isChained === true;
     read.shapes.delete(key);

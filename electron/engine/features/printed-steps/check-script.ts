@@ -6,7 +6,7 @@ import { unitsOf } from '../../platforms/systemd/rebuild/units.ts';
 import { isPackageName } from '../../snapshots/store/packages.ts';
 import { machinesOf, processorOfPlatform } from '../../snapshots/store/processors.ts';
 import type { Rebuild } from './recorder.ts';
-import { failWith, quote, quoteAll, shellScript } from './shell-words.ts';
+import { failWith, quote, quoteAll, shellScript } from './shell-syntax.ts';
 
 export const SERVER_IS_READY = 'The server is ready.';
 

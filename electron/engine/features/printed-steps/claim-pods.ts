@@ -1,7 +1,7 @@
 /** The printed steps that mount a claim in a temporary pod. */
 import type { Step } from '../../../contract/runbook.ts';
 import { claimPodName, isClaim } from '../../runbooks/system-file/targets/claim.ts';
-import type { ResolvedPlace } from '../../runbooks/system-file/targets/place-kind.ts';
+import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { findClaimRestores } from '../../runbooks/system-file/rebuild/claim-dry-runs.ts';
 import { machineOf } from '../../runbooks/system-file/resolved-targets.ts';
 import { claimPodVariants, findClaimUser } from '../../platforms/kubernetes/rebuild/claim-pod-spec.ts';
@@ -11,10 +11,10 @@ import { planObjects } from '../../platforms/kubernetes/rebuild/planned-objects.
 import { clusterContext, kubectl, storeObjects } from './cluster-objects.ts';
 import type { OpenSnapshot, Procedure } from './procedure.ts';
 import { type Rebuild, requireSnapshot } from './recorder.ts';
-import { ARGUMENTS, quoteAll } from './shell-words.ts';
-import type { StepList } from './stock-step.ts';
+import { ARGUMENTS, quoteAll } from './shell-syntax.ts';
+import type { StepList } from './printed-step.ts';
 
-const claimOf = ({ values }: Procedure, volume: ResolvedPlace): string =>
+const claimOf = ({ values }: Procedure, volume: ResolvedTarget): string =>
   values.fill(volume.behaviour.fields['volume'] ?? '');
 
 async function listVariants(rebuild: Rebuild, open: OpenSnapshot, claim: string): Promise<Fields[]> {
@@ -27,7 +27,7 @@ async function listVariants(rebuild: Rebuild, open: OpenSnapshot, claim: string)
 }
 
 /** Adds both variants of the pod to the kit, and returns the command that creates it. It takes kubectl's options. */
-function createPod(rebuild: Rebuild, volume: ResolvedPlace): string[] {
+function createPod(rebuild: Rebuild, volume: ResolvedTarget): string[] {
   const { procedure } = rebuild;
   const file = `claim-${volume.name}`;
   const variants = (open: OpenSnapshot): Promise<Fields[]> => listVariants(rebuild, open, claimOf(procedure, volume));
@@ -59,7 +59,7 @@ export function dryRunClaimPods(procedure: Procedure, list: StepList, step: Step
 }
 
 /** Mounts a claim in a temporary pod around the commands that `restore` adds. Other targets need nothing. */
-export function withClaimPod(procedure: Procedure, list: StepList, place: ResolvedPlace, restore: () => void): void {
+export function withClaimPod(procedure: Procedure, list: StepList, place: ResolvedTarget, restore: () => void): void {
   const volume = machineOf(place);
   if (volume === null || !isClaim(volume)) return restore();
   const rebuild = requireSnapshot(procedure);

@@ -5,7 +5,7 @@ import { type Fields, listOf } from '../../platforms/kubernetes/rebuild/objects.
 import type { TaskContext } from '../../rebuild/task.ts';
 import { decrypt, type OpenSnapshot, type Procedure } from './procedure.ts';
 import { offlineContext, type Rebuild } from './recorder.ts';
-import { FILES, quoteAll, variable } from './shell-words.ts';
+import { FILES, quoteAll, variable } from './shell-syntax.ts';
 
 /** Stands for the operator's registry in the stored objects. */
 export const REGISTRY_MARK = 'registry.blackstart.invalid';

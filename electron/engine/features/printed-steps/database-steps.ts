@@ -1,18 +1,18 @@
 /** The commands that wait for the database servers of a rebuild, and that create their accounts. */
 import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
-import type { ResolvedPlace } from '../../runbooks/system-file/targets/place-kind.ts';
-import { findServer } from '../../runbooks/system-file/rebuild/data-of-place.ts';
+import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
+import { findServer } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { listDatabaseServers, stateQuery } from '../../runbooks/system-file/rebuild/database-actions.ts';
 import { STOP_ON_ERROR } from './database-scripts.ts';
 import { mysqlClientOf } from './load-database.ts';
 import { type Rebuild, Recorder } from './recorder.ts';
-import { failWith, quoteAll, toIdentifier } from './shell-words.ts';
-import type { StepList } from './stock-step.ts';
+import { failWith, quoteAll, toIdentifier } from './shell-syntax.ts';
+import type { StepList } from './printed-step.ts';
 
-export const databasesOf = ({ procedure, settings }: Rebuild): ResolvedPlace[] =>
+export const databasesOf = ({ procedure, settings }: Rebuild): ResolvedTarget[] =>
   listDatabaseServers(procedure.scene, settings.on);
 
-const isPostgres = ({ definition }: ResolvedPlace): boolean => kindOf(definition) === 'postgres';
+const isPostgres = ({ definition }: ResolvedTarget): boolean => kindOf(definition) === 'postgres';
 
 const ARCHIVING_IS_ON =
   'WAL archiving is on, so this server can write into the old backups. Set archive_mode=off, restart the server and repeat this command.';

@@ -1,16 +1,16 @@
 /** The health check of a rebuild. It connects to the new site, whatever DNS says. */
 import { isIP } from 'node:net';
-import type { Works } from '../../../contract/application.ts';
+import type { HealthCheck } from '../../../contract/application.ts';
 import { describeAssertion } from '../../../contract/describe-assertion.ts';
-import { DEFAULT_HEALTH_CHECK_TIMEOUT } from '../../runbooks/system-file/works.ts';
+import { DEFAULT_HEALTH_CHECK_TIMEOUT } from '../../runbooks/system-file/health-check.ts';
 import { expectations } from '../../runbooks/system-file/step-placer.ts';
 import { endpointOf, trustAnchorsOf } from '../../rebuild/health-tasks.ts';
 import type { Procedure } from './procedure.ts';
 import type { Rebuild } from './recorder.ts';
-import { hasVariable, quote, shellScript, variable } from './shell-words.ts';
-import { NoStockCommand, type StepList } from './stock-step.ts';
+import { hasVariable, quote, shellScript, variable } from './shell-syntax.ts';
+import { NoPrintedCommand, type StepList } from './printed-step.ts';
 
-type PageCheck = Extract<Works, { http: string }>;
+type PageCheck = Extract<HealthCheck, { http: string }>;
 
 export const ADDRESS = 'ADDRESS';
 
@@ -31,7 +31,7 @@ function expectPage(procedure: Procedure, list: StepList, works: PageCheck, curl
 }
 
 /** For a system that stays at its address. */
-export function addHealthCheck(procedure: Procedure, list: StepList, works: Works): void {
+export function addHealthCheck(procedure: Procedure, list: StepList, works: HealthCheck): void {
   const { values, scene, targets } = procedure;
   if ('http' in works) {
     list.run(expectPage(procedure, list, works, ['curl', '-gsS', values.fill(works.http)]));
@@ -51,7 +51,7 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
   const address = procedure.values.fill(works.http);
   const given = hasVariable(address) ? null : URL.parse(address);
   if (given === null)
-    throw new NoStockCommand(
+    throw new NoPrintedCommand(
       'Request a page with stored data from the new site, using curl --resolve or a hosts file.',
     );
   const isCluster = snapshot.runtime.kind === 'kubernetes';

@@ -20,7 +20,7 @@ import type { ConfigFile } from '../../snapshots/store/source.ts';
 import { databasesOf } from './database-steps.ts';
 import type { OpenSnapshot } from './procedure.ts';
 import { offlineContext, type Rebuild, Recorder } from './recorder.ts';
-import { failWith, quote, quoteAll, shellScript } from './shell-words.ts';
+import { failWith, quote, quoteAll, shellScript } from './shell-syntax.ts';
 import { keepCommand } from '../../runbooks/system-file/rebuild/keep-files.ts';
 
 export const IS_INSTALLED = 'The configuration is installed.';

@@ -4,7 +4,7 @@ import { joinWithAnd } from '../../../contract/wording.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { composeProgram } from '../../runbooks/system-file/targets/compose.ts';
 import { upOptions } from '../../runbooks/system-file/rebuild/compose-target.ts';
-import { contains, findServer, holdsDatabaseFiles } from '../../runbooks/system-file/rebuild/data-of-place.ts';
+import { contains, findServer, holdsDatabaseFiles } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../../runbooks/system-file/rebuild/database-actions.ts';
 import { hostAddressOf } from '../../runbooks/system-file/rebuild/host-params.ts';
 import { script } from '../../databases/core/load-target.ts';
@@ -20,9 +20,19 @@ import { ADDRESS, isLoopback } from './health-check.ts';
 import { hostPlatformOf, HostScripts, IS_INSTALLED, IS_STARTED } from './host-scripts.ts';
 import type { Generated } from './procedure.ts';
 import { offlineContext, type Rebuild } from './recorder.ts';
-import { ARGUMENTS, FILES, hasVariable, KIT, quote, quoteAll, shellScript, showWord, variable } from './shell-words.ts';
+import {
+  ARGUMENTS,
+  FILES,
+  hasVariable,
+  KIT,
+  quote,
+  quoteAll,
+  shellScript,
+  showWord,
+  variable,
+} from './shell-syntax.ts';
 import { releaseFile, type SiteSteps } from './site-steps.ts';
-import type { StepList } from './stock-step.ts';
+import type { StepList } from './printed-step.ts';
 
 const IMAGES = `${KIT}/${KIT_PATHS.images}`;
 const KEEPS_FILES =

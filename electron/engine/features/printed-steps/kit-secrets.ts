@@ -8,7 +8,7 @@ import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { KIT_PATHS, secretPath, storageSecretPath } from '../../runbooks/kit/kit-layout.ts';
 import { decrypt, type Procedure } from './procedure.ts';
-import { hasVariable, KIT, quoteAll } from './shell-words.ts';
+import { hasVariable, KIT, quoteAll } from './shell-syntax.ts';
 
 /** The same text can mean something else in another folder, or with other defaults. */
 const meaningOf = ({ front, path }: Runbook, written: unknown): string =>

@@ -3,8 +3,8 @@ import type { StageRequest } from '../../../contract/stage-request.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { through } from '../../backups/commands/layer-commands.ts';
 import type { StockDump } from '../../backups/commands/load-commands.ts';
-import { feed, type StockInput } from '../../backups/commands/stock-command.ts';
-import type { ResolvedPlace } from '../../runbooks/system-file/targets/place-kind.ts';
+import { feed, type PrintedInput } from '../../backups/commands/stock-command.ts';
+import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { machineOf } from '../../runbooks/system-file/resolved-targets.ts';
 import { MONGORESTORE_OPTIONS } from '../../databases/core/clients.ts';
 import { LOAD_FOLDER } from '../../databases/mongodb/load.ts';
@@ -23,14 +23,14 @@ import type { OpenLevel } from './backup-shape.ts';
 import type { BackupOpener } from './open-backup.ts';
 import { DUMP_DATABASE } from './postgres-scripts.ts';
 import type { Procedure } from './procedure.ts';
-import { hasVariable, quoteAll, showWord, toIdentifier, variable } from './shell-words.ts';
-import { NoStockCommand, type StepList } from './stock-step.ts';
+import { hasVariable, quoteAll, showWord, toIdentifier, variable } from './shell-syntax.ts';
+import { NoPrintedCommand, type StepList } from './printed-step.ts';
 
 export interface Restore {
   procedure: Procedure;
   list: StepList;
   opener: BackupOpener;
-  place: ResolvedPlace;
+  place: ResolvedTarget;
   /** The name of the database, or the path. */
   target: string;
   /** Empty if the target has none. */
@@ -42,7 +42,7 @@ export interface Restore {
 
 type Dump = Pick<StockDump, 'input' | 'form'> & { isWholeServer: boolean };
 
-export const mysqlClientOf = ({ definition }: ResolvedPlace): string =>
+export const mysqlClientOf = ({ definition }: ResolvedTarget): string =>
   (typeof definition === 'object' && 'mysql' in definition ? definition.client : undefined) ?? 'mariadb';
 
 const MYSQL_LOAD = ['--binary-mode', '--max-allowed-packet=1G'];
@@ -55,7 +55,7 @@ const clientOf =
   (...argv: string[]): string[] =>
     procedure.targets.on(place, argv);
 
-/** @throws NoStockCommand */
+/** @throws NoPrintedCommand */
 export function loadDatabase(restore: Restore, opened: OpenLevel, depth: number): void {
   const { request, target, owner } = restore;
   const { level, places } = opened;
@@ -63,7 +63,7 @@ export function loadDatabase(restore: Restore, opened: OpenLevel, depth: number)
   const dump = FORMATS[level.engine].stockDump?.(places);
   if (request.all_databases === true) return loadServer(restore, dump);
   if (hasVariable(`${target}${owner}${restore.opener.database ?? ''}`))
-    throw new NoStockCommand(
+    throw new NoPrintedCommand(
       "The name or owner of this database is only known in the incident. Load the backup with the database's own client.",
     );
   const isWholeServer = dump?.isWholeServer === true;
@@ -78,7 +78,7 @@ export function loadDatabase(restore: Restore, opened: OpenLevel, depth: number)
 
 /**
  * A physical backup is not a dump, and cannot be loaded into a server that runs.
- * @throws NoStockCommand
+ * @throws NoPrintedCommand
  */
 function dumpFromFiles({ procedure, list, opener, place, target }: Restore, opened: OpenLevel, depth: number): Dump {
   const name = opener.database ?? target;
@@ -93,7 +93,7 @@ function dumpFromFiles({ procedure, list, opener, place, target }: Restore, open
     return { form: 'archive', input: { file: folder, stages: [dump] }, isWholeServer: false };
   }
   if (engine !== 'mariabackup')
-    throw new NoStockCommand(`Load the database ${name} from this ${engine} backup with the tool that created it.`);
+    throw new NoPrintedCommand(`Load the database ${name} from this ${engine} backup with the tool that created it.`);
   list.say(
     `This backup is not a dump. After these commands, start a temporary server of the same major version on its files, as an account other than root. Wait until it has recovered, and dump the database ${name} from it with mariadb-dump --routines --events.`,
   );
@@ -102,7 +102,7 @@ function dumpFromFiles({ procedure, list, opener, place, target }: Restore, open
   return { form: 'sql', input: { file: variable('DUMP'), stages: [] }, isWholeServer: false };
 }
 
-const filtered = ({ procedure, label }: Restore, input: StockInput, script: string): StockInput =>
+const filtered = ({ procedure, label }: Restore, input: PrintedInput, script: string): PrintedInput =>
   through(input, ['env', 'LC_ALL=C', 'sed', '-Ef', procedure.file(`${label}.sed`, () => script)]);
 
 function loadPostgres(restore: Restore, { input, form, isWholeServer }: Dump): void {
@@ -157,7 +157,7 @@ function loadMysql(restore: Restore, { input }: Dump): void {
 
 function loadServer(restore: Restore, dump: StockDump | undefined): void {
   if (dump === undefined)
-    throw new NoStockCommand(
+    throw new NoPrintedCommand(
       'Copy the backup to the new database server, and restore it with the tool that created it.',
     );
   const { procedure, list, place, request } = restore;

@@ -29,8 +29,8 @@ import {
   showWord,
   toIdentifier,
   variable,
-} from './shell-words.ts';
-import { NoStockCommand, StepList } from './stock-step.ts';
+} from './shell-syntax.ts';
+import { NoPrintedCommand, StepList } from './printed-step.ts';
 
 /** What the commands of the formats write where a credential belongs. */
 const CREDENTIALS = new Map([
@@ -62,7 +62,7 @@ export class BackupOpener {
   readonly #isTested: boolean;
   readonly #selected: string;
 
-  /** @throws NoStockCommand if the format is unknown */
+  /** @throws NoPrintedCommand if the format is unknown */
   constructor(procedure: Procedure, name: string, into: StageRequest['into']) {
     const { values, system, runbook, facts } = procedure;
     const backup = system?.backups?.[name] ?? { at: '' };
@@ -70,14 +70,14 @@ export class BackupOpener {
     const absolute = (path: string): string =>
       /^\/|:\/\//u.test(path) || hasVariable(path) ? path : resolve(dirname(runbook.path), path);
     const [at, ca, wal] = [backup.at, backup.ca, backup.wal].map(fill).map((path) => path && absolute(path));
-    if (at === undefined) throw new NoStockCommand(`The system file has no address for the backup ${name}.`);
+    if (at === undefined) throw new NoPrintedCommand(`The system file has no address for the backup ${name}.`);
     const stanza = fill(backup.stanza);
     const reachable = (path: string, what = name): string =>
-      facts.isLost(path) ? askForCopy(procedure, what, path) : path;
+      facts.isLost(path) ? askForRestorePoint(procedure, what, path) : path;
     const tested = findTestedShape(facts.shapes, { at, stanza });
     const shape = tested ?? guessShape({ ...backup, at }, into);
     if (shape === undefined)
-      throw new NoStockCommand(
+      throw new NoPrintedCommand(
         `The format of the backup at ${showWord(reachable(at))} is unknown, because it had no restore test when this plan was made. Restore it with the tool that created it. To get the commands, run blackstart prove on it, and make a new plan.`,
       );
     const key = backup.key === undefined ? undefined : values.secretFile(backup.key);
@@ -242,7 +242,7 @@ export class BackupOpener {
     const planned = planOpen({ at, source: this.#source, hasPassphrase: false, way: [level], taken: null });
     const needsKey = isLocked || repositoryOf(level.engine)?.isAlwaysEncrypted === true;
     if (planned === null || !hasCipher || (needsKey && this.#backup.key === undefined))
-      throw new NoStockCommand(
+      throw new NoPrintedCommand(
         `The backup at ${showWord(this.#source.at)} is encrypted, and the system file does not say how. Restore it with the tool that created it.`,
       );
     return planned;
@@ -354,7 +354,7 @@ export class BackupOpener {
 }
 
 /** Replaces the folder of a backup that is lost with the laptop by a variable. */
-function askForCopy({ values }: Procedure, backup: string, path: string): string {
+function askForRestorePoint({ values }: Procedure, backup: string, path: string): string {
   const name = `COPY_OF_${toIdentifier(backup).toUpperCase()}`;
   const rest = path.slice(path.lastIndexOf('/', path.search(/[*?[]|.$/u)));
   const meaning = `a folder with a copy of ${showWord(rest.slice(1))}, which was stored on the laptop`;

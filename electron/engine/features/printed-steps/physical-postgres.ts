@@ -10,8 +10,8 @@ import { feed, type StockCommand, type StockCommandInputs } from '../../backups/
 import type { OpenLevel } from './backup-shape.ts';
 import { BARMAN_CONFIG, BARMAN_SERVER, CONFIGURE_BARMAN, COPY_WAL, UNPACK_BASE_BACKUP } from './postgres-scripts.ts';
 import type { Procedure } from './procedure.ts';
-import { PWD, showWord } from './shell-words.ts';
-import { NoStockCommand } from './stock-step.ts';
+import { PWD, showWord } from './shell-syntax.ts';
+import { NoPrintedCommand } from './printed-step.ts';
 
 /** A downloaded repository has a relative path, which these tools refuse. */
 const pathOf = ({ input }: StockCommandInputs): string => input.file.replace(/^\.\//u, `${PWD}/`);
@@ -29,7 +29,7 @@ const argvOf = (commands: readonly StockCommand[], program: string): string[] =>
 /** The configuration of the Barman server is not in its repository. */
 function withBarman(procedure: Procedure, { places }: OpenLevel, verb: string, ...args: string[]): StockCommand[] {
   if (places.evidence.barman_cloud === true)
-    throw new NoStockCommand(
+    throw new NoPrintedCommand(
       `${showWord(posix.basename(places.input.file))} was written by barman-cloud, whose tools only read a bucket. Upload it to one, and restore it with barman-cloud-restore.`,
     );
   return [
@@ -42,7 +42,7 @@ const isInCloud = ({ places }: OpenLevel): boolean => isCloudBucket(places.input
 
 /**
  * Lists the backups in a repository, with the options of the format's restore command.
- * @throws NoStockCommand
+ * @throws NoPrintedCommand
  */
 export function listPhysicalBackups(procedure: Procedure, opened: OpenLevel): StockCommand[] {
   const { level, places } = opened;
@@ -54,7 +54,7 @@ export function listPhysicalBackups(procedure: Procedure, opened: OpenLevel): St
     return [...variables, { run: ['barman-cloud-backup-list', ...server] }];
   }
   if (places.source.stanza === undefined)
-    throw new NoStockCommand('The stanza of this pgBackRest repository is unknown. Add it to the system file.');
+    throw new NoPrintedCommand('The stanza of this pgBackRest repository is unknown. Add it to the system file.');
   const options = argvOf(commands, 'pgbackrest').filter((word) => /^--(?:no-config|repo1-|stanza=)/u.test(word));
   return [...variables, { run: ['pgbackrest', ...options, 'info'] }];
 }
@@ -71,7 +71,7 @@ function unpackBaseBackup(procedure: Procedure, { places }: OpenLevel, folder: s
 
 /**
  * Writes the data directory to `folder/data`.
- * @throws NoStockCommand
+ * @throws NoPrintedCommand
  */
 export function unpackPhysicalBackup(procedure: Procedure, opened: OpenLevel, folder: string): StockCommand[] {
   const { level, places } = opened;

@@ -1,6 +1,6 @@
 /** The shell functions that recover a physical PostgreSQL backup. They take a folder that has the data directory `data`. */
 import { NO_ARCHIVING } from '../../backups/contents/postgres-files/copy-data-folder.ts';
-import { failWith, quote, quoteAll } from './shell-words.ts';
+import { failWith, quote, quoteAll } from './shell-syntax.ts';
 
 export const IS_REPLAYED = 'The WAL is replayed.';
 

@@ -4,10 +4,10 @@ import { rebuildPath } from '../../runbooks/kit/kit-layout.ts';
 import { describePlace } from '../../runbooks/system-file/resolved-targets.ts';
 import { printSecret } from './kit-secrets.ts';
 import { FUNCTIONS_FILE, type Procedure } from './procedure.ts';
-import { KIT, quote, RAM } from './shell-words.ts';
-import { StepList, type StockStep } from './stock-step.ts';
+import { KIT, quote, RAM } from './shell-syntax.ts';
+import { StepList, type PrintedStep } from './printed-step.ts';
 
-export function prepareSteps(procedure: Procedure): StockStep[] {
+export function prepareSteps(procedure: Procedure): PrintedStep[] {
   // An address can use a parameter, so the logins are filled before the parameters are listed.
   const logins = loginSteps(procedure);
   const secrets = secretSteps(procedure);
@@ -29,7 +29,7 @@ function loadFunctions({ runbook: { front }, targets }: Procedure): StepList {
   return list.run(`R=${quote(`${KIT}/${rebuildPath(front.system, front.id)}`)}`, `. "$R"/${FUNCTIONS_FILE}`);
 }
 
-function loginSteps(procedure: Procedure): StockStep[] {
+function loginSteps(procedure: Procedure): PrintedStep[] {
   const { targets, values, isRebuild, scene } = procedure;
   const logins = [...targets.logins];
   if (logins.length === 0) return [];
@@ -67,7 +67,7 @@ function describeSources({ values }: Procedure, name: string, { sources, prompt 
   return `${values.show(prompt)} (${name}) is not in the kit. It is ${places.join(', or ') || 'known to its keeper'}.`;
 }
 
-function secretSteps(procedure: Procedure): StockStep[] {
+function secretSteps(procedure: Procedure): PrintedStep[] {
   const { front, steps } = procedure.runbook;
   const isProduced = (name: string): boolean =>
     steps.some(({ block }) => block.kind === 'secret' && block.secret === name && block.run !== undefined);

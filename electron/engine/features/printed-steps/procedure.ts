@@ -2,16 +2,16 @@
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isRebuild } from '../../../contract/step.ts';
-import type { Place, SystemFile } from '../../../contract/system.ts';
+import type { Target, SystemFile } from '../../../contract/system.ts';
 import { formatQuoted, type StockCommand } from '../../backups/commands/stock-command.ts';
-import type { ResolvedPlace } from '../../runbooks/system-file/targets/place-kind.ts';
+import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { describePlace, ResolvedTargets } from '../../runbooks/system-file/resolved-targets.ts';
 import type { OpenedSnapshot } from '../../snapshots/store/source.ts';
 import type { SnapshotStore } from '../../snapshots/store/store.ts';
 import type { TestedShape } from './backup-shape.ts';
 import { RunbookValues } from './runbook-values.ts';
-import { FILES, KEY, quote, showWord, variable } from './shell-words.ts';
-import type { StockFile, StockStep } from './stock-step.ts';
+import { FILES, KEY, quote, showWord, variable } from './shell-syntax.ts';
+import type { PrintedFile, PrintedStep } from './printed-step.ts';
 import { Targets } from './targets.ts';
 
 export type OpenSnapshot = () => Promise<OpenedSnapshot>;
@@ -36,7 +36,7 @@ const BASIC_PROGRAMS =
 
 /** A kubeconfig would be lost with the laptop, and a rebuild goes to another cluster. */
 function withoutLaptop({ places = {}, ...system }: SystemFile, isNewSite: boolean): SystemFile {
-  const adapt = (name: string, place: Place): Place => {
+  const adapt = (name: string, place: Target): Target => {
     if (typeof place !== 'object' || !('kubernetes' in place) || place.on !== undefined) return place;
     const isNew = isNewSite && name === system.snapshot?.on;
     // With an empty context, kubectl would use the current one, which may be production.
@@ -57,7 +57,7 @@ export class Procedure {
   readonly values: RunbookValues;
   readonly targets: Targets;
   /** The steps that select a restore point, keyed by backup. They come before anything is stopped. */
-  readonly selections = new Map<string, StockStep[]>();
+  readonly selections = new Map<string, PrintedStep[]>();
   /** Lines that unpack a backup, and need not be repeated for its other targets. */
   readonly unpacked = new Set<string>();
   readonly #programs = new Set<string>();
@@ -113,13 +113,13 @@ export class Procedure {
   }
 
   /** In a rebuild, the addresses in the system file are those of the old site. */
-  describe(place: ResolvedPlace): string {
+  describe(place: ResolvedTarget): string {
     const text = this.isRebuild ? describeOnNewSite(place) : describePlace(place);
     return showWord(this.values.show(text)).replaceAll('this laptop', 'this computer');
   }
 
   /** @param variables They are cleared, so that no value is left over from another system. */
-  async generate(open: OpenSnapshot, variables: readonly string[]): Promise<StockFile[]> {
+  async generate(open: OpenSnapshot, variables: readonly string[]): Promise<PrintedFile[]> {
     if (!this.hasFiles) return [];
     const { id } = this.runbook.front;
     const definitions = [
@@ -139,7 +139,7 @@ export class Procedure {
 
 export const decrypt = (file: string): string[] => ['age', '-d', '-i', KEY, file];
 
-function describeOnNewSite({ name, definition, behaviour, parent }: ResolvedPlace): string {
+function describeOnNewSite({ name, definition, behaviour, parent }: ResolvedTarget): string {
   if (typeof definition === 'object' && 'ssh' in definition)
     return name === 'server' ? 'the new server' : `the new ${name}`;
   if (typeof definition === 'object' && 'kubernetes' in definition) return 'the new cluster';

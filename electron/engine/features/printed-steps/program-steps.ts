@@ -6,11 +6,11 @@ import { capitalize } from '../../../contract/wording.ts';
 import type { Expected, WrittenStep, WrittenStepOf } from '../../../contract/written-step.ts';
 import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
 import { composeProgram } from '../../runbooks/system-file/targets/compose.ts';
-import type { ResolvedPlace } from '../../runbooks/system-file/targets/place-kind.ts';
+import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { expectations } from '../../runbooks/system-file/step-placer.ts';
 import type { Procedure } from './procedure.ts';
-import { quote, toIdentifier, variable } from './shell-words.ts';
-import type { StepList } from './stock-step.ts';
+import { quote, toIdentifier, variable } from './shell-syntax.ts';
+import type { StepList } from './printed-step.ts';
 import type { StepSettings } from './targets.ts';
 
 /** A step without a target has no separate source form. */
@@ -25,7 +25,7 @@ export class ProgramSteps {
   readonly #procedure: Procedure;
   readonly #list: StepList;
   readonly #step: SourceStep;
-  readonly #place: ResolvedPlace | null;
+  readonly #place: ResolvedTarget | null;
 
   constructor(procedure: Procedure, list: StepList, step: SourceStep) {
     this.#procedure = procedure;

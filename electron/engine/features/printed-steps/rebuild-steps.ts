@@ -13,7 +13,7 @@ import { HostSteps } from './host-steps.ts';
 import type { Procedure } from './procedure.ts';
 import { type Rebuild, requireSnapshot } from './recorder.ts';
 import type { SiteSteps } from './site-steps.ts';
-import { type StepList, type StockStep, stockStep } from './stock-step.ts';
+import { type StepList, type PrintedStep, printedStep } from './printed-step.ts';
 
 const siteOf = (rebuild: Rebuild): SiteSteps =>
   rebuild.snapshot.runtime.kind === 'kubernetes' ? new ClusterSteps(rebuild) : new HostSteps(rebuild);
@@ -22,9 +22,9 @@ const isLoad = ({ block }: Step): boolean => ['load-database-images', 'load-imag
 
 /**
  * Returns the steps that replace a `rebuild` step. It may be none.
- * @throws NoStockCommand
+ * @throws NoPrintedCommand
  */
-export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, verb: RebuildVerb): StockStep[] {
+export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, verb: RebuildVerb): PrintedStep[] {
   const rebuild = requireSnapshot(procedure);
   const site = siteOf(rebuild);
   switch (verb) {
@@ -69,7 +69,7 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
   }
 }
 
-const retitled = ({ steps }: StepList, title: string): StockStep[] =>
+const retitled = ({ steps }: StepList, title: string): PrintedStep[] =>
   steps.map((one, index) => ({ ...one, title: index === 0 ? title : `${title} (continued)` }));
 
 export function describeOldSite({ runbook, scene, values }: Procedure): string[] {
@@ -84,7 +84,7 @@ export function describeOldSite({ runbook, scene, values }: Procedure): string[]
   return [`The old site is ${values.show(site)}.`];
 }
 
-/** @throws NoStockCommand */
+/** @throws NoPrintedCommand */
 export function addReview(procedure: Procedure, list: StepList): void {
   const { snapshot } = requireSnapshot(procedure);
   const file = procedure.file('snapshot.txt', () => {
@@ -104,38 +104,38 @@ export function addReview(procedure: Procedure, list: StepList): void {
   list.run(procedure.line(['cat', file]));
 }
 
-function verifyManually({ system }: Rebuild): StockStep {
+function verifyManually({ system }: Rebuild): PrintedStep {
   const key = system.master_key;
   const encrypted = key !== undefined && 'secret' in key ? ` Include data that is encrypted with ${key.secret}.` : '';
-  return stockStep('Verify the data', {
+  return printedStep('Verify the data', {
     text: [
       `Only Blackstart tests the restored data automatically. Point the host name at the new site in your hosts file, log in, and open recent data from before the incident.${encrypted}`,
     ],
   });
 }
 
-function changeDns({ procedure, system: { works }, snapshot }: Rebuild): StockStep {
+function changeDns({ procedure, system: { works }, snapshot }: Rebuild): PrintedStep {
   const { runtime } = snapshot;
   const url = works !== undefined && 'http' in works ? procedure.values.show(works.http) : '';
   const routed = runtime.kind === 'kubernetes' ? runtime.hosts.map(({ name }) => name) : [];
   const names = [...new Set([...routed, ...hostNames(snapshot, url)])];
-  return stockStep('Change the DNS records', {
+  return printedStep('Change the DNS records', {
     text: [
       `Point ${names.length === 0 ? "the system's host names" : names.join(', ')} at the address in ADDRESS. Remove any other A or AAAA record that leads to the old site.`,
     ],
   });
 }
 
-function releaseSteps(site: SiteSteps, where: string | null): StockStep[] {
+function releaseSteps(site: SiteSteps, where: string | null): PrintedStep[] {
   const caution =
     'Do this only when users are on the new site. A job or worker may repeat work that the old site did after the backup, such as sending mail, so check its queue first. A backup job or WAL archiving must first get a new location, or it writes into the old backups.';
   return [
     ...site
       .releases()
       .map(({ name, line }, index) =>
-        stockStep(`Release ${name}`, { where, text: index === 0 ? [caution] : [], commands: [line] }),
+        printedStep(`Release ${name}`, { where, text: index === 0 ? [caution] : [], commands: [line] }),
       ),
-    stockStep('Back up the new site', {
+    printedStep('Back up the new site', {
       text: [
         'The new site has no backups yet, so set them up. When Blackstart is available again, enter the new address in the system file, and make a new kit and a new plan.',
       ],

@@ -10,8 +10,8 @@ import { systemClock } from '../../base/platform/clock.ts';
 import type { TaskContext } from '../../rebuild/task.ts';
 import { runTask } from '../../platforms/tasks.ts';
 import type { OpenSnapshot, Procedure } from './procedure.ts';
-import { quoteAll } from './shell-words.ts';
-import { NoStockCommand } from './stock-step.ts';
+import { quoteAll } from './shell-syntax.ts';
+import { NoPrintedCommand } from './printed-step.ts';
 
 /** A runbook with the snapshot that the kit's files are made from. */
 export interface Rebuild {
@@ -21,13 +21,13 @@ export interface Rebuild {
   snapshot: Snapshot;
 }
 
-/** @throws NoStockCommand */
+/** @throws NoPrintedCommand */
 export function requireSnapshot(procedure: Procedure): Rebuild {
   const { system } = procedure;
   const { snapshot } = procedure.facts;
   if (system?.snapshot !== undefined && snapshot !== null)
     return { procedure, system, settings: system.snapshot, snapshot };
-  throw new NoStockCommand(
+  throw new NoPrintedCommand(
     'This step needs a snapshot, and the system had none when this plan was made. Run blackstart system refresh, then make a new kit and a new plan.',
   );
 }

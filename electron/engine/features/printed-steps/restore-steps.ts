@@ -1,6 +1,6 @@
 /** The commands of a `restore` step. */
 import { posix } from 'node:path';
-import type { ProofNode } from '../../../contract/proof-tree.ts';
+import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import type { WrittenStepOf } from '../../../contract/written-step.ts';
 import { FILES, MONGO_COLLECTIONS } from '../../backups/contents/content.ts';
@@ -9,7 +9,7 @@ import { FORMATS } from '../../backups/formats/formats.ts';
 import { matchesPath } from '../../backups/names/selection.ts';
 import type { Level } from '../../backups/plan/opened-path.ts';
 import { applies, directTarget } from '../../backups/commands/load-commands.ts';
-import { feed, type StockInput } from '../../backups/commands/stock-command.ts';
+import { feed, type PrintedInput } from '../../backups/commands/stock-command.ts';
 import { fillTemplate } from '../../runbooks/format/template.ts';
 import { isClaim } from '../../runbooks/system-file/targets/claim.ts';
 import { machineOf } from '../../runbooks/system-file/resolved-targets.ts';
@@ -21,8 +21,8 @@ import { withClaimPod } from './claim-pods.ts';
 import { loadDatabase, type Restore } from './load-database.ts';
 import { BackupOpener } from './open-backup.ts';
 import type { Procedure } from './procedure.ts';
-import { isPattern, quote, quoteAll, quotePattern, showWord, toIdentifier, variable } from './shell-words.ts';
-import { NoStockCommand, type StepList } from './stock-step.ts';
+import { isPattern, quote, quoteAll, quotePattern, showWord, toIdentifier, variable } from './shell-syntax.ts';
+import { NoPrintedCommand, type StepList } from './printed-step.ts';
 
 /** A nested backup, with the archives that contain it. */
 interface Part {
@@ -30,7 +30,7 @@ interface Part {
   way: Level[];
 }
 
-/** @throws NoStockCommand */
+/** @throws NoPrintedCommand */
 export function addRestore(
   procedure: Procedure,
   list: StepList,
@@ -53,7 +53,7 @@ export function addRestore(
   withClaimPod(procedure, list, place, () => replaceFiles(restore, input, 'files'));
 }
 
-function listParts(nodes: readonly ProofNode[], above: Part = { path: '', way: [] }): Part[] {
+function listParts(nodes: readonly RestoreTestNode[], above: Part = { path: '', way: [] }): Part[] {
   return nodes.flatMap(({ name, engine, parts }) => {
     if (engine === undefined) return [];
     const part = {
@@ -100,7 +100,7 @@ function openDatabase(restore: Restore, only: string): { opened: OpenLevel; dept
     .reduce((parts, isBetter) => (parts.some(isBetter) ? parts.filter(isBetter) : parts), all)
     .filter(({ way }, index, parts) => parts.findIndex((one) => patternOf(one.way) === patternOf(way)) === index);
   if (part === undefined || other !== undefined)
-    throw new NoStockCommand(
+    throw new NoPrintedCommand(
       `The restore tests of ${showWord(opener.shape.pattern)} do not show which of its files is this database. Unpack the backup, and load the dump with the database's own client.`,
     );
   return { opened: descend(restore, part.way), depth: part.way.length };
@@ -123,7 +123,9 @@ function restoreFiles(restore: Restore, only: string): void {
   const isAll = !isArchive || inner === '.' || (inner === '' && only !== '');
   const { content, isRestoredFirst = false } = FORMATS[engine];
   if (content === MONGO_COLLECTIONS || (!isArchive && content.dialect !== undefined && !isRestoredFirst))
-    throw new NoStockCommand(`Decrypt and decompress the dump in ${showWord(opener.shape.pattern)} into this folder.`);
+    throw new NoPrintedCommand(
+      `Decrypt and decompress the dump in ${showWord(opener.shape.pattern)} into this folder.`,
+    );
   if (engine === 'tar' && isAll && !opener.shape.isChained) return putFiles(restore, opened.places.input, 'folder');
   const folder = opener.unpack(list, opened, way.length);
   if (isDataFolder(engine)) return putDataDirectory(restore, `${folder}/data`);
@@ -143,7 +145,7 @@ function putDataDirectory(restore: Restore, data: string): void {
   );
 }
 
-const packed = (folder: string, member: string): StockInput => ({
+const packed = (folder: string, member: string): PrintedInput => ({
   file: folder,
   stages: [['tar', '-cf', '-', '--numeric-owner', '-C', folder, member]],
 });
@@ -159,14 +161,14 @@ function putSelected(restore: Restore, folder: string, only: string): void {
   if (!opener.shape.roots.some((root) => !root.endsWith('/') && toOnly(root) === only))
     return putFiles(restore, packed(choosePath(list, folder, only), '.'), 'folder');
   if (isPattern(only))
-    throw new NoStockCommand(
+    throw new NoPrintedCommand(
       `Unpack ${showWord(opener.shape.pattern)}, and copy ${showWord(only)} from it into this folder.`,
     );
   putFiles(restore, packed(posix.join(folder, posix.dirname(only)), `./${posix.basename(only)}`), 'files');
 }
 
 /** The target of a rebuild has been checked to be empty, so there is nothing to keep. */
-function putFiles(restore: Restore, input: StockInput, form: 'folder' | 'files'): void {
+function putFiles(restore: Restore, input: PrintedInput, form: 'folder' | 'files'): void {
   const { procedure, list, place, target, owner } = restore;
   const machine = machineOf(place);
   const on = (...argv: string[]): string[] => procedure.targets.on(machine, argv);
@@ -181,7 +183,7 @@ function putFiles(restore: Restore, input: StockInput, form: 'folder' | 'files')
 }
 
 /** Runs the actions of a `restore` step that need nothing from Blackstart, so the previous files are kept the same way. */
-function replaceFiles(restore: Restore, input: StockInput, form: 'folder' | 'files'): void {
+function replaceFiles(restore: Restore, input: PrintedInput, form: 'folder' | 'files'): void {
   const { procedure, list, place, target, owner, request } = restore;
   const mode = request.replace === false ? 'new' : 'replace';
   const actions = planLoad({

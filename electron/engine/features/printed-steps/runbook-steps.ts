@@ -1,19 +1,19 @@
 /** Translates each step of a runbook into printed steps. */
-import { WORKS } from '../../../contract/application.ts';
+import { HEALTH_CHECK } from '../../../contract/application.ts';
 import { describeExpectation } from '../../../contract/describe-assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Step } from '../../../contract/runbook.ts';
 import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { joinWithAnd, toSentence } from '../../../contract/wording.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
-import { TargetError } from '../../runbooks/system-file/targets/place-kind.ts';
+import { TargetError } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { dryRunClaimPods } from './claim-pods.ts';
 import { addHealthCheck, PRINT_STATUS } from './health-check.ts';
 import type { Procedure } from './procedure.ts';
 import { ProgramSteps, type SourceStep } from './program-steps.ts';
 import { addReview, describeOldSite, rebuildSteps } from './rebuild-steps.ts';
 import { addRestore } from './restore-steps.ts';
-import { NoStockCommand, StepList, type StockStep, stockStep } from './stock-step.ts';
+import { NoPrintedCommand, StepList, type PrintedStep, printedStep } from './printed-step.ts';
 
 /** These conditions of a rebuild have a fixed value without Blackstart, whose check refuses an occupied target. */
 const FIXED_CONDITIONS = new Map([
@@ -22,7 +22,7 @@ const FIXED_CONDITIONS = new Map([
   ['target_occupied', false],
 ]);
 
-export function stepsOf(procedure: Procedure, step: Step): StockStep[] {
+export function stepsOf(procedure: Procedure, step: Step): PrintedStep[] {
   const { block, written } = step;
   const { values, scene, isRebuild } = procedure;
   const fixed = isRebuild ? FIXED_CONDITIONS.get(block.when ?? '') : undefined;
@@ -46,12 +46,13 @@ export function stepsOf(procedure: Procedure, step: Step): StockStep[] {
     return list.steps;
   } catch (thrown) {
     // A name in a snapshot or a target can make a command impossible, which must not prevent the rest of the plan.
-    const isKnown = thrown instanceof NoStockCommand || thrown instanceof EngineError || thrown instanceof TargetError;
+    const isKnown =
+      thrown instanceof NoPrintedCommand || thrown instanceof EngineError || thrown instanceof TargetError;
     if (!isKnown) throw thrown;
     // Its commands are dropped, so a later step cannot rely on what they unpack.
     procedure.unpacked.clear();
-    const why = thrown instanceof NoStockCommand ? thrown.message : `This step has no command. ${thrown.message}`;
-    return [stockStep(title, { ...head, text: [...text, why], isGap: true })];
+    const why = thrown instanceof NoPrintedCommand ? thrown.message : `This step has no command. ${thrown.message}`;
+    return [printedStep(title, { ...head, text: [...text, why], isGap: true })];
   }
 }
 
@@ -110,7 +111,7 @@ function addCheck(
   { check }: Extract<SourceStep, { kind: 'check' }>,
 ): void {
   const { runbook, system, values } = procedure;
-  if (check === WORKS && system?.works !== undefined) return addHealthCheck(procedure, list, system.works);
+  if (check === HEALTH_CHECK && system?.works !== undefined) return addHealthCheck(procedure, list, system.works);
   const named = runbook.checks.find(({ id }) => id === check);
   const probe = typeof check === 'string' ? (named?.written ?? named?.block) : check;
   if (probe?.kind === 'command') {

@@ -7,8 +7,8 @@ import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { fillTemplate, secretNameIn, variablesIn, withoutEmptyOptions } from '../../runbooks/format/template.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import type { ResolvedTargets } from '../../runbooks/system-file/resolved-targets.ts';
-import { KIT, PWD, RAM, variable } from './shell-words.ts';
-import { NoStockCommand, type StockVariable } from './stock-step.ts';
+import { KIT, PWD, RAM, variable } from './shell-syntax.ts';
+import { NoPrintedCommand, type PrintedVariable } from './printed-step.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -32,7 +32,7 @@ function describeParam(name: string, param: Param): string {
 
 export class RunbookValues {
   /** The parameters that a command has used, and that the operator must set first. */
-  readonly asked = new Map<string, StockVariable>();
+  readonly asked = new Map<string, PrintedVariable>();
   /** The secrets that a command has used. */
   readonly secrets = new Set<string>();
   readonly #params: ReadonlyMap<string, Param>;
@@ -62,21 +62,21 @@ export class RunbookValues {
     return `${RAM}/${name}`;
   }
 
-  /** @throws NoStockCommand */
+  /** @throws NoPrintedCommand */
   fill(text: string, more: Values = {}): string {
     const template = this.#scene.fill(text);
     const values = Object.fromEntries(variablesIn(template).map((name) => [name, more[name] ?? this.#valueOf(name)]));
     return inKit(fillTemplate(template, values, { in: 'argv' }));
   }
 
-  /** @throws NoStockCommand */
+  /** @throws NoPrintedCommand */
   fillAll(argv: readonly string[], more: Values = {}): string[] {
     return withoutEmptyOptions(argv, this.#known).map((word) => this.fill(word, more));
   }
 
   /**
    * For a step's own command. A parameter that is empty by default is there to be given in the incident.
-   * @throws NoStockCommand
+   * @throws NoPrintedCommand
    */
   fillCommand(argv: readonly string[], more: Values): string[] {
     const words = withoutEmptyOptions(argv, this.#known);
@@ -109,7 +109,7 @@ export class RunbookValues {
       return this.#ask(name, `the folder in "$KIT"/${KIT_PATHS.addedRunbooks} that has ${this.#file}`);
     if (this.#captured.has(name)) return variable(name);
     if (param === undefined)
-      throw new NoStockCommand('Only Blackstart can run this step, because it uses Blackstart itself or its files.');
+      throw new NoPrintedCommand('Only Blackstart can run this step, because it uses Blackstart itself or its files.');
     const text = defaultOf(param);
     return text === undefined ? this.#ask(name, describeParam(name, param)) : this.fill(text);
   }

@@ -1,6 +1,6 @@
 /** The steps that a recovery without Blackstart begins and ends with, once for all systems. */
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
-import { type StockStep, stockStep } from './stock-step.ts';
+import { type PrintedStep, printedStep } from './printed-step.ts';
 
 /** The programs of these steps that a Linux system may lack. */
 export const SHARED_PROGRAMS: readonly string[] = ['ssss-combine', 'age', 'age-keygen'];
@@ -10,9 +10,9 @@ export interface SharedFacts {
   threshold: number | null;
 }
 
-export function firstSteps({ threshold }: SharedFacts): StockStep[] {
+export function firstSteps({ threshold }: SharedFacts): PrintedStep[] {
   return [
-    stockStep('Open a shell', {
+    printedStep('Open a shell', {
       text: [
         'Use a Linux computer that can reach the backups and the new servers. Open bash as root, so that restored files keep their owners, and type all commands of this plan into that one shell. Backups are unpacked in a new folder in /var/tmp, so it needs room for them.',
         'After these commands, the shell prints FAILED whenever a command fails. Fix the cause and repeat the command before you continue.',
@@ -26,12 +26,12 @@ export function firstSteps({ threshold }: SharedFacts): StockStep[] {
       ],
       variables: [{ name: 'KIT', meaning: 'the absolute path of the recovery kit', example: '/media/usb/kit' }],
     }),
-    stockStep("Verify the kit's files", {
+    printedStep("Verify the kit's files", {
       text: ['This detects a corrupt or missing file. It does not verify the signature of the kit.'],
       commands: [`(cd "$KIT" && sed -nE 's/^(.{64})( [^ ]+){3} /\\1  /p' MANIFEST | sha256sum -c --quiet)`],
       expect: 'No output.',
     }),
-    stockStep("Install the kit's tools", {
+    printedStep("Install the kit's tools", {
       text: [
         'If the kit has no tools for this computer, install the packages ssss and age instead, and any other program that a later command lacks.',
       ],
@@ -45,7 +45,7 @@ export function firstSteps({ threshold }: SharedFacts): StockStep[] {
   ];
 }
 
-function keyStep(threshold: number | null): StockStep {
+function keyStep(threshold: number | null): PrintedStep {
   const isShared = threshold !== null && threshold > 1;
   const typed = 'When cat waits for input, type the key, which starts with AGE-SECRET-KEY. Press Enter, then Ctrl+D.';
   const advice = isShared
@@ -53,7 +53,7 @@ function keyStep(threshold: number | null): StockStep {
     : threshold === null
       ? `The snapshot key had no share sheets when this plan was made. The kit cannot be opened without that key. ${typed}`
       : `Open the sealed copy of the snapshot key. ${typed}`;
-  return stockStep(isShared ? 'Reconstruct the key' : 'Enter the key', {
+  return printedStep(isShared ? 'Reconstruct the key' : 'Enter the key', {
     text: [advice, 'The key is stored in memory, in the file that KEY names. It decrypts everything else in the kit.'],
     commands: [
       'RAM=$(mktemp -d /dev/shm/keys.XXXXXX) && KEY=$RAM/kit.key',
@@ -66,9 +66,9 @@ function keyStep(threshold: number | null): StockStep {
   });
 }
 
-export function lastSteps(): StockStep[] {
+export function lastSteps(): PrintedStep[] {
   return [
-    stockStep('Remove the keys and the unpacked backups', {
+    printedStep('Remove the keys and the unpacked backups', {
       text: [
         'Do this when all systems are recovered. If you lost a shell, also remove its folders /dev/shm/keys.* and /var/tmp/recovery.*. Then return the share sheets to their custodians.',
       ],

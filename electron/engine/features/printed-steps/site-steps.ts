@@ -1,4 +1,4 @@
-import type { StepList } from './stock-step.ts';
+import type { StepList } from './printed-step.ts';
 
 /** The steps of a rebuild that differ between a server and a cluster. Each adds its text and commands to the list. */
 export interface SiteSteps {

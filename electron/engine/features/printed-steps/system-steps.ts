@@ -10,7 +10,7 @@ import { prepareSteps } from './prepare-steps.ts';
 import { Procedure } from './procedure.ts';
 import { stepsOf } from './runbook-steps.ts';
 import { SHARED_PROGRAMS } from './shared-steps.ts';
-import type { StockFile, StockProcedure } from './stock-step.ts';
+import type { PrintedFile, PrintedProcedure } from './printed-step.ts';
 
 export interface StepSources {
   dataDir: string;
@@ -23,7 +23,7 @@ export interface StepSources {
 
 export interface SystemSteps {
   /** A rebuild comes first. They contain nothing that changes with a newer backup. */
-  procedures: StockProcedure[];
+  procedures: PrintedProcedure[];
   /** The programs that the commands run on the operator's computer, apart from POSIX utilities. */
   programs: string[];
   /** The id of the snapshot that `files` is made from. The kit must carry it. */
@@ -33,7 +33,7 @@ export interface SystemSteps {
    * @param key The snapshot key. It is only used if `snapshot` is set.
    * @throws EngineError `bad` if the snapshot is corrupt or the key is wrong
    */
-  files(key: Uint8Array | string): Promise<StockFile[]>;
+  files(key: Uint8Array | string): Promise<PrintedFile[]>;
 }
 
 /**
@@ -63,18 +63,18 @@ export function systemSteps(
         if (snapshot === null) throw new Error('a file was generated from a snapshot that does not exist');
         return (opened ??= store.open(snapshot, key));
       };
-      const files: StockFile[] = [];
+      const files: PrintedFile[] = [];
       for (const { procedure, printed } of all) files.push(...(await procedure.generate(open, variablesOf(printed))));
       return files;
     },
   };
 }
 
-const variablesOf = ({ stages }: StockProcedure): string[] => [
+const variablesOf = ({ stages }: PrintedProcedure): string[] => [
   ...new Set(stages.flatMap(({ steps }) => steps.flatMap(({ variables }) => variables.map(({ name }) => name)))),
 ];
 
-function describeRunbook(procedure: Procedure): { procedure: Procedure; printed: StockProcedure } {
+function describeRunbook(procedure: Procedure): { procedure: Procedure; printed: PrintedProcedure } {
   const { runbook, values } = procedure;
   const { id, title, scenario } = runbook.front;
   const ofPhases = runbook.phases.map((phase) => ({

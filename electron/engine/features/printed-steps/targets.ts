@@ -1,17 +1,17 @@
 /** Generates the shell function `on`, which runs a command on a target with the same wrappers as a run. */
-import type { PlaceOf } from '../../../contract/system.ts';
+import type { TargetOf } from '../../../contract/system.ts';
 import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
-import { asRoot, toArgv } from '../../runbooks/system-file/targets/command-words.ts';
-import type { PlacedCommand, ResolvedPlace } from '../../runbooks/system-file/targets/place-kind.ts';
+import { asRoot, toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
+import type { PlacedCommand, ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import type { RunbookValues } from './runbook-values.ts';
-import { ARGUMENTS, quote, quoteAll, toIdentifier } from './shell-words.ts';
+import { ARGUMENTS, quote, quoteAll, toIdentifier } from './shell-syntax.ts';
 
 /** `label` replaces the target's name, because the settings only apply to one step. */
 export type StepSettings = Pick<PlacedCommand, 'env' | 'cwd'> & { label: string };
 
 export interface Login {
   variable: string;
-  place: PlaceOf<'ssh'>;
+  place: TargetOf<'ssh'>;
 }
 
 /** A secret that a command names is copied into the host's memory for as long as the command runs. */
@@ -57,7 +57,7 @@ export class Targets {
    * Returns the words to type.
    * @param argv Its templates are already filled.
    */
-  on(place: ResolvedPlace | null, argv: readonly string[], settings?: StepSettings): string[] {
+  on(place: ResolvedTarget | null, argv: readonly string[], settings?: StepSettings): string[] {
     if (place === null || (place.definition === 'laptop' && settings === undefined)) return [...argv];
     const label = settings?.label ?? place.name;
     const isClient = WITH_CLIENTS.includes(kindOf(place.definition)) && place.behaviour.takes(argv);
@@ -68,7 +68,7 @@ export class Targets {
     return ['on', label, ...argv];
   }
 
-  #wrap(place: ResolvedPlace | null, command: PlacedCommand, program = ''): string {
+  #wrap(place: ResolvedTarget | null, command: PlacedCommand, program = ''): string {
     if (place === null) {
       const argv = this.#values.fillAll(toArgv(command));
       this.programs.add(argv[0] === ARGUMENTS ? program : (argv[0] ?? ''));

@@ -16,7 +16,7 @@ import {
 } from './shared-parts.ts';
 
 /** A longer list would push the signature off the page. */
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 const item = (command: string, ...rest: (string | Element)[]): Element => h('li', [h('b', command), ' ', ...rest]);
 
@@ -25,14 +25,14 @@ function describeCall({ systems }: PlanFacts): (string | Element)[] {
   const people = systems.flatMap(({ audiences }) => audiences.flatMap((one) => one.people));
   const phones = new Map(people.flatMap(({ name, phone }) => (phone === null ? [] : [[name, phone] as const])));
   const first = [...phones]
-    .slice(0, MOST_NAMED)
+    .slice(0, MAX_NAMED)
     .flatMap(([name, phone], index) => [index === 0 ? 'Start with ' : ', ', h('bdi', name), ` (${phone})`]);
   return [...first, `${first.length === 0 ? '' : '. '}The contacts are in section ${sectionNumber('contacts')}.`];
 }
 
 function describeShares(facts: PlanFacts): string {
   const used = [...new Set(facts.systems.flatMap((system) => listKeysOf(system, facts)))];
-  const named = used.slice(0, MOST_NAMED).flatMap(({ title, versions }) =>
+  const named = used.slice(0, MAX_NAMED).flatMap(({ title, versions }) =>
     versions.slice(0, 1).map((version) => {
       const holders = version.shares.flatMap(({ custodian, unusable }) => (unusable === null ? (custodian ?? []) : []));
       return `${title}: ${describeQuorum(version)}${holders.length === 0 ? '' : `, from ${joinWithAnd(holders)}`}.`;

@@ -2,7 +2,7 @@
 import { h } from 'hastscript';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import type { Paper } from '../../base/document/paper.ts';
-import { SIGN_BY_HAND } from '../../reports/signed-pages/paper.ts';
+import { SIGN_MANUALLY } from '../../reports/signed-pages/paper.ts';
 import { renderFirstPage } from './first-page.ts';
 import { renderLastSection, renderOverview } from './overview-sections.ts';
 import type { PlanFacts } from './plan-facts.ts';
@@ -23,7 +23,7 @@ export function planPaper(facts: PlanFacts, id: string, gaps: readonly PlanGap[]
   return {
     title,
     css: planCss(`${TITLE} · ${facts.at.slice(0, 10)} · Plan ID ${id}`, headers),
-    signers: SIGN_BY_HAND,
+    signers: SIGN_MANUALLY,
     body: renderFirstPage(facts, title, id, gaps),
     appendix: [h('div.plan', [...renderOverview(facts, gaps), ...systems, renderLastSection(facts)])],
   };

@@ -22,11 +22,11 @@ const PLAN_CSS = `
 const cssString = (text: string): string =>
   `"${text.replace(/[^\w .,-]/gu, (character) => `\\${(character.codePointAt(0) ?? 0).toString(16).padStart(6, '0')} `)}"`;
 
-const MOST_IN_MARGIN = 80;
+const MAX_IN_MARGIN = 80;
 
 function margin(box: string, text: string): string {
   const characters = Array.from(text);
-  const short = characters.length > MOST_IN_MARGIN ? `${characters.slice(0, MOST_IN_MARGIN).join('')}…` : text;
+  const short = characters.length > MAX_IN_MARGIN ? `${characters.slice(0, MAX_IN_MARGIN).join('')}…` : text;
   return `@${box}{content:${cssString(short)};font:10px "Inter Variable",Inter,"Liberation Sans",sans-serif;color:#3f4852}`;
 }
 

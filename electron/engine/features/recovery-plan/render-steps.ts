@@ -2,7 +2,7 @@
 import type { Element, ElementContent } from 'hast';
 import { h } from 'hastscript';
 import { inertTree } from '../../../contract/inert-markdown.ts';
-import type { StockProcedure, StockStep, StockVariable } from '../printed-steps/stock-step.ts';
+import type { PrintedProcedure, PrintedStep, PrintedVariable } from '../printed-steps/printed-step.ts';
 import { wrapCommand } from './wrap-command.ts';
 
 /** Fits the width of A4 and Letter at the font size of the plan's style. */
@@ -25,7 +25,7 @@ function renderCommand(command: string): Element {
   return h(command.startsWith('#') ? 'pre.advice' : 'pre.command', lines);
 }
 
-function renderVariable({ name, meaning, example }: StockVariable): Element {
+function renderVariable({ name, meaning, example }: PrintedVariable): Element {
   const how =
     example === null
       ? [`. Type `, h('code', `${name}=`), ' and the value.']
@@ -45,7 +45,7 @@ function renderProse(markdown: string): ElementContent[] {
   ];
 }
 
-function renderStep({ title, where, prose, text, commands, expect, variables }: StockStep, number: string): Element {
+function renderStep({ title, where, prose, text, commands, expect, variables }: PrintedStep, number: string): Element {
   return h('div.step', [
     h('h5', [h('span.tick'), `${number}  ${title}`, ...(where === null ? [] : [h('span.where', ` · ${where}`)])]),
     ...renderProse(prose),
@@ -56,11 +56,11 @@ function renderStep({ title, where, prose, text, commands, expect, variables }: 
   ]);
 }
 
-export const renderSteps = (steps: readonly StockStep[], section: number): Element[] =>
+export const renderSteps = (steps: readonly PrintedStep[], section: number): Element[] =>
   steps.map((step, index) => renderStep(step, `${section}.${index + 1}`));
 
 /** Steps are numbered through all procedures of a section, so that a number names one step of the plan. */
-export function renderProcedures(procedures: readonly StockProcedure[], section: number): Element[] {
+export function renderProcedures(procedures: readonly PrintedProcedure[], section: number): Element[] {
   let count = 0;
   return procedures.flatMap(({ title, scenario, stages }) => [
     h('h3.procedure', title),

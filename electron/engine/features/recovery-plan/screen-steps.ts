@@ -1,10 +1,10 @@
 /** Finds what a runbook's author wrote into a step, but a printed plan must not contain or rely on. */
 import { sep } from 'node:path';
-import type { StockProcedure, StockStep } from '../printed-steps/stock-step.ts';
+import type { PrintedProcedure, PrintedStep } from '../printed-steps/printed-step.ts';
 import { replaceUrlPasswords } from './safe-text.ts';
 
 export interface ScreenedSteps {
-  procedures: StockProcedure[];
+  procedures: PrintedProcedure[];
   /** The titles of the steps from which a password or token was removed. */
   stepsWithSecrets: string[];
   /** The titles of the steps that need a file on this laptop. */
@@ -23,7 +23,7 @@ function mask(text: string): string {
   return LITERAL_SECRETS.reduce((rest, secret) => rest.replace(secret, REMOVED), masked);
 }
 
-function withoutSecrets(step: StockStep): StockStep | null {
+function withoutSecrets(step: PrintedStep): PrintedStep | null {
   const { prose, text, commands } = step;
   if ([prose, ...text, ...commands].every((part) => mask(part) === part)) return null;
   const note = `A password or token was left out of this step. Type it in place of ${REMOVED}.`;
@@ -31,9 +31,9 @@ function withoutSecrets(step: StockStep): StockStep | null {
 }
 
 /** @param folders Those of this laptop. A step that acts on a server may use the same path there. */
-export function screenSteps(procedures: readonly StockProcedure[], folders: readonly string[]): ScreenedSteps {
+export function screenSteps(procedures: readonly PrintedProcedure[], folders: readonly string[]): ScreenedSteps {
   const steps = procedures.flatMap(({ stages }) => stages.flatMap((stage) => stage.steps));
-  const usesLaptop = ({ where, commands }: StockStep): boolean =>
+  const usesLaptop = ({ where, commands }: PrintedStep): boolean =>
     where === null &&
     commands.some((line) => folders.some((folder) => ` ${line}`.replace(/['"=]/gu, ' ').includes(` ${folder}${sep}`)));
   return {

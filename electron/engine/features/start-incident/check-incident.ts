@@ -9,12 +9,12 @@ import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { createTurns } from '../../base/platform/turns.ts';
-import type { CopyListings } from '../../recovery/point-selection/offer-copies.ts';
+import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { siteOfHost } from '../../runbooks/system-file/site-of.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { checkRebuildTarget } from '../test-targets/check-rebuild-target.ts';
-import { asPlaceTest, testPlaces } from '../test-targets/test-places.ts';
+import { asTargetTest, testTargets } from '../test-targets/test-targets.ts';
 import { namespaceOfRun } from './cluster-plans.ts';
 import { findConflicts, type Tenant } from './find-conflicts.ts';
 import { type PlannedSystem, planIncident } from './plan-incident.ts';
@@ -37,12 +37,16 @@ const ofRunbook = createTurns();
 export function checkIncident(
   folder: DataFolder,
   request: IncidentRequest,
-  listings: CopyListings = new Map(),
+  listings: RestorePointListings = new Map(),
 ): Promise<IncidentCheck> {
   return folder.library.withOneListing(() => checkAll(folder, request, listings));
 }
 
-async function checkAll(folder: DataFolder, request: IncidentRequest, listings: CopyListings): Promise<IncidentCheck> {
+async function checkAll(
+  folder: DataFolder,
+  request: IncidentRequest,
+  listings: RestorePointListings,
+): Promise<IncidentCheck> {
   const { systems } = await planIncident(folder, request, listings);
   const inLane = createTurns();
   const checked = await Promise.all(
@@ -61,7 +65,11 @@ async function checkAll(folder: DataFolder, request: IncidentRequest, listings: 
   };
 }
 
-async function checkSystem(folder: DataFolder, planned: PlannedSystem, listings: CopyListings): Promise<Checked> {
+async function checkSystem(
+  folder: DataFolder,
+  planned: PlannedSystem,
+  listings: RestorePointListings,
+): Promise<Checked> {
   const { system, runbook, locator: id, params, problem } = planned;
   const empty = { system, planned, rebuild: null, snapshot: null, disks: [] };
   try {
@@ -69,9 +77,9 @@ async function checkSystem(folder: DataFolder, planned: PlannedSystem, listings:
     if (isRebuild(runbook)) {
       const rebuild = await checkRebuildTarget(folder, id, params);
       const snapshot = new SnapshotCatalog(folder.dataDir).find(system, rebuild.snapshot?.id ?? '');
-      return { ...empty, targets: [asPlaceTest(rebuild)], rebuild, snapshot, disks: rebuild.disks ?? [] };
+      return { ...empty, targets: [asTargetTest(rebuild)], rebuild, snapshot, disks: rebuild.disks ?? [] };
     }
-    const tests = await ofRunbook(`${folder.dataDir}/${runbook.front.id}`, () => testPlaces(folder, id, params));
+    const tests = await ofRunbook(`${folder.dataDir}/${runbook.front.id}`, () => testTargets(folder, id, params));
     const { copies } = await folder.runs.prepare({ id, mode: 'live', params }, listings);
     const disks = tests.flatMap(({ room }) =>
       room === undefined ? [] : [{ mount: room.disk, free: room.free_bytes, needed: sumNeeds(room.needs, copies) }],

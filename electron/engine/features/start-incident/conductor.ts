@@ -10,7 +10,7 @@ import { readRunEvent } from '../../../contract/run/events.ts';
 import type { JournalEvent } from '../../audit-log/journal/journal.ts';
 import { admitRun } from '../../recovery/incident/admit-run.ts';
 import { findIncident, requireOpenIncident, toEntry } from '../../recovery/incident/incidents.ts';
-import { runsOf } from '../../recovery/incident/join-outage.ts';
+import { runsOf } from '../../recovery/incident/join-incident.ts';
 import {
   correctionsOf,
   isRecovered,

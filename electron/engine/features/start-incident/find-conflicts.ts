@@ -23,7 +23,7 @@ export interface Tenant {
 
 type Found = Pick<TargetConflict, 'about' | 'outcome' | 'text' | 'fix'> & { tenants: readonly Tenant[] };
 
-const MOST_NAMES = 5;
+const MAX_NAMES = 5;
 const ANOTHER_TARGET = 'Recover one of them separately, on another target.';
 
 const namesOf = (tenants: readonly Tenant[]): string => tenants.map(({ system }) => systemName(system)).join(' and ');
@@ -107,8 +107,8 @@ function ofNames(a: Tenant, b: Tenant): Found[] {
   );
   if (shared.length === 0) return [];
   const names = [...new Set(shared.map(({ name }) => name))];
-  const more = names.length > MOST_NAMES ? ` and ${names.length - MOST_NAMES} more` : '';
-  const text = `${namesOf([a, b])} both use ${names.slice(0, MOST_NAMES).join(', ')}${more}.`;
+  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
+  const text = `${namesOf([a, b])} both use ${names.slice(0, MAX_NAMES).join(', ')}${more}.`;
   const wereTogether = a.site !== null && a.site === b.site && a.snapshot?.runtime.kind !== 'kubernetes';
   const canShare = wereTogether || shared.every(({ isService }) => isService === true);
   const fix = canShare

@@ -1,7 +1,7 @@
 /** Finds the open incident that the selected systems join. */
 import type { IncidentRequest } from '../../../contract/incident-start.ts';
 import { requireOpenIncident } from '../../recovery/incident/incidents.ts';
-import { findOutageToJoin } from '../../recovery/incident/join-outage.ts';
+import { findOutageToJoin } from '../../recovery/incident/join-incident.ts';
 import { isRecovered, runsOfMember } from '../../recovery/incident/next-starts.ts';
 import { type IncidentRecord, readIncidents } from '../../recovery/incident/read-incidents.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';

@@ -4,7 +4,7 @@ import type { IncidentHandover } from '../../../contract/incident-start.ts';
 import { systemName } from '../../../contract/wording.ts';
 import type { NewEvent } from '../../audit-log/journal/journal.ts';
 import { requireOpenIncident, toEntry } from '../../recovery/incident/incidents.ts';
-import { runsOf } from '../../recovery/incident/join-outage.ts';
+import { runsOf } from '../../recovery/incident/join-incident.ts';
 import { readHandover, requireHandover, unlockHandover } from '../../recovery/run/manager/handover.ts';
 import { asEventData, type LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { handoverRefusal } from '../../recovery/run/rules/handover-refusal.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../../contract/restore-timeline.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { formatUtcDateTime, iso, systemName } from '../../../contract/wording.ts';
-import type { CopyListings } from '../../recovery/point-selection/offer-copies.ts';
+import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { parseIncidentTime } from '../../recovery/incident/incident-times.ts';
 import type { IncidentRecord } from '../../recovery/incident/read-incidents.ts';
 import { commonRestorePoint } from '../../recovery/incident/view-conduct.ts';
@@ -42,14 +42,14 @@ export interface IncidentPlan {
 }
 
 /** These limits keep the signs within one event of the audit log. */
-const MOST_SIGNS = 10;
+const MAX_SIGNS = 10;
 const SIGN_CHARACTERS = 300;
 
 /** @throws EngineError for an unknown system or incident, or an invalid restore point. */
 export async function planIncident(
   folder: DataFolder,
   request: IncidentRequest,
-  listings: CopyListings,
+  listings: RestorePointListings,
 ): Promise<IncidentPlan> {
   const now = folder.options.clock.now();
   const selected = selectSystems(folder, request).map((one, _, all) => withTarget(folder, one, all, request));
@@ -86,7 +86,7 @@ async function readTimeline(
   folder: DataFolder,
   { mode, params: given }: IncidentRequest,
   selected: readonly SelectedSystem[],
-  listings: CopyListings,
+  listings: RestorePointListings,
 ): Promise<{ timeline: RestoreTimeline; problems: Map<string, EngineError> }> {
   const problems = new Map<string, EngineError>();
   const params = Object.fromEntries(selected.map(({ locator, system }) => [locator, given?.[system] ?? {}]));
@@ -180,7 +180,7 @@ function tamperingOf({ signs, last_clean }: RestoreTimeline): Tampering | null {
   if (first === undefined) return null;
   return {
     first_sign_at: first.first_sign_at,
-    signs: signs.slice(0, MOST_SIGNS).map(describeSign),
+    signs: signs.slice(0, MAX_SIGNS).map(describeSign),
     last_clean,
   };
 }

@@ -5,9 +5,9 @@ import { durationSeconds } from '../../../contract/scalars.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { findSuspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
-import type { CopyListings } from '../../recovery/point-selection/offer-copies.ts';
+import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { scheduleNodes } from '../../recovery/incident/critical-path.ts';
-import { findWhatHappened } from '../../recovery/incident/join-outage.ts';
+import { findWhatHappened } from '../../recovery/incident/join-incident.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
@@ -17,12 +17,16 @@ import { listChoices, siteKeyOf } from './select-systems.ts';
 export function prepareIncident(
   folder: DataFolder,
   request: IncidentRequest,
-  listings: CopyListings = new Map(),
+  listings: RestorePointListings = new Map(),
 ): Promise<IncidentOutlook> {
   return folder.library.withOneListing(() => preview(folder, request, listings));
 }
 
-async function preview(folder: DataFolder, request: IncidentRequest, listings: CopyListings): Promise<IncidentOutlook> {
+async function preview(
+  folder: DataFolder,
+  request: IncidentRequest,
+  listings: RestorePointListings,
+): Promise<IncidentOutlook> {
   const plan = await planIncident(folder, request, listings);
   const ends = forecastEnds(folder, request, plan);
   const systems = await Promise.all(
@@ -71,7 +75,7 @@ async function prepareSystem(
   folder: DataFolder,
   { mode }: IncidentRequest,
   planned: PlannedSystem,
-  listings: CopyListings,
+  listings: RestorePointListings,
 ): Promise<Pick<SystemOutlook, 'run' | 'problem' | 'snapshot'>> {
   try {
     const run = await folder.runs.prepare({ id: planned.locator, mode, params: planned.params }, listings);

@@ -6,7 +6,7 @@ import type { RunPace } from '../../../contract/run/events.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { CopyListings } from '../../recovery/point-selection/offer-copies.ts';
+import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { admitRun, refuseJoining } from '../../recovery/incident/admit-run.ts';
 import { parseIncidentTime, parseIncidentTimes } from '../../recovery/incident/incident-times.ts';
 import {
@@ -16,7 +16,7 @@ import {
   requireOpenIncident,
   toEntry,
 } from '../../recovery/incident/incidents.ts';
-import { findGivenUp } from '../../recovery/incident/join-outage.ts';
+import { findGivenUp } from '../../recovery/incident/join-incident.ts';
 import { isRecovered, runsOfMember } from '../../recovery/incident/next-starts.ts';
 import type { IncidentRecord } from '../../recovery/incident/read-incidents.ts';
 import type { Answers } from '../../recovery/run/manager/answers.ts';
@@ -47,7 +47,7 @@ export async function recordStart(
   options: StartOptions,
 ): Promise<{ incident: string; runbooks: string[] }> {
   const { journal, people } = folder;
-  const listings: CopyListings = new Map();
+  const listings: RestorePointListings = new Map();
   const plan = await planIncident(folder, request, listings);
   requireSelection(folder, request, plan);
   const systems = await validateSystems(plan.systems, (one) =>
@@ -127,7 +127,11 @@ async function validateSystems(
 
 async function validateSystem(
   folder: DataFolder,
-  { request, listings, answers }: { request: IncidentStart; listings: CopyListings; answers: Answers | undefined },
+  {
+    request,
+    listings,
+    answers,
+  }: { request: IncidentStart; listings: RestorePointListings; answers: Answers | undefined },
   planned: PlannedSystem,
 ): Promise<ValidSystem> {
   if (planned.problem !== null) throw planned.problem;

@@ -2,13 +2,13 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { parseHostAddress } from '../../../contract/host-address.ts';
 import { isRebuild } from '../../../contract/step.ts';
-import type { Place } from '../../../contract/system.ts';
+import type { Target } from '../../../contract/system.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { soleValueIn } from '../../recovery/point-selection/copy-values.ts';
 import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
 import { paramsOfAddress } from '../../runbooks/system-file/rebuild/host-params.ts';
 import { hostOfSite, siteOfHost } from '../../runbooks/system-file/site-of.ts';
-import { defaultsOf, fillValues } from '../../runbooks/system-file/works-address.ts';
+import { defaultsOf, fillValues } from '../../runbooks/system-file/health-check-address.ts';
 import type { SelectedSystem } from './select-systems.ts';
 
 type Entries = [name: string, value: string][];
@@ -43,7 +43,7 @@ export function paramsOfTarget({ system, runbook, site, target }: SelectedSystem
   });
 }
 
-function movePlace(name: string, place: Place, move: Move): Entries {
+function movePlace(name: string, place: Target, move: Move): Entries {
   if (place === 'laptop') return [];
   const { site, to, fill } = move;
   if ('ssh' in place) return siteOfHost(fill(place.ssh), fill(place.port)) === site ? moveLogin(name, place, move) : [];
@@ -57,7 +57,7 @@ function movePlace(name: string, place: Place, move: Move): Entries {
   return 'host' in place && isOldHost(fill(place.host)) ? [[paramOf(name, 'host', place.host), to.host]] : [];
 }
 
-function moveLogin(name: string, { ssh, port }: Extract<Place, { ssh: string }>, { to, fill }: Move): Entries {
+function moveLogin(name: string, { ssh, port }: Extract<Target, { ssh: string }>, { to, fill }: Move): Entries {
   const host = ssh.slice(ssh.lastIndexOf('@') + 1);
   const oldUser = /^(.*)@/u.exec(fill(ssh))?.[1];
   // A parameter of the system's own can hold the user as well.

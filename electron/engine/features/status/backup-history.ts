@@ -1,7 +1,7 @@
 /** Lists a system's backups with their recent daily test results. No side effects. */
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
 import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
-import type { BackupHistory, NightState } from '../../../contract/system-view.ts';
+import type { BackupHistory, NightlyRunState } from '../../../contract/system-view.ts';
 import { DAY_MS, HOUR_MS, iso } from '../../../contract/wording.ts';
 import type { CountedCopy } from '../../backups/comparison/counts.ts';
 import { findRowsOfCopy } from '../../backups/comparison/rows-of-copy.ts';
@@ -11,7 +11,7 @@ import {
   isFaulty,
   isProof,
   madeAtOfMark,
-  type ProofMark,
+  type RestoreTestMark,
   SAME_TIME_MS,
   timeOfMark,
 } from '../../recovery/point-selection/proof-marks.ts';
@@ -20,9 +20,10 @@ import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
 const NIGHTS = 30;
 
 /** Testing an older restore point must not reduce the data loss, whatever time that backup states. */
-const madeAt = (mark: ProofMark): number => (mark.listed_at == null ? madeAtOfMark(mark) : Date.parse(mark.listed_at));
+const madeAt = (mark: RestoreTestMark): number =>
+  mark.listed_at == null ? madeAtOfMark(mark) : Date.parse(mark.listed_at);
 
-const isSuspect = (mark: ProofMark, suspicions: readonly Suspicion[]): boolean =>
+const isSuspect = (mark: RestoreTestMark, suspicions: readonly Suspicion[]): boolean =>
   isProof(mark) && findSuspicion(suspicions, timeOfMark(mark)) !== undefined;
 
 /** A test that passed on suspect data does not show that a clean backup exists, so it counts for no figure. */
@@ -40,7 +41,7 @@ export const withoutFalseAges = (backup: SystemBackup, now: number): SystemBacku
 });
 
 /** Excludes backups that passed once but failed a later test. */
-function listProofs({ marks }: SystemBackup): ProofMark[] {
+function listProofs({ marks }: SystemBackup): RestoreTestMark[] {
   const last = new Map(
     marks.map((mark) => [
       `${mark.path ?? ''} ${mark.label ?? ''} ${(mark.path ?? '').endsWith(mark.snapshot ?? '') ? '' : (mark.snapshot?.slice(0, 8) ?? '')}`,
@@ -51,7 +52,7 @@ function listProofs({ marks }: SystemBackup): ProofMark[] {
 }
 
 /** Returns the creation time of the latest verified backup (Unix time in milliseconds), or null. */
-export function newestProvenCopy(backup: SystemBackup): number | null {
+export function latestVerifiedBackup(backup: SystemBackup): number | null {
   const times = listProofs(backup).map(madeAt);
   return times.length === 0 ? null : Math.max(...times);
 }
@@ -85,14 +86,14 @@ export function findRecoverablePoint(backup: SystemBackup): RecoverablePoint | n
   return points.toSorted((a, b) => a.at - b.at).at(-1) ?? null;
 }
 
-function findLatestResult({ marks }: SystemBackup): ProofMark | null {
-  let latest: ProofMark | null = null;
+function findLatestResult({ marks }: SystemBackup): RestoreTestMark | null {
+  let latest: RestoreTestMark | null = null;
   for (const mark of marks) if (latest === null || supersedes(mark, latest)) latest = mark;
   return latest;
 }
 
 /** Returns the current result for the latest backup if it is a failure, otherwise null. */
-export function findFailure(backup: SystemBackup): ProofMark | null {
+export function findFailure(backup: SystemBackup): RestoreTestMark | null {
   const latest = findLatestResult(backup);
   return latest?.outcome === 'fail' ? latest : null;
 }
@@ -103,14 +104,14 @@ export function isFromPastAttack(backup: SystemBackup, suspicions: readonly Susp
   return latest !== null && findSuspicion(suspicions, timeOfMark(latest))?.until != null;
 }
 
-function supersedes(mark: ProofMark, earlier: ProofMark): boolean {
+function supersedes(mark: RestoreTestMark, earlier: RestoreTestMark): boolean {
   // A check always tests the latest backup, but a manual test may use an older one.
   if (mark.check === null && madeAt(mark) < madeAt(earlier) - SAME_TIME_MS) return false;
   // Only a test that read the files can clear a ransomware alert.
   return earlier.fault !== 'ransomware' || mark.fault === 'ransomware' || isRestoredLevel(mark.level);
 }
 
-function stateOf(mark: ProofMark | undefined, suspicions: readonly Suspicion[]): NightState {
+function stateOf(mark: RestoreTestMark | undefined, suspicions: readonly Suspicion[]): NightlyRunState {
   if (mark === undefined) return 'untried';
   if (isSuspect(mark, suspicions)) return 'suspect';
   if (mark.fault === 'missing' || mark.fault === 'too-old') return 'no-copy';
@@ -146,7 +147,7 @@ export function toHistory(
     check,
     title,
     at,
-    proven_copy_at: iso(newestProvenCopy(withoutSuspect(backup, suspicions))),
+    proven_copy_at: iso(latestVerifiedBackup(withoutSuspect(backup, suspicions))),
     has_wal_archive: backup.hasWalArchive,
     nights,
   };

@@ -1,12 +1,12 @@
 /** Collects the facts for the home view. `status` loads this, so it must not import escrow code statically. */
 import type { HomeView } from '../../../contract/home.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { hasProvenBackup } from '../../checks/restore-test/read-proofs.ts';
-import { readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { hasVerifiedBackup } from '../../checks/restore-test/read-restore-tests.ts';
+import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { listUnloaded } from '../../runbooks/format/library.ts';
 import type { SystemsReader } from '../../data-folder/open/systems-reader.ts';
-import { listDueDrills } from '../../data-folder/exercises/due-drills.ts';
+import { listDueExercises } from '../../data-folder/exercises/due-drills.ts';
 import { readTimer } from '../../data-folder/open/read-timer.ts';
 import { hasEnrolledKey } from './escrow-facts.ts';
 import { createHomeView } from './home-view.ts';
@@ -28,15 +28,15 @@ export async function loadHome(folder: SystemsReader, now: number, chosen?: read
     now,
     examples: { hidden: true, runbooks: [] },
     readiness: new Map(runbooks.map((runbook) => [runbook.front.id, folder.readiness(runbook)])),
-    drills: listDueDrills(runbooks, runs, now),
+    drills: listDueExercises(runbooks, runs, now),
     kit: [],
     people: folder.people().flatMap(({ name, revoked_at }) => (revoked_at === null ? [name] : [])),
-    hasProvenBackup: hasProvenBackup(folder.journal),
+    hasVerifiedBackup: hasVerifiedBackup(folder.journal),
     hasTimer: readTimer(folder) !== null,
     dead: folder.outage().dead,
     incidents: folder.incidents.listCurrent(),
     findings: folder.improvementPlan().findings,
-    marks: readProofMarks(folder.journal),
+    marks: readRestoreTestMarks(folder.journal),
     suspicions: readSuspicions(folder),
   });
 }

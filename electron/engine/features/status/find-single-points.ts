@@ -2,7 +2,7 @@
 import { createSinglePoint, type SinglePoint, worstFirst } from '../../../contract/single-points.ts';
 import { joinWithAnd } from '../../../contract/wording.ts';
 import { LAPTOP_SITE, listSitesOfSystem, type Site } from '../../runbooks/system-file/site-of.ts';
-import { type BackupPlace, placeBackups, type PlacedBackup } from './backup-places.ts';
+import { type BackupPlace, placeBackups, type PlacedBackup } from './backup-locations.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
 import { type KnownWays, listRecoveryNeeds, THIS_LAPTOP } from './recovery-needs.ts';
 

@@ -13,7 +13,7 @@ import { linesOfRunbook } from '../../../contract/run/lines.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { joinWithAnd, systemName, pluralize, formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
-import { idsByTitle, lastDrill, runbooksOf, type SystemFacts, systemRow } from './system-row.ts';
+import { idsByTitle, lastExercise, runbooksOf, type SystemFacts, systemRow } from './system-row.ts';
 
 export interface HomeFacts extends SystemFacts {
   examples: { hidden: boolean; runbooks: readonly Runbook[] };
@@ -21,7 +21,7 @@ export interface HomeFacts extends SystemFacts {
   kit: HomeView['kit'];
   /** Names of the currently enrolled people. */
   people: readonly string[];
-  hasProvenBackup: boolean;
+  hasVerifiedBackup: boolean;
   hasTimer?: boolean;
   dead: readonly string[];
   /** Most urgent first. */
@@ -37,7 +37,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
   const samples = examples.runbooks.filter(({ front }) => front.id !== DEMO_ID);
   const exampleRows = examples.hidden ? [] : systemRows({ ...facts, runbooks: samples });
   const hasOwnRun = facts.runs.some(({ runbook }) => !isDemoId(runbook.id));
-  const isFresh = !hasOwnRun && facts.people.length === 0 && !facts.hasProvenBackup;
+  const isFresh = !hasOwnRun && facts.people.length === 0 && !facts.hasVerifiedBackup;
   const open = liveFirst(facts.runs.filter(({ state }) => state !== 'succeeded' && state !== 'aborted'));
   const incidents = liveFirst((facts.incidents ?? []).filter(({ state }) => state === 'open'));
   const urgent = mostUrgentWork(incidents[0], open[0]);
@@ -50,7 +50,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
     ...(report?.wrong_clock === undefined ? {} : { wrong_clock: report.wrong_clock }),
     setup: {
       people: [...facts.people],
-      has_proven_backup: facts.hasProvenBackup,
+      has_proven_backup: facts.hasVerifiedBackup,
       ...(facts.kitKey === undefined ? {} : { kit_key: facts.kitKey }),
     },
     systems,
@@ -94,7 +94,7 @@ function viewDemo({ examples, runs }: HomeFacts): HomeView['demo'] {
   const demo = examples.runbooks.filter(({ front }) => front.id === DEMO_ID);
   return {
     stages: demo.flatMap(linesOfRunbook).map(({ title, steps }) => ({ title, steps: steps.length })),
-    result: lastDrill(demo, runs),
+    result: lastExercise(demo, runs),
   };
 }
 
@@ -117,10 +117,10 @@ function liveFirst<T extends { mode: string }>(things: readonly T[]): T[] {
 
 type Headline = { headline: string; detail: string };
 
-const MOST_NAMES_IN_HEADLINE = 4;
+const MAX_NAMES_IN_HEADLINE = 4;
 
 const nameOrCount = (names: readonly string[]): string =>
-  names.length > MOST_NAMES_IN_HEADLINE ? `${names.length} systems` : joinWithAnd(names);
+  names.length > MAX_NAMES_IN_HEADLINE ? `${names.length} systems` : joinWithAnd(names);
 
 function incidentHeadline({ title, mode, total, members }: IncidentView, systems: readonly SystemRow[]): Headline {
   const names = (states: readonly string[]): string[] => [

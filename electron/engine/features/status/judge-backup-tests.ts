@@ -8,7 +8,7 @@ import {
   findFailure,
   findRecoverablePoint,
   isFromPastAttack,
-  newestProvenCopy,
+  latestVerifiedBackup,
   withoutSuspect,
 } from './backup-history.ts';
 
@@ -38,7 +38,7 @@ export function judgeBackupTests(
   { system, suspicions }: { system: string; suspicions: readonly Suspicion[] } = { system: '', suspicions: [] },
 ): BackupTests {
   const needed = backups.filter(({ isNeeded }) => isNeeded).map((backup) => withoutSuspect(backup, suspicions));
-  const copies = needed.map(newestProvenCopy);
+  const copies = needed.map(latestVerifiedBackup);
   const oldest = copies.length === 0 || copies.includes(null) ? null : Math.min(...copies.map((made) => made ?? 0));
   const hasLateCopy = downSince !== null && copies.some((made) => made !== null && made > downSince);
   const loss = measureLoss(needed, downSince ?? now, rpoSeconds);
@@ -138,7 +138,7 @@ function findProblem(backups: readonly SystemBackup[], latest: string, isTooOld:
       : { code: 'optional-failed', state: 'warning', summary };
   }
   const needed = backups.filter(({ isNeeded }) => isNeeded);
-  if (needed.some((backup) => backup.marks.at(-1)?.isDoubted === true && newestProvenCopy(backup) === null))
+  if (needed.some((backup) => backup.marks.at(-1)?.isDoubted === true && latestVerifiedBackup(backup) === null))
     return {
       code: 'unverified',
       state: 'warning',
@@ -151,7 +151,9 @@ function findProblem(backups: readonly SystemBackup[], latest: string, isTooOld:
       state: 'not-checked',
       summary: `${latest} That exceeds the RPO. A newer backup may exist, but none has been verified.`,
     };
-  const unrestored = needed.find(({ at }) => !backups.some((one) => one.at === at && newestProvenCopy(one) !== null));
+  const unrestored = needed.find(
+    ({ at }) => !backups.some((one) => one.at === at && latestVerifiedBackup(one) !== null),
+  );
   return unrestored === undefined
     ? null
     : {

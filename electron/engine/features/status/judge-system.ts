@@ -15,7 +15,7 @@ import type { CheckResult } from '../../../contract/readiness.ts';
 import type { RecoveryTime } from '../../../contract/recovery-time.ts';
 import type { ReadinessState } from '../../../contract/vocabulary.ts';
 import { DAY_MS, formatAgo, systemName } from '../../../contract/wording.ts';
-import { PLACE_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
+import { TARGET_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
 import type { Downtime } from './downtime.ts';
 import { judgePrerequisites, type PrerequisiteFacts } from './judge-prerequisites.ts';
 import type { SnapshotFacts } from './read-laptop-facts.ts';
@@ -206,11 +206,11 @@ function findUnchecked(facts: VerdictFacts, prerequisites: Prerequisites): Findi
 
 /** Target checks are only warnings, but a restore in place depends on them. */
 function describeTargets(checks: readonly CheckResult[]): string {
-  const targets = checks.filter(({ id, kind }) => kind === 'command' && id.startsWith(PLACE_CHECK_PREFIX));
+  const targets = checks.filter(({ id, kind }) => kind === 'command' && id.startsWith(TARGET_CHECK_PREFIX));
   const open = targets.find(({ outcome, expired }) => outcome !== 'pass' || expired);
   if (open === undefined) return '';
   const isUntested = open.checked_at === null || open.expired;
-  return `Target ${open.id.slice(PLACE_CHECK_PREFIX.length)} ${isUntested ? 'is not checked' : 'was not reachable'}.`;
+  return `Target ${open.id.slice(TARGET_CHECK_PREFIX.length)} ${isUntested ? 'is not checked' : 'was not reachable'}.`;
 }
 
 export function isCurrent({ at }: Attempt, now: number): boolean {

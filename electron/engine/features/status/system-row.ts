@@ -2,7 +2,7 @@
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { compareTitles } from '../../runbooks/format/compare-titles.ts';
-import type { ScheduledDrill } from '../../../contract/drill.ts';
+import type { ScheduledExercise } from '../../../contract/drill.ts';
 import type { SystemRow } from '../../../contract/home.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
@@ -11,7 +11,7 @@ import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
 import { isReadyToRun, type ProofLevel, type ReadinessState } from '../../../contract/vocabulary.ts';
-import type { ProofMark } from '../../recovery/point-selection/proof-marks.ts';
+import type { RestoreTestMark } from '../../recovery/point-selection/proof-marks.ts';
 import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { findDowntime } from './downtime.ts';
@@ -32,10 +32,10 @@ export interface SystemFacts extends LaptopFacts {
   readiness: ReadonlyMap<string, ReadinessReport>;
   /** Latest first. For finished runs, only those that `selectLatestRuns` chooses are required. */
   runs: readonly RunSummary[];
-  drills: readonly ScheduledDrill[];
+  drills: readonly ScheduledExercise[];
   /** Open incidents first, then latest first within each group. */
   incidents?: readonly IncidentView[];
-  marks: readonly ProofMark[];
+  marks: readonly RestoreTestMark[];
   /** Derived from all systems, also if `runbooks` has only those of one. */
   suspicions?: Suspicions;
   /** Unix time in milliseconds. */
@@ -70,7 +70,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
   const why = summariseChecks(reports);
   const ids = withParts(runbooks).map(({ front }) => front.id);
   const runs = facts.runs.filter(({ runbook }) => ids.includes(runbook.id));
-  const drill = lastDrill(withParts(runbooks), runs);
+  const drill = lastExercise(withParts(runbooks), runs);
   const objectives = objectivesOf(runbooks, drill);
   const attempts = listAttempts(runs, facts.nightlyRehearsals(system), settings !== undefined, runbooks);
   const measured = chooseRecoveryTime(runs, settings === undefined ? [] : attempts);
@@ -109,7 +109,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     ...namesOf(system, inherited, runbooks),
     ...(isOutdated ? { state: 'NOT_READY', why: judged.because } : { state, why }),
     checked: reports.some(({ checks }) => checks.some(({ checked_at }) => checked_at !== null)),
-    backup: newestBackup(reports),
+    backup: latestBackup(reports),
     key: keyLevel(reports),
     single_points: facts.singlePoints(runbooks),
     last_drill: drill,
@@ -159,7 +159,7 @@ function level(check: CheckResult): ProofLevel | null {
   return factsOf(check.evidence).level ?? null;
 }
 
-function newestBackup(reports: readonly ReadinessReport[]): SystemRow['backup'] {
+function latestBackup(reports: readonly ReadinessReport[]): SystemRow['backup'] {
   const check = reports
     .flatMap(({ checks }) => checks)
     .find(({ kind, checked_at }) => kind === 'backup' && checked_at !== null);
@@ -178,7 +178,7 @@ function keyLevel(reports: readonly ReadinessReport[]): SystemRow['key'] {
   return proven === undefined ? null : { level: 'L4', at: proven.checked_at };
 }
 
-export function lastDrill(runbooks: readonly Runbook[], runs: readonly RunSummary[]): SystemRow['last_drill'] {
+export function lastExercise(runbooks: readonly Runbook[], runs: readonly RunSummary[]): SystemRow['last_drill'] {
   const ids = runbooks.map(({ front }) => front.id);
   const run = runs.find((one) => ids.includes(one.runbook.id) && isMeasuredRecovery(one));
   if (run !== undefined) {
@@ -211,7 +211,7 @@ export function lastDrill(runbooks: readonly Runbook[], runs: readonly RunSummar
   };
 }
 
-function nextDue(ids: readonly string[], drills: readonly ScheduledDrill[]): SystemRow['next_due'] {
+function nextDue(ids: readonly string[], drills: readonly ScheduledExercise[]): SystemRow['next_due'] {
   const next = drills.filter(({ runbook }) => ids.includes(runbook)).sort((a, b) => compareCodeUnits(a.at, b.at))[0];
   return next === undefined
     ? null

@@ -7,8 +7,8 @@ import type { SystemPlace, SystemView } from '../../../contract/system-view.ts';
 import { describePeriod } from './typed-period.ts';
 import { CountsStore } from '../../backups/comparison/kept-counts.ts';
 import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
-import { readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
-import { runbookFolder, valuesOfPlaces } from '../../recovery/run/manager/start.ts';
+import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { runbookFolder, valuesOfTargets } from '../../recovery/run/manager/start.ts';
 import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
 import { addressCapture, hostParam } from '../../runbooks/system-file/rebuild/outside-databases.ts';
@@ -20,8 +20,8 @@ import { valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
 import { findPlannedRehearsal } from '../../data-folder/exercises/due-drills.ts';
 import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
 import { toHistory } from './backup-history.ts';
-import { PLACE_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
-import { WORKS_ADDRESS } from '../../runbooks/system-file/works-address.ts';
+import { TARGET_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
+import { HEALTH_CHECK_ADDRESS } from '../../runbooks/system-file/health-check-address.ts';
 import { compareTitles } from '../../runbooks/format/compare-titles.ts';
 import { viewSnapshot } from './snapshot-view.ts';
 import { prerequisiteOf } from './system-checks.ts';
@@ -54,7 +54,7 @@ export function viewSystem(folder: DataFolder, row: SystemRow): SystemView {
     not_needed,
     no_master_key: masterKey !== undefined && 'none' in masterKey ? masterKey.none : null,
     drill_every: every === undefined ? null : describePeriod(every),
-    backups: listSystemBackups(runbooks, readProofMarks(folder.journal)).map((backup) =>
+    backups: listSystemBackups(runbooks, readRestoreTestMarks(folder.journal)).map((backup) =>
       toHistory(backup, counted, suspicions, now),
     ),
     places: listPlaces(folder, runbooks),
@@ -122,7 +122,7 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPla
       outcome,
       checked_at: at = null,
       summary = '',
-    } = checks.find(({ id, checked_at }) => id === `${PLACE_CHECK_PREFIX}${name}` && checked_at !== null) ?? {};
+    } = checks.find(({ id, checked_at }) => id === `${TARGET_CHECK_PREFIX}${name}` && checked_at !== null) ?? {};
     return {
       name,
       title: fillForDisplay(describePlace(scene.place(name)), { values, captures: new Set() }),
@@ -130,7 +130,7 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPla
       tested: outcome === undefined || at === null ? null : { outcome, at, summary },
     };
   });
-  const loose = fields(valuesOfPlaces(runbook).filter((name) => name !== WORKS_ADDRESS));
+  const loose = fields(valuesOfTargets(runbook).filter((name) => name !== HEALTH_CHECK_ADDRESS));
   return places.length > 0 || loose.length === 0
     ? places
     : [{ name: 'server', title: loose.map(({ value }) => value).join(', '), fields: loose, tested: null }];

@@ -17,7 +17,7 @@ export interface AppKey {
 }
 
 /** Each attempt spawns several processes. */
-const MOST_VARIABLES = 12;
+const MAX_VARIABLES = 12;
 const SHORTEST_KEY = 8;
 const LIKELY_NAMES = [/CRYPT|FERNET|(?:APP|MASTER|SECRET)_?KEY/iu, /KEY|SECRET/iu, /./u];
 
@@ -40,7 +40,7 @@ export function readAppKeys(written: string): AppKey[] {
   if (variable === undefined) {
     const rank = ({ source }: AppKey): number => LIKELY_NAMES.findIndex((name) => name.test(source.variable ?? ''));
     const likely = variables.filter(({ key }) => key.length >= SHORTEST_KEY).sort((a, b) => rank(a) - rank(b));
-    return [...likely.slice(0, MOST_VARIABLES), { source: { file }, key: normalizeSecret(bytes) }];
+    return [...likely.slice(0, MAX_VARIABLES), { source: { file }, key: normalizeSecret(bytes) }];
   }
   bytes.fill(0);
   const named = variables.filter(({ source, key }) => source.variable === variable && key.length > 0);

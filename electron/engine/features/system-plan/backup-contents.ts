@@ -31,12 +31,12 @@ export interface TestedBackup extends BackupContents {
   ownKey: string | undefined;
 }
 
-const MOST_DATABASES = 20;
+const MAX_DATABASES = 20;
 
 export const partOf = ({ name, isPart }: OpenedContent): string => (isPart ? name : '');
 
 export function databasesIn({ restored }: OpenedContent) {
-  const named = restored?.databases?.filter(({ role }) => role === 'application').slice(0, MOST_DATABASES) ?? [];
+  const named = restored?.databases?.filter(({ role }) => role === 'application').slice(0, MAX_DATABASES) ?? [];
   return named.length > 0 || restored === null ? named : [{ name: null, query: restored.query }];
 }
 

@@ -5,7 +5,7 @@
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { actionsOf, type StepBlock } from '../../../contract/step.ts';
@@ -62,7 +62,7 @@ export function checkKeepRequest(
 }
 
 function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
-  if (engine === null || !isProven(outcome))
+  if (engine === null || !isVerified(outcome))
     throw new EngineError('refused', 'The runbook was not saved because the backup is not verified.', {
       hint: 'Test a backup that restores successfully, then save.',
     });
@@ -72,7 +72,7 @@ function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
     });
 }
 
-export async function saveProofsAsSystem(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
+export async function saveRestoreTestsAsSystem(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
   const { files, parts } = checkKeepRequest(folder, request);
   withDiskErrors('saving the runbook', () => {
     createFolderDurably(dirname(files.path));

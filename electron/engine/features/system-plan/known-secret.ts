@@ -10,7 +10,7 @@ import { likelyCiphers } from '../../snapshots/checks/master-key/likely-ciphers.
 import type { AppKey } from './app-key.ts';
 
 export const APP_SECRET = 'app_key';
-const MOST_VALUES = 20;
+const MAX_VALUES = 20;
 
 const isFiles = ({ backup }: BackupProof): boolean => unitsOf(backup).item === 'file';
 
@@ -38,7 +38,7 @@ export function canaryRowAssertion(proof: BackupProof, place: string, value: str
 export function storedSecretQuery(proof: BackupProof, place: string): string {
   if (isFiles(proof)) return `read ${place}`;
   const { from, column } = findColumn(proof, place);
-  return `SELECT t.${column} FROM ${from} t WHERE length(t.${column}) > 0 LIMIT ${MOST_VALUES}`;
+  return `SELECT t.${column} FROM ${from} t WHERE length(t.${column}) > 0 LIMIT ${MAX_VALUES}`;
 }
 
 /**
@@ -50,7 +50,7 @@ export async function detectCipher(
   { stored, keys, value, now }: { stored: string; keys: readonly AppKey[]; value: string | undefined; now: number },
   options: KeyChildOptions,
 ): Promise<AppKey & { answer: KnownAnswer }> {
-  const values = stored.split('\n').slice(0, MOST_VALUES);
+  const values = stored.split('\n').slice(0, MAX_VALUES);
   const samples = values.map((one) => toSample(Buffer.from(one)));
   for (const one of keys) {
     const tryOn = (answer: unknown) =>
@@ -63,7 +63,7 @@ export async function detectCipher(
         'bad',
         'Nothing was saved: the key decrypts the stored secret, but the value does not match.',
         {
-          hint: `Check the expected value, or omit it. Only the first ${MOST_VALUES} rows are compared.`,
+          hint: `Check the expected value, or omit it. Only the first ${MAX_VALUES} rows are compared.`,
         },
       );
     }

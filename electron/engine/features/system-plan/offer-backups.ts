@@ -1,10 +1,10 @@
 /** Lists the backups that may cover each data item, and selects those that the evidence leaves no doubt about. */
 import type { BackupChoice } from '../../../contract/add-system.ts';
-import { isProven } from '../../../contract/nightly.ts';
-import type { ProofNode } from '../../../contract/proof-tree.ts';
+import { isVerified } from '../../../contract/nightly.ts';
+import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { type DataMatch, matchDatabase, matchFolder } from '../../snapshots/inventory/match-data.ts';
-import { serverOf } from '../../runbooks/system-file/rebuild/data-of-place.ts';
+import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { DataSamples } from '../../snapshots/sources/sample-data.ts';
 import type { TestedBackup } from './backup-contents.ts';
 import type { KnownPage } from './health-check/backup-texts.ts';
@@ -102,13 +102,13 @@ function mostFrequentFirst(offers: readonly OfferedBackup[]): OfferedBackup[] {
  * verified, or is not the latest of its series.
  */
 function locatePart(
-  nodes: readonly ProofNode[],
+  nodes: readonly RestoreTestNode[],
   part: string,
   madeAt: string,
 ): { patterns: string[]; made_at: string } | null {
   const node = nodes.find(({ name }) => `${part}/`.startsWith(`${name}/`));
   if (node === undefined) return { patterns: part === '' ? [] : [toOnly(part)], made_at: madeAt };
-  if (node.is_superseded === true || (node.name === part && !isProven(node.outcome))) return null;
+  if (node.is_superseded === true || (node.name === part && !isVerified(node.outcome))) return null;
   const { made_at: own = madeAt } = node;
   const inner = locatePart(
     node.parts,

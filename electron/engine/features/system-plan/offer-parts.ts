@@ -1,10 +1,10 @@
 /** Lists the parts of a verified backup that can be restored separately, each with a suggested target. */
 import { posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { ProofNode } from '../../../contract/proof-tree.ts';
+import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { isSharedFolder, type SystemPart } from '../../../contract/system-answers.ts';
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import { FILES, MONGO_COLLECTIONS } from '../../backups/contents/content.ts';
 import { hasSystemDumpName, hasOnlySystemData } from '../../backups/contents/system-dumps.ts';
 import { MYSQL, POSTGRES, SQLITE } from '../../backups/contents/sql-dialects.ts';
@@ -35,7 +35,7 @@ const toDatabaseName = (name: string): string => name.replace(/\W+/gu, '_').slic
 
 export function offerParts(proof: BackupProof): SystemPart[] {
   const { engine } = proof.backup;
-  if (engine === null || engine === 'velero' || !isProven(proof.outcome)) return [];
+  if (engine === null || engine === 'velero' || !isVerified(proof.outcome)) return [];
   const offers = FORMATS[engine].content === FILES ? offerFiles(proof) : offerDatabases(proof, engine);
   return offers.map((offer, index) => ({ ...offer, id: `${proof.id}/${index + 1}` }));
 }
@@ -87,7 +87,7 @@ export const toOnly = (path: string): string =>
   toWritablePattern(withoutDates(path.replace(/\/$/u, '').replace(/[*?[\]]/gu, '?')));
 
 /** The pattern of a dated part also matches other versions, unless one of those is a series of its own. */
-export function patternOfPart(name: string, siblings: readonly ProofNode[]): string {
+export function patternOfPart(name: string, siblings: readonly RestoreTestNode[]): string {
   if (!isDated(name)) return toOnly(name);
   const isDistinct = (pattern: string): boolean =>
     siblings.filter((one) => one.is_superseded !== true && matchesPath(pattern, one.name)).length <= 1;
@@ -119,9 +119,14 @@ function offerFiles(proof: BackupProof): Offer[] {
 }
 
 /** @param above Pattern of the containing archive, with a trailing slash. */
-function offerInner(nodes: readonly ProofNode[], above: string, roots: readonly string[], backup: string): Offer[] {
+function offerInner(
+  nodes: readonly RestoreTestNode[],
+  above: string,
+  roots: readonly string[],
+  backup: string,
+): Offer[] {
   return nodes.flatMap(({ name, title, engine, outcome, parts, is_superseded }): Offer[] => {
-    if (engine === undefined || is_superseded === true || !isProven(outcome) || 'repository' in FORMATS[engine])
+    if (engine === undefined || is_superseded === true || !isVerified(outcome) || 'repository' in FORMATS[engine])
       return [];
     const path = `${above}${name}`;
     const only = `${above}${patternOfPart(name, nodes)}`;

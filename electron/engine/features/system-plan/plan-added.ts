@@ -2,12 +2,12 @@
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { AddSettings } from '../../../contract/add-system.ts';
-import type { Works } from '../../../contract/application.ts';
+import type { HealthCheck } from '../../../contract/application.ts';
 import { unitsOf } from '../../../contract/prove.ts';
 import type { Site } from '../../../contract/rebuild.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
-import type { Place, PlaceOf, SnapshotSettings, SystemFile } from '../../../contract/system.ts';
+import type { Target, TargetOf, SnapshotSettings, SystemFile } from '../../../contract/system.ts';
 import { type Author, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
@@ -30,13 +30,13 @@ export interface AddedSystemRequest {
   system: string;
   systemPath: string;
   existing: OwnSystemFile | null;
-  host: Place;
+  host: Target;
   snapshot: SnapshotSettings;
   deployment: Deployment;
   settings: AddSettings;
   covers: readonly { item: string; offer: OfferedBackup }[];
   /** The cluster that rehearses the rebuild of a namespace. */
-  sandbox: PlaceOf<'kubernetes'> | null;
+  sandbox: TargetOf<'kubernetes'> | null;
   author: Author;
 }
 
@@ -160,7 +160,7 @@ function toTried(offers: readonly OfferedBackup[]): TriedBackup {
 }
 
 /** Returns the health check as a person edits it. A command has no URL. */
-export function healthSettingsOf(works: Works | undefined): Pick<AddSettings, 'url' | 'text'> | null {
+export function healthSettingsOf(works: HealthCheck | undefined): Pick<AddSettings, 'url' | 'text'> | null {
   if (works === undefined) return null;
   if ('run' in works) return works.expect === undefined ? null : { url: '', text: '' };
   return works.contains === undefined ? null : { url: works.http, text: works.contains };

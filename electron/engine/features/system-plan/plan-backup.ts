@@ -1,6 +1,6 @@
 /** Builds the system file entry for a verified backup: its location, key and required contents. */
 import type { SecretSpec } from '../../../contract/front-matter.ts';
-import { isProven } from '../../../contract/nightly.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 import { unitsOf, locationOf } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { Backup } from '../../../contract/system.ts';
@@ -148,6 +148,6 @@ export function recordTests({ readiness }: DataFolder, runbook: Runbook, backups
     // In a dump with several databases, the user may have deselected the one that has the checks.
     if (!runbook.checks.some((one) => one.id === check)) return null;
     const result = readiness.recordProof(runbook, check, proof).checks.find((one) => one.id === check);
-    return isProven(proof.outcome) ? (result?.expires_at ?? null) : null;
+    return isVerified(proof.outcome) ? (result?.expires_at ?? null) : null;
   });
 }

@@ -4,7 +4,7 @@ import { dirname, join, posix } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { isOnServer, type PartAnswer, parseDatabase, type SystemPart } from '../../../contract/system-answers.ts';
-import { Place } from '../../../contract/system.ts';
+import { Target } from '../../../contract/system.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import { backupName } from '../../backups/names/series.ts';
@@ -67,7 +67,7 @@ const START_SERVER = {
   prose:
     'WAL replay is complete. Run `chown -R postgres: FOLDER` on the data directory, review postgresql.conf and pg_hba.conf, and start the service, or run `pg_ctl --pgdata=FOLDER start` as postgres. On Debian, the configuration is in /etc/postgresql and not in the backup.\n\nWAL archiving is off, so that this server cannot write to the old archive. Set up a new archive, run `ALTER SYSTEM RESET archive_mode`, restart the server and take a full backup.',
 };
-const LOAD_BY_HAND = {
+const LOAD_MANUALLY = {
   id: 'load',
   title: 'Load the backup',
   prose: 'The output of the previous step lists the standard commands. Replace this step with your own.',
@@ -85,11 +85,11 @@ function addFollowUp(plan: SystemPlan, { proof }: PlannedBackup, { kind }: Syste
   if (kind !== 'folder' || engine === null || FORMATS[engine].content === FILES) return;
   const step = isDataFolder(engine)
     ? { ...START_SERVER, confirm: `I started PostgreSQL on target ${place}, and it accepts connections.` }
-    : { ...LOAD_BY_HAND, confirm: `I loaded the backup from target ${place} and checked the restored data.` };
+    : { ...LOAD_MANUALLY, confirm: `I loaded the backup from target ${place} and checked the restored data.` };
   plan.addStep({ ...step, kind: 'manual', budget: '15m', modes: { rehearsal: 'simulate' } }, place);
 }
 
-function placeOf({ kind, to, owner: typed }: ChosenPart, on: string | undefined): Place {
+function placeOf({ kind, to, owner: typed }: ChosenPart, on: string | undefined): Target {
   const owner = typed === '' ? undefined : typed;
   const path = to.replace(/(?<=.)\/+$/u, '');
   if (kind === 'folder') return { folder: path, owner, on };
@@ -121,7 +121,7 @@ function neverReplaces({ kind }: SystemPart, isWholeServer = false): string {
 export function addChosenPart(plan: SystemPlan, backup: PlannedBackup, part: ChosenPart, on: string | undefined): void {
   const typed = placeOf(part, on);
   const wanted = nameOfPart(part, backup.name);
-  const place = plan.share('places', wanted, Place.parse(fillNestedTemplates(typed, escapeTemplate)));
+  const place = plan.share('places', wanted, Target.parse(fillNestedTemplates(typed, escapeTemplate)));
   const kept = part.keeps_others === true ? 'Any file with the same name' : 'Existing data';
   const replaces = part.kind !== 'mongodb';
   plan.addStep({
@@ -155,7 +155,7 @@ function isWholeServer(proof: BackupProof): boolean {
   return format.isWholeServer === true || listIn(proof, 'databases').length > 0;
 }
 
-function newPlace(plan: SystemPlan, backup: PlannedBackup, part: SystemPart, name: string): Place {
+function newPlace(plan: SystemPlan, backup: PlannedBackup, part: SystemPart, name: string): Target {
   const { system } = plan;
   const isFirst = plan.steps.length === 0;
   const shared = (wanted: string, param: Param): string => `{{${plan.share('values', wanted, param, name)}}}`;

@@ -1,13 +1,13 @@
 /** Plans the targets and the two runbooks of a system with snapshots: the rebuild, and the restore in place. */
-import { WORKS } from '../../../contract/application.ts';
+import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import type { ListedStep, StandardStep } from '../../../contract/listed-step.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
-import type { Place } from '../../../contract/system.ts';
+import type { Target } from '../../../contract/system.ts';
 import { asTitle, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
-import { contains, holdsDatabaseFiles, isOn, serverOf } from '../../runbooks/system-file/rebuild/data-of-place.ts';
+import { contains, holdsDatabaseFiles, isOn, serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { CONFIRM_DATA } from '../../runbooks/system-file/rebuild/listed-steps.ts';
-import { RebuildPlaces } from './rebuild-places.ts';
+import { RebuildTargets } from './rebuild-targets.ts';
 import type { PlannedStep } from './system-plan.ts';
 
 export interface RebuildRequest {
@@ -18,7 +18,7 @@ export interface RebuildRequest {
   restores: readonly { backup: string; item: string; only?: string | undefined }[];
   hasHealthCheck: boolean;
   /** The targets that the system file already has. Identical ones are reused. */
-  existing?: Readonly<Record<string, Place>> | undefined;
+  existing?: Readonly<Record<string, Target>> | undefined;
 }
 
 export interface PlannedStage {
@@ -28,7 +28,7 @@ export interface PlannedStage {
 
 export interface RebuildPlan {
   /** The targets to add to the system file. */
-  places: Record<string, Place>;
+  places: Record<string, Target>;
   /** The secrets that those targets name. */
   secrets: Record<string, SecretSpec>;
   /** The target of each restored data item, keyed by the item's id. */
@@ -50,7 +50,7 @@ interface RestoreOrder {
 
 export function planRebuild(request: RebuildRequest): RebuildPlan {
   const { deployment, host, existing } = request;
-  const places = new RebuildPlaces(deployment, host, existing);
+  const places = new RebuildTargets(deployment, host, existing);
   const planned = request.restores.flatMap(({ backup, item: id, only }) => {
     const item = deployment.data.find((one) => one.id === id);
     if (item === undefined) return [];
@@ -206,13 +206,13 @@ function planInPlace(
           ...final(databases),
         ]
       : final(restores.map(({ step }) => step));
-  const check = { title: 'Run the health check', id: WORKS, restores_service: true };
+  const check = { title: 'Run the health check', id: HEALTH_CHECK, restores_service: true };
   return [
     ...around('stop', 'Stop the application'),
     ...restore,
     ...around('start', 'Start the application'),
     hasHealthCheck
-      ? { ...check, kind: 'check', check: WORKS }
+      ? { ...check, kind: 'check', check: HEALTH_CHECK }
       : { ...check, kind: 'manual', confirm: CONFIRM_DATA, budget: '5m', modes: { rehearsal: 'simulate' } },
   ];
 }

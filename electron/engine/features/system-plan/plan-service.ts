@@ -3,7 +3,7 @@
  * notifications.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { WORKS, type Works } from '../../../contract/application.ts';
+import { HEALTH_CHECK, type HealthCheck } from '../../../contract/application.ts';
 import type { Audience } from '../../../contract/runbook.ts';
 import {
   isAddress,
@@ -12,7 +12,7 @@ import {
   splitList,
   type SystemAnswers,
 } from '../../../contract/system-answers.ts';
-import type { Place } from '../../../contract/system.ts';
+import type { Target } from '../../../contract/system.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { escapeTemplate, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
@@ -35,8 +35,8 @@ export function addHost(
 }
 
 /** Reuses a target with the same login. It may also have a key file or sudo, but it must have those that are wanted. */
-export function shareHost(plan: SystemPlan, host: Place, name = 'server'): string {
-  const fits = (place: Place): boolean =>
+export function shareHost(plan: SystemPlan, host: Target, name = 'server'): string {
+  const fits = (place: Target): boolean =>
     typeof place === 'object' && typeof host === 'object' && 'ssh' in place && 'ssh' in host
       ? (['ssh', 'port', 'via'] as const).every((field) => place[field] === host[field]) &&
         (['identity', 'sudo'] as const).every((field) => host[field] === undefined || place[field] === host[field])
@@ -63,7 +63,7 @@ function switchService(plan: SystemPlan, service: string, host: string | undefin
   ];
 }
 
-function worksOf({ works, works_text: text }: SystemAnswers, on: string | undefined): Works | undefined {
+function worksOf({ works, works_text: text }: SystemAnswers, on: string | undefined): HealthCheck | undefined {
   if (works === '') return undefined;
   const contains = text === '' ? undefined : escapeTemplate(text);
   if (!isAddress(works)) {
@@ -120,7 +120,7 @@ export function targetsOf({ rto, rpo }: Pick<SystemAnswers, 'rto' | 'rpo'>): { r
 function planService(plan: SystemPlan, answers: SystemAnswers, name: string, host?: string): PlannedRunbook['body'] {
   const [stop, start] = switchService(plan, answers.service, host);
   const works = worksOf(answers, host);
-  const look = { title: 'Run the health check', id: WORKS };
+  const look = { title: 'Run the health check', id: HEALTH_CHECK };
   const confirm = 'I logged in and opened data that existed before the incident.';
   const notify: PlannedStep = {
     title: 'Announce the recovery',
@@ -138,7 +138,7 @@ function planService(plan: SystemPlan, answers: SystemAnswers, name: string, hos
     start,
     works === undefined
       ? { ...look, kind: 'manual', confirm, budget: '5m', modes: LIVE_ONLY, restores_service: true }
-      : { ...look, kind: 'check', check: WORKS, restores_service: true },
+      : { ...look, kind: 'check', check: HEALTH_CHECK, restores_service: true },
     notify,
     '## Notifications',
     formatBlock('audience', audienceOf(answers.notify)),

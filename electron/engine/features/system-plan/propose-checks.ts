@@ -13,9 +13,9 @@ import { withoutDates } from '../../backups/names/series.ts';
 import { isWritable } from './writable-text.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 
-const MOST_COUNTED = 3;
-const MOST_NOT_EMPTY = 4;
-const MOST_UNTICKED = 3;
+const MAX_COUNTED = 3;
+const MAX_NOT_EMPTY = 4;
+const MAX_UNTICKED = 3;
 /** Excludes tables that are routinely emptied, or that have rows even in an otherwise empty database. */
 const MIGRATIONS = /(?<![a-z])migrations?$/iu;
 
@@ -49,17 +49,17 @@ function listCandidates(proof: BackupProof): ProposedCheck[] {
     ticked: true,
   };
   return [
-    ...main.slice(0, MOST_COUNTED).map((table) => proposeRowCount(proof, table, lowerLimit(table.rows))),
+    ...main.slice(0, MAX_COUNTED).map((table) => proposeRowCount(proof, table, lowerLimit(table.rows))),
     // Files in a healthy backup can go unchanged for months.
     ...proposeEntryAge(main, Date.parse(proof.copy.made_at)).map((check) =>
       unitsOf(proof.backup).item === 'file' ? { ...check, ticked: false } : check,
     ),
     ...(FORMATS[engine].content.dialect === undefined ? [] : [all]),
-    ...main.slice(MOST_COUNTED, MOST_COUNTED + MOST_NOT_EMPTY).map((table) => proposeRowCount(proof, table, 1)),
-    proposeCopyAge(proof),
+    ...main.slice(MAX_COUNTED, MAX_COUNTED + MAX_NOT_EMPTY).map((table) => proposeRowCount(proof, table, 1)),
+    proposeBackupAge(proof),
     ...tables
       .filter((table) => !main.includes(table))
-      .slice(0, MOST_UNTICKED)
+      .slice(0, MAX_UNTICKED)
       .map((table) => ({ ...proposeRowCount(proof, table, 1), ticked: false })),
   ];
 }
@@ -96,7 +96,7 @@ function proposeEntryAge(tables: readonly CountedTable[], madeMs: number): Propo
  * Assumes a nightly or weekly job. An older backup is not a good baseline, so the check is then offered but not
  * preselected.
  */
-function proposeCopyAge({ backup, copy, ended_at }: BackupProof): ProposedCheck {
+function proposeBackupAge({ backup, copy, ended_at }: BackupProof): ProposedCheck {
   const found = Math.max(0, (Date.parse(ended_at) - Date.parse(copy.made_at)) / HOUR_MS);
   // With a WAL archive, base backups are usually weekly.
   const limit = (found <= 36 && !hasWalArchive(backup.engine, backup.source.wal) ? 2 : 8) * 24;

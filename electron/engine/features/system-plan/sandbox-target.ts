@@ -1,9 +1,9 @@
 /** Reads and sets the cluster that rehearses the rebuild of a namespace. */
-import type { PlaceOf, SystemFile } from '../../../contract/system.ts';
+import type { TargetOf, SystemFile } from '../../../contract/system.ts';
 
 type System = Pick<SystemFile, 'snapshot' | 'rehearsal'>;
 
-export function sandboxOf({ snapshot, rehearsal }: System = {}): PlaceOf<'kubernetes'> | null {
+export function sandboxOf({ snapshot, rehearsal }: System = {}): TargetOf<'kubernetes'> | null {
   const place = rehearsal?.places?.[snapshot?.on ?? ''];
   return typeof place === 'object' && 'kubernetes' in place ? place : null;
 }
@@ -15,7 +15,7 @@ const without = <T>(all: Readonly<Record<string, T>> | undefined, name: string):
 export function withSandbox(
   system: System,
   on: string,
-  sandbox: PlaceOf<'kubernetes'> | null,
+  sandbox: TargetOf<'kubernetes'> | null,
   registry: string,
 ): SystemFile['rehearsal'] {
   const { rehearsal } = system;

@@ -4,7 +4,7 @@ import type { KnownSecret, ProposedCheck } from '../../../contract/proposed-chec
 import type { BackupProof } from '../../../contract/prove.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import type { ProofRequest } from '../../checks/restore-test/proofs.ts';
+import type { RestoreTestRequest } from '../../checks/restore-test/proofs.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
 import { type AppKeySource, readAppKeys } from './app-key.ts';
@@ -20,14 +20,14 @@ import { isWritable, toWritablePattern } from './writable-text.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import type { PartRestore } from '../../../contract/check.ts';
 
-export interface BackupToKeep extends Pick<ProofRequest, 'passphrase'> {
+export interface BackupToKeep extends Pick<RestoreTestRequest, 'passphrase'> {
   proof: BackupProof;
   /** Checks that are not ticked are ignored. */
   checks: readonly ProposedCheck[];
   knownSecret?: KnownSecret | undefined;
 }
 
-export type Progress = Pick<ProofRequest, 'signal' | 'onProgress'>;
+export type Progress = Pick<RestoreTestRequest, 'signal' | 'onProgress'>;
 
 /** `proof` is the restore test that included the checks, and `checks` contains only the ticked ones. */
 export interface TriedBackup extends BackupToKeep {
@@ -146,7 +146,7 @@ function plantedRow(proof: BackupProof, secret: KnownSecret | undefined): NonNul
  */
 async function findKey(
   proofs: DataFolder['proofs'],
-  request: ProofRequest,
+  request: RestoreTestRequest,
   first: BackupProof,
   secret: KnownSecret | undefined,
 ): Promise<{ key?: BackupSpec['key']; appKey?: AppKeySource }> {

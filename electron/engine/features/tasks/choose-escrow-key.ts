@@ -25,7 +25,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { joinPages } from '../../keys/sheet/join-pages.ts';
 import { accountName } from '../../base/platform/account-name.ts';
 
-export type BackupsPlace = Omit<BackupLocationOptions, 'system'> & { at: string };
+export type BackupsLocation = Omit<BackupLocationOptions, 'system'> & { at: string };
 
 export interface KeyChoice {
   key: string;
@@ -35,7 +35,7 @@ export interface KeyChoice {
   /** The key bytes are wiped after use. */
   from: { given: Uint8Array } | { generate: NewKeyKind } | { shares: readonly ShareInput[] } | { snapshots: true };
   /** If null, uses the enrolled key's backups, if any. */
-  backups: BackupsPlace | null;
+  backups: BackupsLocation | null;
   /** Skips the decryption test, because no backup uses this key yet. */
   isUnused?: boolean | undefined;
   /** Hints name the controls of the window instead of flags. */
@@ -218,7 +218,7 @@ async function findEnrolledSpelling(
   return null;
 }
 
-function placeOfKey(key: RegisteredKey | null): BackupsPlace | null {
+function placeOfKey(key: RegisteredKey | null): BackupsLocation | null {
   const [set] = key?.sets.values() ?? [];
   const at = set?.samples ?? set?.newest ?? null;
   return at === null
@@ -259,7 +259,7 @@ async function recognise(
  */
 async function requireOpens(
   { backups }: EscrowRegisterHost,
-  place: BackupsPlace,
+  place: BackupsLocation,
   secret: Buffer,
   { unused }: Controls,
 ): Promise<string[]> {

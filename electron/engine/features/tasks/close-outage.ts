@@ -4,10 +4,10 @@ import type { ClosingAnswers } from '../../../contract/closing.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import { describeKept, describeUnkept, type KeepOffer, listKeepOffers } from '../../../contract/keep-offers.ts';
-import { orderAttempts } from '../../../contract/outage-summary.ts';
+import { orderAttempts } from '../../../contract/incident-summary.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { UnplannedCommand } from '../../../contract/run/unplanned.ts';
+import type { AdHocCommand } from '../../../contract/run/unplanned.ts';
 import { parseIncidentTime } from '../../recovery/incident/incident-times.ts';
 import { requireOpenIncident } from '../../recovery/incident/incidents.ts';
 import { ON_SERVER } from '../../recovery/run/ad-hoc/command-targets.ts';
@@ -19,7 +19,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { raiseRotation } from '../../data-folder/open/raise-rotation.ts';
 import { setParameterDefault } from './edit-system.ts';
 
-export interface OutageClosing {
+export interface IncidentClosing {
   id: string;
   by: string;
   /** If set, the user also signs the report, provided they were an operator in the incident. */
@@ -32,7 +32,7 @@ export interface OutageClosing {
 
 export async function closeOutage(
   folder: DataFolder,
-  { id, by, passphrase, reason, answers, keep = [] }: OutageClosing,
+  { id, by, passphrase, reason, answers, keep = [] }: IncidentClosing,
 ): Promise<IncidentView> {
   const { incidents, people, reports, actionItems, journal, options } = folder;
   const { outage_at } = requireOpenIncident(journal, id);
@@ -139,7 +139,7 @@ function refuseIncluded(step: string): never {
 function formatKeptIntroduction({
   command: { text, by, at },
   cautions,
-}: KeepOffer & { command: UnplannedCommand }): string {
+}: KeepOffer & { command: AdHocCommand }): string {
   const title = escapeTemplate(escapeMarkdown(shorten(text.split('\n')[0] ?? '', 60)));
   const why = [`${by} ran this command during the incident on ${at.slice(0, 10)}.`, ...cautions].join(' ');
   return `### Run: ${title}\n\n${escapeTemplate(escapeMarkdown(why))}`;
@@ -147,7 +147,7 @@ function formatKeptIntroduction({
 
 function formatKeptBlock(
   id: string,
-  { text: typed, target }: UnplannedCommand,
+  { text: typed, target }: AdHocCommand,
   { system, steps }: Runbook,
   before: string,
 ): string {

@@ -13,7 +13,12 @@ import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
 import { entriesOfSystem, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findPlannedRehearsal } from '../../data-folder/exercises/due-drills.ts';
-import { defaultsOf, followHost, withAddress, WORKS_ADDRESS } from '../../runbooks/system-file/works-address.ts';
+import {
+  defaultsOf,
+  followHost,
+  withAddress,
+  HEALTH_CHECK_ADDRESS,
+} from '../../runbooks/system-file/health-check-address.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { requireDependencies } from '../../data-folder/open/system-dependencies.ts';
 
@@ -36,7 +41,7 @@ export async function editSystem(
   for (const [which, typed = ''] of Object.entries(targets)) if (typed !== '') setTarget(files, which, typed);
   for (const [name, value] of Object.entries(values)) setParameterDefault(files, name, value);
   if (drill_every !== undefined)
-    setDrillPeriod(files, findPlannedRehearsal([{ ...entry, runbook: files.runbook }])?.index, drill_every);
+    setExercisePeriod(files, findPlannedRehearsal([{ ...entry, runbook: files.runbook }])?.index, drill_every);
   if (contact !== undefined) setContact(files, contact, new Date(folder.options.clock.now()));
   setExemptions(files, exemptions);
   if (depends_on !== undefined) {
@@ -92,7 +97,7 @@ function setTarget(files: RunbookFileEditor, which: string, typed: string): void
 }
 
 /** @param index Index of the existing scheduled exercise. If undefined, a rehearsal is added. */
-function setDrillPeriod(files: RunbookFileEditor, index: number | undefined, typed: string): void {
+function setExercisePeriod(files: RunbookFileEditor, index: number | undefined, typed: string): void {
   const every = parseTypedPeriod(typed);
   if (every === null)
     throw invalid(
@@ -122,7 +127,7 @@ export function setParameterDefault(files: RunbookFileEditor, name: string, valu
   for (const [follower, moved] of Object.entries(followHost({ system }, defaultsOf(front), { [name]: value })))
     setParameterDefault(files, follower, moved);
   const opened = system?.opened?.[name];
-  if (name === WORKS_ADDRESS && opened) return setHealthCheckAddress(files, String(param.default), value);
+  if (name === HEALTH_CHECK_ADDRESS && opened) return setHealthCheckAddress(files, String(param.default), value);
   const isNumber =
     /^[1-9]\d{0,8}$/u.test(value) &&
     (param.type === 'int' || (opened !== undefined && 'field' in opened && opened.field === 'port'));

@@ -3,7 +3,7 @@
  * unchanged.
  */
 import { EngineError } from '../../../contract/errors.ts';
-import { MOST_SHEETS, type SheetLayout, type SheetTarget } from '../../../contract/escrow-sheets.ts';
+import { MAX_SHEETS, type SheetLayout, type SheetTarget } from '../../../contract/escrow-sheets.ts';
 import { KEY_LINE_DIGITS, SHARE_LINE_DIGITS } from '../../../contract/sheet-lines.ts';
 import { createHash } from 'node:crypto';
 import { obtainKey } from '../../keys/quorum/ask-quorum.ts';
@@ -44,9 +44,9 @@ export function requireSplitPlan(
   const refuse = (message: string, hint: string): never => {
     throw new EngineError('usage', message, { hint });
   };
-  if (people.length === 0 || people.length > MOST_SHEETS)
+  if (people.length === 0 || people.length > MAX_SHEETS)
     refuse(
-      `An escrow supports 1 to ${MOST_SHEETS} share sheets, but ${people.length} custodians were specified.`,
+      `An escrow supports 1 to ${MAX_SHEETS} share sheets, but ${people.length} custodians were specified.`,
       'Specify one custodian per share sheet.',
     );
   requireThreshold(threshold, people.length);

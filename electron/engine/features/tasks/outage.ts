@@ -1,15 +1,18 @@
 /** Service status: the services that are down and the runbooks that depend on them. */
-import type { OutageView } from '../../../contract/outage.ts';
-import { createOutageView, readOutageStatus, saveOutageStatus } from '../../audit-log/service-status/outage.ts';
+import type { ServiceStatusView } from '../../../contract/outage.ts';
+import { createServiceStatusView, readOutageStatus, saveOutageStatus } from '../../audit-log/service-status/outage.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
 
-export function viewOutage({ library, journal }: Pick<DataFolderReader, 'library' | 'journal'>): OutageView {
-  return createOutageView(library.inUse.runbooks(), readOutageStatus(journal));
+export function viewServiceStatus({
+  library,
+  journal,
+}: Pick<DataFolderReader, 'library' | 'journal'>): ServiceStatusView {
+  return createServiceStatusView(library.inUse.runbooks(), readOutageStatus(journal));
 }
 
 /** Services of hidden examples can also be marked as down, because their runbooks can still run. */
-export function markOutage(folder: DataFolder, down: readonly string[], by: string): OutageView {
+export function markOutage(folder: DataFolder, down: readonly string[], by: string): ServiceStatusView {
   saveOutageStatus(folder.journal, folder.library.runbooks(), down, by);
-  return viewOutage(folder);
+  return viewServiceStatus(folder);
 }

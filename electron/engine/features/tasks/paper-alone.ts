@@ -5,7 +5,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { PaperAlone } from '../../../contract/paper-alone.ts';
 import { readWhereabouts, saveWhereabouts, type Whereabouts } from '../../audit-log/credentials/whereabouts.ts';
-import { readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { DataFolderReader } from '../../data-folder/open/read-data-folder.ts';
@@ -22,7 +22,7 @@ type Folder = Pick<DataFolderReader, 'dataDir' | 'journal' | 'library' | 'creden
 export function viewPaperAlone({ dataDir, journal, library, credentials }: Folder, now: number): PaperAlone {
   const escrowed = readEscrowedKeys(journal, now).filter(({ paper }) => paper !== null);
   const stored = credentials.list();
-  const marks = readProofMarks(journal);
+  const marks = readRestoreTestMarks(journal);
   // Exclude examples, because users cannot record a location for their secrets.
   const runbooks = ownRunbooksIn(library.list()).map((runbook) => fillRunbook(runbook, dataDir));
   const systems = listRecoveryNeeds(runbooks, {

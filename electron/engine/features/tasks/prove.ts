@@ -1,16 +1,16 @@
 /** Tests a backup and bisects its older restore points. Every restore is recorded as a restore test. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { CopySearch } from '../../../contract/nightly.ts';
+import type { RestorePointSearch } from '../../../contract/nightly.ts';
 import type { BackupProof, BackupSource, CountedTable, RecognisedBackup } from '../../../contract/prove.ts';
 import { judgeAge } from '../../backups/core/age.ts';
 import type { Inventory } from '../../backups/consistency/inventory.ts';
-import type { ProvenSystem } from '../../checks/restore-test/proven-system.ts';
+import type { VerifiedSystem } from '../../checks/restore-test/verified-system.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { proveAuditorPick, type AuditorPick, type PickRequest } from '../nightly/auditor-pick.ts';
 import { findOwnBackup } from '../nightly/own-backups.ts';
-import { proveCopy, proveWithKeptChecks, type CopiesRequest } from '../nightly/prove-copy.ts';
-import { searchCopies, type SearchRequest } from '../nightly/search-copies.ts';
+import { proveCopy, proveWithKeptChecks, type RestorePointsRequest } from '../nightly/prove-copy.ts';
+import { searchRestorePoints, type SearchRequest } from '../nightly/search-restore-points.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { warnOfSuspicion } from './warn-of-suspicion.ts';
 
@@ -19,15 +19,15 @@ export interface ProveRequest extends Omit<PickRequest, 'words'> {
   words?: string | undefined;
   copy?: string | undefined;
   /** Set if the backup is tested as part of a group. The caller evaluates the group afterwards. */
-  system?: ProvenSystem | undefined;
+  system?: VerifiedSystem | undefined;
 }
 
 export async function proveBackup(folder: DataFolder, { system, ...request }: ProveRequest): Promise<AuditorPick> {
   // Older restore points of different backups may be from different days, so they cannot be evaluated together.
   if (system === undefined || (request.words ?? request.copy ?? request.time) !== undefined)
-    return proveChosenCopy(folder, request);
+    return proveChosenRestorePoint(folder, request);
   const taken: Inventory[] = [];
-  const result = await proveChosenCopy(folder, {
+  const result = await proveChosenRestorePoint(folder, {
     ...request,
     isBesideData: system.hasDataLike(request.backup),
     onInventory: (inventory) => taken.push(inventory),
@@ -36,7 +36,10 @@ export async function proveBackup(folder: DataFolder, { system, ...request }: Pr
   return result;
 }
 
-async function proveChosenCopy(folder: DataFolder, { words, copy, ...given }: ProveRequest): Promise<AuditorPick> {
+async function proveChosenRestorePoint(
+  folder: DataFolder,
+  { words, copy, ...given }: ProveRequest,
+): Promise<AuditorPick> {
   const request: typeof given = { ...given, warnOf: (tested) => warnOfSuspicion(folder, given, tested) };
   if (words !== undefined) return proveAuditorPick(folder, { ...request, words });
   const { time } = request;
@@ -50,11 +53,11 @@ async function proveChosenCopy(folder: DataFolder, { words, copy, ...given }: Pr
  */
 export async function compareTwoCopies(
   folder: DataFolder,
-  earlier: CopiesRequest & { copy: string | undefined },
-  later: CopiesRequest & { copy: string | undefined },
+  earlier: RestorePointsRequest & { copy: string | undefined },
+  later: RestorePointsRequest & { copy: string | undefined },
 ): Promise<[BackupProof, BackupProof]> {
-  let against: CopiesRequest['against'] = 'nothing';
-  const onCounted: CopiesRequest['onCounted'] = (counted) => void (against = counted);
+  let against: RestorePointsRequest['against'] = 'nothing';
+  const onCounted: RestorePointsRequest['onCounted'] = (counted) => void (against = counted);
   const first = await proveWithKeptChecks(folder, { ...earlier, onCounted }, earlier.copy);
   return [first, await proveWithKeptChecks(folder, { ...later, against }, later.copy)];
 }
@@ -82,9 +85,9 @@ export function requireTable({ tables }: BackupProof, name: string): CountedTabl
 /** @param table If set, only checks that this table has rows, instead of running the runbook's checks. */
 export async function findSinceWhen(
   folder: DataFolder,
-  request: CopiesRequest & Pick<SearchRequest, 'crossChecks' | 'onChecked'>,
+  request: RestorePointsRequest & Pick<SearchRequest, 'crossChecks' | 'onChecked'>,
   table?: CountedTable,
-): Promise<CopySearch & { runbook: string | null }> {
+): Promise<RestorePointSearch & { runbook: string | null }> {
   const { copies, source, engine } = request.backup;
   const [newest] = copies;
   if (newest === undefined || copies.length === 1)
@@ -95,7 +98,7 @@ export async function findSinceWhen(
   const assert = table && [{ title: `${table.name} is not empty`, query: table.query, number: { min: 1 } }];
   const choice = { by: 'search' as const, among: copies.length };
   const search = await withRunbookSecrets(folder, own?.runbook, (secrets) =>
-    searchCopies({
+    searchRestorePoints({
       ...request,
       copies,
       engine,

@@ -1,5 +1,5 @@
 /** Builds the restore point timeline of the systems that an incident recovers. */
-import type { CopySlot, OfferedCopy } from '../../../contract/copies.ts';
+import type { CopySlot, OfferedRestorePoint } from '../../../contract/copies.ts';
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import {
   createTimeline,
@@ -12,12 +12,12 @@ import {
 import { optionalSeconds } from '../../../contract/scalars.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
-import type { CopyListings } from '../../recovery/point-selection/offer-copies.ts';
+import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { snapshotAvailableRunbooks } from '../../recovery/run/manager/judge-start.ts';
 import { leadingRestore } from '../../rebuild/select-snapshot.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { listCopies } from '../../data-folder/open/list-copies.ts';
+import { listRestorePoints } from '../../data-folder/open/list-copies.ts';
 import { builtInsOf } from '../../data-folder/open/run-readiness-checks.ts';
 import type { FindRunbook } from '../../recovery/run/manager/start.ts';
 
@@ -29,12 +29,16 @@ import type { FindRunbook } from '../../recovery/run/manager/start.ts';
 export function readRestoreTimeline(
   folder: DataFolder,
   request: TimelineRequest,
-  listings: CopyListings = new Map(),
+  listings: RestorePointListings = new Map(),
 ): Promise<RestoreTimeline> {
   return folder.library.withOneListing(() => read(folder, request, listings));
 }
 
-async function read(folder: DataFolder, request: TimelineRequest, listings: CopyListings): Promise<RestoreTimeline> {
+async function read(
+  folder: DataFolder,
+  request: TimelineRequest,
+  listings: RestorePointListings,
+): Promise<RestoreTimeline> {
   const suspicions = folder.suspicions();
   const findRunbook: FindRunbook = (id) => folder.library.find(id);
   const systems = request.runbooks.map(async (id): Promise<TimelineSystem> => {
@@ -44,7 +48,7 @@ async function read(folder: DataFolder, request: TimelineRequest, listings: Copy
     const run = snapshotAvailableRunbooks({ findRunbook, builtIns: builtInsOf(folder, written) }, written, params);
     const { runbook } = run.root;
     const { front, steps } = runbook;
-    const copies = await listCopies({ ...folder, suspicions: () => suspicions }, run, { listings });
+    const copies = await listRestorePoints({ ...folder, suspicions: () => suspicions }, run, { listings });
     const own = suspicions.get(front.system) ?? [];
     const isReplaced = (name: string): boolean =>
       request.mode !== 'live' && written.front.params?.[name]?.[request.mode] !== undefined;
@@ -105,7 +109,7 @@ function listPoints({ copies }: CopySlot, ofArchive: readonly Suspicion[] | null
     .sort((a, b) => Date.parse(a.made_at) - Date.parse(b.made_at));
 }
 
-function statusOf({ standing, suspect, is_tampered }: OfferedCopy, isBeforeSigns: boolean): PointStatus {
+function statusOf({ standing, suspect, is_tampered }: OfferedRestorePoint, isBeforeSigns: boolean): PointStatus {
   if (is_tampered === true) return isBeforeSigns ? 'untested' : 'tampered';
   if (standing === 'failed') return 'failed';
   if (suspect !== undefined && !isBeforeSigns) return 'suspect';

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { toEnvelope } from '../../../contract/errors.ts';
 import { BackupRestore } from '../../../contract/restore.ts';
-import { chooseCopy } from '../../checks/restore-test/proofs.ts';
+import { chooseRestorePoint } from '../../checks/restore-test/proofs.ts';
 import { checkTarget, type RestoreRequest, restoreToTarget } from '../../checks/restore-test/restore-to-target.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { describeNearest } from '../../backups/recognise/select-for-time.ts';
@@ -17,7 +17,7 @@ import { warnOfSuspicion } from './warn-of-suspicion.ts';
 export async function restoreBackup(folder: DataFolder, request: RestoreRequest): Promise<BackupRestore> {
   const { proofs, journal } = folder;
   const { backup, target, only = null, by, time } = request;
-  const copy = time === undefined ? chooseCopy(request) : await proofs.selectForTime(request, time);
+  const copy = time === undefined ? chooseRestorePoint(request) : await proofs.selectForTime(request, time);
   const about = { id: randomBytes(6).toString('hex'), name: backup.name, to: target.at, only };
   const record = (type: 'restore.started' | 'restore.ended', data: Record<string, string>): void => {
     journal.append({ type, run: null, actor: 'engine', data: { ...about, copy: copy.name, ...data } });

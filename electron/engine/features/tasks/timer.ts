@@ -7,7 +7,7 @@ import type { DataFolderOptions } from '../../data-folder/open/folder-options.ts
 import { requireChannels, type ResultChannels } from '../nightly/deliver-result.ts';
 import { previewTimer, setTimer, detectTimerSystem } from '../nightly/timer.ts';
 import type { Timer } from '../../data-folder/open/read-timer.ts';
-import { NIGHT_LIMIT_S, type TimerPlan } from '../nightly/timer-files.ts';
+import { NIGHTLY_RUN_LIMIT_S, type TimerPlan } from '../nightly/timer-files.ts';
 import { dryRunSchedule } from '../nightly/try-night.ts';
 
 export interface NightlyOptions extends ResultChannels {
@@ -53,7 +53,7 @@ export function resolveChannels(typed: ResultChannels, resolve: (path: string) =
 export async function composeTimer(host: DataFolderOptions, request: TimerRequest): Promise<Timer> {
   const option = (flag: string, values: string | readonly string[] = []): string[] =>
     [values].flat().flatMap((value) => [flag, value]);
-  const limit_s = request.timeLimit ?? NIGHT_LIMIT_S;
+  const limit_s = request.timeLimit ?? NIGHTLY_RUN_LIMIT_S;
   const argv = [
     host.launcher,
     'prove',

@@ -1,6 +1,6 @@
 /** Warns if a backup that was named by its location is suspect. */
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
-import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findOwnBackup } from '../nightly/own-backups.ts';
@@ -9,7 +9,7 @@ import { findOwnBackup } from '../nightly/own-backups.ts';
 export function warnOfSuspicion(
   folder: DataFolder,
   { backup, time }: { backup: RecognisedBackup; time?: string | undefined },
-  copy: DatedCopy,
+  copy: DatedRestorePoint,
 ): string[] {
   const suspicions = folder.suspicions();
   const system = suspicions.size === 0 ? undefined : findOwnBackup(folder, backup, undefined)?.runbook.front.system;

@@ -1,12 +1,12 @@
 /**
  * Inspects the target of a `restore` step for server version, existing data and free space. All commands are read-only.
  */
-import type { PlaceFinding, TargetDiskSpace } from '../../../contract/place-tests.ts';
+import type { TargetFinding, TargetDiskSpace } from '../../../contract/place-tests.ts';
 import { quoteTemplate } from '../../../contract/quoting.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
-import type { ResolvedPlace } from '../../runbooks/system-file/targets/place-kind.ts';
+import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { COUNT_ON_SERVER } from '../../databases/core/require-empty.ts';
 import { machineOf } from '../../runbooks/system-file/resolved-targets.ts';
 import type { RunOnTarget } from './place-access.ts';
@@ -33,14 +33,14 @@ const LOOKS = {
 
 /** @param orders The requests of the steps that restore to this target. */
 export async function inspectTarget(
-  place: ResolvedPlace,
+  place: ResolvedTarget,
   orders: readonly StageRequest[],
   ask: RunOnTarget,
-): Promise<{ findings?: PlaceFinding[]; disk?: Disk | undefined }> {
+): Promise<{ findings?: TargetFinding[]; disk?: Disk | undefined }> {
   const [order] = orders;
   if (order === undefined) return {};
   const { version, content, disk } = await LOOKS[order.into](place, ask);
-  const findings: PlaceFinding[] = [
+  const findings: TargetFinding[] = [
     describeContent(order.all_databases === true ? await lookAtServer(place, order, ask) : content, order),
   ];
   if (content === 'absent' && order.all_databases !== true) findings.push(...(await checkOwner(place, order, ask)));
@@ -57,11 +57,11 @@ const WITHOUT_OWNER: Partial<Record<StageRequest['into'], string>> = {
 
 /** Data that is missing suggests a new server, which may also lack the application's account. */
 async function checkOwner(
-  place: ResolvedPlace,
+  place: ResolvedTarget,
   { into, owner, is_new }: StageRequest,
   ask: RunOnTarget,
-): Promise<PlaceFinding[]> {
-  const warn = (words: string): PlaceFinding[] => [{ about: 'content', outcome: 'warn', words }];
+): Promise<TargetFinding[]> {
+  const warn = (words: string): TargetFinding[] => [{ about: 'content', outcome: 'warn', words }];
   const consequence = WITHOUT_OWNER[into];
   const isOnServer = kindOf(machineOf(place)?.definition ?? 'laptop') === 'ssh';
   if (consequence === undefined || is_new === true || !isOnServer) return [];
@@ -73,7 +73,7 @@ async function checkOwner(
 
 const FIND_ACCOUNT = 'u=${1%%:*}; case $u in *[!0-9]*) id -u -- "$u" >/dev/null 2>&1 || echo missing ;; esac';
 
-async function lookAtServer(place: ResolvedPlace, { into }: StageRequest, ask: RunOnTarget): Promise<Seen['content']> {
+async function lookAtServer(place: ResolvedTarget, { into }: StageRequest, ask: RunOnTarget): Promise<Seen['content']> {
   if (into !== 'postgres' && into !== 'mysql') return null;
   const anywhere = into === 'postgres' ? '--dbname=postgres' : '--database=information_schema';
   const [count] = (await ask(place, [...(place.behaviour.ask?.([COUNT_ON_SERVER[into]]) ?? []), anywhere])) ?? [];
@@ -81,7 +81,7 @@ async function lookAtServer(place: ResolvedPlace, { into }: StageRequest, ask: R
   return count === '0' ? 'absent' : { what: 'The server contains data' };
 }
 
-function describeContent(content: Seen['content'], { into, replace }: StageRequest): PlaceFinding {
+function describeContent(content: Seen['content'], { into, replace }: StageRequest): TargetFinding {
   const about = 'content';
   if (content === null) return { about, outcome: 'unknown', words: 'Could not determine whether the target is empty.' };
   if (content === 'absent')
@@ -104,7 +104,7 @@ function holding(count: string | undefined, one: string, many: string): Seen['co
 }
 
 /** Parses the last line of `df -Pk` output. */
-function readDisk(place: ResolvedPlace, lines: readonly string[] | null): Disk | undefined {
+function readDisk(place: ResolvedTarget, lines: readonly string[] | null): Disk | undefined {
   const [, device, free] = /^(.+?) +\d+ +\d+ +(\d+) +\d+% /u.exec(lines?.at(-1) ?? '') ?? [];
   if (device === undefined) return undefined;
   return { disk: `${machineOf(place)?.name ?? 'laptop'} ${device}`, free_bytes: Number(free) * 1024 };
@@ -122,7 +122,7 @@ const READ_PATH = [
   'df -Pk -- "$d" || true',
 ].join('; ');
 
-async function lookAtPath(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen> {
+async function lookAtPath(place: ResolvedTarget, ask: RunOnTarget): Promise<Seen> {
   const lines = await ask(machineOf(place), ['sh', '-c', READ_PATH, 'sh', place.behaviour.fields['path'] ?? '']);
   const found = lines?.[0]?.trim();
   const isFolder =
@@ -142,7 +142,7 @@ async function lookAtPath(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen>
 const READ_SERVER_DISK = '[ "$(head -n 3 "$1/postmaster.pid" | tr -cd 0-9)" = "$2" ] && df -Pk -- "$1/base/."';
 const LOCK_DIGITS = `SELECT regexp_replace(array_to_string((string_to_array(pg_read_file('postmaster.pid'), chr(10)))[1:3], ''), '[^0-9]', '', 'g')`;
 
-async function lookAtPostgres(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen> {
+async function lookAtPostgres(place: ResolvedTarget, ask: RunOnTarget): Promise<Seen> {
   const sql = (statements: string[], ...more: string[]) =>
     ask(place, [...(place.behaviour.ask?.(statements) ?? []), ...more]);
   const name = quoteTemplate(place.behaviour.fields['database'] ?? '', '|sql');
@@ -176,7 +176,7 @@ async function lookAtPostgres(place: ResolvedPlace, ask: RunOnTarget): Promise<S
 }
 
 /** Free space stays unknown, because there is no reliable way to confirm that a folder belongs to this server. */
-async function lookAtMysql(place: ResolvedPlace, ask: RunOnTarget): Promise<Seen> {
+async function lookAtMysql(place: ResolvedTarget, ask: RunOnTarget): Promise<Seen> {
   const name = `'${quoteTemplate(place.behaviour.fields['database'] ?? '', '|mysql')}'`;
   const statements = [
     'SELECT version()',

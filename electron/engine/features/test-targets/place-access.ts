@@ -5,8 +5,8 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 import { runWithSecrets } from '../../checks/readiness/run-with-secrets.ts';
 import { withToolbox } from '../../checks/readiness/readiness.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
-import { toArgv } from '../../runbooks/system-file/targets/command-words.ts';
-import type { ResolvedPlace } from '../../runbooks/system-file/targets/place-kind.ts';
+import { toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
+import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { wrapForTarget } from '../../runbooks/system-file/resolved-targets.ts';
 import { fillAroundSecretFiles, fillTemplate, withoutEmptyOptions } from '../../runbooks/format/template.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -22,14 +22,14 @@ type Values = Readonly<Record<string, string>>;
  * @returns The output lines, or null if the command failed.
  */
 export type RunOnTarget = (
-  place: ResolvedPlace | null,
+  place: ResolvedTarget | null,
   argv: readonly string[],
   more?: Values,
 ) => Promise<string[] | null>;
 
 const PATIENCE_MS = 15_000;
 
-export function withPlaceAccess<T>(
+export function withTargetAccess<T>(
   folder: DataFolder,
   runbook: Runbook,
   values: Values,

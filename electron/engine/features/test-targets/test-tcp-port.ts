@@ -1,6 +1,6 @@
 /** Tests TCP connectivity to the database servers of a runbook that defines no targets. */
 import { connect } from 'node:net';
-import type { PlaceTest } from '../../../contract/place-tests.ts';
+import type { TargetTest } from '../../../contract/place-tests.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 
 const CONNECT_MS = 5000;
@@ -21,7 +21,7 @@ export function listServers({ steps }: Runbook, fill: (text: string) => string):
   return [...new Map(reachable.map((one) => [`${one.host} ${one.port}`, one])).values()];
 }
 
-export function testTcpPort({ host, port }: { host: string; port: number }): Promise<PlaceTest> {
+export function testTcpPort({ host, port }: { host: string; port: number }): Promise<TargetTest> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: CONNECT_MS });
     const end = (ok: boolean, words: string): void => {

@@ -3,7 +3,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import type { OverdueItem, RecordedTest, TestKind, YearReport } from '../../../contract/year.ts';
-import { KIND_OF_DRILL } from './recorded-tests.ts';
+import { KIND_OF_EXERCISE } from './recorded-tests.ts';
 import type { ReportPeriod } from './report-period.ts';
 import { REQUIREMENTS, TEST_NAMES } from './requirements.ts';
 import { isHeldByScenario } from '../../data-folder/exercises/due-drills.ts';
@@ -48,7 +48,7 @@ export function buildYear(
     // A later pass may test less than the verification that failed, so the gaps of keys come from their register.
     ...openFailures(results.filter(({ kind }) => kind !== 'key')),
     ...stalledChecks(results),
-    ...own.flatMap((runbook) => missedDrills(runbook, passed, period)),
+    ...own.flatMap((runbook) => missedExercises(runbook, passed, period)),
   ];
   return { ...period, systems, requirements: REQUIREMENTS, tests, gaps, overdue };
 }
@@ -80,11 +80,11 @@ function stalledChecks(tests: readonly RecordedTest[]): Gap[] {
   });
 }
 
-function missedDrills(runbook: Runbook, passed: readonly RecordedTest[], { from, to }: ReportPeriod): Gap[] {
+function missedExercises(runbook: Runbook, passed: readonly RecordedTest[], { from, to }: ReportPeriod): Gap[] {
   const { front } = runbook;
   return (front.drills ?? []).flatMap((drill) => {
     const { every, title } = drill;
-    const kind: TestKind = KIND_OF_DRILL[drill.kind];
+    const kind: TestKind = KIND_OF_EXERCISE[drill.kind];
     if (every === undefined || kind === 'key') return [];
     // As in the exercise schedule, a rehearsal also counts as a restore test.
     const held = passed.filter(

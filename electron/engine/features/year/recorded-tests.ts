@@ -12,7 +12,7 @@ import { listRestoreTests } from './restore-tests.ts';
 import { NOBODY } from './testers.ts';
 import { isOfManual, type YearSources } from './year-sources.ts';
 
-export const KIND_OF_DRILL = {
+export const KIND_OF_EXERCISE = {
   'restore-test': 'restore',
   rehearsal: 'recovery',
   tabletop: 'exercise',
@@ -91,7 +91,7 @@ function keyTests({ folder, nameOf }: YearSources): RecordedTest[] {
 
 function ofHistory({ front }: Runbook): RecordedTest[] {
   return (front.history ?? []).map(({ test, date, status }) => ({
-    kind: KIND_OF_DRILL[front.drills?.find(({ title }) => title === test)?.kind ?? 'rehearsal'],
+    kind: KIND_OF_EXERCISE[front.drills?.find(({ title }) => title === test)?.kind ?? 'rehearsal'],
     system: front.system,
     subject: front.id,
     title: test,

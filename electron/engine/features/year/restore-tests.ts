@@ -7,14 +7,14 @@ import type { Evidence } from '../../../contract/readiness.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 import type { RecordedTest } from '../../../contract/year.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
-import { PROOF_STARTED } from '../../checks/restore-test/read-proofs.ts';
+import { RESTORE_TEST_STARTED } from '../../checks/restore-test/read-restore-tests.ts';
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
 import { readUntestedNights } from '../nightly/untested-nights.ts';
 import { AUTOMATED } from './testers.ts';
 import { isOfManual, type YearSources } from './year-sources.ts';
 import { createOwnerFinder } from './backup-owners.ts';
 
-const ProofStarted = z.object({
+const RestoreTestStarted = z.object({
   id: z.string(),
   name: z.string(),
   copy: z.string(),
@@ -22,7 +22,7 @@ const ProofStarted = z.object({
   by: z.string(),
   runbook: z.string().nullable(),
 });
-type Started = z.infer<typeof ProofStarted> & { wall: string; proof: BackupProof | undefined };
+type Started = z.infer<typeof RestoreTestStarted> & { wall: string; proof: BackupProof | undefined };
 type Checked = z.infer<typeof CheckRecorded> & { wall: string; seq: number };
 type CheckName = Pick<Checked, 'runbook' | 'check'>;
 
@@ -54,8 +54,8 @@ function judge(
 export function listRestoreTests(sources: YearSources): RecordedTest[] {
   const { journal, proofs: all } = sources.folder;
   const proofs = new Map(all.list().map((proof) => [proof.id, proof]));
-  const starts = [...journal.events({ types: [PROOF_STARTED] })].map(({ data, wall }): Started => {
-    const started = ProofStarted.parse(data);
+  const starts = [...journal.events({ types: [RESTORE_TEST_STARTED] })].map(({ data, wall }): Started => {
+    const started = RestoreTestStarted.parse(data);
     return { ...started, wall, proof: proofs.get(started.id) };
   });
   const checks = [...journal.events({ types: ['check.result'] })].map(({ data, wall, seq }): Checked => ({
@@ -95,7 +95,7 @@ export function listRestoreTests(sources: YearSources): RecordedTest[] {
     ...(isExampleCheck(one, sources) ? { not_counted: 'example' } : {}),
   }));
   const untested = readUntestedNights(journal).map(({ runbook, check, reason, at, seq }): RecordedTest => ({
-    ...(runbook === null || check === null ? aboutNight(runbook) : aboutCheck({ runbook, check })),
+    ...(runbook === null || check === null ? aboutNightlyRun(runbook) : aboutCheck({ runbook, check })),
     at,
     result: 'inconclusive',
     detail: reason,
@@ -111,7 +111,7 @@ export function listRestoreTests(sources: YearSources): RecordedTest[] {
 }
 
 /** @param path The runbook that could not be read, or null if the nightly run did not finish. */
-function aboutNight(
+function aboutNightlyRun(
   path: string | null,
 ): Pick<RecordedTest, 'kind' | 'system' | 'systems' | 'subject' | 'title' | 'by'> {
   return {

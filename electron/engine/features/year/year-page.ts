@@ -10,7 +10,7 @@ import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import { renderStatus, renderTable, type TableCell } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Paper } from '../../base/document/paper.ts';
-import { section, SIGN_BY_HAND } from '../../reports/signed-pages/paper.ts';
+import { section, SIGN_MANUALLY } from '../../reports/signed-pages/paper.ts';
 import { dayOf, isCounted, isRead, REQUIRED_KINDS } from './build-year.ts';
 import { EDITIONS, NO_CLAIM, TEST_NAMES } from './requirements.ts';
 import { NOBODY } from './testers.ts';
@@ -22,9 +22,9 @@ const CSS = `
 .tests{font-size:11px} .tests p{margin:0} .tests td:first-child{width:5rem} .editions{font-size:10.5px}
 `;
 const TONES = { passed: 'good', failed: 'bad', inconclusive: 'care' } as const;
-const MOST_GAPS = 7;
+const MAX_GAPS = 7;
 /** A year that does not start on the first of a month spans thirteen calendar months. */
-const MOST_MONTHS = 13;
+const MAX_MONTHS = 13;
 
 /** Replaces system ids, which may be a list, with the names that the window shows. */
 const ABOUT_DRAFTS =
@@ -57,7 +57,7 @@ export function yearPaper(year: YearReport): Paper {
     text,
   ]);
   const gapTable = (rows: string[][]): Element => renderTable(['System', 'Gap'], rows, 'gaps');
-  const moreGaps = gaps.slice(MOST_GAPS);
+  const moreGaps = gaps.slice(MAX_GAPS);
   const body = [
     sheetHeader(title, summariseYear(year)),
     h('p.finding', NO_CLAIM),
@@ -73,7 +73,7 @@ export function yearPaper(year: YearReport): Paper {
     section('Gaps', [
       gaps.length === 0
         ? h('p', 'No gaps were found for the systems on this laptop.')
-        : gapTable(gaps.slice(0, MOST_GAPS)),
+        : gapTable(gaps.slice(0, MAX_GAPS)),
       ...(moreGaps.length === 0 ? [] : [h('p.bad', `${moreGaps.length} more on the next page.`)]),
     ]),
   ];
@@ -88,7 +88,7 @@ export function yearPaper(year: YearReport): Paper {
     ),
     ...(year.tests.some(({ not_counted }) => not_counted === 'draft runbook') ? [h('p.quiet', ABOUT_DRAFTS)] : []),
   ];
-  return { title, body, appendix, css: CSS, signers: SIGN_BY_HAND };
+  return { title, body, appendix, css: CSS, signers: SIGN_MANUALLY };
 }
 
 function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKind): TableCell[] {
@@ -129,7 +129,7 @@ function monthTable({ from, to, tests }: YearReport): Element {
   const months: string[] = [];
   for (const day = new Date(from.slice(0, 7)); day <= new Date(to); day.setUTCMonth(day.getUTCMonth() + 1))
     months.push(day.toISOString().slice(0, 7));
-  const isByYear = months.length > MOST_MONTHS;
+  const isByYear = months.length > MAX_MONTHS;
   const columns = isByYear ? [...new Set(months.map((month) => month.slice(0, 4)))] : months;
   const cell = (kind: TestKind, column: string): Element => {
     const marks = (['passed', 'failed', 'inconclusive'] as const).flatMap((result) => {

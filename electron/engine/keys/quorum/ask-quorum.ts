@@ -16,7 +16,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
 import { type KeyChildOptions, callKeyChild } from '../child/call-key-child.ts';
 import { readPicture } from '../sheet/read-picture.ts';
-import { MOST_SHEET_BYTES } from '../sheet/read-sheet.ts';
+import { MAX_SHEET_BYTES } from '../sheet/read-sheet.ts';
 import { type EscrowRequest, type KeyCheckMessage, type KeySource, EscrowReply } from './protocol.ts';
 import type { KeyCheckRequest, KeyReleaseOptions, ShareSet, WholeKey } from './quorum.ts';
 import { withHomebrew } from '../../base/tool/environment.ts';
@@ -175,7 +175,7 @@ export function describeKmsKey(
 /** Maximum size in bytes of a share file. The child enforces the exact limit for each scheme. */
 const LARGEST_SHARE: Readonly<Record<ShareScheme, number>> = {
   vault: 64 * 1024,
-  ssss: MOST_SHEET_BYTES,
+  ssss: MAX_SHEET_BYTES,
   slip39: 4096,
   horcrux: 1024 * 1024,
   gfsplit: 64 * 1024,

@@ -7,7 +7,7 @@ import type {
   EscrowLevel,
   EscrowVerdict,
   KeyVerdict,
-  NamedProof,
+  NamedRestoreTest,
   ShareCommitment,
   ShareScheme,
   ShareVerdict,
@@ -255,7 +255,7 @@ function agreementOf<S extends Share>(selected: UsableShares<S>, named: readonly
 }
 
 /** A key that decrypts an authenticated sample is the right key for that sample, even without a commitment. */
-export function acceptSampleProof(key: KeyVerdict, proofs: readonly NamedProof[]): KeyVerdict {
+export function acceptSampleProof(key: KeyVerdict, proofs: readonly NamedRestoreTest[]): KeyVerdict {
   if (key.state !== 'unproven' || proofs.length === 0) return key;
   const proven =
     proofs.every(({ proof }) => proof.verdict === 'opens') &&
@@ -308,8 +308,12 @@ function sentence(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, opens: 
 }
 
 /** Tests the reconstructed or parsed key against backup samples (L4). */
-export async function tryKey(secret: Buffer, asked: LoadedKeyCheck, context: ProofContext): Promise<NamedProof[]> {
-  const proofs: NamedProof[] = [];
+export async function tryKey(
+  secret: Buffer,
+  asked: LoadedKeyCheck,
+  context: ProofContext,
+): Promise<NamedRestoreTest[]> {
+  const proofs: NamedRestoreTest[] = [];
   const hex = hexOfBinaryKey(secret);
   for (const { id, answer, samples } of asked.trials) {
     const asBytes = await proveSamples(answer, secret, samples, asked.now, context);

@@ -10,7 +10,7 @@ export interface BackupPlace extends BackupLocationOptions {
 }
 
 export type CopyPosition = 'oldest' | 'newest';
-export type TriedCopy = Omit<SampleProof, 'set' | 'sample_sha256'>;
+export type TriedRestorePoint = Omit<SampleProof, 'set' | 'sample_sha256'>;
 
 export interface KeyToTry {
   secret: Uint8Array;
@@ -36,5 +36,5 @@ export interface BackupAccess {
     place: BackupPlace,
     positions: readonly CopyPosition[],
     key: KeyToTry,
-  ): Promise<{ copies: TriedCopy[]; warnings: string[] }>;
+  ): Promise<{ copies: TriedRestorePoint[]; warnings: string[] }>;
 }

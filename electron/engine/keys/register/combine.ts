@@ -84,7 +84,7 @@ export async function combineKeyToFile(host: EscrowRegisterHost, request: Combin
       key: key?.key ?? null,
       version: version?.version ?? null,
       ...written,
-      proven: provenBy(verdict),
+      proven: verifiedBy(verdict),
       detail: verdict.detail,
       leftOut: found.leftOut,
     };
@@ -94,7 +94,7 @@ export async function combineKeyToFile(host: EscrowRegisterHost, request: Combin
   }
 }
 
-function provenBy({ key }: EscrowVerdict): CombinedKey['proven'] {
+function verifiedBy({ key }: EscrowVerdict): CombinedKey['proven'] {
   return key.state === 'match' ? 'commitment' : key.state === 'self-proven' ? 'scheme' : 'nothing';
 }
 

@@ -19,7 +19,7 @@ import {
 } from './register-state.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeCopy, warnOfOldCopies, POSITION_NAMES } from '../../../contract/tried-copies.ts';
-import { isInSet } from './backup-places.ts';
+import { isInSet } from './backup-locations.ts';
 import type { RegisteredBackupSet } from './events.ts';
 
 /** Samples that belong to no set get their own column. */
@@ -137,7 +137,7 @@ function cellOf(key: RegisteredKey, version: KeyVersion, set: string, now: numbe
     set,
     samples: tried.map(({ which, opens, at, strength }) => ({ which, opens, at, strength })),
     strength: weakest(opened),
-    at: newestOf([...tried.map(({ at }) => at), ...(rehearsed === null ? [] : [rehearsed.at])]),
+    at: latestOf([...tried.map(({ at }) => at), ...(rehearsed === null ? [] : [rehearsed.at])]),
   };
   const hasFailedSince = tried.some(({ opens, at }) => opens === false && at > (rehearsed?.at ?? ''));
   if (rehearsed !== null && isFresh(rehearsed.at, version, now) && !hasFailedSince)
@@ -196,7 +196,7 @@ function weakest(opened: readonly SampleAttempt[]): CoverageCell['strength'] {
   return opened.some(({ strength }) => strength === 'structural') ? 'structural' : 'authenticated';
 }
 
-function newestOf(times: readonly string[]): string | null {
+function latestOf(times: readonly string[]): string | null {
   return times.toSorted().at(-1) ?? null;
 }
 
@@ -223,7 +223,7 @@ function rotationOf(key: RegisteredKey, set: string, title: string): EscrowAlarm
   const opensOldest = found
     .filter(({ tried }) => tried.which === 'oldest' && tried.opens === true)
     .map(({ version }) => version);
-  const unopened = findUnopenedNewest(key, set, newest);
+  const unopened = findUnopenedLatest(key, set, newest);
   if (unopened !== undefined) {
     return [
       rotationAlarm(
@@ -252,7 +252,7 @@ function rotationOf(key: RegisteredKey, set: string, title: string): EscrowAlarm
  * A failure persists until a verification decrypts that backup or a later one, or a newer key version decrypts the
  * latest backup.
  */
-function findUnopenedNewest(
+function findUnopenedLatest(
   key: RegisteredKey,
   set: string,
   newest: readonly { version: number; tried: SampleAttempt }[],

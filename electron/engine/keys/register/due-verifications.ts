@@ -19,7 +19,7 @@ import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 /** Days allowed to re-verify the quorum and backups after a rotation, re-split or change of custodian. */
 const GRACE_DAYS = 30;
 /** After an exercise uses the key, a backup decryption test is due by the end of the next day. */
-const DRILL_DAYS = 1;
+const EXERCISE_DAYS = 1;
 /** Days allowed to test the shares after a restore test used another key. They may be useless until then. */
 const OTHER_KEY_DAYS = 7;
 
@@ -137,7 +137,7 @@ function backupsDue(key: RegisteredKey, version: KeyVersion): Item[] {
   );
   const owed =
     version.drilledAt !== null && version.drilledAt > version.openedAt
-      ? [item('decrypt a backup, because the key was used in an exercise', addDays(version.drilledAt, DRILL_DAYS))]
+      ? [item('decrypt a backup, because the key was used in an exercise', addDays(version.drilledAt, EXERCISE_DAYS))]
       : [];
   const doubted = (isCurrent ? listOtherKeyUses(key) : []).map(({ set, usedAt }) =>
     item(

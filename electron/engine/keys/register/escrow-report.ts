@@ -45,7 +45,7 @@ function sheetOf(record: VerificationRecord, signatures: Signatures): ReportShee
     parts: [
       keyPart(record),
       sharesPart(record),
-      proofsPart(record),
+      restoreTestsPart(record),
       circumstancesPart(record),
       peoplePart(record, signatures),
     ],
@@ -131,7 +131,7 @@ function sharesPart({ shares, generation }: VerificationRecord): ReportPart {
 
 const PROOF_TONES = { opens: 'good', refused: 'bad', 'cannot-tell': 'quiet' } as const;
 
-function proofsPart({ agreement, quorum, proofs, ended_at }: VerificationRecord): ReportPart {
+function restoreTestsPart({ agreement, quorum, proofs, ended_at }: VerificationRecord): ReportPart {
   const used = quorum === null || quorum.used.length === 0 ? '' : `, from shares ${quorum.used.join(', ')}`;
   return {
     id: 'quorum-and-backups',

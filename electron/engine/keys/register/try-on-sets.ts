@@ -8,7 +8,7 @@ import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { WHOLE_BYTES } from '../verify/sample.ts';
 import type { BackupPlace, CopyPosition, KeyToTry } from './backup-access.ts';
-import { placesOfSet } from './backup-places.ts';
+import { placesOfSet } from './backup-locations.ts';
 import { withSystemSets } from './backup-sets.ts';
 import type { RegisteredBackupSet } from './events.ts';
 import { type EscrowRegisterHost, requireKey } from './register.ts';

@@ -90,7 +90,7 @@ export async function obtainVerifiedKey(
       known,
       inputs: request.brought.shares,
       verdict,
-      proofs: proofsOf(request.trials, verdict),
+      proofs: restoreTestsOf(request.trials, verdict),
     });
     const used = findings.quorum?.used ?? [];
     const given = key !== null && !(strict && !sharesHold(findings.shares));
@@ -138,11 +138,11 @@ async function proveOnBackups(
     byContent.length === 0
       ? { verdict: await proveKey(source, question, options), key: null }
       : await obtainKey(source, question, { acceptUnproven: question.keyCommitment === null }, options);
-  if (key === null) return { verdict, proofs: proofsOf(trials, verdict) };
+  if (key === null) return { verdict, proofs: restoreTestsOf(trials, verdict) };
   try {
     const passphrase = 'shares' in source ? undefined : source.passphrase;
     const { proofs, warnings } = await tryByContent(host, byContent, { secret: key, passphrase });
-    return { verdict, proofs: [...proofsOf(trials, verdict), ...proofs], warnings };
+    return { verdict, proofs: [...restoreTestsOf(trials, verdict), ...proofs], warnings };
   } finally {
     key.fill(0);
   }
@@ -323,7 +323,7 @@ function questionFor(
   };
 }
 
-function proofsOf(trials: readonly SampleTrial[], { proofs }: EscrowVerdict): SampleProof[] {
+function restoreTestsOf(trials: readonly SampleTrial[], { proofs }: EscrowVerdict): SampleProof[] {
   return proofs.flatMap(({ id, proof }) => {
     const trial = trials[Number(id)];
     return trial === undefined ? [] : [toSampleProof(trial, proof)];
@@ -341,13 +341,13 @@ function findingsOf(
 ): VerificationFindings {
   const now = host.clock.now();
   const shares = found.verdicts.map((one, position) => verifiedShare(host, request, version, found, one, position));
-  const isProven = found.verdict?.key.state === 'match' || found.verdict?.key.state === 'self-proven';
-  const hasNoSet = request.backups === true && isProven && found.proofs.length === 0;
+  const isVerified = found.verdict?.key.state === 'match' || found.verdict?.key.state === 'self-proven';
+  const hasNoSet = request.backups === true && isVerified && found.proofs.length === 0;
   const holds =
     sharesHold(shares) &&
     !hasNoSet &&
     found.proofs.every(({ verdict }) => verdict === 'opens') &&
-    (found.verdict === null || isProven);
+    (found.verdict === null || isVerified);
   const level = levelOf(shares, found);
   return {
     id: request.id ?? newEscrowRecordId(now),

@@ -14,7 +14,7 @@ import { type ShareComparison, inconclusiveComparison } from './share.ts';
 import { pluralize } from '../../../contract/wording.ts';
 
 /** Maximum number of subsets to try, which takes a second or two. */
-const MOST_TRIES = 20_000;
+const MAX_TRIES = 20_000;
 
 /** @param columns the share values for each symbol of the secret, in the order of `points`, which must be distinct */
 export function compareShares<T>(
@@ -165,7 +165,7 @@ function leaveOut<T>(field: FiniteField<T>, points: readonly T[], columns: reado
   for (let out = 1; out < spare; out++) {
     const fitting: number[][] = [];
     for (const left of combinations(points.length, out)) {
-      if (++tries > MOST_TRIES) return null;
+      if (++tries > MAX_TRIES) return null;
       const locator = polynomialWithRoots(
         field,
         left.map((at) => points[at] ?? field.zero),

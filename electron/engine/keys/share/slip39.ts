@@ -25,7 +25,7 @@ import { shareCandidates, readTypedText } from './typed-text.ts';
 const MAX_BYTES = 4096;
 const HEAD_WORDS = 4; // These encode the ID, flag, exponent, group and member fields.
 const CHECKSUM_WORDS = 3;
-const FEWEST_WORDS = 20;
+const MIN_WORDS = 20;
 const WORD_BITS = 10;
 const DIGEST_BYTES = 4;
 const DIGEST_POINT = 254;
@@ -111,8 +111,8 @@ function readWords(words: readonly string[]): readonly Slip39Share[] | ShareFaul
   const values = words.map(valueOf);
   const unknown = values.indexOf(-1);
   if (unknown >= 0) return shareFault('alphabet', `word ${unknown + 1} is not in the SLIP-39 word list`);
-  if (words.length < FEWEST_WORDS)
-    return shareFault('too-short', `expected at least ${FEWEST_WORDS} words but found ${words.length}`);
+  if (words.length < MIN_WORDS)
+    return shareFault('too-short', `expected at least ${MIN_WORDS} words but found ${words.length}`);
   const padding = (WORD_BITS * (words.length - HEAD_WORDS - CHECKSUM_WORDS)) % 16;
   if (padding > 8) return shareFault('length', `${words.length} words is not a valid share length`);
   const extendable = ((values[1] ?? 0) >> 4) & 1;

@@ -11,7 +11,7 @@ import { isShareFault, shareFault } from '../share/share.ts';
 import { readTypedText } from '../share/typed-text.ts';
 
 /** Large enough for the typed lines of the longest key. */
-export const MOST_SHEET_BYTES = 64 * 1024;
+export const MAX_SHEET_BYTES = 64 * 1024;
 export const CODE_LABELS = { W: 'WRAPPED-FROM-W', K: 'KEY-FROM-K' } as const;
 
 const KEY_CODE = /^(?:QR-Code:)?(?:WRAPPED-FROM-(W)|KEY-FROM-(K))(\d{1,3}):([0-9a-f]+)$/iu;
@@ -41,7 +41,7 @@ export interface ReadSheet {
  * @param asNumber replaces the number that was typed with the lines, if any
  */
 export function readSheet(bytes: Uint8Array, asNumber?: number): ReadSheet | ShareFault | null {
-  const text = readTypedText(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), MOST_SHEET_BYTES);
+  const text = readTypedText(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), MAX_SHEET_BYTES);
   if (typeof text !== 'string') return null;
   const lines = text.split('\n').map((line) => line.trim());
   const rows = rowsOf(lines);

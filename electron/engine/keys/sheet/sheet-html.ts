@@ -26,7 +26,7 @@ figure { flex: none; text-align: center; font-size: 8.5pt; color: #444 } .qr { d
 .p { display: flex; margin-top: 1.2mm } .p > span { flex: none; width: 5mm } .p > div { flex: 1; min-width: 0 }
 footer { display: flex; gap: 8mm; margin-top: auto; padding-top: 8mm } footer span { flex: 1; padding-top: 1mm; border-top: .2mm solid #111; font-size: 8.5pt; color: #444 }
 `;
-const MOST_LARGE_ROWS = 6;
+const MAX_LARGE_ROWS = 6;
 
 /** Each sheet starts on a new page. */
 export function sheetsAsHtml(sheets: readonly SheetContent[]): string {
@@ -50,7 +50,7 @@ function sheet({ top, number, title, lead, tables, sections, toSign }: SheetCont
 }
 
 function table({ heading, rows, code, isWide }: LineTable): Element {
-  return h('section', { class: ['lines', isWide ? 'wide' : rows.length > MOST_LARGE_ROWS ? 'long' : 'short'] }, [
+  return h('section', { class: ['lines', isWide ? 'wide' : rows.length > MAX_LARGE_ROWS ? 'long' : 'short'] }, [
     h('table', [
       h('tr', [h('th', 'Line'), h('th', heading), h('th', 'Check')]),
       ...rows.map(({ label, groups, check }) => h('tr', [h('td', label), h('td', groups), h('td', check)])),

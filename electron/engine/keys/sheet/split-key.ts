@@ -12,10 +12,10 @@ import { findProgramPath } from '../../base/tool/find-program.ts';
 import { runBlocking } from '../../base/tool/run-blocking.ts';
 
 /** Fits an RSA 4096 OpenPGP key. Anything larger would be impractical to type back in. */
-const MOST_KEY_BYTES = 8 * 1024;
-const MOST_SSSS_BYTES = 128;
+const MAX_KEY_BYTES = 8 * 1024;
+const MAX_SSSS_BYTES = 128;
 /** Shorter keys are padded to four lines so the sheet does not leak their length. */
-const LEAST_SSSS_BYTES = 40;
+const MIN_SSSS_BYTES = 40;
 const LINE_BYTES = SHARE_LINE_DIGITS / 2;
 const AGE_IDENTITY = /^AGE-SECRET-KEY-1[0-9A-Z]{58}$/u;
 
@@ -32,15 +32,15 @@ export interface SplitKey {
  * paper.
  */
 export function isPlainKey(key: Buffer): boolean {
-  return key.length <= MOST_SSSS_BYTES && /^[!-~]+(?: [!-~]+)*$/u.test(key.toString('latin1'));
+  return key.length <= MAX_SSSS_BYTES && /^[!-~]+(?: [!-~]+)*$/u.test(key.toString('latin1'));
 }
 
 /** Returns null if the key can be split without wrapping. The text does not quote any part of the key. */
 export function warnOfWrapping(key: Buffer): string | null {
   if (isPlainKey(key)) return null;
   const cause =
-    key.length > MOST_SSSS_BYTES
-      ? `is longer than ${MOST_SSSS_BYTES} bytes`
+    key.length > MAX_SSSS_BYTES
+      ? `is longer than ${MAX_SSSS_BYTES} bytes`
       : /^[ -~]*$/u.test(key.toString('latin1'))
         ? 'has a leading, trailing or repeated space'
         : 'contains a character that is not printable ASCII, such as an umlaut or a line break';
@@ -75,10 +75,10 @@ export function requirePrintableSize(key: Buffer): void {
     throw new EngineError('refused', 'The key is empty.', {
       hint: 'Provide the passphrase or the key file.',
     });
-  if (key.length > MOST_KEY_BYTES)
+  if (key.length > MAX_KEY_BYTES)
     throw new EngineError(
       'refused',
-      `The key is ${key.length} bytes long, but a sheet holds at most ${MOST_KEY_BYTES} bytes.`,
+      `The key is ${key.length} bytes long, but a sheet holds at most ${MAX_KEY_BYTES} bytes.`,
       {
         hint: 'Encrypt the key file with a passphrase, store it with the backups, and escrow that passphrase instead.',
       },
@@ -105,10 +105,7 @@ export async function splitKey(key: Buffer, threshold: number, total: number, en
 }
 
 function runSplit(secret: Buffer, threshold: number, total: number, env: Environment): string[] {
-  const bytes = Math.min(
-    MOST_SSSS_BYTES,
-    Math.max(LEAST_SSSS_BYTES, Math.ceil(secret.length / LINE_BYTES) * LINE_BYTES),
-  );
+  const bytes = Math.min(MAX_SSSS_BYTES, Math.max(MIN_SSSS_BYTES, Math.ceil(secret.length / LINE_BYTES) * LINE_BYTES));
   const input = Buffer.concat([secret, Buffer.from('\n')]);
   const { status, stdout } = runBlocking(
     [requireSplitProgram(env), '-t', String(threshold), '-n', String(total), '-s', String(8 * bytes), '-Q'],

@@ -9,7 +9,7 @@ import { type EncryptedSample, sampleDigest } from './sample.ts';
 export { readSample, toSample } from './sample.ts';
 export type { EncryptedSample } from './sample.ts';
 
-export interface ProofRequest {
+export interface RestoreTestRequest {
   answer: KnownAnswer;
   /** The candidate key. It is not retained. */
   secret: Uint8Array;
@@ -22,7 +22,7 @@ export interface ProofRequest {
  * The `command` kind is handled in prove-command.ts.
  * @throws EngineError `internal` if the child returns no result; the signal's reason if aborted
  */
-export async function proveKnownAnswer(request: ProofRequest, options: KeyChildOptions = {}): Promise<KeyProof> {
+export async function proveKnownAnswer(request: RestoreTestRequest, options: KeyChildOptions = {}): Promise<KeyProof> {
   const { answer, secret, samples } = request;
   const shapes = samples.map((sample) => ({ head: sample.head.length, tail: sample.tail.length, size: sample.size }));
   const payloads = [secret, ...samples.flatMap((sample) => [sample.head, sample.tail])];

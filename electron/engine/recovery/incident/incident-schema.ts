@@ -8,8 +8,8 @@ import { defineEvent } from '../../../contract/run/define-event.ts';
 import { Id, Sha256, Timestamp } from '../../../contract/scalars.ts';
 import { IncidentMode, IncidentView, Tampering } from '../../../contract/incident-view.ts';
 import { OutageTimeChange } from '../../../contract/outage-correction.ts';
-import { OutageSummary } from '../../../contract/outage-summary.ts';
-import { WorksAnswer } from '../../../contract/closing.ts';
+import { IncidentSummary } from '../../../contract/incident-summary.ts';
+import { HealthCheckAnswer } from '../../../contract/closing.ts';
 
 const of = { incident: z.string(), by: z.string() };
 const Operator = z.object({ id: z.string(), name: z.string() });
@@ -103,7 +103,7 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     open: z.array(z.string()),
     lost: z.array(Id),
     /** The operator's answer for each system. */
-    works: z.record(z.string(), WorksAnswer).optional(),
+    works: z.record(z.string(), HealthCheckAnswer).optional(),
   }),
   /** A system that was still down when the incident was closed is up again. */
   defineEvent('incident.marked-up', { ...of, system: z.string() }),
@@ -118,6 +118,6 @@ export const IncidentReport = z.object({
   laptop: z.string(),
   headline: z.string(), // one sentence
   incident: IncidentView,
-  summary: OutageSummary.optional(), // absent in files from earlier versions
+  summary: IncidentSummary.optional(), // absent in files from earlier versions
 });
 export type IncidentReport = z.infer<typeof IncidentReport>;

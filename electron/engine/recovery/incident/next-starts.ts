@@ -1,7 +1,7 @@
 /** Pure rules that decide which planned systems of an incident may start now. */
 import type { RunState } from '../../../contract/run/state.ts';
 import { hasRecoveredSystem } from './admit-run.ts';
-import { runsOf } from './join-outage.ts';
+import { runsOf } from './join-incident.ts';
 import type { IncidentRecord, PlanRecord } from './read-incidents.ts';
 
 export function runsOfMember(incident: IncidentRecord, runbook: string, runs: readonly RunState[]): RunState[] {

@@ -5,7 +5,7 @@ import type { IncidentMember, IncidentRun, IncidentView, MemberState } from '../
 import { findCriticalPath, scheduleNodes, type NodeTimes, type PathNode } from './critical-path.ts';
 import type { IncidentRecord, MemberRecord } from './read-incidents.ts';
 import { isFinalRunStatus, isFinalStepStatus } from '../../../contract/run/final-status.ts';
-import { orderAttempts } from '../../../contract/outage-summary.ts';
+import { orderAttempts } from '../../../contract/incident-summary.ts';
 import { iso } from '../../../contract/wording.ts';
 import { viewConduct, viewMemberConduct } from './view-conduct.ts';
 import { listLeftDown } from './left-down.ts';

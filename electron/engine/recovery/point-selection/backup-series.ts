@@ -5,18 +5,18 @@ import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { BackupHistory } from '../../../contract/system-view.ts';
 import { checkIdOfBackup } from '../../runbooks/system-file/backups.ts';
-import { defaultsOf, fillValues } from '../../runbooks/system-file/works-address.ts';
-import type { ProofMark } from './proof-marks.ts';
+import { defaultsOf, fillValues } from '../../runbooks/system-file/health-check-address.ts';
+import type { RestoreTestMark } from './proof-marks.ts';
 
 export interface SystemBackup extends Omit<BackupHistory, 'nights' | 'proven_copy_at' | 'has_wal_archive'> {
   isNeeded: boolean;
   hasWalArchive: boolean;
   /** Oldest first. */
-  marks: ProofMark[];
+  marks: RestoreTestMark[];
 }
 
 /** A backup that is checked by several runbooks is listed once. */
-export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly ProofMark[]): SystemBackup[] {
+export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly RestoreTestMark[]): SystemBackup[] {
   const ids = new Set(runbooks.map(({ front }) => front.id));
   const own = marks.filter(({ runbook }) => runbook !== null && ids.has(runbook));
   const all = runbooks.flatMap(({ front, checks, system, path }) =>
@@ -43,7 +43,7 @@ export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly 
   return distinct.flatMap((same) => {
     if (same[0] === undefined) return [];
     const { locations, ...first } = same[0];
-    const isOwn = ({ check, runbook, path }: ProofMark): boolean =>
+    const isOwn = ({ check, runbook, path }: RestoreTestMark): boolean =>
       check === null
         ? distinct.length === 1 || locations.some((at) => matchesLocation(path ?? '', at))
         : check === first.check && same.some((one) => one.runbook === runbook);

@@ -1,19 +1,24 @@
 /** Pure functions that derive a run's readiness and audit log data from its selected restore points. */
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
-import { type ChosenCopy, type CopySlot, warnOfNewerMatch, warnOfSuspectSlot } from '../../../contract/copies.ts';
+import {
+  type ChosenRestorePoint,
+  type CopySlot,
+  warnOfNewerMatch,
+  warnOfSuspectSlot,
+} from '../../../contract/copies.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import { readinessStateOf } from '../../checks/readiness/build-readiness-report.ts';
 import { blocksRecovery } from '../../audit-log/service-status/dependencies.ts';
-import type { CopyOffer } from './offer-copies.ts';
+import type { RestorePointOffer } from './offer-restore-points.ts';
 import { toMark } from './proof-marks.ts';
 import { isReadyToRun } from '../../../contract/vocabulary.ts';
 
-export function toSlot(offer: CopyOffer): CopySlot {
+export function toSlot(offer: RestorePointOffer): CopySlot {
   const { name, title, called, before, covered, suspicions, check, copies, chosen, problem } = offer;
   return { name, title, called, before, covered, suspicions, check, copies, chosen, problem };
 }
 
-export function asChosen({ name: slot, title, copies, chosen }: CopySlot): ChosenCopy | null {
+export function asChosen({ name: slot, title, copies, chosen }: CopySlot): ChosenRestorePoint | null {
   if (chosen === null) return null;
   const { value: _, files_bytes: _files, database_bytes: _database, ...copy } = chosen;
   const newer = copies.filter(({ made_at }) => Date.parse(made_at) > Date.parse(copy.made_at));
@@ -31,7 +36,7 @@ export function asChosen({ name: slot, title, copies, chosen }: CopySlot): Chose
 }
 
 /** Pins the selected restore points, so that a backup that arrives later is not restored instead. */
-export function pinnedValues(offers: readonly CopyOffer[]): Record<string, string> {
+export function pinnedValues(offers: readonly RestorePointOffer[]): Record<string, string> {
   return Object.fromEntries(
     offers.flatMap(({ name, chosen, mayPin }) => (chosen === null || !mayPin ? [] : [[name, chosen.value]])),
   );
@@ -50,7 +55,7 @@ const rankOf = ({ outcome, expired }: CheckResult): number =>
  */
 export function judgeByCopies(
   report: ReadinessReport,
-  offers: readonly CopyOffer[],
+  offers: readonly RestorePointOffer[],
   idOf: (check: string) => string | undefined,
 ): ReadinessReport {
   if (offers.length === 0) return report;
@@ -67,7 +72,10 @@ export function judgeByCopies(
   return { ...report, checks, state: isSuspect && isReadyToRun(state) ? 'NEEDS_VERIFICATION' : state };
 }
 
-function ofChosenCopy(check: CheckResult, { chosen, mark, isChosen, obstacle, problem }: CopyOffer): CheckResult {
+function ofChosenCopy(
+  check: CheckResult,
+  { chosen, mark, isChosen, obstacle, problem }: RestorePointOffer,
+): CheckResult {
   const { checked_at: at, evidence, summary, id } = check;
   if (obstacle !== null) {
     const outcome = obstacle === 'open' ? 'unknown' : 'fail';

@@ -5,9 +5,9 @@ import { statSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { z } from 'zod';
 import { needsAccepting } from '../../../contract/comparison.ts';
-import { type BackupProof, type DatedCopy, findNewestEntry } from '../../../contract/prove.ts';
+import { type BackupProof, type DatedRestorePoint, findLatestEntry } from '../../../contract/prove.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
-import { PROOF_ENDED, readProofs } from '../../checks/restore-test/read-proofs.ts';
+import { RESTORE_TEST_ENDED, readRestoreTests } from '../../checks/restore-test/read-restore-tests.ts';
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
 import type { JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
@@ -32,7 +32,7 @@ const Looked = z.object({
   proof: z.string().nullish(),
 });
 
-export interface ProofMark extends z.infer<typeof Looked> {
+export interface RestoreTestMark extends z.infer<typeof Looked> {
   at: string;
   outcome: 'pass' | 'warn' | 'fail';
   summary: string;
@@ -49,7 +49,10 @@ export interface ProofMark extends z.infer<typeof Looked> {
   sites: readonly string[];
 }
 
-export function toMark(evidence: Evidence, about: Pick<ProofMark, 'at' | 'outcome' | 'summary' | 'check'>): ProofMark {
+export function toMark(
+  evidence: Evidence,
+  about: Pick<RestoreTestMark, 'at' | 'outcome' | 'summary' | 'check'>,
+): RestoreTestMark {
   return {
     ...Looked.safeParse(evidence).data,
     ...about,
@@ -63,13 +66,19 @@ export function toMark(evidence: Evidence, about: Pick<ProofMark, 'at' | 'outcom
 }
 
 /** Cached because the start page requests it repeatedly. The journal is append-only, so entries stay valid. */
-const READ = new WeakMap<object, { to: number; marks: Map<string, ProofMark>; list: readonly ProofMark[] | null }>();
+const READ = new WeakMap<
+  object,
+  { to: number; marks: Map<string, RestoreTestMark>; list: readonly RestoreTestMark[] | null }
+>();
 
 /** Returns the results, oldest first. Inconclusive results are omitted. */
-export function readProofMarks(journal: Pick<JournalReader, 'events' | 'blobs'>): readonly ProofMark[] {
-  const read = READ.get(journal) ?? { to: 0, marks: new Map<string, ProofMark>(), list: null };
+export function readRestoreTestMarks(journal: Pick<JournalReader, 'events' | 'blobs'>): readonly RestoreTestMark[] {
+  const read = READ.get(journal) ?? { to: 0, marks: new Map<string, RestoreTestMark>(), list: null };
   READ.set(journal, read);
-  for (const event of journal.events({ after: read.to, types: ['check.result', PROOF_ENDED, CHANGES_ACCEPTED] })) {
+  for (const event of journal.events({
+    after: read.to,
+    types: ['check.result', RESTORE_TEST_ENDED, CHANGES_ACCEPTED],
+  })) {
     read.to = event.seq;
     read.list = null;
     if (event.type === CHANGES_ACCEPTED) {
@@ -77,15 +86,15 @@ export function readProofMarks(journal: Pick<JournalReader, 'events' | 'blobs'>)
       continue;
     }
     const mark =
-      event.type === PROOF_ENDED
-        ? ofProof(readProofs({ blobs: journal.blobs, events: () => [event].values() })[0])
+      event.type === RESTORE_TEST_ENDED
+        ? ofProof(readRestoreTests({ blobs: journal.blobs, events: () => [event].values() })[0])
         : ofCheck(event);
     if (mark !== null) read.marks.set(mark.check === null ? (mark.proof ?? '') : String(event.seq), mark);
   }
   return (read.list ??= [...read.marks.values()]);
 }
 
-function acceptMarks(marks: Map<string, ProofMark>, event: JournalEvent): void {
+function acceptMarks(marks: Map<string, RestoreTestMark>, event: JournalEvent): void {
   for (const [key, mark] of marks) {
     const accepted = afterAccepting(mark, event);
     if (accepted === null) continue;
@@ -105,7 +114,7 @@ function acceptMarks(marks: Map<string, ProofMark>, event: JournalEvent): void {
   }
 }
 
-function ofCheck({ data, wall: at }: JournalEvent): ProofMark | null {
+function ofCheck({ data, wall: at }: JournalEvent): RestoreTestMark | null {
   if (!isRecord(data['evidence']) || !('level' in data['evidence'] || 'fault' in data['evidence'])) return null;
   const { outcome, summary, evidence, check, runbook, sites = [] } = CheckRecorded.parse(data);
   // The evidence includes `changes` only until a user accepts them.
@@ -115,11 +124,11 @@ function ofCheck({ data, wall: at }: JournalEvent): ProofMark | null {
     : { ...toMark(evidence, { at, outcome, summary, check }), runbook, isDoubted, sites };
 }
 
-function ofProof(proof: BackupProof | undefined): ProofMark | null {
+function ofProof(proof: BackupProof | undefined): RestoreTestMark | null {
   // A recovery to an earlier time says nothing about the latest data, or about the rest of the archive.
   if (proof === undefined || proof.outcome === 'unknown' || 'target_time' in proof.evidence) return null;
   const { id, outcome, summary, evidence, copy, backup, comparison, runbook, ended_at: at } = proof;
-  const newest = findNewestEntry(proof);
+  const newest = findLatestEntry(proof);
   // The latest row may be in a dump that is not restored.
   const times = [newest?.isFile === false ? newest.at : [], findOldestPart(evidence)?.made_at ?? []].flat();
   const [dataAt = null] = times.toSorted((a, b) => Date.parse(a) - Date.parse(b));
@@ -137,18 +146,19 @@ function ofProof(proof: BackupProof | undefined): ProofMark | null {
 }
 
 /** A backup that only exceeds the system's maximum age is not faulty. */
-export const isFaulty = ({ outcome, fault }: ProofMark): boolean => outcome === 'fail' && fault !== 'too-old';
-export const isProof = (mark: ProofMark): boolean => !isFaulty(mark) && isRestoredLevel(mark.level) && !mark.isDoubted;
+export const isFaulty = ({ outcome, fault }: RestoreTestMark): boolean => outcome === 'fail' && fault !== 'too-old';
+export const isProof = (mark: RestoreTestMark): boolean =>
+  !isFaulty(mark) && isRestoredLevel(mark.level) && !mark.isDoubted;
 
 /** Checks record the backup time with a precision of only one second. */
 export const SAME_TIME_MS = 2000;
 
 /** Returns when the tested backup was made, or NaN if that is unknown. */
-export const madeAtOfMark = ({ made_at, age_s, at }: ProofMark): number =>
+export const madeAtOfMark = ({ made_at, age_s, at }: RestoreTestMark): number =>
   made_at == null ? Date.parse(at) - (age_s ?? Number.NaN) * 1000 : Date.parse(made_at);
 
 /** Returns the time of the tested data. With a WAL archive, that is later than the base backup. */
-export function timeOfMark(mark: ProofMark): number {
+export function timeOfMark(mark: RestoreTestMark): number {
   const replayedTo = findRecoverableAt(mark.evidence, mark.at);
   return replayedTo === null ? madeAtOfMark(mark) : Date.parse(replayedTo);
 }
@@ -157,7 +167,7 @@ const withoutSlash = (path: string | null | undefined): string => (path ?? '').r
 
 const nameOf = (name: string): string => name.slice(0, 8);
 
-function groupMarks(marks: readonly ProofMark[]) {
+function groupMarks(marks: readonly RestoreTestMark[]) {
   // A check that took its result from a restore test would list that test twice.
   const own = marks.filter(({ check, proof }) => check === null || proof == null);
   return {
@@ -166,13 +176,13 @@ function groupMarks(marks: readonly ProofMark[]) {
   };
 }
 
-const GROUPED = new WeakMap<readonly ProofMark[], ReturnType<typeof groupMarks>>();
+const GROUPED = new WeakMap<readonly RestoreTestMark[], ReturnType<typeof groupMarks>>();
 
 /** Returns a function that lists the results of a restore point, oldest first, without searching all of them each time. */
 export function indexMarks(
-  marks: readonly ProofMark[],
+  marks: readonly RestoreTestMark[],
   place: Parameters<typeof matchesRestorePoint>[2],
-): (copy: DatedCopy) => ProofMark[] {
+): (copy: DatedRestorePoint) => RestoreTestMark[] {
   const grouped = GROUPED.get(marks) ?? groupMarks(marks);
   GROUPED.set(marks, grouped);
   const { byPath, byName } = grouped;
@@ -187,8 +197,8 @@ export function indexMarks(
  * @param place The backup location and the ID of its check.
  */
 export function matchesRestorePoint(
-  mark: ProofMark,
-  copy: DatedCopy,
+  mark: RestoreTestMark,
+  copy: DatedRestorePoint,
   place: { at: string; check: string | null },
 ): boolean {
   if (copy.at === undefined) {

@@ -3,23 +3,23 @@ import { findAlarm, howToAccept } from '../../../contract/comparison.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
 import { nameOfCopy } from '../../backups/comparison/identify-backup.ts';
-import { isProof, type ProofMark, SAME_TIME_MS, timeOfMark } from './proof-marks.ts';
+import { isProof, type RestoreTestMark, SAME_TIME_MS, timeOfMark } from './proof-marks.ts';
 
 export type Episode = Omit<Suspicion, 'system' | 'backup'>;
 
-interface TestedCopy {
+interface TestedRestorePoint {
   name: string;
   at: number;
   /** Its latest result, which only a test that read the data can change once it shows tampering. */
-  mark: ProofMark;
+  mark: RestoreTestMark;
   /** The position of its first test among all tests of the series. */
   firstTest: number;
   isAccepted: boolean;
 }
 
-const MOST_CHARACTERS = 500;
+const MAX_CHARACTERS = 500;
 
-const isTampered = ({ mark }: TestedCopy): boolean => mark.fault === 'ransomware';
+const isTampered = ({ mark }: TestedRestorePoint): boolean => mark.fault === 'ransomware';
 
 /**
  * An episode runs from the last clean backup through consecutive tampered ones. It ends with a recovery or the next
@@ -27,11 +27,11 @@ const isTampered = ({ mark }: TestedCopy): boolean => mark.fault === 'ransomware
  * @param marks In the order in which they were recorded.
  * @param recoveries When live recoveries of the system were completed.
  */
-export function findEpisodes(marks: readonly ProofMark[], recoveries: readonly number[]): Episode[] {
-  const copies = listTestedCopies(marks);
+export function findEpisodes(marks: readonly RestoreTestMark[], recoveries: readonly number[]): Episode[] {
+  const copies = listTestedRestorePoints(marks);
   const episodes: Episode[] = [];
-  let clean: TestedCopy | undefined;
-  let tampered: TestedCopy[] = [];
+  let clean: TestedRestorePoint | undefined;
+  let tampered: TestedRestorePoint[] = [];
   for (const [index, copy] of copies.entries()) {
     if (isTampered(copy)) tampered.push(copy);
     else if (copy.isAccepted) {
@@ -47,15 +47,23 @@ export function findEpisodes(marks: readonly ProofMark[], recoveries: readonly n
 }
 
 /** A backup between two that were already known to be tampered is not clean, even if its own test finds nothing. */
-function isInsideKnownAttack(copy: TestedCopy, before: readonly TestedCopy[], after: readonly TestedCopy[]): boolean {
-  const wasKnown = (one: TestedCopy): boolean => one.firstTest < copy.firstTest;
+function isInsideKnownAttack(
+  copy: TestedRestorePoint,
+  before: readonly TestedRestorePoint[],
+  after: readonly TestedRestorePoint[],
+): boolean {
+  const wasKnown = (one: TestedRestorePoint): boolean => one.firstTest < copy.firstTest;
   if (!before.some(wasKnown)) return false;
   const next = after.find((one) => wasKnown(one) && (isTampered(one) || one.isAccepted || isProof(one.mark)));
   return next !== undefined && isTampered(next);
 }
 
 /** @param ends Times at which the data was sound again. */
-function toEpisode(clean: TestedCopy | undefined, tampered: readonly TestedCopy[], ends: readonly number[]): Episode[] {
+function toEpisode(
+  clean: TestedRestorePoint | undefined,
+  tampered: readonly TestedRestorePoint[],
+  ends: readonly number[],
+): Episode[] {
   const first = tampered[0];
   const last = tampered.at(-1);
   if (first === undefined || last === undefined) return [];
@@ -72,7 +80,7 @@ function toEpisode(clean: TestedCopy | undefined, tampered: readonly TestedCopy[
 }
 
 /** The baseline of the comparison may have been tested before the backup was saved as a system. */
-function findLastClean(clean: TestedCopy | undefined, first: TestedCopy): string | null {
+function findLastClean(clean: TestedRestorePoint | undefined, first: TestedRestorePoint): string | null {
   const baseline = Date.parse(findAlarm(first.mark.evidence)?.last_clean_at ?? '');
   const isUsable = baseline < first.at && baseline > (clean?.at ?? -Infinity) - SAME_TIME_MS;
   return iso(isUsable ? baseline : (clean?.at ?? null));
@@ -82,15 +90,15 @@ function findLastClean(clean: TestedCopy | undefined, first: TestedCopy): string
  * The first sentence of the summary is the alarm, which `describeSuspicion` words for all systems of the host. The advice
  * to accept the change has no place in a recovery or its report.
  */
-function describeSigns({ summary, evidence }: ProofMark): string {
+function describeSigns({ summary, evidence }: RestoreTestMark): string {
   const found = summary.replace(howToAccept({ id: findAlarm(evidence)?.accept_id ?? null }), '').trim();
   const [, ...signs] = found.split(/(?<=\.) /u);
-  return (signs.join(' ') || found).slice(0, MOST_CHARACTERS);
+  return (signs.join(' ') || found).slice(0, MAX_CHARACTERS);
 }
 
 /** Oldest backup first. */
-function listTestedCopies(marks: readonly ProofMark[]): TestedCopy[] {
-  const byName = new Map<string, TestedCopy[]>();
+function listTestedRestorePoints(marks: readonly RestoreTestMark[]): TestedRestorePoint[] {
+  const byName = new Map<string, TestedRestorePoint[]>();
   for (const [index, mark] of marks.entries()) {
     const at = timeOfMark(mark);
     if (!Number.isFinite(at)) continue;

@@ -124,7 +124,7 @@ class Bucket implements LockedBucket {
 
   async create(key: string, object: PlannedObject, until: Date): Promise<'created' | 'present'> {
     const { sha256, md5 } = await computeDigests(object);
-    if (object.sha256 !== null && sha256 !== object.sha256) throw new LocalBlobDamaged(key);
+    if (object.sha256 !== null && sha256 !== object.sha256) throw new CorruptLocalBlob(key);
     const wanted = {
       Bucket: this.facts.bucket,
       Key: key,
@@ -218,6 +218,6 @@ function readPart(file: string, from: number, size: number): Buffer {
 }
 
 /** Thrown if a local blob no longer matches its digest. */
-export class LocalBlobDamaged extends Error {
+export class CorruptLocalBlob extends Error {
   override readonly name = 'DamagedHere';
 }

@@ -19,7 +19,7 @@ import type { Keychain } from '../../base/secrets/keychain.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
 import { deviceFolder, prefixFolder } from './layout.ts';
-import { LocalBlobDamaged, openLockedBucket, type LockedBucket } from './locked-bucket.ts';
+import { CorruptLocalBlob, openLockedBucket, type LockedBucket } from './locked-bucket.ts';
 import { planCopy, type PlannedObject } from './plan.ts';
 import { readReplications, REPLICATION_DONE, REPLICATION_FAILED, REPLICATION_STARTED } from './replications.ts';
 import { mapInParallel, verifyCopy } from './verify-copy.ts';
@@ -47,7 +47,7 @@ export interface ReplicateOptions {
   onProgress?: ((progress: ReplicationProgress) => void) | undefined;
 }
 
-interface Target {
+interface Destination {
   bucket: string;
   folder: string;
   endpoint: string | undefined;
@@ -83,7 +83,7 @@ export async function replicate(
       endpoint: target.endpoint ?? null,
       by: request.by ?? null,
       entries,
-      signed: signed ?? newestSigned(journal),
+      signed: signed ?? latestSigned(journal),
       retain: request.retain ?? DEFAULT_RETENTION,
     },
   });
@@ -108,7 +108,7 @@ export async function replicate(
   return found;
 }
 
-function targetOf({ to, endpoint, credentials }: ReplicationRequest, vkey: string): Target {
+function targetOf({ to, endpoint, credentials }: ReplicationRequest, vkey: string): Destination {
   try {
     const { bucket, key } = readS3Address(to);
     if (/[\p{Cc}\\]/u.test(key) || key.split('/').some((part) => part === '..' || part === '.'))
@@ -135,14 +135,14 @@ function signedUpTo(journal: Journal): number | null {
   }
 }
 
-function newestSigned(journal: Journal): number {
+function latestSigned(journal: Journal): number {
   return Math.max(0, ...[...journal.events({ types: ['record.checkpoint'] })].map(({ seq }) => seq));
 }
 
 /** Resolves credentials like an S3 check. They stay in memory until `work` completes and are masked in its errors. */
 async function withBucket<T>(
   { keychain, env, resolve }: ReplicateHost,
-  { bucket, endpoint, credentials, folder }: Target,
+  { bucket, endpoint, credentials, folder }: Destination,
   signal = new AbortController().signal,
   work: (bucket: LockedBucket) => Promise<T>,
 ): Promise<T> {
@@ -180,7 +180,7 @@ function withoutSecret(thrown: unknown, { facts: { access } }: LockedBucket): un
 interface Copying {
   host: ReplicateHost;
   bucket: LockedBucket;
-  target: Target;
+  target: Destination;
   entries: number;
   until: Date;
   tally: Tally;
@@ -272,7 +272,7 @@ async function send(
             tally.bytes += object.size;
           }
         } catch (thrown) {
-          if (!(thrown instanceof LocalBlobDamaged)) throw thrown;
+          if (!(thrown instanceof CorruptLocalBlob)) throw thrown;
           damaged.push(object.key);
         }
         done += 1;

@@ -13,7 +13,7 @@ import {
   isFaulty,
   isProof,
   madeAtOfMark,
-  type ProofMark,
+  type RestoreTestMark,
   SAME_TIME_MS,
 } from '../../recovery/point-selection/proof-marks.ts';
 
@@ -79,7 +79,7 @@ function read(evidence: unknown, about: Omit<Found, 'evidence'>): Found[] {
 export function backupRows(
   found: readonly Found[],
   { restored, copies, steps }: RunView,
-  tested: readonly ProofMark[] = [],
+  tested: readonly RestoreTestMark[] = [],
 ): Backup[] {
   const checked = checkedRows(found);
   const rows = restored.map((one): Backup => {
@@ -111,9 +111,9 @@ export function backupRows(
 
 /** A later failure cancels a pass. Without checksums, a restore point is identified by its location and time. */
 function findPassedTest(
-  tested: readonly ProofMark[],
+  tested: readonly RestoreTestMark[],
   { source, made_at, sha256 }: RunView['restored'][number],
-): ProofMark | undefined {
+): RestoreTestMark | undefined {
   const last = tested.findLast((mark) => {
     if (!isProof(mark) && !isFaulty(mark)) return false;
     const digest = factsOf(mark.evidence).sha256 ?? null;
@@ -126,8 +126,8 @@ function findPassedTest(
 
 /** @param level Null for a selected restore point, which has always been reported as `restored`. */
 function describeTest(
-  { at, proof, check, evidence }: ProofMark,
-  level: ProofMark['level'],
+  { at, proof, check, evidence }: RestoreTestMark,
+  level: RestoreTestMark['level'],
 ): Pick<Backup, 'level' | 'checked_at' | 'checked_by' | 'is_read_only'> {
   return {
     level: level ?? 'restored',

@@ -15,20 +15,20 @@ import { addPeriod, optionalSeconds } from '../../../contract/scalars.ts';
 import { formatUtcTime } from '../../../contract/wording.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { JournalEvent } from '../../audit-log/journal/journal.ts';
-import type { ProofMark } from '../../recovery/point-selection/proof-marks.ts';
+import type { RestoreTestMark } from '../../recovery/point-selection/proof-marks.ts';
 import { backupRows, foundBackups, buildReconciliation, isAmong } from './build-data.ts';
 import { programBaseName, buildExecution, buildLines, listNotExecuted, type PlannedTimes } from './build-execution.ts';
 import { buildIntegrity, type RecordFacts } from './build-integrity.ts';
 import { checkApprovals, type CheckedApproval } from './build-approvals.ts';
 import { buildHandovers } from './build-handovers.ts';
-import { buildNotProven, type StepBlocks } from './build-not-proven.ts';
+import { buildNotVerified, type StepBlocks } from './build-not-verified.ts';
 import { buildPeople } from './build-people.ts';
 import { readReportHistory, toRevisionSignatures, type ReportHistory } from './report-history.ts';
 import { readRunFacts, type RunFacts } from './run-facts.ts';
 import { shownSteps } from './shown-steps.ts';
 import { buildResults } from './build-results.ts';
 import { communications } from './build-communications.ts';
-import { summariseOutage } from '../../../contract/outage-summary.ts';
+import { summariseIncident } from '../../../contract/incident-summary.ts';
 import { movesDueDate } from '../../../contract/tabletop/result.ts';
 
 export interface ReportSources {
@@ -56,7 +56,7 @@ export interface ReportSources {
   live?: readonly ActionItem[];
   hotWash?: RecordedHotWash | null;
   /** The results of restore tests and backup checks from before the run, oldest first. */
-  tested?: readonly ProofMark[];
+  tested?: readonly RestoreTestMark[];
   /** The incident, with all its runs. */
   outage?: { runs: readonly RunView[]; incident: IncidentFacts };
   version: string;
@@ -70,7 +70,7 @@ export function buildReport(sources: ReportSources): Report {
   const checks = sources.readiness?.checks ?? [];
   const approvals = checkApprovals(sources);
   const execution = buildExecution(view, facts, sources.plan ?? new Map(), toolVersions(checks), approvals);
-  const gaps = buildNotProven(view, sources.blocks ?? new Map(runbook.steps.map(({ id, block }) => [id, block])));
+  const gaps = buildNotVerified(view, sources.blocks ?? new Map(runbook.steps.map(({ id, block }) => [id, block])));
   const results = buildResults(view, facts, history, gaps.not_proven?.length ?? 0);
   const spans = closedSpans(view, events);
   const items = findings(runbook, history, sources.live ?? []);
@@ -79,7 +79,7 @@ export function buildReport(sources: ReportSources): Report {
     generated_at: sources.now.toISOString(),
     generated_with: sources.version,
     ...(view.mode === 'live' || sources.outage !== undefined
-      ? { outage: summariseOutage(sources.outage?.runs ?? [view], view.closing ?? null, sources.outage?.incident) }
+      ? { outage: summariseIncident(sources.outage?.runs ?? [view], view.closing ?? null, sources.outage?.incident) }
       : {}),
     identity: identity(sources, facts, history),
     scope: scope(view, runbook, execution, facts, history),
@@ -382,7 +382,7 @@ function approval({ now, events, view }: ReportSources, runbook: Runbook, histor
     reviewed: runbook.front.reviewed,
     compliance: null,
     retention: facts.retention ?? null,
-    next_due: facts.next_due ?? nextDrill(drillsHeld(runbook, view), over === undefined ? now : new Date(over)),
+    next_due: facts.next_due ?? nextExercise(exercisesHeld(runbook, view), over === undefined ? now : new Date(over)),
     revision: { number: revisions.length + 1, issued_at: null },
     signatures: [],
     earlier: revisions.map(toRevisionSignatures),
@@ -390,17 +390,17 @@ function approval({ now, events, view }: ReportSources, runbook: Runbook, histor
   };
 }
 
-type Drills = NonNullable<Runbook['front']['drills']>;
+type Exercises = NonNullable<Runbook['front']['drills']>;
 
 /** A tabletop exercise only advances the tabletop schedule, and only if its outcome qualifies. */
-function drillsHeld({ front: { drills = [] } }: Runbook, { tabletop }: RunView): Drills {
+function exercisesHeld({ front: { drills = [] } }: Runbook, { tabletop }: RunView): Exercises {
   return tabletop === undefined
     ? drills
     : drills.filter(({ kind }) => kind === 'tabletop' && movesDueDate(tabletop.outcome));
 }
 
 /** Returns the earliest due date for the next exercise, measured from the end of the run. */
-function nextDrill(drills: Drills, from: Date): string | null {
+function nextExercise(drills: Exercises, from: Date): string | null {
   const dates = drills.flatMap(({ every }) => (every === undefined ? [] : [addPeriod(from, every).toISOString()]));
   return dates.sort()[0] ?? null;
 }

@@ -12,7 +12,7 @@ export function buildResults(
   view: RunView,
   facts: RunFacts,
   history: ReportHistory,
-  notProven: number,
+  notVerified: number,
 ): Report['results'] {
   const { rto, rpo } = measuredTargets(view);
   const { tabletop, clocks } = view;
@@ -27,7 +27,7 @@ export function buildResults(
     ...(view.coverage === undefined ? {} : { coverage: view.coverage }),
     clocks,
     met: isMet(view, rto.met, rpo.met),
-    verdict: verdict(view, facts, notProven),
+    verdict: verdict(view, facts, notVerified),
     verdict_by: history.facts.verdict_by ?? 'Blackstart, based on the measured times',
   };
 }
@@ -54,13 +54,13 @@ const NOT_AS_WRITTEN: ReadonlySet<StepView['state']> = new Set(['failed', 'unkno
  * A rehearsal that omits work understates the recovery time. Approvals, decisions and notifications are excluded
  * because they take no machine time.
  */
-function notMeasured(view: RunView, facts: RunFacts, notProven: number): string {
-  if (notProven === 0) return '';
+function notMeasured(view: RunView, facts: RunFacts, notVerified: number): string {
+  if (notVerified === 0) return '';
   const isShorter = view.steps.some(
     ({ id, kind, simulated }) =>
       (simulated || facts.skippedByMode.has(id)) && !['approve', 'decide', 'notify'].includes(kind),
   );
-  return ` ${pluralize(notProven, 'step was', 'steps were')} not verified by this rehearsal${isShorter ? ', so a live recovery will take longer' : ''}.`;
+  return ` ${pluralize(notVerified, 'step was', 'steps were')} not verified by this rehearsal${isShorter ? ', so a live recovery will take longer' : ''}.`;
 }
 
 /** Lists the services that were left running, so that the reader can find and stop them. */
@@ -74,14 +74,14 @@ function stillRunning({ left_running = [] }: RunView): string {
 }
 
 /** Returns the report's opening sentence, which states whether the objectives were met. */
-function verdict(view: RunView, facts: RunFacts, notProven: number): string {
+function verdict(view: RunView, facts: RunFacts, notVerified: number): string {
   const isLive = view.mode === 'live';
   if (view.state !== 'succeeded')
     return `${isLive ? 'The system was not recovered' : 'The rehearsal did not complete'} (run status: ${view.state}).`;
   const open = view.steps.filter(
     ({ id, state, by_hand }) => NOT_AS_WRITTEN.has(state) || by_hand === true || facts.skippedByPeople.has(id),
   ).length;
-  const rest = `${stillRunning(view)}${open === 0 ? '' : ` ${pluralize(open, 'step', 'steps')} deviated from the runbook.`}${notMeasured(view, facts, notProven)}`;
+  const rest = `${stillRunning(view)}${open === 0 ? '' : ` ${pluralize(open, 'step', 'steps')} deviated from the runbook.`}${notMeasured(view, facts, notVerified)}`;
   if (view.left_behind !== undefined)
     return `The rehearsal does not count because cleanup was incomplete: ${view.left_behind.join('; ')}.${rest}`;
   const done = isLive ? 'Recovered' : 'Rehearsed';

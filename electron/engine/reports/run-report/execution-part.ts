@@ -12,7 +12,7 @@ import {
 } from '../../base/document/block.ts';
 import { shownSteps } from './shown-steps.ts';
 
-const SIGNATURE_WORDS = {
+const SIGNATURE_LABELS = {
   valid: 'signature verified',
   simulated: 'simulated, not signed',
   'other-laptop': 'signature not verified on this laptop: the key is in the other laptop’s bundle',
@@ -226,6 +226,6 @@ function approvalCell(approver: ReportStep['approvers'][number]): ReportCell {
   const { name, role, at, verdict, unattended, reason, signature } = approver;
   const who = `${name} (${role}) at ${formatUtcTime(at)}`;
   if (signature?.state === 'invalid') return statusMark('bad', `Invalid: no valid signature from ${who}`);
-  const checked = signature === undefined ? '' : `, ${SIGNATURE_WORDS[signature.state]}`;
+  const checked = signature === undefined ? '' : `, ${SIGNATURE_LABELS[signature.state]}`;
   return `${verdict} by ${who}${unattended ? ', unattended' : ''}${checked}${reason === undefined ? '' : `: “${reason}”`}`;
 }

@@ -2,7 +2,7 @@
  * Returns the report's headline verdict. It is "met" only if both RTO and RPO were assessed and the system was not
  * reported as down.
  */
-import { metRpo, metRto } from '../../../contract/outage-summary.ts';
+import { metRpo, metRto } from '../../../contract/incident-summary.ts';
 import type { Report } from '../../../contract/report.ts';
 import type { ReportSheet } from '../../base/document/sheet.ts';
 import { assessRto } from './results-part.ts';

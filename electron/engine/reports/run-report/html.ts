@@ -1,7 +1,7 @@
 /** Lays out a run report or incident report as a page, with the report data embedded for verification. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
-import type { OutageSummary } from '../../../contract/outage-summary.ts';
+import type { IncidentSummary } from '../../../contract/incident-summary.ts';
 import type { Report } from '../../../contract/report.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 import type { Paper } from '../../base/document/paper.ts';
@@ -10,7 +10,7 @@ import { toCanonicalJson } from '../../base/files/canonical-json.ts';
 import { afterActionPages } from './after-action/pages.ts';
 import { afterActionTitle, isTabletopReport } from './after-action/tabletop-report.ts';
 import { firstPage } from './first-page.ts';
-import { outagePage } from './outage-page.ts';
+import { incidentPage } from './incident-page.ts';
 import { outageParts } from './outage-parts.ts';
 import { reportParts } from './parts.ts';
 import { signerTitle } from './trust-parts.ts';
@@ -29,11 +29,11 @@ export function reportPaper(report: Report): Paper {
 }
 
 /** An incident without a run has only the pages about the incident, and no personal signatures. */
-export function unstartedIncidentPaper(outage: OutageSummary): Paper {
+export function unstartedIncidentPaper(outage: IncidentSummary): Paper {
   return { title: incidentTitle(outage), ...incidentPages(outage, null, []) };
 }
 
-const incidentTitle = ({ incident }: OutageSummary): string => `Incident report: ${incident?.title ?? ''}`;
+const incidentTitle = ({ incident }: IncidentSummary): string => `Incident report: ${incident?.title ?? ''}`;
 
 const runTitle = ({ outage, identity }: Report): string =>
   outage?.incident === undefined ? identity.title : incidentTitle(outage);
@@ -49,8 +49,8 @@ function runPages(report: Report): Pages {
   ]);
 }
 
-function incidentPages(outage: OutageSummary, run: string | null, runPart: Element[]): Pages {
-  return { ...outagePage(outage), appendix: [...outageParts(outage, run).flatMap(renderPart), ...runPart] };
+function incidentPages(outage: IncidentSummary, run: string | null, runPart: Element[]): Pages {
+  return { ...incidentPage(outage), appendix: [...outageParts(outage, run).flatMap(renderPart), ...runPart] };
 }
 
 function signersOf({ approval, people, identity }: Report): NonNullable<Paper['signers']> {

@@ -1,7 +1,7 @@
 /** Builds the annex sections about the incident as a whole. They have everything that page one shortens. */
 import type { IncidentFacts } from '../../../contract/incident-facts.ts';
 import { listOpenItems } from '../../../contract/outage-open-items.ts';
-import type { OutageSummary } from '../../../contract/outage-summary.ts';
+import type { IncidentSummary } from '../../../contract/incident-summary.ts';
 import { ROTATION_TEXTS, SECRET_KINDS, type SecretRotation } from '../../../contract/secret-rotation.ts';
 import { systemName } from '../../../contract/wording.ts';
 import {
@@ -18,7 +18,7 @@ const texts = (lines: readonly string[]): ReportBlock[] => lines.map((text) => (
 const titled = (text: string, blocks: readonly ReportBlock[]): ReportBlock[] =>
   blocks.length === 0 ? [] : [{ kind: 'title', text }, ...blocks];
 
-export function incidentParts(outage: OutageSummary): ReportPart[] {
+export function incidentParts(outage: IncidentSummary): ReportPart[] {
   const { incident, closing } = outage;
   const parts: ReportPart[] = [
     {
@@ -37,7 +37,7 @@ export function incidentParts(outage: OutageSummary): ReportPart[] {
   return parts.filter(({ blocks }) => blocks.length > 0);
 }
 
-function aboutBlocks(outage: OutageSummary, incident: IncidentFacts): ReportBlock[] {
+function aboutBlocks(outage: IncidentSummary, incident: IncidentFacts): ReportBlock[] {
   const { id, title, closed, restore_point, tampering, critical } = incident;
   const reason = closed?.reason == null ? '' : `: “${closed.reason}”`;
   return [
@@ -53,7 +53,7 @@ function aboutBlocks(outage: OutageSummary, incident: IncidentFacts): ReportBloc
   ];
 }
 
-function systemsTable({ systems }: OutageSummary, { members }: IncidentFacts): ReportBlock {
+function systemsTable({ systems }: IncidentSummary, { members }: IncidentFacts): ReportBlock {
   return {
     kind: 'table',
     head: ['System', 'Depends on', 'Old site', 'Restored on', 'Recovered at', 'Confirmed by'],

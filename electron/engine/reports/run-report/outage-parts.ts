@@ -1,5 +1,5 @@
 /** Builds the annex of an incident's report: the incident as a whole, then every attempt of every system. */
-import type { Attempt, OutageSummary } from '../../../contract/outage-summary.ts';
+import type { Attempt, IncidentSummary } from '../../../contract/incident-summary.ts';
 import { DNS_TEXTS } from '../../../contract/rebuild.ts';
 import { formatBytes, systemName, toSentence } from '../../../contract/wording.ts';
 import {
@@ -14,7 +14,7 @@ import {
 import { incidentParts } from './incident-parts.ts';
 
 /** @param detailed The run that the numbered parts of the report are about. */
-export function outageParts(outage: OutageSummary, detailed: string | null): ReportPart[] {
+export function outageParts(outage: IncidentSummary, detailed: string | null): ReportPart[] {
   const { attempts } = outage;
   const rows = attempts.map(({ run, title, state, begun_at, finished_at, operators, aborted }, index) => [
     index + 1,
@@ -37,7 +37,7 @@ export function outageParts(outage: OutageSummary, detailed: string | null): Rep
     ...attempts.map((attempt, index) => ({
       id: `attempt-${index + 1}`,
       title: `Attempt ${index + 1}: ${systemName(attempt.system)}`,
-      blocks: [...attemptBlocks(attempt), ...unplannedBlocks(attempt)],
+      blocks: [...attemptBlocks(attempt), ...adHocBlocks(attempt)],
     })),
   ];
 }
@@ -93,7 +93,7 @@ function attemptBlocks({
   ];
 }
 
-function unplannedBlocks({ changed_values: changes, commands }: Attempt): ReportBlock[] {
+function adHocBlocks({ changed_values: changes, commands }: Attempt): ReportBlock[] {
   return [
     ...titledTable(
       'Changed parameters',

@@ -1,7 +1,7 @@
 /** Reads what the report of an incident needs in addition to the run that carries it. */
 import { compareByDueDate } from '../../../contract/after-action.ts';
 import { type IncidentFacts, toIncidentFacts } from '../../../contract/incident-facts.ts';
-import { orderAttempts, type OutageSummary, summariseOutage } from '../../../contract/outage-summary.ts';
+import { orderAttempts, type IncidentSummary, summariseIncident } from '../../../contract/incident-summary.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { readRunEvent } from '../../../contract/run/events.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -42,8 +42,8 @@ export function readIncidentFacts({ reader, clock }: Source, id: string, runs: r
 }
 
 /** @param view Returns the view of a run. */
-export function readIncidentSummary(source: Source, name: string, view: (run: string) => RunView): OutageSummary {
+export function readIncidentSummary(source: Source, name: string, view: (run: string) => RunView): IncidentSummary {
   const { id } = findIncident(source.reader, name);
   const runs = orderAttempts(listRunsOfIncident(source.reader, id).flatMap((run) => attempt(() => view(run)) ?? []));
-  return summariseOutage(runs, runs.at(-1)?.closing ?? null, readIncidentFacts(source, id, runs));
+  return summariseIncident(runs, runs.at(-1)?.closing ?? null, readIncidentFacts(source, id, runs));
 }

@@ -26,13 +26,13 @@ import { readOutageStatus } from '../../audit-log/service-status/outage.ts';
 import { withoutKeys, readPeople } from '../../audit-log/people/people.ts';
 import { buildReadinessReport } from '../../checks/readiness/build-readiness-report.ts';
 import { reduceReadinessEvents, READINESS_EVENTS } from '../../checks/readiness/recorded-checks.ts';
-import { readProofMarks } from '../../recovery/point-selection/proof-marks.ts';
+import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
 import { clockEventsDuring } from '../../recovery/run/manager/clock-changes.ts';
 import { readTakenOverEvents } from '../../recovery/run/manager/taken-over-events.ts';
 import { VERSION } from '../../base/platform/version.ts';
 import type { PlannedTimes } from './build-execution.ts';
 import type { RecordFacts } from './build-integrity.ts';
-import type { StepBlocks } from './build-not-proven.ts';
+import type { StepBlocks } from './build-not-verified.ts';
 import { buildReport, type ReportSources } from './build-report.ts';
 import { outdatesRevision, readReportHistory, type ReportHistory } from './report-history.ts';
 import { readRunFacts } from './run-facts.ts';
@@ -40,7 +40,7 @@ import { readActionItems } from '../../audit-log/action-items/action-items.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import { ReadinessReport } from '../../../contract/readiness.ts';
 import { planChecks } from '../../checks/readiness/plan-checks.ts';
-import { orderAttempts } from '../../../contract/outage-summary.ts';
+import { orderAttempts } from '../../../contract/incident-summary.ts';
 import { listRunsOfIncident, readIncidentFacts } from './read-incident.ts';
 import { readIncidentRunViews } from '../../recovery/run/manager/read-runs.ts';
 
@@ -146,7 +146,7 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     runbook,
     live: listRunActionItems(findings, runbook, view.id, clock.now()),
     ...outageOf(record, view),
-    tested: view.restored.length === 0 ? [] : readProofMarks(reader).filter(({ at }) => at <= created.wall),
+    tested: view.restored.length === 0 ? [] : readRestoreTestMarks(reader).filter(({ at }) => at <= created.wall),
     hotWash: findings.washes.get(view.id) ?? null,
     signature: { state: signature.data ?? 'unsigned', signers: [] },
     readiness: readinessAtStart(reader, runbook, created),
@@ -244,7 +244,7 @@ function recordFacts(record: ReportRecord, events: readonly JournalEvent[]): Rec
       : {}), // Unknown for another laptop's audit log.
     checkpoint:
       record.checkpoint === undefined
-        ? newestCheckpoint(join(record.dataDir, 'checkpoints'), device)
+        ? latestCheckpoint(join(record.dataDir, 'checkpoints'), device)
         : record.checkpoint,
     witnessed: listWitnesses(reader),
     checkpoints: [...reader.events({ after: first, types: ['record.checkpoint'] })].filter(
@@ -254,7 +254,7 @@ function recordFacts(record: ReportRecord, events: readonly JournalEvent[]): Rec
 }
 
 /** Returns the latest checkpoint signed by this device, or null if there is none. */
-export function newestCheckpoint(folder: string, device: string | null): Report['integrity']['checkpoint'] {
+export function latestCheckpoint(folder: string, device: string | null): Report['integrity']['checkpoint'] {
   if (device === null || !existsSync(folder)) return null;
   const sizes = readdirSync(folder)
     .flatMap((name) => /^([1-9]\d{0,14})\.note$/u.exec(name)?.[1] ?? [])

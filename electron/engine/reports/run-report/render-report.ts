@@ -8,7 +8,7 @@ import { reportParts, REPORT_TYPE_TITLES } from './parts.ts';
 import { verdictText } from '../../base/document/sheet.ts';
 import { headlineOf } from './headline.ts';
 import { outageParts } from './outage-parts.ts';
-import { outageMarkdown } from './outage-page.ts';
+import { incidentMarkdown } from './incident-page.ts';
 import { afterActionMarkdown } from './after-action/parts.ts';
 import { isTabletopReport } from './after-action/tabletop-report.ts';
 
@@ -32,7 +32,7 @@ function reportMarkdown(report: Report): string {
   const { identity, outage } = report;
   const headline = headlineOf(report);
   const lines = [
-    ...(outage === undefined ? [] : outageMarkdown(outage, report.approval.signatures)),
+    ...(outage === undefined ? [] : incidentMarkdown(outage, report.approval.signatures)),
     ...(outage === undefined ? [] : outageParts(outage, identity.run).flatMap(partMarkdown)),
     `# ${outage === undefined ? '' : 'Annex: '}${escapeMarkdown(identity.title)}`,
     '',

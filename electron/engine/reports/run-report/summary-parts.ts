@@ -13,7 +13,7 @@ export function summaryParts({ lines, not_proven, not_taken = [], rebuild }: Rep
           {
             id: 'not-proven',
             title: 'Not verified',
-            blocks: [...notProven(not_proven), ...notTaken(not_taken, rebuild !== undefined)],
+            blocks: [...notVerified(not_proven), ...notTaken(not_taken, rebuild !== undefined)],
           },
         ]),
   ];
@@ -26,7 +26,7 @@ function linesBlocks(lines: NonNullable<Report['lines']>): ReportBlock[] {
   ];
 }
 
-function notProven(steps: NonNullable<Report['not_proven']>): ReportBlock[] {
+function notVerified(steps: NonNullable<Report['not_proven']>): ReportBlock[] {
   if (steps.length === 0)
     return [{ kind: 'text', text: 'None. Every step on the path taken succeeded in this rehearsal.' }];
   return [

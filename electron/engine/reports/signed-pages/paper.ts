@@ -65,4 +65,4 @@ export function section(title: string, content: readonly Element[]): Element {
 }
 
 /** A blank line in the footer, for a page that no person signs with a key. */
-export const SIGN_BY_HAND = [{ name: '', label: 'Name, date, signature' }];
+export const SIGN_MANUALLY = [{ name: '', label: 'Name, date, signature' }];

@@ -1,7 +1,7 @@
 /** Lays out the one-page test report for a restore test: what was restored, when, the counts and the duration. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
-import { type BackupProof, groupTables, findNewestEntry } from '../../../contract/prove.ts';
+import { type BackupProof, groupTables, findLatestEntry } from '../../../contract/prove.ts';
 import { NOT_ISOLATED } from '../../../contract/isolation.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
@@ -18,7 +18,7 @@ import { renderPairs, renderStatus, renderTable } from '../../base/document/rend
 import { sheetHeader } from '../../base/document/sheet.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { isRestoredLevel } from '../../backups/core/ladder.ts';
-import { section, SIGN_BY_HAND } from './paper.ts';
+import { section, SIGN_MANUALLY } from './paper.ts';
 import { describeNodeOutcome, flattenTree, partDisplayName } from '../../../contract/proof-tree.ts';
 import { formatCompared } from '../../../contract/comparison.ts';
 import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
@@ -26,10 +26,10 @@ import { describeLeftOut } from '../../../contract/comparison.ts';
 import { describeRecovery } from '../../backups/contents/postgres-files/recovery-target.ts';
 
 /** Maximum rows for checks and tables combined, so that the report fits on one page. */
-const MOST_ROWS = 10;
-const MOST_CHECKS = 8;
-const MOST_PARTS = 4;
-const MOST_COMPARED = 3;
+const MAX_ROWS = 10;
+const MAX_CHECKS = 8;
+const MAX_PARTS = 4;
+const MAX_COMPARED = 3;
 const CSS = `
 .results{margin-top:.9rem} .results .value{font-variant-numeric:normal} .sheet dl{grid-template-columns:6.5rem 1fr} dd{white-space:pre-line}
 .counts{table-layout:fixed} .counts td{white-space:nowrap;overflow:hidden;text-overflow:ellipsis} .counts td:first-child{font-weight:550}
@@ -45,7 +45,7 @@ interface PageSources {
   library: { runbooks(): Runbook[] };
 }
 
-export function proofPaper({ library }: PageSources, proof: BackupProof): Paper {
+export function restoreTestPaper({ library }: PageSources, proof: BackupProof): Paper {
   const runbook =
     proof.runbook === null ? undefined : library.runbooks().find(({ front }) => front.id === proof.runbook);
   const target = optionalSeconds(runbook?.front.targets?.rto);
@@ -57,7 +57,7 @@ export function proofPaper({ library }: PageSources, proof: BackupProof): Paper 
   const body = [
     sheetHeader(title, `Tested by ${shorten(proof.by, 60)}, ${when}.`),
     ...(isPlainPass ? [] : [h('p.finding', { class: tone }, shorten(proof.summary, 330))]),
-    h('div.results', [timeResult(proof, target), newestResult(proof), checksResult(proof)]),
+    h('div.results', [timeResult(proof, target), latestResult(proof), checksResult(proof)]),
     ...treeSection(proof),
     ...comparisonSection(proof),
     ...checksSection(proof),
@@ -66,14 +66,14 @@ export function proofPaper({ library }: PageSources, proof: BackupProof): Paper 
     backupSection(proof),
     ...(isUnisolated ? [h('p', NOT_ISOLATED.restoreTest)] : []),
   ];
-  const hasFewRows = proof.checks.length === 0 || proof.checks.length + proof.tables.length < MOST_CHECKS;
+  const hasFewRows = proof.checks.length === 0 || proof.checks.length + proof.tables.length < MAX_CHECKS;
   const hasRoom =
     isPlainPass &&
     !isUnisolated &&
     proof.choice.by !== 'auditor' &&
     hasFewRows &&
     treeSection(proof).length + comparisonSection(proof).length === 0;
-  return { title, body, css: hasRoom ? CSS : CSS + DENSE_CSS, signers: SIGN_BY_HAND };
+  return { title, body, css: hasRoom ? CSS : CSS + DENSE_CSS, signers: SIGN_MANUALLY };
 }
 
 function headline({ backup, outcome, level, checks, evidence }: BackupProof): string {
@@ -116,10 +116,10 @@ function timeResult(proof: BackupProof, target: number | null): Element {
   );
 }
 
-function newestResult(proof: BackupProof): Element {
+function latestResult(proof: BackupProof): Element {
   const { copy, tables } = proof;
   const label = 'Latest data timestamp (UTC)';
-  const newest = findNewestEntry(proof)?.at;
+  const newest = findLatestEntry(proof)?.at;
   if (newest === undefined)
     return result(label, '–', statusMark('quiet', tables.length === 0 ? 'No data examined' : 'None found'));
   const gap = (Date.parse(copy.made_at) - Date.parse(newest)) / 1000;
@@ -140,7 +140,7 @@ function checksSection(proof: BackupProof): Element[] {
   if (checks.length === 0) return [];
   const rows = checks
     .toSorted((a, b) => Number(a.ok) - Number(b.ok))
-    .slice(0, MOST_CHECKS)
+    .slice(0, MAX_CHECKS)
     .map(({ title, found, ok }) => [
       shorten(title, 64),
       /^\d{1,15}$/u.test(found) ? formatCount(Number(found)) : shorten(found, 36),
@@ -162,7 +162,7 @@ function treeSection({ tree }: BackupProof): Element[] {
   if (nodes.length === 0) return [];
   const kept = nodes
     .toSorted((a, b) => Number(a.outcome === 'pass') - Number(b.outcome === 'pass'))
-    .slice(0, MOST_PARTS);
+    .slice(0, MAX_PARTS);
   const rows = nodes
     .filter((node) => kept.includes(node))
     .map((node) => [
@@ -176,7 +176,7 @@ function treeSection({ tree }: BackupProof): Element[] {
 function comparisonSection({ comparison }: BackupProof): Element[] {
   if (comparison?.before == null) return [];
   const { before, counts, changes, is_accepted: isAccepted } = comparison;
-  const rows = counts.slice(0, MOST_COMPARED).map((count) => [shorten(count.title, 48), ...formatCompared(count)]);
+  const rows = counts.slice(0, MAX_COMPARED).map((count) => [shorten(count.title, 48), ...formatCompared(count)]);
   const found =
     changes.length === 0
       ? 'no significant loss'
@@ -197,12 +197,12 @@ function tablesSection(proof: BackupProof): Element[] {
     units: { group, item: unit },
   } = main;
   const taken =
-    Math.min(proof.checks.length, MOST_CHECKS) +
-    Math.min(proof.tree?.parts.length ?? 0, MOST_PARTS) +
-    (proof.comparison === undefined ? 0 : MOST_COMPARED + 1);
+    Math.min(proof.checks.length, MAX_CHECKS) +
+    Math.min(proof.tree?.parts.length ?? 0, MAX_PARTS) +
+    (proof.comparison === undefined ? 0 : MAX_COMPARED + 1);
   const rows = tables
     .toSorted((a, b) => b.rows - a.rows)
-    .slice(0, Math.max(1, MOST_ROWS - taken))
+    .slice(0, Math.max(1, MAX_ROWS - taken))
     .map((one) => [
       shorten(partDisplayName(one.name), 48),
       formatCount(one.rows),

@@ -1,7 +1,7 @@
 /** Creates a draft runbook from a page, script or job. Nothing in the original is executed. */
 import { basename } from 'node:path';
 import type { ImportNote } from '../../../contract/authoring.ts';
-import type { Place } from '../../../contract/system.ts';
+import type { Target } from '../../../contract/system.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { nullIfTooDeep } from '../../../contract/nesting.ts';
@@ -30,7 +30,7 @@ export interface ImportedRunbook {
   text: string;
   title: string;
   /** The hosts that the steps run on, for a system file. */
-  places: Record<string, Place>;
+  places: Record<string, Target>;
   format: string;
   steps: { commands: number; by_hand: number };
   notes: ImportNote[];

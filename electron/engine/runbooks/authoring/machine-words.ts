@@ -1,5 +1,5 @@
 /** Finds phrases that indicate which host a page's commands run on. */
-import { shortHostName, type SshPlace } from './shell/ssh-login.ts';
+import { shortHostName, type SshTarget } from './shell/ssh-login.ts';
 
 const MACHINE = '(?:server|host|machine|system|node|box|vm|instance)s?';
 const ONE_OF_SEVERAL = '(?:old|new|other|source|target|destination|original|former|replacement|second|remote)';
@@ -36,7 +36,7 @@ export function findReturnToLocal(text: string): string | undefined {
 }
 
 /** Returns true if the phrase can only refer to the host of the current SSH session. */
-export function meansLogin(phrase: string, place: SshPlace): boolean {
+export function meansLogin(phrase: string, place: SshTarget): boolean {
   const isPlain = /\bon the (?:server|host|machine)$/iu.test(phrase);
   return isPlain || phrase.split(/[^\w.@-]+/u).some((word) => [place.ssh, shortHostName(place)].includes(word));
 }

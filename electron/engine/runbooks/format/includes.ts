@@ -47,7 +47,7 @@ export interface WholeText {
   origins: LineOrigin[];
 }
 
-const MOST_INCLUDES = 20;
+const MAX_INCLUDES = 20;
 
 function includesIn({ sections }: Outline): Fence[] {
   return sections.flatMap(({ fences }) => fences).filter(({ info, closed }) => info === 'yaml include' && closed);
@@ -57,9 +57,9 @@ export function insertIncludes(own: Outline, readBeside: ReadBeside): WholeText 
   const whole: WholeText = { outline: null, findings: [], included: {}, origins: [] };
   const fences = includesIn(own);
   if (fences.length === 0) return { ...whole, outline: own };
-  const excess = fences[MOST_INCLUDES];
+  const excess = fences[MAX_INCLUDES];
   if (excess !== undefined) {
-    const message = `A runbook can include at most ${MOST_INCLUDES} files.`;
+    const message = `A runbook can include at most ${MAX_INCLUDES} files.`;
     return { ...whole, findings: [refusal(excess, message, 'Merge some of the files.')] };
   }
   const lines = own.lines.flatMap((text, index) => {

@@ -174,7 +174,7 @@ export function entryOf(path: string, { files, signature }: RunbookSignatures, r
 
 const known = new Map<string, RunbookReadResult>();
 /** Listings read all runbooks in order, so a library with more than this would miss the cache every time. */
-const MOST_KNOWN = 512;
+const MAX_KNOWN = 512;
 
 /** Caches results by content and path, because parsing is about 100 times slower than hashing. */
 function parseCached(bytes: Uint8Array, path: string, readBeside: ReadBeside): RunbookReadResult {
@@ -188,7 +188,7 @@ function parseCached(bytes: Uint8Array, path: string, readBeside: ReadBeside): R
   known.delete(key); // Re-insert to keep the map in LRU order.
   known.set(key, read);
   const [oldest] = known.keys();
-  if (known.size > MOST_KNOWN && oldest !== undefined) known.delete(oldest);
+  if (known.size > MAX_KNOWN && oldest !== undefined) known.delete(oldest);
   return read;
 }
 

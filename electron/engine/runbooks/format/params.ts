@@ -23,7 +23,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { fillTemplate, variablesIn } from './template.ts';
 import { withRenamedValues } from '../system-file/shared-values.ts';
 import { shownParams } from '../../../contract/shown-params.ts';
-import { defaultsOf, followHost } from '../system-file/works-address.ts';
+import { defaultsOf, followHost } from '../system-file/health-check-address.ts';
 import { parseRecoveryTime, RECOVERY_TIME, RECOVERY_TIME_EXAMPLES } from '../../../contract/point-in-time.ts';
 
 export interface ParamContext {

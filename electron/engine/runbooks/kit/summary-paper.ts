@@ -1,6 +1,6 @@
 /** The kit summary as a page, to print and keep in the laptop's case. */
 import type { KitOverview, KitRow, KitRowState } from '../../../contract/kit.ts';
-import { describeValidity, KIT_ROW_WORDS, KIT_SUMMARY } from '../../../contract/kit-wording.ts';
+import { describeValidity, KIT_ROW_LABELS, KIT_SUMMARY } from '../../../contract/kit-wording.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { type ReportCell, type ReportPart, type StatusMark, statusMark } from '../../base/document/block.ts';
 import type { Paper } from '../../base/document/paper.ts';
@@ -19,7 +19,7 @@ const toDay = (instant: string): string => instant.slice(0, 10);
 
 export function kitSummaryPaper({ laptop, at, good_until: until, itself, brings_back, pins }: KitOverview): Paper {
   const toCells = (row: KitRow): ReportCell[] => [
-    statusMark(TONES[row.state], KIT_ROW_WORDS[row.state]),
+    statusMark(TONES[row.state], KIT_ROW_LABELS[row.state]),
     row.what,
     row.found,
     row.verified_at === null ? '–' : toDay(row.verified_at),
@@ -36,7 +36,7 @@ export function kitSummaryPaper({ laptop, at, good_until: until, itself, brings_
     sub: `As of ${formatUtcDateTime(at)}`,
     verdict:
       until === null
-        ? { met: null, answer: KIT_ROW_WORDS.unknown, sentence: 'Some blocking checks have not passed.' }
+        ? { met: null, answer: KIT_ROW_LABELS.unknown, sentence: 'Some blocking checks have not passed.' }
         : {
             met: true,
             answer: 'Checked',

@@ -7,7 +7,7 @@ import {
   ISOLATED,
   STARTS_APPLICATION,
   VARIABLE_PREFIX,
-  type Works,
+  type HealthCheck,
 } from '../../../contract/application.ts';
 import type { Step } from '../../../contract/runbook.ts';
 import { COMMON_STEP_FIELDS, type StepBlock } from '../../../contract/step.ts';
@@ -17,7 +17,7 @@ import { kindOf } from './targets/behaviour-of.ts';
 import type { System } from './system.ts';
 import { ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
 import { compileStep } from './compile.ts';
-import { NoHealthCheckTarget, DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll, WHAT_TO_ADD } from './works.ts';
+import { NoHealthCheckTarget, DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll, WHAT_TO_ADD } from './health-check.ts';
 
 const SCRATCH = 'started_application';
 const TITLE = 'the application, running on this laptop without network access';
@@ -43,7 +43,7 @@ export function compileApplicationCheck(
   const live = new ResolvedTargets(system.definition, 'check');
   const asking = healthCheckArgs(works, 'compose' in application, live);
   const order = buildIsolationArgs(application, works, system, scene);
-  const starter = findStarter(before, written.when);
+  const starter = findTemplate(before, written.when);
   const folder = `{{scratch.${SCRATCH}.path}}/${starter?.id ?? written.id}`;
   const command = (verb: string): string[] => ['{{blackstart}}', ISOLATED, verb, '--in', folder];
   const env = Object.entries(application.env ?? {}).map(
@@ -80,7 +80,7 @@ export function compileApplicationCheck(
 }
 
 /** @throws NoHealthCheckTarget if the health check command cannot run in the application's environment. */
-function healthCheckArgs(works: Works, isCompose: boolean, live: ResolvedTargets): string[] {
+function healthCheckArgs(works: HealthCheck, isCompose: boolean, live: ResolvedTargets): string[] {
   if ('http' in works) return ['--http'];
   const { definition, behaviour } = live.place(works.on ?? THIS_LAPTOP);
   const service = behaviour.fields['container'];
@@ -92,7 +92,7 @@ function healthCheckArgs(works: Works, isCompose: boolean, live: ResolvedTargets
 }
 
 /** Returns the last `start` step that has no sandbox, unless the data changes after it or it may be skipped. */
-function findStarter(before: readonly Step[], when: string | undefined): Step | undefined {
+function findTemplate(before: readonly Step[], when: string | undefined): Step | undefined {
   const last = before.findLast(
     ({ block, rehearsed }) =>
       block.at?.does === 'start' || block.kind === 'call' || JSON.stringify(rehearsed ?? {}).includes('{{scratch.'),

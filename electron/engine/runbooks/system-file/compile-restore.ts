@@ -3,13 +3,13 @@
  */
 import { STAGE_FACTS, type StageRequest } from '../../../contract/stage-request.ts';
 import type { StepAction } from '../../../contract/step.ts';
-import type { Backup, Place } from '../../../contract/system.ts';
+import type { Backup, Target } from '../../../contract/system.ts';
 import type { WrittenStepOf } from '../../../contract/written-step.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { probeOfBackup } from './backups.ts';
 import { kindOf } from './targets/behaviour-of.ts';
-import { withQuotedValues } from './targets/command-words.ts';
-import { TargetError, type ResolvedPlace } from './targets/place-kind.ts';
+import { withQuotedValues } from './targets/command-wrappers.ts';
+import { TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
 import { withClaimPod } from './rebuild/claim-actions.ts';
 import { GROUP_MAP, USER_MAP } from './rebuild/systemd-target.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
@@ -113,12 +113,12 @@ function newIdsOf({ into, isNewHost }: LoadTarget, { system }: ResolvedTargets):
   return hasAccounts && into === 'folder' ? { users: `{{${USER_MAP}}}`, groups: `{{${GROUP_MAP}}}` } : undefined;
 }
 
-const isNewFolder = (place?: Place): boolean => typeof place === 'object' && 'folder' in place && place.new === true;
+const isNewFolder = (place?: Target): boolean => typeof place === 'object' && 'folder' in place && place.new === true;
 
-const targetOf = ({ behaviour: { fields } }: ResolvedPlace): string => fields['database'] ?? fields['path'] ?? '';
+const targetOf = ({ behaviour: { fields } }: ResolvedTarget): string => fields['database'] ?? fields['path'] ?? '';
 
 /** A backup of a volume may contain its path on a Docker host. */
-function nameInBackup(place: ResolvedPlace): string {
+function nameInBackup(place: ResolvedTarget): string {
   const { volume } = place.behaviour.fields;
   return volume === undefined ? targetOf(place) : `/var/lib/docker/volumes/${volume}/_data`;
 }

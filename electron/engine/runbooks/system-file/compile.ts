@@ -4,7 +4,7 @@ import { type StepAction, StepBlock } from '../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep, WrittenStepOf } from '../../../contract/written-step.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { kindOf } from './targets/behaviour-of.ts';
-import { TargetError } from './targets/place-kind.ts';
+import { TargetError } from './targets/target-behaviour.ts';
 import { compileRebuild, REBUILD_BUDGETS, requireSnapshots } from './rebuild/compile-rebuild.ts';
 import { listDatabases } from './rebuild/database-actions.ts';
 import { compileRestore } from './compile-restore.ts';
@@ -12,7 +12,7 @@ import { describePlace, machineOf, type ResolvedTargets } from './resolved-targe
 import { probeOfRestoredData } from './snapshot-checks.ts';
 import { expectations, StepPlacer } from './step-placer.ts';
 import { compileStopOrStart } from './stop-and-start.ts';
-import { isHealthCheckStep, asWaitStep } from './works.ts';
+import { isHealthCheckStep, asWaitStep } from './health-check.ts';
 
 type Fields = Record<string, unknown>;
 

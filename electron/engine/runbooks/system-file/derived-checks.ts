@@ -8,14 +8,14 @@ import { evaluateExpression, valueTypes } from '../format/expression.ts';
 import { neededPrograms } from '../format/needed-programs.ts';
 import { checkIdOfBackup, checkOfBackup } from './backups.ts';
 import { isClaim } from './targets/claim.ts';
-import { toArgv } from './targets/command-words.ts';
-import type { ResolvedPlace } from './targets/place-kind.ts';
+import { toArgv } from './targets/command-wrappers.ts';
+import type { ResolvedTarget } from './targets/target-behaviour.ts';
 import { describePlace, machineOf, wrapForTarget, ResolvedTargets } from './resolved-targets.ts';
 import { deriveSnapshotChecks } from './snapshot-checks.ts';
 import { variablesIn } from '../format/template.ts';
 
 /** A target's check id is this prefix followed by the target name. */
-export const PLACE_CHECK_PREFIX = 'place-';
+export const TARGET_CHECK_PREFIX = 'place-';
 
 type Unfinished = Pick<Runbook, 'front' | 'steps' | 'checks'>;
 /** A check without a severity, which depends on whether the run requires the check. */
@@ -43,7 +43,7 @@ export function deriveChecks(runbook: Unfinished, system: SystemFile, named: rea
     ...backups,
     ...snapshots,
     ...keyChecks(steps, system),
-    ...placeChecks(placed, system),
+    ...targetChecks(placed, system),
     ...toolChecks(steps, runbook),
   ]
     .filter(
@@ -127,16 +127,16 @@ function keyChecks(steps: readonly Step[], { secrets = {} }: SystemFile): Derive
  * These checks are only warnings. A target may normally be unreachable from this laptop, and during an incident it may
  * be what was lost.
  */
-function placeChecks(steps: readonly Step[], system: SystemFile): Derived[] {
+function targetChecks(steps: readonly Step[], system: SystemFile): Derived[] {
   const scene = new ResolvedTargets(system, 'check');
   const testedBy = (step: Step): string | undefined =>
-    step.block.at === undefined ? undefined : testedPlace(scene.place(step.block.at.name))?.name;
+    step.block.at === undefined ? undefined : testedTarget(scene.place(step.block.at.name))?.name;
   return [...new Set(steps.flatMap((step) => testedBy(step) ?? []))].map((name) => {
     const place = scene.place(name);
     const { run, verify } = place.behaviour.test;
     const block: CheckBlock = {
       kind: 'command',
-      id: `${PLACE_CHECK_PREFIX}${name}`,
+      id: `${TARGET_CHECK_PREFIX}${name}`,
       title: `Target ${name} is reachable: ${describePlace(place)}`.slice(0, 200).replace(/\{\{?\w*\}?$/u, ''),
       run: toArgv(wrapForTarget(place, { argv: run, env: {} })),
       verify,
@@ -153,8 +153,8 @@ function placeChecks(steps: readonly Step[], system: SystemFile): Derived[] {
  * Returns the target to test, which is the host for a file or folder. Returns null for this laptop and for a cluster
  * that the run has yet to create.
  */
-export function testedPlace(place: ResolvedPlace): ResolvedPlace | null {
-  for (let one: ResolvedPlace | null = place; one !== null; one = one.parent)
+export function testedTarget(place: ResolvedTarget): ResolvedTarget | null {
+  for (let one: ResolvedTarget | null = place; one !== null; one = one.parent)
     if (typeof one.definition === 'object' && 'new' in one.definition && one.definition.new === true) return null;
   const { definition } = place;
   const isPath = typeof definition === 'object' && ('folder' in definition || 'sqlite' in definition);

@@ -2,15 +2,15 @@
  * Builds the arguments for `blackstart isolated start`, which describe the application and the location of its restored
  * data.
  */
-import type { Application, Works } from '../../../contract/application.ts';
-import type { Place } from '../../../contract/system.ts';
+import type { Application, HealthCheck } from '../../../contract/application.ts';
+import type { Target } from '../../../contract/system.ts';
 import { kindOf } from './targets/behaviour-of.ts';
-import type { ResolvedPlace } from './targets/place-kind.ts';
+import type { ResolvedTarget } from './targets/target-behaviour.ts';
 import type { System } from './system.ts';
 import { machineOf, ResolvedTargets } from './resolved-targets.ts';
-import { NoHealthCheckTarget } from './works.ts';
+import { NoHealthCheckTarget } from './health-check.ts';
 
-export function isDataPlace(place: Place | undefined): boolean {
+export function isDataTarget(place: Target | undefined): boolean {
   return place !== undefined && ['postgres', 'mysql', 'sqlite', 'folder'].includes(kindOf(place));
 }
 
@@ -24,13 +24,13 @@ const option = (name: string, value: string | number | undefined): string[] =>
  */
 export function buildIsolationArgs(
   application: Application,
-  works: Works,
+  works: HealthCheck,
   system: System,
   scene: ResolvedTargets,
 ): string[] {
   const live = new ResolvedTargets(system.definition, 'check');
   const places = Object.keys(system.definition.places ?? {}).map((name) => live.place(name));
-  const data = places.filter(({ name, definition }) => application.data?.includes(name) ?? isDataPlace(definition));
+  const data = places.filter(({ name, definition }) => application.data?.includes(name) ?? isDataTarget(definition));
   const words = [
     ...('http' in works ? ['--address', works.http] : []),
     ...option('--port', application.port),
@@ -53,7 +53,7 @@ export function buildIsolationArgs(
   ].map((word) => live.fill(word));
 }
 
-function temporaryFor({ name }: ResolvedPlace, scene: ResolvedTargets): ResolvedPlace {
+function temporaryFor({ name }: ResolvedTarget, scene: ResolvedTargets): ResolvedTarget {
   const place = scene.place(name);
   if (place.isTemporary) return place;
   throw new NoHealthCheckTarget(
@@ -61,7 +61,7 @@ function temporaryFor({ name }: ResolvedPlace, scene: ResolvedTargets): Resolved
   );
 }
 
-function dataArgs(live: ResolvedPlace, temporary: ResolvedPlace): string[] {
+function dataArgs(live: ResolvedTarget, temporary: ResolvedTarget): string[] {
   const real = live.behaviour.fields;
   const copy = temporary.behaviour.fields;
   const machine = machineOf(live)?.behaviour.fields ?? {};

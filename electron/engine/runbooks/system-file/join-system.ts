@@ -2,7 +2,7 @@
  * Merges a runbook with its system file during parsing. Compiles steps and checks to commands, and adds the derived
  * checks.
  */
-import { WORKS } from '../../../contract/application.ts';
+import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { LintFinding, Runbook, Step } from '../../../contract/runbook.ts';
 import { isRebuild, type StepBlock } from '../../../contract/step.ts';
@@ -10,15 +10,15 @@ import type { WrittenCheck, WrittenStep } from '../../../contract/written-step.t
 import { errorAt } from '../../base/files/lint-finding.ts';
 import type { FieldLocator } from '../format/draft.ts';
 import { deriveChecks } from './derived-checks.ts';
-import { TargetError } from './targets/place-kind.ts';
+import { TargetError } from './targets/target-behaviour.ts';
 import type { System } from './system.ts';
 import { namesPlace, rehearseStep } from './rehearsed-steps.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
-import { listPlaceFiles } from './place-files.ts';
+import { listTargetFiles } from './target-files.ts';
 import { digestProcedure } from './procedure-digest.ts';
-import { defaultsOf } from './works-address.ts';
-import { expectsContent, isHealthCheckStep } from './works.ts';
+import { defaultsOf } from './health-check-address.ts';
+import { expectsContent, isHealthCheckStep } from './health-check.ts';
 
 export class SystemJoiner {
   readonly #system: System | null;
@@ -44,7 +44,7 @@ export class SystemJoiner {
   /** Returns null if the check is invalid. */
   check(written: WrittenCheck, locate: FieldLocator): CheckBlock | null {
     this.#checks.push(written);
-    if (written.id === WORKS && this.#live.system?.works !== undefined)
+    if (written.id === HEALTH_CHECK && this.#live.system?.works !== undefined)
       this.#findings.push(
         errorAt(locate(['id']), 'system', 'The id "works" is reserved by the system file.', 'Choose another id.'),
       );
@@ -112,7 +112,7 @@ export class SystemJoiner {
         own: [],
         unasked: {},
         renamed: {},
-        files: listPlaceFiles(definition),
+        files: listTargetFiles(definition),
         pins: this.#live.pins(),
         nightly: definition.application?.nightly,
         ...(works === undefined ? {} : { procedure: digestProcedure(definition, steps, defaultsOf(runbook.front)) }),

@@ -7,11 +7,11 @@ import { NAMESPACE_NAME } from '../../../contract/cluster-address.ts';
 import type { Param } from '../../../contract/front-matter.ts';
 import type { Check, ExposedParam, Runbook, Step } from '../../../contract/runbook.ts';
 import { actionsOf, isRebuild, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
-import type { Place, SystemFile } from '../../../contract/system.ts';
+import type { Target, SystemFile } from '../../../contract/system.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
 import { valuesFilledInto } from '../format/template.ts';
-import { deriveChecks, PLACE_CHECK_PREFIX } from './derived-checks.ts';
+import { deriveChecks, TARGET_CHECK_PREFIX } from './derived-checks.ts';
 import { addClaimDryRuns } from './rebuild/claim-dry-runs.ts';
 import { addressCapture, listOutsideDatabases } from './rebuild/outside-databases.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
@@ -22,8 +22,8 @@ import {
   findAddress,
   findFollowedHosts,
   withAddress,
-  WORKS_ADDRESS,
-} from './works-address.ts';
+  HEALTH_CHECK_ADDRESS,
+} from './health-check-address.ts';
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import { withRecoveryTime } from './recovery-time-param.ts';
 
@@ -48,7 +48,7 @@ const PATTERNS: Readonly<Record<string, string>> = {
   address: '^[^@]+$',
 };
 
-function openFieldsOf(place: Place): OpenField[] {
+function openFieldsOf(place: Target): OpenField[] {
   if (place === 'laptop') return [];
   const field = (name: string, word: string, value: string | number | undefined): OpenField[] =>
     value === undefined ? [] : [{ field: name, word, value: String(value) }];
@@ -82,7 +82,7 @@ function openFieldsOf(place: Place): OpenField[] {
 }
 
 /** A rebuild takes everything else from the snapshot. The new host may have another login and port. */
-function openFieldsOfNewHost(place: Place): OpenField[] {
+function openFieldsOfNewHost(place: Target): OpenField[] {
   if (place === 'laptop') return [];
   if ('kubernetes' in place)
     return [
@@ -98,7 +98,7 @@ function openFieldsOfNewHost(place: Place): OpenField[] {
 }
 
 /** The host of a database outside a cluster follows the parameter `addresses`, so that it is only entered once. */
-function openFieldsOfDatabaseHost(name: string, place: Place): OpenField[] {
+function openFieldsOfDatabaseHost(name: string, place: Target): OpenField[] {
   const followed = `{{${addressCapture(name)}}}`;
   return openFieldsOf(place).flatMap((one): OpenField[] => {
     if (one.word === 'host') return [{ ...one, around: () => one.around?.(followed) ?? followed }];
@@ -119,7 +119,7 @@ class ParamExposer {
     this.#isWanted = isWanted;
   }
 
-  place(name: string, place: Place, open: readonly OpenField[]): Place {
+  place(name: string, place: Target, open: readonly OpenField[]): Target {
     if (place === 'laptop') return place;
     const fields = open.flatMap(({ field, word, value, around = (text: string) => text }) => {
       const own = asName(name, word);
@@ -134,7 +134,7 @@ class ParamExposer {
   }
 
   /** A system that was read from a Compose file names no host, and must not be rebuilt on this laptop instead. */
-  unknownHost(name: string): Place {
+  unknownHost(name: string): Target {
     const login = asName(name, 'login');
     if (!this.#isWanted(login)) return 'laptop';
     const place = { ssh: `{{${login}}}` };
@@ -147,11 +147,11 @@ class ParamExposer {
   works(system: SystemFile, front: Runbook['front']): SystemFile {
     const defaults = defaultsOf({ params: { ...front.params, ...this.params } });
     const address = findAddress(system, defaults);
-    if (system.works === undefined || address === undefined || !this.#isWanted(WORKS_ADDRESS)) return system;
+    if (system.works === undefined || address === undefined || !this.#isWanted(HEALTH_CHECK_ADDRESS)) return system;
     const prompt = 'Health check address';
-    this.params[WORKS_ADDRESS] = { type: 'string', default: address, pattern: ADDRESS_PATTERN, prompt };
-    this.opened[WORKS_ADDRESS] = { follows: findFollowedHosts(system, address, defaults) };
-    return { ...system, works: withAddress(system.works, address, `{{${WORKS_ADDRESS}}}`) };
+    this.params[HEALTH_CHECK_ADDRESS] = { type: 'string', default: address, pattern: ADDRESS_PATTERN, prompt };
+    this.opened[HEALTH_CHECK_ADDRESS] = { follows: findFollowedHosts(system, address, defaults) };
+    return { ...system, works: withAddress(system.works, address, `{{${HEALTH_CHECK_ADDRESS}}}`) };
   }
 
   step(written: WrittenStep): WrittenStep {
@@ -227,7 +227,7 @@ function asBefore(compiled: StepBlock, before: StepBlock): StepBlock {
 function recompileChecks(runbook: Runbook, definition: SystemFile): Check[] {
   const scene = new ResolvedTargets(definition, 'check');
   const derived = deriveChecks({ ...runbook, checks: [] }, definition, []).filter(({ id }) =>
-    id.startsWith(PLACE_CHECK_PREFIX),
+    id.startsWith(TARGET_CHECK_PREFIX),
   );
   return runbook.checks.map(({ written, ...check }) => {
     if (written !== undefined) return { ...check, block: compileCheck(written, scene) };

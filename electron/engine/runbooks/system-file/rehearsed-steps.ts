@@ -5,7 +5,7 @@ import { capturesOf, type StepBlock } from '../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep } from '../../../contract/written-step.ts';
 import { NoSandbox, type ResolvedTargets } from './resolved-targets.ts';
 import { compileCheck, compileStep } from './compile.ts';
-import { isHealthCheckStep, NoHealthCheckTarget } from './works.ts';
+import { isHealthCheckStep, NoHealthCheckTarget } from './health-check.ts';
 import { compileApplicationCheck } from './application-steps.ts';
 import type { System } from './system.ts';
 import { valuesFilledInto } from '../format/template.ts';
@@ -31,7 +31,7 @@ export function rehearseStep(
   if (isLeftOut(step.block)) return;
   const block = inSandbox(step.block, written, { scene, checks, before, system });
   const missing = scene.system === null ? undefined : findOmittedDependency(block, before);
-  const rehearsed = missing === undefined ? block : notProven(step.block, `A rehearsal of step ${missing}.`);
+  const rehearsed = missing === undefined ? block : notVerified(step.block, `A rehearsal of step ${missing}.`);
   if (JSON.stringify(rehearsed) !== JSON.stringify(step.block)) step.rehearsed = rehearsed;
 }
 
@@ -54,19 +54,19 @@ function inSandbox(
     return { ...block, check: Probe.parse(Object.fromEntries(fields)) };
   } catch (thrown) {
     if (!(thrown instanceof NoSandbox)) throw thrown;
-    if (thrown instanceof NoHealthCheckTarget) return notProven(live, thrown.message);
+    if (thrown instanceof NoHealthCheckTarget) return notVerified(live, thrown.message);
     // Interactive steps still run, unless they have assertions that would query the live target.
     if (['decide', 'approve', 'notify'].includes(live.kind) && live.verify === undefined) return live;
-    return notProven(live, thrown.requires);
+    return notVerified(live, thrown.requires);
   }
 }
 
 export const namesPlace = (block: WrittenCheck | WrittenStep): boolean =>
   /"on":|\{\{place\./u.test(JSON.stringify(block));
 
-function notProven(live: StepBlock, provenBy: string): StepBlock {
+function notVerified(live: StepBlock, verifiedBy: string): StepBlock {
   const rehearsal = live.kind === 'decide' ? 'skip' : 'simulate';
-  return { ...live, modes: { ...live.modes, rehearsal }, proven_by: live.proven_by ?? provenBy };
+  return { ...live, modes: { ...live.modes, rehearsal }, proven_by: live.proven_by ?? verifiedBy };
 }
 
 /**

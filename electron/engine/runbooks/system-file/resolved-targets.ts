@@ -1,15 +1,15 @@
 /** Resolves a system's targets for one mode, to either the live targets or their rehearsal replacements. */
 import type { ScratchSpec } from '../../../contract/front-matter.ts';
 import { quoteTemplate } from '../../../contract/quoting.ts';
-import type { PinnedPlace } from '../../../contract/runbook.ts';
-import { isOnCluster, type Place, type SystemFile } from '../../../contract/system.ts';
+import type { PinnedTarget } from '../../../contract/runbook.ts';
+import { isOnCluster, type Target, type SystemFile } from '../../../contract/system.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { behaviourOf, kindOf } from './targets/behaviour-of.ts';
-import { toArgv } from './targets/command-words.ts';
+import { toArgv } from './targets/command-wrappers.ts';
 import { ASK_CLUSTER, PINNED_FIELDS } from './targets/kubernetes.ts';
 import { parentNameOf } from './targets/parent-name.ts';
 import { THROWAWAY_LOGIN, throwawayHost } from './targets/throwaway-host.ts';
-import { type PlacedCommand, TargetError, type ResolvedPlace } from './targets/place-kind.ts';
+import { type PlacedCommand, TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
 import { listOutsideDatabases } from './rebuild/outside-databases.ts';
 import { DATABASE_PODS, inDatabasePod, sandboxClusterOf } from './rebuild/sandbox-cluster.ts';
 
@@ -57,7 +57,7 @@ export class ResolvedTargets {
    * @throws TargetError if the name is unknown.
    * @throws NoSandbox if the target has no replacement in a rehearsal.
    */
-  place(name: string): ResolvedPlace {
+  place(name: string): ResolvedTarget {
     if (name === THIS_LAPTOP) return this.#resolved(name, 'laptop', null);
     const live = this.system?.places?.[name];
     const sandbox = this.isRehearsal ? this.system?.rehearsal?.places?.[name] : undefined;
@@ -80,7 +80,7 @@ export class ResolvedTargets {
   }
 
   /** To its children it is an SSH host with a root login, so they compile as they do for a live rebuild. */
-  #throwaway(name: string, sandbox: Place | 'temporary' | undefined): ResolvedPlace {
+  #throwaway(name: string, sandbox: Target | 'temporary' | undefined): ResolvedTarget {
     const server = typeof sandbox === 'object' ? this.#onItsParent(name, sandbox) : null;
     if (this.system?.snapshot === undefined || (server !== null && kindOf(server.definition) !== 'ssh'))
       throw new NoSandbox(name);
@@ -95,7 +95,7 @@ export class ResolvedTargets {
   }
 
   /** Only a rebuild uses the sandbox cluster, because only its steps isolate the namespace. */
-  #inSandboxCluster(name: string, live: Place): ResolvedPlace | null {
+  #inSandboxCluster(name: string, live: Target): ResolvedTarget | null {
     const { system, hosted } = this;
     if (system === null || !isOnCluster(system.snapshot)) return null;
     if (name === system.snapshot?.on) {
@@ -118,24 +118,24 @@ export class ResolvedTargets {
     return this.#resolved(name, inDatabasePod(system, live), pod);
   }
 
-  #resolved(name: string, definition: Place, parent: ResolvedPlace | null, isTemporary = false): ResolvedPlace {
+  #resolved(name: string, definition: Target, parent: ResolvedTarget | null, isTemporary = false): ResolvedTarget {
     const behaviour = behaviourOf(definition, { name, parent, isPinned: this.#isPinned });
     return { name, definition, behaviour, parent, isTemporary: isTemporary || parent?.isTemporary === true };
   }
 
-  #onItsParent(name: string, definition: Place): ResolvedPlace {
+  #onItsParent(name: string, definition: Target): ResolvedTarget {
     const parent = parentNameOf(definition);
     return this.#resolved(name, definition, parent === undefined ? null : this.place(parent));
   }
 
   /** A target follows its parent into the sandbox, unless it has its own address, which would point to production. */
-  #insideSandbox(name: string, live: Place): ResolvedPlace | null {
+  #insideSandbox(name: string, live: Target): ResolvedTarget | null {
     const parent = parentNameOf(live);
     if (parent === undefined || parent === THIS_LAPTOP || hasOwnAddress(live)) return null;
     return this.#has(parent) ? this.#onItsParent(name, live) : null;
   }
 
-  #temporary(name: string, live: Place): ResolvedPlace {
+  #temporary(name: string, live: Target): ResolvedTarget {
     const made = this.#resolved(name, live, null).behaviour.temporary?.(`scratch.${scratchName(name)}`);
     if (made === undefined) throw new NoSandbox(name);
     this.scratch[scratchName(name)] = made.spec;
@@ -174,7 +174,7 @@ export class ResolvedTargets {
   }
 
   /** Returns the clusters to pin in this mode. */
-  pins(): PinnedPlace[] {
+  pins(): PinnedTarget[] {
     const unpinned = new ResolvedTargets(this.system, this.#use, false);
     const names = Object.keys({ ...this.system?.places, ...(this.isRehearsal ? this.system?.rehearsal?.places : {}) });
     return names.flatMap((name) => {
@@ -202,20 +202,20 @@ export class ResolvedTargets {
   }
 }
 
-function hasOwnAddress(place: Place): boolean {
+function hasOwnAddress(place: Target): boolean {
   if (place === 'laptop' || 'kubernetes' in place) return true;
   return 'host' in place && place.host !== undefined && !/^(?:localhost$|127\.0\.0\.1$|\/)/u.test(place.host);
 }
 
 /** Wraps the command so that it runs on the target when started from this laptop. */
-export function wrapForTarget(place: ResolvedPlace | null, command: PlacedCommand): PlacedCommand {
+export function wrapForTarget(place: ResolvedTarget | null, command: PlacedCommand): PlacedCommand {
   return place === null ? command : wrapForTarget(place.parent, place.behaviour.enter(command));
 }
 
 /**
  * Returns the nearest host or volume, or null for this laptop. A command there does not require the folder or database to exist.
  */
-export function machineOf(place: ResolvedPlace | null): ResolvedPlace | null {
+export function machineOf(place: ResolvedTarget | null): ResolvedTarget | null {
   if (place === null) return null;
   return ['laptop', 'ssh', 'pod', 'container', 'volume'].includes(kindOf(place.definition))
     ? place
@@ -223,7 +223,7 @@ export function machineOf(place: ResolvedPlace | null): ResolvedPlace | null {
 }
 
 /** Returns a description such as "the database shop, on root@shop.example.com". */
-export function describePlace(place: ResolvedPlace): string {
+export function describePlace(place: ResolvedTarget): string {
   if (place.isTemporary) return `a temporary sandbox for ${place.name} on this laptop`;
   const below = place.parent?.behaviour.fields['path'] === undefined ? place.parent : machineOf(place.parent);
   return below === null ? place.behaviour.title : `${place.behaviour.title}, on ${describePlace(below)}`;

@@ -4,9 +4,9 @@
  */
 import { parseHostAddress } from '../../../contract/host-address.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { Place, SystemFile } from '../../../contract/system.ts';
+import type { Target, SystemFile } from '../../../contract/system.ts';
 import { parentNameOf } from './targets/parent-name.ts';
-import { defaultsOf, fillValues } from './works-address.ts';
+import { defaultsOf, fillValues } from './health-check-address.ts';
 
 /** HOST, HOST:PORT unless SSH uses port 22, kubernetes://CONTEXT, or `LAPTOP_SITE`. It can be shown as it is. */
 export type Site = string;
@@ -46,7 +46,7 @@ export function siteOf(
   { snapshot, places = {} }: Pick<SystemFile, 'snapshot' | 'places'>,
   values: Values = {},
 ): Site | null {
-  const siteOfPlace = (place: Place | undefined): Site | null => findSite(place, places, values);
+  const siteOfPlace = (place: Target | undefined): Site | null => findSite(place, places, values);
   if (snapshot !== undefined) {
     const site = siteOfPlace(places[snapshot.on]);
     // A system that was read from a local Compose file does not run on this laptop.
@@ -79,7 +79,7 @@ export function listSitesOfSystem(runbooks: readonly Pick<Runbook, 'system' | 'f
   return [...new Set([siteOfSystem(runbooks), ...ofData])].filter((site) => site !== null);
 }
 
-function findSite(place: Place | undefined, all: Readonly<Record<string, Place>>, values: Values): Site | null {
+function findSite(place: Target | undefined, all: Readonly<Record<string, Target>>, values: Values): Site | null {
   if (place === 'laptop') return LAPTOP_SITE;
   if (place === undefined) return null;
   const fill = (text: string | number = ''): string => fillValues(String(text), values);

@@ -7,11 +7,11 @@ import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { checkIdOfBackup } from './backups.ts';
-import { restoredTargetOf } from './rebuild/data-of-place.ts';
+import { restoredTargetOf } from './rebuild/data-of-target.ts';
 import type { ResolvedTargets } from './resolved-targets.ts';
 import { PSQL } from '../../databases/core/clients.ts';
 import { StepPlacer } from './step-placer.ts';
-import { defaultsOf, findAddress } from './works-address.ts';
+import { defaultsOf, findAddress } from './health-check-address.ts';
 
 const TITLES: Readonly<Record<Prerequisite, string>> = {
   backups: 'All data in production has a backup',

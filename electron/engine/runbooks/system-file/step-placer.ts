@@ -4,8 +4,8 @@ import type { EnvValue } from '../../../contract/step.ts';
 import type { Expected, WrittenAssertion, WrittenStage, WrittenWait } from '../../../contract/written-step.ts';
 import { destructiveEffectOfLine } from '../format/commands.ts';
 import { kindOf } from './targets/behaviour-of.ts';
-import { toArgv } from './targets/command-words.ts';
-import { type PlacedCommand, TargetError, type ResolvedPlace } from './targets/place-kind.ts';
+import { toArgv } from './targets/command-wrappers.ts';
+import { type PlacedCommand, TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
 import { machineOf, wrapForTarget, type ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
 
 type Settings = Partial<Omit<PlacedCommand, 'argv'>>;
@@ -27,12 +27,12 @@ export class StepPlacer {
   }
 
   /** Defaults to the step's own target. */
-  place(on = this.#on): ResolvedPlace {
+  place(on = this.#on): ResolvedTarget {
     return this.scene.place(on ?? THIS_LAPTOP);
   }
 
   /** Wraps any program to run on exactly this target. */
-  at(place: ResolvedPlace | null, argv: readonly string[], settings: Settings = {}): string[] {
+  at(place: ResolvedTarget | null, argv: readonly string[], settings: Settings = {}): string[] {
     const reached = wrapForTarget(place, { env: {}, ...settings, argv });
     if (!confines(place, argv)) this.isConfined = false;
     const fits = Object.entries(reached.env).every(
@@ -44,7 +44,7 @@ export class StepPlacer {
   }
 
   /** Wraps a program that only modifies this folder or file, which does not have to exist. */
-  onMachineOf(place: ResolvedPlace, argv: readonly string[], readsInput = false): string[] {
+  onMachineOf(place: ResolvedTarget, argv: readonly string[], readsInput = false): string[] {
     return this.#looking(() => this.at(machineOf(place), argv, { readsInput }));
   }
 
@@ -110,7 +110,7 @@ export class StepPlacer {
 }
 
 /** Locally, only database, cluster and cloud clients are confined to their target. */
-function confines(place: ResolvedPlace | null, argv: readonly string[]): boolean {
+function confines(place: ResolvedTarget | null, argv: readonly string[]): boolean {
   if (place === null) return false;
   const machine = machineOf(place);
   if (machine !== null && machine.definition !== 'laptop') return true;

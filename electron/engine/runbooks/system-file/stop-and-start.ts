@@ -1,11 +1,11 @@
 /** Compiles `stop` and `start` steps for Kubernetes workloads, Compose services and systemd units. */
 import type { StepAction, StepOf } from '../../../contract/step.ts';
-import type { PlaceOf } from '../../../contract/system.ts';
+import type { TargetOf } from '../../../contract/system.ts';
 import type { WrittenStepOf } from '../../../contract/written-step.ts';
 import { kindOf } from './targets/behaviour-of.ts';
-import { asShellLine } from './targets/command-words.ts';
+import { asShellLine } from './targets/command-wrappers.ts';
 import { composeCommand, composeProject, runningContainers } from './targets/compose.ts';
-import { TargetError } from './targets/place-kind.ts';
+import { TargetError } from './targets/target-behaviour.ts';
 import { PAUSED_SIZE, pauseGuards, REPLICAS_ANNOTATION, unlessUnitPaused } from './rebuild/paused-services.ts';
 import { NoSandbox, THIS_LAPTOP } from './resolved-targets.ts';
 import type { StepPlacer } from './step-placer.ts';
@@ -154,7 +154,7 @@ function startWorkloads(request: ServiceRequest, wanted: string | number | undef
 
 function switchServices(
   { step, names, there, patience, mayBeRebuilt }: ServiceRequest,
-  project: PlaceOf<'compose'>,
+  project: TargetOf<'compose'>,
 ): CompiledActions {
   const guards =
     mayBeRebuilt && project.project !== undefined ? pauseGuards(project.engine ?? 'docker', project.project) : null;

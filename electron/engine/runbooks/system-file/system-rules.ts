@@ -1,7 +1,7 @@
 /** Validation rules for a system file that its schema cannot express. */
 import type { Param } from '../../../contract/front-matter.ts';
 import { Id } from '../../../contract/scalars.ts';
-import type { Backup, Place, SystemFile } from '../../../contract/system.ts';
+import type { Backup, Target, SystemFile } from '../../../contract/system.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { paramValueProblem } from '../format/params.ts';
@@ -11,10 +11,10 @@ import { kindOf, ALLOWED_PARENTS } from './targets/behaviour-of.ts';
 import type { SystemFault } from './system.ts';
 import { parentNameOf } from './targets/parent-name.ts';
 import { THIS_LAPTOP } from './resolved-targets.ts';
-import { checkWorks } from './works-rules.ts';
+import { checkHealthCheck } from './health-check-rules.ts';
 
 type Values = Readonly<Record<string, Param>>;
-type Places = Readonly<Record<string, Place>>;
+type Places = Readonly<Record<string, Target>>;
 
 export function* checkSystem(system: SystemFile, values: Values): Iterable<SystemFault> {
   const live = system.places ?? {};
@@ -25,7 +25,7 @@ export function* checkSystem(system: SystemFile, values: Values): Iterable<Syste
   );
   yield* checkValues(system, values);
   for (const [name, backup] of Object.entries(system.backups ?? {})) yield* checkBackup(name, backup, system);
-  yield* checkWorks(system, values);
+  yield* checkHealthCheck(system, values);
   for (const [name, place] of Object.entries(live)) yield* checkPlace(['places', name], place, live, system);
   for (const [name, place] of Object.entries(sandboxes)) {
     const path = ['rehearsal', 'places', name];
@@ -90,7 +90,7 @@ function* checkBackup(name: string, backup: Backup, system: SystemFile): Iterabl
     };
 }
 
-function* checkPlace(path: string[], place: Place, all: Places, system: SystemFile): Iterable<SystemFault> {
+function* checkPlace(path: string[], place: Target, all: Places, system: SystemFile): Iterable<SystemFault> {
   const name = path.at(-1) ?? '';
   if (name === THIS_LAPTOP) yield { path, message: `The name ${name} is reserved.`, fix: 'Choose another name.' };
   if (place === 'laptop') return;
@@ -106,7 +106,7 @@ function* checkPlace(path: string[], place: Place, all: Places, system: SystemFi
   yield* checkParent([...path, 'on'], place, all, [name]);
 }
 
-function* checkParent(path: string[], place: Place, all: Places, above: string[]): Iterable<SystemFault> {
+function* checkParent(path: string[], place: Target, all: Places, above: string[]): Iterable<SystemFault> {
   const name = parentNameOf(place);
   if (name === undefined) return;
   const parent = name === THIS_LAPTOP ? 'laptop' : all[name];
@@ -126,7 +126,7 @@ function* checkParent(path: string[], place: Place, all: Places, above: string[]
 /** Fields that identify a target. Login details do not. */
 const ADDRESS_FIELDS = /^(?!(?:user|owner|password|identity|via|sudo|as|new|client|engine|credentials|endpoints)$)/u;
 
-function* checkSandbox(path: string[], sandbox: Place, live: Places, values: Values): Iterable<SystemFault> {
+function* checkSandbox(path: string[], sandbox: Target, live: Places, values: Values): Iterable<SystemFault> {
   if (sandbox === 'laptop') return;
   const own = live[path.at(-1) ?? ''];
   if (own !== undefined && kindOf(own) !== kindOf(sandbox) && (own !== 'laptop' || kindOf(sandbox) !== 'ssh'))
@@ -151,7 +151,7 @@ function* checkSandbox(path: string[], sandbox: Place, live: Places, values: Val
     };
 }
 
-function addressOf(place: Place | undefined, values: Values, mode: 'default' | 'rehearsal'): string {
+function addressOf(place: Target | undefined, values: Values, mode: 'default' | 'rehearsal'): string {
   const fields = Object.entries(typeof place === 'object' ? place : {}).filter(([field]) => ADDRESS_FIELDS.test(field));
   const fill = (text: string): string =>
     text.replace(/\{\{(\w+)\}\}/gu, (whole, name: string) =>

@@ -27,8 +27,8 @@ export const needsRefresh = (outcome: 'warn' | 'fail', text: string): Finding =>
 export const rankOf = (findings: readonly Finding[]): number =>
   Math.min(WORST_FIRST.length - 1, ...findings.map(({ outcome }) => WORST_FIRST.indexOf(outcome)));
 
-const MOST_SHOWN = 3;
-const MOST_RECORDED = 20;
+const MAX_SHOWN = 3;
+const MAX_RECORDED = 20;
 
 /** The summary names only the problems, if there are any. */
 export function summarize(findings: readonly Finding[]): ProbeResult {
@@ -37,7 +37,7 @@ export function summarize(findings: readonly Finding[]): ProbeResult {
   const texts = [
     ...new Set(sorted.filter((one) => outcome === 'pass' || one.outcome !== 'pass').map(({ text }) => text)),
   ];
-  const shown = outcome === 'pass' ? texts : texts.slice(0, MOST_SHOWN);
+  const shown = outcome === 'pass' ? texts : texts.slice(0, MAX_SHOWN);
   const more = texts.length > shown.length ? [`(${texts.length - shown.length} more)`] : [];
   const evidence = Object.fromEntries(sorted.toReversed().flatMap((one) => Object.entries(one.evidence ?? {})));
   // The result is out of date as soon as any of its findings is.
@@ -46,6 +46,6 @@ export function summarize(findings: readonly Finding[]): ProbeResult {
     .filter((at) => typeof at === 'string')
     .toSorted();
   if (until !== undefined) evidence['holds_until'] = until;
-  const all = sorted.slice(0, MOST_RECORDED).map((one) => `${one.outcome}: ${one.text}`);
+  const all = sorted.slice(0, MAX_RECORDED).map((one) => `${one.outcome}: ${one.text}`);
   return { outcome, summary: [...shown, ...more].join(' '), evidence: { ...evidence, findings: all } };
 }

@@ -4,7 +4,7 @@ import type { RestoredTarget } from '../../../contract/check.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
-import { isOn, serversOf, standsFor } from '../../runbooks/system-file/rebuild/data-of-place.ts';
+import { isOn, serversOf, standsFor } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { failed, type Finding, notChecked, passed } from './finding.ts';
 
 type Data = Pick<Deployment, 'data' | 'database_servers'>;

@@ -30,7 +30,7 @@ export interface ComposeReader {
   onUnread?(from: string, file: string | null): void;
 }
 
-const MOST_EXTENDS = 8;
+const MAX_EXTENDS = 8;
 
 export class ComposeModel {
   /** Included files come before the file that includes them. */
@@ -72,7 +72,7 @@ export class ComposeModel {
   #extended(document: ComposePart, name: string, depth: number): ComposePart[] {
     const own = { ...document, value: valueAt(document.value, 'services', name) };
     const parent = textAt(own.value, 'extends', 'service') ?? textAt(own.value, 'extends');
-    if (parent === undefined || depth === MOST_EXTENDS) return [own];
+    if (parent === undefined || depth === MAX_EXTENDS) return [own];
     const other = textAt(own.value, 'extends', 'file');
     return [...this.#extended(other === undefined ? document : this.#open(own, other), parent, depth + 1), own];
   }

@@ -6,7 +6,7 @@ type Variables = ReadonlyMap<string, string>;
 type Lookup = (name: string, earlier: Variables) => string | undefined;
 
 /** Each line can double a value, so references beyond this total are treated as unset. */
-const MOST_EXPANDED_CHARACTERS = 16 * 1024 ** 2;
+const MAX_EXPANDED_CHARACTERS = 16 * 1024 ** 2;
 
 function expand(bytes: Uint8Array, lookup: Lookup): Map<string, string> {
   const variables = new Map<string, string>();
@@ -14,7 +14,7 @@ function expand(bytes: Uint8Array, lookup: Lookup): Map<string, string> {
   const get = (name: string): string | undefined => {
     const value = lookup(name, variables);
     expanded += value?.length ?? 0;
-    return expanded > MOST_EXPANDED_CHARACTERS ? undefined : value;
+    return expanded > MAX_EXPANDED_CHARACTERS ? undefined : value;
   };
   for (const { name, value, template } of listAssignments(bytes)) {
     const resolved = value === undefined ? get(name) : interpolate(template, { get });

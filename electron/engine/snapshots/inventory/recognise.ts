@@ -156,9 +156,9 @@ export function expandVariables(text: string, values: ReadonlyMap<string, string
     const given = values.get(name);
     const isUnset = given === undefined || (given === '' && rest.startsWith(':'));
     const value = isUnset && fallback !== undefined ? expandVariables(fallback, values) : given;
-    const isUnderstood = /^(?:$|:?[-?])/u.test(rest) && value !== undefined && value.length < LONGEST_VALUE;
+    const isUnderstood = /^(?:$|:?[-?])/u.test(rest) && value !== undefined && value.length < MAX_VALUE_LENGTH;
     return isUnderstood && !isSecretVariable(name, value) ? value : `\${${name}}`;
   });
 }
 
-const LONGEST_VALUE = 4096;
+const MAX_VALUE_LENGTH = 4096;

@@ -25,7 +25,7 @@ const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\sA-Za-z\d+/=]{1,16000}-----END
 const PRIVATE_KEY = /-----BEGIN (?:RSA |EC |ENCRYPTED )?PRIVATE KEY-----/u;
 /** Caddy's own CA issues certificates for a few hours, and issues them again after a restore. */
 const SHORT_LIVED = /\/certificates\/local\//u;
-const LONGEST_CHAIN = 6;
+const MAX_CHAIN_LENGTH = 6;
 
 /** @param mentions Other texts that may name a certificate file, such as commands and variables. */
 export function findCertificates(
@@ -78,7 +78,8 @@ function isArchived(path: string, files: readonly TextFile[]): boolean {
 function serverCertificateIn(file: TextFile): Found[] {
   const chain = file.text.match(CERTIFICATE) ?? [];
   const [first] = chain;
-  const leaf = first === undefined || chain.length > LONGEST_CHAIN ? null : attempt(() => new X509Certificate(first));
+  const leaf =
+    first === undefined || chain.length > MAX_CHAIN_LENGTH ? null : attempt(() => new X509Certificate(first));
   if (leaf === null) return [];
   const hasHost =
     /DNS:|IP Address:/u.test(leaf.subjectAltName ?? '') || /^CN=[\w*-]+(?:\.[\w-]+)+$/mu.test(leaf.subject);

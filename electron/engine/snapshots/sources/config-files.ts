@@ -11,7 +11,7 @@ import { type HostEntry, type HostFiles, isInside, type Listing } from './host-f
 export const STANDARD_FOLDER =
   /^\/(?:|bin|s?bin|etc(?:\/(?:default|ssl(?:\/certs|\/private)?|systemd(?:\/system)?))?|home(?:\/[^/]+)?|lib|media|mnt|opt|root|run|srv|tmp|usr(?:\/local)?(?:\/(?:s?bin|etc|lib|share))?|var(?:\/(?:lib|log|opt|tmp|www))?)$/u;
 export const ALL_LEVELS = 64;
-const MOST_LINKS = 8;
+const MAX_LINKS = 8;
 
 export interface AddOptions {
   isOptional?: boolean;
@@ -57,7 +57,7 @@ export class ConfigFiles {
       if (top?.kind !== 'link') return { real, listing };
       await this.#addEntry(top);
       const next = this.#linked.get(real);
-      if (next === undefined || count === MOST_LINKS)
+      if (next === undefined || count === MAX_LINKS)
         return { real, listing: { ...listing, problem: { fault: 'failed', detail: 'the link cannot be resolved' } } };
       real = next;
     }
@@ -132,7 +132,7 @@ export class ConfigFiles {
 
   #real(path: string): string {
     let real = path;
-    for (let count = 0; count < MOST_LINKS; count += 1) {
+    for (let count = 0; count < MAX_LINKS; count += 1) {
       const link = [...this.#linked].find(([from]) => isInside(real, from));
       if (link === undefined) break;
       real = link[1] + real.slice(link[0].length);

@@ -3,7 +3,7 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { SnapshotGap } from '../../../contract/snapshot.ts';
 import type { Unreadable } from './host-files.ts';
 
-const MOST_GAPS = 100;
+const MAX_GAPS = 100;
 const ORDER = ['fail', 'unknown', 'warn'];
 
 export const gap = (
@@ -33,5 +33,5 @@ export function sortGaps(gaps: readonly SnapshotGap[]): SnapshotGap[] {
   const sorted = [...new Map(gaps.map((one) => [`${one.prerequisite} ${one.text}`, one])).values()].sort(
     (a, b) => ORDER.indexOf(a.severity) - ORDER.indexOf(b.severity) || compareCodeUnits(a.text, b.text),
   );
-  return [...Map.groupBy(sorted, (one) => one.prerequisite).values()].flatMap((own) => own.slice(0, MOST_GAPS));
+  return [...Map.groupBy(sorted, (one) => one.prerequisite).values()].flatMap((own) => own.slice(0, MAX_GAPS));
 }

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { describeHostKey, type HostKey, hostKeyAdvice } from '../../../contract/host-key.ts';
-import type { PlaceOf } from '../../../contract/system.ts';
+import type { TargetOf } from '../../../contract/system.ts';
 import { parseTypedPath } from '../../base/files/typed-path.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { lastWords } from '../../base/tool/last-words.ts';
@@ -21,7 +21,7 @@ export interface SourceFolder {
 
 export interface HostAccess {
   folder: SourceFolder;
-  place: PlaceOf<'ssh'> | 'laptop';
+  place: TargetOf<'ssh'> | 'laptop';
   /** The key from `snapshot.identity`. It replaces the target's own key. */
   identity?: string | undefined;
   /** The folder that relative key paths start from. */

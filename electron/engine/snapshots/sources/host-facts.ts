@@ -7,11 +7,11 @@ import type { ProductionHost } from './production-host.ts';
 
 /** Docker and Podman number their bridges from these ranges, in the order in which networks are created. */
 const BRIDGE_ADDRESS = /^(?:172\.(?:1[7-9]|2\d|3[01])\.0|10\.8[89]\.\d+)\.1$/u;
-const MOST_VALUES = 100;
+const MAX_VALUES = 100;
 
 export async function readHostFacts(host: ProductionHost): Promise<SnapshotHost> {
   const { stdout } = await host.ask('facts');
-  const lines = stdout.toString().split('\n', MOST_VALUES);
+  const lines = stdout.toString().split('\n', MAX_VALUES);
   const [name = '', kernel = '', processor = '', os = '', addresses = '', ...keys] = lines;
   return {
     address: host.address,
@@ -23,7 +23,7 @@ export async function readHostFacts(host: ProductionHost): Promise<SnapshotHost>
       .map((key) => `SHA256:${hash('sha256', Buffer.from(key, 'base64'), 'base64').replace(/=+$/u, '')}`)
       .sort(),
     ip_addresses: addresses
-      .split(' ', MOST_VALUES)
+      .split(' ', MAX_VALUES)
       .filter((address) => isIP(address) !== 0 && !BRIDGE_ADDRESS.test(address))
       .sort(),
   };

@@ -45,7 +45,7 @@ export interface HostFiles {
 }
 
 const KINDS: Readonly<Record<number, HostEntry['kind']>> = { 0o10: 'file', 0o4: 'folder', 0o12: 'link' };
-const LONGEST_PATH = 4096;
+const MAX_PATH_LENGTH = 4096;
 
 export const isInside = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
@@ -79,7 +79,7 @@ export function filesOn(host: ProductionHost): HostFiles {
       const answer = await (depth === 0 ? host.ask('stat', [path]) : host.ask('list', [path, String(depth)]));
       const entries = parseEntries(answer.stdout).filter((entry) => isInside(entry.path, path));
       const bytes = entries.reduce((sum, entry) => sum + Buffer.byteLength(entry.path) + 1, 0);
-      const isTruncated = bytes > LISTING_BYTES - LONGEST_PATH;
+      const isTruncated = bytes > LISTING_BYTES - MAX_PATH_LENGTH;
       const isComplete = entries.length > 0 && (isTruncated || (answer.status === 0 && answer.stderr === ''));
       return { entries, isTruncated, problem: isComplete ? null : faultOf(answer) };
     },

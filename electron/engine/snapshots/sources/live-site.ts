@@ -27,7 +27,7 @@ export type ReadPage = (url: string) => Promise<LivePage | null>;
 /** Resolves to the response with its headers. */
 type Request = (url: URL) => Promise<string>;
 
-const MOST_REDIRECTS = 3;
+const MAX_REDIRECTS = 3;
 
 /** @param work Receives null if there is no production to read. */
 export function withLiveSite<T>(
@@ -61,7 +61,7 @@ async function readPage(request: Request, url: URL, hops = 0): Promise<LivePage 
   if (status === undefined) return null;
   const location = status.startsWith('3') ? /^location: *(\S+)/imu.exec(headers)?.[1] : undefined;
   const next = location === undefined ? null : URL.parse(location, url.href);
-  if (next?.hostname !== url.hostname || next.username !== '' || hops === MOST_REDIRECTS)
+  if (next?.hostname !== url.hostname || next.username !== '' || hops === MAX_REDIRECTS)
     return { url: url.href, status: Number(status), body };
   return readPage(request, next, hops + 1);
 }

@@ -2,7 +2,7 @@
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import type { FolderSample } from '../inventory/match-data.ts';
-import { serverOf } from '../../runbooks/system-file/rebuild/data-of-place.ts';
+import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { HostAccess } from './host-access.ts';
 import { ProductionHost } from './production-host.ts';
 import { SAMPLE_BYTES } from './script/sample-verbs.ts';

@@ -25,8 +25,8 @@ const PHP_FILE = /^(?:wp-config|config|LocalSettings|settings)\.php$/u;
 /** The official WordPress image writes its generated keys as the defaults of `getenv_docker`. */
 const PHP_SETTING =
   /(?:define\(\s*['"](\w+)['"]\s*,(?:\s*getenv_docker\('\w+(?:KEY|SALT)',)?|['"](\w+)['"]\s*=>|\$(\w+)\s*=)\s*(?:'((?:[^'\\]|\\.)*)'|"([^"$\\]*)")\s*[),;]/gu;
-const LONGEST_FILE = 1024 ** 2;
-const LONGEST_LINE = 1000;
+const MAX_FILE_LENGTH = 1024 ** 2;
+const MAX_LINE_LENGTH = 1000;
 
 /** A variable keeps its name unless workloads disagree on it. A setting in a file is named FILE/KEY. */
 export function findSecrets({ environments, envFiles, secretFiles, files }: SecretSources): PrivateValues['secrets'] {
@@ -51,7 +51,7 @@ export function findSecrets({ environments, envFiles, secretFiles, files }: Secr
   for (const { name, path, text } of secretFiles)
     add(secrets.has(name) ? `secrets/${name}` : name, text.replace(/\r?\n$/u, ''), path);
   const known = new Set([...envFiles, ...secretFiles].map(({ path }) => path));
-  for (const { path, text } of files.filter((file) => !known.has(file.path) && file.text.length < LONGEST_FILE))
+  for (const { path, text } of files.filter((file) => !known.has(file.path) && file.text.length < MAX_FILE_LENGTH))
     for (const { name, value } of secretsAmong(settingsIn(posix.basename(path), text))) {
       const short = `${posix.basename(path)}/${name}`;
       add(secrets.has(short) ? `${path}/${name}` : short, value, path);
@@ -63,7 +63,7 @@ export function findSecrets({ environments, envFiles, secretFiles, files }: Secr
 export function secretsAmong(variables: Iterable<readonly [string, string]>): { name: string; value: string }[] {
   return [...variables].flatMap(([name, value]) => {
     if (/^(?:|true|false|yes|no|on|off|null)$/iu.test(value) || name.length > 200) return [];
-    if (!isSecretVariable(name, value.slice(0, LONGEST_LINE))) return [];
+    if (!isSecretVariable(name, value.slice(0, MAX_LINE_LENGTH))) return [];
     const password = /^[\w+:-]{1,40}:\/\/[^\s/:]*:(\S+)@/u.exec(value)?.[1];
     return [
       { name, value: password === undefined ? value : (attempt(() => decodeURIComponent(password)) ?? password) },
@@ -72,7 +72,7 @@ export function secretsAmong(variables: Iterable<readonly [string, string]>): { 
 }
 
 function settingsIn(name: string, text: string): Iterable<readonly [string, string]> {
-  const lines = text.split('\n').filter((line) => line.length < LONGEST_LINE && !/^\s*(?:\/\/|\*)/u.test(line));
+  const lines = text.split('\n').filter((line) => line.length < MAX_LINE_LENGTH && !/^\s*(?:\/\/|\*)/u.test(line));
   if (PHP_FILE.test(name))
     return [...lines.join('\n').matchAll(PHP_SETTING)].map(([, constant, key, variable, single, double]) => [
       constant ?? key ?? variable ?? '',

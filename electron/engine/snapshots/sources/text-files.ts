@@ -6,7 +6,7 @@ import type { ConfigFiles } from './config-files.ts';
 import { unreadableGap } from './gaps.ts';
 import type { HostFiles } from './host-files.ts';
 
-const LONGEST_TEXT = 4 * 1024 ** 2;
+const MAX_TEXT_LENGTH = 4 * 1024 ** 2;
 const CERTIFICATE_FILE = /\.(?:crt|key|pem|json)$/u;
 /** The directives of nginx, Apache, HAProxy and Caddy that name a certificate or key. */
 const TLS_DIRECTIVE =
@@ -16,7 +16,7 @@ const TLS_DIRECTIVE =
 export function textsOf(config: ConfigFiles): TextFile[] {
   return config.all().flatMap(({ path, kind }) => {
     const content = kind === 'folder' ? undefined : config.get(path)?.content;
-    const isText = content !== undefined && content.length <= LONGEST_TEXT && !content.includes(0);
+    const isText = content !== undefined && content.length <= MAX_TEXT_LENGTH && !content.includes(0);
     return isText ? [{ path, text: Buffer.from(content).toString(), inData: null }] : [];
   });
 }
@@ -54,7 +54,8 @@ export async function searchData(
   const gaps: SnapshotGap[] = [];
   for (const [index, content] of contents.entries()) {
     const file = wanted[index] ?? '';
-    if (!('fault' in content)) texts.push({ path: file, text: content.toString('utf8', 0, LONGEST_TEXT), inData: id });
+    if (!('fault' in content))
+      texts.push({ path: file, text: content.toString('utf8', 0, MAX_TEXT_LENGTH), inData: id });
     else if (CERTIFICATE_FILE.test(file)) gaps.push(unreadableGap(file, content, 'tls', 'unknown'));
   }
   return { texts, gaps };

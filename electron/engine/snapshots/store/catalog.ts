@@ -25,7 +25,7 @@ const NOTES = {
   rebuilt: z.object({ at: z.number(), cluster_id: z.string().nullable() }),
 };
 export const NOTE_FILES = Object.keys(NOTES).map((note) => `${note}.json`);
-const MOST_FITS = 1_000;
+const MAX_FITS = 1_000;
 
 export interface SnapshotHistory {
   last: RefreshResult | null;
@@ -140,7 +140,7 @@ export class SnapshotCatalog {
     const fits = this.#fits(system);
     if (fits.some((one) => one.made_at === madeAt && one.id === id && one.is_decisive === true)) return;
     const others = fits.filter((one) => one.made_at !== madeAt);
-    this.#write(system, 'fits', [...others, { made_at: madeAt, id, is_decisive: true }].slice(-MOST_FITS));
+    this.#write(system, 'fits', [...others, { made_at: madeAt, id, is_decisive: true }].slice(-MAX_FITS));
   }
 
   /** Returns the snapshots that were verified against a backup from this time or later. */
@@ -205,7 +205,7 @@ export class SnapshotCatalog {
     if (theirs.accepted !== null && theirs.accepted > (own.accepted ?? ''))
       this.recordAccepted(system, theirs.accepted);
     const fits = new Map([...other.#fits(system), ...this.#fits(system)].map((one) => [one.made_at, one]));
-    if (fits.size > 0) this.#write(system, 'fits', [...fits.values()].slice(-MOST_FITS));
+    if (fits.size > 0) this.#write(system, 'fits', [...fits.values()].slice(-MAX_FITS));
     const [rebuilt, rebuiltThere] = [this, other].map(
       (one) => NOTES.rebuilt.safeParse(one.#read(system, 'rebuilt')).data,
     );

@@ -138,7 +138,7 @@ const ASPECTS: readonly Aspect[] = [
 
 /** These facts belong to a workload. If it was added or removed, that one change covers them. */
 const OF_WORKLOAD = new Set<SnapshotChange['what']>(['image', 'privileges', 'command', 'mounts', 'ports']);
-const LONGEST_TEXT = 4_000;
+const MAX_TEXT_LENGTH = 4_000;
 
 function compareAspect(
   { what, prerequisite, factsOf }: Aspect,
@@ -159,7 +159,7 @@ function compareAspect(
     const show = (fact?: Fact): string | null =>
       fact === undefined
         ? null
-        : `${fact.shown}${withId ? ` (${String(fact.hidden).slice(7, 19)})` : ''}`.slice(0, LONGEST_TEXT);
+        : `${fact.shown}${withId ? ` (${String(fact.hidden).slice(7, 19)})` : ''}`.slice(0, MAX_TEXT_LENGTH);
     return [{ prerequisite, what, name, before: show(old), after: show(now) }];
   });
 }

@@ -13,7 +13,7 @@ type Digests = Pick<SnapshotManifest, 'files' | 'secrets' | 'commands' | 'privat
 /** A value this short may be a password that a person chose. Even a hint would help to guess it. */
 const SHORTEST_HINTED = 20;
 /** Each hint takes tens of milliseconds. An edit of another file is still found, but only named if its size changes. */
-const MOST_HINTED_FILES = 100;
+const MAX_HINTED_FILES = 100;
 const DIGEST_COST = { N: 2 ** 14, r: 8, p: 1, maxmem: 64 * 1024 * 1024 };
 
 export const sortedByPath = (files: readonly ConfigFile[]): ConfigFile[] =>
@@ -55,7 +55,7 @@ export async function digestReading(reading: Reading, salt: Buffer, latest: Dige
     files
       .filter(({ content }) => content.length >= SHORTEST_HINTED)
       .toSorted((a, b) => rank(a) - rank(b))
-      .slice(0, MOST_HINTED_FILES),
+      .slice(0, MAX_HINTED_FILES),
   );
   const [ofFiles, ofSecrets, commands, settingsDigest] = await Promise.all([
     Promise.all(

@@ -29,7 +29,7 @@ const SavedImages = z
   .max(SNAPSHOT_LIMITS.images * 8);
 const Index = z.object({ manifests: z.array(z.object({ digest: Digest })).max(SNAPSHOT_LIMITS.items) });
 /** Before Docker 25, each layer has three files. */
-const MOST_ENTRIES = 20_000;
+const MAX_ENTRIES = 20_000;
 
 function incomplete(what: string): EngineError {
   return new EngineError('bad', `The images could not be copied: ${what}.`, {
@@ -132,7 +132,7 @@ async function unpack(
   };
   await readWholeArchive(archive, ({ name: written, type, target, isSparse }) => {
     finishCurrent();
-    if ((count += 1) > MOST_ENTRIES || written.length + target.length > 4096)
+    if ((count += 1) > MAX_ENTRIES || written.length + target.length > 4096)
       throw incomplete('the archive has too many files, or a name that is too long');
     const name = posix.normalize(written);
     if (type === 'symlink') links.set(name, posix.join(posix.dirname(name), target));

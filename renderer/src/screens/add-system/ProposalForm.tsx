@@ -111,7 +111,7 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
           <WorkLine work={work} />
         ) : (
           <div className="row">
-            <CopySummary {...form} />
+            <RestorePointSummary {...form} />
             <Button tall look="quiet" onPress={close.run}>
               {ADD_SYSTEM.cancel}
             </Button>
@@ -162,7 +162,7 @@ function Gaps({ gaps }: { gaps: readonly string[] }) {
   ));
 }
 
-function CopySummary({ proposal, settings }: FormProps) {
+function RestorePointSummary({ proposal, settings }: FormProps) {
   const { amount, what } = describeCopy(proposal, settings);
   return (
     <div className="grow">

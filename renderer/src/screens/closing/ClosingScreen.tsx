@@ -1,6 +1,6 @@
 /** The form that closes an incident: service status, follow-up work, runbook updates and signature. */
 import { useState } from 'react';
-import type { WorksAnswer } from '../../../../electron/contract/closing.ts';
+import type { HealthCheckAnswer } from '../../../../electron/contract/closing.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import {
   describeKept,
@@ -8,7 +8,7 @@ import {
   type KeepOffer,
   listKeepOffers,
 } from '../../../../electron/contract/keep-offers.ts';
-import { type OutageSummary, summariseOutage } from '../../../../electron/contract/outage-summary.ts';
+import { type IncidentSummary, summariseIncident } from '../../../../electron/contract/incident-summary.ts';
 import { describeOutage } from '../../../../electron/contract/outage-words.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -36,12 +36,12 @@ import { CLOSING } from './texts.ts';
 import '../start/start.css';
 import './closing.css';
 
-const MOST_UNFOLDED = 5;
+const MAX_UNFOLDED = 5;
 
 interface Outage {
   incident: IncidentView;
   runs: readonly RunView[];
-  summary: OutageSummary;
+  summary: IncidentSummary;
 }
 
 const systemsOf = ({ members }: IncidentView): string[] => [...new Set(members.map(({ system }) => system))];
@@ -74,9 +74,7 @@ interface StatusFieldsProps {
 
 /** In a long list, the systems that were verified are folded away. */
 function StatusFields({ systems, value, onChange }: StatusFieldsProps) {
-  const [folded] = useState(() =>
-    systems.length > MOST_UNFOLDED ? systems.filter((one) => value[one] === 'yes') : [],
-  );
+  const [folded] = useState(() => (systems.length > MAX_UNFOLDED ? systems.filter((one) => value[one] === 'yes') : []));
   const field = (system: string) => (
     <RadioField
       key={system}
@@ -84,7 +82,7 @@ function StatusFields({ systems, value, onChange }: StatusFieldsProps) {
       legend={CLOSING.works(system)}
       options={CLOSING.answers}
       value={value[system] ?? ''}
-      onChange={(said: WorksAnswer) => onChange({ ...value, [system]: said })}
+      onChange={(said: HealthCheckAnswer) => onChange({ ...value, [system]: said })}
     />
   );
   return (
@@ -195,7 +193,7 @@ function ClosingForm({ incident, runs, summary }: Outage) {
           </div>
         </div>
         {runs.length > 0 && (
-          <SummaryPagePreview page={describeOutage(summariseOutage(runs, closing, summary.incident))} />
+          <SummaryPagePreview page={describeOutage(summariseIncident(runs, closing, summary.incident))} />
         )}
       </div>
     </Page>

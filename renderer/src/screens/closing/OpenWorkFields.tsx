@@ -5,7 +5,7 @@ import { TextField } from '../../components/Fields.tsx';
 import { NameField } from '../../components/NameField.tsx';
 import { OPEN_WORK } from './texts.ts';
 
-const MOST = 12;
+const MAX_COUNT = 12;
 
 export function OpenWorkFields({
   owner,
@@ -33,7 +33,7 @@ export function OpenWorkFields({
           </div>
         );
       })}
-      {value.length < MOST && (
+      {value.length < MAX_COUNT && (
         <div className="row">
           <Button onPress={() => onChange([...value, OPEN_WORK.blank(owner)])}>{OPEN_WORK.add}</Button>
         </div>

@@ -1,5 +1,5 @@
 /** Live preview of the report's first page, based on the current form values. */
-import type { OutageFigure, OutagePage } from '../../../../electron/contract/outage-words.ts';
+import type { OutageFigure, IncidentPage } from '../../../../electron/contract/outage-words.ts';
 import { Flag } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { CLOSING } from './texts.ts';
@@ -8,7 +8,7 @@ function Judgement({ met, judgement }: OutageFigure) {
   return <Flag tone={met === null ? 'grey' : met ? 'green' : 'red'}>{judgement}</Flag>;
 }
 
-export function SummaryPagePreview({ page: { headline, figures, systems, sections } }: { page: OutagePage }) {
+export function SummaryPagePreview({ page: { headline, figures, systems, sections } }: { page: IncidentPage }) {
   return (
     <aside className="card boss-page" aria-label={CLOSING.page}>
       <p className="label">{CLOSING.page}</p>

@@ -1,6 +1,6 @@
 /** Form state for closing an incident. */
 import type { ClosingAnswers } from '../../../../electron/contract/closing.ts';
-import type { OutageSummary } from '../../../../electron/contract/outage-summary.ts';
+import type { IncidentSummary } from '../../../../electron/contract/incident-summary.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { listResults, type SystemResult } from '../incident/end/judge-incident.ts';
 import { parseUtc } from '../start/OutageField.tsx';
@@ -20,7 +20,7 @@ export function proposeStatuses(systems: readonly SystemResult[]): ClosingAnswer
   return Object.fromEntries(known.map(({ system, result }) => [system, result === 'down' ? 'no' : 'yes']));
 }
 
-export function emptyClosingDraft(summary: OutageSummary, runs: readonly RunView[], by: string): ClosingDraft {
+export function emptyClosingDraft(summary: IncidentSummary, runs: readonly RunView[], by: string): ClosingDraft {
   return {
     works: proposeStatuses(listResults(summary.systems, runs)),
     note: '',

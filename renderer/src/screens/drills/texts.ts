@@ -2,21 +2,21 @@
 import {
   describeEmulation,
   type DrillResult,
-  type ScheduledDrill,
-  type TriggeredDrill,
+  type ScheduledExercise,
+  type TriggeredExercise,
 } from '../../../../electron/contract/drill.ts';
-import type { DrillKind, Mode } from '../../../../electron/contract/vocabulary.ts';
+import type { ExerciseKind, Mode } from '../../../../electron/contract/vocabulary.ts';
 import { DAY_MS, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { MODE_LABELS, formatShortDay } from '../../wording.ts';
 
-export const DRILLS = {
+export const EXERCISES = {
   title: 'Exercises',
   loading: 'Loading exercises…',
   howToPlan: 'To get reminders, open a system under Systems and select “Schedule exercise…”.',
   late: (count: number, title: string) =>
     `${pluralize(count, 'exercise is', 'exercises are')} overdue. The most overdue is “${title}”.`,
-  start: ({ rehearsal_emulates }: ScheduledDrill) =>
+  start: ({ rehearsal_emulates }: ScheduledExercise) =>
     rehearsal_emulates === undefined ? 'Start overdue exercise…' : 'Rehearse anyway…',
 };
 
@@ -35,7 +35,7 @@ export const PRACTISE = {
 };
 
 const NO_BREAK = '\u00a0';
-export const DRILL_KINDS: Readonly<Record<DrillKind, { word: string; mode: Mode | null }>> = {
+export const EXERCISE_KINDS: Readonly<Record<ExerciseKind, { word: string; mode: Mode | null }>> = {
   rehearsal: { word: 'Rehearsal', mode: 'rehearsal' },
   'restore-test': { word: 'Restore test', mode: 'rehearsal' },
   tabletop: { word: 'Tabletop', mode: 'tabletop' },
@@ -47,7 +47,7 @@ export function inDays(at: string, now: number): string {
   return days === 0 ? 'today' : `in ${pluralize(days, 'day', 'days')}`;
 }
 
-export function dueState({ overdue_days, at }: ScheduledDrill, now: number): StatusLabel {
+export function dueState({ overdue_days, at }: ScheduledExercise, now: number): StatusLabel {
   if (overdue_days > 0)
     return { word: `${pluralize(overdue_days, 'day', 'days')} overdue`, shape: 'failed', tone: 'red' };
   return Date.parse(at) - now < 14 * DAY_MS
@@ -67,15 +67,15 @@ export const CALENDAR = {
   never: 'never',
   realExercise: 'Real-world test',
   emulation: describeEmulation,
-  startNamed: ({ title, rehearsal_emulates }: ScheduledDrill | TriggeredDrill) =>
+  startNamed: ({ title, rehearsal_emulates }: ScheduledExercise | TriggeredExercise) =>
     `${rehearsal_emulates === undefined ? 'Start' : 'Rehearse anyway'}: ${title}`,
   afterEvents: 'Event-triggered exercises',
   afterEvent: (event: string, runbook: string) => `after ${event}, “${runbook}”`,
   lastDone: (last: string | null, now: number) =>
     last === null ? 'never run' : `last run ${formatShortDay(last, now)}`,
-  start: ({ kind, rehearsal_emulates }: ScheduledDrill | TriggeredDrill) => {
+  start: ({ kind, rehearsal_emulates }: ScheduledExercise | TriggeredExercise) => {
     if (rehearsal_emulates !== undefined) return 'Rehearse anyway…';
-    return DRILL_KINDS[kind].mode === null ? 'Check…' : 'Start…';
+    return EXERCISE_KINDS[kind].mode === null ? 'Check…' : 'Start…';
   },
 };
 

@@ -108,7 +108,7 @@ export function CoverageMatrix({ view, chosen, onChoose, onEnroll, onSet }: Matr
   const newest = view.versions[0];
   const rotations = view.alarms.filter(({ kind }) => kind === 'silent-rotation');
   const titleOf = (set: string | null): string =>
-    view.sets.find(({ id }) => id === set)?.title ?? COVERAGE.newestBackup;
+    view.sets.find(({ id }) => id === set)?.title ?? COVERAGE.latestBackup;
   const columns = Math.max(1, view.sets.length);
   return (
     <section className="card scroll-x" aria-label={COVERAGE.title}>

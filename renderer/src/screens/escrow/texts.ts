@@ -75,7 +75,7 @@ export const COVERAGE = {
   addBackupSet: 'Add backup set…',
   changeSet: (title: string) => `Edit ${title}…`,
   removeSet: (title: string) => `Remove ${title}…`,
-  newestBackup: 'latest backup',
+  latestBackup: 'latest backup',
   asOf: (time: string) => `as of ${time} UTC`,
   backupSets: 'Backup sets',
   keyVersion: 'Key version',

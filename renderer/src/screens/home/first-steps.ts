@@ -35,13 +35,13 @@ export function listFirstSteps(
   const hasSystems = systems.length > 0;
   const unchecked = systems.find(({ checked }) => !checked);
   const untried = systems.find((system) => !isRehearsed(system));
-  const isProven =
+  const isVerified =
     setup.has_proven_backup === true ||
     systems.some(({ backup }) => backup?.level != null && countsAsBackup(backup.level));
   return [
     {
       id: 'prove',
-      isDone: isProven,
+      isDone: isVerified,
       detail: prove.detail,
       action: { label: prove.action, run: ({ go }) => go({ screen: 'prove' }) },
     },

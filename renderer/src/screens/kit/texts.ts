@@ -1,6 +1,6 @@
 /** UI strings for the recovery kit screen. */
 import type { KitKey, KitRowState, KitSummary, OpenedKit, PackedSystem } from '../../../../electron/contract/kit.ts';
-import { KIT_ROW_WORDS, KIT_SUMMARY } from '../../../../electron/contract/kit-wording.ts';
+import { KIT_ROW_LABELS, KIT_SUMMARY } from '../../../../electron/contract/kit-wording.ts';
 import { shellCommand } from '../../../../electron/contract/quoting.ts';
 import { formatBytes, formatDuration, pluralize, systemName } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
@@ -127,18 +127,18 @@ export const OPEN = {
 };
 
 export const STATES: Readonly<Record<KitRowState, StatusLabel>> = {
-  measured: { word: KIT_ROW_WORDS.measured, shape: 'sensed', tone: 'green' },
-  said: { word: KIT_ROW_WORDS.said, shape: 'confirmed', tone: 'green' },
-  overridden: { word: KIT_ROW_WORDS.overridden, shape: 'overridden', tone: 'amber' },
-  expired: { word: KIT_ROW_WORDS.expired, shape: 'stale', tone: 'amber' },
-  unknown: { word: KIT_ROW_WORDS.unknown, shape: 'unknown', tone: 'amber' },
-  failed: { word: KIT_ROW_WORDS.failed, shape: 'failed', tone: 'red' },
+  measured: { word: KIT_ROW_LABELS.measured, shape: 'sensed', tone: 'green' },
+  said: { word: KIT_ROW_LABELS.said, shape: 'confirmed', tone: 'green' },
+  overridden: { word: KIT_ROW_LABELS.overridden, shape: 'overridden', tone: 'amber' },
+  expired: { word: KIT_ROW_LABELS.expired, shape: 'stale', tone: 'amber' },
+  unknown: { word: KIT_ROW_LABELS.unknown, shape: 'unknown', tone: 'amber' },
+  failed: { word: KIT_ROW_LABELS.failed, shape: 'failed', tone: 'red' },
 };
 
 export const BOARD = {
   title: KIT_SUMMARY.title,
   subtitle: 'Everything needed to recover without a network',
-  goodUntil: (isProven: boolean) => (isProven ? 'Kit valid until' : 'Kit status'),
+  goodUntil: (isVerified: boolean) => (isVerified ? 'Kit valid until' : 'Kit status'),
   columns: [{ hidden: KIT_SUMMARY.columns[0] }, ...KIT_SUMMARY.columns.slice(1)],
   pinned: 'Pinned by SHA-256:',
   empty: 'No checks yet. Test a backup or add a runbook to see its checks here.',

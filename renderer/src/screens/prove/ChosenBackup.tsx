@@ -15,7 +15,7 @@ import { useCall } from '../../engine-context.ts';
 import { AccessCard, isInStore } from './AccessCard.tsx';
 import { ActivityLine } from './ActivityLine.tsx';
 import { CopiesCard } from './CopiesCard.tsx';
-import { CopyPicker, type CopyPick } from './CopyPicker.tsx';
+import { RestorePointPicker, type RestorePointPick } from './RestorePointPicker.tsx';
 import { Levels, pendingLevels } from './Levels.tsx';
 import { OtherBackups } from './OtherBackups.tsx';
 import { ACCESS, CHOOSE, CHOSEN, COPIES, PICK } from './texts.ts';
@@ -28,7 +28,7 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
   const access = useBackup(first, !isInStore(first.at) || first.endpoint !== undefined);
   const { backup, source, error, open } = access;
   const [by, setBy] = useYourName(access.by);
-  const [pick, setPick] = useState<CopyPick>({});
+  const [pick, setPick] = useState<RestorePointPick>({});
   const [typedSize, setTypedSize] = useState('');
   const fullSize = Size.optional().safeParse(typedSize.replaceAll(' ', '') || undefined);
   const start = useCall(
@@ -97,7 +97,7 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
           {isOpen && (
             <div className="card">
               <div className="body stack loose">
-                <CopyPicker copies={backup.copies} value={pick} onChange={setPick} />
+                <RestorePointPicker copies={backup.copies} value={pick} onChange={setPick} />
                 <div className="field-columns">
                   <NameField label={CHOSEN.name} value={by} onChange={setBy} />
                   <TextField label={CHOSEN.fullSize} value={typedSize} onChange={setTypedSize} />

@@ -6,7 +6,7 @@ import {
   hasRansomware,
   needsAccepting,
 } from '../../../../electron/contract/comparison.ts';
-import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
+import type { RestoreTestView } from '../../../../electron/contract/prove-methods.ts';
 import { Card } from '../../components/Card.tsx';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
@@ -14,7 +14,7 @@ import { AcceptChanges } from './AcceptChanges.tsx';
 import { COMPARED } from './texts.ts';
 
 interface Props {
-  view: ProofView;
+  view: RestoreTestView;
   comparison: Comparison;
   onAccepted(): void;
 }

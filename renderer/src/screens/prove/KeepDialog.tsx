@@ -1,7 +1,7 @@
 /** Saves a restore test as a new system, or adds it to an existing one. */
 import type { ProposedCheck } from '../../../../electron/contract/proposed-check.ts';
 import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
-import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
+import type { RestoreTestView } from '../../../../electron/contract/prove-methods.ts';
 import {
   mayNeedSudo,
   proposeAnswers,
@@ -37,7 +37,7 @@ interface KeepForm {
 /** Submitted forms by restore test ID, so that a retry starts with the previous answers. */
 const submitted = new Map<string, KeepForm>();
 
-function firstForm({ proof, folder, is_unisolated }: ProofView): KeepForm {
+function firstForm({ proof, folder, is_unisolated }: RestoreTestView): KeepForm {
   const secret = { hasSecret: false, place: '', keyFile: '' };
   const answers = { ...proposeAnswers([proof]), sudo: true };
   return {
@@ -52,7 +52,7 @@ function firstForm({ proof, folder, is_unisolated }: ProofView): KeepForm {
   };
 }
 
-function partsOf({ parts }: ProofView, { system, name, into, answers, changes }: KeepForm): PartDraft[] {
+function partsOf({ parts }: RestoreTestView, { system, name, into, answers, changes }: KeepForm): PartDraft[] {
   const folder = (system || name).trim().toLowerCase().replace(/\W+/gu, '-');
   return parts.map((part) => ({
     ...part,
@@ -64,7 +64,7 @@ function partsOf({ parts }: ProofView, { system, name, into, answers, changes }:
   }));
 }
 
-function withSystem({ systems }: ProofView, { answers }: KeepForm, system: string): Partial<KeepForm> {
+function withSystem({ systems }: RestoreTestView, { answers }: KeepForm, system: string): Partial<KeepForm> {
   const own = systems.find(({ name }) => name === system);
   const { host, via, sudo } = own ?? answers;
   return { system, answers: { ...answers, extends: own !== undefined, host, via, sudo } };
@@ -80,7 +80,15 @@ function answersToSend({ answers }: KeepForm, chosen: readonly PartDraft[]) {
   return { ...answers, via: host.trim() === '' ? '' : via, sudo: sudo && mayNeedSudo(host), parts };
 }
 
-export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks: ProposedCheck[]; onClose(): void }) {
+export function KeepDialog({
+  view,
+  checks,
+  onClose,
+}: {
+  view: RestoreTestView;
+  checks: ProposedCheck[];
+  onClose(): void;
+}) {
   const { id } = view.proof;
   const { client } = useEngine();
   const { go } = useNavigation();

@@ -1,4 +1,4 @@
-import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
+import type { RestoreTestView } from '../../../../electron/contract/prove-methods.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
@@ -12,7 +12,7 @@ import { useReopening } from './use-reopening.tsx';
 import { ownTables } from '../../../../electron/contract/prove.ts';
 
 /** Offers a search of older backups if the test failed or a table is empty. */
-export function OlderCopies({ view }: { view: ProofView }) {
+export function OlderCopies({ view }: { view: RestoreTestView }) {
   const { proof, search } = view;
   const { client } = useEngine();
   const { go } = useNavigation();

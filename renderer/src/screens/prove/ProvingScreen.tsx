@@ -1,7 +1,7 @@
 /** Shows the progress of a restore test, then navigates to its result or explains why there is none. */
 import { useEffect, useState } from 'react';
 import type { ProveActivity } from '../../../../electron/contract/prove-methods.ts';
-import type { ProofProgress } from '../../../../electron/contract/prove.ts';
+import type { RestoreTestProgress } from '../../../../electron/contract/prove.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
@@ -20,7 +20,7 @@ import { useActivity } from './ActivityLine.tsx';
 
 const SHOWN_TABLES = 9;
 
-function TableProgress({ tables }: Pick<ProofProgress, 'tables'>) {
+function TableProgress({ tables }: Pick<RestoreTestProgress, 'tables'>) {
   const done = tables.filter(({ is_done }) => is_done).reverse();
   const shown = [...tables.filter(({ is_done }) => !is_done).slice(0, 4), ...done].slice(0, SHOWN_TABLES);
   return (

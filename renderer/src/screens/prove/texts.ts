@@ -4,7 +4,7 @@ import type { ProveActivity, TimerView } from '../../../../electron/contract/pro
 import {
   unitsOf,
   type BackupProof,
-  type DatedCopy,
+  type DatedRestorePoint,
   type RecognisedBackup,
   type TableGroup,
   titleOfGroup,
@@ -19,7 +19,7 @@ import {
 import { countsAsBackup } from '../../components/Measures.tsx';
 import type { StatusLabel } from '../../components/texts.ts';
 import { formatHourMinute, formatShortDay, formatStepClock } from '../../wording.ts';
-import { describeNodeOutcome, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
+import { describeNodeOutcome, type RestoreTestNode } from '../../../../electron/contract/proof-tree.ts';
 import {
   type Comparison,
   type CopyChange,
@@ -118,7 +118,7 @@ export const CHOSEN = {
 
 export const COPIES = {
   count: (count: number) => pluralize(count, 'restore point', 'restore points'),
-  dayAndSize: ({ made_at, size }: DatedCopy) =>
+  dayAndSize: ({ made_at, size }: DatedRestorePoint) =>
     `${formatShortDay(made_at, Date.now())}${size === 0 ? '' : `, ${formatBytes(size)}`}`,
   newest: 'Latest',
   place: 'Location',
@@ -133,7 +133,7 @@ export const PICK = {
     { value: 'auditor', label: 'Auditor’s sample' },
   ] as const,
   copy: 'Backup to restore',
-  option: ({ name, made_at }: DatedCopy) => `${formatMoment(made_at)} UTC, ${name}`,
+  option: ({ name, made_at }: DatedRestorePoint) => `${formatMoment(made_at)} UTC, ${name}`,
   words: 'Seed (any text from the auditor)',
   wordsHint: 'The seed selects a restore point and sample rows at random. It is shown in the test report.',
   needWords: 'Enter the auditor’s seed.',
@@ -184,7 +184,7 @@ export const STOP = {
 export const TREE = {
   label: 'Backup contents',
   columns: ['Contents', 'Result', 'Details'],
-  status: (node: ProofNode): StatusLabel => ({
+  status: (node: RestoreTestNode): StatusLabel => ({
     ...proofStatus({ outcome: node.outcome, level: 'restored' }),
     word: describeNodeOutcome(node),
   }),
@@ -325,7 +325,7 @@ export const OLDER = {
     `Takes about ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} backups. Each result is recorded.`,
 };
 
-export const STARTER = {
+export const TEMPLATE = {
   title: 'Or start from a template',
   difference:
     'The template is written for this application; you only set its parameters. “Save as system” instead generates a runbook from this test and your checks.',

@@ -1,12 +1,12 @@
 import { useState } from 'react';
 import { EngineError } from '../../../../electron/contract/errors.ts';
-import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
+import type { RestoreTestView } from '../../../../electron/contract/prove-methods.ts';
 import { PassphraseField, usePassphrase } from '../../components/Fields.tsx';
 import { useEngine } from '../../engine-context.ts';
 import { ACCESS } from './texts.ts';
 
 /** Prompts for the passphrase before a tested backup is read again, if the engine no longer has it cached. */
-export function useReopening({ proof: { backup } }: ProofView) {
+export function useReopening({ proof: { backup } }: RestoreTestView) {
   const { client } = useEngine();
   const passphrase = usePassphrase();
   const [isAsked, setIsAsked] = useState(false);

@@ -3,7 +3,7 @@ import type { CSSProperties } from 'react';
 import type { CheckResult, ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import { Meter } from '../../components/Measures.tsx';
 import { restoreRate, type RestoreRate } from './restore-rate.ts';
-import { countProvenLevels, provenLevel, ladderLevels, type LadderLevel } from './ladder.ts';
+import { countVerifiedLevels, verifiedLevel, ladderLevels, type LadderLevel } from './ladder.ts';
 import './readiness.css';
 import { BACKUP } from './texts.ts';
 import { factsOf } from '../../../../electron/contract/backup-facts.ts';
@@ -12,7 +12,7 @@ import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 function shown(report: ReadinessReport, selected: CheckResult | null): CheckResult | null {
   if (selected?.kind === 'backup') return selected;
   const backups = report.checks.filter((check) => check.kind === 'backup');
-  return [...backups].sort((a, b) => countProvenLevels(b) - countProvenLevels(a))[0] ?? null;
+  return [...backups].sort((a, b) => countVerifiedLevels(b) - countVerifiedLevels(a))[0] ?? null;
 }
 
 const CLASS = { proven: 'on', counts: 'counts', failed: 'bad', open: 'open', running: 'active' } as const;
@@ -69,7 +69,7 @@ export function BackupLadder({
     path,
   ].filter((fact) => fact !== null);
   return (
-    <section className="card ladder-card" aria-label={BACKUP.label(check.title, provenLevel(check))}>
+    <section className="card ladder-card" aria-label={BACKUP.label(check.title, verifiedLevel(check))}>
       <header>
         <h2>{check.title}</h2>
         <span className="t3 s12 cut">{facts.join(', ')}</span>

@@ -15,19 +15,19 @@ export interface LadderLevel {
   detail: string;
 }
 
-export function provenLevel(check: Pick<CheckResult, 'evidence'>): ProofLevel | null {
+export function verifiedLevel(check: Pick<CheckResult, 'evidence'>): ProofLevel | null {
   return factsOf(check.evidence).level ?? null;
 }
 
 /** Returns the number of verified levels, from 0 to 6. */
-export function countProvenLevels(check: Pick<CheckResult, 'evidence'>): number {
-  const level = provenLevel(check);
+export function countVerifiedLevels(check: Pick<CheckResult, 'evidence'>): number {
+  const level = verifiedLevel(check);
   return level === null ? 0 : ProofLevel.options.indexOf(level) + 1;
 }
 
 export function ladderLevels(check: Pick<CheckResult, 'evidence' | 'outcome'>): LadderLevel[] {
   const tried = new Map(factsOf(check.evidence).rungs?.map((one) => [one.level, one]));
-  const reached = countProvenLevels(check);
+  const reached = countVerifiedLevels(check);
   return ProofLevel.options.map((level, index) => {
     const trial = tried.get(level);
     if (
@@ -38,7 +38,7 @@ export function ladderLevels(check: Pick<CheckResult, 'evidence' | 'outcome'>): 
     // Passing a higher level does not verify a level that could not be tested.
     if (trial?.ok === null) return { level, state: 'open', detail: trial.detail };
     if (index >= reached)
-      return { level, state: 'open', detail: check.outcome === 'pass' ? BACKUP.notAsked : BACKUP.notProven };
+      return { level, state: 'open', detail: check.outcome === 'pass' ? BACKUP.notAsked : BACKUP.notVerified };
     return {
       level,
       ...(level === 'restored' && factsOf(check.evidence).streamed === true ? { name: BACKUP.readInFull } : {}),

@@ -96,7 +96,7 @@ export const BACKUP = {
   label: (title: string, level: string | null) => `Restore test of ${title}: ${level ?? 'not verified'}`,
   hint: 'A backup is verified once it reaches “Restored”',
   failed: 'failed',
-  notProven: 'not tested',
+  notVerified: 'not tested',
   notAsked: 'not part of this test',
   fetched: (duration: string) => `Fetched in ${duration}. `,
   restored: (fetched: string, size: string, duration: string, rate: string) =>

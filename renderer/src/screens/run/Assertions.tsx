@@ -55,7 +55,7 @@ export function Assertions({ step }: { step: Pick<StepView, 'assertions' | 'unju
             </td>
             <td colSpan={2}>{expected}</td>
             <td className="t3">
-              {judged.length > 0 ? EXPECTATIONS.doneByHand : EXPECTATIONS.notMeasured(UNDECIDED.has(step.state))}
+              {judged.length > 0 ? EXPECTATIONS.doneManually : EXPECTATIONS.notMeasured(UNDECIDED.has(step.state))}
             </td>
           </tr>
         ))}

@@ -101,7 +101,7 @@ function Notes({ view }: { view: RunView }) {
   );
 }
 
-function Unplanned({ view }: { view: RunView }) {
+function AdHoc({ view }: { view: RunView }) {
   const all = [
     ...view.changed_values.map(({ at, label, now }) => ({ at, words: SIDE_PANEL.changed(label, now) })),
     ...view.commands.map((command) => ({ at: command.at, words: describeCommand(command) })),
@@ -177,7 +177,7 @@ export function SidePanel({
         onTell={view.finished_at === null && view.state !== 'interrupted' ? onTell : null}
       />
       <LastHandover view={view} />
-      <Unplanned view={view} />
+      <AdHoc view={view} />
       <Notes view={view} />
       <SideList title={SIDE_PANEL.attachments} end={view.attachments.length}>
         {view.attachments.map((file) => (

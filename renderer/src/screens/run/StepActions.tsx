@@ -7,7 +7,7 @@ import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import { ACTIONS } from './texts.ts';
 
 /** A command can be run elsewhere and its output verified. Any other step can only be confirmed manually. */
-function byHandDialog(step: StepView | null): RunDialog {
+function manualDialog(step: StepView | null): RunDialog {
   return step?.kind === 'run' && !step.simulated ? { kind: 'hand' } : { kind: 'reason', verb: 'done' };
 }
 
@@ -28,7 +28,7 @@ export function useStepActions({ can, step, onDialog, deferLetter = 'D' }: StepA
     run: () => onDialog(dialog),
   });
   const actions = [
-    can.byHand && action('H', ACTIONS.doneByHand, ACTIONS.markDoneByHand, byHandDialog(step)),
+    can.byHand && action('H', ACTIONS.doneManually, ACTIONS.markDoneByHand, manualDialog(step)),
     can.defer && action(deferLetter, ACTIONS.defer, ACTIONS.deferStep, { kind: 'reason', verb: 'defer' }),
     can.skip && action('S', ACTIONS.skip, ACTIONS.skipStep, { kind: 'reason', verb: 'skip' }),
   ].filter((one) => one !== false);

@@ -3,7 +3,7 @@
  * reject.
  */
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
-import { canBeDoneByHand } from '../../../../electron/contract/run/by-hand.ts';
+import { canBeDoneManually } from '../../../../electron/contract/run/by-hand.ts';
 import { isDeferredStepDue } from './waiting-label.ts';
 
 export interface AllowedActions {
@@ -38,7 +38,7 @@ export function allowedActions(step: Judged): AllowedActions {
   const needsDecision = failed || step.state === 'unknown';
   const waits = step.state === 'waiting' && step.waiting_for !== 'third-party';
   const last = isDeferredStepDue(step);
-  const byHand = canBeDoneByHand(step.kind);
+  const byHand = canBeDoneManually(step.kind);
   // A command that has not started can also be run manually on another host.
   const waitsToRun =
     waits && (step.waiting_for === 'start' || (step.kind === 'run' && step.waiting_for !== 'approval'));

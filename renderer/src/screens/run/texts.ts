@@ -165,7 +165,7 @@ export const EXPECTATIONS = {
   verdict: (ok: boolean) => (ok ? 'passed' : 'failed'),
   expectedResult: 'Expected result',
   notChecked: 'not checked',
-  doneByHand: 'not checked: done manually',
+  doneManually: 'not checked: done manually',
   notCheckedYet: 'not checked yet',
   notMeasured: (isPending: boolean) => (isPending ? 'pending' : 'not measured'),
 };
@@ -263,7 +263,7 @@ export const ACTIONS = {
   attachButton: 'Attach',
   stopStep: 'Stop step…',
   chooseAttachment: { title: 'Attach a file to the audit log', kinds: [] },
-  doneByHand: 'Complete manually…',
+  doneManually: 'Complete manually…',
   markDoneByHand: 'Complete step manually',
   defer: 'Defer…',
   deferStep: 'Defer step',

@@ -98,7 +98,7 @@ function rowsOf(step: Step, runbook: Runbook): [string, string][] {
     [STEP.ifItFails, suspects.length === 0 ? null : suspects.join('; ')],
     [STEP.wayBack, block.undo && shellCommand(block.undo.run)],
     [STEP.inRehearsal, rehearsalOf(block)],
-    [STEP.provenBy, block.proven_by],
+    [STEP.verifiedBy, block.proven_by],
   ];
   return rows.flatMap(([label, value]): [string, string][] =>
     value === null || value === undefined || value === '' ? [] : [[label, withoutQuotingMarks(value)]],

@@ -194,7 +194,7 @@ export const STEP = {
   wayBack: 'Undo',
   inRehearsal: 'In a rehearsal',
   rehearsal: { simulate: 'simulated', skip: 'skipped', run: 'runs unchanged', replaced: 'runs a different command' },
-  provenBy: 'Verification',
+  verifiedBy: 'Verification',
   checks: (what: string) => `Checks: ${what}`,
   answers: (url: string, status: string) => `${url} returns ${status}`,
   opens: (secret: string) => `the secret ${secret} decrypts a test sample`,

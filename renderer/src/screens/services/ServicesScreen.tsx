@@ -5,7 +5,7 @@ import { FORM } from '../../components/texts.ts';
 import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { FormDialog } from '../../components/FormDialog.tsx';
 import { useState } from 'react';
-import type { ServiceDependency, OutageView } from '../../../../electron/contract/outage.ts';
+import type { ServiceDependency, ServiceStatusView } from '../../../../electron/contract/outage.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
@@ -65,7 +65,7 @@ function SaveStatusDialog({
   dead,
   onClose,
 }: {
-  outage: Query<OutageView>;
+  outage: Query<ServiceStatusView>;
   dead: readonly string[];
   onClose(): void;
 }) {

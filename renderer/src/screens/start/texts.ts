@@ -4,11 +4,11 @@ import type { IncidentOutlook } from '../../../../electron/contract/incident-sta
 import type { IncidentMode } from '../../../../electron/contract/incident-view.ts';
 import {
   type CopySlot,
-  type OfferedCopy,
-  describeLateCopy,
+  type OfferedRestorePoint,
+  describeLateBackup,
   secondsLostWith,
   whyLossUnknown,
-  describeCopyStatus,
+  describeRestorePointStatus,
 } from '../../../../electron/contract/copies.ts';
 import { roundedDuration } from '../../../../electron/contract/outage-words.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
@@ -75,7 +75,7 @@ export const MODES = {
 };
 
 /** If no restore test has read the latest row, only the backup time is known, so the data loss is a lower bound. */
-const atLeast = (copies: readonly (OfferedCopy | null)[]): string =>
+const atLeast = (copies: readonly (OfferedRestorePoint | null)[]): string =>
   copies.some((copy) => copy?.newest_at == null) ? 'at least ' : '';
 
 const subject = (systems: Systems): string =>
@@ -192,16 +192,16 @@ export const SNAPSHOT = {
 export const COPIES = {
   legend: ({ title, before }: CopySlot, now: number) =>
     `Restore points for ${title}${before === undefined ? '' : ` before ${formatDayTime(before, now)}`}, UTC`,
-  made: ({ made_at }: OfferedCopy, now: number) => formatDayTime(made_at, now),
-  lost: (copy: OfferedCopy, since: number) => {
+  made: ({ made_at }: OfferedRestorePoint, now: number) => formatDayTime(made_at, now),
+  lost: (copy: OfferedRestorePoint, since: number) => {
     const lost = secondsLostWith(copy, since);
     return lost === null ? whyLossUnknown(copy, since).short : `${atLeast([copy])}${roundedDuration(lost)} data loss`;
   },
   late: (isFromFuture?: boolean) => {
-    const { warning, advice } = describeLateCopy(isFromFuture);
+    const { warning, advice } = describeLateBackup(isFromFuture);
     return `${warning} ${advice}`;
   },
-  standing: describeCopyStatus,
+  standing: describeRestorePointStatus,
   older: (count: number) => `Show ${pluralize(count, 'more restore point', 'more restore points')}`,
   prove: 'Test first',
   proveNamed: (name: string) => `Test first: ${name}`,

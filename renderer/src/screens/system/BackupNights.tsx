@@ -2,7 +2,7 @@
  * Shows the last 30 days of test results for each backup of a system, and charts the largest backup's rows and size on
  * the same axis.
  */
-import { NightState, type BackupHistory } from '../../../../electron/contract/system-view.ts';
+import { NightlyRunState, type BackupHistory } from '../../../../electron/contract/system-view.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
@@ -10,7 +10,7 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
 import { formatShortDay } from '../../wording.ts';
 import { NightsCurve } from './NightsCurve.tsx';
-import { NIGHTS, provenCopyLabel } from './texts.ts';
+import { NIGHTS, verifiedBackupLabel } from './texts.ts';
 
 /** Returns the restore test ID for a backup whose latest test failed, or null if there is none. */
 export function lastFailedProof(backups: readonly BackupHistory[]): string | null {
@@ -24,7 +24,7 @@ function Backup({ backup, allowed_s }: { backup: BackupHistory; allowed_s: numbe
   const { title, at, nights, proven_copy_at } = backup;
   const newest = nights.findLast(({ state }) => state === 'proven')?.proof ?? null;
   const word = (
-    <StatusWord state={provenCopyLabel(proven_copy_at, backup.has_wal_archive === true ? null : allowed_s, now)} />
+    <StatusWord state={verifiedBackupLabel(proven_copy_at, backup.has_wal_archive === true ? null : allowed_s, now)} />
   );
   return (
     <div className="backup-row">
@@ -46,12 +46,12 @@ function Backup({ backup, allowed_s }: { backup: BackupHistory; allowed_s: numbe
   );
 }
 
-type Night = BackupHistory['nights'][number];
+type NightlyRun = BackupHistory['nights'][number];
 
-const rowsOf = ({ rows }: Night): number | null => rows?.count ?? null;
-const sizeOf = ({ size }: Night): number | null => size;
+const rowsOf = ({ rows }: NightlyRun): number | null => rows?.count ?? null;
+const sizeOf = ({ size }: NightlyRun): number | null => size;
 
-function findLargest(backups: readonly BackupHistory[], amountOf: (night: Night) => number | null) {
+function findLargest(backups: readonly BackupHistory[], amountOf: (night: NightlyRun) => number | null) {
   const top = ({ nights }: BackupHistory): number => Math.max(0, ...nights.map((night) => amountOf(night) ?? 0));
   return backups.toSorted((a, b) => top(b) - top(a))[0];
 }
@@ -83,7 +83,7 @@ export function BackupNights({ backups, allowed_s }: { backups: readonly BackupH
         <div className="row wrap">
           <span className="label grow">{NIGHTS.lastNights(largest.nights.length)}</span>
           <span className="legend">
-            {NightState.options.map((state) => (
+            {NightlyRunState.options.map((state) => (
               <span key={state}>
                 <i className={`night ${state}`} />
                 {NIGHTS.states[state]}

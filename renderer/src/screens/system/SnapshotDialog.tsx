@@ -19,7 +19,7 @@ interface PartProps {
 }
 
 /** A snapshot may have thousands of files. */
-const MOST_ROWS = 500;
+const MAX_ROWS = 500;
 
 function rowsOf(part: Exclude<SnapshotPart, 'changes'>, snapshot: SnapshotView): string[][] {
   switch (part) {
@@ -61,7 +61,7 @@ function Changes({ title, changes }: { title: string; changes: readonly Snapshot
     <section className="stack">
       <h2 className="label">{title}</h2>
       <ul>
-        {changes.slice(0, MOST_ROWS).map((change) => (
+        {changes.slice(0, MAX_ROWS).map((change) => (
           <li key={`${change.what} ${change.name}`}>{describeChange(change)}</li>
         ))}
       </ul>
@@ -76,7 +76,7 @@ function Contents({ part, snapshot, edit }: PartProps & { part: Exclude<Snapshot
   return (
     <>
       <Table columns={[...SNAPSHOT.columns[part], ...(mayExclude ? [{ hidden: SNAPSHOT.action }] : [])]}>
-        {rows.slice(0, MOST_ROWS).map((cells, index) => {
+        {rows.slice(0, MAX_ROWS).map((cells, index) => {
           const item = cells[0] ?? '';
           const reason = cells.at(-1) ?? '';
           return (
@@ -98,7 +98,7 @@ function Contents({ part, snapshot, edit }: PartProps & { part: Exclude<Snapshot
           );
         })}
       </Table>
-      {rows.length > MOST_ROWS && <p className="t2">{SNAPSHOT.more(rows.length - MOST_ROWS)}</p>}
+      {rows.length > MAX_ROWS && <p className="t2">{SNAPSHOT.more(rows.length - MAX_ROWS)}</p>}
     </>
   );
 }

@@ -2,7 +2,7 @@
 import { SNAPSHOT_KEY } from '../../../../electron/contract/snapshot.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import {
-  NightState,
+  NightlyRunState,
   type BackupHistory,
   type SnapshotView,
   type SystemPlace,
@@ -131,7 +131,7 @@ export const SNAPSHOT = {
   close: 'Close',
 };
 
-const STATES: Readonly<Record<NightState, string>> = {
+const STATES: Readonly<Record<NightlyRunState, string>> = {
   proven: 'verified',
   failed: 'failed',
   suspect: 'suspect',
@@ -149,10 +149,10 @@ export const NIGHTS = {
   today: 'today',
   none: 'This system has no backup checks.',
   prove: 'Test a backup…',
-  night: (day: string, state: NightState, summary: string) =>
+  night: (day: string, state: NightlyRunState, summary: string) =>
     `${day}: ${STATES[state]}${summary === '' ? '' : `. ${summary}`}`,
   count: (nights: BackupHistory['nights']) =>
-    NightState.options
+    NightlyRunState.options
       .map((state) => `${nights.filter((night) => night.state === state).length} ${STATES[state]}`)
       .join(', '),
   size: 'Size',
@@ -168,7 +168,7 @@ export const NIGHTS = {
   curve: (title: string, points: readonly string[]) => `${title} per night: ${points.join('; ')}`,
 };
 
-export function provenCopyLabel(made: string | null, allowed_s: number | null, now: number): StatusLabel {
+export function verifiedBackupLabel(made: string | null, allowed_s: number | null, now: number): StatusLabel {
   if (made === null) return { word: 'None yet', shape: 'unknown', tone: 'amber' };
   const day = formatShortDay(made, now) === formatShortDay(now, now) ? 'Today ' : '';
   const time = `${day}${formatDayTime(made, now)}`;

@@ -5,7 +5,7 @@ import { formatClock } from '../../../../electron/contract/wording.ts';
 import { Clock } from '../../components/Clock.tsx';
 import { formatStepClock } from '../../wording.ts';
 import { CLOCKS, speedWords } from './texts.ts';
-import { newestInject, nextInject, useExerciseClock, type TabletopSession } from './use-exercise.ts';
+import { latestInject, nextInject, useExerciseClock, type TabletopSession } from './use-exercise.ts';
 import { countedPoints, describeResult } from '../../../../electron/contract/tabletop/result.ts';
 
 function NextInject({ table, now }: { table: TabletopSession; now: number }) {
@@ -42,7 +42,7 @@ function TimeLeft({ table: { exercise }, now }: { table: TabletopSession; now: n
 }
 
 function ThisAnswer({ table, now }: { table: TabletopSession; now: number }) {
-  const newest = newestInject(table.exercise);
+  const newest = latestInject(table.exercise);
   if (newest?.fired == null) return null;
   const limit = Math.max(0, ...newest.expectations.map(({ within_s }) => within_s ?? 0));
   const isScored = newest.expectations.every(({ verdict }) => verdict !== null);

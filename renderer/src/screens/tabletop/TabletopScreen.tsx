@@ -20,7 +20,7 @@ import { StepPanel } from './StepPanel.tsx';
 import { TabletopSidePanel } from './TabletopSidePanel.tsx';
 import { TabletopDialogs, type TabletopDialog } from './dialogs/TabletopDialogs.tsx';
 import { useTabletopShortcuts } from './use-tabletop-shortcuts.ts';
-import { createTabletopSession, newestInject, useParticipantsRun, type TabletopSession } from './use-exercise.ts';
+import { createTabletopSession, latestInject, useParticipantsRun, type TabletopSession } from './use-exercise.ts';
 import './tabletop.css';
 import '../start/start.css';
 import { BarLink, TopBar } from '../../app/TopBar.tsx';
@@ -32,7 +32,7 @@ const ICON = { size: 14, strokeWidth: 2, 'aria-hidden': true } as const;
 
 function ExerciseBar({ table, wall }: { table: TabletopSession; wall: string | null }) {
   const { view, exercise } = table;
-  const newest = newestInject(exercise);
+  const newest = latestInject(exercise);
   const shown =
     exercise.ended === null ? EXERCISE_BAR.shown(exercise.in_debrief, newest?.fired?.order) : EXERCISE_BAR.theEnd;
   return (

@@ -8,7 +8,7 @@ import type { MoreItem } from '../../components/MoreMenu.tsx';
 import type { TabletopDialog } from './dialogs/TabletopDialogs.tsx';
 import { DEBRIEF_ROW, type ListSelection } from './selection.ts';
 import { ACTIONS } from './texts.ts';
-import { newestInject, nextInject, type TabletopSession } from './use-exercise.ts';
+import { latestInject, nextInject, type TabletopSession } from './use-exercise.ts';
 
 export interface FacilitatorContext {
   table: TabletopSession;
@@ -54,7 +54,7 @@ function courseActions({ table, selected, onSelect }: FacilitatorContext): Offer
 function noteActions(context: FacilitatorContext): Offered {
   const { table, selected, onDialog } = context;
   const shown = selectedInject(context);
-  const inject = shown?.state === 'to-come' ? newestInject(table.exercise) : shown;
+  const inject = shown?.state === 'to-come' ? latestInject(table.exercise) : shown;
   const about = { inject: inject?.id ?? null, step: selected.kind === 'step' ? selected.id : null };
   const note = (kind: NoteKind, letter: string | null): MoreItem =>
     item(kind, ACTIONS.notes[kind], letter, () => onDialog({ kind: 'note', note: kind, ...about }));

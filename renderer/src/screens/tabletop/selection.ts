@@ -2,7 +2,7 @@
 import type { RunView } from '../../../../electron/contract/run.ts';
 import type { ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
 import { stagesOf } from './stages.ts';
-import { manualInjects, newestInject, timedInjects } from './use-exercise.ts';
+import { manualInjects, latestInject, timedInjects } from './use-exercise.ts';
 
 export type ListSelection = { kind: 'story' | 'inject' | 'step' | 'debrief'; id: string };
 
@@ -30,7 +30,7 @@ export function tablePosition({ current }: Pick<RunView, 'current'>, exercise: E
   const isDebrief = exercise.in_debrief || exercise.ended !== null;
   return {
     part: isDebrief ? 'debrief' : exercise.clock.state === 'planned' ? 'planned' : 'playing',
-    inject: newestInject(exercise)?.id ?? null,
+    inject: latestInject(exercise)?.id ?? null,
     step: current,
   };
 }

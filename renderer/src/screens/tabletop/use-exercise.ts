@@ -86,7 +86,7 @@ export function injectsByNumberKey(exercise: ExerciseView): { key: string; injec
 }
 
 /** Returns the most recently fired inject that has not been withdrawn. */
-export function newestInject({ injects }: ExerciseView): InjectView | undefined {
+export function latestInject({ injects }: ExerciseView): InjectView | undefined {
   return injects
     .filter(({ state }) => state === 'fired')
     .sort((a, b) => (b.fired?.order ?? 0) - (a.fired?.order ?? 0))[0];

@@ -7,7 +7,7 @@ import { openDataFolder, type DataFolder } from '../../../../electron/engine/dat
 import { readDataFolder } from '../../../../electron/engine/data-folder/open/read-data-folder.ts';
 import {
   saveOutageStatus,
-  createOutageView,
+  createServiceStatusView,
   readOutageStatus,
 } from '../../../../electron/engine/audit-log/service-status/outage.ts';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
@@ -137,7 +137,7 @@ describe('the outage switchboard', () => {
 
   it('lists the dead first, with what leans on them, and what nothing leans on any more', () => {
     saveOutageStatus(data.journal, [book()], ['road', 'tower'], 'Priya Raman');
-    const view = createOutageView([book()], readOutageStatus(data.journal));
+    const view = createServiceStatusView([book()], readOutageStatus(data.journal));
     expect(view.lifelines.map(({ id, dead, runbooks }) => [id, dead, runbooks.length])).toEqual([
       ['road', true, 1],
       ['tower', true, 0],

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import { DumpDamaged } from '../../../../electron/engine/backups/formats/postgres-dump/dump-item.ts';
+import { CorruptDump } from '../../../../electron/engine/backups/formats/postgres-dump/dump-item.ts';
 import { filterPsqlInput } from '../../../../electron/engine/backups/formats/postgres-dump/filter-psql-input.ts';
 
 const forOldPsql = (sql: string): Promise<string> =>
@@ -9,7 +9,7 @@ const forOldPsql = (sql: string): Promise<string> =>
 
 it.each([':LAST_ERROR_MESSAGE;\n', 'SELECT :DBNAME;\n', '\\set copy :DBNAME\n'])(
   'refuses a variable that the dump controls, for a psql without \\restrict: %j',
-  (sql) => expect(forOldPsql(sql)).rejects.toBeInstanceOf(DumpDamaged),
+  (sql) => expect(forOldPsql(sql)).rejects.toBeInstanceOf(CorruptDump),
 );
 
 it('passes a cast and an ordinary setting', async () => {

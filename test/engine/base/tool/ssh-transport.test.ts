@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 import { createRunTool } from '../../../../electron/engine/base/tool/run-tool.ts';
-import { PLACE_OPTION } from '../../../../electron/contract/ssh-place.ts';
+import { TARGET_OPTION } from '../../../../electron/contract/ssh-place.ts';
 import { SshTransport } from '../../../../electron/engine/base/tool/ssh/ssh-transport.ts';
 import type { ToolRequest } from '../../../../electron/engine/base/tool/tool.ts';
 import { writeSecretFile } from '../../../../electron/engine/audit-log/credentials/secret-file.ts';
@@ -26,7 +26,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     new SshTransport({ runTool: createRunTool(), processEnv: { HOME: lab.home, ...env }, acceptedKeys: () => [] });
   const there = (...words: string[]): string[] => [
     'ssh',
-    `${PLACE_OPTION}server`,
+    `${TARGET_OPTION}server`,
     '-p',
     String(host.port),
     '--',
@@ -195,7 +195,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
       agent.kill();
       withAgent.close();
     });
-    const request = () => toolRequest(['ssh', `${PLACE_OPTION}server`, '-J', '', '--', 'shop', 'true']);
+    const request = () => toolRequest(['ssh', `${TARGET_OPTION}server`, '-J', '', '--', 'shop', 'true']);
     expect(await withAgent.runTool(request())).toMatchObject({ ok: true });
     const former = host.fingerprint();
     await host.rebuild();

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judgeAge } from '../../../../electron/engine/backups/core/age.ts';
 import { parseSchedule } from '../../../../electron/engine/runbooks/format/schedule.ts';
-import { judgeCopySchedule } from '../../../../electron/engine/backups/core/schedule.ts';
+import { judgeBackupSchedule } from '../../../../electron/engine/backups/core/schedule.ts';
 
 const HOUR = 3_600;
 const DAY = 86_400;
@@ -56,7 +56,7 @@ describe('a schedule', () => {
   });
 
   it.each(['continuous', 'on demand'])('may have no times: %s', (text) => {
-    expect(judgeCopySchedule({ schedule: text }, [ago(90 * DAY)], NOW)).toEqual({
+    expect(judgeBackupSchedule({ schedule: text }, [ago(90 * DAY)], NOW)).toEqual({
       evidence: { schedule: text },
       warnings: [],
     });
@@ -75,13 +75,13 @@ describe('a schedule', () => {
     'H 2 * * *',
     '0 0 31 2 *',
   ])('that is not understood is never guessed, and says so: %s', (text) => {
-    expect(judgeCopySchedule({ schedule: text }, [ago(100)], NOW).warnings).toEqual([
+    expect(judgeBackupSchedule({ schedule: text }, [ago(100)], NOW).warnings).toEqual([
       `The backup schedule (${text}) could not be parsed, so Blackstart cannot tell whether the backup is overdue.`,
     ]);
   });
 
   it('lets a copy be late by its own run time, and no more', () => {
-    const warnings = (age: number): string[] => judgeCopySchedule({ schedule: 'every 4h' }, [ago(age)], NOW).warnings;
+    const warnings = (age: number): string[] => judgeBackupSchedule({ schedule: 'every 4h' }, [ago(age)], NOW).warnings;
     expect(warnings(4 * HOUR + 1800)).toEqual([]);
     expect(warnings(5 * HOUR + 1)).toEqual(['The backup is behind schedule (every 4h): the latest is 5 h old.']);
   });
@@ -90,22 +90,22 @@ describe('a schedule', () => {
 describe('keeping', () => {
   it('counts the periods that have a copy', () => {
     const days = (count: number): number[] => Array.from({ length: count }, (_, index) => ago(index * DAY + 100));
-    expect(judgeCopySchedule({ keeps: { daily: 7 } }, days(7), NOW).warnings).toEqual([]);
-    expect(judgeCopySchedule({ keeps: { daily: 7, weekly: 2 } }, days(5), NOW).warnings).toEqual([
+    expect(judgeBackupSchedule({ keeps: { daily: 7 } }, days(7), NOW).warnings).toEqual([]);
+    expect(judgeBackupSchedule({ keeps: { daily: 7, weekly: 2 } }, days(5), NOW).warnings).toEqual([
       'Only 5 of 7 daily backups exist.',
       'Only 1 of 2 weekly backups exist.',
     ]);
   });
 
   it('for a span wants copies that go back so far', () => {
-    expect(judgeCopySchedule({ keeps: { for: '14d' } }, [ago(100), ago(14 * DAY)], NOW).warnings).toEqual([]);
-    expect(judgeCopySchedule({ keeps: { for: '14d' } }, [ago(100), ago(3 * DAY)], NOW).warnings).toEqual([
+    expect(judgeBackupSchedule({ keeps: { for: '14d' } }, [ago(100), ago(14 * DAY)], NOW).warnings).toEqual([]);
+    expect(judgeBackupSchedule({ keeps: { for: '14d' } }, [ago(100), ago(3 * DAY)], NOW).warnings).toEqual([
       'Backups go back only 3 d; the expected retention is 14 d.',
     ]);
   });
 
   it('says nothing on one copy alone', () => {
-    expect(judgeCopySchedule({ keeps: { daily: 7 } }, [ago(100)], NOW)).toEqual({
+    expect(judgeBackupSchedule({ keeps: { daily: 7 } }, [ago(100)], NOW)).toEqual({
       evidence: { keeps: 'daily 7', copies: 1 },
       warnings: [],
     });

@@ -2,8 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { FrontMatter } from '../../../../electron/contract/front-matter.ts';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
-import { createDrillCalendar, listDrillDates } from '../../../../electron/engine/data-folder/exercises/calendar.ts';
-import { renderDrillCalendar } from '../../../../electron/engine/data-folder/exercises/calendar-file.ts';
+import {
+  createExerciseCalendar,
+  listExerciseDates,
+} from '../../../../electron/engine/data-folder/exercises/calendar.ts';
+import { renderExerciseCalendar } from '../../../../electron/engine/data-folder/exercises/calendar-file.ts';
 import { stubRunbook, stubRunSummary } from '../../../support/paper-drills.ts';
 
 const NOW = Date.parse('2026-06-01T09:00:00Z');
@@ -29,7 +32,7 @@ const run = (part: Partial<RunSummary>): RunSummary =>
 
 describe('the calendar of drills', () => {
   it('says when each is due and what it proves', () => {
-    expect(createDrillCalendar([book({ drills: [quarterly] })], [], NOW).drills).toEqual([
+    expect(createExerciseCalendar([book({ drills: [quarterly] })], [], NOW).drills).toEqual([
       {
         runbook: 'harbour-loss',
         runbook_title: 'Rebuild Harbour',
@@ -49,7 +52,7 @@ describe('the calendar of drills', () => {
   });
 
   it('keeps drills that an event asks for apart, with when they were last held', () => {
-    const { drills, after_events } = createDrillCalendar(
+    const { drills, after_events } = createExerciseCalendar(
       [book({ drills: [{ kind: 'restore-test', title: 'After a rotation', after: 'rotation' }] })],
       [run({ mode: 'rehearsal', finished_at: '2026-05-02T00:00:00.000Z' })],
       NOW,
@@ -61,18 +64,16 @@ describe('the calendar of drills', () => {
   });
 
   it('goes on from date to date until the horizon; a late one can be held today, and the next is a period from now', () => {
-    const { drills } = createDrillCalendar([book({ drills: [quarterly] })], [], NOW);
-    expect(listDrillDates(drills, NOW, Date.parse('2026-12-31T00:00:00Z')).map(({ at }) => at.slice(0, 10))).toEqual([
-      '2026-05-01',
-      '2026-09-01',
-      '2026-12-01',
-    ]);
+    const { drills } = createExerciseCalendar([book({ drills: [quarterly] })], [], NOW);
+    expect(listExerciseDates(drills, NOW, Date.parse('2026-12-31T00:00:00Z')).map(({ at }) => at.slice(0, 10))).toEqual(
+      ['2026-05-01', '2026-09-01', '2026-12-01'],
+    );
   });
 });
 
 describe('what drills achieved', () => {
   it('is met only when every measured time is within its target', () => {
-    const results = createDrillCalendar(
+    const results = createExerciseCalendar(
       [book({})],
       [
         run({
@@ -113,7 +114,7 @@ describe('what drills achieved', () => {
       run({ state: 'aborted', finished_at: '2026-05-01T00:00:00.000Z' }),
       run({ runbook: { id: 'other', sha256: 'a'.repeat(64) }, finished_at: '2026-05-01T00:00:00.000Z' }),
     ];
-    expect(createDrillCalendar([book({})], others, NOW).results).toEqual([]);
+    expect(createExerciseCalendar([book({})], others, NOW).results).toEqual([]);
   });
 
   it('takes in what the runbook’s history tells, beside its own verdict', () => {
@@ -121,7 +122,7 @@ describe('what drills achieved', () => {
       { test: 'Full DR exercise', date: '2026-01-15', rto: '4h30m', rpo: '10m', status: 'pass', note: 'with help' },
     ];
     expect(
-      createDrillCalendar([book({ history })], [run({ finished_at: '2026-05-01T00:00:00.000Z' })], NOW).results[1],
+      createExerciseCalendar([book({ history })], [run({ finished_at: '2026-05-01T00:00:00.000Z' })], NOW).results[1],
     ).toEqual({
       runbook: 'harbour-loss',
       runbook_title: 'Rebuild Harbour',
@@ -141,12 +142,12 @@ describe('what drills achieved', () => {
 });
 
 describe('the calendar file', () => {
-  const dates = listDrillDates(
-    createDrillCalendar([book({ drills: [quarterly] })], [], NOW).drills,
+  const dates = listExerciseDates(
+    createExerciseCalendar([book({ drills: [quarterly] })], [], NOW).drills,
     NOW,
     Date.parse('2026-10-01T00:00:00Z'),
   );
-  const ics = renderDrillCalendar(dates, NOW);
+  const ics = renderExerciseCalendar(dates, NOW);
 
   it('holds an all-day event for each date, with what the drill proves', () => {
     expect(ics.match(/^BEGIN:VEVENT\r?$/gmu)).toHaveLength(2);
@@ -159,6 +160,6 @@ describe('the calendar file', () => {
   });
 
   it('is the same text for the same dates, so that a second import makes no second event', () => {
-    expect(renderDrillCalendar(dates, NOW)).toBe(ics);
+    expect(renderExerciseCalendar(dates, NOW)).toBe(ics);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { createDrillCalendar } from '../../../../electron/engine/data-folder/exercises/calendar.ts';
-import { listDueDrills } from '../../../../electron/engine/data-folder/exercises/due-drills.ts';
+import { createExerciseCalendar } from '../../../../electron/engine/data-folder/exercises/calendar.ts';
+import { listDueExercises } from '../../../../electron/engine/data-folder/exercises/due-drills.ts';
 import { stubRunbook, stubRunSummary } from '../../../support/paper-drills.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 
@@ -19,7 +19,7 @@ const quarterly = { kind: 'rehearsal', title: 'Quarterly drill', every: '3mo' } 
 
 describe('when a drill is due', () => {
   it('is one calendar period after the review when it was never held', () => {
-    expect(listDueDrills([stubRunbook('a', { drills: [quarterly] })], [], AT('2026-03-01T00:00:00Z'))).toEqual([
+    expect(listDueExercises([stubRunbook('a', { drills: [quarterly] })], [], AT('2026-03-01T00:00:00Z'))).toEqual([
       {
         runbook: 'a',
         title: 'Quarterly drill',
@@ -44,7 +44,7 @@ describe('when a drill is due', () => {
       run('a', 'rehearsal', 'succeeded', '2026-02-10T12:00:00.000Z'),
     ];
     expect(
-      listDueDrills([stubRunbook('a', { drills: [quarterly] })], runs, AT('2026-08-13T13:00:00Z'))[0],
+      listDueExercises([stubRunbook('a', { drills: [quarterly] })], runs, AT('2026-08-13T13:00:00Z'))[0],
     ).toMatchObject({
       at: '2026-08-10T12:00:00.000Z',
       last: '2026-05-10T12:00:00.000Z',
@@ -66,7 +66,7 @@ describe('when a drill is due', () => {
     ],
   ])('is not moved by %s', (_, other) => {
     expect(
-      listDueDrills([stubRunbook('a', { drills: [quarterly] })], [other], AT('2026-06-01T00:00:00Z'))[0]?.last,
+      listDueExercises([stubRunbook('a', { drills: [quarterly] })], [other], AT('2026-06-01T00:00:00Z'))[0]?.last,
     ).toBeNull();
   });
 
@@ -78,7 +78,7 @@ describe('when a drill is due', () => {
     const moved = (systems: string[]): string[] => {
       const tabletop = { outcome: 'passed', summary: '', title: 'Ransomware', systems } as const;
       const held = { ...run('scenario-ransomware', 'tabletop', 'succeeded', '2026-05-10T12:00:00.000Z'), tabletop };
-      return listDueDrills([book], [held], AT('2026-06-01T00:00:00Z')).flatMap(({ title, last }) =>
+      return listDueExercises([book], [held], AT('2026-06-01T00:00:00Z')).flatMap(({ title, last }) =>
         last === null ? [] : title,
       );
     };
@@ -88,7 +88,7 @@ describe('when a drill is due', () => {
 
   it('counts a live recovery as a rehearsal, and only a tabletop as a tabletop', () => {
     const drills = [quarterly, { kind: 'tabletop', title: 'Talk it through', every: '1y' }] as const;
-    const due = listDueDrills(
+    const due = listDueExercises(
       [stubRunbook('a', { drills: [...drills] })],
       [run('a', 'live', 'succeeded', '2026-05-10T12:00:00.000Z')],
       AT('2026-06-01T00:00:00Z'),
@@ -101,7 +101,7 @@ describe('when a drill is due', () => {
 
   it('takes a test of that name from the history of the runbook', () => {
     const front = { drills: [quarterly], history: [{ test: 'Quarterly drill', date: '2026-02-28', status: 'pass' }] };
-    expect(listDueDrills([stubRunbook('a', front)], [], AT('2026-03-01T00:00:00Z'))[0]).toMatchObject({
+    expect(listDueExercises([stubRunbook('a', front)], [], AT('2026-03-01T00:00:00Z'))[0]).toMatchObject({
       at: '2026-05-28T00:00:00.000Z',
       last: '2026-02-28T00:00:00.000Z',
     });
@@ -109,7 +109,7 @@ describe('when a drill is due', () => {
 
   it('leaves out drills that follow an event', () => {
     expect(
-      listDueDrills(
+      listDueExercises(
         [stubRunbook('a', { drills: [{ kind: 'restore-test', title: 'After a deployment', after: 'deployment' }] })],
         [],
         AT('2030-01-01T00:00:00Z'),
@@ -118,7 +118,7 @@ describe('when a drill is due', () => {
   });
 
   it('puts the most overdue first', () => {
-    const due = listDueDrills(
+    const due = listDueExercises(
       [
         stubRunbook('late', { drills: [quarterly], reviewed: '2026-02-01' }),
         stubRunbook('later', { drills: [quarterly], reviewed: '2025-02-01' }),
@@ -140,7 +140,7 @@ describe('a runbook whose rehearsal runs on an emulation', () => {
   const after = (mode: RunSummary['mode']) => {
     const finished = run('a', mode, 'succeeded', held);
     const rto = { ...finished.rto, achieved_s: 60, target_s: 3600 };
-    return createDrillCalendar([stubRunbook('a', front)], [{ ...finished, rto }], now);
+    return createExerciseCalendar([stubRunbook('a', front)], [{ ...finished, rto }], now);
   };
 
   it('still owes the drill after a rehearsal, which meets no target', () => {
@@ -152,7 +152,7 @@ describe('a runbook whose rehearsal runs on an emulation', () => {
   it('counts a live run, and a result in its history', () => {
     expect(after('live')).toMatchObject({ drills: [{ last: held }, {}], results: [{ rto_s: 60, note: null }] });
     const history = [{ test: quarterly.title, date: '2026-05-10', status: 'pass' }];
-    expect(listDueDrills([stubRunbook('a', { ...front, history })], [], now)[0]?.last).toBe(held);
+    expect(listDueExercises([stubRunbook('a', { ...front, history })], [], now)[0]?.last).toBe(held);
   });
 
   it('counts its tabletop as usual', () => {
@@ -163,7 +163,7 @@ describe('a runbook whose rehearsal runs on an emulation', () => {
 });
 
 it('counts as debt what is past its date, by minutes too', () => {
-  const drills = listDueDrills(
+  const drills = listDueExercises(
     [stubRunbook('a', { drills: [quarterly] }), stubRunbook('b', { drills: [{ ...quarterly, every: '1y' }] })],
     [],
     AT('2026-04-30T00:05:00Z'),

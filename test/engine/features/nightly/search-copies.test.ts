@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { searchCopies } from '../../../../electron/engine/features/nightly/search-copies.ts';
+import { searchRestorePoints } from '../../../../electron/engine/features/nightly/search-restore-points.ts';
 
 /**
  * @param days one character per backup, oldest first: `+` good, `-` bad, `?` unknown. Each backup is named after its
@@ -11,7 +11,7 @@ function search(days: string, crossChecks?: number, engine: 'tar' | 'pgbackrest'
     size: 1,
     made_at: new Date(day * 86_400_000).toISOString(),
   }));
-  return searchCopies({
+  return searchRestorePoints({
     copies: copies.reverse(),
     crossChecks,
     engine,

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { KIT_PATHS, secretPath } from '../../../../electron/engine/runbooks/kit/kit-layout.ts';
 import { encryptTo } from '../../../../electron/engine/snapshots/store/key.ts';
-import { stockStep } from '../../../../electron/engine/features/printed-steps/stock-step.ts';
+import { printedStep } from '../../../../electron/engine/features/printed-steps/printed-step.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../../../support/snapshots.ts';
 import { flatSteps, followSteps, stepsIn, writeStepFiles } from '../../../support/printed-steps.ts';
@@ -80,7 +80,7 @@ it.each([
     at('kit', secretPath('shop', 'backup_key')),
     await encryptTo(SAMPLE_RECIPIENT, Buffer.from(row.secret)),
   );
-  const setUp = stockStep('', {
+  const setUp = printedStep('', {
     commands: ['set -o pipefail', `KIT=${at('kit')} RAM=$PWD KEY=${cli.write('kit.key', SAMPLE_KEY)}`],
   });
   const { isDone, output } = await followSteps([setUp, ...flatSteps(steps.procedures[0])], {

@@ -11,7 +11,7 @@ import {
   startScratchPostgres,
 } from '../../../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
 import { firstSteps, lastSteps } from '../../../../electron/engine/features/printed-steps/shared-steps.ts';
-import { stockStep } from '../../../../electron/engine/features/printed-steps/stock-step.ts';
+import { printedStep } from '../../../../electron/engine/features/printed-steps/printed-step.ts';
 import { ArchivingServer } from '../../../support/archiving-server.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
 import { DOWNLOAD_MS, installPrograms } from '../../../support/conda-programs.ts';
@@ -98,7 +98,7 @@ function laptop(env: Readonly<Record<string, string>> = {}) {
     if (isInBucket) expect(JSON.stringify(steps)).toContain('127.0.0.1');
     for (const lost of [cli.data, home.folder, at('key')]) rmSync(lost, { recursive: true });
 
-    const key = stockStep('', { commands: [`RAM=$(mktemp -d -p /dev/shm) KEY=${cli.write('kit.key', SAMPLE_KEY)}`] });
+    const key = printedStep('', { commands: [`RAM=$(mktemp -d -p /dev/shm) KEY=${cli.write('kit.key', SAMPLE_KEY)}`] });
     const { isDone, output } = await followSteps(
       [...firstSteps({ threshold: 1 }).slice(0, 1), key, ...steps, ...lastSteps()],
       {

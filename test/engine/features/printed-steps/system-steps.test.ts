@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { mysqlFilter, postgresFilter } from '../../../../electron/engine/features/printed-steps/database-scripts.ts';
 import { firstSteps, lastSteps } from '../../../../electron/engine/features/printed-steps/shared-steps.ts';
-import { stockStep } from '../../../../electron/engine/features/printed-steps/stock-step.ts';
+import { printedStep } from '../../../../electron/engine/features/printed-steps/printed-step.ts';
 import { type CommandFolder, commandFolder } from '../../../support/command-folder.ts';
 import { rebuildFiles } from '../../../support/rebuild-files.ts';
 import { shippedRunbooks } from '../../../support/shipped-runbooks.ts';
@@ -39,7 +39,7 @@ function printed(fields: object, steps: readonly object[], front = {}) {
 
 async function follow(steps: ReturnType<typeof printed>, values: Record<string, string> = {}, typed = '') {
   await writeStepFiles(at('kit'), 'shop', steps);
-  const setUp = stockStep('', { commands: ['set -o pipefail', `KIT=${at('kit')} RAM=$PWD`] });
+  const setUp = printedStep('', { commands: ['set -o pipefail', `KIT=${at('kit')} RAM=$PWD`] });
   return followSteps([setUp, ...flatSteps(steps.procedures[0])], { folder: cli.folder, values, typed });
 }
 
@@ -181,11 +181,11 @@ describe('the kit', () => {
   });
 
   it('is cleaned up without touching what the operator had', async () => {
-    const before = stockStep('', { commands: ['mkdir ~/recovery && touch ~/recovery/backup'] });
+    const before = printedStep('', { commands: ['mkdir ~/recovery && touch ~/recovery/backup'] });
     const [open] = firstSteps({ threshold: 3 });
-    const keys = stockStep('', { commands: ['RAM=$(mktemp -d -p "$HOME") && touch "$RAM"/kit.key unpacked'] });
+    const keys = printedStep('', { commands: ['RAM=$(mktemp -d -p "$HOME") && touch "$RAM"/kit.key unpacked'] });
     // The shell that follows the steps would otherwise remove the folder itself.
-    const work = stockStep('', { commands: ['trap - EXIT; pwd'] });
+    const work = printedStep('', { commands: ['trap - EXIT; pwd'] });
     const steps = [before, ...(open === undefined ? [] : [open]), keys, work, ...lastSteps()];
     const { home, output } = await followSteps(steps, { folder: cli.folder, values: { KIT: '/media/kit' } });
     expect(globSync('**/*', { cwd: home }).toSorted(), output).toEqual(['recovery', 'recovery/backup', 'typed.sh']);

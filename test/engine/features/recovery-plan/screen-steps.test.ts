@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { screenSteps } from '../../../../electron/engine/features/recovery-plan/screen-steps.ts';
-import { type StockStep, stockStep } from '../../../../electron/engine/features/printed-steps/stock-step.ts';
+import { type PrintedStep, printedStep } from '../../../../electron/engine/features/printed-steps/printed-step.ts';
 
-function screen(fields: Partial<StockStep>) {
-  const stages = [{ title: 'Restore', steps: [stockStep('Load', fields)] }];
+function screen(fields: Partial<PrintedStep>) {
+  const stages = [{ title: 'Restore', steps: [printedStep('Load', fields)] }];
   const procedure = { runbook: 'wiki', title: 'Wiki', scenario: '', isRebuild: false, stages };
   const { procedures, ...found } = screenSteps([procedure], ['/home/kim']);
   return { ...found, step: procedures[0]?.stages[0]?.steps[0] };

@@ -1,7 +1,7 @@
 /** Tests the rules for systems that share a new host, and the verdict of the pre-flight check. */
 import { expect, it, onTestFinished } from 'vitest';
 import { type IncidentCheck, judgePreflight } from '../../../../electron/contract/incident-check.ts';
-import type { PlaceFinding } from '../../../../electron/contract/place-tests.ts';
+import type { TargetFinding } from '../../../../electron/contract/place-tests.ts';
 import type { Snapshot } from '../../../../electron/contract/snapshot.ts';
 import { createTurns } from '../../../../electron/engine/base/platform/turns.ts';
 import { findConflicts, type Tenant } from '../../../../electron/engine/features/start-incident/find-conflicts.ts';
@@ -57,7 +57,7 @@ it('adds up the space that the systems need on each disk', async () => {
 });
 
 it('is only ready when every target has answered and passed', () => {
-  const system = (...findings: Omit<PlaceFinding, 'words'>[]) => ({
+  const system = (...findings: Omit<TargetFinding, 'words'>[]) => ({
     system: 'shop',
     rebuild: null,
     targets: findings.map((finding) => ({ title: 'server', findings: [{ ...finding, words: '' }] })),

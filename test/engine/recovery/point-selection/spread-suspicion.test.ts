@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type ProofMark, toMark } from '../../../../electron/engine/recovery/point-selection/proof-marks.ts';
+import { type RestoreTestMark, toMark } from '../../../../electron/engine/recovery/point-selection/proof-marks.ts';
 import {
   spreadSuspicion,
   type SystemHistory,
@@ -9,7 +9,11 @@ const ms = (hour: number): number => Date.UTC(2026, 2, 10, hour);
 const at = (hour: number): string => new Date(ms(hour)).toISOString();
 const hourOf = (time: string | null): number | null => (time === null ? null : (Date.parse(time) - ms(0)) / 3_600_000);
 
-function tested(hour: number, outcome: ProofMark['outcome'], evidence: ProofMark['evidence']): ProofMark {
+function tested(
+  hour: number,
+  outcome: RestoreTestMark['outcome'],
+  evidence: RestoreTestMark['evidence'],
+): RestoreTestMark {
   const about = { at: at(40), outcome, summary: 'The alarm. 45 files are encrypted.', check: 'files' };
   return toMark({ path: `/nas/files-${hour}.tar`, made_at: at(hour), ...evidence }, about);
 }
@@ -29,7 +33,7 @@ const recovered = (hour: number, closed = hour) => ({
   closedAt: closed === Infinity ? closed : ms(closed),
 });
 
-function history(system: string, marks: ProofMark[], more: Partial<SystemHistory> = {}): SystemHistory {
+function history(system: string, marks: RestoreTestMark[], more: Partial<SystemHistory> = {}): SystemHistory {
   return { system, sites: ['srv1'], seenAt: [], backups: [{ title: 'files', marks }], recoveries: [], ...more };
 }
 const seen = (...sites: [number, string][]) => ({
@@ -62,7 +66,7 @@ it('spreads to the systems of the same host only', () => {
   expect(periods(history('shop', NIGHT, { sites: [] }), history('wiki', [], { sites: [] }))).toEqual([]);
 });
 
-it.each<[string, ProofMark[], (number | null)[][]]>([
+it.each<[string, RestoreTestMark[], (number | null)[][]]>([
   ['an older clean backup is tested', [...NIGHT, clean(1)], [[2, 4, null]]],
   ['a backup just before the first sign is clean', [...NIGHT, clean(3)], [[3, 4, null]]],
   ['a backup just before the first sign is tampered', [...NIGHT, tampered(3, 2)], [[2, 3, null]]],

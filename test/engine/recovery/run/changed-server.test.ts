@@ -22,7 +22,7 @@ useCheapScryptStandIn();
 
 const ASK = { id: 'ask', kind: 'manual', confirm: 'Is it so?', budget: '1m' };
 const CONFIRM: RunCommand = { do: 'confirm', step: 'ask' };
-const WORKS = { id: 'works', kind: 'check', check: 'works', restores_service: true };
+const HEALTH_CHECK = { id: 'works', kind: 'check', check: 'works', restores_service: true };
 const OLD = '127.0.0.2';
 const NEW = '127.0.0.3';
 const OTHER = '127.0.0.4';
@@ -87,7 +87,7 @@ describe('the health check', () => {
     ['a program', (url: string) => ({ run: ['curl', '--fail', url] })],
   ])('follows a server that is changed during the run, as %s', async (_, works) => {
     const { port, asked } = await startServers();
-    const run = await begin(makeFolder(), { places, works: works(`http://${OLD}:${port}/up`) }, [ASK, WORKS]);
+    const run = await begin(makeFolder(), { places, works: works(`http://${OLD}:${port}/up`) }, [ASK, HEALTH_CHECK]);
     await run.change('server_host', NEW);
     const view = await run.send(CONFIRM);
     expect([view.state, view.open_warnings, asked]).toEqual(['succeeded', undefined, [NEW]]);
@@ -97,9 +97,9 @@ describe('the health check', () => {
   it('follows a server that is given at the start, unless the address is given too', async () => {
     const { port, asked } = await startServers();
     const system = { places, works: { http: `http://${OLD}:${port}/up` } };
-    await begin(makeFolder(), system, [WORKS], { server_host: NEW });
+    await begin(makeFolder(), system, [HEALTH_CHECK], { server_host: NEW });
     const address = `http://${OTHER}:${port}/up`;
-    const run = await begin(makeFolder(), system, [WORKS], { server_host: NEW, health_check_address: address });
+    const run = await begin(makeFolder(), system, [HEALTH_CHECK], { server_host: NEW, health_check_address: address });
     expect(asked).toEqual([NEW, OTHER]);
     expect(await run.report()).toContain(`The server is now ${NEW}, but the health check uses ${OTHER}.`);
   });
@@ -107,7 +107,7 @@ describe('the health check', () => {
   it('warns while it requests another host than the new server', async () => {
     const { port, asked } = await startServers();
     const system = { places, works: { http: `http://${OTHER}:${port}/up` } };
-    const run = await begin(makeFolder(), system, [ASK, WORKS], { server_host: NEW });
+    const run = await begin(makeFolder(), system, [ASK, HEALTH_CHECK], { server_host: NEW });
     expect(run.view.lookout.at(-1)).toContain(`the health check uses ${OTHER}`);
     expect((await run.change('health_check_address', `http://${NEW}:${port}/up`)).open_warnings).toBeUndefined();
     await run.send(CONFIRM);
@@ -148,7 +148,7 @@ describe('another restore point', () => {
 
   it('is restored and checked again if the step is repeated', async () => {
     const folder = makeFolder();
-    const run = await restoreLatest(folder, [WORKS]);
+    const run = await restoreLatest(folder, [HEALTH_CHECK]);
     const { open_warnings, rpo } = await run.change('copy_of_files', 'files-2026-03-01.tar', ['restore']);
     expect([open_warnings, rpo.achieved_s]).toEqual([undefined, 2 * 86_400]);
     expect(readFileSync(join(folder, 'served'), 'utf8')).toBe('day 2day 1');
@@ -166,7 +166,7 @@ describe('another restore point', () => {
 });
 
 it('leaves a system down that the operator says does not work, although its health check passed', async () => {
-  const { data } = await begin(makeFolder(), { works: { run: ['true'] } }, [WORKS, ASK]);
+  const { data } = await begin(makeFolder(), { works: { run: ['true'] } }, [HEALTH_CHECK, ASK]);
   const answers = { ...NOTHING_SAID, works: { shop: 'no' } } as const;
   expect((await closeOutage(data, { id: 'last', by: 'Olga', reason: 'It is late', answers })).left_down).toEqual([
     'shop',

@@ -3,7 +3,7 @@ import { afterAll, expect, test } from 'vitest';
 import type { BackupProof } from '../../../../electron/contract/prove.ts';
 import { openJournal } from '../../../../electron/engine/audit-log/journal/open-journal.ts';
 import { signPaper } from '../../../../electron/engine/reports/signed-pages/paper.ts';
-import { proofPaper } from '../../../../electron/engine/reports/signed-pages/proof-page.ts';
+import { restoreTestPaper } from '../../../../electron/engine/reports/signed-pages/proof-page.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
 import { smallRunbook } from '../../../support/run-view.ts';
@@ -13,7 +13,7 @@ const here = commandFolder();
 const auditor = commandFolder();
 const journal = openJournal({ dataDir: here.data, clock: systemClock() });
 const pageOf = (changed: Partial<BackupProof> = {}): string =>
-  signPaper(journal, proofPaper({ library: { runbooks: () => [] } }, { ...SHOP_PROOF, ...changed }));
+  signPaper(journal, restoreTestPaper({ library: { runbooks: () => [] } }, { ...SHOP_PROOF, ...changed }));
 const verify = async (page: string) => here.run('report', 'verify', here.write('page.html', page));
 afterAll(() => {
   journal.close();
@@ -64,7 +64,7 @@ test('a backup that was only read is not called restored', () => {
 test('the restore time alone does not meet the RTO', () => {
   const runbook = smallRunbook();
   const library = { runbooks: () => [runbook] };
-  const page = signPaper(journal, proofPaper({ library }, { ...SHOP_PROOF, runbook: runbook.front.id }));
+  const page = signPaper(journal, restoreTestPaper({ library }, { ...SHOP_PROOF, runbook: runbook.front.id }));
   expect(page).toContain('Data only; RTO 4 h');
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Closing, NOTHING_SAID } from '../../../../electron/contract/closing.ts';
 import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
-import { summariseOutage } from '../../../../electron/contract/outage-summary.ts';
+import { summariseIncident } from '../../../../electron/contract/incident-summary.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { proposeStatuses } from '../../../../renderer/src/screens/closing/closing-draft.ts';
 import {
@@ -116,7 +116,7 @@ describe('the result', () => {
   const results = (wiki: Partial<RunView>, works: Closing['works'] | null = null) => {
     const runs = [good('shop'), good('wiki', wiki)];
     const closing = works === null ? null : { ...NOTHING_SAID, works, by: 'Nina', at: OUTAGE, unattended: false };
-    return listResults(summariseOutage(runs, closing).systems, runs);
+    return listResults(summariseIncident(runs, closing).systems, runs);
   };
   const judge = (...given: Parameters<typeof results>) => judgeIncident(incident(), results(...given));
   const SKIPPED = { steps: [{ ...health, state: 'skipped' as const }] };

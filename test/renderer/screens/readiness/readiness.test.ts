@@ -161,9 +161,9 @@ describe('readiness in words', () => {
       'proven 305 GB',
       'proven 18,204 files',
       'failed breaks off at 41 %',
-      `open ${BACKUP.notProven}`,
-      `open ${BACKUP.notProven}`,
-      `open ${BACKUP.notProven}`,
+      `open ${BACKUP.notVerified}`,
+      `open ${BACKUP.notVerified}`,
+      `open ${BACKUP.notVerified}`,
     ]);
     expect(ladderLevels(check({ evidence: { level: 'key-proven' } })).map(({ state }) => state)).toEqual([
       'proven',

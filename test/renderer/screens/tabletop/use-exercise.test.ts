@@ -5,7 +5,7 @@ import { describeInjectEffect } from '../../../../renderer/src/screens/tabletop/
 import {
   manualInjects,
   injectsByNumberKey,
-  newestInject,
+  latestInject,
   nextInject,
   timedInjects,
 } from '../../../../renderer/src/screens/tabletop/use-exercise.ts';
@@ -116,10 +116,10 @@ describe('the list of injects', () => {
       expect(injectsByNumberKey(exercise(first, hand))).toEqual([{ key: '2', inject: hand }]);
   });
   it('knows the newest that came', () => {
-    expect(newestInject(exercise(past, inject('other', { state: 'fired', fired: fired(5 * MIN, 3, false) })))?.id).toBe(
+    expect(latestInject(exercise(past, inject('other', { state: 'fired', fired: fired(5 * MIN, 3, false) })))?.id).toBe(
       'other',
     );
-    expect(newestInject(exercise(gone))).toBeUndefined();
+    expect(latestInject(exercise(gone))).toBeUndefined();
   });
   it.each([
     [gone, 'withdrawn: Too much'],

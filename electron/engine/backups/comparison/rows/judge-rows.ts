@@ -2,12 +2,12 @@
 import { listSome } from '../../contents/list-some.ts';
 import { formatCount, type FoundChange, isSignificantLoss } from '../change.ts';
 import { isBinary, isFlag, isReference, isText, isVolatile } from './column-roles.ts';
-import { type ColumnChange, FEWEST_ROWS, type MatchedTable, type RowChanges } from './match-rows.ts';
+import { type ColumnChange, MIN_ROWS, type MatchedTable, type RowChanges } from './match-rows.ts';
 import { findUsual, type ShareOf, type TableHistory, type Usual } from './usual-changes.ts';
 
 const WARNING_SHARE = 0.4;
 const ALARM_SHARE = 0.6;
-const FEWEST_FOR_ALARM = 10;
+const MIN_FOR_ALARM = 10;
 /** With fewer steps than this, it is not known what is usual. */
 const SHORTEST_HISTORY = 2;
 /** A new column may be backfilled during this many backups. */
@@ -50,8 +50,8 @@ export function judgeRows(
 
 function judgeVanished(changes: RowChanges, readHistory: () => TableHistory): Finding | null {
   const { vanished: count, old: of } = changes;
-  const share = leastShare(count, of, changes);
-  if (changes.isPruned || count < FEWEST_FOR_ALARM || share < WARNING_SHARE) return null;
+  const share = minimumShare(count, of, changes);
+  if (changes.isPruned || count < MIN_FOR_ALARM || share < WARNING_SHARE) return null;
   const history = readHistory();
   // Since an older baseline, retention may have removed every old row, a part each night.
   if (history.untilPrevious?.isPruned === true && history.sincePrevious?.isPruned === true) return null;
@@ -64,8 +64,8 @@ function judgeColumn(column: ColumnChange, changes: RowChanges, readHistory: () 
   const turnedOpaque = now.look === 'opaque' && before.look !== 'opaque';
   // Encryption usually leaves NULL as it is.
   const of = turnedOpaque ? filled : changes.old - changes.vanished;
-  const share = leastShare(count, of, changes);
-  if (count < FEWEST_ROWS || share < WARNING_SHARE || (isVolatile(now) && !turnedOpaque)) return null;
+  const share = minimumShare(count, of, changes);
+  if (count < MIN_ROWS || share < WARNING_SHARE || (isVolatile(now) && !turnedOpaque)) return null;
   const history = readHistory();
   const columnIn = ({ columns }: RowChanges): ColumnChange | undefined =>
     columns.find((one) => one.now.name === now.name);
@@ -81,8 +81,8 @@ function judgeColumn(column: ColumnChange, changes: RowChanges, readHistory: () 
     !(isNew && before.look === 'uniform') &&
     !history.steps.some((step) => !step.isAccepted && columnIn(step.changes)?.before.look === now.look);
   const usual = isBlatant ? findUsual(history, shareOf) : isNew ? null : findUnusual(share, history, shareOf);
-  if (usual === null || (count < FEWEST_FOR_ALARM && !isBlatant)) return null;
-  const isCertain = (isBlatant || usual.steps >= SHORTEST_HISTORY) && (count >= FEWEST_FOR_ALARM || turnedOpaque);
+  if (usual === null || (count < MIN_FOR_ALARM && !isBlatant)) return null;
+  const isCertain = (isBlatant || usual.steps >= SHORTEST_HISTORY) && (count >= MIN_FOR_ALARM || turnedOpaque);
   return { isAlarm: share >= ALARM_SHARE && isCertain && !mayBeMaintenance(column), count, of, usual };
 }
 
@@ -97,7 +97,7 @@ function mayBeMaintenance({ before, now }: ColumnChange): boolean {
 }
 
 /** Subtracts one standard error, so that an unlucky sample does not cross a threshold. */
-function leastShare(count: number, of: number, { isSampled }: RowChanges): number {
+function minimumShare(count: number, of: number, { isSampled }: RowChanges): number {
   const share = count / Math.max(1, of);
   return isSampled ? share - Math.sqrt((share * (1 - share)) / Math.max(1, of)) : share;
 }

@@ -12,7 +12,7 @@ import {
 } from './digests.ts';
 
 /** Fewer rows than this are no evidence of anything. */
-export const FEWEST_ROWS = 5;
+export const MIN_ROWS = 5;
 /** The second anchor is used only if its rows match this much better. */
 const CLEARLY_BETTER = 0.2;
 
@@ -53,7 +53,7 @@ export function matchTables(before: DatabaseCounts, now: DatabaseCounts): Matche
   const has = byName(now.digests);
   return [...byName(before.tables)].flatMap(([name, table]) => {
     const rows = counted.get(name)?.rows;
-    if (rows === undefined || table.rows < FEWEST_ROWS || !isComparedTable(table.name)) return [];
+    if (rows === undefined || table.rows < MIN_ROWS || !isComparedTable(table.name)) return [];
     const old = had.get(name);
     const current = rows === 0 && old !== undefined ? withoutRows(old) : has.get(name);
     const measure = () => (old === undefined || current === undefined ? null : matchTable(old, current));
@@ -75,7 +75,7 @@ function matchTable(before: TableDigests, now: TableDigests): RowChanges | null 
     if (current === undefined) continue;
     if (old.level + current.level > 0 && !old.anchor.every((name) => hashesAlike(before, now, name))) continue;
     const changes = matchSamples({ ...before, ...old }, { ...now, ...current });
-    if (changes.old >= FEWEST_ROWS && (best === null || distanceOf(changes) < distanceOf(best) - CLEARLY_BETTER))
+    if (changes.old >= MIN_ROWS && (best === null || distanceOf(changes) < distanceOf(best) - CLEARLY_BETTER))
       best = changes;
   }
   return best;

@@ -7,12 +7,12 @@ import { isComparedTable, rankAnchors } from './column-roles.ts';
 /** A table is sampled at half to all of this size. The smaller sizes are for databases with many tables. */
 const SAMPLE_SIZES = [128, 64, 32];
 /** Limits the expected digests of one database to about 1 MB. */
-const MOST_CELLS = 250_000;
-const MOST_COLUMNS = 100;
+const MAX_CELLS = 250_000;
+const MAX_COLUMNS = 100;
 /** A second anchor recognises renumbered rows. On larger tables, that rare case is not worth another scan. */
-const MOST_ROWS_FOR_SECOND_ANCHOR = 100_000;
+const MAX_ROWS_FOR_SECOND_ANCHOR = 100_000;
 /** Longer values are returned as their start and a hash. */
-const LONGEST_VALUE = 160;
+const MAX_VALUE_LENGTH = 160;
 
 export interface PlannedColumn extends ListedColumn {
   quoted: string;
@@ -45,7 +45,7 @@ export function planSamples(
     let cells = 0;
     planned = tables
       .map(({ table, columns, count }) => planTable(dialect, table, columns, count, size))
-      .filter((table) => (cells += table.cells) <= MOST_CELLS);
+      .filter((table) => (cells += table.cells) <= MAX_CELLS);
     if (planned.length === tables.length) break;
   }
   return planned;
@@ -61,10 +61,10 @@ function planTable(
   const columns = listed
     .map((column) => ({ ...column, name: toDisplayName(column.name), quoted: dialect.quote(column.name) }))
     .toSorted((a, b) => Number(b.isKey) - Number(a.isKey) || (a.name < b.name ? -1 : 1))
-    .slice(0, MOST_COLUMNS);
+    .slice(0, MAX_COLUMNS);
   const key = columns.filter(({ isKey }) => isKey);
   const others = rankAnchors(columns.filter(({ isKey }) => !isKey)).map((column) => [column]);
-  const isKeyEnough = key.length > 0 && rows > MOST_ROWS_FOR_SECOND_ANCHOR;
+  const isKeyEnough = key.length > 0 && rows > MAX_ROWS_FOR_SECOND_ANCHOR;
   const candidates = [key, ...others].filter(({ length }) => length > 0);
   const anchors = candidates.slice(0, isKeyEnough ? 1 : 2);
   const level = Math.max(0, Math.ceil(Math.log2(rows / size)));
@@ -79,7 +79,7 @@ function planTable(
 export function samplingQuery({ rows: sql }: SqlDialect, tables: readonly PlannedTable[], salt: number): string {
   const textOf = ({ quoted, type }: PlannedColumn): string => sql.text(quoted, type);
   const shorten = (text: string): string =>
-    `CASE WHEN length(${text}) > ${LONGEST_VALUE} THEN concat(substr(${text}, 1, ${LONGEST_VALUE}), ${sql.hash(text)}) ELSE ${text} END`;
+    `CASE WHEN length(${text}) > ${MAX_VALUE_LENGTH} THEN concat(substr(${text}, 1, ${MAX_VALUE_LENGTH}), ${sql.hash(text)}) ELSE ${text} END`;
   const hashOf = (anchor: readonly PlannedColumn[]): string => {
     const only = anchor.length === 1 ? anchor[0] : undefined;
     const fast = only && sql.hashColumn?.(only.quoted, only.type, salt);

@@ -15,7 +15,7 @@ const ROWS = /^(?:INSERT|REPLACE)\b/iu;
 export const INDEX_ON_EXPRESSION =
   /^ {2}(?:UNIQUE )?KEY `(?:[^`]|``)+` \((?:`(?:[^`]|``)+`(?:\(\d+\))?(?: DESC)?,)*\(/u;
 /** Longer lines are row data, or at least nothing that these rules apply to. */
-const LONGEST = 4 * 1024 * 1024;
+const MAX_LENGTH = 4 * 1024 * 1024;
 const NEWLINE = 0x0a;
 
 /** @param laptop the local server that will load the dump */
@@ -59,7 +59,7 @@ class DumpText {
         end === 0 &&
         !this.#isInside &&
         this.#statement === 'none' &&
-        line.length < LONGEST &&
+        line.length < MAX_LENGTH &&
         !ROWS.test(line.toString('latin1', 0, 10))
       ) {
         this.#begun = Buffer.from(line);

@@ -4,7 +4,7 @@ import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
 
 /** pgBackRest rounds the end of a backup down to a second. */
 const ROUNDING_MS = 1000;
-const MOST_SPANS_SHOWN = 4;
+const MAX_SPANS_SHOWN = 4;
 
 const format = (at: number): string => formatUtcDateTime(iso(at));
 
@@ -34,8 +34,8 @@ export function describeCoverage(ranges: readonly CoveredRange[]): string {
     .map(({ from, to }) => [Math.ceil(from / 1000) * 1000, to] as const)
     .flatMap(([from, to]) => (from <= to ? [`${format(from)} to ${format(to)}`] : []));
   if (texts.length === 0) return 'The WAL archive covers no time after a base backup.';
-  const more = texts.length - MOST_SPANS_SHOWN;
-  const shown = texts.slice(-MOST_SPANS_SHOWN).join(', and ');
+  const more = texts.length - MAX_SPANS_SHOWN;
+  const shown = texts.slice(-MAX_SPANS_SHOWN).join(', and ');
   return `The WAL archive covers ${shown}${more > 0 ? ` (earlier ranges not shown: ${more})` : ''}.`;
 }
 

@@ -15,7 +15,7 @@ const PREFIX = 'bs-pg';
 const PREFIXES = [PREFIX, 'bs-my', 'bs-mo', 'bs-re'] as const;
 const SOCKET_BYTES = 103; // The limit is 103 on macOS and 107 on Linux.
 /** Longest possible name of a process-owned folder. */
-const LONGEST_NAME = `${PREFIX}-4194304-${'9'.repeat(10)}-XXXXXX`;
+const MAX_NAME_LENGTH = `${PREFIX}-4194304-${'9'.repeat(10)}-XXXXXX`;
 
 export interface ScratchFolder {
   base: string;
@@ -62,7 +62,7 @@ export function removeLeftoverScratchFolders(dataParent?: string): number {
 function shortTemp(): string {
   if (process.platform === 'win32') return tmpdir(); // Windows has no /tmp and uses no socket.
   const fits = (folder: string): boolean =>
-    Buffer.byteLength(join(folder, LONGEST_NAME, 's', '.s.PGSQL.5432')) <= SOCKET_BYTES;
+    Buffer.byteLength(join(folder, MAX_NAME_LENGTH, 's', '.s.PGSQL.5432')) <= SOCKET_BYTES;
   const folder = [tmpdir(), '/tmp'].find(fits);
   if (folder === undefined) {
     throw new EngineError('refused', `The temporary folder path ${tmpdir()} is too long for a server socket.`, {

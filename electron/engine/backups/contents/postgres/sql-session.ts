@@ -5,7 +5,7 @@ import type { Connection, DatabaseError, Submittable } from 'pg';
 import { errorMessage } from '../../../base/platform/attempt.ts';
 
 /** Maximum size of a result that is buffered in memory. */
-const MOST_BYTES = 16 * 1024 * 1024;
+const MAX_BYTES = 16 * 1024 * 1024;
 
 export interface SqlSessionOptions {
   host: string;
@@ -66,7 +66,7 @@ class Exchange implements Submittable {
   handleDataRow({ fields }: RowMessage): void {
     const row = fields.map((field) => field ?? '\\N').join('\t');
     this.#bytes += row.length;
-    if (this.#bytes <= MOST_BYTES) this.#rows.push(row);
+    if (this.#bytes <= MAX_BYTES) this.#rows.push(row);
   }
 
   handleCopyInResponse(connection: Connection): void {
@@ -75,7 +75,7 @@ class Exchange implements Submittable {
   }
 
   handleReadyForQuery(): void {
-    if (this.#bytes > MOST_BYTES) this.#outcome.fail(new RangeError('the query result is too large (over 16 MiB)'));
+    if (this.#bytes > MAX_BYTES) this.#outcome.fail(new RangeError('the query result is too large (over 16 MiB)'));
     else this.#outcome.answer({ fault: null, text: this.#rows.join('\n') });
   }
 

@@ -12,7 +12,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { FILES } from '../../contents/content.ts';
 import { isDated, seriesPattern } from '../../names/series.ts';
 import { backupFailed, FaultError } from '../../core/fault.ts';
-import type { RepositoryCopy, RepositoryFormat } from '../format.ts';
+import type { RepositoryRestorePoint, RepositoryFormat } from '../format.ts';
 import {
   localRepositoryPath,
   listSnapshots,
@@ -91,7 +91,7 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
   );
 }
 
-async function listArchives(run: BorgRunner, shadow: string): Promise<RepositoryCopy[]> {
+async function listArchives(run: BorgRunner, shadow: string): Promise<RepositoryRestorePoint[]> {
   const indexed = lastTransaction(shadow);
   const { archives } = Archives.parse(JSON.parse(await run(['list', '--json'])));
   // If the last segments are missing, Borg silently rolls back to an earlier state.

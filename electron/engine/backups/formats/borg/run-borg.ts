@@ -14,7 +14,7 @@ import { isBorgPaperKey, openBorgKey } from '../../../keys/key/borg-key.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 /** Large enough for a listing of several million files. */
-const MOST_LISTED_BYTES = 400 * 1024 * 1024;
+const MAX_LISTED_BYTES = 400 * 1024 * 1024;
 const DAMAGE =
   /integrity ?error|checksum mismatch|mismatch|not found in repository|missing|no manifest|not a valid repository|valid configuration|problems found|errors found|check needed|inconsisten|FileNotFoundError|corrupt/iu;
 
@@ -69,7 +69,7 @@ export function borgRunner(repository: string, home: string, hidden: string, con
       cwd,
       env,
       stdin: { file: join(hidden, 'passphrase') },
-      keepBytes: MOST_LISTED_BYTES,
+      keepBytes: MAX_LISTED_BYTES,
     });
     if (stdout.truncated) throw new InconclusiveError('unsupported', 'The archive contains too many files to list.');
     if (ok) return stdout.text;

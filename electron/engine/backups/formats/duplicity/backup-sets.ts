@@ -6,7 +6,7 @@ import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import { FaultError } from '../../core/fault.ts';
-import type { ListedFile } from '../../sources/place.ts';
+import type { ListedFile } from '../../sources/location.ts';
 
 const TIME = String.raw`\d{8}T\d{6}Z`;
 const FILE_NAME = new RegExp(

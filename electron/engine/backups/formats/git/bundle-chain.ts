@@ -11,7 +11,7 @@ import { readCompressed, readOrDescribeFault } from '../../layers/read-compresse
 import { brokenLink, type Chain, type ChainSource, type EarlierBackup, missingLink } from '../chain.ts';
 import { createRepository, gitIn, type GitRunner, PrerequisitesMissing } from './scratch-repository.ts';
 
-const MOST_HEADER_BYTES = 64 * 1024 * 1024;
+const MAX_HEADER_BYTES = 64 * 1024 * 1024;
 const HEAD_REF = 'refs/bundle-head';
 const MISSING = 'the bundle is incremental, and an earlier bundle with its prerequisite commits is missing';
 
@@ -32,7 +32,7 @@ interface Bundle {
 
 /** Returns null if the file does not start with a complete header. */
 export function readBundleHeader(path: string): BundleHeader | null {
-  for (let length = 64 * 1024; length <= MOST_HEADER_BYTES; length *= 4) {
+  for (let length = 64 * 1024; length <= MAX_HEADER_BYTES; length *= 4) {
     const bytes = withFile(openSync(path, 'r'), (file) => readAt(file, 0, length));
     const end = bytes.indexOf('\n\n');
     if (!/^# v[23] git bundle\n/u.test(bytes.toString('latin1', 0, 16))) break;

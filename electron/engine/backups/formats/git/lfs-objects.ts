@@ -12,7 +12,7 @@ import { RestoreFailed } from '../../core/restored.ts';
 import { findLfsPointers, type LfsPointer, listLfsObjects, POINTER_BYTES } from '../../file-types/lfs-pointer.ts';
 import type { GitRunner } from './scratch-repository.ts';
 
-const MOST_SEARCHED_REFS = 50;
+const MAX_SEARCHED_REFS = 50;
 const PACKED_STORE = /(?:^|[/._-])lfs[^/]*\.(?:tar|tgz|zip|7z)[^/]*$/iu;
 const REMEDY = 'Run `git lfs fetch --all` before the backup, and include the lfs/objects folder';
 
@@ -60,7 +60,7 @@ export async function checkLfsObjects(
 }
 
 async function usesLfs(git: GitRunner): Promise<boolean> {
-  const refs = await git('for-each-ref', `--count=${MOST_SEARCHED_REFS}`, '--sort=-committerdate', '--format=%(tree)');
+  const refs = await git('for-each-ref', `--count=${MAX_SEARCHED_REFS}`, '--sort=-committerdate', '--format=%(tree)');
   const trees = new Set(refs.match(/^[0-9a-f]{40,64}$/gmu));
   return trees.size > 0 && (await git('grep', '-l', '-F', 'filter=lfs', ...trees, '--', '*.gitattributes')) !== '';
 }

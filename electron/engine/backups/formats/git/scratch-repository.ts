@@ -25,7 +25,7 @@ export interface GitRunner {
 /** Returns a warning without a trailing full stop, or null. */
 type Fill = (path: string, git: GitRunner, folder: string, context: BackupContext) => Promise<string | null>;
 
-const MOST_PIPED_BYTES = 256 * 1024 * 1024;
+const MAX_PIPED_BYTES = 256 * 1024 * 1024;
 
 /** The repository is missing a bundle's prerequisite commits. */
 export class PrerequisitesMissing extends RestoreFailed {}
@@ -85,7 +85,7 @@ export function gitIn(folder: string, context: BackupContext): GitRunner {
   const run = async (args: readonly string[], first?: readonly string[]): Promise<string> => {
     const { ok, how, stdout, stderr } = await runProgram(context, {
       argv: [...start, ...args],
-      ...(first === undefined ? {} : { before: [[...start, ...first]], keepBytes: MOST_PIPED_BYTES }),
+      ...(first === undefined ? {} : { before: [[...start, ...first]], keepBytes: MAX_PIPED_BYTES }),
       cwd: folder,
       env: { GIT_CONFIG_NOSYSTEM: '1', GIT_CONFIG_GLOBAL: devNull, GIT_ALLOW_PROTOCOL: 'file', LC_ALL: 'C' },
       okExitCodes: args[0] === 'grep' ? [0, 1] : [0],

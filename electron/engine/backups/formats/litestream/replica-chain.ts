@@ -5,7 +5,7 @@
  *   0.5   ltx/LEVEL/FIRST-LAST.ltx (000LEVEL/FIRST-LAST.ltx in an object store), one transaction range per file
  */
 import { basename } from 'node:path';
-import { type FoundFile, listFiles, newestTime } from '../../../base/files/file-access.ts';
+import { type FoundFile, listFiles, latestTime } from '../../../base/files/file-access.ts';
 import { toSlashes } from '../../../base/platform/paths.ts';
 import { faultCorrupt, faultEmpty, type FoundFault } from '../../core/fault.ts';
 
@@ -40,7 +40,7 @@ function listReplica(folder: string): ReplicaFile[] {
 /** Uses the most recently written generation or layout, and never falls back to an older one. */
 export function findChain(folder: string): ReplicaChain | FoundFault {
   const [files] = [...Map.groupBy(listReplica(folder), ({ generation = '' }) => generation).values()].toSorted(
-    (a, b) => newestTime(b) - newestTime(a),
+    (a, b) => latestTime(b) - latestTime(a),
   );
   if (files === undefined) return faultEmpty('the replica is empty: it contains no Litestream files');
   const chain = files[0]?.generation === undefined ? chainOfTransactions(files) : chainOfLogs(files);

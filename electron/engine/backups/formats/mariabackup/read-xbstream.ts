@@ -11,9 +11,9 @@ import { readOrDescribeFault } from '../../layers/read-compressed.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 export const XBSTREAM_MARK = 'XBSTCK01';
-const LONGEST_PATH = 4096;
+const MAX_PATH_LENGTH = 4096;
 /** mariabackup writes at most 10 MiB per chunk. */
-const LONGEST_CHUNK = 256 * 1024 * 1024;
+const MAX_CHUNK_LENGTH = 256 * 1024 * 1024;
 
 type ChunkReader = (name: string, offset: number, bytes: Buffer) => void;
 
@@ -50,7 +50,7 @@ async function readChunks(source: ByteSource, read: ChunkReader): Promise<void> 
     const head = await take(14);
     if (head.toString('latin1', 0, 8) !== XBSTREAM_MARK) throw damaged('invalid chunk magic number');
     const type = head.toString('latin1', 9, 10);
-    const name = (await take(head.readUInt32LE(10), LONGEST_PATH)).toString().replace(/^(?:\.?\/)+/u, '');
+    const name = (await take(head.readUInt32LE(10), MAX_PATH_LENGTH)).toString().replace(/^(?:\.?\/)+/u, '');
     if (name === '' || name.includes('\0') || name.split(/[/\\]/u).includes('..'))
       throw damaged('a file would be written outside the target folder');
     if (type === 'E') {
@@ -64,7 +64,7 @@ async function readChunks(source: ByteSource, read: ChunkReader): Promise<void> 
         'The stream contains an unsupported chunk type. Extract it with mbstream -x, then test the resulting folder.',
       );
     const place = await take(20);
-    const bytes = await take(Number(place.readBigUInt64LE(0)), LONGEST_CHUNK);
+    const bytes = await take(Number(place.readBigUInt64LE(0)), MAX_CHUNK_LENGTH);
     if (crc32(bytes) !== place.readUInt32LE(16)) throw damaged('chunk checksum mismatch');
     // The checksum does not cover the offset. mbstream also rejects non-contiguous chunks.
     const offset = Number(place.readBigUInt64LE(8));

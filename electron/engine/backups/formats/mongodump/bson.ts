@@ -5,9 +5,9 @@
 import { FaultError } from '../../core/fault.ts';
 
 /** The server's document limit is 16 MiB, but oplog entries can be larger. */
-const MOST_BYTES = 48 * 1024 * 1024;
-const LEAST_BYTES = 5;
-const MOST_DEPTH = 200;
+const MAX_BYTES = 48 * 1024 * 1024;
+const MIN_BYTES = 5;
+const MAX_DEPTH = 200;
 
 export class BsonFault extends FaultError {
   override readonly name = 'BsonFault';
@@ -19,13 +19,13 @@ export type BsonValue = string | bigint | boolean | null;
 export function documentLength(bytes: Buffer, at = 0): number {
   if (bytes.length < at + 4) throw new BsonFault('a document is truncated', 'cut-off');
   const length = bytes.readInt32LE(at);
-  if (length < LEAST_BYTES || length > MOST_BYTES) throw new BsonFault(`invalid document length (${length} bytes)`);
+  if (length < MIN_BYTES || length > MAX_BYTES) throw new BsonFault(`invalid document length (${length} bytes)`);
   return length;
 }
 
 /** Validates every element. Strings, integers and booleans are decoded, and all other types map to null. */
 export function readDocument(bytes: Buffer, depth = 0): Map<string, BsonValue> {
-  if (depth > MOST_DEPTH) throw new BsonFault('documents are nested too deeply');
+  if (depth > MAX_DEPTH) throw new BsonFault('documents are nested too deeply');
   const end = documentLength(bytes) - 1;
   if (end + 1 !== bytes.length || bytes[end] !== 0)
     throw new BsonFault('a document does not match its declared length');
@@ -100,7 +100,7 @@ function expressionSize(bytes: Buffer, at: number, end: number): number {
 }
 
 function nested(bytes: Buffer, at: number, end: number, depth: number): number {
-  const length = lengthAt(bytes, at, end, LEAST_BYTES);
+  const length = lengthAt(bytes, at, end, MIN_BYTES);
   readDocument(bytes.subarray(at, at + length), depth + 1);
   return length;
 }

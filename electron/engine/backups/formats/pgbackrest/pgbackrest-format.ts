@@ -10,7 +10,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import type { RepositoryFormat } from '../format.ts';
 import { detectEncryption } from '../../layers/detect-encryption.ts';
-import type { BackupLocation } from '../../sources/place.ts';
+import type { BackupLocation } from '../../sources/location.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
 import { listPgBackRest, readPgBackRest } from './pgbackrest.ts';
 import { withLocalMirror, withReadableRepository } from '../../sources/with-local-mirror.ts';

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import type { BaseBackup } from '../../contents/postgres-files/read-coverage.ts';
-import type { RepositoryCopy } from '../format.ts';
+import type { RepositoryRestorePoint } from '../format.ts';
 import { faultCorrupt, faultEmpty, faultUnproven, type FoundFault } from '../../core/fault.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 
@@ -39,7 +39,7 @@ export interface RepositoryInfo {
   size: number; // Database size in bytes.
   backups: number;
   stopMs: number; // End time of the tested backup, in epoch milliseconds.
-  copies: RepositoryCopy[]; // All backups, oldest first.
+  copies: RepositoryRestorePoint[]; // All backups, oldest first.
   isNewest: boolean;
   /** WAL directory in the stanza's archive. A PostgreSQL upgrade starts a new one. */
   archiveId: string;

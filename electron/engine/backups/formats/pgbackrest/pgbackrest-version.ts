@@ -18,7 +18,7 @@ export type CallPgBackRest = (
 /** Throws InconclusiveError `tool-too-old` if the installed version is older. */
 export async function requirePgBackRestVersion(path: string, call: CallPgBackRest): Promise<void> {
   const own = coerce((await call('version')).stdout.text);
-  const wrote = await newestWriter(path, call);
+  const wrote = await latestWriter(path, call);
   if (own === null || wrote === null || !gt(wrote, own)) return;
   throw new InconclusiveError(
     'tool-too-old',
@@ -28,7 +28,7 @@ export async function requirePgBackRestVersion(path: string, call: CallPgBackRes
 }
 
 /** Each backup.info records the version that wrote it. The file may be encrypted, so it is read through pgBackRest. */
-async function newestWriter(path: string, call: CallPgBackRest): Promise<SemVer | null> {
+async function latestWriter(path: string, call: CallPgBackRest): Promise<SemVer | null> {
   let newest: SemVer | null = null;
   for (const stanza of namesInFolder(join(path, 'backup'))) {
     for (const list of ['backup.info', 'backup.info.copy']) {

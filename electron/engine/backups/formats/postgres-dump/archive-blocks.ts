@@ -11,7 +11,7 @@ import type { ArchiveBytes } from './archive-bytes.ts';
 import type { ArchiveEntry } from './archive-contents.ts';
 import type { ArchiveHead, BlockCompression } from './archive-head.ts';
 import { secondDump } from './archive-tail.ts';
-import { DataLost, DumpDamaged } from './dump-item.ts';
+import { DataLost, CorruptDump } from './dump-item.ts';
 import { unpackBlock } from './unpack-block.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
@@ -41,7 +41,7 @@ export async function* customBlocks(
     if ((await bytes.peek(5)).toString('latin1') === 'PGDMP') throw secondDump();
     const kind = await bytes.takeByte();
     const entry = kind === ROWS || kind === LARGE_OBJECTS ? pending.get(await bytes.takeInt()) : undefined;
-    if (entry === undefined) throw new DumpDamaged('the dump cannot be fully read: a data block header is corrupt');
+    if (entry === undefined) throw new CorruptDump('the dump cannot be fully read: a data block header is corrupt');
     pending.delete(entry.id);
     if (kind === ROWS) {
       yield {
@@ -123,7 +123,7 @@ export async function* tarBlocks(...parts: Parameters<typeof readTar>): AsyncGen
 }
 
 /** tar-stream errors have no class or code, so they are matched by message. */
-async function* mapTarErrors<T>(read: AsyncIterable<T>, Damage = DumpDamaged): AsyncGenerator<T> {
+async function* mapTarErrors<T>(read: AsyncIterable<T>, Damage = CorruptDump): AsyncGenerator<T> {
   try {
     yield* read;
   } catch (thrown) {
@@ -162,7 +162,7 @@ async function* readTar(
         continue;
       }
       if (name !== 'toc.dat')
-        throw new DumpDamaged('the file is a tar archive but not a pg_dump archive: its first member is not toc.dat');
+        throw new CorruptDump('the file is a tar archive but not a pg_dump archive: its first member is not toc.dat');
       entries = await readContents(buffersOf(member));
     } else if (/^blobs.*\.toc$/u.test(name)) {
       for (const { file } of readObjectList(await textOf(buffersOf(member)))) listed.add(file);
@@ -179,7 +179,7 @@ async function* readTar(
   const missing = [...listed].find((name) => !seen.has(name));
   // pg_dump writes restore.sql last.
   if (missing !== undefined || !seen.has('restore.sql'))
-    throw new DumpDamaged(`the dump is truncated: ${missing ?? 'the last file, restore.sql,'} is missing`, 'cut-off');
+    throw new CorruptDump(`the dump is truncated: ${missing ?? 'the last file, restore.sql,'} is missing`, 'cut-off');
 }
 
 /** Each line has the OID and the file name of one large object. */

@@ -1,8 +1,8 @@
 /** A sequential reader for the integers and strings in a pg_dump archive. */
-import { DumpDamaged } from './dump-item.ts';
+import { CorruptDump } from './dump-item.ts';
 
 /** The longest strings in a table of contents are statements, which cannot exceed this size. */
-const LONGEST_TEXT = 1024 * 1024 * 1024;
+const MAX_TEXT_LENGTH = 1024 * 1024 * 1024;
 
 export class ArchiveBytes {
   /** Set from the header. An integer is a sign byte followed by this many bytes, little-endian. */
@@ -31,7 +31,7 @@ export class ArchiveBytes {
 
   async take(count: number): Promise<Buffer> {
     if (this.#bytes.length - this.#at < count && !(await this.#fill(count)))
-      throw new DumpDamaged('the dump is truncated: unexpected end of file', 'cut-off');
+      throw new CorruptDump('the dump is truncated: unexpected end of file', 'cut-off');
     this.#at += count;
     return this.#bytes.subarray(this.#at - count, this.#at);
   }
@@ -52,7 +52,7 @@ export class ArchiveBytes {
   async takeText(): Promise<Buffer | null> {
     const length = await this.takeInt();
     if (length < 0) return null;
-    if (length > LONGEST_TEXT) throw new DumpDamaged('the table of contents is corrupt: a string is too long');
+    if (length > MAX_TEXT_LENGTH) throw new CorruptDump('the table of contents is corrupt: a string is too long');
     return Buffer.from(await this.take(length));
   }
 
@@ -77,8 +77,8 @@ export class ArchiveBytes {
     for (;;) {
       const length = toInt(this.#takeRead(1 + this.intSize) ?? (await this.take(1 + this.intSize)));
       if (length === 0) break;
-      if (length < 0 || length > LONGEST_TEXT)
-        throw new DumpDamaged('the dump is corrupt: a data block has an invalid length');
+      if (length < 0 || length > MAX_TEXT_LENGTH)
+        throw new CorruptDump('the dump is corrupt: a data block has an invalid length');
       // Read in slices, because a corrupt length could otherwise buffer a gigabyte in memory.
       for (let left = length; left > 0; left -= wanted) {
         const count = Math.min(left, wanted);

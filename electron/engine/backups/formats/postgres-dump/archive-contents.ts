@@ -1,7 +1,7 @@
 /** Parses the table of contents of a pg_dump archive. See ReadToc in pg_backup_archiver.c. */
 import type { ArchiveBytes } from './archive-bytes.ts';
 import type { ArchiveHead } from './archive-head.ts';
-import { DataLost, DumpDamaged } from './dump-item.ts';
+import { DataLost, CorruptDump } from './dump-item.ts';
 import { refuseLongStatement } from './statement.ts';
 
 export interface ArchiveEntry {
@@ -30,7 +30,7 @@ const MAX_ENTRIES = 50_000_000;
 
 export async function readArchiveContents(bytes: ArchiveBytes, head: ArchiveHead): Promise<ArchiveEntry[]> {
   const count = await bytes.takeInt();
-  if (count < 0 || count > MAX_ENTRIES) throw new DumpDamaged('the table of contents is corrupt');
+  if (count < 0 || count > MAX_ENTRIES) throw new CorruptDump('the table of contents is corrupt');
   const entries: ArchiveEntry[] = [];
   for (let index = 0; index < count; index += 1) entries.push(await readEntry(bytes, head));
   for (const { sql, type, name } of entries) refuseLongStatement(sql, `the ${type.toLowerCase()} ${name}`);
@@ -46,7 +46,7 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
   await bytes.takeText();
   const name = await text();
   const type = await text();
-  if (id <= 0 || type === null) throw new DumpDamaged('the table of contents is corrupt');
+  if (id <= 0 || type === null) throw new CorruptDump('the table of contents is corrupt');
   if (version >= 11) await bytes.takeInt(); // Section, which the entry order already implies.
   const sql = (await bytes.takeText()) ?? EMPTY;
   await bytes.takeText(); // DROP statement.
@@ -90,6 +90,6 @@ function requireFittingType(type: string, hasDumper: boolean): void {
 async function readDataOffset(bytes: ArchiveBytes, offsetSize: number): Promise<{ hasData: boolean }> {
   const state = await bytes.takeByte();
   await bytes.take(offsetSize);
-  if (state < 1 || state > 3) throw new DumpDamaged('the table of contents is corrupt');
+  if (state < 1 || state > 3) throw new CorruptDump('the table of contents is corrupt');
   return { hasData: state !== 3 };
 }

@@ -1,6 +1,6 @@
 /** Parses the header of a pg_dump archive. See ReadHead in pg_backup_archiver.c. */
 import type { ArchiveBytes } from './archive-bytes.ts';
-import { DumpDamaged, UnknownLayout } from './dump-item.ts';
+import { CorruptDump, UnknownLayout } from './dump-item.ts';
 
 export type BlockCompression = 'none' | 'zlib' | 'lz4' | 'zstd';
 
@@ -21,7 +21,7 @@ export interface ArchiveHead {
 }
 
 export const OLDEST_ARCHIVE_MINOR = 10;
-export const NEWEST_ARCHIVE_MINOR = 16;
+export const LATEST_ARCHIVE_MINOR = 16;
 const COMPRESSIONS = ['none', 'zlib', 'lz4', 'zstd'] as const;
 
 /**
@@ -33,7 +33,7 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
   await bytes.take(5);
   const major = await bytes.takeByte();
   const stated = await bytes.takeByte();
-  if (major !== 1 || stated > NEWEST_ARCHIVE_MINOR)
+  if (major !== 1 || stated > LATEST_ARCHIVE_MINOR)
     throw new UnknownLayout(
       `The dump format is too new for this version of Blackstart (archive version ${major}.${stated}). Upgrade Blackstart, or restore the dump with a matching pg_restore.`,
     );
@@ -47,10 +47,10 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
   const offsetSize = await bytes.takeByte();
   const format = await bytes.takeByte();
   if (![4, 8].includes(bytes.intSize) || ![4, 8].includes(offsetSize) || ![1, 3, 5].includes(format))
-    throw new DumpDamaged('the dump header is corrupt');
+    throw new CorruptDump('the dump header is corrupt');
   const compression =
     version >= 15 ? COMPRESSIONS[await bytes.takeByte()] : (await bytes.takeInt()) === 0 ? 'none' : 'zlib';
-  if (compression === undefined) throw new DumpDamaged('the dump header is corrupt: unknown compression method');
+  if (compression === undefined) throw new CorruptDump('the dump header is corrupt: unknown compression method');
   const madeAt = await readLocalTime(bytes);
   const database = await bytes.takeText();
   const server = await bytes.takeText();

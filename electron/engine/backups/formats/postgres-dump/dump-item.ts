@@ -43,12 +43,12 @@ export function majorVersion(text: string): number | null {
 }
 
 /** The dump itself is at fault. `message` is a clause that is embedded in a longer sentence. */
-export class DumpDamaged extends FaultError {
-  override readonly name = 'DumpDamaged';
+export class CorruptDump extends FaultError {
+  override readonly name = 'CorruptDump';
 }
 
 /** Corruption that pg_restore can skip silently while losing data, so a successful pg_restore does not overrule it. */
-export class DataLost extends DumpDamaged {}
+export class DataLost extends CorruptDump {}
 
 /** The archive version or layout is not supported by this reader. */
 export class UnknownLayout extends InconclusiveError {

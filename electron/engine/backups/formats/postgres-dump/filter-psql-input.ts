@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
-import { DumpDamaged } from './dump-item.ts';
+import { CorruptDump } from './dump-item.ts';
 import { isOwnerChange } from './named-objects.ts';
 import { connectedTo } from './read-sql.ts';
 import { type SqlPiece, SqlSplitter } from './split-sql.ts';
@@ -27,7 +27,7 @@ const NEEDS_SUPERUSER =
 const BYTE_ORDER_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
 const END_OF_STATEMENT = Buffer.from('\n;\n');
 
-/** Throws DumpDamaged if the dump contains a disallowed psql command. */
+/** Throws CorruptDump if the dump contains a disallowed psql command. */
 export async function* filterPsqlInput(
   input: AsyncIterable<Buffer>,
   { canRestrict, isSuperuser }: PsqlFilterOptions,
@@ -70,7 +70,7 @@ export async function* filterPsqlInput(
 function refuseVariables(piece: SqlPiece): void {
   if (piece.type !== 'command' && piece.type !== 'statement' && piece.type !== 'copy') return;
   if (UNSAFE_VARIABLE.test(piece.type === 'command' ? piece.text : piece.sql.toString('latin1')))
-    throw new DumpDamaged(`line ${piece.line} uses a psql variable, which is not expanded in a rehearsal. Update psql`);
+    throw new CorruptDump(`line ${piece.line} uses a psql variable, which is not expanded in a rehearsal. Update psql`);
 }
 
 function needsSuperuser({ sql, line }: Extract<SqlPiece, { type: 'statement' }>): boolean {
@@ -84,5 +84,5 @@ function allowedCommand({ text, line }: Extract<SqlPiece, { type: 'command' }>):
   const database = connectedTo(text);
   if (database !== null && !/\p{Cc}/u.test(database)) return POSTGRES_CLIENT.useDatabase(database);
   const name = /^\\(?:\w{1,20}|[!-~])?/u.exec(text)?.[0] ?? '';
-  throw new DumpDamaged(`line ${line} contains the psql command ${name}, which is not allowed in a rehearsal`);
+  throw new CorruptDump(`line ${line} contains the psql command ${name}, which is not allowed in a rehearsal`);
 }

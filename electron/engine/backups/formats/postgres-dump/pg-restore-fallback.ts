@@ -11,7 +11,7 @@ import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
 import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { withUnpackedFile } from '../../layers/read-compressed.ts';
-import { DataLost, DumpDamaged, UnknownLayout } from './dump-item.ts';
+import { DataLost, CorruptDump, UnknownLayout } from './dump-item.ts';
 import { type DumpOpener, openDump } from './open-dump.ts';
 import { readSqlDump } from './read-sql.ts';
 import { type SqlPiece, SqlSplitter } from './split-sql.ts';
@@ -34,7 +34,7 @@ export async function withDump<T>(
   try {
     return await work(() => openDump(path, context));
   } catch (objection) {
-    const isDamage = objection instanceof DumpDamaged && !(objection instanceof DataLost);
+    const isDamage = objection instanceof CorruptDump && !(objection instanceof DataLost);
     if (!isDamage && !(objection instanceof UnknownLayout)) throw objection;
     const program = POSTGRES_CLIENT.find('pg_restore', context.env);
     const isFolder = statSync(path).isDirectory();
@@ -52,7 +52,7 @@ export async function withDump<T>(
   }
 }
 
-const describeOverruled = ({ detail }: DumpDamaged): string =>
+const describeOverruled = ({ detail }: CorruptDump): string =>
   `pg_restore can restore the dump completely, but the file differs from normal pg_dump output (${detail}). Check the backup job and the storage`;
 
 /** pg_restore opens any path in the table of contents, including paths outside the directory. */
@@ -67,7 +67,7 @@ async function* readOutput(program: string, args: readonly string[], context: Ba
   const silent = new AbortController();
   const host = { ...context, signal: AbortSignal.any([context.signal, silent.signal]) };
   const output = pipeThroughProgram(noInput, program, args, { cwd: context.scratchDir, env: { LC_ALL: 'C' }, host });
-  const failure = new DumpDamaged('pg_restore cannot read the dump');
+  const failure = new CorruptDump('pg_restore cannot read the dump');
   try {
     for (;;) {
       const timer = setTimeout(() => silent.abort(failure), SILENCE_MS);
@@ -97,7 +97,7 @@ async function isComplete(pgRestore: PgRestore): Promise<boolean> {
     const hasEnded = notes.dumps.length === 1 && notes.cutOff === null && !splitter.isOpen;
     return hasEnded && notes.command === null && data.satisfies(list);
   } catch (thrown) {
-    if (thrown instanceof DumpDamaged) return false;
+    if (thrown instanceof CorruptDump) return false;
     throw thrown;
   }
 }

@@ -11,7 +11,7 @@ import { collectRestoreWarnings } from './judge-usable.ts';
 import { DUMP_ROLE } from './scratch-cluster.ts';
 import { startScratchPostgres, type ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 import { ConnectionLost, isDatabaseError } from '../../contents/postgres/sql-session.ts';
-import { DumpDamaged, majorVersion, readToEnd } from './dump-item.ts';
+import { CorruptDump, majorVersion, readToEnd } from './dump-item.ts';
 import { type DumpOpener, HEAD_BYTES, jobsFor, type OpenedDump, openOrFail } from './open-dump.ts';
 import { withDump } from './pg-restore-fallback.ts';
 import { peekable } from './peekable.ts';
@@ -148,7 +148,7 @@ export async function inspectDump(path: string, of: DumpScope, context: BackupCo
     try {
       return await withDump(path, context, async (open) => inspectOpened(await open(), of));
     } catch (thrown) {
-      if (thrown instanceof DumpDamaged) return thrown;
+      if (thrown instanceof CorruptDump) return thrown;
       throw thrown;
     }
   }, context.signal);
@@ -246,7 +246,7 @@ export async function restoreAnyDump(
   try {
     return await withDump(path, context, (open) => restoreOpened({ open, jobs: jobsFor(path) }, of, context, options));
   } catch (thrown) {
-    if (!(thrown instanceof ContentFault || thrown instanceof DumpDamaged)) throw thrown;
+    if (!(thrown instanceof ContentFault || thrown instanceof CorruptDump)) throw thrown;
     const { detail, fault } = thrown instanceof ContentFault ? describeContentFault(thrown, 'dump') : thrown;
     throw new RestoreFailed(detail, fault);
   }

@@ -13,7 +13,7 @@ const RUNS_CODE =
   /^(?:do|call|with|values|update|delete|merge|execute|explain|select(?! (?:\* from )?pg_catalog \. (?:setval|set_config|lo_?\w+|pg_restore_\w+|count) ))\b/u;
 const ROUTINE = /^create (?:or replace )?(?:function|procedure) /u;
 /** Each statement adds about 1 kB to the log. */
-const MOST_TRACED_STATEMENTS = 50_000;
+const MAX_TRACED_STATEMENTS = 50_000;
 /** Continuation lines of a log entry start with a tab. */
 const NESTED_STATEMENT = /CONTEXT: {2}SQL statement "(.*(?:\n\t.*)*)/gu;
 const CALLED_SQL_FUNCTION = /CONTEXT: {2}SQL function "(.*)" (?:during startup|statement \d)/gu;
@@ -71,7 +71,7 @@ export class ProgramWatch {
 
   async #trace(isWanted: boolean, statements: number): Promise<void> {
     if (isWanted) this.#traced += statements;
-    const isOn = isWanted && this.#traced <= MOST_TRACED_STATEMENTS;
+    const isOn = isWanted && this.#traced <= MAX_TRACED_STATEMENTS;
     if (isOn === this.#isTracing) return;
     this.#isTracing = isOn;
     await this.#cluster.switchOnServer('log_parser_stats', isOn ? 'on' : 'off');

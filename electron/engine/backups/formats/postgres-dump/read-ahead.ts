@@ -1,7 +1,7 @@
 /** Decompresses and parses the start of a dump while the single-threaded `initdb` creates the server. */
 import type { DumpItem, DumpItems } from './dump-item.ts';
 
-const MOST_BYTES = 48 * 1024 * 1024;
+const MAX_BYTES = 48 * 1024 * 1024;
 /** Estimated memory overhead per item. */
 const ITEM_BYTES = 256;
 
@@ -16,7 +16,7 @@ export async function readAhead(items: DumpItems, until: Promise<unknown>): Prom
   const settle = (): void => void (state.isWanted = true);
   until.then(settle, settle);
   let next = source.next();
-  for (let bytes = 0; bytes < MOST_BYTES && !state.isWanted; next = source.next()) {
+  for (let bytes = 0; bytes < MAX_BYTES && !state.isWanted; next = source.next()) {
     const result = await next.catch(() => null);
     if (result === null || result.done === true) break;
     held.push(result.value);
@@ -39,6 +39,6 @@ export async function readAhead(items: DumpItems, until: Promise<unknown>): Prom
 
 function sizeOf(item: DumpItem): number {
   // Reading further would claim tables that the other readers should load.
-  if (item.type === 'readers') return MOST_BYTES;
+  if (item.type === 'readers') return MAX_BYTES;
   return ITEM_BYTES + ('bytes' in item ? item.bytes.length : 0) + ('sql' in item ? item.sql.length : 0);
 }

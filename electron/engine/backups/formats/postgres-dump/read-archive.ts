@@ -7,9 +7,9 @@ import type { BackupContext } from '../../core/context.ts';
 import { ArchiveBytes } from './archive-bytes.ts';
 import { customBlocks, folderBlocks, tarBlocks, type ArchiveBlock } from './archive-blocks.ts';
 import { readArchiveContents, type ArchiveEntry } from './archive-contents.ts';
-import { NEWEST_ARCHIVE_MINOR, OLDEST_ARCHIVE_MINOR, readArchiveHead, type ArchiveHead } from './archive-head.ts';
+import { LATEST_ARCHIVE_MINOR, OLDEST_ARCHIVE_MINOR, readArchiveHead, type ArchiveHead } from './archive-head.ts';
 import { readArchiveTail } from './archive-tail.ts';
-import { DumpDamaged, majorVersion, UnknownLayout, type DumpItem, type DumpItems } from './dump-item.ts';
+import { CorruptDump, majorVersion, UnknownLayout, type DumpItem, type DumpItems } from './dump-item.ts';
 import { SharedTables } from './shared-tables.ts';
 import { SqlSplitter } from './split-sql.ts';
 
@@ -17,7 +17,7 @@ export interface Archive {
   format: 'custom' | 'directory' | 'tar';
   head: ArchiveHead;
   entries: readonly ArchiveEntry[];
-  /** Reads every block in full. Throws DumpDamaged if data is missing or corrupt. */
+  /** Reads every block in full. Throws CorruptDump if data is missing or corrupt. */
   items: DumpItems;
   /** Number of unexpected bytes after the last block. Set once `items` is exhausted. */
   extraBytes?: number;
@@ -104,7 +104,7 @@ async function openTar(bytes: ArchiveBytes): Promise<Archive | null> {
   const blocks = tarBlocks(bytes.rest(), async (toc) => {
     const contents = await readContentsFile(toc);
     if (contents === null)
-      throw new DumpDamaged('the file is a tar archive but not a pg_dump archive: toc.dat does not start with PGDMP');
+      throw new CorruptDump('the file is a tar archive but not a pg_dump archive: toc.dat does not start with PGDMP');
     found.push(contents);
     return contents.entries;
   });
@@ -141,9 +141,9 @@ async function readContents(bytes: ArchiveBytes): Promise<Contents | null> {
     bytes.forget();
     return found;
   } catch (thrown) {
-    if (!(thrown instanceof DumpDamaged)) throw thrown;
+    if (!(thrown instanceof CorruptDump)) throw thrown;
     for (
-      let layout = NEWEST_ARCHIVE_MINOR, next = bytes.again();
+      let layout = LATEST_ARCHIVE_MINOR, next = bytes.again();
       layout >= OLDEST_ARCHIVE_MINOR;
       layout -= 1, next = next.again()
     ) {
@@ -161,7 +161,7 @@ async function isLaidOutAs(bytes: ArchiveBytes, layout: number): Promise<boolean
     const head = await readArchiveHead(bytes, layout);
     return head !== null && head.madeAt !== null && (await readArchiveContents(bytes, head)).length > 0;
   } catch (thrown) {
-    if (thrown instanceof DumpDamaged) return false;
+    if (thrown instanceof CorruptDump) return false;
     throw thrown;
   }
 }
@@ -198,9 +198,9 @@ async function* readItems(
   }
   const [missing] = [...open].filter(({ type }) => type !== 'BLOBS');
   if (missing !== undefined)
-    throw new DumpDamaged(`the dump is truncated: the data of ${missing.name} is missing`, 'cut-off');
+    throw new CorruptDump(`the dump is truncated: the data of ${missing.name} is missing`, 'cut-off');
   const [oid] = openObjects;
-  if (oid !== undefined) throw new DumpDamaged(`the dump is truncated: large object ${oid} is missing`, 'cut-off');
+  if (oid !== undefined) throw new CorruptDump(`the dump is truncated: large object ${oid} is missing`, 'cut-off');
   yield* statements.upTo(entries.length);
   yield* statements.last();
 }

@@ -4,7 +4,7 @@
  */
 import { sqlName } from '../../../../contract/quoting.ts';
 import { XORM_FIRST_LINE } from '../xorm-text.ts';
-import { DumpDamaged, type DumpItem } from './dump-item.ts';
+import { CorruptDump, type DumpItem } from './dump-item.ts';
 import { SqlDumpNotes } from './sql-dump-notes.ts';
 import { type SqlPiece, SqlSplitter } from './split-sql.ts';
 
@@ -80,6 +80,6 @@ export function connectedTo(command: string): string | null {
   const name = /^"((?:[^"]|"")*)"/u.exec(words)?.[1]?.replaceAll('""', '"') ?? words.split(/\s/u)[0] ?? '';
   const inString = /^dbname='((?:[^'\\]|\\.)*)'/su.exec(name)?.[1] ?? /^dbname=(\S+)/u.exec(name)?.[1];
   if (name === '-') return null;
-  if (name === '') throw new DumpDamaged('a \\connect command has no database name');
+  if (name === '') throw new CorruptDump('a \\connect command has no database name');
   return inString?.replace(/\\(.)/gsu, '$1') ?? name;
 }

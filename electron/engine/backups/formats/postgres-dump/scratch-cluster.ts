@@ -12,7 +12,7 @@ import { isDuplicate } from './statement-rules.ts';
 
 /** Most dumps use this name for the owner role. */
 export const DUMP_ROLE = 'postgres';
-const MOST_RELOAD_POLLS = 2500;
+const MAX_RELOAD_POLLS = 2500;
 
 export class ScratchCluster {
   /** A requested locale that is not installed and was substituted. */
@@ -118,7 +118,7 @@ export class ScratchCluster {
     orThrow(await this.#admin.run(`ALTER SYSTEM SET ${name} = ${value}`));
     orThrow(await this.#admin.run('SELECT pg_reload_conf()'));
     // Poll, because the reload reaches each session asynchronously through a signal.
-    for (let tries = 0; tries < MOST_RELOAD_POLLS; tries += 1) {
+    for (let tries = 0; tries < MAX_RELOAD_POLLS; tries += 1) {
       if ((await this.#session.run(`SHOW ${name}`)).text === value) return;
       await this.#admin.run('SELECT pg_sleep(0.002)');
     }

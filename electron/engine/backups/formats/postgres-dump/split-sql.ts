@@ -5,7 +5,7 @@
  * bodies), so text inside a value is never mistaken for a statement or command. It operates on bytes and leaves
  * decoding to the server.
  */
-import { DumpDamaged } from './dump-item.ts';
+import { CorruptDump } from './dump-item.ts';
 import { GrowingBytes } from './growing-bytes.ts';
 import { refuseLongStatement } from './statement.ts';
 
@@ -20,7 +20,7 @@ export type SqlPiece =
   | { type: 'command'; text: string; line: number };
 
 /** PostgreSQL limits a protocol message to just under 1 GB. */
-const LONGEST_STATEMENT = 2 ** 30 - 8;
+const MAX_STATEMENT_LENGTH = 2 ** 30 - 8;
 
 const NEWLINE = 0x0a;
 const QUOTE = 0x27;
@@ -64,7 +64,7 @@ export class SqlSplitter {
     this.#escapes = escapes;
   }
 
-  /** Returns the items completed so far. Throws DumpDamaged as soon as a statement exceeds PostgreSQL's size limit. */
+  /** Returns the items completed so far. Throws CorruptDump as soon as a statement exceeds PostgreSQL's size limit. */
   push(chunk: Buffer): SqlPiece[] {
     return this.#read(chunk, false);
   }
@@ -109,8 +109,8 @@ export class SqlSplitter {
 
   #refuseLonger(sql: Buffer, line: number): void {
     refuseLongStatement(sql, line);
-    if (sql.length > LONGEST_STATEMENT)
-      throw new DumpDamaged(
+    if (sql.length > MAX_STATEMENT_LENGTH)
+      throw new CorruptDump(
         `the statement on line ${line} exceeds the PostgreSQL limit of 1 GB. Create the dump without --inserts, or with fewer rows per statement`,
       );
   }

@@ -13,12 +13,12 @@ import type { StatementRunner } from './run-statement.ts';
 import type { ScratchCluster } from './scratch-cluster.ts';
 import { CALLS_OWN_FUNCTION } from './shared-tables.ts';
 
-const LEAST_SPOOL_BYTES = 1024 * 1024;
-const MOST_SPOOL_BYTES = 1024 * 1024 * 1024;
+const MIN_SPOOL_BYTES = 1024 * 1024;
+const MAX_SPOOL_BYTES = 1024 * 1024 * 1024;
 /** Maximum fraction of the free disk space for all spools combined. */
 const SHARE_OF_DISK = 0.05;
 
-type Copy = Extract<DumpItem, { type: 'copy' }>;
+type StoredBackup = Extract<DumpItem, { type: 'copy' }>;
 
 export class SpooledTables {
   readonly #cluster: ScratchCluster;
@@ -46,7 +46,7 @@ export class SpooledTables {
   }
 
   /** Waits for a free session. Returns the spool for the rows, or null if the table must be loaded in order. */
-  async begin(copy: Copy): Promise<RowSpool | null> {
+  async begin(copy: StoredBackup): Promise<RowSpool | null> {
     const table = await this.#independentTable(copy.sql);
     if (table === null || this.#taken.has(table)) return null;
     if (this.#taken.size === 0) this.#idle = await this.#cluster.openMoreSessions(this.#jobs);
@@ -56,10 +56,7 @@ export class SpooledTables {
     const session = this.#idle.pop();
     if (session === undefined) return null;
     const share = Math.floor((freeBytes(this.#folder) * SHARE_OF_DISK) / this.#jobs);
-    const spool = new RowSpool(
-      join(this.#folder, 'rows'),
-      Math.max(LEAST_SPOOL_BYTES, Math.min(MOST_SPOOL_BYTES, share)),
-    );
+    const spool = new RowSpool(join(this.#folder, 'rows'), Math.max(MIN_SPOOL_BYTES, Math.min(MAX_SPOOL_BYTES, share)));
     this.#loading.set(spool, this.#load(copy, spool, session));
     return spool;
   }
@@ -97,7 +94,7 @@ export class SpooledTables {
     return text === '' ? null : text;
   }
 
-  async #load(copy: Copy, spool: RowSpool, session: SqlSession): Promise<void> {
+  async #load(copy: StoredBackup, spool: RowSpool, session: SqlSession): Promise<void> {
     async function* items(): DumpItems {
       yield [copy];
       for await (const bytes of spool.read()) yield [{ type: 'rows', bytes }];

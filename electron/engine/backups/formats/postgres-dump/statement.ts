@@ -1,6 +1,6 @@
 /** A dump statement, parsed only as far as the restore requires. */
 import { InconclusiveError } from '../../core/outcome.ts';
-import { DumpDamaged } from './dump-item.ts';
+import { CorruptDump } from './dump-item.ts';
 import { tokenizeSql, type SqlToken } from './sql-words.ts';
 
 export interface Statement {
@@ -23,16 +23,16 @@ export const isInsert = (sql: Buffer): boolean => /^insert\s/iu.test(sql.toStrin
 export const formatDumpPosition = (at: string | number): string => (typeof at === 'number' ? `line ${at}` : at);
 
 /** Statements other than INSERT are parsed as strings, which takes several times their size in memory. */
-const LONGEST_PARSED_MIB = 64;
+const MAX_PARSED_MIB = 64;
 
 /** @param sql A statement or comment, which may be incomplete. */
 export function refuseLongStatement(sql: Buffer, at: string | number): void {
-  if (sql.length <= LONGEST_PARSED_MIB * 1024 * 1024 || isInsert(sql)) return;
+  if (sql.length <= MAX_PARSED_MIB * 1024 * 1024 || isInsert(sql)) return;
   const place = formatDumpPosition(at);
-  if (sql.includes(0)) throw new DumpDamaged(`the dump is corrupt: the statement in ${place} contains NUL bytes`);
+  if (sql.includes(0)) throw new CorruptDump(`the dump is corrupt: the statement in ${place} contains NUL bytes`);
   throw new InconclusiveError(
     'too-large',
-    `The statement in ${place} exceeds ${LONGEST_PARSED_MIB} MiB, the limit for statements other than INSERT. pg_dump does not normally write statements of this size. Inspect the dump, and restore it with psql on a separate server.`,
+    `The statement in ${place} exceeds ${MAX_PARSED_MIB} MiB, the limit for statements other than INSERT. pg_dump does not normally write statements of this size. Inspect the dump, and restore it with psql on a separate server.`,
   );
 }
 

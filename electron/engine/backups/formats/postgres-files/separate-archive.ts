@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CoveredRange } from '../../../../contract/point-in-time.ts';
-import type { DatedCopy } from '../../../../contract/prove.ts';
+import type { DatedRestorePoint } from '../../../../contract/prove.ts';
 import { createTemporaryFolder, removeAfter } from '../../../base/tool/temporary-folder.ts';
 import { type BaseBackup, readCoverage } from '../../contents/postgres-files/read-coverage.ts';
 import { listWalFolder, openWalFolder, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
@@ -11,7 +11,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { backupFailed } from '../../core/fault.ts';
 import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
-import type { BackupLocation } from '../../sources/place.ts';
+import type { BackupLocation } from '../../sources/location.ts';
 import { isS3Address } from '../../sources/s3/s3-address.ts';
 import { withStoredCredentials } from '../../sources/s3/stored-credentials.ts';
 import { withLocalMirror } from '../../sources/with-local-mirror.ts';
@@ -54,7 +54,7 @@ export async function describeBaseBackup(wal: WalReader, name: string, first: st
 /** @param copies Latest first. */
 export function readSeriesCoverage(
   spec: BackupSpec,
-  copies: readonly DatedCopy[],
+  copies: readonly DatedRestorePoint[],
   place: BackupLocation,
   context: BackupContext,
 ): Promise<CoveredRange[] | Verdict> {

@@ -11,7 +11,7 @@ const MAKES_DATABASE =
 const SKIPPED = /^(?:;|(?:PRAGMA|ANALYZE|REINDEX|SELECT)\b|VACUUM\s*;$)/iu;
 /** `.dump` writes these comments when it cannot read part of the database. */
 const DUMP_ERROR = /\/\*{4,} (?:CORRUPTION )?ERROR/u;
-const SOURCE_DAMAGED =
+const SOURCE_CORRUPT =
   'sqlite3 could not read the entire database when it created this dump, so rows are missing. Check the source database with: sqlite3 FILE "PRAGMA integrity_check"';
 
 /** Returns the number of tables that the dump creates. Throws FaultError if the dump is invalid or truncated. */
@@ -20,7 +20,7 @@ export function readSqliteText(path: string, take: (statement: TextStatement) =>
   let isInTransaction = false;
   for (const statement of splitSqliteText(path)) {
     const { before, sql, line } = statement;
-    if (DUMP_ERROR.test(before) || /^ROLLBACK\b/iu.test(sql)) throw new FaultError(SOURCE_DAMAGED);
+    if (DUMP_ERROR.test(before) || /^ROLLBACK\b/iu.test(sql)) throw new FaultError(SOURCE_CORRUPT);
     if (sql === '') continue;
     if (!statement.isWhole && !sql.startsWith('.'))
       throw new FaultError(`the dump is truncated: it ends in the middle of the statement on line ${line}`, 'cut-off');

@@ -17,7 +17,7 @@ export interface TextStatement {
 }
 
 /** Close to the maximum length of a JavaScript string. */
-const LONGEST_BYTES = 500 * 1024 * 1024;
+const MAX_BYTES = 500 * 1024 * 1024;
 
 /** `.recover` output starts with `.dbconfig`, the only shell command that is skipped. */
 const BLANK = /\s+|--[^\n]*|\/\*.*?\*\/|\.dbconfig defensive off\r?\n/suy;
@@ -81,7 +81,7 @@ function* splitAtSemicolons(path: string): Generator<TextStatement> {
     }
     held.push(Buffer.from(chunk.subarray(from)));
     heldBytes += chunk.length - from;
-    if (heldBytes > LONGEST_BYTES) throw new RangeError(`the statement after line ${firstLine} exceeds 500 MiB`);
+    if (heldBytes > MAX_BYTES) throw new RangeError(`the statement after line ${firstLine} exceeds 500 MiB`);
   }
   yield toStatement(Buffer.concat(held), firstLine, false);
 }

@@ -11,7 +11,7 @@ import { withFile, readAt } from '../../../base/files/file-access.ts';
 const JOURNAL_MAGIC = 'd9d505f920a163d7';
 /** Combined size of the page number, length, checksum and magic around the super-journal name. */
 const AROUND_NAME = 20;
-const LONGEST_NAME = 64 * 1024;
+const MAX_NAME_LENGTH = 64 * 1024;
 
 /** Returns the path of the copy in `folder`. The original is never modified. */
 export function copySqliteFiles(path: string, folder: string): string {
@@ -39,7 +39,11 @@ function stripSuperJournalName(file: number): string | null {
   if (size < AROUND_NAME) return null;
   const end = readAt(file, size - 16, 16);
   const length = end.readUInt32BE(0);
-  if (end.toString('hex', 8) !== JOURNAL_MAGIC || length === 0 || length > Math.min(LONGEST_NAME, size - AROUND_NAME))
+  if (
+    end.toString('hex', 8) !== JOURNAL_MAGIC ||
+    length === 0 ||
+    length > Math.min(MAX_NAME_LENGTH, size - AROUND_NAME)
+  )
     return null;
   const name = readAt(file, size - 16 - length, length).toString('utf8');
   ftruncateSync(file, size - AROUND_NAME - length);

@@ -18,7 +18,7 @@ const ENCRYPTED =
 /** Number of bytes sampled to distinguish encryption from corruption. */
 const SAMPLE_BYTES = 16 * 1024;
 /** A read version above 2 means that an SQLite fork with its own file format wrote the file. */
-const NEWEST_READ_VERSION = 2;
+const LATEST_READ_VERSION = 2;
 
 /**
  * Returns the fault if the file is not a complete database, or null.
@@ -33,7 +33,7 @@ export function checkSqliteHeader(path: string): FoundFault | null {
   if (!(isSqlite && ROOT_PAGES.has(bytes[HEADER_BYTES] ?? 0)) && looksEncrypted(bytes.subarray(HEADER_BYTES), size))
     throw new InconclusiveError('encrypted', ENCRYPTED);
   if (!isSqlite) return faultCorrupt('the file is not an SQLite database: it does not start with "SQLite format 3"');
-  if ((bytes[19] ?? 0) > NEWEST_READ_VERSION)
+  if ((bytes[19] ?? 0) > LATEST_READ_VERSION)
     throw new InconclusiveError(
       'unsupported',
       'This SQLite database uses a newer file format that is not supported. Create the backup as an SQL dump (".dump").',

@@ -16,7 +16,7 @@ const USUAL_NAME = new RegExp(
 const USUAL_FOLDER = new RegExp(String.raw`(?<=^|/)(?:${FOLDERS})/`, 'iu');
 /** Longer than a monthly backup cycle. */
 const OLD_MS = 40 * DAY_MS;
-const MOST_EXCLUDE_PATTERNS = 8;
+const MAX_EXCLUDE_PATTERNS = 8;
 
 /** `likely-full` is overruled if an earlier archive contains the omitted files. */
 export type ArchiveLevel = 'full' | 'likely-full' | 'doubtful' | 'increment';
@@ -67,7 +67,7 @@ export function guessLevel(listings: Listings, name: string): ArchiveLevel {
   if (mixed > 0)
     return mixed < 3 && unusual.length * 4 <= packed.size && !isNamedIncrement ? 'likely-full' : 'increment';
   const kinds = new Set(unusual.map(kindOf)).size;
-  if (unusual.length < packed.size && kinds <= MOST_EXCLUDE_PATTERNS)
+  if (unusual.length < packed.size && kinds <= MAX_EXCLUDE_PATTERNS)
     return isNamedIncrement || unusual.length * 4 > packed.size ? 'doubtful' : 'likely-full';
   return kinds <= 2 && packed.size >= 3 && !isNamedIncrement ? 'doubtful' : 'increment';
 }

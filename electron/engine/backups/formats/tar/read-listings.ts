@@ -14,7 +14,7 @@ import { type Member, readMembers } from './tar-members.ts';
  * In the pax format, only a directory entry shows that the archive is incremental. The search for one stops after this
  * many bytes.
  */
-const MOST_SEARCHED_BYTES = 1024 * 1024;
+const MAX_SEARCHED_BYTES = 1024 * 1024;
 
 export interface Listings {
   /** The ctime of each directory. Empty for a non-incremental archive. */
@@ -54,7 +54,7 @@ export async function readListings(path: string, context: BackupContext): Promis
       return take;
     }
     searched += member.isPax && listings.folders.size === 0 ? member.stored + 1024 : 0;
-    const isOrdinary = member.type === 'folder' || member.changedMs === undefined || searched > MOST_SEARCHED_BYTES;
+    const isOrdinary = member.type === 'folder' || member.changedMs === undefined || searched > MAX_SEARCHED_BYTES;
     if (isOrdinary || listings.folders.has(parentOf(name))) throw new EndOfListings();
     listings.unlisted.add(name);
     return null;

@@ -3,7 +3,7 @@ import type { ContentSink } from '../../core/file-pass.ts';
 import { TarFault } from './tar-fault.ts';
 
 const BLOCK = 512;
-const MOST_MAP_BYTES = 64 * 1024 * 1024;
+const MAX_MAP_BYTES = 64 * 1024 * 1024;
 
 /**
  * @param map Alternating offsets and lengths of the stored regions, or null if the map precedes the content as text.
@@ -50,7 +50,7 @@ class LeadingMap {
   take(chunk: Buffer): [number[] | null, Buffer] {
     for (const [at, byte] of chunk.entries()) {
       if (this.#isWhole && this.#bytes % BLOCK === 0) return [this.#numbers.slice(1), chunk.subarray(at)];
-      if (++this.#bytes > MOST_MAP_BYTES) throw wrongMap();
+      if (++this.#bytes > MAX_MAP_BYTES) throw wrongMap();
       if (this.#isWhole) continue;
       if (byte === 0x0a) this.#numbers.push(Number(this.#line));
       this.#line = byte === 0x0a ? '' : this.#line + String.fromCharCode(byte);

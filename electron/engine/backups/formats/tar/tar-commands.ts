@@ -1,5 +1,5 @@
 /** Builds the tar command for a manual extraction. */
-import { feed, type StockInput, type StockProgram } from '../../commands/stock-command.ts';
+import { feed, type PrintedInput, type PrintedProgram } from '../../commands/stock-command.ts';
 
-export const extractTar = (input: StockInput, folder: string, ...options: string[]): StockProgram =>
+export const extractTar = (input: PrintedInput, folder: string, ...options: string[]): PrintedProgram =>
   feed(input, ['tar', '--extract', '--ignore-zeros', ...options, '--file=-', `--directory=${folder}`]);

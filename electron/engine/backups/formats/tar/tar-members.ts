@@ -11,7 +11,7 @@ import { TarFault } from './tar-fault.ts';
 const BLOCK = 512;
 const EMPTY_BLOCK = Buffer.alloc(BLOCK);
 /** Long names and pax records are normally only a few kilobytes. */
-const MOST_HEADER = 16 * 1024 * 1024;
+const MAX_HEADER = 16 * 1024 * 1024;
 
 const cutOff = (): TarFault => new TarFault('it ends in the middle of a member', 'cut-off');
 
@@ -191,7 +191,7 @@ async function passContent(source: ByteSource, size: number, take: ContentSink |
 }
 
 async function takeContent(source: ByteSource, size: number): Promise<Buffer> {
-  if (size > MOST_HEADER) throw new TarFault('a header is too large');
+  if (size > MAX_HEADER) throw new TarFault('a header is too large');
   const chunks: Buffer[] = [];
   await passContent(source, size, (chunk) => void chunks.push(Buffer.from(chunk)));
   return Buffer.concat(chunks);

@@ -17,7 +17,7 @@ const HOW_TO_INSTALL =
     ? 'Install 7-Zip, and add its folder to the PATH.'
     : "Install the 7zip package, or add 7zz to the kit's toolbox.";
 /** Large enough for a listing of a million files. */
-const MOST_LISTED_BYTES = 400 * 1024 * 1024;
+const MAX_LISTED_BYTES = 400 * 1024 * 1024;
 
 export interface Archive {
   type: 'zip' | '7z';
@@ -76,7 +76,7 @@ export function sevenZipCall(
 }
 
 export async function listArchive(archive: Archive, context: BackupContext): Promise<ArchiveListing | FoundFault> {
-  const outcome = await runSevenZip(archive, ['l', '-slt'], context, { keepBytes: MOST_LISTED_BYTES });
+  const outcome = await runSevenZip(archive, ['l', '-slt'], context, { keepBytes: MAX_LISTED_BYTES });
   if (!outcome.ok) return faultOfSevenZip(outcome);
   if (outcome.stdout.truncated)
     throw new InconclusiveError('unsupported', 'The archive contains too many files to list. Test it with: 7zz t');

@@ -78,7 +78,7 @@ function isFolderIn(folder: string, path: string): boolean {
 function chooseContent(staged: Staged, { backup: { only }, known_as: path }: StageRequest): Content {
   if (staged.kind !== 'files') return { top: '', names: staged.file === null ? null : [staged.file] };
   if (staged.paths === null)
-    return { top: only === '.' ? '' : findFolderOfPlace(staged, plainPath(path) ?? ''), names: null };
+    return { top: only === '.' ? '' : findFolderOfTarget(staged, plainPath(path) ?? ''), names: null };
   const depthOf = (one: string): number => one.split('/').length;
   const least = staged.paths.reduce((depth, one) => Math.min(depth, depthOf(one)), Infinity);
   const paths = staged.paths.filter((one) => depthOf(one) === least);
@@ -95,7 +95,7 @@ function chooseContent(staged: Staged, { backup: { only }, known_as: path }: Sta
  * Finds the target folder inside the backup, whose paths can be absolute, relative to the parent folder, or relative to
  * the folder itself.
  */
-function findFolderOfPlace({ folder, way }: Staged, path: string): string {
+function findFolderOfTarget({ folder, way }: Staged, path: string): string {
   const chain: string[] = [];
   for (let at = ''; ;) {
     const [name, ...others] = readdirSync(join(folder, at));

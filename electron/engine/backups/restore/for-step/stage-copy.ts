@@ -1,6 +1,6 @@
 /** Reads a backup in full through all layers, evaluates it, and prepares the input files for the standard commands. */
 import { EngineError } from '../../../../contract/errors.ts';
-import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/prove.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
@@ -32,7 +32,7 @@ import { toDisplayName } from '../../contents/count-tables.ts';
 interface Choice {
   order: StageRequest;
   backup: RecognisedBackup;
-  copy: DatedCopy;
+  copy: DatedRestorePoint;
   time: string | undefined;
 }
 
@@ -144,7 +144,7 @@ function describeInput(
   const madeAt = (evidence.dated_by === BY_FILE_TIME ? null : evidence.made_at) ?? copy.made_at;
   const dataAt = iso(Math.min(Date.parse(madeAt), ...staged.way.flatMap(({ madeMs }) => madeMs ?? [])));
   const { evidence: inner = {} } = staged.way.at(-1) ?? {};
-  const newest = newestOf(staged, order, now, inner.recovered_to !== undefined);
+  const newest = latestOf(staged, order, now, inner.recovered_to !== undefined);
   const hasPassphrase = order.backup.cipher !== undefined;
   const way = printOpening({ at, source: backup.source, hasPassphrase, way: staged.way }, 'restored');
   const { noteOnFolder = [] } = FORMATS[staged.way.at(-1)?.engine ?? 'folder'];
@@ -185,7 +185,7 @@ function describePart(staged: Staged, madeAt: string): string[] {
   ];
 }
 
-function newestOf(
+function latestOf(
   staged: Staged,
   { newest: query }: StageRequest,
   now: number,

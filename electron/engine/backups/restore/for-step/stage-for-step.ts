@@ -4,7 +4,7 @@
  */
 import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
-import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/prove.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { verdictFromError } from '../../core/finding-of.ts';
@@ -96,7 +96,7 @@ async function withNameForPath(request: StageRequest, context: BackupContext): P
 }
 
 /** restic snapshots are named by their short ID. */
-function isMeant({ name }: DatedCopy, { copy = '' }: StageRequest): boolean {
+function isMeant({ name }: DatedRestorePoint, { copy = '' }: StageRequest): boolean {
   return (
     ['', 'latest', name].includes(copy) || isPath(copy) || (/^[\da-f]{8,64}$/u.test(copy) && copy.slice(0, 8) === name)
   );
@@ -115,7 +115,7 @@ function explain(thrown: unknown, { signal }: BackupContext): Verdict {
 interface Selection {
   backup: RecognisedBackup;
   /** Best first. */
-  copies: [DatedCopy, ...DatedCopy[]];
+  copies: [DatedRestorePoint, ...DatedRestorePoint[]];
   time: string | undefined;
 }
 

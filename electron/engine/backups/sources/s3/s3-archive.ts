@@ -14,7 +14,7 @@ const ARCHIVES: ReadonlySet<string> = new Set([
   'DEEP_COLD_ARCHIVE',
 ]);
 /** Maximum number of objects to query individually. */
-const MOST_ASKED = 50;
+const MAX_ASKED = 50;
 
 export interface ArchivedObject {
   /** The storage class, or the Intelligent-Tiering tier (ARCHIVE_ACCESS or DEEP_ARCHIVE_ACCESS). */
@@ -65,7 +65,7 @@ export async function findArchived(
   objects: readonly StoredObject[],
   now: number,
 ): Promise<{ key: string; archived: ArchivedObject } | null> {
-  for (const { key } of objects.filter(({ storageClass }) => ARCHIVES.has(storageClass)).slice(0, MOST_ASKED)) {
+  for (const { key } of objects.filter(({ storageClass }) => ARCHIVES.has(storageClass)).slice(0, MAX_ASKED)) {
     const head = await store.head(key);
     const archived = head === null ? null : archiveStateNow(head, now);
     if (archived !== null) return { key, archived };

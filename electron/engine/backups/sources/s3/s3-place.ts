@@ -3,7 +3,7 @@ import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { BackupContext } from '../../core/context.ts';
-import type { BackupLocation, ListedFile } from '../place.ts';
+import type { BackupLocation, ListedFile } from '../location.ts';
 import { listedPrefix, matchesAddress, readS3Address, writeS3Address } from './s3-address.ts';
 import type { S3Store } from './s3-store.ts';
 

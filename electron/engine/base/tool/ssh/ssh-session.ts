@@ -9,7 +9,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { HostKey } from '../../../../contract/host-key.ts';
 import { toolEnvironment } from '../environment.ts';
 import { findProgram } from '../find-program.ts';
-import { PLACE_OPTION } from '../../../../contract/ssh-place.ts';
+import { TARGET_OPTION } from '../../../../contract/ssh-place.ts';
 import { type Session, startSession } from '../start-session.ts';
 import { loginVariables, writeClientConfig } from './client-config.ts';
 import { type ConnectFailure, explainFailure } from './connect-failure.ts';
@@ -35,7 +35,7 @@ export function startSshSession(login: SshLogin, command: string): SshSession {
   const { destination, processEnv, accepted } = login;
   if (process.platform === 'win32')
     throw new EngineError('refused', 'SSH hosts are not supported on Windows.', { hint: 'Run Blackstart in WSL.' });
-  const stage = readSshStage(['ssh', PLACE_OPTION, ...login.options, '--', destination, command]);
+  const stage = readSshStage(['ssh', TARGET_OPTION, ...login.options, '--', destination, command]);
   if ('problem' in stage) throw new EngineError('refused', stage.problem);
   const env = { ...toolEnvironment(processEnv, []), ...loginVariables(processEnv), SSH_ASKPASS_REQUIRE: 'never' };
   const found = findProgram('ssh', env, '/');

@@ -1,5 +1,5 @@
 /** Parses the SSH command for a remote target: `ssh MARK [-J JUMP] [-p PORT] [-i KEY] -- DESTINATION LINE`. */
-import { PLACE_OPTION } from '../../../../contract/ssh-place.ts';
+import { TARGET_OPTION } from '../../../../contract/ssh-place.ts';
 
 export interface SshStage {
   destination: string;
@@ -21,13 +21,13 @@ const OPTIONS = new Map([
 ]);
 
 export function hasSshTarget([program, mark]: readonly string[]): boolean {
-  return program === 'ssh' && mark?.startsWith(PLACE_OPTION) === true;
+  return program === 'ssh' && mark?.startsWith(TARGET_OPTION) === true;
 }
 
 export function readSshStage(argv: readonly string[]): SshStage | { problem: string } {
   const [end, destination = '', line = ''] = argv.slice(-3);
   const given = argv.slice(2, -3);
-  const misshapen = { problem: `${PLACE_OPTION} is reserved for commands that Blackstart generates for a target.` };
+  const misshapen = { problem: `${TARGET_OPTION} is reserved for commands that Blackstart generates for a target.` };
   if (end !== '--' || given.length % 2 !== 0) return misshapen;
   if (!DESTINATION.test(destination))
     return { problem: `${JSON.stringify(destination)} is not a valid host address. Use USER@HOST.` };

@@ -25,7 +25,7 @@ const Login = z.looseObject({
 });
 /** Field names that various tools use for the session expiry. */
 const EXPIRIES = ['x_security_token_expires', 'aws_session_expiration', 'aws_expiration', 'expiration'];
-const MOST_SOURCES = 10;
+const MAX_SOURCES = 10;
 
 /** AWS tools split a profile across two files in the same folder. */
 export function judgeAws(text: string, check: CredentialCheck): ProbeResult {
@@ -94,7 +94,7 @@ function judgeProfile(check: AwsCheck, profile: string, depth: number): ProbeRes
     }
     case 'role': {
       const source = values.get('source_profile');
-      if (source === undefined || depth === MOST_SOURCES)
+      if (source === undefined || depth === MAX_SOURCES)
         return unknown('online-only', `Profile ${profile} has no keys on this laptop. ${advice}.`, evidence);
       const found = source === profile ? judgePair(profile, values, check) : judgeProfile(check, source, depth + 1);
       return {

@@ -5,10 +5,10 @@ import { basename, relative } from 'node:path';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import { sizeBytes } from '../../../../contract/scalars.ts';
 import { pluralize, formatBytes } from '../../../../contract/wording.ts';
-import { listFiles, type FoundFile, newestTime } from '../../../base/files/file-access.ts';
+import { listFiles, type FoundFile, latestTime } from '../../../base/files/file-access.ts';
 import { ageSeconds, judgeAge, ageFault } from '../../../backups/core/age.ts';
 import { hashFile } from '../../../base/files/hash-file.ts';
-import { judgeCopySchedule } from '../../../backups/core/schedule.ts';
+import { judgeBackupSchedule } from '../../../backups/core/schedule.ts';
 import { normalizeDigest, matchesChecksum, readChecksumFile, reportChecking } from '../../../backups/core/sums.ts';
 import { toSlashes } from '../../../base/platform/paths.ts';
 import { InconclusiveError, warn, fail, pass } from '../../../backups/core/outcome.ts';
@@ -23,7 +23,7 @@ export const probeDir: ProbeRunner<'dir'> = async (probe, context) => {
   const files = listFiles(path);
   const size = files.reduce((sum, file) => sum + file.size, 0);
   if (files.length === 0) return fail(`Folder ${path} contains no files.`, { path, files: 0 });
-  const newest = newestTime(files);
+  const newest = latestTime(files);
   const evidence: Evidence = { path, files: files.length, size, age_s: ageSeconds(newest, context.clock.now()) };
   const least = probe.min_size === undefined ? 1 : sizeBytes(probe.min_size);
   if (size < least)
@@ -43,7 +43,7 @@ export const probeDir: ProbeRunner<'dir'> = async (probe, context) => {
   }
   // Schedule and retention problems are only warnings, because the existing backups are intact.
   const times = files.map((file) => file.mtimeMs);
-  const copies = judgeCopySchedule(probe, times, context.clock.now());
+  const copies = judgeBackupSchedule(probe, times, context.clock.now());
   const found = { ...evidence, ...copies.evidence, ...(sums === null ? {} : { checked: sums.checked }) };
   if (copies.warnings.length > 0) return warn(`${basename(probe.path)}: ${copies.warnings.join(' ')}`, found);
   const matching = sums === null ? '' : `; ${pluralize(sums.checked, 'checksum matches', 'checksums match')}`;

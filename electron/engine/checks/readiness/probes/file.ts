@@ -6,7 +6,7 @@ import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { sizeBytes } from '../../../../contract/scalars.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { ageSeconds, judgeAge, ageFault } from '../../../backups/core/age.ts';
-import { judgeCopySchedule } from '../../../backups/core/schedule.ts';
+import { judgeBackupSchedule } from '../../../backups/core/schedule.ts';
 import {
   normalizeDigest,
   matchesChecksum,
@@ -42,7 +42,7 @@ export const probeFile: ProbeRunner<'file'> = async (probe, context) => {
   if (!age.ok) return ageFault(age, evidence);
   const { fault, weakness } = await judgeContent(probe, path, evidence, context);
   if (fault !== null) return fault;
-  const copies = judgeCopySchedule(probe, [state.mtimeMs], context.clock.now());
+  const copies = judgeBackupSchedule(probe, [state.mtimeMs], context.clock.now());
   const found = { ...evidence, ...copies.evidence };
   const warnings = [
     ...(copies.warnings.length === 0 ? [] : [`${basename(path)}: ${copies.warnings.join(' ')}`]),

@@ -12,7 +12,7 @@ import { throwS3Fault } from '../../../backups/sources/s3/s3-faults.ts';
 import { type ObjectListing, listDeletedObjects, listMatchingObjects } from '../../../backups/sources/s3/s3-listing.ts';
 import type { ObjectHead, S3Store } from '../../../backups/sources/s3/s3-store.ts';
 import { withS3 } from '../../../backups/sources/s3/with-s3.ts';
-import { judgeCopySchedule } from '../../../backups/core/schedule.ts';
+import { judgeBackupSchedule } from '../../../backups/core/schedule.ts';
 import { normalizeDigest } from '../../../backups/core/sums.ts';
 import { InconclusiveError, warn, fail, unknown, pass } from '../../../backups/core/outcome.ts';
 import type { ProbeContext, ProbeRunner } from '../probe.ts';
@@ -20,7 +20,7 @@ import type { ProbeContext, ProbeRunner } from '../probe.ts';
 type S3Probe = ProbeOf<'s3-object'>;
 
 /** Above this count, object versions are not listed, because that would take too many paginated requests. */
-const MOST_LISTED = 20_000;
+const MAX_LISTED = 20_000;
 
 /**
  * Fails on a problem with the object. Returns `unknown` if the store is unreachable, denies access or does not provide
@@ -206,8 +206,8 @@ async function judgeOtherCopies(
   listing: ObjectListing,
 ): Promise<ProbeResult> {
   const now = context.clock.now();
-  const copies = judgeCopySchedule(probe, listing.times, now);
-  const deletions = listing.times.length > MOST_LISTED ? null : await listDeletedObjects(store, address);
+  const copies = judgeBackupSchedule(probe, listing.times, now);
+  const deletions = listing.times.length > MAX_LISTED ? null : await listDeletedObjects(store, address);
   const newer = deletions?.newest ?? null;
   if (newer !== null && newer.writtenMs > head.modifiedMs)
     return fail(

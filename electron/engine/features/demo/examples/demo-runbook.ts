@@ -21,7 +21,7 @@ import { readSample, SAMPLE, type Sample, sampleFolder } from './sample.ts';
 import { canRunPostgres } from './sample-backup.ts';
 import { describeSampleBackup, listSampleChecks } from './sample-checks.ts';
 
-type Place = Pick<DataFolderOptions, 'dataDir' | 'env'>;
+type Target = Pick<DataFolderOptions, 'dataDir' | 'env'>;
 
 export interface DerivedDemo {
   /** The example's own runbook. */
@@ -37,7 +37,7 @@ const DISCLAIMER = 'This is a demo on sample data. Steps that need a cluster or 
 const BUILT_INS = /^(?:run_dir|data_dir|runbook_dir|blackstart|next_update|row\..*|scratch\.place_.*)$/u;
 
 /** Returns null if the id is not that of an example's demo. */
-export function findDemoRunbook(place: Place, id: string): DerivedDemo['source'] | null {
+export function findDemoRunbook(place: Target, id: string): DerivedDemo['source'] | null {
   const example = exampleOfDemo(id);
   if (example === undefined) return null;
   const { source, runbook } = deriveDemo(place, example);
@@ -45,7 +45,7 @@ export function findDemoRunbook(place: Place, id: string): DerivedDemo['source']
 }
 
 /** @throws EngineError `not-found` if the sample data has not been created. */
-export function deriveDemo(place: Place, example: Example): DerivedDemo {
+export function deriveDemo(place: Target, example: Example): DerivedDemo {
   const sample = readSample(sampleFolder(place.dataDir, example));
   if (sample === null)
     throw new EngineError('not-found', `The sample data for ${example} has not been created.`, {

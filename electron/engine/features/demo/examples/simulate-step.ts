@@ -15,9 +15,9 @@ export function flowOf({ id, budget, when, teardown, restores_service }: StepBlo
 /**
  * The result is built from an allowlist of fields. It has no assertion, undo, fallback, task or call, which an operator
  * could otherwise trigger on a simulated step.
- * @param provenBy What the step needs to run.
+ * @param verifiedBy What the step needs to run.
  */
-export function simulateStep({ system, checks }: Runbook, step: Step, provenBy: string): StepBlock {
+export function simulateStep({ system, checks }: Runbook, step: Step, verifiedBy: string): StepBlock {
   // No cluster is pinned, so the commands must not refer to a pinned context.
   const unpinned = new ResolvedTargets(system?.definition ?? null, 'check');
   const block = step.written === undefined ? step.block : compileStep(step.written, unpinned);
@@ -26,7 +26,7 @@ export function simulateStep({ system, checks }: Runbook, step: Step, provenBy: 
     at: block.at && { name: block.at.name, title: block.at.title },
     point_of_no_return: block.point_of_no_return,
     modes: SIMULATED,
-    proven_by: provenBy,
+    proven_by: verifiedBy,
   };
   const showing = (run: string[] | undefined): StepBlock =>
     run === undefined ? { ...common, kind: 'manual', confirm: step.title } : { ...common, kind: 'run', run };

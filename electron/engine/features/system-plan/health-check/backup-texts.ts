@@ -14,12 +14,12 @@ export interface KnownPage {
   text: string;
 }
 
-const LONGEST_TEXT = 80;
-const MOST_COLUMNS = 200;
-const MOST_SEARCHED_COLUMNS = 2_000;
+const MAX_TEXT_LENGTH = 80;
+const MAX_COLUMNS = 200;
+const MAX_SEARCHED_COLUMNS = 2_000;
 const COLUMNS_PER_QUERY = 100;
 const ROWS_PER_COLUMN = 100;
-const MOST_FILES = 2_000;
+const MAX_FILES = 2_000;
 const LARGEST_FILE = 256 * 1024;
 
 const TEXT_TYPE = /char|text|string|^$/u;
@@ -61,11 +61,11 @@ export async function sampleDatabase(
   query: RestoredQuery,
 ): Promise<{ tables: string[]; texts: string[]; pages: KnownPage[] }> {
   const { tables, columns } = await listTextColumns(dialect, query);
-  const json = (value: string): string => dialect.json(value, LONGEST_TEXT);
+  const json = (value: string): string => dialect.json(value, MAX_TEXT_LENGTH);
   const selects = columns
     .filter(({ table, name }) => !isTransientTable(table) && !SEEDED_TABLE.test(table) && !SECRET_COLUMN.test(name))
     .toSorted((a, b) => Number(SHOWN_COLUMN.test(b.name)) - Number(SHOWN_COLUMN.test(a.name)))
-    .slice(0, MOST_COLUMNS)
+    .slice(0, MAX_COLUMNS)
     .map(({ from, quoted }) => `SELECT ${json(quoted)} AS v FROM ${from} LIMIT ${ROWS_PER_COLUMN}`);
   const known = recogniseDatabase(tables, '');
   const select = KNOWN_PAGES[known?.application.name ?? '']?.(known?.prefix ?? '', json);
@@ -75,7 +75,7 @@ export async function sampleDatabase(
 }
 
 export function sampleFileNames({ list }: RestoredFiles): string[] {
-  return list.slice(0, MOST_FILES).map(({ name }) => posix.basename(name));
+  return list.slice(0, MAX_FILES).map(({ name }) => posix.basename(name));
 }
 
 export async function isInDatabase(text: string, dialect: SqlDialect, query: RestoredQuery): Promise<boolean> {
@@ -83,7 +83,7 @@ export async function isInDatabase(text: string, dialect: SqlDialect, query: Res
   const pattern = text.replace(/[^A-Za-z\d ]/gu, '_');
   const { columns } = await listTextColumns(dialect, query);
   const selects = columns
-    .slice(0, MOST_SEARCHED_COLUMNS)
+    .slice(0, MAX_SEARCHED_COLUMNS)
     .map(
       ({ from, quoted }) =>
         `SELECT ${dialect.json(quoted, 20_000)} AS v FROM ${from} WHERE ${quoted} LIKE '%${pattern}%' LIMIT 3`,
@@ -94,7 +94,7 @@ export async function isInDatabase(text: string, dialect: SqlDialect, query: Res
 export async function isInFiles(text: string, files: RestoredFiles, folder: string): Promise<boolean> {
   const inside = files.list.filter(({ name }) => folder === '' || name.startsWith(`${folder}/`));
   if (inside.some(({ name }) => name.slice(folder.length).includes(text))) return true;
-  const names = inside.flatMap(({ name, size }) => (size <= LARGEST_FILE ? name : [])).slice(0, MOST_FILES);
+  const names = inside.flatMap(({ name, size }) => (size <= LARGEST_FILE ? name : [])).slice(0, MAX_FILES);
   const root = await files.onDisk(names);
   return names.some((name) => readFileSync(join(root, name)).includes(text));
 }

@@ -19,8 +19,8 @@ export interface ProposedHealthCheck {
 }
 
 const SHORTEST_TEXT = 6;
-const MOST_ORIGINS = 3;
-const MOST_LINKS = 5;
+const MAX_ORIGINS = 3;
+const MAX_LINKS = 5;
 /** A link with a query string or a verb may change something. */
 const LINK = /href=["'](\/(?!\/)[\w/-]+)["']/gu;
 const ACTION = /log.?(?:in|out)|sign|regist|delete|remove|reset|install|admin|cart|subscri|setup|cron/iu;
@@ -46,7 +46,7 @@ export async function proposeHealthCheck(evidence: HealthEvidence): Promise<Prop
     .map(({ path, text }) => ({ path, text: plainPartOf(text) }))
     .filter(({ text }) => text !== '');
   let reached: string | null = null;
-  for (const origin of origins.slice(0, MOST_ORIGINS)) {
+  for (const origin of origins.slice(0, MAX_ORIGINS)) {
     if (readPage === null) break;
     const known = await findKnownPage(origin, pages, readPage);
     const front = known === null ? await readPage(`${origin}/`) : null;
@@ -77,7 +77,7 @@ async function findText(front: LivePage, { texts, config }: HealthEvidence, read
   const telling = [...new Set(texts.map(plainPartOf))].filter(isTelling);
   const links = [...new Set([...front.body.matchAll(LINK)].map(([, path = '']) => path))];
   const urls = links.filter((path) => !ACTION.test(path)).map((path) => new URL(path, front.url).href);
-  for (const url of [front.url, ...urls.slice(0, MOST_LINKS)]) {
+  for (const url of [front.url, ...urls.slice(0, MAX_LINKS)]) {
     const page = url === front.url ? front : await readPage(url);
     if (page?.status !== 200) continue;
     const shown = visibleText(page.body);

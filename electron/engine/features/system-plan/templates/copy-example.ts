@@ -34,7 +34,7 @@ export interface OpenValue {
 }
 
 /** A longer name would make the runbook ids too long. */
-const LONGEST_NAME = 30;
+const MAX_NAME_LENGTH = 30;
 
 export function listExamples(): { name: string; title: string }[] {
   const root = findInstallation().runbooks;
@@ -48,9 +48,9 @@ export function listExamples(): { name: string; title: string }[] {
 
 /** @throws EngineError `usage` if the system name is invalid. */
 export function copyExample(example: string, system: string, author: Author): ExampleCopy {
-  if (!Id.safeParse(system).success || system.length > LONGEST_NAME || system === example)
+  if (!Id.safeParse(system).success || system.length > MAX_NAME_LENGTH || system === example)
     throw new EngineError('usage', `"${system}" is not a valid name for the copy.`, {
-      hint: `Choose a new name with at most ${LONGEST_NAME} lowercase letters, digits and hyphens, such as shop.`,
+      hint: `Choose a new name with at most ${MAX_NAME_LENGTH} lowercase letters, digits and hyphens, such as shop.`,
     });
   const folder = join(findInstallation().runbooks, example);
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(

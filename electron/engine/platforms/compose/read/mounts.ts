@@ -33,7 +33,7 @@ const LOG_FILE = /\.log(?:\.\d+)?$/u;
 const DOCUMENT_FILE =
   /\.(?:pdf|docx?|xlsx?|pptx?|od[tspg]|rtf|epub|eml|jpe?g|png|gif|webp|avif|heic|tiff?|mp[34]|m4[av]|mov|mkv|avi|webm|wav|flac|ogg)$/iu;
 const SITE_FILE = /\.(?:html?|css|m?js|php)$/iu;
-const MOST_CONFIG = { entries: 2_000, bytes: 16 * 1024 ** 2 };
+const MAX_CONFIG = { entries: 2_000, bytes: 16 * 1024 ** 2 };
 
 const isHostPath = (path: string): boolean => SYSTEM_PATH.test(path) || HOST_PATH.test(path);
 
@@ -167,8 +167,8 @@ async function judgeBind(
   const files = content.entries.filter(({ kind }) => kind === 'file');
   const isLarge =
     content.isTruncated ||
-    content.entries.length > MOST_CONFIG.entries ||
-    files.reduce((sum, { size }) => sum + size, 0) > MOST_CONFIG.bytes;
+    content.entries.length > MAX_CONFIG.entries ||
+    files.reduce((sum, { size }) => sum + size, 0) > MAX_CONFIG.bytes;
   const isWrittenTo = files.some((file) => DATABASE_FILE.test(file.path) || (isWritable && LOG_FILE.test(file.path)));
   const isContent = !uses.some(({ target }) => CONFIG_TARGET.test(target)) && holdsDocuments(files);
   return isLarge || isWrittenTo || isContent ? asData() : { path: real, listing: content };
@@ -188,7 +188,7 @@ function judgeFile({ config, gaps }: MountContext, file: HostEntry, isWritable: 
     config.put({ path, kind: 'file', uid, gid, mode, content: new Uint8Array() });
     return false;
   }
-  if (!isWritable || (!DATABASE_FILE.test(path) && size <= MOST_CONFIG.bytes)) return true;
+  if (!isWritable || (!DATABASE_FILE.test(path) && size <= MAX_CONFIG.bytes)) return true;
   const text = `${path} is data that is mounted as a single file, which a rebuild cannot restore. Mount its folder instead, or add "file:${path}" to "snapshot.exclude".`;
   gaps.push(gap('backups', 'fail', text));
   return false;

@@ -27,7 +27,7 @@ export interface ProjectFiles extends ProjectLocation {
 }
 
 /** Each round reads the files that the previous one refers to. */
-const MOST_ROUNDS = 8;
+const MAX_ROUNDS = 8;
 
 export const bytesOf = (config: ConfigFiles, path: string): Uint8Array => config.get(path)?.content ?? new Uint8Array();
 
@@ -59,7 +59,7 @@ export async function readProjectFiles(
     const secretFiles = wantMounted(model, variables, wantOfServices(model, isExcluded, want), want, gaps);
     const isSettled = wanted.size === known && included.length === model.includedEnvFiles.size;
     included = [...model.includedEnvFiles.keys()];
-    if (isSettled || round === MOST_ROUNDS) {
+    if (isSettled || round === MAX_ROUNDS) {
       if (!isSettled)
         gaps.push(gap('config', 'fail', 'The Compose files include each other too deeply. Merge some of them.'));
       return { ...location, model, variables, variableFiles, secretFiles, gaps };

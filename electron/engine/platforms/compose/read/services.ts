@@ -29,7 +29,7 @@ export interface Service extends Pick<Workload, 'name' | 'user' | 'ports' | 'pri
 
 const SET_BY_ENGINE =
   /^(?:HOSTNAME|HOME|TERM|PATH|container|(?:https?|ftp|no|all)_proxy|(?:HTTPS?|FTP|NO|ALL)_PROXY)$/u;
-const MOST_PORTS = 400;
+const MAX_PORTS = 400;
 const sorted = <T>(items: readonly T[]): T[] =>
   [...new Map(items.map((item) => [JSON.stringify(item), item]))]
     .sort(([a], [b]) => compareCodeUnits(a, b))
@@ -61,10 +61,7 @@ export function declaredService(files: ProjectFiles, config: ConfigFiles, name: 
     imageName: imageNameOf(files, name),
     image,
     user: field('user'),
-    ports: sorted(portsOf(parts).flatMap((port) => expandPort(port, (text) => model.expand(text)))).slice(
-      0,
-      MOST_PORTS,
-    ),
+    ports: sorted(portsOf(parts).flatMap((port) => expandPort(port, (text) => model.expand(text)))).slice(0, MAX_PORTS),
     mounts: [...model.mountsOf(parts)].map(([target, { source: written, isNamed, isReadOnly }]) => {
       const source = isNamed && hasGeneratedName(written) ? '' : written;
       const isBind = !isNamed && source !== '';
@@ -124,7 +121,7 @@ export function runningService(files: ProjectFiles, declared: Service, container
     container,
     imageName: isId || isSameImageName(Config.Image, declared.imageName) ? declared.imageName : Config.Image,
     user: Config.User,
-    ports: sorted(ports).slice(0, MOST_PORTS),
+    ports: sorted(ports).slice(0, MAX_PORTS),
     mounts: mounts.sort((a, b) => compareCodeUnits(a.target, b.target)),
     privileges: privilegesOf(HostConfig),
     command: [...Config.Entrypoint, ...Config.Cmd],
@@ -148,7 +145,7 @@ function expandPort(port: ReturnType<typeof portsOf>[number], expand: (text: str
       .map((number) => (/^\d{1,5}$/u.test(number) ? Number(number) : 0)),
   );
   const isFixed = from > 0 && to - from === innerEnd - inner;
-  return Array.from({ length: Math.min(innerEnd - inner + 1, MOST_PORTS) }, (_, offset) => ({
+  return Array.from({ length: Math.min(innerEnd - inner + 1, MAX_PORTS) }, (_, offset) => ({
     address: expand(port.address).replace(/^0\.0\.0\.0$/u, ''),
     port: isFixed ? from + offset : 0,
     protocol: port.protocol === 'udp' ? 'udp' : 'tcp',

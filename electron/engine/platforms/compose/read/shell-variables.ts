@@ -15,8 +15,8 @@ import type { Service } from './services.ts';
 /** A text from a Compose file, and what it became in the container. */
 type Pair = readonly [written: string | undefined, actual: string | undefined];
 
-const MOST_UNKNOWNS = 3;
-const LONGEST_AMBIGUOUS = 500;
+const MAX_UNKNOWNS = 3;
+const MAX_AMBIGUOUS_LENGTH = 500;
 
 export function findShellVariables(
   files: ProjectFiles,
@@ -91,9 +91,9 @@ function solve(written: string, actual: string, known: ReadonlyMap<string, strin
     end = index + whole.length;
   }
   if (
-    names.length > MOST_UNKNOWNS ||
+    names.length > MAX_UNKNOWNS ||
     pattern.length > 10_000 ||
-    (names.length > 1 && actual.length > LONGEST_AMBIGUOUS)
+    (names.length > 1 && actual.length > MAX_AMBIGUOUS_LENGTH)
   )
     return [];
   const values = new RegExp(`^${pattern}${escape(written.slice(end))}$`, 'su').exec(actual);

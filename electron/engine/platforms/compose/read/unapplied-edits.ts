@@ -17,7 +17,7 @@ interface Comparison {
   shell: ReadonlyMap<string, string>;
 }
 
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 /**
  * Compose's own hash covers every field, but it also differs after an upgrade of Compose, for variables from the shell,
@@ -60,7 +60,7 @@ export async function findUnappliedEdits(
   return suspects.flatMap(({ name, container, differences, unset }) => {
     const hash = hashes.get(name);
     if (hash === labelOf(container, 'config-hash') || (hash === undefined && differences.length === 0)) return [];
-    const named = differences.length === 0 ? '' : ` (${differences.slice(0, MOST_NAMED).join(', ')})`;
+    const named = differences.length === 0 ? '' : ` (${differences.slice(0, MAX_NAMED).join(', ')})`;
     const fix =
       differences.length === 0 && unset.length > 0
         ? `If ${joinWithAnd([...new Set(unset)])} came from the shell, define it in .env. Otherwise run "docker compose up -d".`

@@ -13,7 +13,7 @@ const SCRATCH =
   /^\/(?:tmp|run|dev|etc|usr\/(?:lib|share)|var\/(?:tmp|run|log|cache|lib\/(?:apt|dpkg|rpm)))\/|\/(?:\.?cache|tmp|sessions?|logs?|node_modules|__pycache__|\.local|\.npm)\//u;
 const DATA_FOLDER = /^.*?\/(?:uploads?|attachments|media|data|repositories)(?=\/.)/u;
 const DATA_FILE = /\.(?:sqlite3?|db)$|\/(?:PG_VERSION|ibdata1)$/u;
-const MOST_REPORTED = 3;
+const MAX_REPORTED = 3;
 
 /** Only names that are typical of data count, because every container writes some files of its own. */
 export async function findDataInContainer(
@@ -38,7 +38,7 @@ export async function findDataInContainer(
   return [...new Set(folders)]
     .filter((folder) => !isExcluded(`container:${name}${folder}`))
     .sort()
-    .slice(0, MOST_REPORTED)
+    .slice(0, MAX_REPORTED)
     .map((folder) =>
       gap(
         'backups',

@@ -12,7 +12,7 @@ const HOST_VARIABLE = /^(.*?)(?:HOST(?:NAME)?)$/iu;
 const URL_IN_TEXT = /(?:jdbc:)?(?:postgres(?:ql)?|mysql2?|mariadb)(?:\+\w+)?:\/\/[^\s"'`]+/gu;
 const FAMILY_OF_PORT: Readonly<Record<string, string>> = { 5432: 'PostgreSQL', 6432: 'PostgreSQL', 3306: 'MySQL' };
 const LARGEST_FILE = 256 * 1024;
-const LONGEST_VALUE = 4096;
+const MAX_VALUE_LENGTH = 4096;
 
 /** Returns the family that a host name or a command mentions, or '' if it is not exactly one. */
 export function familyNamedIn(text: string): string {
@@ -48,7 +48,7 @@ function readGroup(name: string, value: string, environment: ReadonlyMap<string,
 
 export function connectionsOf({ environment, files }: Container): Connection[] {
   const ofVariables = [...environment].flatMap(([setting, text]) => {
-    const value = text.trim().slice(0, LONGEST_VALUE);
+    const value = text.trim().slice(0, MAX_VALUE_LENGTH);
     const address = parseDatabaseAddress(value) ?? readGroup(setting, value, environment);
     return address === null ? [] : { ...address, setting };
   });

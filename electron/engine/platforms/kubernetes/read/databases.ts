@@ -43,7 +43,7 @@ const isSql = (family: string | null): boolean => family === 'PostgreSQL' || fam
 const LOCAL = /^(?:localhost|127\.[\d.]+|\[?::1\]?|\/.*)$/u;
 const HOST_NAME = /^(?:\w[\w.-]{0,252}|\[[\da-f:]+\])$/iu;
 const PLAIN_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_.$@ -]{0,63}$/u;
-const MOST_ACCOUNTS = 50;
+const MAX_ACCOUNTS = 50;
 
 /** The official images and Bitnami's use the same words, with different prefixes. */
 function settingOf(variables: ReadonlyMap<string, string>, ...words: string[]): string | undefined {
@@ -173,7 +173,7 @@ function accountsOf(server: Server, databases: readonly string[], administrator:
     }))
     .filter(({ user, password }) => (user === own.user ? password === own.password : user !== administrator))
     .sort((a, b) => compareCodeUnits(a.user, b.user))
-    .slice(0, MOST_ACCOUNTS);
+    .slice(0, MAX_ACCOUNTS);
 }
 
 function describeServer(server: Server, seed: string): DatabaseReading {

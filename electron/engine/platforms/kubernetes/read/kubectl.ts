@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { EngineError } from '../../../../contract/errors.ts';
-import type { PlaceOf } from '../../../../contract/system.ts';
+import type { TargetOf } from '../../../../contract/system.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { nonEmptyLines } from '../../../base/files/characters.ts';
 import { parseTypedPath } from '../../../base/files/typed-path.ts';
@@ -23,7 +23,7 @@ import {
 
 export interface ClusterAccess {
   env: Readonly<Record<string, string | undefined>>;
-  place: Pick<PlaceOf<'kubernetes'>, 'kubernetes' | 'kubeconfig'>;
+  place: Pick<TargetOf<'kubernetes'>, 'kubernetes' | 'kubeconfig'>;
   /** The kubeconfig from `snapshot.identity`. Its current context replaces the target's. */
   identity?: string | undefined;
   /** The folder that relative paths start from. */

@@ -15,14 +15,14 @@ import type { LiveWorkload } from './workloads.ts';
 /** A Secret also holds host and user names. Listing them would mask them in every message. */
 const NOT_SECRET = /(?:host(?:name)?|user(?:name)?|name|url|uri|endpoint|bucket|region|namespace|e?mail|path)$/iu;
 const SHORTEST_UNNAMED = 16;
-const LONGEST_SECRET = 16 * 1024;
+const MAX_SECRET_LENGTH = 16 * 1024;
 
 function secretsIn(object: LiveObject, hasCertificate: boolean): [string, string][] {
   return dataOf(object).flatMap(([key, bytes]): [string, string][] => {
     const value = isUtf8(bytes) ? bytes.toString().replace(/\r?\n$/u, '') : bytes.toString('base64');
     // The TLS check covers these, and their renewal needs no review.
     if (value.includes('-----BEGIN ') && (hasCertificate || !value.includes('PRIVATE KEY'))) return [];
-    if (value.length > LONGEST_SECRET) return [];
+    if (value.length > MAX_SECRET_LENGTH) return [];
     const [named] = secretsAmong([[key, value]]);
     const isOpaque = value.length >= SHORTEST_UNNAMED && !NOT_SECRET.test(key);
     return named !== undefined || isOpaque ? [[`${object.metadata.name}/${key}`, named?.value ?? value]] : [];

@@ -19,7 +19,7 @@ export interface Container {
   required: string[];
 }
 
-const LONGEST_VALUE = 128 * 1024;
+const MAX_VALUE_LENGTH = 128 * 1024;
 
 export const volumesOf = (object: LiveObject): unknown[] => listAt(templateOf(object), 'spec', 'volumes');
 
@@ -118,7 +118,7 @@ function addVariables({ environment, files }: Container, spec: unknown, entriesO
 
 /** Values can refer to each other, so their size is limited. */
 function expand(text: string | undefined, known: ReadonlyMap<string, string>): string | undefined {
-  let room = LONGEST_VALUE;
+  let room = MAX_VALUE_LENGTH;
   return text?.replace(/\$\$|\$\(([\w.-]+)\)/gu, (whole, name: string | undefined) => {
     const value = name === undefined ? '$' : (known.get(name) ?? whole);
     room -= value.length;

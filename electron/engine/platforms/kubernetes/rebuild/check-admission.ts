@@ -1,7 +1,7 @@
 /** Checks that the target namespace admits the temporary pods of a rebuild, before anything is changed. */
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import { fillValues } from '../../../runbooks/system-file/works-address.ts';
+import { fillValues } from '../../../runbooks/system-file/health-check-address.ts';
 import { failed, orPassed } from '../../../rebuild/findings.ts';
 import type { CheckRequest } from '../../../rebuild/platform.ts';
 import { admit, describeRefusal, listLeavingPods, readLimits } from './admission.ts';

@@ -17,7 +17,7 @@ import {
 } from './objects.ts';
 
 const WAIT_SECONDS = 600;
-const MOST_RESTARTS = 4;
+const MAX_RESTARTS = 4;
 
 type Goal = 'running' | 'ready';
 
@@ -54,7 +54,7 @@ const isStuck = (pod: Fields): boolean =>
     const reason = textAt(status, 'state', 'waiting', 'reason') ?? '';
     return (
       ['ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull'].includes(reason) ||
-      (reason === 'CrashLoopBackOff' && Number(status['restartCount']) >= MOST_RESTARTS)
+      (reason === 'CrashLoopBackOff' && Number(status['restartCount']) >= MAX_RESTARTS)
     );
   });
 

@@ -5,7 +5,7 @@ import type { ProductionHost } from '../../../snapshots/sources/production-host.
 import { isDatabase, isOsUnit, isProxy, isScheduled, roleOf, withRelatedUnits } from './related-units.ts';
 import { kindOfUnit, listUnits, stemOf, type Unit } from './units.ts';
 
-const MOST_PAUSED = 100;
+const MAX_PAUSED = 100;
 
 export async function discoverServices(host: ProductionHost): Promise<Discovery> {
   try {
@@ -48,7 +48,7 @@ export function proposeServices(all: readonly Unit[]): Candidate[] {
     const paused = members
       .filter((member) => roleOf(member, members, member === unit) === 'job' && !isScheduled(member, members))
       .map(({ name }) => name)
-      .slice(0, MOST_PAUSED);
+      .slice(0, MAX_PAUSED);
     return [
       {
         kind: 'systemd',

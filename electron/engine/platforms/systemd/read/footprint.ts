@@ -40,8 +40,8 @@ export interface Subject extends PathUser {
 type Pending = Reference & { namesFolders?: boolean };
 
 /** A config file may name another, which names a certificate, which is a link. */
-const MOST_ROUNDS = 6;
-const MOST_REFERENCES = 3_000;
+const MAX_ROUNDS = 6;
+const MAX_REFERENCES = 3_000;
 const LARGEST_SCRIPT = 256 * 1024;
 const DATA_NAME = /\/(?:attachments|data|instance|media|storage|uploads?)$/u;
 const SYSTEM_LINK = /^\/(?:[^/]+|var\/(?:run|lock))$/u;
@@ -80,11 +80,11 @@ export class Footprint {
   /** The order matters: what is inside a known data or application folder is not stored again. */
   async follow(subject: Subject, references: readonly Reference[]): Promise<void> {
     let pending: readonly Pending[] = references;
-    for (let round = 0; round < MOST_ROUNDS && pending.length > 0; round += 1) {
+    for (let round = 0; round < MAX_ROUNDS && pending.length > 0; round += 1) {
       const fresh = pending.filter(
         ({ path, use }) => !PAUSE_FILE.test(path) && this.#isNew(`${subject.name} ${use} ${path}`),
       );
-      if (this.#seen.size > MOST_REFERENCES)
+      if (this.#seen.size > MAX_REFERENCES)
         return void this.gaps.push(
           gap(
             'config',

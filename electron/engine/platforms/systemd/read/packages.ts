@@ -8,7 +8,7 @@ export type PackageList = Pick<SystemdServices, 'package_manager' | 'packages' |
 
 const MERGED = /^(?:\/usr)?(\/(?:s?bin|lib(?:32|64)?)\/.*)$/u;
 const PATHS_PER_REQUEST = 2_000;
-const MOST_OTHERS = 200;
+const MAX_OTHERS = 200;
 
 /** dpkg knows a file under only one of its two names, /lib/NAME or /usr/lib/NAME. */
 function spellings(path: string): string[] {
@@ -82,7 +82,7 @@ export function listPackages(
     packages: required.sort(compareCodeUnits).map((name) => ({ name, version: installed.get(name)?.version ?? '' })),
     other_packages: [...new Set([...used.optional, ...chosen])]
       .filter((name) => !required.includes(name) && !base.includes(name) && !implied.has(name))
-      .slice(0, MOST_OTHERS)
+      .slice(0, MAX_OTHERS)
       .sort(compareCodeUnits),
   };
 }

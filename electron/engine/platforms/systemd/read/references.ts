@@ -19,13 +19,13 @@ export interface Reference {
 }
 
 const PATH_IN_TEXT = /(?<=^|[\s"'=,;(<>[{]|(?:file|sqlite3?|append|truncate):\/{0,3})\/[\w.@+-][\w.@+/*-]*/gmu;
-const MOST_PER_TEXT = 200;
+const MAX_PER_TEXT = 200;
 const SEARCH_PATH = ['/usr/local/bin', '/usr/bin'];
 
 /** A pattern stands for the folder that it searches. */
 export function pathsIn(text: string): string[] {
   const found = text.replace(/^[ \t]*(?:[#;]|\/\/).*$/gmu, '').match(PATH_IN_TEXT) ?? [];
-  return [...new Set(found.map((path) => posix.resolve(path.replace(/\/[^/]*\*.*/u, '/'))))].slice(0, MOST_PER_TEXT);
+  return [...new Set(found.map((path) => posix.resolve(path.replace(/\/[^/]*\*.*/u, '/'))))].slice(0, MAX_PER_TEXT);
 }
 
 export function workingDirectoryOf({ settings }: Service): string | null {

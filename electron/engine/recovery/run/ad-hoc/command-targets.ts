@@ -6,8 +6,8 @@ import { quoteValue } from '../../../../contract/quoting.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { CommandTarget } from '../../../../contract/run/unplanned.ts';
 import { kindOf } from '../../../runbooks/system-file/targets/behaviour-of.ts';
-import { toArgv } from '../../../runbooks/system-file/targets/command-words.ts';
-import { TargetError, type ResolvedPlace } from '../../../runbooks/system-file/targets/place-kind.ts';
+import { toArgv } from '../../../runbooks/system-file/targets/command-wrappers.ts';
+import { TargetError, type ResolvedTarget } from '../../../runbooks/system-file/targets/target-behaviour.ts';
 import {
   describePlace,
   wrapForTarget,
@@ -37,7 +37,7 @@ export function listCommandTargets({ system }: Runbook, hasTerminal = false): Re
   );
 }
 
-function targetsAt(place: ResolvedPlace, hasTerminal: boolean): ReachableTarget[] {
+function targetsAt(place: ResolvedTarget, hasTerminal: boolean): ReachableTarget[] {
   const { name, behaviour, definition } = place;
   const title = describePlace(place);
   const reached = (argv: string[]): string[] =>

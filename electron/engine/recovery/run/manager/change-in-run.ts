@@ -1,5 +1,5 @@
 /** Changes a parameter of an active run, which may also change the restore point. */
-import type { ChosenCopy } from '../../../../contract/copies.ts';
+import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import { accept, type CommandDecision } from '../state/command-decision.ts';
@@ -68,8 +68,8 @@ function checkValue(live: LiveRun, { scope, name, param }: RunValue, text: strin
 }
 
 /** The point in time selects the restore point of every backup. */
-async function findForTime(live: LiveRun, { path }: RunValue, now: string): Promise<ChosenCopy[]> {
-  const offers = await live.offerCopies({ [path]: now });
+async function findForTime(live: LiveRun, { path }: RunValue, now: string): Promise<ChosenRestorePoint[]> {
+  const offers = await live.offerRestorePoints({ [path]: now });
   const refused = offers.find(({ obstacle }) => obstacle === 'not-covered' || obstacle === 'too-late');
   if (refused === undefined) return offers.flatMap((offer) => asChosen(offer) ?? []);
   throw new EngineError('usage', `Backup ${refused.title}: ${refused.problem ?? ''}`, {
@@ -77,8 +77,8 @@ async function findForTime(live: LiveRun, { path }: RunValue, now: string): Prom
   });
 }
 
-async function findCopy(live: LiveRun, { path: name }: RunValue, now: string): Promise<ChosenCopy | null> {
-  const slot = (await live.offerCopies({ [name]: now })).find((one) => one.name === name);
+async function findCopy(live: LiveRun, { path: name }: RunValue, now: string): Promise<ChosenRestorePoint | null> {
+  const slot = (await live.offerRestorePoints({ [name]: now })).find((one) => one.name === name);
   const chosen = slot === undefined ? null : asChosen(slot);
   if (chosen !== null || (!live.runState.chosenCopies.has(name) && slot?.obstacle !== 'too-late')) return chosen;
   // Otherwise the audit log would still name the previous restore point.

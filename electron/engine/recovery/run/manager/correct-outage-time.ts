@@ -8,7 +8,7 @@ import type { NewEvent } from '../../../audit-log/journal/journal.ts';
 import { toNoteLine } from '../../../base/signed-note/note.ts';
 import { type People, revokedRefusal } from '../../../audit-log/people/people.ts';
 
-const LONGEST_TEXT = 500;
+const MAX_TEXT_LENGTH = 500;
 
 /** @throws EngineError `usage` if the name, reason or time is missing, `refused` if the time is not allowed. */
 export function judgeOutageCorrection(
@@ -21,9 +21,9 @@ export function judgeOutageCorrection(
     throw new EngineError('refused', 'A tabletop exercise uses the exercise clock and has no incident start.', {
       hint: 'No correction is needed. You can set the exercise clock in the window during the exercise.',
     });
-  if ([by, reason].some((text) => text.trim() === '' || text.length > LONGEST_TEXT))
+  if ([by, reason].some((text) => text.trim() === '' || text.length > MAX_TEXT_LENGTH))
     throw new EngineError('usage', 'A correction requires your name and a reason.', {
-      hint: `Enter both, with at most ${LONGEST_TEXT} characters each.`,
+      hint: `Enter both, with at most ${MAX_TEXT_LENGTH} characters each.`,
     });
   const person = people.findNamed(by);
   const refusal = revokedRefusal(person);

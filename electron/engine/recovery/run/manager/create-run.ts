@@ -28,7 +28,7 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import { freezeRehearsal } from './throwaway-hosts.ts';
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import { asChosen } from '../../point-selection/chosen-copies.ts';
-import type { CopyListings, CopyOffer } from '../../point-selection/offer-copies.ts';
+import type { RestorePointListings, RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import { judgeStart } from './judge-start.ts';
 import type { Entering } from './outage-of-run.ts';
 
@@ -76,7 +76,7 @@ export async function validateRun(
   deps: RunManagerDeps,
   surroundings: Pick<Surroundings, 'sources' | 'measured'>,
   wanted: Omit<NewRun, 'pace'>,
-  listings?: CopyListings,
+  listings?: RestorePointListings,
 ): Promise<Record<string, string>> {
   const { request, found } = wanted;
   const { state, report, offers, params } = await judgeStart(
@@ -168,7 +168,10 @@ export async function createRun(
 }
 
 /** The checks record their results for the latest restore point without its name, which the start has pinned. */
-function withoutLatestCopies(params: StartRequest['params'], offers: readonly CopyOffer[]): Record<string, string> {
+function withoutLatestCopies(
+  params: StartRequest['params'],
+  offers: readonly RestorePointOffer[],
+): Record<string, string> {
   const latest = offers.filter(({ chosen, copies }) => chosen === copies.find((one) => one.is_other_series !== true));
   return Object.fromEntries(Object.entries(params).filter(([name]) => !latest.some((offer) => offer.name === name)));
 }

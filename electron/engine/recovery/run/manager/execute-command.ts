@@ -18,7 +18,7 @@ import { storeGivenSecret, obtainFromShares, TYPED_BY_PERSON } from '../steps/ob
 import { handleSurvivors, findStepSurvivors } from './resume.ts';
 import { resolveAct } from '../../tabletop/resolve-act.ts';
 import { type Actor, decideCommand } from '../rules/decide-command.ts';
-import type { ApprovalProof, ResolvedCommand, UnplannedVerb } from '../rules/resolved-command.ts';
+import type { ApprovalProof, ResolvedCommand, AdHocVerb } from '../rules/resolved-command.ts';
 import { findTypedSecrets } from './run-view.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { firstOutageTime } from '../../../../contract/outage-correction.ts';
@@ -38,7 +38,7 @@ export interface CommandOptions {
   source?: string;
 }
 
-type RuledCommand = Exclude<RunCommand, { do: 'input' | 'survivors' | UnplannedVerb }>;
+type RuledCommand = Exclude<RunCommand, { do: 'input' | 'survivors' | AdHocVerb }>;
 
 /** @throws EngineError `refused`, with the reason, if the run state does not allow the command. */
 export async function executeCommand(

@@ -9,7 +9,7 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import { checksNamed } from '../../../checks/readiness/plan-checks.ts';
 import { judgeByCopies, pinnedValues } from '../../point-selection/chosen-copies.ts';
 import type { RunToRestore } from '../../point-selection/copy-uses.ts';
-import type { CopyListings, CopyOffer } from '../../point-selection/offer-copies.ts';
+import type { RestorePointListings, RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import {
   createRunSnapshot,
@@ -25,7 +25,7 @@ import { waiveClock } from './waive-clock.ts';
 export interface StartJudgement {
   state: ReadinessState;
   report: ReadinessReport | undefined;
-  offers: CopyOffer[];
+  offers: RestorePointOffer[];
   /** The supplied parameters plus the resolved restore points. */
   params: Record<string, string>;
 }
@@ -35,12 +35,12 @@ export async function judgeStart(
   sources: StartContext,
   runbook: Runbook,
   { mode, params }: StartRequest,
-  listings?: CopyListings,
+  listings?: RestorePointListings,
 ): Promise<StartJudgement> {
   const own = paramsOfScope(params, '');
   const offers =
     mode === 'live'
-      ? ((await deps.offerCopies?.(snapshotAvailableRunbooks(sources, runbook, params), { listings })) ?? [])
+      ? ((await deps.offerRestorePoints?.(snapshotAvailableRunbooks(sources, runbook, params), { listings })) ?? [])
       : [];
   // A backup check always examines the latest restore point, regardless of the selection.
   const isCopy = (name: string): boolean => offers.some((offer) => offer.name === name && offer.chosen !== null);

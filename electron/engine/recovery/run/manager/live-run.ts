@@ -32,7 +32,7 @@ import type { BackgroundService } from '../steps/run-context.ts';
 import {
   type TemplateVariables,
   evaluateCondition,
-  drillRefusal,
+  exerciseRefusal,
   findFrozenRunbook,
   templateVariables,
 } from '../rules/template-variables.ts';
@@ -42,10 +42,10 @@ import { runInjectScheduler } from '../../tabletop/inject-scheduler.ts';
 import { handleSurvivors } from './resume.ts';
 import { stopServices } from '../steps/background-services.ts';
 import { createRunView } from './run-view.ts';
-import { UnplannedCommands } from '../ad-hoc/unplanned-commands.ts';
+import { AdHocCommands } from '../ad-hoc/ad-hoc-commands.ts';
 import { recordCopiesUsed } from '../steps/record-copies-used.ts';
-import type { CopyOffer } from '../../point-selection/offer-copies.ts';
-import type { OfferCopies, RunManagerDeps } from './run-manager-deps.ts';
+import type { RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
+import type { OfferRestorePoints, RunManagerDeps } from './run-manager-deps.ts';
 import { paramsOfScope } from './start.ts';
 
 export interface LiveRunDeps {
@@ -63,7 +63,7 @@ export interface LiveRunDeps {
   scratch: ScratchResources;
   exerciseSources: ExerciseSources;
   watch: RunWatcher;
-  offerCopies: OfferCopies;
+  offerRestorePoints: OfferRestorePoints;
   rebuildRecords?: RunManagerDeps['rebuildRecords'];
   /** Called after the end of the run is journaled. */
   ended(): void;
@@ -94,7 +94,7 @@ export class LiveRun implements StepExecutorContext {
   readonly escrow: EscrowAccess | null;
   readonly exerciseSources: ExerciseSources;
   readonly scratchResources: ScratchResources;
-  readonly commands = new UnplannedCommands(this);
+  readonly commands = new AdHocCommands(this);
   readonly #deps: LiveRunDeps;
   readonly #executor: StepExecutor;
   readonly #services = new Map<string, BackgroundService>();
@@ -326,7 +326,7 @@ export class LiveRun implements StepExecutorContext {
   #advanceOnce(): void {
     const { events, launch } = findNextActions(this.runState, {
       condition: (step) => evaluateCondition(this.runState, step),
-      refusal: (step) => drillRefusal(this.runState, step),
+      refusal: (step) => exerciseRefusal(this.runState, step),
     });
     if (events.some(({ type }) => type === 'run.finished')) return this.#finish(events);
     if (events.length > 0) this.append(events);
@@ -447,9 +447,9 @@ export class LiveRun implements StepExecutorContext {
   }
 
   /** @param others Overrides for the current parameter values, keyed by path. */
-  offerCopies(others: Readonly<Record<string, string>> = {}): Promise<CopyOffer[]> {
+  offerRestorePoints(others: Readonly<Record<string, string>> = {}): Promise<RestorePointOffer[]> {
     const valuesIn = (scope: string) => ({ ...this.templateVariables(scope).values, ...paramsOfScope(others, scope) });
-    return this.#deps.offerCopies({ ...this.runState.plan.snapshot, valuesIn }, { secrets: this.secrets });
+    return this.#deps.offerRestorePoints({ ...this.runState.plan.snapshot, valuesIn }, { secrets: this.secrets });
   }
 
   commandOutput(number: number): string | null {

@@ -6,7 +6,7 @@ import type { JournalEvent } from '../../../audit-log/journal/journal.ts';
 import { admitRun, type AdmittedRun } from '../../incident/admit-run.ts';
 import { parseIncidentTime } from '../../incident/incident-times.ts';
 import { closeIncident, findIncident } from '../../incident/incidents.ts';
-import { joinOutage } from '../../incident/join-outage.ts';
+import { joinIncident } from '../../incident/join-incident.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import type { StartRequest } from './start.ts';
 
@@ -42,11 +42,11 @@ export function enterOutage(deps: Deps, entering: Entering, runs: readonly RunSt
     by: by ?? 'Blackstart',
     expected_ms: entering.expected_ms(),
   };
-  return admitRun(deps.journal, { ...asked, incident: joinOutage(deps, joining, runs) }, runs);
+  return admitRun(deps.journal, { ...asked, incident: joinIncident(deps, joining, runs) }, runs);
 }
 
 /** The last run of an unattended start closes the incident that the start opened, unless other runs have joined it. */
-export function closeOwnOutage(
+export function closeOwnIncident(
   { journal }: Deps,
   { id, created, pace, finished }: Readonly<RunState>,
   runs: () => RunView[],

@@ -13,17 +13,17 @@ import type { SecretStore } from '../../../base/secrets/secret.ts';
 import type { CheckPlan } from '../../../checks/readiness/plan-checks.ts';
 import type { RebuildRecords } from '../../../rebuild/task.ts';
 import type { RunToRestore } from '../../point-selection/copy-uses.ts';
-import type { CopyListings, CopyOffer } from '../../point-selection/offer-copies.ts';
+import type { RestorePointListings, RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 
 type Params = Readonly<Record<string, string>>;
 
 export interface CopyAccess {
   /** Secrets that the run already holds. Any others are fetched from the runbook's sources. */
   secrets?: SecretStore;
-  listings?: CopyListings | undefined;
+  listings?: RestorePointListings | undefined;
 }
 
-export type OfferCopies = (run: RunToRestore, access: CopyAccess) => Promise<CopyOffer[]>;
+export type OfferRestorePoints = (run: RunToRestore, access: CopyAccess) => Promise<RestorePointOffer[]>;
 
 export interface RunManagerDeps {
   clock: Clock;
@@ -41,7 +41,7 @@ export interface RunManagerDeps {
   /** Returns the checks that `checked` evaluates. */
   planChecks?(runbook: Runbook, params: Params): CheckPlan;
   /** If omitted, no restore points are offered. */
-  offerCopies?: OfferCopies;
+  offerRestorePoints?: OfferRestorePoints;
   /** Returns the backup faults from the runbook's last readiness checks. Defaults to none. */
   faults?(runbook: Runbook, params: Params): (ObservedFault & { check: string })[];
   /** The environment from which tools inherit allowlisted variables. */

@@ -63,11 +63,11 @@ import { pinAtStart } from '../steps/pin-places.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { StartOutlook } from '../../../../contract/run-methods.ts';
 import { toSlot } from '../../point-selection/chosen-copies.ts';
-import type { CopyListings } from '../../point-selection/offer-copies.ts';
-import { findOutageToJoin, findWhatHappened } from '../../incident/join-outage.ts';
+import type { RestorePointListings } from '../../point-selection/offer-restore-points.ts';
+import { findOutageToJoin, findWhatHappened } from '../../incident/join-incident.ts';
 import { createRun, keepReadiness, validateRun } from './create-run.ts';
 import { describeDoubt, findUnchecked, judgeStart, startsUnisolatedServer } from './judge-start.ts';
-import { closeOwnOutage, type Entering, enterOutage } from './outage-of-run.ts';
+import { closeOwnIncident, type Entering, enterOutage } from './outage-of-run.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
 
 export type RunUpdate =
@@ -105,7 +105,7 @@ export class RunManager {
   }
 
   /** @param listings A cache. Pass the same one to several calls to query each store only once. */
-  async prepare(request: StartRequest, listings?: CopyListings): Promise<StartPreparation & StartOutlook> {
+  async prepare(request: StartRequest, listings?: RestorePointListings): Promise<StartPreparation & StartOutlook> {
     const { runbook } = this.#deps.findRunbook(request.id);
     const { state, report, offers } = await judgeStart(this.#deps, this.#sources(), runbook, request, listings);
     const outage =
@@ -154,7 +154,7 @@ export class RunManager {
   }
 
   /** See `validateRun`. */
-  validate(request: StartRequest, answers?: Answers, listings?: CopyListings): Promise<Record<string, string>> {
+  validate(request: StartRequest, answers?: Answers, listings?: RestorePointListings): Promise<Record<string, string>> {
     const wanted = { request, found: this.#deps.findRunbook(request.id), answers };
     return validateRun(this.#deps, { sources: this.#sources(), measured: {} }, wanted, listings);
   }
@@ -342,8 +342,8 @@ export class RunManager {
       keychain: this.#deps.keychain ?? createSystemKeychain(),
       escrow: this.#deps.escrow ?? null,
       scratch: createScratchResources(),
-      offerCopies: this.#deps.offerCopies ?? (() => Promise.resolve([])),
-      ended: () => this.takeRecorded(closeOwnOutage(this.#deps, live.runState, () => this.incidentViews())),
+      offerRestorePoints: this.#deps.offerRestorePoints ?? (() => Promise.resolve([])),
+      ended: () => this.takeRecorded(closeOwnIncident(this.#deps, live.runState, () => this.incidentViews())),
       exerciseSources: { stock: this.#deps.stock ?? (() => []), earlier: (name) => this.#exercise(name) },
       watch: {
         event: (id, event) => this.#event(id, event),

@@ -31,7 +31,7 @@ import { listCommandTargets } from '../ad-hoc/command-targets.ts';
 import { sampleValues } from '../rules/sample-values.ts';
 import { listOpenWarnings } from '../rules/open-warnings.ts';
 import { siteOf } from '../../../runbooks/system-file/site-of.ts';
-import { defaultsOf } from '../../../runbooks/system-file/works-address.ts';
+import { defaultsOf } from '../../../runbooks/system-file/health-check-address.ts';
 import { listEffectiveCopies } from '../rules/stale-copies.ts';
 
 export interface RunViewSource {

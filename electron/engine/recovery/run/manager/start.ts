@@ -21,7 +21,7 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import { runbookForMode } from '../../../runbooks/system-file/for-mode.ts';
 import { withRenamedValues, withValuesOfCalled } from '../../../runbooks/system-file/shared-values.ts';
 import { withParamsOfMode } from '../../../runbooks/system-file/open-values.ts';
-import { WORKS_ADDRESS } from '../../../runbooks/system-file/works-address.ts';
+import { HEALTH_CHECK_ADDRESS } from '../../../runbooks/system-file/health-check-address.ts';
 import { parsePersonName } from '../../../audit-log/people/person-name.ts';
 import type { HostParams } from '../../../../contract/host-address.ts';
 import { isRebuild, stageRequestOf } from '../../../../contract/step.ts';
@@ -148,8 +148,8 @@ export function prepareStart(
     questions,
     confirm,
     fixed,
-    of_places: valuesOfPlaces(asking),
-    of_tests: valuesOfPlaceTests(asking),
+    of_places: valuesOfTargets(asking),
+    of_tests: valuesOfTargetTests(asking),
     ...(isRebuild(runbook) ? { rebuild: live ? siteParamsOf(asking) : { host: null } } : {}),
     signature,
     readiness,
@@ -160,20 +160,20 @@ export function prepareStart(
 }
 
 /** A runbook without a system file specifies its server in the environment variables of its steps. */
-export function valuesOfPlaces({ system, steps, front }: Runbook): string[] {
+export function valuesOfTargets({ system, steps, front }: Runbook): string[] {
   const variables = steps.flatMap(({ block }) => Object.entries(('env' in block ? block.env : undefined) ?? {}));
   const named = valuesFilledInto([
     system?.definition.places,
     variables.filter(([name]) => /^(?:PG|MYSQL_)/u.test(name)),
   ]);
-  return Object.keys(front.params ?? {}).filter((name) => named.includes(name) || name === WORKS_ADDRESS);
+  return Object.keys(front.params ?? {}).filter((name) => named.includes(name) || name === HEALTH_CHECK_ADDRESS);
 }
 
-export function valuesOfPlaceTests(runbook: Runbook): string[] {
+export function valuesOfTargetTests(runbook: Runbook): string[] {
   // The check of a rebuild also depends on the snapshot, and so on the restore point.
   const ofCheck = runbook.steps.filter(({ block }) => block.at?.verb === 'check-target').map(({ block }) => block);
   const ofRebuild = valuesFilledInto(ofCheck).filter((name) => runbook.front.params?.[name] !== undefined);
-  return [...new Set([...valuesOfPlaces(runbook), ...ofRebuild, ...valuesFilledInto(runbook.front.secrets ?? {})])];
+  return [...new Set([...valuesOfTargets(runbook), ...ofRebuild, ...valuesFilledInto(runbook.front.secrets ?? {})])];
 }
 
 /** @param scope The call path, or empty for the root runbook. */

@@ -18,9 +18,9 @@ import {
   type StartRequest,
   type UnderstaffedRole,
 } from './start.ts';
-import { type CopySlot, recommendCopy, warnOfSuspectSlot } from '../../../../contract/copies.ts';
+import { type CopySlot, recommendRestorePoint, warnOfSuspectSlot } from '../../../../contract/copies.ts';
 import { findUnchecked } from './judge-start.ts';
-import type { CopyOffer } from '../../point-selection/offer-copies.ts';
+import type { RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
 import { findSuspicion } from '../../../../contract/suspicion.ts';
 import { howToSign } from '../../../runbooks/own-runbooks/how-to-sign.ts';
@@ -56,7 +56,7 @@ export function validateStart(
     report: ReadinessReport | undefined;
     deps: Pick<RunManagerDeps, 'people' | 'journal' | 'dataDir'>;
     now: number;
-    offers: readonly CopyOffer[];
+    offers: readonly RestorePointOffer[];
   },
 ): UnderstaffedRole[] {
   refuseUnreviewed(runbook);
@@ -109,7 +109,7 @@ function unsigned(signature: SignatureState, signingAdvice: string): EngineError
 }
 
 /** This error cannot be overridden, because the restore step would reject the backup anyway. */
-function lateCopy(offers: readonly CopyOffer[]): EngineError | null {
+function lateCopy(offers: readonly RestorePointOffer[]): EngineError | null {
   const uncovered = offers.find(({ obstacle }) => obstacle === 'not-covered');
   if (uncovered !== undefined)
     return new EngineError('refused', `Backup ${uncovered.title}: ${uncovered.problem ?? ''} Nothing was changed.`, {
@@ -126,23 +126,23 @@ function suspectCopy(offers: readonly CopySlot[]): EngineError | null {
   const suspect = offers.filter((slot) => warnOfSuspectSlot(slot) !== undefined);
   const [warning] = suspect.map(warnOfSuspectSlot);
   if (warning === undefined) return null;
-  const flags = suspect.map(flagForCleanCopy);
+  const flags = suspect.map(flagForCleanBackup);
   const clean = flags.includes(null) ? '' : `To use clean data, add ${[...new Set(flags)].join(' ')}. `;
   return new EngineError('waiting', warning, {
     hint: `${clean}To keep the current selection, add --proceed-not-ready REASON.`,
   });
 }
 
-function flagForCleanCopy(slot: CopySlot): string | null {
+function flagForCleanBackup(slot: CopySlot): string | null {
   const lastClean = findSuspicion(slot.suspicions ?? [], Infinity)?.last_clean_at;
   if (slot.chosen?.has_wal_archive === true && lastClean != null) return `--param ${RECOVERY_TIME}=${lastClean}`;
-  const best = recommendCopy(slot);
+  const best = recommendRestorePoint(slot);
   return best === undefined || best.suspect !== undefined ? null : `--param ${slot.name}=${shellWord(best.value)}`;
 }
 
 function unprovenCopy(readiness: ReadinessState, offers: readonly CopySlot[]): EngineError | null {
   for (const slot of isReadyToRun(readiness) ? [] : offers) {
-    const better = recommendCopy(slot);
+    const better = recommendRestorePoint(slot);
     if (slot.chosen === null || slot.chosen.standing === 'proven' || better?.standing !== 'proven') continue;
     return new EngineError(
       'waiting',

@@ -3,7 +3,7 @@ import { factsOf } from '../../../../contract/backup-facts.ts';
 import { warnOfSuspectSlot } from '../../../../contract/copies.ts';
 import type { CheckResult, ReadinessReport } from '../../../../contract/readiness.ts';
 import { readinessStateOf } from '../../../checks/readiness/build-readiness-report.ts';
-import type { CopyOffer } from '../../point-selection/offer-copies.ts';
+import type { RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import { SAME_TIME_MS } from '../../point-selection/proof-marks.ts';
 
 /**
@@ -13,7 +13,7 @@ import { SAME_TIME_MS } from '../../point-selection/proof-marks.ts';
 export function waiveClock(
   report: ReadinessReport,
   recorded: ReadinessReport,
-  offers: readonly CopyOffer[],
+  offers: readonly RestorePointOffer[],
 ): ReadinessReport {
   const { wrong_clock: warning, state } = report;
   if (warning === undefined || state !== 'NEEDS_VERIFICATION') return report;
@@ -30,7 +30,7 @@ export function waiveClock(
 }
 
 /** A file's change time cannot be compared with the time of the test, so the backup is identified by its own date. */
-function hasTested({ evidence }: CheckResult, { chosen, obstacle }: CopyOffer): boolean {
+function hasTested({ evidence }: CheckResult, { chosen, obstacle }: RestorePointOffer): boolean {
   const { path, made_at: madeAt = '', changes } = factsOf(evidence);
   if (chosen === null || obstacle !== null || changes !== undefined) return false;
   return chosen.source === path && Math.abs(Date.parse(chosen.made_at) - Date.parse(madeAt)) < SAME_TIME_MS;

@@ -9,7 +9,7 @@ import { valuesForCall } from './passed-values.ts';
 import { labelOf, listRunValues, presentValue, type RunValue, whyUnchangeable } from './run-values.ts';
 import { evaluateCondition, type TemplateVariables } from './template-variables.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
-import { followHost, WORKS_ADDRESS } from '../../../runbooks/system-file/works-address.ts';
+import { followHost, HEALTH_CHECK_ADDRESS } from '../../../runbooks/system-file/health-check-address.ts';
 
 export interface ValueChangeRequest {
   value: RunValue;
@@ -74,10 +74,14 @@ export function changeValue(
 
 /** Updates the health check address if it refers to the changed host. */
 function followChange(runState: RunState, { scope, name }: RunValue, was: string, now: string) {
-  const value = listRunValues(runState).find((one) => one.scope === scope && one.name === WORKS_ADDRESS);
+  const value = listRunValues(runState).find((one) => one.scope === scope && one.name === HEALTH_CHECK_ADDRESS);
   if (value === undefined) return [];
-  const address = presentValue(runState, scope, WORKS_ADDRESS);
-  const moved = followHost(runbookOf(runState.plan, scope), { [WORKS_ADDRESS]: address, [name]: was }, { [name]: now });
+  const address = presentValue(runState, scope, HEALTH_CHECK_ADDRESS);
+  const moved = followHost(
+    runbookOf(runState.plan, scope),
+    { [HEALTH_CHECK_ADDRESS]: address, [name]: was },
+    { [name]: now },
+  );
   return Object.values(moved).map((to) => ({ value, was: address, now: to }));
 }
 

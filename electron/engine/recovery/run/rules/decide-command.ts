@@ -10,14 +10,14 @@ import {
   approvers,
   siblingPath,
 } from '../../../../contract/run/state.ts';
-import { canBeDoneByHand } from '../../../../contract/run/by-hand.ts';
+import { canBeDoneManually } from '../../../../contract/run/by-hand.ts';
 import { hasLines } from '../state/line-pace.ts';
 import { applyExerciseAct } from '../../tabletop/exercise-rules.ts';
 import { isTeardownStep } from './next-actions.ts';
 import { isStepOver, isSettled } from '../../../../contract/run/final-status.ts';
 import { handoverRefusal } from './handover-refusal.ts';
 import { modeRule } from './mode-rules.ts';
-import { drillRefusal } from './template-variables.ts';
+import { exerciseRefusal } from './template-variables.ts';
 import { type ApprovalProof, type ResolvedCommand, describeState, notAsked } from './resolved-command.ts';
 import {
   recordNotification,
@@ -151,7 +151,7 @@ function decideStepCommand(runState: RunState, step: StepState, command: StepCom
     case 'skip':
     case 'defer':
     case 'override':
-      return markByHand(runState, step, command, by);
+      return markManual(runState, step, command, by);
     case 'goto':
       return goTo(runState, step, command.to, command.reason, by);
     case 'undo':
@@ -343,7 +343,7 @@ function retry(runState: RunState, step: StepState, reason: string, by: string):
   return accept({ type: 'step.retried', data: { step: path, by, reason } });
 }
 
-function markByHand(
+function markManual(
   runState: RunState,
   step: StepState,
   command: Extract<StepCommand, { do: 'done' | 'skip' | 'defer' | 'override' }>,
@@ -359,7 +359,7 @@ function markByHand(
       `Step ${path} is an approval and cannot be skipped or marked as done.`,
       'Get the approval, refuse or defer it, continue at another step, or abort the run.',
     );
-  if ((how === 'done' || how === 'override') && !canBeDoneByHand(block.kind))
+  if ((how === 'done' || how === 'override') && !canBeDoneManually(block.kind))
     return reject(`Step ${path} is a decision that later steps depend on.`, 'Select an option, or skip the step.');
   if (command.do === 'done' && command.pasted !== undefined && rowsOf(block).length > 0)
     return reject(
@@ -374,7 +374,7 @@ function markByHand(
   const data = { step: path, by, reason };
   switch (command.do) {
     case 'done':
-      return doneByHand(runState, step, data, command.pasted);
+      return doneManually(runState, step, data, command.pasted);
     case 'skip':
       return accept({ type: 'step.skipped', data: { ...data, rule: 'person' } });
     case 'defer':
@@ -384,7 +384,7 @@ function markByHand(
   }
 }
 
-function doneByHand(
+function doneManually(
   runState: RunState,
   step: StepState,
   data: { step: string; by: string; reason: string },
@@ -415,7 +415,7 @@ function mayVerify(runState: RunState, step: StepState): boolean {
   const { block, path } = step.plan;
   if (
     modeRule(runState, step).do !== 'run' ||
-    drillRefusal(runState, step) !== null ||
+    exerciseRefusal(runState, step) !== null ||
     isTeardownStep(runState, step) !== runState.teardown
   )
     return false;

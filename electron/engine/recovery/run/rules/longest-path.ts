@@ -13,7 +13,7 @@ import { isRebuild } from '../../../../contract/step.ts';
  * The number of paths multiplies with each decision. Above this limit, some decisions count all their options, which
  * can only overestimate.
  */
-const MOST_SPLITS = 64;
+const MAX_SPLITS = 64;
 
 /** An option assumed for an open decision. */
 interface Choice {
@@ -78,7 +78,7 @@ export function forecastLongestPath(
   };
   let longest = follow([]);
   const others: BranchPath[] = [];
-  for (let splits = 0; splits < MOST_SPLITS && longest.next !== undefined; splits += 1) {
+  for (let splits = 0; splits < MAX_SPLITS && longest.next !== undefined; splits += 1) {
     for (const choice of choicesOf(runState, longest.next)) others.push(follow([...longest.choices, choice]));
     longest = others.sort(compareLength).pop() ?? longest;
   }

@@ -124,13 +124,13 @@ function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvalu
   return isReady(runState, step) ? startOrSkip(runState, step, rules) : NOTHING;
 }
 
-const MOST_REPEATS = 3;
+const MAX_REPEATS = 3;
 
 /** The steps of a rebuild are safe to repeat, so nobody has to find out how far an interrupted one got. */
 function repeatsByItself({ mode, aborted }: RunState, step: StepState): boolean {
   const isOpen = step.state === 'unknown' && !step.abandonedByGoto && step.survivors.length === 0;
   const isOwn = step.there === null && mode !== 'tabletop' && aborted === null;
-  return isOpen && isOwn && !step.stopped && step.automatic < MOST_REPEATS && isPartOfRebuild(step.plan.block);
+  return isOpen && isOwn && !step.stopped && step.automatic < MAX_REPEATS && isPartOfRebuild(step.plan.block);
 }
 
 /**
@@ -295,24 +295,24 @@ function gate(runState: RunState, step: StepState): NextActions | null {
   if (wanted !== null && approvers(step).length < wanted.quorum) return waitFor(step, 'approval');
   if (step.plan.block.point_of_no_return === true && wanted === null && !step.typed)
     return waitFor(step, 'point-of-no-return');
-  return startsByHand(runState, step) && !step.released ? waitFor(step, 'start') : null;
+  return startsManually(runState, step) && !step.released ? waitFor(step, 'start') : null;
 }
 
 /** In a run without stages, the operator starts each command. Checks and prompts start automatically. */
-function startsByHand(runState: RunState, step: StepState): boolean {
+function startsManually(runState: RunState, step: StepState): boolean {
   const { block } = step.plan;
-  if (runState.pace !== 'step' || isByHand(runState, step)) return false;
+  if (runState.pace !== 'step' || isManual(runState, step)) return false;
   if (hasAttendedLines(runState)) return waitsForStageStart(runState, step);
   return block.kind === 'run' || (block.kind === 'secret' && block.run !== undefined);
 }
 
-function isByHand(runState: RunState, step: StepState): boolean {
+function isManual(runState: RunState, step: StepState): boolean {
   return step.plan.block.alternate?.manual !== undefined && downWithAlternate(runState, step).length > 0;
 }
 
 function begin(runState: RunState, step: StepState): NextActions {
   const { block } = step.plan;
-  if (isByHand(runState, step)) return waitFor(step, 'confirmation');
+  if (isManual(runState, step)) return waitFor(step, 'confirmation');
   switch (block.kind) {
     case 'decide':
       return waitFor(step, 'decision');

@@ -5,7 +5,7 @@
 import { HEALTH_CERTIFICATE } from '../../../../contract/rebuild.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { type RunState, valuesInScope } from '../../../../contract/run/state.ts';
-import { describeHostMismatch } from '../../../runbooks/system-file/works-address.ts';
+import { describeHostMismatch } from '../../../runbooks/system-file/health-check-address.ts';
 import { describeStaleCopy, listStaleCopies } from './stale-copies.ts';
 
 export function listOpenWarnings(runState: RunState): string[] {

@@ -25,10 +25,10 @@ export type ResolvedCommand =
   | ChangedCommand
   | Exclude<
       RunCommand,
-      { do: ChangedCommand['do'] | 'quorum' | 'input' | 'survivors' | 'inject' | 'change' | UnplannedVerb }
+      { do: ChangedCommand['do'] | 'quorum' | 'input' | 'survivors' | 'inject' | 'change' | AdHocVerb }
     >;
 
-export type UnplannedVerb = 'command' | 'stop-command' | 'keep-output';
+export type AdHocVerb = 'command' | 'stop-command' | 'keep-output';
 
 type ChangedCommand =
   | { do: 'exercise'; act: ResolvedAct; now: ClockReading }

@@ -13,7 +13,7 @@ import { findCopyValues } from '../../point-selection/copy-values.ts';
 import { valuesFilledInto } from '../../../runbooks/format/template.ts';
 import { templatesForCall } from './passed-values.ts';
 import { findFrozenRunbook } from './template-variables.ts';
-import { hostsFollowed, WORKS_ADDRESS } from '../../../runbooks/system-file/works-address.ts';
+import { hostsFollowed, HEALTH_CHECK_ADDRESS } from '../../../runbooks/system-file/health-check-address.ts';
 
 export interface RunValue {
   scope: string;
@@ -37,7 +37,7 @@ function namesUsedBy(runState: RunState, { plan: { block, scope } }: StepState):
 }
 
 function followCalls(runState: RunState, scope: string, name: string): RunValue['reach'] {
-  const followers = hostsFollowed(runbookOf(runState.plan, scope)).includes(name) ? [WORKS_ADDRESS] : [];
+  const followers = hostsFollowed(runbookOf(runState.plan, scope)).includes(name) ? [HEALTH_CHECK_ADDRESS] : [];
   const reach = new Map([[scope, new Set([name, ...followers])]]);
   for (const call of runState.order) {
     const outer = reach.get(call.plan.scope);

@@ -28,14 +28,14 @@ function sampleOfParam(param: Param): string | null {
 }
 
 /** Sample values for a target that a recovery would pin at the start, keyed by field. */
-const PLACE_SAMPLES = { context: 'new-cluster', address: 'https://cluster.example.org' };
+const TARGET_SAMPLES = { context: 'new-cluster', address: 'https://cluster.example.org' };
 
 /** Returns the samples keyed by template variable name. */
 export function sampleValues({ front, steps, system }: Runbook): ReadonlyMap<string, string | null> {
   return new Map([
     ...Object.entries(front.params ?? {}).map(([name, param]) => [name, sampleOfParam(param)] as const),
     ...(system?.pins ?? []).flatMap(({ name }) =>
-      Object.entries(PLACE_SAMPLES).map(([field, sample]) => [`place.${name}.${field}`, sample] as const),
+      Object.entries(TARGET_SAMPLES).map(([field, sample]) => [`place.${name}.${field}`, sample] as const),
     ),
     ...steps.flatMap(({ block }) =>
       Object.entries(block.capture ?? {}).map(([name, { type }]) => [name, SAMPLES[type]] as const),

@@ -1,12 +1,12 @@
 /** Finds restore points that are still on the server although the operator has chosen another one. Pure. */
-import type { ChosenCopy } from '../../../../contract/copies.ts';
+import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { listRunValues } from './run-values.ts';
 
 export interface StaleCopy {
-  held: ChosenCopy;
-  chosen: ChosenCopy;
+  held: ChosenRestorePoint;
+  chosen: ChosenRestorePoint;
   step: StepState;
 }
 
@@ -25,7 +25,7 @@ export function listStaleCopies(runState: RunState): StaleCopy[] {
 }
 
 /** Returns the restore point that the step used when it last succeeded, unless that was after the latest selection. */
-function findFormerCopy({ replacedCopies }: RunState, slot: string, step: StepState): ChosenCopy | undefined {
+function findFormerCopy({ replacedCopies }: RunState, slot: string, step: StepState): ChosenRestorePoint | undefined {
   const { path } = step.plan;
   const replaced = replacedCopies.filter(({ copy, done }) => copy.slot === slot && done.has(path));
   const succeededAt = step.state === 'succeeded' ? step.finishedAt?.wall : replaced.at(-1)?.done.get(path);
@@ -35,7 +35,7 @@ function findFormerCopy({ replacedCopies }: RunState, slot: string, step: StepSt
 /**
  * Returns the restore points that determine the data loss. A step that is being repeated will restore the selected one.
  */
-export function listEffectiveCopies(runState: RunState): ChosenCopy[] {
+export function listEffectiveCopies(runState: RunState): ChosenRestorePoint[] {
   const kept = listStaleCopies(runState).filter(({ step }) => !['pending', 'waiting', 'running'].includes(step.state));
   return [...runState.chosenCopies.values()].map((copy) => kept.find(({ chosen }) => chosen === copy)?.held ?? copy);
 }

@@ -14,7 +14,7 @@ import {
 } from '../../../runbooks/format/template.ts';
 import { containsMask } from '../../../base/secrets/create-redactor.ts';
 import { quoteValue } from '../../../../contract/quoting.ts';
-import type { PinnedPlace } from '../../../../contract/runbook.ts';
+import type { PinnedTarget } from '../../../../contract/runbook.ts';
 
 export interface BuiltInVariables {
   run_dir: string;
@@ -61,7 +61,7 @@ export function templateVariables(runState: RunState, scope: string, builtIns: B
 /** A called runbook inherits its caller's pin, unless its parameters point to a different cluster. */
 export function findPin(
   { pins }: RunState,
-  { name, ask }: PinnedPlace,
+  { name, ask }: PinnedTarget,
   values: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> | null {
   const asked = JSON.stringify(showArgv(ask, { values, captures: new Set() }));
@@ -173,7 +173,7 @@ export function evaluateCondition(
 }
 
 /** Enforces the linter's rule at run time, so that a rehearsal cannot touch production because of a missing setting. */
-export function drillRefusal(runState: RunState, { plan }: StepState): string | null {
+export function exerciseRefusal(runState: RunState, { plan }: StepState): string | null {
   if (runState.mode !== 'rehearsal') return null;
   const { steps, front } = runbookOf(runState.plan, plan.scope);
   const step = steps.find(({ id }) => id === plan.block.id);

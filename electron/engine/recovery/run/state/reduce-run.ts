@@ -37,12 +37,12 @@ import {
 } from './tabletop/reduce-exercise.ts';
 import { describeOutageCorrection, type OutageCorrection } from '../../../../contract/outage-correction.ts';
 import {
-  applyUnplannedEvent,
+  applyAdHocEvent,
   forgetRunningCommands,
-  isUnplannedEvent,
+  isAdHocEvent,
   markRunningCommand,
-  type UnplannedEvent,
-} from './reduce-unplanned.ts';
+  type AdHocEvent,
+} from './reduce-ad-hoc.ts';
 
 /**
  * @param event the run's `run.created` event
@@ -152,7 +152,7 @@ export function applyEvent(run: RunState, event: RunEvent): void {
   run.before = run.last;
   run.last = at;
   if (isExerciseEvent(event)) return applyExerciseEvent(run, event, at);
-  if (isUnplannedEvent(event)) return applyUnplannedEvent(run, event);
+  if (isAdHocEvent(event)) return applyAdHocEvent(run, event);
   if (isStepEvent(event)) applyStepEvent(run, requireStep(run, event.data.step), event, at);
   else applyRun(run, event, at);
   if (event.type === 'step.waiting') markRunningCommand(run, requireStep(run, event.data.step));
@@ -177,7 +177,7 @@ function applyRun(
   run: RunState,
   event: Exclude<
     RunEvent,
-    StepEvent | ExerciseEvent | UnplannedEvent | RunEventOf<'run.outage-corrected' | 'run.concluded'>
+    StepEvent | ExerciseEvent | AdHocEvent | RunEventOf<'run.outage-corrected' | 'run.concluded'>
   >,
   at: ClockReading,
 ): void {

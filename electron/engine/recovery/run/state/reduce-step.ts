@@ -104,7 +104,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       }
       return;
     case 'step.done':
-      return doneByHand(run, step, event.data, at);
+      return doneManually(run, step, event.data, at);
     case 'step.skipped':
       step.isSkippedByPerson = event.data.rule === 'person';
       step.offPath = ['when', 'alternate', 'teardown'].includes(event.data.rule);
@@ -402,7 +402,7 @@ function completeManualPart(run: RunState, step: StepState, at: ClockReading): v
   toVerify(run, step, at);
 }
 
-function doneByHand(
+function doneManually(
   run: RunState,
   step: StepState,
   { reason, pasted, verify, by_itself }: RunEventOf<'step.done'>['data'],

@@ -9,7 +9,7 @@ import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { ObservedFault } from '../../../../contract/suspect.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 import { parseCapturedValue } from '../../../base/assertion/capture.ts';
-import { recordProofOfRun } from '../../../keys/register/record-proof-of-run.ts';
+import { recordRestoreTestOfRun } from '../../../keys/register/record-restore-test-of-run.ts';
 import { viewEscrowKey } from '../../../keys/register/register.ts';
 import { readPinnedTools } from '../../../runbooks/kit/pins.ts';
 import { pickStoreVariables } from '../../../checks/readiness/readiness.ts';
@@ -49,7 +49,7 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
   const probed = await blameClock(await runProbe(probe, probing), probe, probing, wrong);
   const hostKey = HostKey.safeParse(probed.evidence['host_key']);
   if (hostKey.success) throw new HostKeyNeeded(hostKey.data);
-  recordProofOfRun(context.journal, context.id, probe, probed);
+  recordRestoreTestOfRun(context.journal, context.id, probe, probed);
   // A wrong clock must not stop a recovery.
   const isWaived = context.runState.created.mode === 'live' && isBlamedOnClock(probed.evidence);
   const ok = probed.outcome === 'pass' || probed.outcome === 'warn' || isWaived;

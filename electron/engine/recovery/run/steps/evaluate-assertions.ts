@@ -137,7 +137,7 @@ export interface PollResult {
 }
 
 const QUIET_MS = 4000;
-const MOST_SHOWN = 5;
+const MAX_SHOWN = 5;
 
 /** Publishes the poll result once polling has failed for a while, and again whenever the result changes. */
 function createPollReporter(
@@ -148,7 +148,7 @@ function createPollReporter(
   const begun = context.clock.uptime();
   const shown = new Set<string>();
   return async (found) => {
-    if (context.clock.uptime() - begun < QUIET_MS || shown.has(found) || shown.size >= MOST_SHOWN) return;
+    if (context.clock.uptime() - begun < QUIET_MS || shown.has(found) || shown.size >= MAX_SHOWN) return;
     shown.add(found);
     const words = context.redactor().text(`Condition not met yet. Retrying for up to ${within}. Last result: ${found}`);
     await context.record(() => [

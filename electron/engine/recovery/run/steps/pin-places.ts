@@ -6,7 +6,7 @@ import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
-import type { PinnedPlace } from '../../../../contract/runbook.ts';
+import type { PinnedTarget } from '../../../../contract/runbook.ts';
 import { lastErrorLine } from '../../../backups/core/run-program.ts';
 import { fillWithVariables, findPin, showArgv } from '../rules/template-variables.ts';
 import { fillArgv } from './programs.ts';
@@ -21,7 +21,7 @@ export async function pinAtStart(context: RunContext): Promise<void> {
   if (context.runState.mode === 'tabletop') return;
   const places = runbookOf(context.runState.plan, '').system?.pins ?? [];
   for (const place of places.filter(({ is_new }) => !is_new))
-    await pinPlace(context, place, '').catch((thrown: unknown) => {
+    await pinTarget(context, place, '').catch((thrown: unknown) => {
       if (!(thrown instanceof EngineError)) throw thrown;
     });
 }
@@ -34,10 +34,10 @@ export async function verifyPinnedTargets(
   const places = runbookOf(context.runState.plan, plan.scope).system?.pins ?? [];
   const text = places.length === 0 || context.runState.mode === 'tabletop' ? '' : JSON.stringify(plan.block);
   for (const place of places.filter(({ name }) => text.includes(`{{place.${name}.`)))
-    await pinPlace(context, place, plan.scope, signal);
+    await pinTarget(context, place, plan.scope, signal);
 }
 
-async function pinPlace(context: RunContext, place: PinnedPlace, scope: string, signal?: AbortSignal): Promise<void> {
+async function pinTarget(context: RunContext, place: PinnedTarget, scope: string, signal?: AbortSignal): Promise<void> {
   const { name } = place;
   const { runState } = context;
   const names = context.templateVariables(scope);

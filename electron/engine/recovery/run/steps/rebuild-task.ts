@@ -4,7 +4,7 @@ import type { SnapshotTask } from '../../../../contract/rebuild.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { requireSnapshots } from '../../../runbooks/system-file/rebuild/compile-rebuild.ts';
-import { defaultsOf } from '../../../runbooks/system-file/works-address.ts';
+import { defaultsOf } from '../../../runbooks/system-file/health-check-address.ts';
 import { hostsOf } from '../../../runbooks/system-file/rebuild/host-params.ts';
 import { toCommandResult } from '../../../rebuild/command-result.ts';
 import { withRestoredSizes } from '../../../rebuild/restored-sizes.ts';
@@ -79,8 +79,8 @@ export async function executeTaskAction(
       return toCommandResult(outcome, mask);
     },
     findRestorePoint: () => findRestorePointOfRun(context, execution, attempt.number),
-    ...(isLive ? { findSuspicions: async () => suspicionsOf(await context.offerCopies()) } : {}),
-    measure: async () => withRestoredSizes(snapshot(), runbook, isLive ? await context.offerCopies() : []),
+    ...(isLive ? { findSuspicions: async () => suspicionsOf(await context.offerRestorePoints()) } : {}),
+    measure: async () => withRestoredSizes(snapshot(), runbook, isLive ? await context.offerRestorePoints() : []),
     records: isLive ? context.rebuildRecords(runbook.front.id) : null,
     print: (line) => print(`${mask(line)}\n`),
   };

@@ -24,7 +24,7 @@ import { removeLeftoverData } from '../../../checks/restore-test/leftover-data.t
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { judgeBeforeLoading } from '../../../snapshots/checks/data/verify-restored.ts';
-import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-place.ts';
+import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { leadingRestore } from '../../../rebuild/select-snapshot.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';

@@ -28,7 +28,7 @@ export interface RunContext {
   /** Access to escrowed keys, or null if there is no escrow register. */
   readonly escrow: EscrowAccess | null;
   /** Lists the restore points of a live run. */
-  offerCopies(): Promise<CopySlot[]>;
+  offerRestorePoints(): Promise<CopySlot[]>;
   /** Returns null if there is no data folder to record a rebuild in. */
   rebuildRecords(runbook: string): RebuildRecords | null;
   /** Invalidates the redactor after the secrets have changed. */

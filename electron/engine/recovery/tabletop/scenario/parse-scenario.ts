@@ -28,12 +28,12 @@ export const HEADINGS = {
 type PartName = keyof typeof HEADINGS;
 
 export const FIELDS = { length: 'Length', for: 'For', see: 'Shown as' } as const;
-export const BY_HAND = 'By hand';
+export const MANUAL = 'By hand';
 const MINUTE_MS = 60_000;
-const MOST_MINUTES = 24 * 60;
-const MOST_INJECTS = 50;
+const MAX_MINUTES = 24 * 60;
+const MAX_INJECTS = 50;
 /** Character limits before placeholders are expanded. The plan's own limits are higher. */
-const LONGEST = { title: 150, text: 3000, item: 500, who: 100 };
+const MAX_LENGTH = { title: 150, text: 3000, item: 500, who: 100 };
 
 /** Turns a title into a slug such as `the-backups-are-gone`, adding a number if it is taken. */
 export function createFreeId(title: string, fallback: string, taken: readonly string[]): string {
@@ -53,12 +53,12 @@ function limit(line: Line, what: string, most: number): string {
 function readText(section: Section | undefined): string {
   if (section === undefined) return '';
   const { heading, lines } = section;
-  return limit({ ...heading, text: readParagraphs(lines) }, `The text of "${heading.text}"`, LONGEST.text);
+  return limit({ ...heading, text: readParagraphs(lines) }, `The text of "${heading.text}"`, MAX_LENGTH.text);
 }
 
 function readItems(section: Section | undefined, most: number): Line[] {
   const items = section === undefined ? [] : readList(section, most);
-  for (const item of items) limit(item, 'A list item', LONGEST.item);
+  for (const item of items) limit(item, 'A list item', MAX_LENGTH.item);
   return items;
 }
 
@@ -101,14 +101,14 @@ function readExpectation(item: Line): InjectExpectation {
 /** Returns null if this is not an inject heading. */
 function readInjectHeading({ heading }: Section): { at_ms: number | null; title: string } | null {
   const [, time = '', title = ''] = /^(.+?):(?:\s+(.*))?$/u.exec(heading.text) ?? [];
-  if (time.toLowerCase() === BY_HAND.toLowerCase()) return { at_ms: null, title };
+  if (time.toLowerCase() === MANUAL.toLowerCase()) return { at_ms: null, title };
   const at_ms = parseTypedExerciseTime(time);
   return at_ms === null ? null : { at_ms, title };
 }
 
 function readWho(line: Line | undefined): string[] {
   const who = (line?.text ?? '').split(',').flatMap((one) => one.trim() || []);
-  if (line !== undefined && (who.length > 10 || who.some(({ length }) => length > LONGEST.who)))
+  if (line !== undefined && (who.length > 10 || who.some(({ length }) => length > MAX_LENGTH.who)))
     throw refuseLine(line, 'The "For" list is too long.', 'List at most ten roles, as in "For: IT, legal".');
   return who;
 }
@@ -131,7 +131,7 @@ function readInject(section: Section, below: readonly Section[], minutes: number
   const inject: ExerciseInject = {
     id: createFreeId(title, 'inject', taken),
     at: at_ms === null ? 'manual' : formatExerciseTime(at_ms, 'never'),
-    title: limit({ ...heading, text: title }, 'The title', LONGEST.title),
+    title: limit({ ...heading, text: title }, 'The title', MAX_LENGTH.title),
   };
   const who = readWho(takeField(section, FIELDS.for));
   const see = takeField(section, FIELDS.see)?.text ?? '';
@@ -153,7 +153,7 @@ function readInject(section: Section, below: readonly Section[], minutes: number
 function readMinutes(line: Line | undefined): number {
   if (line === undefined) return USUAL_MINUTES;
   const minutes = (parseTypedExerciseTime(line.text) ?? 0) / MINUTE_MS;
-  if (Number.isInteger(minutes) && minutes >= 1 && minutes <= MOST_MINUTES) return minutes;
+  if (Number.isInteger(minutes) && minutes >= 1 && minutes <= MAX_MINUTES) return minutes;
   throw refuseLine(line, `Invalid length "${line.text}".`, 'Enter a duration of up to 24 hours, such as "60 min".');
 }
 
@@ -179,9 +179,9 @@ function groupSections(sections: readonly Section[]) {
       injects.push({ section, below });
     }
   }
-  const excess = injects[MOST_INJECTS]?.section.heading;
+  const excess = injects[MAX_INJECTS]?.section.heading;
   if (excess !== undefined)
-    throw refuseLine(excess, `A scenario can have at most ${MOST_INJECTS} injects.`, 'Split it into two scenarios.');
+    throw refuseLine(excess, `A scenario can have at most ${MAX_INJECTS} injects.`, 'Split it into two scenarios.');
   return { injects, others };
 }
 
@@ -220,6 +220,6 @@ export function parseScenario(text: string): Scenario {
     const taken = injects.map(({ id }) => id);
     injects.push(readInject(section, below, minutes, taken));
   }
-  const title = limit(first, 'The title', LONGEST.title);
+  const title = limit(first, 'The title', MAX_LENGTH.title);
   return { title, summary: readText(head), minutes, story, objectives, note: readText(parts.get('note')), injects };
 }

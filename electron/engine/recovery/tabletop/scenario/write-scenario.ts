@@ -3,7 +3,7 @@ import { expectationsOf, type InjectExpectation } from '../../../../contract/run
 import type { Scenario } from '../../../../contract/scenario/scenario.ts';
 import { type ExerciseInject, parseExerciseTime } from '../../../../contract/tabletop/plan.ts';
 import { LIST_MARK, matchField } from './markdown-sections.ts';
-import { BY_HAND, FIELDS, HEADINGS } from './parse-scenario.ts';
+import { MANUAL, FIELDS, HEADINGS } from './parse-scenario.ts';
 
 const toOneLine = (text: string): string => text.replace(/\s+/gu, ' ').trim();
 
@@ -44,7 +44,7 @@ function writeExpectation({ action, within, score }: InjectExpectation): string 
 function writeInject(inject: ExerciseInject): string[] {
   const at_ms = parseExerciseTime(inject.at);
   return [
-    `## ${at_ms === null ? BY_HAND : `${at_ms / 60_000} min`}: ${toOneLine(inject.title)}`,
+    `## ${at_ms === null ? MANUAL : `${at_ms / 60_000} min`}: ${toOneLine(inject.title)}`,
     ...writeField(FIELDS.for, inject.for?.join(', ')),
     ...writeField(FIELDS.see, inject.see),
     ...writeText(inject.text),

@@ -2,7 +2,7 @@
 import type { ReportedExercise } from '../../../../contract/report.ts';
 import { capitalize, formatUtcTime, toSentence } from '../../../../contract/wording.ts';
 import { statusMark, type ReportBlock, type ReportCell } from '../../../base/document/block.ts';
-import { authorOf, formatMinute, PRESENCE_WORDS, type TabletopReport } from './tabletop-report.ts';
+import { authorOf, formatMinute, PRESENCE_LABELS, type TabletopReport } from './tabletop-report.ts';
 
 type Inject = ReportedExercise['injects'][number];
 
@@ -113,7 +113,7 @@ function peopleEntries({ people }: ReportedExercise): Entry[] {
       h_ms: since_ms,
       at: null,
       kind: 'Attendance',
-      text: `${capitalize(PRESENCE_WORDS[presence])}${reason ? `: ${reason}` : '.'}`,
+      text: `${capitalize(PRESENCE_LABELS[presence])}${reason ? `: ${reason}` : '.'}`,
       who: name,
     }));
 }

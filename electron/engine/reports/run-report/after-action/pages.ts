@@ -39,9 +39,9 @@ const CSS = `
 const LINES = 33;
 /** A conservative estimate of characters per full-width line. */
 const WIDTH = 108;
-const LONGEST_STORY = 420;
+const MAX_STORY_LENGTH = 420;
 const LINES_OF_CELL = 3;
-const LONGEST_NAME = 40;
+const MAX_NAME_LENGTH = 40;
 /**
  * Up to this many attendees get one row each, next to the decisions. Larger groups are listed inline across the page.
  */
@@ -72,7 +72,7 @@ const REPEATED = ['objectives', 'decisions', 'strengths', 'gaps'];
 
 export function afterActionPages(report: TabletopReport): Omit<Paper, 'title'> {
   const lists = pageLists(report);
-  const story = shorten(report.exercise.scenario, LONGEST_STORY);
+  const story = shorten(report.exercise.scenario, MAX_STORY_LENGTH);
   const title = shorten(afterActionTitle(report), 120);
   const occasion = describeOccasion(report);
   const verdict = verdictOf(report);
@@ -174,7 +174,7 @@ function pageLists(report: TabletopReport): PageList[] {
     list(
       {
         title: 'Objectives',
-        remark: facilitator === null ? '' : `exercise facilitated by ${shorten(facilitator, LONGEST_NAME)}`,
+        remark: facilitator === null ? '' : `exercise facilitated by ${shorten(facilitator, MAX_NAME_LENGTH)}`,
         band: 'objectives',
         weight: 4,
         none: NONE.objectives,
@@ -229,11 +229,11 @@ function pageLists(report: TabletopReport): PageList[] {
 function attendanceList(all: readonly Attendee[], isMany: boolean): PageList {
   const width = isMany ? 100 : 48;
   const labelOf = ({ role, remark }: Attendee): string =>
-    shorten(remark === '' ? role : `${role}; ${remark}`, remark === '' ? LONGEST_NAME : 2 * LONGEST_NAME);
-  const lengthOf = (one: Attendee): number => shorten(one.name, LONGEST_NAME).length + labelOf(one).length + 3;
+    shorten(remark === '' ? role : `${role}; ${remark}`, remark === '' ? MAX_NAME_LENGTH : 2 * MAX_NAME_LENGTH);
+  const lengthOf = (one: Attendee): number => shorten(one.name, MAX_NAME_LENGTH).length + labelOf(one).length + 3;
   const draw = (one: Attendee): Element =>
     h('span', { class: isMany && one.remark === '' ? 'person' : undefined }, [
-      `${shorten(one.name, LONGEST_NAME)} `,
+      `${shorten(one.name, MAX_NAME_LENGTH)} `,
       h('span', { class: one.remark === '' ? 'quiet' : 'care' }, `${labelOf(one)} `),
     ]);
   const rows: Attendee[][] = [];

@@ -146,7 +146,7 @@ export function attendanceOf({ exercise, people }: TabletopReport): Attendee[] {
   return all.filter(({ name }, index) => all.findIndex((one) => nameKey(one.name) === nameKey(name)) === index);
 }
 
-export const PRESENCE_WORDS = {
+export const PRESENCE_LABELS = {
   here: 'joined',
   absent: 'simulated as unreachable',
   gone: 'left',
@@ -167,7 +167,7 @@ function toAttendee({
     name,
     role,
     organisation,
-    remark: presence === 'here' ? '' : `${PRESENCE_WORDS[presence]}${since}${why}`,
+    remark: presence === 'here' ? '' : `${PRESENCE_LABELS[presence]}${since}${why}`,
     tookPart: presence === 'here' || (presence !== 'missing' && since_ms > 0),
   };
 }

@@ -89,7 +89,7 @@ function readOption(source: Source, option: Fields): void {
   );
 }
 
-function whyByHand(code: string | undefined, rest: Fields, { inputs }: Source): string | undefined {
+function whyManual(code: string | undefined, rest: Fields, { inputs }: Source): string | undefined {
   if (code === undefined) return 'This step uses another job, a plugin or a file on the Rundeck server.';
   if (rest['enabled'] === 'false') return 'This step is disabled in Rundeck.';
   if (['args', 'scriptargs', 'scriptInterpreter', 'scriptinterpreter'].some((name) => textOf(rest[name]) !== undefined))
@@ -126,7 +126,7 @@ function readJob(source: Source, { name, description, options, context, sequence
     const code = textOf(exec) ?? textOf(script);
     const byHand =
       nodes === undefined || code === undefined
-        ? whyByHand(code, rest, source)
+        ? whyManual(code, rest, source)
         : `Rundeck runs this step on remote nodes (${nodes}).`;
     const text = code ?? formatFields(rest);
     source.pieces.push({

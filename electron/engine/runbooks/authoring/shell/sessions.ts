@@ -1,6 +1,6 @@
 /** Tracks where a page's next command runs: locally, on a target, or manually in a session that cannot be automated. */
 import { toId } from '../runbook-text.ts';
-import { shortHostName, type SshPlace } from './ssh-login.ts';
+import { shortHostName, type SshTarget } from './ssh-login.ts';
 
 interface Session {
   reason: string;
@@ -13,10 +13,10 @@ interface Session {
 
 export class Sessions {
   /** Hosts that the page logs in to, keyed by target name. */
-  readonly places = new Map<string, SshPlace>();
+  readonly places = new Map<string, SshTarget>();
   /** Stack of open sessions that require manual steps, innermost last. */
   #open: Session[] = [];
-  #login: { name: string; place: SshPlace; before: Session[] } | null = null;
+  #login: { name: string; place: SshTarget; before: Session[] } | null = null;
 
   get innermost(): Session | undefined {
     return this.#open.at(-1);
@@ -26,7 +26,7 @@ export class Sessions {
     return this.#open.length;
   }
 
-  get login(): { name: string; place: SshPlace } | null {
+  get login(): { name: string; place: SshTarget } | null {
     return this.#login;
   }
 
@@ -35,7 +35,7 @@ export class Sessions {
     return this.#login === null && this.#open.every(({ by }) => by === 'guess');
   }
 
-  logIn(place: SshPlace): void {
+  logIn(place: SshTarget): void {
     const base = toId(shortHostName(place), 'server').replace(/^laptop$/u, 'server');
     const isFree = (name: string): boolean => JSON.stringify(this.places.get(name) ?? place) === JSON.stringify(place);
     let name = base;

@@ -1,16 +1,16 @@
 /** Converts a plain `ssh HOST` command to a target for the system file. */
 import type { Statement } from 'unbash';
-import type { PlaceOf } from '../../../../contract/system.ts';
+import type { TargetOf } from '../../../../contract/system.ts';
 import { argvOf } from './effects.ts';
 
-export type SshPlace = PlaceOf<'ssh'>;
+export type SshTarget = TargetOf<'ssh'>;
 
 const VALUED = new Set(['-p', '-i', '-J', '-l']);
 
 /**
  * Returns null if the login has a remote command, a variable, a placeholder or an option that targets do not support.
  */
-export function readSshLogin(node: Statement | Statement['command']): SshPlace | null {
+export function readSshLogin(node: Statement | Statement['command']): SshTarget | null {
   if (node.type !== 'Command' || node.prefix.length + node.redirects.length > 0) return null;
   const [program, ...rest] = argvOf(node);
   if (program !== 'ssh' || rest.some((word) => /[$`‹{*]/u.test(word))) return null;
@@ -28,7 +28,7 @@ export function readSshLogin(node: Statement | Statement['command']): SshPlace |
 }
 
 /** Returns `db1` for `root@db1.example.com`. An IP address is not shortened. */
-export function shortHostName({ ssh }: SshPlace): string {
+export function shortHostName({ ssh }: SshTarget): string {
   const host = ssh.replace(/^.*@/u, '');
   return /^[\d.]+$/u.test(host) ? host : host.replace(/\..*$/u, '');
 }

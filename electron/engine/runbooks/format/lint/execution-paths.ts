@@ -47,7 +47,7 @@ function executedIn(runbook: Runbook, world: VariableAssignment, conditionIn: Co
 
 /** Even on a busy machine, only a runaway regex takes this long. */
 const CONDITION_MS = 400;
-const MOST_SLOW = 3;
+const MAX_SLOW = 3;
 
 type Conditions = (text: string, world: VariableAssignment) => EvaluatedExpression | null;
 
@@ -59,7 +59,7 @@ function conditionsOver(types: ValueTypes): Conditions {
   const slow = new Set<string>();
   const answers = new Map<string, EvaluatedExpression>();
   return (text, world) => {
-    if (slow.has(text) || slow.size >= MOST_SLOW) return null;
+    if (slow.has(text) || slow.size >= MAX_SLOW) return null;
     const question = JSON.stringify([text, Object.entries(world).filter(([name]) => text.includes(name))]);
     const evaluated = answers.get(question) ?? evaluateExpression(text, types, world, CONDITION_MS);
     answers.set(question, evaluated);

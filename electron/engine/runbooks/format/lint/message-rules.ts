@@ -24,7 +24,7 @@ function announcesRecovery(runbook: Runbook, { block }: Step): boolean {
 }
 
 /** If no step has `restores_service`, any step that checks a result counts. */
-function proofsOf({ steps }: Runbook): Step[] {
+function restoreTestsOf({ steps }: Runbook): Step[] {
   const marked = steps.filter(({ block }) => block.restores_service === true);
   return marked.length > 0
     ? marked
@@ -37,7 +37,7 @@ export function* backTooEarly({ runbook, steps }: RunbookDraft): Iterable<LintFi
   for (const [step, locate] of steps) {
     if (!announcesRecovery(runbook, step)) continue;
     const before = ancestorsOf(runbook.steps, step);
-    const proofs = proofsOf(runbook).filter(({ id }) => id === step.id || before.has(id));
+    const proofs = restoreTestsOf(runbook).filter(({ id }) => id === step.id || before.has(id));
     if (executionPaths(runbook).every((way) => !way.has(step) || proofs.some((proof) => way.has(proof)))) continue;
     yield warningAt(
       locate(['id']),

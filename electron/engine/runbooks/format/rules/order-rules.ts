@@ -4,7 +4,7 @@ import type { RunbookDraft } from '../draft.ts';
 import { errorAt } from '../../../base/files/lint-finding.ts';
 
 /** Longer cycles are truncated in the message. */
-const MOST_NAMED = 12;
+const MAX_NAMED = 12;
 
 export function checkNeedsExist(draft: RunbookDraft): LintFinding[] {
   const ids = stepIds(draft);
@@ -61,8 +61,7 @@ function cycle(draft: RunbookDraft, steps: readonly Step[]): LintFinding {
   const locate = first === undefined ? undefined : draft.steps.get(first);
   const at = locate?.(['needs']) ?? { line: first?.line ?? 1, column: 1 };
   const ids = steps.map((step) => step.id);
-  const circle =
-    ids.length <= MOST_NAMED ? ids : [...ids.slice(0, MOST_NAMED - 1), `${ids.length - MOST_NAMED + 1} more`];
+  const circle = ids.length <= MAX_NAMED ? ids : [...ids.slice(0, MAX_NAMED - 1), `${ids.length - MAX_NAMED + 1} more`];
   return errorAt(
     at,
     'needs-cycle',

@@ -2,14 +2,14 @@
 import type { StepAction } from '../../../../contract/step.ts';
 import { isOnCluster } from '../../../../contract/system.ts';
 import { claimPodName, isClaim } from '../targets/claim.ts';
-import { type ResolvedPlace, TargetError } from '../targets/place-kind.ts';
+import { type ResolvedTarget, TargetError } from '../targets/target-behaviour.ts';
 import { machineOf } from '../resolved-targets.ts';
 import type { StepPlacer } from '../step-placer.ts';
 import { clusterArgs } from './cluster-access.ts';
 import { task } from './rebuild-target.ts';
 
 /** Returns the actions unchanged unless the target is a claim, or is in one. */
-export function withClaimPod(placer: StepPlacer, place: ResolvedPlace, actions: StepAction[]): StepAction[] {
+export function withClaimPod(placer: StepPlacer, place: ResolvedTarget, actions: StepAction[]): StepAction[] {
   const volume = machineOf(place);
   const cluster = volume !== null && isClaim(volume) ? volume.parent : null;
   if (cluster === null) return actions;

@@ -1,5 +1,5 @@
 /** How the actions of a rebuild reach its cluster. */
-import { TargetError, type ResolvedPlace } from '../targets/place-kind.ts';
+import { TargetError, type ResolvedTarget } from '../targets/target-behaviour.ts';
 
 /** The label of the pods that a rebuild creates for itself. Its value says what for. */
 export const TEMPORARY_LABEL = 'blackstart/temporary';
@@ -25,7 +25,7 @@ export const APPLY = [
  * the file that the operator named, if any.
  * @throws TargetError
  */
-export function clusterArgs({ name, definition, parent }: ResolvedPlace): Record<string, string> {
+export function clusterArgs({ name, definition, parent }: ResolvedTarget): Record<string, string> {
   if (typeof definition !== 'object' || !('kubernetes' in definition) || (parent?.definition ?? 'laptop') !== 'laptop')
     throw new TargetError(
       `Target ${name} is not a cluster that this laptop reaches directly.`,

@@ -1,9 +1,9 @@
 /** Rebuilds a namespace. The images come from this laptop, through a registry that the operator names. */
 import { CLUSTER_PARAMS, IS_ISOLATED, TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
-import type { ResolvedPlace } from '../targets/place-kind.ts';
+import type { ResolvedTarget } from '../targets/target-behaviour.ts';
 import { APPLY, clusterArgs, RECORD_COUNT, TEMPORARY_LABEL } from './cluster-access.ts';
-import { restoredTargetOf } from './data-of-place.ts';
+import { restoredTargetOf } from './data-of-target.ts';
 import { listDatabases } from './database-actions.ts';
 import { ENDPOINT_CAPTURES, requestAction } from './health-actions.ts';
 import { addressCapture, hostParam, inspectServer, listOutsideDatabases, stateCapture } from './outside-databases.ts';
@@ -206,7 +206,7 @@ function findDatabaseHosts(site: RebuildSite): StepAction[] {
 
 /** An operator reports an empty database as healthy. The task ignores any other server. */
 function requireData({ system, placer, host }: RebuildSite): StepAction[] {
-  const isInPod = ({ parent }: ResolvedPlace): boolean => parent?.behaviour.fields['pod'] !== undefined;
+  const isInPod = ({ parent }: ResolvedTarget): boolean => parent?.behaviour.fields['pod'] !== undefined;
   return listDatabases(placer.scene, host.name).flatMap((name) => {
     const { kind, server } = restoredTargetOf(system, name) ?? {};
     if (server !== undefined || (kind !== 'postgres' && kind !== 'mysql') || !isInPod(placer.place(name))) return [];

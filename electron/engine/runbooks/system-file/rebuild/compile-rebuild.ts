@@ -2,7 +2,7 @@
 import { type RebuildVerb, SITE_HANDOVER, SNAPSHOT_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { isOnCluster, type SnapshotSettings, type SystemFile } from '../../../../contract/system.ts';
-import { TargetError } from '../targets/place-kind.ts';
+import { TargetError } from '../targets/target-behaviour.ts';
 import type { StepPlacer } from '../step-placer.ts';
 import { clusterActions, clusterTarget } from './cluster-target.ts';
 import { composeTarget } from './compose-target.ts';
@@ -39,10 +39,10 @@ export function requireSnapshots(system: SystemFile | null): { system: SystemFil
 function targetOf(site: RebuildSite, settings: SnapshotSettings): RebuildTarget & SiteActions {
   if (isOnCluster(settings)) return { ...clusterActions(site), ...clusterTarget(site) };
   if ('systemd' in settings) return { ...hostActions(site), ...systemdTarget(site) };
-  return { ...hostActions(site), ...composeTarget(site, settings.engine ?? engineOfPlaces(site.system)) };
+  return { ...hostActions(site), ...composeTarget(site, settings.engine ?? engineOfTargets(site.system)) };
 }
 
-const engineOfPlaces = ({ places = {} }: SystemFile): 'docker' | 'podman' =>
+const engineOfTargets = ({ places = {} }: SystemFile): 'docker' | 'podman' =>
   Object.values(places).flatMap((place) =>
     typeof place === 'object' && 'compose' in place ? (place.engine ?? []) : [],
   )[0] ?? 'docker';

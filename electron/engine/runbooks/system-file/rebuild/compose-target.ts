@@ -1,6 +1,6 @@
 /** Rebuilds a Compose project on Docker or Podman. Nothing is pulled or built. */
 import type { StepAction } from '../../../../contract/step.ts';
-import { asShellLine } from '../targets/command-words.ts';
+import { asShellLine } from '../targets/command-wrappers.ts';
 import { composeProgram, serviceContainers } from '../targets/compose.ts';
 import { script } from '../../../databases/core/load-target.ts';
 import { installFiles, reinstallFiles } from './install-files.ts';

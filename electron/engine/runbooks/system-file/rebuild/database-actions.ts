@@ -1,7 +1,7 @@
 /** Prepares the database servers of a rebuild for their restores. */
 import type { StepAction } from '../../../../contract/step.ts';
 import { kindOf } from '../targets/behaviour-of.ts';
-import type { ResolvedPlace } from '../targets/place-kind.ts';
+import type { ResolvedTarget } from '../targets/target-behaviour.ts';
 import { parentNameOf } from '../targets/parent-name.ts';
 import type { ResolvedTargets } from '../resolved-targets.ts';
 import { PSQL } from '../../../databases/core/clients.ts';
@@ -22,11 +22,11 @@ export function listDatabases(scene: ResolvedTargets, host: string): string[] {
 }
 
 /** Returns one target for each server. */
-export function listDatabaseServers(scene: ResolvedTargets, host: string): ResolvedPlace[] {
+export function listDatabaseServers(scene: ResolvedTargets, host: string): ResolvedTarget[] {
   const found = listDatabases(scene, host)
     .map((name) => scene.place(name))
     .filter(({ isTemporary }) => !isTemporary);
-  const serverOf = ({ name, definition, parent }: ResolvedPlace): string =>
+  const serverOf = ({ name, definition, parent }: ResolvedTarget): string =>
     `${kindOf(definition)} ${parent?.name ?? name}`;
   return [...new Map(found.map((place) => [serverOf(place), place])).values()];
 }
@@ -54,7 +54,7 @@ export function stateQuery(engine: 'postgres' | 'mysql', isInContainer: boolean)
 /** Captured as `true` if production archives WAL, which stays off on the new host. */
 export const archivingCapture = (place: string): string => `${place.replaceAll('-', '_').slice(0, 50)}_archiving`;
 
-export function databaseActions(site: RebuildSite, place: ResolvedPlace): Record<'wait' | 'accounts', StepAction> {
+export function databaseActions(site: RebuildSite, place: ResolvedTarget): Record<'wait' | 'accounts', StepAction> {
   const { definition, name } = place;
   const isPostgres = kindOf(definition) === 'postgres';
   const program =

@@ -1,10 +1,10 @@
 /** The health check of a rebuild. It connects to the new site, so the old server can never answer it. */
-import { WORKS, type Works } from '../../../../contract/application.ts';
+import { HEALTH_CHECK, type HealthCheck } from '../../../../contract/application.ts';
 import { HEALTH_CERTIFICATE, type SnapshotTask } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
-import { TargetError, type ResolvedPlace } from '../targets/place-kind.ts';
+import { TargetError, type ResolvedTarget } from '../targets/target-behaviour.ts';
 import { script } from '../../../databases/core/load-target.ts';
-import { DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll } from '../works.ts';
+import { DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll } from '../health-check.ts';
 import { type RebuildSite, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
 
 /** The last line of stderr if the page could only be read without verifying the certificate. */
@@ -27,7 +27,9 @@ export const ENDPOINT_CAPTURES = { health_endpoint: 'string', health_scheme: 'st
 export function healthActions(site: RebuildSite, actions: SiteActions): StepAction[] {
   const { works } = site.system;
   if (works === undefined)
-    throw new TargetError('The system file does not define a health check.', `Add ${WORKS}: { http: URL }.`, ['do']);
+    throw new TargetError('The system file does not define a health check.', `Add ${HEALTH_CHECK}: { http: URL }.`, [
+      'do',
+    ]);
   return 'http' in works ? actions.requestUrl(works) : [runCommand(site, works)];
 }
 
@@ -36,7 +38,7 @@ export function healthActions(site: RebuildSite, actions: SiteActions): StepActi
  * @param from Wraps the command for the machine that sends the request.
  */
 export function requestAction(
-  { status = 200, contains = '', within = DEFAULT_HEALTH_CHECK_TIMEOUT }: Extract<Works, { http: string }>,
+  { status = 200, contains = '', within = DEFAULT_HEALTH_CHECK_TIMEOUT }: Extract<HealthCheck, { http: string }>,
   from: (argv: string[]) => string[],
   { name, args }: SnapshotTask,
 ): StepAction {
@@ -68,19 +70,19 @@ export function requestAction(
   };
 }
 
-const isOn = (place: ResolvedPlace | null, host: ResolvedPlace): boolean =>
+const isOn = (place: ResolvedTarget | null, host: ResolvedTarget): boolean =>
   place !== null && (place.name === host.name || isOn(place.parent, host));
 
 /** A name without a dot is a service on the host's own network. */
 const leavesHost = (word: string): boolean =>
   [...word.matchAll(/\w+:\/\/(?:[^\s/@]*@)?([^\s/:'"]+)/gu)].some(([, name = '']) => /^(?!127\.).*[.{]/u.test(name));
 
-function runCommand({ placer, host }: RebuildSite, works: Extract<Works, { run: string[] }>): StepAction {
+function runCommand({ placer, host }: RebuildSite, works: Extract<HealthCheck, { run: string[] }>): StepAction {
   const place = works.on === undefined ? null : placer.place(works.on);
   if (!isOn(place, host) || works.run.some(leavesHost))
     throw new TargetError(
       'This health check could be answered by the old server.',
-      `In the system file, use ${WORKS}: { http: URL }, or a command that runs on ${host.name} and only connects to localhost.`,
+      `In the system file, use ${HEALTH_CHECK}: { http: URL }, or a command that runs on ${host.name} and only connects to localhost.`,
       ['do'],
     );
   return {

@@ -1,7 +1,7 @@
 /** Finds the targets of a cluster's databases that run outside it. */
-import { isOnCluster, type Place, type SystemFile } from '../../../../contract/system.ts';
+import { isOnCluster, type Target, type SystemFile } from '../../../../contract/system.ts';
 import { quoteTemplate } from '../../../../contract/quoting.ts';
-import type { ResolvedPlace } from '../targets/place-kind.ts';
+import type { ResolvedTarget } from '../targets/target-behaviour.ts';
 import { parentNameOf } from '../targets/parent-name.ts';
 
 /** All texts are templates. */
@@ -29,7 +29,7 @@ type System = Pick<SystemFile, 'places' | 'snapshot'>;
 
 export function listOutsideDatabases({ places = {}, snapshot }: System): OutsideDatabase[] {
   if (!isOnCluster(snapshot)) return [];
-  const chainOf = (name: string | undefined, depth = 0): [string, Place][] => {
+  const chainOf = (name: string | undefined, depth = 0): [string, Target][] => {
     const place = places[name ?? ''];
     return place === undefined || depth > 8 ? [] : [[name ?? '', place], ...chainOf(parentNameOf(place), depth + 1)];
   };
@@ -51,7 +51,7 @@ export function listOutsideDatabases({ places = {}, snapshot }: System): Outside
 }
 
 /** Returns a command that prints one line each: the version, 1 if the database exists, and where the server listens. */
-export function inspectServer({ behaviour }: ResolvedPlace, { engine, database }: OutsideDatabase): string[] {
+export function inspectServer({ behaviour }: ResolvedTarget, { engine, database }: OutsideDatabase): string[] {
   const statements =
     engine === 'postgres'
       ? [

@@ -3,11 +3,11 @@
  * the same steps run live and in a sandbox. The snapshot is selected at run time, so whatever depends on it is a task; see
  * `rebuild/`.
  */
-import type { Works } from '../../../../contract/application.ts';
+import type { HealthCheck } from '../../../../contract/application.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
-import { asShellLine } from '../targets/command-words.ts';
-import type { ResolvedPlace } from '../targets/place-kind.ts';
+import { asShellLine } from '../targets/command-wrappers.ts';
+import type { ResolvedTarget } from '../targets/target-behaviour.ts';
 import type { StepPlacer } from '../step-placer.ts';
 
 /** Every action must be repeatable, because each attempt of a step starts at its first action. */
@@ -34,15 +34,15 @@ export interface SiteActions {
   /** The task `hand-over`, and its command if it needs one. */
   handOver(): Pick<StepAction, 'task' | 'run'>;
   /** The request goes to the new site, whatever DNS says. */
-  requestUrl(works: Extract<Works, { http: string }>): StepAction[];
+  requestUrl(works: Extract<HealthCheck, { http: string }>): StepAction[];
 }
 
 export interface RebuildSite {
   system: SystemFile;
   placer: StepPlacer;
-  host: ResolvedPlace;
+  host: ResolvedTarget;
   /** One target for each database server of the site. */
-  databases: readonly ResolvedPlace[];
+  databases: readonly ResolvedTarget[];
   /** Wraps a command for the host. */
   there: (argv: readonly string[], readsInput?: boolean) => string[];
 }

@@ -1,5 +1,5 @@
 /** Decides how a namespace is rehearsed on the sandbox cluster that its system file names. */
-import { isOnCluster, type PlaceOf, type SystemFile } from '../../../../contract/system.ts';
+import { isOnCluster, type TargetOf, type SystemFile } from '../../../../contract/system.ts';
 import { listOutsideDatabases, type OutsideDatabase } from './outside-databases.ts';
 
 type System = Pick<SystemFile, 'system' | 'places' | 'snapshot' | 'rehearsal'>;
@@ -19,7 +19,7 @@ export const databaseImageOf = ({ snapshot }: Pick<System, 'snapshot'>, engine: 
   isOnCluster(snapshot) ? snapshot.images?.find((name) => DATABASE_PODS[engine].images.test(name)) : undefined;
 
 /** @returns The sandbox, or what a rehearsal requires. */
-export function sandboxClusterOf(system: System): PlaceOf<'kubernetes'> | string {
+export function sandboxClusterOf(system: System): TargetOf<'kubernetes'> | string {
   const on = system.snapshot?.on ?? '';
   const sandbox = system.rehearsal?.places?.[on];
   if (typeof sandbox !== 'object' || !('kubernetes' in sandbox))
@@ -37,7 +37,7 @@ export function sandboxClusterOf(system: System): PlaceOf<'kubernetes'> | string
 }
 
 /** Returns the target of an outside database in the sandbox, without its parent. */
-export function inDatabasePod(system: System, live: PlaceOf<'postgres'> | PlaceOf<'mysql'>) {
+export function inDatabasePod(system: System, live: TargetOf<'postgres'> | TargetOf<'mysql'>) {
   const login = { owner: live.owner, password_from_env: true };
   if ('postgres' in live) return { postgres: live.postgres, user: 'postgres', ...login };
   const client = databaseImageOf(system, 'mysql')?.includes('mariadb') === true ? 'mariadb' : 'mysql';

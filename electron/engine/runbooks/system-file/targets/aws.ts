@@ -1,7 +1,7 @@
 /** Target type for an AWS account and region. */
-import type { PlaceOf } from '../../../../contract/system.ts';
-import { programOf, withOptions } from './command-words.ts';
-import type { PlaceBehaviour } from './place-kind.ts';
+import type { TargetOf } from '../../../../contract/system.ts';
+import { programOf, withOptions } from './command-wrappers.ts';
+import type { TargetBehaviour } from './target-behaviour.ts';
 
 /** Global services reject requests that are signed for another region. */
 const GLOBAL_SERVICES: ReadonlySet<string> = new Set([
@@ -13,7 +13,7 @@ const GLOBAL_SERVICES: ReadonlySet<string> = new Set([
 ]);
 const GLOBAL_REGION = 'us-east-1';
 
-export function awsRegion(place: PlaceOf<'aws'>): PlaceBehaviour {
+export function awsRegion(place: TargetOf<'aws'>): TargetBehaviour {
   const { aws: region, account, profile, credentials, endpoint, endpoints = {} } = place;
   const takes = (argv: readonly string[]): boolean => programOf(argv) === 'aws';
   const keys = credentials === undefined ? {} : { AWS_SHARED_CREDENTIALS_FILE: credentials };

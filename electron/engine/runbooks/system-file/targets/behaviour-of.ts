@@ -1,5 +1,5 @@
 /** Registry of target types. */
-import { type Place, PLACE_KINDS, type PlaceKindName } from '../../../../contract/system.ts';
+import { type Target, TARGET_KINDS, type TargetKindName } from '../../../../contract/system.ts';
 import { awsRegion } from './aws.ts';
 import { claim, isClaim } from './claim.ts';
 import { composeProject, volume } from './compose.ts';
@@ -7,14 +7,14 @@ import { mongodb, mysql, postgres } from './databases.ts';
 import { folder, sqlite } from './files.ts';
 import { cluster } from './kubernetes.ts';
 import { container, LAPTOP, pod, sshHost } from './machines.ts';
-import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
+import type { TargetBehaviour, TargetSetting } from './target-behaviour.ts';
 
-export type PlaceWord = PlaceKindName | 'laptop';
+export type TargetKind = TargetKindName | 'laptop';
 
 const MACHINES = ['laptop', 'ssh', 'pod', 'container'] as const;
 
 /** The parent types allowed for each target type. */
-export const ALLOWED_PARENTS: Readonly<Record<PlaceWord, readonly PlaceWord[]>> = {
+export const ALLOWED_PARENTS: Readonly<Record<TargetKind, readonly TargetKind[]>> = {
   laptop: [],
   ssh: [],
   kubernetes: ['laptop', 'ssh'],
@@ -30,19 +30,19 @@ export const ALLOWED_PARENTS: Readonly<Record<PlaceWord, readonly PlaceWord[]>> 
   aws: [],
 };
 
-const isKindName = (word: string): word is PlaceKindName => Object.hasOwn(PLACE_KINDS, word);
+const isKindName = (word: string): word is TargetKindName => Object.hasOwn(TARGET_KINDS, word);
 
-export function kindOf(place: Place): PlaceWord {
+export function kindOf(place: Target): TargetKind {
   if (place === 'laptop') return place;
   // A pod also has a `container` field, so it must come before `container` in the table.
   return (
-    Object.keys(PLACE_KINDS)
+    Object.keys(TARGET_KINDS)
       .filter(isKindName)
       .find((kind) => kind in place) ?? 'laptop'
   );
 }
 
-export function behaviourOf(place: Place, setting: PlaceSetting): PlaceBehaviour {
+export function behaviourOf(place: Target, setting: TargetSetting): TargetBehaviour {
   if (place === 'laptop') return LAPTOP;
   if ('ssh' in place) return sshHost(place, setting);
   if ('kubernetes' in place) return cluster(place, setting);

@@ -1,20 +1,20 @@
 /** Target type for a PersistentVolumeClaim. Its commands run in a temporary pod, which a `restore` step creates. */
-import type { PlaceOf } from '../../../../contract/system.ts';
+import type { TargetOf } from '../../../../contract/system.ts';
 import { pod } from './machines.ts';
-import type { PlaceBehaviour, ResolvedPlace } from './place-kind.ts';
+import type { TargetBehaviour, ResolvedTarget } from './target-behaviour.ts';
 
 /** The claim is the working directory of this container. */
 export const CLAIM_CONTAINER = 'restore';
 
 export const claimPodName = (claim: string): string => `blackstart-claim-${claim}`;
 
-export const isClaim = ({ definition, parent }: Pick<ResolvedPlace, 'definition' | 'parent'>): boolean =>
+export const isClaim = ({ definition, parent }: Pick<ResolvedTarget, 'definition' | 'parent'>): boolean =>
   typeof definition === 'object' &&
   'volume' in definition &&
   typeof parent?.definition === 'object' &&
   'kubernetes' in parent.definition;
 
-export function claim({ volume, name = volume, owner, on = '' }: PlaceOf<'volume'>): PlaceBehaviour {
+export function claim({ volume, name = volume, owner, on = '' }: TargetOf<'volume'>): TargetBehaviour {
   return {
     ...pod({ pod: `pod/${claimPodName(name)}`, container: CLAIM_CONTAINER, on }),
     title: `the claim ${name}`,

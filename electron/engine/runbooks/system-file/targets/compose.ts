@@ -1,15 +1,15 @@
 /** Target types for a Compose project, identified by its folder, and for its volumes. */
 import { posix } from 'node:path';
-import type { PlaceOf } from '../../../../contract/system.ts';
+import type { TargetOf } from '../../../../contract/system.ts';
 import { parseAnonymousVolume } from './anonymous-volumes.ts';
-import { asShellLine } from './command-words.ts';
-import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
+import { asShellLine } from './command-wrappers.ts';
+import type { TargetBehaviour, TargetSetting } from './target-behaviour.ts';
 
-export function composeProgram({ engine }: Pick<PlaceOf<'compose'>, 'engine'>): string[] {
+export function composeProgram({ engine }: Pick<TargetOf<'compose'>, 'engine'>): string[] {
   return engine === 'podman' ? ['podman-compose'] : ['docker', 'compose'];
 }
 
-type Project = PlaceOf<'compose'>;
+type Project = TargetOf<'compose'>;
 
 const nameOptions = ({ project }: Project): string[] => (project === undefined ? [] : [`--project-name=${project}`]);
 
@@ -57,7 +57,7 @@ export function runningContainers(place: Project, service: string): string[] {
     : [...composeProgram(place), 'ps', '--quiet', '--status=running', service];
 }
 
-export function composeProject(place: Project): PlaceBehaviour {
+export function composeProject(place: Project): TargetBehaviour {
   const { compose: folder, project, engine } = place;
   const program = composeProgram(place);
   const takes = (argv: readonly string[]): boolean => program.every((word, index) => argv[index] === word);
@@ -101,7 +101,7 @@ const findAnonymousVolume = (engine: string): string[] => [
 ];
 
 /** Commands run in the volume's folder on the host, which only the engine knows. */
-export function volume(place: PlaceOf<'volume'>, { parent }: PlaceSetting): PlaceBehaviour {
+export function volume(place: TargetOf<'volume'>, { parent }: TargetSetting): TargetBehaviour {
   const project = typeof parent?.definition === 'object' && 'compose' in parent.definition ? parent.definition : null;
   const engine = place.engine ?? project?.engine ?? 'docker';
   const owner = project === null ? null : (project.project ?? projectName(posix.basename(project.compose)));

@@ -1,11 +1,11 @@
 /** Target types for database servers, accessed with their standard clients. */
-import type { PlaceOf } from '../../../../contract/system.ts';
-import { asAccount, programOf, withOptions, withQuotedValues } from './command-words.ts';
-import type { PlaceBehaviour, PlacedCommand, PlaceSetting } from './place-kind.ts';
+import type { TargetOf } from '../../../../contract/system.ts';
+import { asAccount, programOf, withOptions, withQuotedValues } from './command-wrappers.ts';
+import type { TargetBehaviour, PlacedCommand, TargetSetting } from './target-behaviour.ts';
 
 const ANSWERS = [{ number: { equals: 1 } }];
 
-function titleOf(database: string, { host = '', port = '' }: Pick<PlaceOf<'mysql'>, 'host' | 'port'>): string {
+function titleOf(database: string, { host = '', port = '' }: Pick<TargetOf<'mysql'>, 'host' | 'port'>): string {
   return `the database ${database}${host === '' ? '' : ` at ${host}`}${port === '' ? '' : `, port ${port}`}`;
 }
 
@@ -32,7 +32,7 @@ const POSTGRES_CLIENTS: Readonly<Record<string, boolean>> = {
   dropdb: false,
 };
 
-export function postgres(place: PlaceOf<'postgres'>, { parent }: PlaceSetting): PlaceBehaviour {
+export function postgres(place: TargetOf<'postgres'>, { parent }: TargetSetting): TargetBehaviour {
   const { postgres: database, host, port, user, password, owner } = place;
   const machine = typeof parent?.definition === 'object' && 'ssh' in parent.definition ? parent.definition : null;
   // By default, a server installed from a package only accepts its own OS user.
@@ -95,7 +95,7 @@ export function postgres(place: PlaceOf<'postgres'>, { parent }: PlaceSetting): 
   };
 }
 
-export function mysql(place: PlaceOf<'mysql'>): PlaceBehaviour {
+export function mysql(place: TargetOf<'mysql'>): TargetBehaviour {
   const { mysql: database, host, port, user, password, owner, options, client = 'mariadb' } = place;
   const takes = (argv: readonly string[]): boolean =>
     /^(?:mariadb|mysql)(?:-?(?:dump|admin|check))?$/u.test(programOf(argv));
@@ -133,7 +133,7 @@ export function mysql(place: PlaceOf<'mysql'>): PlaceBehaviour {
   };
 }
 
-export function mongodb({ mongodb: address, user, options }: PlaceOf<'mongodb'>): PlaceBehaviour {
+export function mongodb({ mongodb: address, user, options }: TargetOf<'mongodb'>): TargetBehaviour {
   const takes = (argv: readonly string[]): boolean =>
     /^mongo(?:restore|dump|export|import|files)$/u.test(programOf(argv));
   const login = [

@@ -1,13 +1,13 @@
 /** Target types for folders and single-file databases. */
-import type { PlaceOf } from '../../../../contract/system.ts';
-import { programOf, withQuotedValues } from './command-words.ts';
-import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
+import type { TargetOf } from '../../../../contract/system.ts';
+import { programOf, withQuotedValues } from './command-wrappers.ts';
+import type { TargetBehaviour, TargetSetting } from './target-behaviour.ts';
 import { MACHINE_ANSWERS } from './machines.ts';
 
 const TEMPORARY_FOLDER = { kind: 'directory', temporary: true } as const;
 
 /** Resolves the path relative to the parent target's path, if it has one. */
-function wholePath(path: string, { parent }: PlaceSetting): string {
+function wholePath(path: string, { parent }: TargetSetting): string {
   const above = parent?.behaviour.fields['path'];
   return above === undefined ? path : `${above}/${path}`;
 }
@@ -15,7 +15,7 @@ function wholePath(path: string, { parent }: PlaceSetting): string {
 /** Only the host is tested, because the file or folder may be what was lost. */
 const test = MACHINE_ANSWERS;
 
-export function folder(place: PlaceOf<'folder'>, setting: PlaceSetting): PlaceBehaviour {
+export function folder(place: TargetOf<'folder'>, setting: TargetSetting): TargetBehaviour {
   const path = wholePath(place.folder, setting);
   return {
     title: `the folder ${path}`,
@@ -27,7 +27,7 @@ export function folder(place: PlaceOf<'folder'>, setting: PlaceSetting): PlaceBe
   };
 }
 
-export function sqlite(place: PlaceOf<'sqlite'>, setting: PlaceSetting): PlaceBehaviour {
+export function sqlite(place: TargetOf<'sqlite'>, setting: TargetSetting): TargetBehaviour {
   const path = wholePath(place.sqlite, setting);
   return {
     title: `the database ${path}`,

@@ -1,7 +1,7 @@
 /** Target type for a kubeconfig context and namespace. */
-import type { PlaceOf } from '../../../../contract/system.ts';
-import { programOf, withOptions } from './command-words.ts';
-import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
+import type { TargetOf } from '../../../../contract/system.ts';
+import { programOf, withOptions } from './command-wrappers.ts';
+import type { TargetBehaviour, TargetSetting } from './target-behaviour.ts';
 
 /** The context and namespace options of each client. Velero uses its own namespace. */
 const CLIENTS: Readonly<Record<string, { context: string; namespace?: string }>> = {
@@ -22,7 +22,7 @@ export const ASK_CLUSTER = [
   String.raw`--output=jsonpath={.current-context}{"\n"}{.clusters[0].cluster.server}`,
 ];
 
-export function cluster(place: PlaceOf<'kubernetes'>, { name, parent, isPinned }: PlaceSetting): PlaceBehaviour {
+export function cluster(place: TargetOf<'kubernetes'>, { name, parent, isPinned }: TargetSetting): TargetBehaviour {
   const { kubernetes, namespace, kubeconfig } = place;
   const named = kubernetes === 'current' ? undefined : kubernetes;
   const context = isPinned ? `{{place.${name}.context}}` : named;

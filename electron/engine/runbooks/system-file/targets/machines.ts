@@ -1,6 +1,6 @@
 /** Target types that can run any program: this laptop, an SSH host, a pod and a container. */
-import type { PlaceOf } from '../../../../contract/system.ts';
-import { PLACE_OPTION } from '../../../../contract/ssh-place.ts';
+import type { TargetOf } from '../../../../contract/system.ts';
+import { TARGET_OPTION } from '../../../../contract/ssh-place.ts';
 import {
   asAccount,
   asRoot,
@@ -9,16 +9,16 @@ import {
   refuseSecretFiles,
   secretCannotEnter,
   withPlainSettings,
-} from './command-words.ts';
+} from './command-wrappers.ts';
 import { composeProgram, findPodmanContainers } from './compose.ts';
-import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
+import type { TargetBehaviour, TargetSetting } from './target-behaviour.ts';
 
 export const MACHINE_ANSWERS = { run: ['echo', 'reached'], verify: [{ stdout: { contains: 'reached' } }] };
-const machine = { takes: () => true, test: MACHINE_ANSWERS } satisfies Partial<PlaceBehaviour>;
+const machine = { takes: () => true, test: MACHINE_ANSWERS } satisfies Partial<TargetBehaviour>;
 
-export const LAPTOP: PlaceBehaviour = { ...machine, title: 'this laptop', fields: {}, enter: (command) => command };
+export const LAPTOP: TargetBehaviour = { ...machine, title: 'this laptop', fields: {}, enter: (command) => command };
 
-export function sshHost({ ssh, via, port, identity, sudo }: PlaceOf<'ssh'>, { name }: PlaceSetting): PlaceBehaviour {
+export function sshHost({ ssh, via, port, identity, sudo }: TargetOf<'ssh'>, { name }: TargetSetting): TargetBehaviour {
   const options = Object.entries({ '-J': via, '-p': port, '-i': identity }).flatMap(([option, value]) =>
     value === undefined ? [] : [option, String(value)],
   );
@@ -30,13 +30,13 @@ export function sshHost({ ssh, via, port, identity, sudo }: PlaceOf<'ssh'>, { na
       // A rebuild's login is a parameter. It may be root, on a host without sudo.
       const elevate = () => (/^\{\{\w+\}\}$/u.test(ssh) ? asRoot(command) : asAccount(command, 'root', false));
       const words = toArgv(sudo === true ? elevate() : command);
-      const argv = ['ssh', `${PLACE_OPTION}${name}`, ...options, '--', ssh, asShellLine(words)];
+      const argv = ['ssh', `${TARGET_OPTION}${name}`, ...options, '--', ssh, asShellLine(words)];
       return { argv, env: {}, readsInput: command.readsInput };
     },
   };
 }
 
-export function pod({ pod: target, container }: PlaceOf<'pod'>): PlaceBehaviour {
+export function pod({ pod: target, container }: TargetOf<'pod'>): TargetBehaviour {
   return {
     ...machine,
     title: `the pod ${target}`,
@@ -57,7 +57,7 @@ export function pod({ pod: target, container }: PlaceOf<'pod'>): PlaceBehaviour 
 }
 
 /** In a Compose project, `container` is a service name. */
-export function container(place: PlaceOf<'container'>, { parent }: PlaceSetting): PlaceBehaviour {
+export function container(place: TargetOf<'container'>, { parent }: TargetSetting): TargetBehaviour {
   const { container: target, user, engine = 'docker' } = place;
   const project = typeof parent?.definition === 'object' && 'compose' in parent.definition ? parent.definition : null;
   return {

@@ -1,14 +1,14 @@
 /** The target that replaces a system's host in a rehearsal. `sandbox` creates it. */
 import { SANDBOX_ADDRESS } from '../../../../contract/application.ts';
 import { secretFilesIn } from '../../format/template.ts';
-import { toArgv } from './command-words.ts';
+import { toArgv } from './command-wrappers.ts';
 import { MACHINE_ANSWERS } from './machines.ts';
-import type { PlaceBehaviour, ResolvedPlace } from './place-kind.ts';
+import type { TargetBehaviour, ResolvedTarget } from './target-behaviour.ts';
 
 export const THROWAWAY_LOGIN = `root@${SANDBOX_ADDRESS}`;
 
 /** @param server The sandbox server that it runs on, or null for this laptop. */
-export function throwawayHost(folder: string, server: ResolvedPlace | null): PlaceBehaviour {
+export function throwawayHost(folder: string, server: ResolvedTarget | null): TargetBehaviour {
   return {
     title: `a sandbox without network access on ${server?.behaviour.title ?? 'this laptop'}`,
     fields: { host: THROWAWAY_LOGIN },

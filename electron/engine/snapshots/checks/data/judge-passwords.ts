@@ -2,13 +2,13 @@
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import type { OpenedSnapshot } from '../../store/source.ts';
 import { failed, type Finding, passed } from '../finding.ts';
-import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-place.ts';
+import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { findLogins, type Login, loginsOfWorkload } from './find-logins.ts';
 import { passwordFits } from './password-hashes.ts';
 import type { RestoredSample } from './sample-database.ts';
 
 type Hashes = RestoredSample['hashes'];
-const MOST_LOGINS = 50;
+const MAX_LOGINS = 50;
 const LOCAL = /^(?:localhost|127\.[\d.]+|\[?::1\]?|\/.*)$/u;
 
 /** MySQL has one account for each user and host. */
@@ -29,7 +29,7 @@ export async function judgePasswords(
   );
   if (servers.size === 0) return [];
   const findings: Finding[] = [];
-  for (const login of findLogins(snapshot.workloads, opened).slice(0, MOST_LOGINS)) {
+  for (const login of findLogins(snapshot.workloads, opened).slice(0, MAX_LOGINS)) {
     const { user, password, foundIn } = login;
     const results: { fits: boolean | null; isMeant: boolean }[] = [];
     for (const [server, ofData] of servers) {

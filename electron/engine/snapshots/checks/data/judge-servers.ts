@@ -2,7 +2,7 @@
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { failed, type Finding, notChecked, passed, warned } from '../finding.ts';
-import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-place.ts';
+import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { RestoredSample } from './sample-database.ts';
 import { findMissingExtensions, type ServerHost, softwareOf, versionOf } from './server-software.ts';
 

@@ -3,12 +3,12 @@ import { createHash, createHmac, hash, pbkdf2 } from 'node:crypto';
 import { promisify } from 'node:util';
 
 /** A hash comes from production, so its cost is limited. Servers use 4,096 and 5,000 by default. */
-const MOST_ROUNDS = 200_000;
-const LONGEST_PASSWORD = 1_024;
+const MAX_ROUNDS = 200_000;
+const MAX_PASSWORD_LENGTH = 1_024;
 
 /** Returns null if the method is not supported. */
 export async function passwordFits(stored: string, user: string, password: string): Promise<boolean | null> {
-  if (password.length > LONGEST_PASSWORD) return null;
+  if (password.length > MAX_PASSWORD_LENGTH) return null;
   // MySQL's hashes contain control characters, so they are often written in hex.
   const hex = /^(?:0x)?((?:24|2a)(?:[\da-f]{2}){40,})$/iu.exec(stored)?.[1];
   const text = hex === undefined ? stored : Buffer.from(hex, 'hex').toString('latin1');
@@ -18,13 +18,13 @@ export async function passwordFits(stored: string, user: string, password: strin
     return text.slice(1).toLowerCase() === hash('sha1', hash('sha1', password, 'buffer'));
   const [, thousands, salt = '', digest] = /^\$A\$([\dA-F]{3})\$(.{20})(.{43})$/su.exec(text) ?? [];
   const rounds = Number.parseInt(thousands ?? '', 16) * 1000;
-  return rounds <= MOST_ROUNDS ? shaCrypt(Buffer.from(password), Buffer.from(salt, 'latin1'), rounds) === digest : null;
+  return rounds <= MAX_ROUNDS ? shaCrypt(Buffer.from(password), Buffer.from(salt, 'latin1'), rounds) === digest : null;
 }
 
 /** Implements RFC 5802. PostgreSQL normalises a password if SASLprep allows it, and uses its bytes otherwise. */
 async function fitsScram(text: string, password: string): Promise<boolean | null> {
   const [, rounds, salt = '', storedKey] = /^SCRAM-SHA-256\$([1-9]\d*):([^$]+)\$([^:]+):/u.exec(text) ?? [];
-  if (!(Number(rounds) <= MOST_ROUNDS)) return null;
+  if (!(Number(rounds) <= MAX_ROUNDS)) return null;
   for (const form of new Set([password, password.normalize('NFKC')])) {
     const salted = await promisify(pbkdf2)(form, Buffer.from(salt, 'base64'), Number(rounds), 32, 'sha256');
     if (hash('sha256', createHmac('sha256', salted).update('Client Key').digest(), 'base64') === storedKey) return true;

@@ -13,7 +13,7 @@ import { type EncryptedValues, findEncryptedValues } from '../master-key/find-va
 export const DIALECTS = { postgres: POSTGRES, mysql: MYSQL, sqlite: SQLITE };
 type Engine = keyof typeof DIALECTS;
 const ENGINES = ['postgres', 'mysql', 'sqlite'] as const;
-const MOST_DATABASES = 20;
+const MAX_DATABASES = 20;
 
 export interface DatabaseSample {
   engine: Engine;
@@ -48,7 +48,7 @@ export async function sampleBackup(
     const encrypted = { columns: [], error: 'the backup was not restored into a database server' };
     return [{ engine, part, name: null, dumpedFrom, extensions, hashes, encrypted }];
   }
-  const named = (restored.databases ?? []).slice(0, MOST_DATABASES);
+  const named = (restored.databases ?? []).slice(0, MAX_DATABASES);
   const samples: DatabaseSample[] = [];
   for (const { name, query } of named.length > 1 ? named : [{ name: null, query: restored.query }]) {
     const ofDump = needs?.extensions.filter(({ database }) => name === null || (database ?? name) === name);

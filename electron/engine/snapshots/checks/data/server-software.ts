@@ -24,7 +24,7 @@ const SERVER_PACKAGES = {
   mariadb: /^mariadb-server/u,
   mysql: /^mysql-(?:community-)?server/u,
 };
-const MOST_REMEMBERED = 20;
+const MAX_REMEMBERED = 20;
 
 const containerOf = ({ runtime, workloads }: Snapshot, { id }: DatabaseServer): Workload | undefined =>
   runtime.kind === 'systemd' ? undefined : workloads.find(({ name }) => name === id);
@@ -88,7 +88,7 @@ async function extensionsInImage(
     return [];
   }
   const names = [...paths].flatMap((path) => CONTROL_FILE.exec(path)?.[1] ?? []);
-  notes.write('extensions', { ...Object.fromEntries(Object.entries(known).slice(-MOST_REMEMBERED)), [id]: names });
+  notes.write('extensions', { ...Object.fromEntries(Object.entries(known).slice(-MAX_REMEMBERED)), [id]: names });
   return names;
 }
 

@@ -24,10 +24,10 @@ export interface EncryptedValues {
 
 const QUERY_COLUMN = 'master_key.query';
 const SHORTEST = 24;
-const LONGEST = 4_000;
+const MAX_LENGTH = 4_000;
 const VALUES_PER_END = 5;
-const MOST_QUERIED = 100;
-const MOST_COLUMNS = 200;
+const MAX_QUERIED = 100;
+const MAX_COLUMNS = 200;
 /** Other columns are only searched near both ends of their table, so that a large database stays fast. */
 const SOUNDS_SECRET = /secret|passw|token|crypt|cipher|key|credential|card|iban/iu;
 const ROWS_PER_END = 1_000;
@@ -79,7 +79,7 @@ export async function findEncryptedValues(
 async function askForValues(query: RestoredQuery, sql: string): Promise<ColumnValues[]> {
   const answer = await query(sql.replace(/;\s*$/u, ''));
   const values = answer.split('\n').filter((value) => !['', '\\N', 'NULL'].includes(value));
-  return groupByScheme(QUERY_COLUMN, values.slice(0, MOST_QUERIED));
+  return groupByScheme(QUERY_COLUMN, values.slice(0, MAX_QUERIED));
 }
 
 async function searchColumns(dialect: SqlDialect, query: RestoredQuery): Promise<ColumnValues[]> {
@@ -125,7 +125,7 @@ function chooseColumns(tables: Awaited<ReturnType<typeof listColumns>>): Column[
   if (known.length > 0) return all.filter(({ scheme }) => scheme !== undefined);
   return all
     .toSorted((a, b) => Number(SOUNDS_SECRET.test(b.label)) - Number(SOUNDS_SECRET.test(a.label)))
-    .slice(0, MOST_COLUMNS);
+    .slice(0, MAX_COLUMNS);
 }
 
 /** After a rotation, the oldest rows may still have the old key while the latest have the new one. */
@@ -138,7 +138,7 @@ function selectEnds(
   const hex = dialect === POSTGRES ? "encode(v, 'hex')" : 'hex(v)';
   const isLikely = scheme !== undefined || SOUNDS_SECRET.test(label);
   const filter = (value: string): string =>
-    `length(${value}) BETWEEN ${SHORTEST} AND ${LONGEST}${isBinary ? '' : ` AND ${value} NOT LIKE '% %'`}`;
+    `length(${value}) BETWEEN ${SHORTEST} AND ${MAX_LENGTH}${isBinary ? '' : ` AND ${value} NOT LIKE '% %'`}`;
   const orders =
     order === undefined ? [''] : [` ORDER BY ${dialect.quote(order)}`, ` ORDER BY ${dialect.quote(order)} DESC`];
   return orders.map((sorted) => {
@@ -146,6 +146,6 @@ function selectEnds(
     const rows = isLikely
       ? `${from} WHERE ${filter(column)}${sorted} LIMIT ${VALUES_PER_END}`
       : `SELECT v FROM (${from}${sorted} LIMIT ${ROWS_PER_END}) a WHERE ${filter('v')} LIMIT ${VALUES_PER_END}`;
-    return `SELECT ${index}, ${dialect.json(isBinary ? hex : 'v', 2 * LONGEST)} FROM (${rows}) b`;
+    return `SELECT ${index}, ${dialect.json(isBinary ? hex : 'v', 2 * MAX_LENGTH)} FROM (${rows}) b`;
   });
 }

@@ -3,7 +3,7 @@ import type { CeremonyView } from '../../../../../electron/contract/escrow-regis
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
-import { Proofs } from './Proofs.tsx';
+import { RestoreTester } from './Proofs.tsx';
 import { failedShares } from './stages.ts';
 import { FINDINGS, ceremonyShareLabel, holderName } from './texts.ts';
 
@@ -45,7 +45,7 @@ export function CeremonyFindings({ ceremony }: { ceremony: CeremonyView }) {
           <StatusWord state={FINDINGS[agreement.state]} /> <span className="t2">{agreement.detail}</span>
         </p>
       )}
-      <Proofs ceremony={ceremony} />
+      <RestoreTester ceremony={ceremony} />
     </>
   );
 }

@@ -12,7 +12,7 @@ import {
 } from '../../../../../electron/contract/tried-copies.ts';
 import { useNow } from '../../../use-now.ts';
 
-export function Proofs({ ceremony: { proofs, goal, quorum } }: { ceremony: CeremonyView }) {
+export function RestoreTester({ ceremony: { proofs, goal, quorum } }: { ceremony: CeremonyView }) {
   const now = useNow();
   const untried = goal === 'L4' && quorum?.state === 'match' && proofs.length === 0;
   if (untried)

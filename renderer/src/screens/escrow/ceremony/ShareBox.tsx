@@ -17,7 +17,7 @@ import { ENTRY } from './entry-texts.ts';
 const ICON = { size: 16, strokeWidth: 1.75, 'aria-hidden': true } as const;
 /** Above `MANY` groups the cells are drawn smaller, and above `MOST` they collapse into one. */
 const MANY = 18;
-const MOST = 200;
+const MAX_COUNT = 200;
 
 interface InputCell {
   name: string;
@@ -159,7 +159,7 @@ export function ShareBox({ what, buffer, total, onChange, children }: BoxProps) 
         onKeyDown={press}
         onPaste={paste}
       >
-        {plates.length > MOST ? (
+        {plates.length > MAX_COUNT ? (
           <p className="long tn">{ENTRY.hiddenLength(length.toLocaleString('en'))}</p>
         ) : (
           plates.map((plate, at) => (

@@ -4,7 +4,7 @@ import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { CeremonyFrame, BigVerdict, Facts, type StageProps } from './CeremonyFrame.tsx';
 import { SkipShare } from './SkipShare.tsx';
-import { Proofs } from './Proofs.tsx';
+import { RestoreTester } from './Proofs.tsx';
 import { VERDICT, describeShareResult, verdictOfUnopened } from './texts.ts';
 import { withoutRepeats } from '../../../../../electron/contract/tried-copies.ts';
 
@@ -61,7 +61,7 @@ export function VerdictPanel({
         {detail ?? cause}
       </p>
       {detail !== null && cause !== '' && <p className="s13 t2">{cause}</p>}
-      {whole && <Proofs ceremony={ceremony} />}
+      {whole && <RestoreTester ceremony={ceremony} />}
       <Facts
         facts={{ [VERDICT.result]: state.word, [VERDICT.proven]: proven, [VERDICT.attempts]: String(share.tries) }}
       />

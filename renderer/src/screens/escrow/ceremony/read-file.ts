@@ -9,7 +9,7 @@ import { ENTRY } from './entry-texts.ts';
 import { gfsplitNumberOf, withGfsplitNumber } from '../../../../../electron/contract/gfsplit-name.ts';
 
 /** Allows for a photo of a card. Shares are much smaller, and the engine enforces the limit for each scheme. */
-const MOST_BYTES = 20 * 1024 * 1024;
+const MAX_BYTES = 20 * 1024 * 1024;
 
 const PICTURES: readonly (readonly number[])[] = [
   [0x89, 0x50, 0x4e, 0x47],
@@ -29,7 +29,7 @@ const BINARY: ReadonlySet<EscrowFormat> = new Set(['raw', 'pkcs12']);
 
 /** @throws EngineError `refused` if the file is too large, or `bad` if an image has no readable QR code */
 export async function readChosenShareFile(file: File, format: EscrowFormat): Promise<Uint8Array<ArrayBuffer>> {
-  if (file.size > MOST_BYTES) throw new EngineError('refused', ENTRY.fileTooLarge, ENTRY.fileAdvice);
+  if (file.size > MAX_BYTES) throw new EngineError('refused', ENTRY.fileTooLarge, ENTRY.fileAdvice);
   const bytes = new Uint8Array(await file.arrayBuffer());
   if (format === 'gfsplit' && gfsplitNumberOf(file.name) !== null) return withGfsplitNumber(file.name, bytes);
   if (BINARY.has(format) || !isPicture(bytes)) return bytes;

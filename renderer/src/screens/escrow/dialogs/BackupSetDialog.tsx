@@ -17,12 +17,12 @@ import { RegisterActionDialog, type RegisterDialogProps } from './RegisterDialog
 import { BACKUP_SET, REMOVE_SET } from './texts.ts';
 
 type SetDialogProps = RegisterDialogProps & { keyId: string; set: BackupSetView | null };
-type PlaceForm = Record<Exclude<keyof BackupSetDefinition, 'answer'>, string>;
+type TargetForm = Record<Exclude<keyof BackupSetDefinition, 'answer'>, string>;
 
 const OWN_PLACE = 'place';
 
-function toPlaceForm(set: BackupSetDefinition | null | undefined): PlaceForm {
-  const text = (name: keyof PlaceForm): string => set?.[name] ?? '';
+function toTargetForm(set: BackupSetDefinition | null | undefined): TargetForm {
+  const text = (name: keyof TargetForm): string => set?.[name] ?? '';
   return {
     samples: text('samples'),
     oldest: text('oldest'),
@@ -36,7 +36,7 @@ function toPlaceForm(set: BackupSetDefinition | null | undefined): PlaceForm {
   };
 }
 
-function toPlaceParams({ samples, oldest, newest, ...options }: PlaceForm) {
+function toTargetParams({ samples, oldest, newest, ...options }: TargetForm) {
   const given = Object.entries(options).filter(([, text]) => text.trim() !== '');
   return {
     samples: emptyToNull(samples),
@@ -46,9 +46,9 @@ function toPlaceParams({ samples, oldest, newest, ...options }: PlaceForm) {
   };
 }
 
-function FoundBackups({ place, hasAnswer }: { place: PlaceForm; hasAnswer: boolean }) {
+function FoundBackups({ place, hasAnswer }: { place: TargetForm; hasAnswer: boolean }) {
   const now = useNow();
-  const params = toPlaceParams(place);
+  const params = toTargetParams(place);
   const isNamed = (params.samples ?? params.oldest ?? params.newest) !== null;
   const look = useQuery('escrow.samples', isNamed ? { ...params, has_answer: hasAnswer } : null);
   if (!isNamed) return null;
@@ -95,19 +95,19 @@ export function SystemChoice({
 }
 
 /** Scans the location on blur rather than on every keystroke. Editing the location unlinks it from the system. */
-function usePlace(first: PlaceForm) {
+function usePlace(first: TargetForm) {
   const { form, put } = useForm(first);
   const [looked, setLooked] = useState(first);
-  const choose = (place: PlaceForm): void => {
+  const choose = (place: TargetForm): void => {
     put(place);
     setLooked(place);
   };
-  const field = (name: keyof PlaceForm) => ({
+  const field = (name: keyof TargetForm) => ({
     value: form[name],
     onChange: (text: string) => put({ [name]: text, system: '' }),
     onBlur: () => setLooked(form),
   });
-  const path = (name: keyof PlaceForm) => ({
+  const path = (name: keyof TargetForm) => ({
     ...field(name),
     onPick: (picked: string) => choose({ ...form, [name]: picked, system: '' }),
   });
@@ -118,11 +118,11 @@ export function BackupSetDialog({ keyId, set, ...dialog }: SetDialogProps) {
   const before = set?.definition;
   const { form, put, field } = useForm({ title: set?.title ?? '', by: '' });
   const [answer, setAnswer] = useState<KnownAnswer>({ text: before?.answer ?? '', file: null });
-  const place = usePlace(toPlaceForm(before));
+  const place = usePlace(toTargetForm(before));
   const { samples, newest, system } = place.form;
   const hasAnswer = answer.text.trim() !== '';
   const chooseSystem = (backup: BackupSetView | undefined): void => {
-    place.choose(toPlaceForm(backup?.definition));
+    place.choose(toTargetForm(backup?.definition));
     setAnswer({ text: backup?.definition?.answer ?? '', file: null });
     put({ title: backup?.title ?? '' });
   };
@@ -138,7 +138,7 @@ export function BackupSetDialog({ keyId, set, ...dialog }: SetDialogProps) {
         ...(emptyToNull(form.title) === null ? {} : { title: form.title.trim() }),
         ...(hasAnswer ? { answer: answer.text } : {}),
         ...(answer.file === null ? {} : { file: answer.file }),
-        ...toPlaceParams(place.form),
+        ...toTargetParams(place.form),
         by: form.by.trim(),
       }}
       missing={firstMissing([`${samples}${newest}`, BACKUP_SET.needPlace], [form.by, FORM.needName])}

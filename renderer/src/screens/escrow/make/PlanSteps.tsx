@@ -1,6 +1,6 @@
 /** The wizard steps for choosing the threshold, the number of shares and the custodians. */
 import { useState } from 'react';
-import { MOST_SHEETS } from '../../../../../electron/contract/escrow-sheets.ts';
+import { MAX_SHEETS } from '../../../../../electron/contract/escrow-sheets.ts';
 import type { EscrowSetupView } from '../../../../../electron/contract/sheet-methods.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { RadioField, SelectField, TextField } from '../../../components/Fields.tsx';
@@ -80,7 +80,7 @@ export function CountStep({
             <SelectField
               label={COUNT.total}
               value={String(total)}
-              options={fromTwoTo(MOST_SHEETS)}
+              options={fromTwoTo(MAX_SHEETS)}
               onChange={(value) =>
                 onChange({ ...plan, total: Number(value), threshold: Math.min(threshold, Number(value)) })
               }

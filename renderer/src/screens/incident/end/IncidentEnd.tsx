@@ -1,7 +1,7 @@
 /** The result of an incident: its measurements, what is left to do, and the way to its report. */
 import { Fragment } from 'react';
 import type { IncidentView } from '../../../../../electron/contract/incident-view.ts';
-import { orderAttempts } from '../../../../../electron/contract/outage-summary.ts';
+import { orderAttempts } from '../../../../../electron/contract/incident-summary.ts';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { isServiceRecovered } from '../../../../../electron/contract/run/outcome.ts';
 import {

@@ -1,6 +1,6 @@
 /** Pure functions that judge how an incident ended. It is only green if every system is verified and met its objectives. */
 import type { IncidentView } from '../../../../../electron/contract/incident-view.ts';
-import { metRpo, metRto, type OutageSystem } from '../../../../../electron/contract/outage-summary.ts';
+import { metRpo, metRto, type IncidentSystem } from '../../../../../electron/contract/incident-summary.ts';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import {
   deviationOf,
@@ -13,7 +13,7 @@ import { recoveryTime } from '../../run/objectives.ts';
 import { hasExpiredCertificate, readHealth } from '../../run/rebuild/rebuild-facts.ts';
 import { HEALTH_LABELS, VERDICT } from './texts.ts';
 
-export interface SystemResult extends OutageSystem {
+export interface SystemResult extends IncidentSystem {
   /** Its last run. */
   view: RunView | undefined;
   result: 'recovered' | 'unverified' | 'down';
@@ -23,7 +23,7 @@ export interface SystemResult extends OutageSystem {
 }
 
 /** @param runs oldest first */
-export function listResults(systems: readonly OutageSystem[], runs: readonly RunView[]): SystemResult[] {
+export function listResults(systems: readonly IncidentSystem[], runs: readonly RunView[]): SystemResult[] {
   return systems.map((system) => {
     const view = runs.findLast((run) => run.system === system.system);
     const isConfirmed = system.said === 'yes' || (view !== undefined && isServiceRecovered(view));

@@ -29,8 +29,8 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
   const { looked } = step;
   const found = choiceFound(step);
   const choice = chosen === '' ? found : chosen;
-  const isProven = choice !== '' && choice === found;
-  const reason = isProven && typed.trim() === '' ? OUTCOME.checksPass : typed;
+  const isVerified = choice !== '' && choice === found;
+  const reason = isVerified && typed.trim() === '' ? OUTCOME.checksPass : typed;
   const surviving = view.survivors.filter((survivor) => survivor.step === step.id);
   const missing = firstMissing(
     [surviving.length <= 0, OUTCOME.needEnded],
@@ -41,7 +41,7 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
     if (choice === '') return;
     // If no reason is given, the engine records the results of its checks.
     const command =
-      isProven && choice === 'retry' ? { do: choice, step: step.id } : { do: choice, step: step.id, reason };
+      isVerified && choice === 'retry' ? { do: choice, step: step.id } : { do: choice, step: step.id, reason };
     if (!(await run.send(command))) return;
     forget();
     onClose();
@@ -67,7 +67,7 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
       wide
       onClose={onClose}
       {...OUTCOME.dialog}
-      label={isProven && choice === 'retry' ? OUTCOME.tryAgain : OUTCOME.dialog.label}
+      label={isVerified && choice === 'retry' ? OUTCOME.tryAgain : OUTCOME.dialog.label}
       id={`outcome ${step.id} ${choice}`}
       missing={missing}
       submit={{ run: send, busy: run.busy, error: run.error }}
@@ -90,7 +90,7 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
         </Notice>
       )}
       <RadioField legend={OUTCOME.question} value={choice} onChange={setChoice} options={OUTCOMES} />
-      {!isProven && <TextArea {...OUTCOME.reason} value={typed} onChange={setReason} />}
+      {!isVerified && <TextArea {...OUTCOME.reason} value={typed} onChange={setReason} />}
       {programsShown(step).length > 0 && <h2 className="label">{OUTCOME.interruptedCommand}</h2>}
       <StepCommands step={step} />
     </FormDialog>

@@ -9,7 +9,7 @@ import { DialogBox } from '../../../components/DialogBox.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { TextField } from '../../../components/Fields.tsx';
 import { useEngine, useQuery } from '../../../engine-context.ts';
-import { colouredPieces, MOST_MATCHES, PAGE_BYTES, searchOutput, wholeLines } from './output-text.ts';
+import { colouredPieces, MAX_MATCHES, PAGE_BYTES, searchOutput, wholeLines } from './output-text.ts';
 import { FULL_OUTPUT } from './texts.ts';
 
 function useSearch(run: string, step: string, words: string): { lines: string[]; summary: string } | null {
@@ -26,7 +26,7 @@ function useSearch(run: string, step: string, words: string): { lines: string[];
       words,
       stop.signal,
     ).then(
-      (lines) => show(lines, FULL_OUTPUT.matches(lines.length, lines.length === MOST_MATCHES)),
+      (lines) => show(lines, FULL_OUTPUT.matches(lines.length, lines.length === MAX_MATCHES)),
       (thrown: unknown) => show([], messageOf(thrown)),
     );
     return () => stop.abort();

@@ -6,7 +6,7 @@ import { ApprovalDialog } from './ApprovalDialog.tsx';
 import { ServicesDownDialog } from './ServicesDownDialog.tsx';
 import { NotifyDialog } from '../comms/NotifyDialog.tsx';
 import { DetailsDialog } from './DetailsDialog.tsx';
-import { DoneByHandDialog } from './DoneByHandDialog.tsx';
+import { DoneManuallyDialog } from './DoneManuallyDialog.tsx';
 import { RunHandoverDialog } from './HandoverDialog.tsx';
 import { OutcomeDialog } from './OutcomeDialog.tsx';
 import { OutputDialog } from './OutputDialog.tsx';
@@ -106,7 +106,7 @@ function RunDialogs({ run, view, dialog, onShow, onSelect, onClose }: RunDialogs
     case 'reason':
       return step === null ? null : <ReasonDialog {...given} step={step} verb={dialog.verb} />;
     case 'hand':
-      return step === null ? null : <DoneByHandDialog {...given} step={step} />;
+      return step === null ? null : <DoneManuallyDialog {...given} step={step} />;
     case 'goto':
       return step === null ? null : <GotoDialog {...given} step={step} />;
     case 'output':

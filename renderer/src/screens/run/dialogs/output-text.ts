@@ -3,7 +3,7 @@ import type { GlyphTone } from '../../../components/Glyph.tsx';
 import { toPlainLines } from '../../../plain-lines.ts';
 
 export const PAGE_BYTES = 128 * 1024;
-export const MOST_MATCHES = 1000;
+export const MAX_MATCHES = 1000;
 const LINE_FEED = 10;
 /** Lines longer than this are split at the page boundary. */
 const LINE_BYTES = 8 * 1024;
@@ -50,7 +50,7 @@ export async function searchOutput(
   const found: string[] = [];
   let offset = 0;
   let number = 1;
-  while (!signal.aborted && found.length < MOST_MATCHES) {
+  while (!signal.aborted && found.length < MAX_MATCHES) {
     const { bytes, size } = await read(offset);
     const [, to] = wholeLines(bytes, { start: false, end: offset + bytes.length < size });
     const lines = toPlainLines(new TextDecoder().decode(bytes.subarray(0, to))).split('\n');
@@ -60,5 +60,5 @@ export async function searchOutput(
     offset += to;
     if (to === 0 || offset >= size) break;
   }
-  return found.slice(0, MOST_MATCHES);
+  return found.slice(0, MAX_MATCHES);
 }

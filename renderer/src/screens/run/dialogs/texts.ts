@@ -58,7 +58,7 @@ export const NO_RETURN = {
 };
 
 /** The dialog for completing a step manually. */
-export const BY_HAND = {
+export const MANUAL = {
   title: (number: number) => `Complete step ${number} manually`,
   consequence: (count: number, missing: string) =>
     `${count > 0 ? `${missing}. ` : ''}The step is listed as done manually, with your name, in the warnings and the report.`,

@@ -9,8 +9,8 @@ import { Notice } from '../../../components/StatusLabels.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useQuery } from '../../../engine-context.ts';
 import { parseMillis } from '../../../wording.ts';
-import { CopyChoice } from '../../start/CopyChoice.tsx';
-import { PlaceTests } from '../../start/PlaceTests.tsx';
+import { RestorePointChoice } from '../../start/RestorePointChoice.tsx';
+import { TargetTests } from '../../start/TargetTests.tsx';
 import { type RunSession, submission } from '../use-run.ts';
 import { sortValues } from '../../../../../electron/contract/run/sort-values.ts';
 import { CHANGE } from './texts.ts';
@@ -100,7 +100,7 @@ function NewValue({
   );
   const slot = offered?.find(({ name, copies }) => name === value.name && copies.length > 0);
   if (slot !== undefined)
-    return <CopyChoice slot={slot} value={now} since={parseMillis(view.outage_at)} onChoose={onChange} />;
+    return <RestorePointChoice slot={slot} value={now} since={parseMillis(view.outage_at)} onChoose={onChange} />;
   if (value.choices !== null)
     return (
       <SelectField
@@ -114,7 +114,7 @@ function NewValue({
   return (
     <>
       <TextField label={CHANGE.now} mono autoFocus value={now} onChange={onChange} onBlur={test} />
-      {tested === now.trim() && <PlaceTests query={tests} />}
+      {tested === now.trim() && <TargetTests query={tests} />}
     </>
   );
 }

@@ -1,12 +1,12 @@
 /** Selects one backup of a system, instead of the one that the restore point selects. */
 import { useState } from 'react';
-import type { CopySlot, OfferedCopy } from '../../../../../electron/contract/copies.ts';
+import type { CopySlot, OfferedRestorePoint } from '../../../../../electron/contract/copies.ts';
 import type { ParamQuestion } from '../../../../../electron/contract/run-methods.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { CopyChoice } from '../CopyChoice.tsx';
+import { RestorePointChoice } from '../RestorePointChoice.tsx';
 import { COPIES } from '../texts.ts';
 
 interface BackupFieldProps {
@@ -24,7 +24,7 @@ export function BackupField({ runbook, question, by, onProven, ...choice }: Back
   const { client, dialogs } = useEngine();
   const { slot, value, onChoose } = choice;
   const [proving, setProving] = useState('');
-  const prove = useAction(async ({ name }: OfferedCopy) => {
+  const prove = useAction(async ({ name }: OfferedRestorePoint) => {
     setProving(name);
     await client.call('run.prove-copy', { id: runbook, check: slot.check, copy: name, by }).finally(onProven);
   });
@@ -36,7 +36,7 @@ export function BackupField({ runbook, question, by, onProven, ...choice }: Back
     });
     if (path !== null) onChoose(path);
   };
-  const action = (copy: OfferedCopy) =>
+  const action = (copy: OfferedRestorePoint) =>
     slot.check !== null &&
     (copy.standing === 'none' || copy.standing === 'outdated') && (
       <Button disabled={prove.busy} label={COPIES.proveNamed(copy.name)} onPress={() => prove.run(copy)}>
@@ -45,7 +45,7 @@ export function BackupField({ runbook, question, by, onProven, ...choice }: Back
     );
   return (
     <div className="stack tight">
-      <CopyChoice {...choice} action={action} />
+      <RestorePointChoice {...choice} action={action} />
       {!slot.copies.some((copy) => copy.value === value) && (value !== '' || slot.problem === null) && (
         <Notice tone="amber">{COPIES.unlisted(value)}</Notice>
       )}

@@ -1,11 +1,11 @@
 /** Shows the pre-flight check: the cells of a system's row, and every problem with its fix. */
 import type { IncidentCheck, SystemCheck } from '../../../../../electron/contract/incident-check.ts';
-import type { PlaceFinding } from '../../../../../electron/contract/place-tests.ts';
+import type { TargetFinding } from '../../../../../electron/contract/place-tests.ts';
 import type { RebuildFinding, Site } from '../../../../../electron/contract/rebuild.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { nameSystems } from '../../../wording.ts';
-import { OUTCOME_TONES } from '../PlaceTests.tsx';
+import { OUTCOME_TONES } from '../TargetTests.tsx';
 import { PLACES } from '../texts.ts';
 import { PREFLIGHT } from './texts.ts';
 
@@ -17,7 +17,7 @@ const FACTS = 4;
 const worstFirst = <F extends { outcome: Outcome }>(findings: readonly F[]): F[] =>
   findings.toSorted((a, b) => WORST_FIRST.indexOf(a.outcome) - WORST_FIRST.indexOf(b.outcome));
 
-const isFailedLogin = ({ about, outcome }: Pick<PlaceFinding, 'about' | 'outcome'>): boolean =>
+const isFailedLogin = ({ about, outcome }: Pick<TargetFinding, 'about' | 'outcome'>): boolean =>
   about === 'login' && outcome !== 'pass';
 
 function Fact({ outcome, children }: { outcome: Outcome; children: string }) {
@@ -97,7 +97,7 @@ interface Problem {
 
 function listProblems({ systems, conflicts, host_keys }: IncidentCheck): Problem[] {
   // An unknown host key has its own prompt. A replaced address changes the config, so it is listed although it passes.
-  const isListed = ({ about, outcome }: Pick<PlaceFinding, 'about' | 'outcome'>): boolean =>
+  const isListed = ({ about, outcome }: Pick<TargetFinding, 'about' | 'outcome'>): boolean =>
     about === 'login' && host_keys.length > 0 ? false : outcome !== 'pass' || about === 'address';
   const ofSystems = systems.flatMap(({ system, targets, rebuild }) => {
     const logins = targets.flatMap(({ findings }) => findings.filter(isFailedLogin));

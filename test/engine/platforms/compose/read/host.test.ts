@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { Deployment } from '../../../../../electron/contract/snapshot.ts';
-import type { PlaceOf, SnapshotSettings } from '../../../../../electron/contract/system.ts';
+import type { TargetOf, SnapshotSettings } from '../../../../../electron/contract/system.ts';
 import type { Reading } from '../../../../../electron/engine/snapshots/store/source.ts';
 import { discover } from '../../../../../electron/engine/platforms/discover.ts';
 import { openSource } from '../../../../../electron/engine/platforms/open-source.ts';
@@ -20,7 +20,7 @@ const { signal } = new AbortController();
 const SLOW = { timeout: 240_000 };
 let lab: HostLab;
 let host: Host;
-let server: PlaceOf<'ssh'>;
+let server: TargetOf<'ssh'>;
 beforeAll(async () => {
   lab = await startHostLab();
   host = await lab.startHost({ engine: 'docker' });

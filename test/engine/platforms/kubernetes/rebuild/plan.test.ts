@@ -9,7 +9,7 @@ import { parseRunbook } from '../../../../../electron/engine/runbooks/format/par
 import { ancestorsOf } from '../../../../../electron/engine/runbooks/format/rules/order-rules.ts';
 import { fillTemplate } from '../../../../../electron/engine/runbooks/format/template.ts';
 import { runbookForMode } from '../../../../../electron/engine/runbooks/system-file/for-mode.ts';
-import { dataItemOfPlace } from '../../../../../electron/engine/runbooks/system-file/rebuild/data-of-place.ts';
+import { dataItemOfTarget } from '../../../../../electron/engine/runbooks/system-file/rebuild/data-of-target.ts';
 import { paramsOfAddress } from '../../../../../electron/engine/runbooks/system-file/rebuild/host-params.ts';
 import { planRebuild } from '../../../../../electron/engine/features/system-plan/plan-rebuild.ts';
 import { sampleKubernetesReading } from '../../../../support/kubernetes-snapshots.ts';
@@ -81,7 +81,7 @@ describe.each(Object.entries(VARIANTS))('the plan for a cluster with a database 
     const restores = restoresOf(deployment);
     const { places, placeOfItem } = planRebuild({ deployment, host: 'cluster', restores, hasHealthCheck: true });
     for (const { item } of restores)
-      expect(dataItemOfPlace({ places: { cluster, ...places } }, placeOfItem[item] ?? '', deployment)?.id).toBe(item);
+      expect(dataItemOfTarget({ places: { cluster, ...places } }, placeOfItem[item] ?? '', deployment)?.id).toBe(item);
   });
 
   it('changes nothing before the overwrite is confirmed, and starts nothing before the data is verified', () => {

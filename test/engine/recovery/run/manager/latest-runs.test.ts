@@ -3,13 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { compareCodeUnits } from '../../../../../electron/contract/compare-code-units.ts';
 import { DEMO_ID } from '../../../../../electron/contract/demo.ts';
 import type { RunSummary } from '../../../../../electron/contract/run/summary.ts';
-import { listDueDrills } from '../../../../../electron/engine/data-folder/exercises/due-drills.ts';
+import { listDueExercises } from '../../../../../electron/engine/data-folder/exercises/due-drills.ts';
 import { createHomeView } from '../../../../../electron/engine/features/status/home-view.ts';
 import { selectLatestRuns } from '../../../../../electron/engine/recovery/run/manager/latest-runs.ts';
 import { loadRunbook } from '../../../../support/load-runbook.ts';
 import { openLab, step } from '../../../../support/run-lab.ts';
 
-const DRILLS = `drills:
+const EXERCISES = `drills:
   - { title: Restore, kind: rehearsal, every: 30d }
   - { title: Talk, kind: tabletop, every: 90d }
 `;
@@ -29,7 +29,7 @@ describe('the latest runs', () => {
     const lab = openLab();
     const body = step('a', 'kind: run\nrun: ["true"]');
     await lab.drive(body);
-    const runbooks = [loadRunbook(lab.write(body, DRILLS))];
+    const runbooks = [loadRunbook(lab.write(body, EXERCISES))];
     const [real] = lab.runs.summaries();
     if (real === undefined) throw new Error('The run is missing.');
     const home = (given: readonly RunSummary[]) => {
@@ -41,12 +41,12 @@ describe('the latest runs', () => {
         missingBackups: () => [],
         runbooks,
         runs,
-        drills: listDueDrills(runbooks, runs, NOW),
+        drills: listDueExercises(runbooks, runs, NOW),
         examples: { hidden: true, runbooks: [] },
         readiness: new Map(),
         kit: [],
         people: [],
-        hasProvenBackup: false,
+        hasVerifiedBackup: false,
         dead: [],
         findings: [],
         marks: [],

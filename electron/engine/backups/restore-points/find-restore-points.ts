@@ -1,0 +1,137 @@
+/**
+ * Resolves an address to the backups stored there, without opening them. Shared by `prove`, checks and the nightly run.
+ */
+import { posix } from 'node:path';
+import { isCompanionFile } from '../../base/files/is-companion-file.ts';
+import { hasUnfinishedName } from '../../base/files/unfinished.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { DEEPEST, type BackupLocation } from '../sources/location.ts';
+import { findDatedFolders, findFoldersOfCheck } from './dated-folders.ts';
+import { type JoinedItem, joinFolders } from './join-folders.ts';
+import { type BackupTime, dateBackup, nameWithDate } from '../names/made-at.ts';
+import { isPattern, seriesPattern } from '../names/series.ts';
+import { listBesidePieces } from './split-file.ts';
+import type { BackupSpec } from '../core/spec.ts';
+import { findAliases } from './duplicates.ts';
+
+export interface FoundRestorePoint extends JoinedItem {
+  /** Path relative to the requested location. */
+  name: string;
+  madeMs: number;
+}
+
+export interface TimestampedRestorePoint extends FoundRestorePoint {
+  madeAt: BackupTime;
+}
+
+export interface FoundRestorePoints {
+  /** The address without a trailing slash. */
+  at: string;
+  /** The folder that backup names are relative to. */
+  base: string;
+  /** True if the address is a single backup. It is listed first, followed by unrelated items found among its files. */
+  isNamedAlone: boolean;
+  /** Latest first. */
+  copies: TimestampedRestorePoint[];
+  /** Links and copies, such as `latest.sql`, that repeat one of `copies`. */
+  aliases: TimestampedRestorePoint[];
+  /** Files whose names mark them as incomplete, latest first. */
+  unfinished: TimestampedRestorePoint[];
+  /** Checksum files, logs, and folders that could not be listed. */
+  others: TimestampedRestorePoint[];
+}
+
+type Known = Pick<BackupSpec, 'engine' | 'listedAs'>;
+
+/**
+ * @param spec set if the format is known. Everything at the address then belongs to one backup series: files that match
+ * the pattern or are directly in the folder, or all keys with that prefix in an object store.
+ */
+export async function findRestorePoints(
+  address: string,
+  place: BackupLocation,
+  spec?: Known,
+): Promise<FoundRestorePoints> {
+  const engine = spec?.engine;
+  const at = address.replace(/\/+$/u, '');
+  const items = await listItems(address, at, place, spec);
+  const named = items.find((item) => item.at === at && item.closed === undefined);
+  const base = baseOf(at, named === undefined ? items : null);
+  // For backward compatibility, a local check breaks ties by taking the first name.
+  const tie = engine !== undefined && place.isLocal ? -1 : 1;
+  const all = (named === undefined || engine === undefined ? items : [named])
+    .map((item) => timestampCopy(item, base, place, item === named ? spec?.listedAs : undefined))
+    .toSorted((a, b) => b.madeMs - a.madeMs || b.mtimeMs - a.mtimeMs || (a.name < b.name ? tie : -tie))
+    .toSorted((a, b) => Number(b.at === at) - Number(a.at === at));
+  const {
+    copies = [],
+    unfinished = [],
+    others = [],
+  } = Object.groupBy(all, (item) => {
+    if (item.closed !== undefined) return 'others';
+    if (item.at === at) return 'copies';
+    if (isCompanionFile(item.at) && item.folder === undefined) return 'others';
+    return hasUnfinishedName(item.at) ? 'unfinished' : 'copies';
+  });
+  const aliases = new Set(named === undefined ? findAliases(copies, place) : []);
+  const distinct = copies.filter((copy) => !aliases.has(copy));
+  return { at, base, isNamedAlone: named !== undefined, copies: distinct, aliases: [...aliases], unfinished, others };
+}
+
+async function listItems(address: string, at: string, place: BackupLocation, spec?: Known): Promise<JoinedItem[]> {
+  const engine = spec?.engine;
+  const plain = place.isLocal && engine === 'folder' ? findFoldersOfCheck(at, spec?.listedAs !== undefined) : [];
+  if (plain.length > 0) return plain.map(asFolderOfFiles);
+  const marks = engine === undefined ? undefined : FORMATS[engine].marks;
+  const files = await place.list(address, marks && { depth: 1 + (marks.folder ? (marks.depth ?? DEEPEST) : 0) });
+  const beside = place.isLocal ? undefined : await listBesidePieces(files, place);
+  const isNamed = (path: string): boolean => path === at || (isPattern(at) && posix.matchesGlob(path, at));
+  const items = joinFolders(files, at, engine === undefined ? { beside } : { beside, engine, isNamed });
+  if (marks === undefined) return place.isLocal ? joinDatedFolders(items, at) : items;
+  const isFileNamed = files.length === 1 && files[0]?.at === at;
+  // An explicitly requested file, such as toc.dat, is used as is.
+  if (isFileNamed) return items[0]?.split === undefined ? files : items;
+  if (place.isStore === true) {
+    // These formats either have no single-file backups or keep other data next to their folders.
+    const isOnlyFolders = marks.within !== undefined || (marks.bytes === undefined && items.some(isFolderCopy));
+    return items.filter((item) => isFolderCopy(item) || (!isOnlyFolders && (!isPattern(at) || isMeant(item, isNamed))));
+  }
+  const inner = `${at}/${marks.within ?? ''}`;
+  const folder = marks.within !== undefined && files.some((file) => file.at.startsWith(`${inner}/`)) ? inner : at;
+  return items.filter((item) => posix.dirname(item.at) === folder || isMeant(item, isNamed));
+}
+
+const isFolderCopy = ({ folder }: JoinedItem): boolean => folder !== undefined;
+const isMeant = (item: JoinedItem, isNamed: (path: string) => boolean): boolean =>
+  (item.split?.pieces ?? [item]).some(({ at }) => isNamed(at));
+const asFolderOfFiles = (folder: JoinedItem): JoinedItem => ({ ...folder, folder: { engine: 'folder', marks: [] } });
+
+function joinDatedFolders(items: readonly JoinedItem[], at: string): JoinedItem[] {
+  const folders = findDatedFolders(at, items);
+  return [
+    ...items.filter((item) => !folders.some((folder) => item.at.startsWith(`${folder.at}/`))),
+    ...folders.map(asFolderOfFiles),
+  ];
+}
+
+/** @param items null if the address is a single backup */
+function baseOf(at: string, items: readonly JoinedItem[] | null): string {
+  const parent = posix.dirname(at);
+  if (items === null) return seriesPattern(posix.basename(parent)) === '*' ? posix.dirname(parent) : parent;
+  return items.every((item) => item.at.startsWith(`${at}/`)) ? at : posix.dirname(at.replace(/[*?[{].*$/su, '*'));
+}
+
+/** @param listedAs the backup's name in an earlier listing of the whole series */
+export function timestampCopy(
+  item: JoinedItem,
+  base: string,
+  place: BackupLocation,
+  listedAs?: string,
+): TimestampedRestorePoint {
+  const name = item.at.slice(base.length).replace(/^\//u, '');
+  const format = place.isLocal && item.folder?.engine != null ? FORMATS[item.folder.engine] : null;
+  const stated = format === null || 'repository' in format ? undefined : format.statedTime?.(item.at);
+  const mtimeMs = stated?.at ?? item.mtimeMs;
+  const madeAt = dateBackup({ name: nameWithDate(item.at, listedAs ?? name), fileMs: mtimeMs, stated });
+  return { ...item, name, mtimeMs, madeAt, madeMs: madeAt.at };
+}

@@ -1,0 +1,131 @@
+/** Read-only access to backups on an SFTP server or another remote, through rclone. */
+import { createWriteStream } from 'node:fs';
+import { posix } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { aborted } from 'node:util';
+import { z } from 'zod';
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { findErrorLine, runProgram } from '../../core/run-program.ts';
+import { isPattern } from '../../names/series.ts';
+import { type BackupLocation, type ListedFile, NO_BACKUPS, DEEPEST } from '../location.ts';
+import { readRemoteAddress } from './remote-address.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
+const Entry = z.object({ Path: z.string(), Size: z.int(), ModTime: z.string(), IsDir: z.boolean() });
+const LISTING_BYTES = 256 * 1024 * 1024;
+/** rclone exit codes for "directory not found" and "file not found". */
+const NOT_THERE = [3, 4];
+
+export class RemoteLocation implements BackupLocation {
+  readonly isLocal = false;
+  readonly #credentials: string | undefined;
+  readonly #context: BackupContext;
+  readonly #program: string;
+
+  constructor(credentials: string | undefined, context: BackupContext) {
+    const program = findProgramPath('rclone', context.env);
+    if (program === null)
+      throw new InconclusiveError(
+        'tool-missing',
+        "Reading a backup over SFTP or from another remote requires rclone. Install it, or add it to the kit's toolbox.",
+      );
+    this.#credentials = credentials;
+    this.#context = context;
+    this.#program = program;
+  }
+
+  async list(address: string, { depth } = { depth: DEEPEST }): Promise<ListedFile[]> {
+    const at = address.replace(/\/+$/u, '');
+    if (isPattern(at)) {
+      const base = posix.dirname(at.replace(/[*?[{].*$/su, '*'));
+      const pattern = at.slice(base.length + 1);
+      return (await this.#below(base, depth + pattern.split('/').length)).filter((file) =>
+        [pattern, `${pattern}/**`].some((one) => posix.matchesGlob(file.at.slice(base.length + 1), one)),
+      );
+    }
+    const answer = await this.#run('lsjson', at, ['--stat', '--no-mimetype']);
+    if (answer === null) return [];
+    const entry = Entry.parse(JSON.parse(answer));
+    return entry.IsDir ? this.#below(at, depth) : [toPlaced(at, entry)];
+  }
+
+  async neighbours(at: string): Promise<string[]> {
+    const folder = posix.dirname(at);
+    const names = await this.#run('lsf', folder, ['--dir-slash=false']);
+    return (names ?? '').split('\n').flatMap((name) => (name === '' ? [] : [`${folder}/${name}`]));
+  }
+
+  async copyBeginning(at: string, bytes: number, to: string): Promise<void> {
+    const program = this.#program;
+    const context = this.#context;
+    const { target, env } = readRemoteAddress(at, this.#credentials, context);
+    const args = ['cat', `--head=${bytes}`, target];
+    const run = { cwd: context.scratchDir, env, host: context };
+    async function* read(): AsyncGenerator<Buffer> {
+      const end = yield* pipeThroughProgram({ next: async () => null }, program, args, run);
+      if (end.exitCode !== 0) throw explain(end.words);
+    }
+    const copied = pipeline(read, createWriteStream(to, { mode: 0o600 }));
+    // A cancelled test does not wait for an unresponsive server. rclone exits on its own timeout.
+    await Promise.race([copied, aborted(context.signal, copied)]);
+    context.signal.throwIfAborted();
+  }
+
+  /**
+   * Preserves modification times.
+   * @param names The files to copy. Defaults to everything in the directory.
+   */
+  async copyFolder(at: string, to: string, names?: readonly string[]): Promise<void> {
+    const only = names === undefined ? ['--create-empty-src-dirs'] : ['--files-from-raw=-'];
+    if ((await this.#run('copy', at, [to, ...only], names?.join('\n'))) === null)
+      throw new InconclusiveError('changed', `${at} changed during the download. Try again.`);
+  }
+
+  async #below(folder: string, depth: number): Promise<ListedFile[]> {
+    const answer = await this.#run('lsjson', folder, ['-R', `--max-depth=${depth}`, '--files-only', '--no-mimetype']);
+    return z
+      .array(Entry)
+      .parse(JSON.parse(answer ?? '[]'))
+      .filter(({ Path }) => !Path.split('/').some((name) => NO_BACKUPS.test(name)))
+      .map((entry) => toPlaced(`${folder}/${entry.Path}`, entry));
+  }
+
+  /** Returns stdout, or null if the path does not exist. */
+  async #run(command: string, at: string, args: readonly string[], input = ''): Promise<string | null> {
+    const { target, env } = readRemoteAddress(at, this.#credentials, this.#context);
+    const outcome = await runProgram(this.#context, {
+      argv: [this.#program, command, target, ...args],
+      cwd: this.#context.scratchDir,
+      env,
+      stdin: { bytes: Buffer.from(input) },
+      keepBytes: LISTING_BYTES,
+    });
+    if (outcome.stdout.truncated)
+      throw new InconclusiveError('refused', `${at} contains too many files. Specify the backup's own folder.`);
+    if (outcome.ok) return outcome.stdout.text;
+    if (NOT_THERE.includes(outcome.stages[0]?.exitCode ?? 0)) return null;
+    throw explain(outcome.stderr.text);
+  }
+}
+
+function toPlaced(at: string, { Size, ModTime }: z.infer<typeof Entry>): ListedFile {
+  return { at, size: Size, mtimeMs: Date.parse(ModTime) || 0 };
+}
+
+/** An rclone error does not indicate a bad backup, so it is always inconclusive. */
+function explain(log: string): InconclusiveError {
+  if (/knownhosts|known_hosts/u.test(log))
+    return new InconclusiveError(
+      'denied',
+      "The server's host key is not in ~/.ssh/known_hosts or has changed. Verify the fingerprints, then add all host keys with ssh-keyscan.",
+    );
+  if (/unable to authenticate|ssh.agent|private key/iu.test(log))
+    return new InconclusiveError(
+      'credentials',
+      'The server did not accept any SSH key from this laptop. Specify a key without a passphrase with --credentials, or load the key into ssh-agent.',
+    );
+  const line = findErrorLine(log)?.replace(/^[\d/: ]+/u, '') ?? 'no error message';
+  return new InconclusiveError('unreachable', `rclone cannot read the backup: ${line}.`);
+}

@@ -1,0 +1,56 @@
+/**
+ * Reads restore test results from the audit log. Each is stored as a blob, because the table list can exceed the event
+ * size limit.
+ */
+import { hash } from 'node:crypto';
+import { z } from 'zod';
+import { EngineError } from '../../../contract/errors.ts';
+import { BackupProof } from '../../../contract/prove.ts';
+import { readBlobText } from '../../audit-log/journal/blob-text.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
+import { isRestoredLevel } from '../../backups/core/ladder.ts';
+
+export const RESTORE_TEST_STARTED = 'proof.started';
+export const RESTORE_TEST_ENDED = 'proof.ended';
+
+const Ended = z.object({ proof: z.object({ sha256: z.string() }) });
+
+/** Returns finished restore tests in log order, oldest first. Amended results are returned in their latest version. */
+export function readRestoreTests(journal: Pick<JournalReader, 'events' | 'blobs'>): BackupProof[] {
+  const proofs = [...journal.events({ types: [RESTORE_TEST_ENDED] })].flatMap(({ data }) => {
+    const digest = Ended.safeParse(data).data?.proof.sha256 ?? '';
+    const text = readBlobText(journal.blobs, digest) ?? '';
+    // Ignore a modified blob. `audit-log verify` reports it.
+    if (hash('sha256', text) !== digest) return [];
+    return BackupProof.safeParse(parseJson(text)).data ?? [];
+  });
+  return [...new Map(proofs.map((proof) => [proof.id, proof])).values()];
+}
+
+/** @param wanted A full id, an id prefix or "last". */
+export function findRestoreTest(proofs: readonly BackupProof[], wanted: string): BackupProof {
+  const [found, second] = wanted === 'last' ? proofs.slice(-1) : proofs.filter(({ id }) => id.startsWith(wanted));
+  if (found !== undefined && second === undefined) return found;
+  throw new EngineError(
+    'not-found',
+    found === undefined
+      ? `Restore test "${wanted}" not found.`
+      : `More than one restore test id starts with "${wanted}".`,
+    {
+      hint: 'To list restore tests, run: blackstart prove --list',
+    },
+  );
+}
+
+const Restored = z.object({ outcome: z.enum(['pass', 'warn']), level: z.string().refine(isRestoredLevel) });
+
+/**
+ * Returns whether any backup has ever been restored on this laptop. Reads no blobs, because the home view calls it
+ * often.
+ */
+export function hasVerifiedBackup(journal: Pick<JournalReader, 'events'>): boolean {
+  for (const { data } of journal.events({ types: [RESTORE_TEST_ENDED] }))
+    if (Restored.safeParse(data).success) return true;
+  return false;
+}

@@ -1,0 +1,74 @@
+/** Finds where a system's backups are stored, from their addresses and the mount table. */
+import type { Runbook } from '../../../contract/runbook.ts';
+import { findStorage, type Mount } from '../../base/files/mount-table.ts';
+import {
+  hostOfSite,
+  isLoopback,
+  LAPTOP_SITE,
+  type Site,
+  siteOfBackup,
+  siteOfHost,
+} from '../../runbooks/system-file/site-of.ts';
+import { checkIdOfBackup } from '../../runbooks/system-file/backups.ts';
+import type { FilledRunbook } from './filled-runbook.ts';
+
+export interface BackupPlace {
+  /** Equal names are the same place. */
+  name: string;
+  isOn(site: Site): boolean;
+}
+
+export interface PlacedBackup {
+  name: string;
+  /** The first location and the second one, if any. Null if it cannot be told. */
+  places: (BackupPlace | null)[];
+}
+
+const named = (name: string): BackupPlace => ({ name, isOn: () => false });
+
+/** A mount or an HTTP server has no SSH port to compare. A loopback address may be a tunnel to anywhere. */
+function onHost(address: string, name?: string): BackupPlace | null {
+  const host = siteOfHost(address);
+  return host === null ? null : { name: name ?? host, isOn: (site) => hostOfSite(site) === host && !isLoopback(host) };
+}
+
+function locationOfUrl(at: string, endpoint: string): BackupPlace | null {
+  const store = /^(?:s3|rclone):\/\/[^/]+/iu.exec(at)?.[0];
+  if (store === undefined) return null;
+  const server = /^s3:/iu.test(store) ? URL.parse(endpoint) : null;
+  return server?.hostname ? onHost(server.hostname, `${store} at ${server.host}`) : named(store);
+}
+
+function placeOf(at: string, endpoint: string, filled: FilledRunbook, mounts: readonly Mount[]): BackupPlace | null {
+  if (at === '' || `${at}${endpoint}`.includes('{{')) return null;
+  const site = siteOfBackup(at);
+  if (site !== null) return { name: site, isOn: (other) => other === site };
+  // A single letter before the colon is a Windows drive.
+  if (/^[a-z][a-z\d]+:/iu.test(at)) return locationOfUrl(at, endpoint);
+  const storage = findStorage(filled.pathOf(at), mounts);
+  if (storage === null) return null;
+  if (storage.kind === 'server') return onHost(storage.host);
+  return named(storage.kind === 'laptop' ? LAPTOP_SITE : `the file system mounted at ${storage.point}`);
+}
+
+function nameOf({ system }: Runbook, check: string): string {
+  const backups = Object.entries(system?.definition.backups ?? {});
+  return backups.find(([name, backup]) => checkIdOfBackup(name, backup) === check)?.[0] ?? check;
+}
+
+/** A backup that several runbooks check is listed once. */
+export function placeBackups(runbooks: readonly FilledRunbook[], mounts: readonly Mount[]): PlacedBackup[] {
+  const found = new Map<string, PlacedBackup>();
+  for (const filled of runbooks)
+    for (const { id, block } of filled.runbook.checks) {
+      if (block.kind !== 'backup') continue;
+      const sources = [block, ...(block.or_at === undefined ? [] : [block.or_at])].map(
+        ({ at, endpoint = block.endpoint ?? '' }) => [filled.fill(at), filled.fill(endpoint)] as const,
+      );
+      const key = JSON.stringify([id, sources]);
+      if (found.has(key)) continue;
+      const places = sources.map(([at, endpoint]) => placeOf(at, endpoint, filled, mounts));
+      found.set(key, { name: nameOf(filled.runbook, id), places });
+    }
+  return [...found.values()];
+}

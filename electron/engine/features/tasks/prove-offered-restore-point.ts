@@ -1,0 +1,41 @@
+/** Tests a restore point at the start of a recovery, before the run depends on it. */
+import { EngineError } from '../../../contract/errors.ts';
+import { type BackupProof, locationOf } from '../../../contract/prove.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
+import { backupsOf } from '../nightly/own-backups.ts';
+import { proveCopy } from '../nightly/prove-copy.ts';
+
+/**
+ * Applies the runbook's checks.
+ * @param copy The name of the restore point.
+ */
+export async function proveOfferedRestorePoint(
+  folder: DataFolder,
+  { id, check, copy, by }: { id: string; check: string | null; copy: string; by: string },
+): Promise<BackupProof> {
+  const { runbook } = folder.library.find(id);
+  const own = backupsOf(folder, runbook).find((one) => one.check.id === check);
+  if (own === undefined)
+    throw new EngineError('refused', 'The runbook has no check for this backup.', {
+      hint: 'Test the backup by its path instead.',
+    });
+  const { at, database, cipher } = own.check;
+  return withRunbookSecrets(folder, runbook, async (secrets) => {
+    const passphrase = secrets.get(cipher?.secret ?? '')?.bytes();
+    const series = await folder.proofs.recognise({ ...locationOf(own.check), database }, { secrets, passphrase });
+    // The backups of other series come last, because none of them may count as the latest of this one.
+    const backup = { ...series, copies: [...series.copies, ...(series.other_copies ?? [])] };
+    const found = backup.copies.find(({ name }) => name === copy);
+    if (found === undefined)
+      throw new EngineError('not-found', `Backup ${copy} was not found at ${at}.`, {
+        hint: 'Test the backup by its path instead.',
+      });
+    return proveCopy(
+      folder,
+      own,
+      { backup, copy: found, choice: { by: 'person', among: backup.copies.length }, by, secrets },
+      'lowered',
+    );
+  });
+}

@@ -1,0 +1,124 @@
+/** Tests whether the targets of a live run are reachable and what they currently contain. Does not modify them. */
+import { describeUnacceptedKey, HostKey } from '../../../contract/host-key.ts';
+import { describeFinding, type RebuildCheck } from '../../../contract/rebuild.ts';
+import type { TargetFinding, TargetDiskSpace, TargetTest } from '../../../contract/place-tests.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import type { StageRequest } from '../../../contract/stage-request.ts';
+import { isRebuild, stageRequestOf } from '../../../contract/step.ts';
+import { soleValueIn } from '../../recovery/point-selection/copy-values.ts';
+import { paramsOfScope, valuesOfTargetTests } from '../../recovery/run/manager/start.ts';
+import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
+import { TARGET_CHECK_PREFIX, testedTarget } from '../../runbooks/system-file/derived-checks.ts';
+import { forReadiness, withExposedParams } from '../../runbooks/system-file/open-values.ts';
+import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
+import { describePlace, ResolvedTargets } from '../../runbooks/system-file/resolved-targets.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { runReadinessChecks, valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
+import { testTcpPort, listServers } from './test-tcp-port.ts';
+import { checkRebuildTarget } from './check-rebuild-target.ts';
+import { inspectTarget } from './look-at-target.ts';
+import { withTargetAccess } from './place-access.ts';
+import { defaultsOf, describeHostMismatch, followHost } from '../../runbooks/system-file/health-check-address.ts';
+
+type Values = Readonly<Record<string, string>>;
+
+/**
+ * @param run Supplies values that are missing from `params`. If it is set and no target depends on `params`, nothing is
+ * tested.
+ */
+export async function testTargets(folder: DataFolder, id: string, params: Values, run?: string): Promise<TargetTest[]> {
+  const read = folder.library.find(id).runbook;
+  const opened = withExposedParams(read);
+  const tested = valuesOfTargetTests(opened);
+  if (run !== undefined && !tested.some((name) => name in params)) return [];
+  const ofRun =
+    run === undefined
+      ? []
+      : folder.runs.view(run).values.filter(({ name, value }) => tested.includes(name) && value !== '');
+  const current = Object.fromEntries(ofRun.map(({ name, value }) => [name, value]));
+  const given = { ...current, ...paramsOfScope(params, '') };
+  if (isRebuild(read)) return [asTargetTest(await checkRebuildTarget(folder, id, given))];
+  const before = { ...defaultsOf(opened.front), ...current };
+  const mismatch = describeHostMismatch(opened, { ...before, ...given, ...followHost(opened, before, params) });
+  const { runbook, params: changed } = forReadiness(read, given);
+  const values = valuesFor(folder, runbook, changed).known;
+  const fill = (text: string): string => fillForDisplay(text, { values, captures: new Set() });
+  const logins = await testLogins(folder, runbook, changed);
+  const knocked = logins.size === 0 ? await Promise.all(listServers(read, fill).map(testTcpPort)) : [];
+  const scene = new ResolvedTargets(runbook.system?.definition ?? null, 'check');
+  const targets = listTargets(opened);
+  const isReached = (place: ResolvedTarget): boolean => {
+    const through = testedTarget(place);
+    return through === null ? !isOnNewCluster(place) : logins.get(through.name)?.outcome === 'pass';
+  };
+  const tests = await withTargetAccess(folder, runbook, values, (ask) =>
+    Promise.all(
+      [...new Set([...logins.keys(), ...targets.keys()])].map(async (name): Promise<TargetTest> => {
+        const place = scene.place(name);
+        const title = fill(describePlace(place));
+        const orders = targets.get(name) ?? [];
+        // Values that only exist during a run, such as the run folder, are still unresolved.
+        const mayLook = isReached(place) && !title.includes('{{');
+        const { findings = [], disk } = mayLook ? await inspectTarget(place, orders, ask) : {};
+        const room = disk === undefined ? {} : { room: { ...disk, needs: orders.map(findNeed) } };
+        return { title, findings: [...[logins.get(name) ?? []].flat(), ...findings], ...room };
+      }),
+    ),
+  );
+  const health: TargetTest[] =
+    mismatch === null
+      ? []
+      : [{ title: 'the health check', findings: [{ about: 'address', outcome: 'warn', words: mismatch }] }];
+  return [...knocked, ...tests.filter(({ findings }) => findings.length > 0), ...health];
+}
+
+export const asTargetTest = ({ snapshot, findings }: RebuildCheck): TargetTest => ({
+  title: snapshot === null ? 'the snapshot' : `snapshot ${snapshot.id} and the new site`,
+  findings: findings.map((one) => ({ about: one.about, outcome: one.outcome, words: describeFinding(one) })),
+});
+
+const isOnNewCluster = ({ definition, parent }: ResolvedTarget): boolean =>
+  (typeof definition === 'object' && 'kubernetes' in definition && definition.new === true) ||
+  (parent !== null && isOnNewCluster(parent));
+
+/** Returns results keyed by target name. These tests are readiness checks, so their results are recorded. */
+async function testLogins(folder: DataFolder, runbook: Runbook, params: Values): Promise<Map<string, TargetFinding>> {
+  const only = runbook.checks
+    .filter(({ id, follows }) => id.startsWith(TARGET_CHECK_PREFIX) && follows !== undefined)
+    .map(({ id }) => id);
+  const { checks } = only.length === 0 ? { checks: [] } : await runReadinessChecks(folder, runbook, { only, params });
+  return new Map(
+    checks
+      .filter(({ id }) => only.includes(id))
+      .map(({ id, outcome, summary, evidence }) => {
+        const key = HostKey.safeParse(evidence['host_key']).data;
+        const problem = key === undefined ? summary : describeUnacceptedKey(key);
+        const words = outcome === 'pass' ? 'Connected and authenticated.' : problem;
+        const finding: TargetFinding = {
+          about: 'login',
+          outcome: outcome === 'overridden' ? 'unknown' : outcome,
+          words,
+          ...(key === undefined ? {} : { host_key: key }),
+        };
+        return [id.slice(TARGET_CHECK_PREFIX.length), finding];
+      }),
+  );
+}
+
+/** Returns the restore requests, keyed by target name. */
+function listTargets({ steps }: Runbook): Map<string, StageRequest[]> {
+  const targets = new Map<string, StageRequest[]>();
+  for (const { block } of steps) {
+    const order = stageRequestOf(block);
+    if (order === undefined || block.at === undefined || (block.modes?.live ?? 'run') !== 'run') continue;
+    targets.set(block.at.name, [...(targets.get(block.at.name) ?? []), order]);
+  }
+  return targets;
+}
+
+/** A restore test measures all files in a backup, but only one of its databases. */
+function findNeed({ copy, into, backup, all_databases: isAll }: StageRequest): TargetDiskSpace['needs'][number] {
+  const slot = soleValueIn(copy);
+  if (slot === undefined || isAll === true || (into !== 'folder' && backup.database !== undefined)) return null;
+  return { slot, as: into === 'folder' ? 'files_bytes' : 'database_bytes' };
+}

@@ -1,0 +1,309 @@
+/** Lists the restore points available to a run, each with its restore test result. */
+import { statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { BackupToProve } from '../../../contract/check.ts';
+import type { CopySlot, RestorePointTestStatus, OfferedRestorePoint } from '../../../contract/copies.ts';
+import { describeError, nullIfRefused } from '../../../contract/errors.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import { pathInScope } from '../../../contract/run/plan.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { addPeriod } from '../../../contract/scalars.ts';
+import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
+import { dateBackup, nameWithDate } from '../../backups/names/made-at.ts';
+import { type NamedBackup, sourcesOf } from '../../backups/recognise/recognise-named.ts';
+import { withoutEmptyLimits } from '../../runbooks/format/empty-limits.ts';
+import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
+import { resolveParams } from '../../runbooks/format/params.ts';
+import { fillTemplate, valuesFilledInto, variablesIn } from '../../runbooks/format/template.ts';
+import { type CopyUse, listCopyUses, type RunToRestore } from './copy-uses.ts';
+import { indexMarks, isFaulty, matchesRestorePoint, isProof, type RestoreTestMark, timeOfMark } from './proof-marks.ts';
+import { hasWalArchive, RECOVERY_TIME } from '../../../contract/point-in-time.ts';
+import { describeCoverage, describeUncovered } from '../../backups/contents/postgres-files/covered-ranges.ts';
+import { latestTimeOf, selectForTime, type TimeLimit } from '../../backups/recognise/select-for-time.ts';
+import { earliestLimit, readTimeLimit } from '../../backups/restore/for-step/time-limit.ts';
+import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
+import type { Suspicions } from './spread-suspicion.ts';
+import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
+
+type Found = RecognisedBackup | ProbeResult;
+
+/** Caches storage listings across the lookups for a single run start. */
+export type RestorePointListings = Map<string, Promise<Found>>;
+
+export interface CopySources {
+  recognise(backup: NamedBackup, runbook: Runbook): Promise<Found>;
+  marks(): readonly RestoreTestMark[];
+  suspicions(): Suspicions;
+  builtInsOf(runbook: Runbook): Readonly<Record<string, string>>;
+  listings: RestorePointListings;
+  dead: readonly string[];
+  now: number;
+}
+
+/** Adds the test result of the selected restore point, which determines readiness. */
+export interface RestorePointOffer extends CopySlot {
+  /**
+   * Whether the run may pin the selected restore point by name. A step with `before` can tell more than the name shows.
+   */
+  mayPin: boolean;
+  /** A call sets the restore point, so the operator cannot choose it. */
+  isFixed: boolean;
+  /** Its steps recover to the point in time of the run. */
+  takesTime: boolean;
+  coverage?: RecognisedBackup['coverage'];
+  /** The checks for this backup, prefixed with their call paths. */
+  checks: string[];
+  /**
+   * Why no check result applies to the restore point:
+   * - `open`: a step selects it during the run, or it is named but cannot be looked up.
+   * - `none-early`: no restore point predates the cutoff time.
+   * - `too-late`: the named restore point does not predate the cutoff time.
+   * - `not-covered`: the backup cannot be recovered to the requested point in time.
+   */
+  obstacle: 'open' | 'none-early' | 'too-late' | 'not-covered' | null;
+  isChosen(mark: RestoreTestMark): boolean;
+  mark: RestoreTestMark | null;
+}
+
+interface Listing {
+  copies: DatedRestorePoint[];
+  /** Backups that match the pattern, but belong to another series. */
+  others?: DatedRestorePoint[] | undefined;
+  at: string;
+  engine?: RecognisedBackup['engine'];
+  wal?: string | undefined;
+  coverage?: RecognisedBackup['coverage'];
+}
+
+const MAX_COPIES = 400;
+/** Parameter values that select the latest restore point. */
+const LATEST = ['', 'latest'];
+const FOUND_IN_RUN = 'The restore point is determined by a step during the run.';
+const NO_BACKUP = { copies: [], chosen: null, mark: null, isChosen: () => false };
+
+export async function offerRestorePoints(run: RunToRestore, sources: CopySources): Promise<RestorePointOffer[]> {
+  const uses = listCopyUses(run, (runbook) => sources.builtInsOf(runbook));
+  if (uses.length === 0) return [];
+  const known = { marks: sources.marks(), suspicions: sources.suspicions() };
+  const byValue = [...Map.groupBy(uses, ({ chooser }) => chooser.path).values()];
+  return Promise.all(
+    byValue.flatMap(([use, ...more]) => (use === undefined ? [] : [offer(use, [use, ...more], known, sources)])),
+  );
+}
+
+/** @param all All uses of the same parameter. The restore point must satisfy each of them. */
+async function offer(
+  use: CopyUse,
+  all: readonly CopyUse[],
+  known: { marks: readonly RestoreTestMark[]; suspicions: Suspicions },
+  sources: CopySources,
+): Promise<RestorePointOffer> {
+  const { chooser, runbook, scope } = use;
+  const limit = findLimit(all, sources.now);
+  const suspicions = [...(known.suspicions.get(runbook.front.system) ?? [])];
+  const about = {
+    name: chooser.path,
+    title: scope === '' ? use.title : `${use.title} (${runbook.front.title})`,
+    ...(scope === '' ? {} : { called: runbook.front.id }),
+    ...(limit === null || typeof limit === 'string' ? {} : { before: iso(limit.at) }),
+    ...(suspicions.length === 0 ? {} : { suspicions }),
+    check: use.check?.id ?? null,
+    checks: all.flatMap((one) => (one.check === undefined ? [] : [pathInScope(one.scope, one.check.id)])),
+    mayPin: limit === null && !chooser.isFixed,
+    isFixed: chooser.isFixed,
+    takesTime: all.every(({ step }) => variablesIn(step?.time ?? '').includes(RECOVERY_TIME)),
+  };
+  if (typeof limit === 'string') return { ...about, ...NO_BACKUP, problem: limit, obstacle: 'open' };
+  if (chooser.value === null) return { ...about, ...NO_BACKUP, problem: FOUND_IN_RUN, obstacle: 'open' };
+  const listing = await list(use, sources);
+  if (typeof listing === 'string')
+    return { ...about, ...NO_BACKUP, problem: listing, obstacle: LATEST.includes(chooser.value) ? null : 'open' };
+  const { coverage } = listing;
+  const judging = { use, value: chooser.value, limit, marks: known.marks, suspicions, now: sources.now };
+  return { ...about, coverage, covered: coverage && describeCoverage(coverage), ...judge(listing, judging) };
+}
+
+/** Returns the earliest time limit, null if there is none, or a message if one cannot be determined. */
+function findLimit(uses: readonly CopyUse[], now: number): TimeLimit | string | null {
+  const limits: (TimeLimit | null)[] = [];
+  for (const { step, values, runbook } of uses) {
+    const written = [step?.time ?? '', step?.before ?? ''];
+    const [time, before] = written.map((text) => nullIfRefused(() => fillTemplate(text, values, { in: 'text' })));
+    if (time == null || before == null) {
+      const open = written.flatMap((text) => variablesIn(text)).filter((name) => !(name in values));
+      if (open.includes(RECOVERY_TIME)) return 'Enter a valid point in time to list its restore points.';
+      const isAsked = open.every((name) => runbook.front.params?.[name]?.required === true);
+      return isAsked ? 'Enter the cutoff time to list the restore points that predate it.' : FOUND_IN_RUN;
+    }
+    const limit = readTimeLimit({ time, before }, now);
+    if (typeof limit === 'string') return limit;
+    limits.push(limit);
+  }
+  return earliestLimit(limits);
+}
+
+/** Returns a message if the restore points cannot be listed. */
+async function list({ name, backup, step, runbook, values }: CopyUse, sources: CopySources): Promise<Listing | string> {
+  if (backup === null) {
+    const { questions } = resolveParams(runbook, {}, 'live', { builtIns: sources.builtInsOf(runbook) });
+    const { candidates = [] } = questions.find((one) => one.name === name) ?? {};
+    return { at: '', copies: candidates.flatMap(describeFile) };
+  }
+  if (valuesFilledInto(backup).some((one) => !(one in values)))
+    return 'Restore points cannot be listed yet: the backup location depends on a parameter that has no value.';
+  try {
+    const filled = BackupToProve.strip().parse(
+      withoutEmptyLimits(fillNestedTemplates(backup, (text) => fillTemplate(text, values, { in: 'text' }))),
+    );
+    const isFirstDown = step?.needs_alive.some((service) => sources.dead.includes(service)) === true;
+    const problems: string[] = [];
+    for (const source of sourcesOf(filled).slice(isFirstDown ? 1 : 0)) {
+      const key = JSON.stringify([runbook.path, source]);
+      const asked = sources.listings.get(key) ?? sources.recognise(source, runbook);
+      sources.listings.set(key, asked);
+      const found = await asked;
+      if (!('outcome' in found))
+        return { ...found, at: found.source.at, wal: found.source.wal, others: found.other_copies };
+      problems.push(found.summary);
+    }
+    return problems.join(' ') || 'The backup location is marked as down.';
+  } catch (thrown) {
+    return describeError(thrown);
+  }
+}
+
+function describeFile(at: string): DatedRestorePoint[] {
+  const file = statSync(at, { throwIfNoEntry: false });
+  if (file === undefined) return [];
+  const name = basename(at);
+  return [
+    {
+      name,
+      at,
+      size: file.isFile() ? file.size : 0,
+      made_at: iso(dateBackup({ name: nameWithDate(at, name), fileMs: file.mtimeMs }).at),
+    },
+  ];
+}
+
+interface Judging {
+  use: CopyUse;
+  value: string;
+  limit: TimeLimit | null;
+  marks: readonly RestoreTestMark[];
+  suspicions: readonly Suspicion[];
+  now: number;
+}
+
+function judge(
+  listing: Listing,
+  { use, value, limit, marks, suspicions, now }: Judging,
+): Pick<RestorePointOffer, 'copies' | 'chosen' | 'problem' | 'obstacle' | 'mark' | 'isChosen'> {
+  const place = { at: listing.at, check: use.check?.id ?? null };
+  const { type } = use.runbook.front.params?.[use.name] ?? {};
+  const hasWal = hasWalArchive(listing.engine ?? use.check?.engine, listing.wal);
+  const marksOf = indexMarks(marks, place);
+  // Signs of ransomware at the end of a WAL archive do not count against a recovery that stops before them.
+  const applies = (mark: RestoreTestMark): boolean =>
+    !hasWal || mark.fault !== 'ransomware' || timeOfMark(mark) <= (limit?.at ?? Infinity);
+  const markOf = (copy: DatedRestorePoint): RestoreTestMark | null => marksOf(copy).findLast(applies) ?? null;
+  // Like the restore step, check both the time in the name and the time found by reading the backup.
+  const earlyOf = (copies: readonly DatedRestorePoint[]): readonly DatedRestorePoint[] => {
+    if (limit === null) return copies;
+    const selection = selectForTime(listing, copies, limit);
+    const isEarly = (copy: DatedRestorePoint): boolean => Date.parse(markOf(copy)?.made_at ?? copy.made_at) < limit.at;
+    return 'problem' in selection ? [] : selection.copies.filter((copy) => hasWal || isEarly(copy));
+  };
+  const latestOf = (copy: DatedRestorePoint): string | null => {
+    if (!hasWal || (listing.coverage ?? limit) === null) return markOf(copy)?.newest_at ?? null;
+    const latest = listing.coverage === undefined ? Infinity : latestTimeOf(listing, copy);
+    return iso(Math.min(latest, limit?.at ?? Infinity));
+  };
+  const isMeant = ({ name, at }: DatedRestorePoint): boolean =>
+    [...LATEST, name, at].includes(value) || (/^[\da-f]{8,64}$/u.test(value) && value.startsWith(name));
+  const inList = listing.copies.filter(isMeant);
+  const { others: matching = [] } = listing;
+  const byPath = matching.filter(({ at }) => at === value);
+  const named = [inList, byPath].find((found) => found.length > 0) ?? describeFile(value);
+  const [meant] = earlyOf(named);
+  const early = earlyOf(listing.copies);
+  const newer = earlyOf(matching).filter(
+    (copy) => early[0] !== undefined && Date.parse(copy.made_at) > Date.parse(early[0].made_at),
+  );
+  const others = use.chooser.isFixed ? [] : [...newer, ...early.slice(0, MAX_COPIES)];
+  const shown = [...new Set([...others, ...(meant === undefined ? [] : [meant])])];
+  const copies = shown.map((copy, index): OfferedRestorePoint => {
+    const mark = markOf(copy);
+    const standing = standingOf(mark, use.check?.expires ?? '7d', now);
+    const isPath = type === 'file' || type === 'directory' || !listing.copies.includes(copy);
+    const madeAt = mark?.made_at ?? copy.made_at;
+    // An archive of unknown length is replayed up to the present.
+    const replayedTo = (listing.coverage ?? limit) === null ? Infinity : Date.parse(latestOf(copy) ?? madeAt);
+    return {
+      name: copy.name,
+      value: isPath ? (copy.at ?? copy.name) : copy.name,
+      source: copy.at ?? listing.at,
+      size: copy.size,
+      made_at: madeAt,
+      standing,
+      note: (mark?.summary ?? compareSize(copy, shown.slice(index + 1, index + 6))).slice(0, 500),
+      proven_at: standing === 'proven' || standing === 'outdated' ? (mark?.at ?? null) : null,
+      newest_at: latestOf(copy),
+      ...(hasWal ? { has_wal_archive: true } : {}),
+      ...(Date.parse(madeAt) > now + MAX_CLOCK_SKEW_MS ? { is_from_future: true } : {}),
+      ...(matching.includes(copy) ? { is_other_series: true } : {}),
+      ...warnOfTampering(copy, mark, findSuspicion(suspicions, hasWal ? replayedTo : Date.parse(madeAt))),
+      files_bytes: mark?.files_bytes,
+      database_bytes: mark?.database_bytes,
+    };
+  });
+  return {
+    copies,
+    chosen: meant === undefined ? null : (copies[shown.indexOf(meant)] ?? null),
+    ...(meant === undefined && named.length > 0 && limit !== null
+      ? describeLate(listing, early.length === 0 ? null : value, limit)
+      : { problem: copies.length === 0 ? 'No restore points found.' : null, obstacle: null }),
+    mark: meant === undefined ? null : markOf(meant),
+    isChosen: (mark) => meant !== undefined && matchesRestorePoint(mark, meant, place),
+  };
+}
+
+function warnOfTampering(
+  { name }: DatedRestorePoint,
+  mark: RestoreTestMark | null,
+  suspicion: Suspicion | undefined,
+): Pick<OfferedRestorePoint, 'suspect' | 'is_tampered'> {
+  const why = suspicion === undefined ? '' : ` ${describeSuspicion(suspicion)}`;
+  if (mark?.fault === 'ransomware')
+    return { suspect: `Backup ${name} shows signs of tampering.${why}`, is_tampered: true };
+  return suspicion === undefined ? {} : { suspect: `Backup ${name} is suspect.${why}` };
+}
+
+/** @param named The requested restore point, or null if all restore points are too recent. */
+function describeLate(
+  listing: Listing,
+  named: string | null,
+  limit: TimeLimit,
+): Pick<RestorePointOffer, 'problem' | 'obstacle'> {
+  const time = formatUtcDateTime(iso(limit.at));
+  const selection = selectForTime(listing, listing.copies, limit);
+  if ('problem' in selection && (!limit.isCutoff || listing.coverage !== undefined))
+    return { problem: selection.problem, obstacle: 'not-covered' };
+  if (named !== null && listing.coverage !== undefined)
+    return { problem: describeUncovered(listing.coverage, limit.at, named), obstacle: 'too-late' };
+  return named === null
+    ? { problem: `No restore point is older than ${time}.`, obstacle: 'none-early' }
+    : { problem: `Restore point ${named} is not older than ${time}.`, obstacle: 'too-late' };
+}
+
+function standingOf(mark: RestoreTestMark | null, expires: string, now: number): RestorePointTestStatus {
+  if (mark === null) return 'none';
+  if (!isProof(mark)) return isFaulty(mark) ? 'failed' : 'none';
+  return addPeriod(new Date(mark.at), expires).getTime() > now ? 'proven' : 'outdated';
+}
+
+function compareSize({ size }: DatedRestorePoint, older: readonly DatedRestorePoint[]): string {
+  const usual = older.map((one) => one.size).sort((a, b) => a - b)[Math.floor(older.length / 2)] ?? 0;
+  return size < usual * 0.8 ? `This backup is ${Math.round((100 * size) / usual)} % of the usual size.` : '';
+}

@@ -1,0 +1,101 @@
+/** Renders page one of an incident's report: a plain-language summary of the incident. */
+import { h } from 'hastscript';
+import type { IncidentSummary } from '../../../contract/incident-summary.ts';
+import {
+  describeFigures,
+  describeOutage,
+  OUTAGE_COLUMNS,
+  type OutageFigure,
+  type OutageRow,
+} from '../../../contract/outage-words.ts';
+import type { ReportSignature } from '../../../contract/report-signature.ts';
+import { formatUtcDateTime } from '../../../contract/wording.ts';
+import { type ReportCell, statusMark, type StatusMark } from '../../base/document/block.ts';
+import { escapeMarkdown } from '../../base/document/markdown.ts';
+import type { Paper } from '../../base/document/paper.ts';
+import { renderStatus, renderTable } from '../../base/document/render-part.ts';
+import { sheetHeader } from '../../base/document/sheet.ts';
+
+const ANNEX = 'All times are UTC. The annex lists every attempt.';
+const REHEARSAL = 'REHEARSAL: no production system was changed. Downtime and data loss are simulated.';
+
+/** A longer table follows the text, so that it cannot push the open items off the first page. */
+const MAX_ROWS_ON_TOP = 6;
+
+const signedBy = (signatures: readonly ReportSignature[]): string =>
+  signatures.length === 0 ? 'Not signed yet.' : `Signed by ${signatures.map(({ name }) => name).join(', ')}.`;
+
+const markOf = ({ met, judgement }: OutageFigure): StatusMark =>
+  statusMark(met === null ? 'quiet' : met ? 'good' : 'bad', judgement);
+
+function cellsOf({ name, status, isBack, downtime, restoredTo, loss }: OutageRow): ReportCell[] {
+  return [
+    name,
+    statusMark(isBack ? 'good' : 'care', status),
+    downtime.value,
+    markOf(downtime),
+    restoredTo,
+    loss.value,
+    markOf(loss),
+  ];
+}
+
+export function incidentPage(outage: IncidentSummary): Pick<Paper, 'body' | 'classes'> {
+  const { headline, figures, systems, sections } = describeOutage(outage);
+  const table = systems.length === 0 ? [] : [renderTable(OUTAGE_COLUMNS, systems.map(cellsOf))];
+  const isTableLong = systems.length > MAX_ROWS_ON_TOP;
+  const isDense = systems.length > 0 || outage.incident?.is_attack === true;
+  const body = [
+    ...(outage.incident?.is_rehearsal === true ? [h('p', { class: 'exercise' }, REHEARSAL)] : []),
+    sheetHeader(headline, `Incident report, ${formatUtcDateTime(outage.since).slice(0, 10)}. ${ANNEX}`),
+    h(
+      'div',
+      { class: 'figures' },
+      figures.map((figure) =>
+        h('div', [
+          h('div', { class: 'label' }, figure.label),
+          h('div', { class: 'value' }, figure.value),
+          renderStatus(markOf(figure)),
+        ]),
+      ),
+    ),
+    ...(isTableLong ? [] : table),
+    ...sections.map(({ title, paragraphs, isList }, index) =>
+      h(
+        'section',
+        [
+          h('h2', { id: `outage-${index + 1}` }, title),
+          isList === true
+            ? h(
+                'ul',
+                paragraphs.map((text) => h('li', text)),
+              )
+            : paragraphs.map((text) => h('p', text)),
+        ].flat(),
+      ),
+    ),
+    ...(isTableLong ? [h('h2', { id: 'outage-systems' }, 'Systems'), ...table] : []),
+  ];
+  return { body, classes: ['outage', ...(isDense ? ['dense'] : [])] };
+}
+
+export function incidentMarkdown(outage: IncidentSummary, signatures: readonly ReportSignature[]): string[] {
+  const { headline, figures, systems, sections } = describeOutage(outage);
+  return [
+    `# ${escapeMarkdown(headline)}`,
+    '',
+    ...(outage.incident?.is_rehearsal === true ? [REHEARSAL, ''] : []),
+    ...describeFigures({ figures, systems }).map((line) => `- ${escapeMarkdown(line)}`),
+    ...sections.flatMap(({ title, paragraphs, isList }) => [
+      '',
+      `## ${title}`,
+      '',
+      paragraphs
+        .map((text) => `${isList === true ? '- ' : ''}${escapeMarkdown(text)}`)
+        .join(isList === true ? '\n' : '\n\n'),
+    ]),
+    '',
+    escapeMarkdown(signedBy(signatures)),
+    '',
+  ];
+}

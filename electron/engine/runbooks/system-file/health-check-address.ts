@@ -1,0 +1,116 @@
+/**
+ * Tracks the address that the health check requests. In a live run it is a parameter, which is updated when the server
+ * is replaced.
+ */
+import type { HealthCheck } from '../../../contract/application.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { isRebuild } from '../../../contract/step.ts';
+import type { SystemFile } from '../../../contract/system.ts';
+import { THIS_LAPTOP } from './resolved-targets.ts';
+
+type Values = Readonly<Record<string, string>>;
+
+export const HEALTH_CHECK_ADDRESS = 'health_check_address';
+export const ADDRESS_PATTERN = String.raw`^(?:https?://[^\s/@]+(?:/\S*)?|\w[\w.:-]*)$`;
+
+const URL_IN_TEXT = /https?:\/\/[^\s'"]+/u;
+const LOOPBACK = /^(?:localhost|127\.[\d.]+|::1|\/.*)$/u;
+
+const wordsOf = (works: HealthCheck): string[] => ('http' in works ? [works.http] : works.run);
+const normalize = (host: string): string => host.toLowerCase().replace(/^\[|\]$|\.$/gu, '');
+const hostOf = (address: string): string => normalize(URL.parse(address)?.hostname || address);
+export const fillValues = (text: string, values: Values): string =>
+  text.replace(/\{\{(\w+)\}\}/gu, (whole, name: string) => values[name] ?? whole);
+const asToken = (text: string): RegExp =>
+  new RegExp(String.raw`(?<![\w.-])(?<![^/]/)${text.replace(/[$()*+.?[\\\]^{|}]/gu, '\\$&')}(?![\w.@-])`, 'giu');
+
+export function defaultsOf({ params = {} }: Pick<Runbook['front'], 'params'>): Values {
+  return Object.fromEntries(
+    Object.entries(params).flatMap(([name, param]) =>
+      param.default === undefined ? [] : [[name, String(param.default)]],
+    ),
+  );
+}
+
+/** Returns the system's hosts as templates. SSH hosts come first, because the application runs there. */
+function listServers({ places = {} }: Pick<SystemFile, 'places'>): { host: string; isSsh: boolean }[] {
+  return Object.values(places)
+    .flatMap((place) => {
+      if (place === 'laptop') return [];
+      if ('ssh' in place) return [{ host: place.ssh.slice(place.ssh.lastIndexOf('@') + 1), isSsh: true }];
+      return 'host' in place && place.host !== undefined ? [{ host: place.host, isSsh: false }] : [];
+    })
+    .toSorted((a, b) => Number(b.isSsh) - Number(a.isSsh));
+}
+
+/** Returns the first URL in the health check or, if it has no literal URL, the first server that it mentions. */
+export function findAddress(system: SystemFile, defaults: Values): string | undefined {
+  const text = system.works === undefined ? '' : wordsOf(system.works).join(' ');
+  const [url] = URL_IN_TEXT.exec(text) ?? [];
+  const hosts = listServers(system).map(({ host }) => fillValues(host, defaults));
+  return [...(url === undefined ? [] : [url]), ...hosts].find(
+    (one) => new RegExp(ADDRESS_PATTERN, 'u').test(one) && !one.includes('{{') && asToken(one).test(text),
+  );
+}
+
+export function withAddress(works: HealthCheck, address: string, replacement: string): HealthCheck {
+  const replace = (word: string): string => word.replace(asToken(address), () => replacement);
+  return 'http' in works ? { ...works, http: replace(works.http) } : { ...works, run: works.run.map(replace) };
+}
+
+/** Returns the parameters that contain the host that the address points to. */
+export function findFollowedHosts(system: SystemFile, address: string, defaults: Values): string[] {
+  const isLocal = LOOPBACK.test(hostOf(address));
+  // A loopback address requested on a server always refers to that server, regardless of its name.
+  if (isLocal && (system.works?.on ?? THIS_LAPTOP) !== THIS_LAPTOP) return [];
+  const same = listServers(system).filter(
+    ({ host, isSsh }) => (isSsh || !isLocal) && normalize(fillValues(host, defaults)) === hostOf(address),
+  );
+  return same
+    .filter(({ isSsh }) => isSsh === same[0]?.isSsh)
+    .flatMap(({ host }) => /^\{\{(\w+)\}\}$/u.exec(host)?.[1] ?? []);
+}
+
+export function hostsFollowed({ system }: Pick<Runbook, 'system'>): readonly string[] {
+  const opened = system?.opened?.[HEALTH_CHECK_ADDRESS];
+  return opened !== undefined && 'follows' in opened ? opened.follows : [];
+}
+
+/** @returns The new health check address, or an empty object if `changes` do not affect it. */
+export function followHost(runbook: Pick<Runbook, 'system'>, before: Values, changes: Values): Values {
+  const address = before[HEALTH_CHECK_ADDRESS];
+  if (address === undefined || (changes[HEALTH_CHECK_ADDRESS] ?? address) !== address) return {};
+  const host = hostsFollowed(runbook)
+    .filter((name) => normalize(before[name] ?? '') === hostOf(address))
+    .map((name) => normalize(changes[name] ?? ''))
+    .find((now) => now !== '' && now !== hostOf(address));
+  if (host === undefined) return {};
+  const moved = address.replace(/^(https?:\/\/)(?:\[[^\]]*\]|[^/:?#]+)|^.*$/u, (_whole, scheme: string | undefined) =>
+    scheme === undefined ? host : `${scheme}${host.includes(':') ? `[${host}]` : host}`,
+  );
+  return { [HEALTH_CHECK_ADDRESS]: moved };
+}
+
+/** @returns A warning if a server was replaced and the health check does not point to any current server. */
+export function describeHostMismatch(
+  runbook: Pick<Runbook, 'system' | 'front' | 'steps'>,
+  values: Values,
+): string | null {
+  const { works, places } = runbook.system?.definition ?? {};
+  // The health check of a rebuild connects to the new host, whatever its address says.
+  if (works === undefined || isRebuild(runbook)) return null;
+  const text = fillValues(wordsOf(works).join(' '), values);
+  const address = URL_IN_TEXT.exec(text)?.[0] ?? values[HEALTH_CHECK_ADDRESS];
+  if (address === undefined) return null;
+  const asked = hostOf(address);
+  const defaults = defaultsOf(runbook.front);
+  const servers = listServers({ places }).map(({ host, isSsh }) => ({
+    isSsh,
+    was: normalize(fillValues(host, defaults)),
+    now: normalize(fillValues(host, values)),
+  }));
+  const moved = servers.find(({ was, now, isSsh }) => was !== now && (isSsh || was === asked));
+  if (moved === undefined || servers.some(({ now, isSsh }) => now === asked && (isSsh || !moved.isSsh))) return null;
+  if (LOOPBACK.test(asked) && (!moved.isSsh || (works.on ?? THIS_LAPTOP) !== THIS_LAPTOP)) return null;
+  return `The server is now ${moved.now}, but the health check uses ${asked}. Make sure that ${asked} points to the new server, or change the health check address.`;
+}

@@ -1,0 +1,105 @@
+/** Matches the targets in a system file with the data that a snapshot lists. */
+import { posix } from 'node:path';
+import type { RestoredTarget } from '../../../../contract/check.ts';
+import type { DatabaseServer, DataItem, Deployment } from '../../../../contract/snapshot.ts';
+import type { Target, SystemFile } from '../../../../contract/system.ts';
+import { parentNameOf } from '../targets/parent-name.ts';
+
+type Places = Pick<SystemFile, 'places'>;
+
+/** Returns null for a target that holds no data that a snapshot can list. The names are still templates. */
+export function restoredTargetOf(system: Places, name: string): RestoredTarget | null {
+  const place = system.places?.[name];
+  if (typeof place !== 'object') return null;
+  if ('volume' in place) return { kind: 'volume', name: place.volume };
+  const parent = system.places?.[parentNameOf(place) ?? ''];
+  const workload = workloadOf(parent);
+  const server = workload === undefined ? {} : { server: workload };
+  if ('postgres' in place) return { kind: 'postgres', name: place.postgres, ...server };
+  if ('mysql' in place) return { kind: 'mysql', name: place.mysql, ...server };
+  const path = pathOnHost(system, name);
+  return path === null ? null : { kind: 'sqlite' in place ? 'sqlite' : 'folder', name: path };
+}
+
+/** A pod's name or a Service does not say which workload it belongs to. */
+function workloadOf(place: Target | undefined): string | undefined {
+  if (typeof place !== 'object') return undefined;
+  if ('pod' in place) return /^(?:statefulset|deployment|daemonset|pod)\//u.test(place.pod) ? place.pod : undefined;
+  return 'container' in place ? place.container : undefined;
+}
+
+export const serversOf = (
+  { database_servers: all }: Pick<Deployment, 'database_servers'>,
+  { kind, server }: RestoredTarget,
+): DatabaseServer[] =>
+  all.filter(({ id, engine }) => (engine === 'postgres' ? 'postgres' : 'mysql') === kind && (server ?? id) === id);
+
+/** A folder inside a volume does not stand for the volume. */
+export function standsFor({ kind, name, server }: RestoredTarget, item: DataItem): boolean {
+  if (kind === 'volume') return item.kind === 'volume' && item.name === name;
+  if (kind === 'folder' || kind === 'sqlite') return item.path === name;
+  return item.kind === 'database' && item.name === name && (server === undefined || isOn(item, server));
+}
+
+export const isOn = ({ id, name }: DataItem, server: string): boolean => id === `database:${server}/${name}`;
+
+/** Returns the server that a database target stands for. */
+export function findServer(
+  deployment: Pick<Deployment, 'database_servers'>,
+  system: Places,
+  name: string,
+): DatabaseServer | undefined {
+  const place = system.places?.[name];
+  const target = restoredTargetOf(system, name);
+  if (place === undefined || target === null) return undefined;
+  const parent = system.places?.[parentNameOf(place) ?? ''];
+  const service = typeof parent === 'object' && 'pod' in parent ? parent.pod.replace(/^service\//u, '') : null;
+  const rank = ({ databases, hosts = [], placement }: DatabaseServer): number =>
+    4 * Number(hosts.some((host) => host.split('.')[0] === service)) +
+    2 * Number(databases.some((one) => one.name === target.name)) +
+    Number((placement === 'outside') === (service === null));
+  return serversOf(deployment, target).toSorted((a, b) => rank(b) - rank(a))[0];
+}
+
+export const serverOf = ({ database_servers: all }: Deployment, item: DataItem): DatabaseServer | undefined =>
+  all.find(({ id }) => isOn(item, id));
+
+/** Returns the data item that a restore into this target brings back completely, or null. */
+export function dataItemOfTarget(system: Places, place: string, { data }: Pick<Deployment, 'data'>): DataItem | null {
+  const target = restoredTargetOf(system, place);
+  if (target === null) return null;
+  const literal = { ...target, name: target.name.replaceAll('{{{{', '{{') };
+  return data.find((item) => standsFor(literal, item)) ?? null;
+}
+
+export const contains = ({ path }: Pick<DataItem, 'path'>, inner: string | null): boolean =>
+  path !== null && `${inner}/`.startsWith(`${path}/`);
+
+/** Returns true if restoring the item would move files away that a running database server needs. */
+export function holdsDatabaseFiles(
+  { runtime, workloads, data, database_servers: servers }: Deployment,
+  item: DataItem,
+): boolean {
+  const needed = servers.flatMap(({ id }) => [
+    ...(runtime.kind === 'compose' ? [runtime.folder, ...runtime.files, ...runtime.env_files] : []),
+    ...data.filter(({ files_of }) => files_of === id).map(({ path }) => path),
+    ...workloads
+      .flatMap(({ name, mounts }) => (name === id ? mounts : []))
+      .flatMap(({ kind, source }) => (kind === 'bind' && source !== item.path ? source : [])),
+  ]);
+  return item.files_of !== null || needed.some((path) => contains(item, path));
+}
+
+function pathOnHost(system: Places, name: string, depth = 0): string | null {
+  const place = system.places?.[name];
+  if (typeof place !== 'object' || depth > 8) return null;
+  const own =
+    'folder' in place ? place.folder : 'sqlite' in place ? place.sqlite : 'compose' in place ? place.compose : null;
+  if (own === null) return null;
+  const parentName = parentNameOf(place) ?? '';
+  const parent = system.places?.[parentName];
+  // A parameter may be an absolute path.
+  if (/^\{\{\w/u.test(own) && (typeof parent !== 'object' || 'ssh' in parent)) return own;
+  const above = typeof parent !== 'object' || 'ssh' in parent ? '/' : pathOnHost(system, parentName, depth + 1);
+  return above === null ? null : posix.join(above, own).replace(/(?<=.)\/$/u, '');
+}

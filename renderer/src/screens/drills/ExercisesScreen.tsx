@@ -1,0 +1,179 @@
+/** The Exercises screen: tabletop planning, the exercise schedule, runbooks to practise and past results. */
+import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
+import { Card } from '../../components/Card.tsx';
+import { Table } from '../../components/Table.tsx';
+import type { TriggeredExercise, ScheduledExercise } from '../../../../electron/contract/drill.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
+import { useNow } from '../../use-now.ts';
+import { formatShortDay, formatEvery } from '../../wording.ts';
+import { Results } from './Results.tsx';
+import './drills.css';
+import { CALENDAR, EXERCISES, EXERCISE_KINDS, dueState, inDays } from './texts.ts';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { TabletopPlanner } from './plan/TabletopPlanner.tsx';
+import { EarlierTabletops } from './EarlierTabletops.tsx';
+import { Practise } from './Practise.tsx';
+
+/** Returns a handler that opens the start form for a scheduled exercise, or the Keys screen for a key check. */
+function useBegin(): (drill: ScheduledExercise | TriggeredExercise) => void {
+  const { go, start } = useNavigation();
+  return ({ runbook, kind }) => {
+    const { mode } = EXERCISE_KINDS[kind];
+    if (mode === null) go({ screen: 'escrow', id: null });
+    else start({ runbook, mode });
+  };
+}
+
+function EmulationNote({ drill }: { drill: ScheduledExercise | TriggeredExercise }) {
+  if (drill.rehearsal_emulates === undefined) return null;
+  return <span className="emulation s12">{CALENDAR.emulation(drill.rehearsal_emulates)}</span>;
+}
+
+function ExerciseDescription({ drill }: { drill: ScheduledExercise }) {
+  const kind = drill.rehearsal_emulates === undefined ? EXERCISE_KINDS[drill.kind].word : CALENDAR.realExercise;
+  const parts = [
+    drill.objective === null ? null : CALENDAR.goal(drill.objective),
+    drill.scope === null ? null : CALENDAR.scope(drill.scope),
+  ].flatMap((text) => (text === null ? [] : [text]));
+  return (
+    <>
+      <div className="med">{drill.title}</div>
+      <div className="sub wrap t2">{CALENDAR.drill(kind, drill.runbook_title, drill.duration_s)}</div>
+      <EmulationNote drill={drill} />
+      {parts.map((text) => (
+        <div key={text} className="sub wrap t2">
+          {text}
+        </div>
+      ))}
+      {drill.success.length > 0 && (
+        <>
+          <div className="sub t2">{CALENDAR.passesWhen}</div>
+          <ul className="success s12 t2">
+            {drill.success.map((text) => (
+              <li key={text}>{text}</li>
+            ))}
+          </ul>
+        </>
+      )}
+    </>
+  );
+}
+
+function Calendar({ drills, now }: { drills: readonly ScheduledExercise[]; now: number }) {
+  const begin = useBegin();
+  return (
+    <section className="card scroll-x" aria-label={CALENDAR.title}>
+      <Table className="drills" columns={CALENDAR.columns}>
+        {drills.map((drill) => (
+          <tr key={`${drill.runbook} ${drill.title}`}>
+            <td className="nw">
+              <StatusWord state={dueState(drill, now)} />
+            </td>
+            <td className="nw tn">
+              {formatShortDay(drill.at, now)}
+              <div className="sub">
+                {drill.overdue_days > 0
+                  ? formatEvery(drill.every)
+                  : `${inDays(drill.at, now)}, ${formatEvery(drill.every)}`}
+              </div>
+            </td>
+            <td>
+              <ExerciseDescription drill={drill} />
+            </td>
+            <td className="nw tn">
+              {drill.last === null ? <span className="t3">{CALENDAR.never}</span> : formatShortDay(drill.last, now)}
+            </td>
+            <td className="num">
+              <Button label={CALENDAR.startNamed(drill)} onPress={() => begin(drill)}>
+                {CALENDAR.start(drill)}
+              </Button>
+            </td>
+          </tr>
+        ))}
+      </Table>
+    </section>
+  );
+}
+
+function AfterEvents({ drills, now }: { drills: readonly TriggeredExercise[]; now: number }) {
+  const begin = useBegin();
+  if (drills.length === 0) return null;
+  return (
+    <Card title={CALENDAR.afterEvents}>
+      <ul className="body after-events">
+        {drills.map((drill) => (
+          <li key={`${drill.runbook} ${drill.title}`}>
+            <span>
+              <b className="med">{drill.title}</b>{' '}
+              <span className="t2">{CALENDAR.afterEvent(drill.after, drill.runbook_title)}</span>
+              <EmulationNote drill={drill} />
+            </span>
+            <span className="t3">{CALENDAR.lastDone(drill.last, now)}</span>
+            <Button look="quiet" label={CALENDAR.startNamed(drill)} onPress={() => begin(drill)}>
+              {CALENDAR.start(drill)}
+            </Button>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}
+
+/** Lists overdue exercises of the user's own systems. Exercises of the examples are never reported as overdue. */
+function LateExercises({
+  drills,
+  systems,
+}: {
+  drills: readonly ScheduledExercise[];
+  systems: readonly { id: string }[];
+}) {
+  const begin = useBegin();
+  const late = drills.filter(({ overdue_days, system }) => overdue_days > 0 && systems.some(({ id }) => id === system));
+  const [first] = late;
+  if (first === undefined) return null;
+  return (
+    <Notice tone="red">
+      <div className="row">
+        <span className="grow">{EXERCISES.late(late.length, first.title)}</span>
+        <Button onPress={() => begin(first)}>{EXERCISES.start(first)}</Button>
+      </div>
+    </Notice>
+  );
+}
+
+export function ExercisesScreen() {
+  const { result, error, reload } = useQuery('drill.calendar', {});
+  const list = useQuery('scenario.list', {});
+  const company = useQuery('scenario.company', {});
+  const now = useNow();
+  useReloadOnHomeChange({ reload });
+  const fault = error ?? list.error ?? company.error;
+  const isPlannerLoaded = (list.result ?? list.error) !== null && (company.result ?? company.error) !== null;
+  if (result === null || !isPlannerLoaded) return <LoadingPage texts={EXERCISES} error={fault} />;
+  const tabletops = result.results.filter(({ tabletop }) => tabletop !== undefined);
+  const reloadPlanner = (): void => {
+    list.reload();
+    company.reload();
+  };
+  return (
+    <Page className="drillpage">
+      {list.result === null || company.result === null ? (
+        <PageHead title={EXERCISES.title} />
+      ) : (
+        <TabletopPlanner scenarios={list.result.scenarios} company={company.result} now={now} onChanged={reloadPlanner}>
+          <LateExercises drills={result.drills} systems={company.result.systems} />
+        </TabletopPlanner>
+      )}
+      <ErrorMessage error={fault} />
+      {tabletops.length > 0 && <EarlierTabletops results={tabletops} now={now} />}
+      {result.drills.length > 0 && <Calendar drills={result.drills} now={now} />}
+      <AfterEvents drills={result.after_events} now={now} />
+      <Practise />
+      <Results results={result.results.filter(({ mode }) => mode !== 'live')} now={now} />
+      {result.drills.length === 0 && <p className="s13 t3 gap-top">{EXERCISES.howToPlan}</p>}
+    </Page>
+  );
+}

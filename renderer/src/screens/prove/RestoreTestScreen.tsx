@@ -1,0 +1,223 @@
+/**
+ * Shows the result of a restore test: the restored contents and proposed checks, the saved runbook, or why the backup
+ * was not verified.
+ */
+import { useState } from 'react';
+import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
+import type { RestoreTestView } from '../../../../electron/contract/prove-methods.ts';
+import { type BackupProof, groupTables } from '../../../../electron/contract/prove.ts';
+import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
+import { useNavigation } from '../../app/navigation.ts';
+import type { Route, ScreenProps } from '../../app/route.ts';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { Card } from '../../components/Card.tsx';
+import { countsAsBackup } from '../../components/Measures.tsx';
+import { Notice, StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
+import { useQuery } from '../../engine-context.ts';
+import { useNow } from '../../use-now.ts';
+import { ladderLevels } from '../readiness/ladder.ts';
+import { restoreRate } from '../readiness/restore-rate.ts';
+import { AddRunbookDialog } from '../runbooks/AddRunbookDialog.tsx';
+import { draftCheck, parseLimit, type CheckDraft, ProposedChecks } from './ProposedChecks.tsx';
+import { KeepDialog } from './KeepDialog.tsx';
+import { KeptCard } from './KeptCard.tsx';
+import { Levels } from './Levels.tsx';
+import { NightlyDialog, TimerNotice } from './NightlyDialog.tsx';
+import { OlderCopies } from './OlderCopies.tsx';
+import { OtherBackups } from './OtherBackups.tsx';
+import { ReturnedTables } from './ReturnedTables.tsx';
+import { TemplateCard } from './TemplateCard.tsx';
+import { KEEP, KEPT, proofStatus, RESULT } from './texts.ts';
+import { RestoreTestTree } from './RestoreTestTree.tsx';
+import { ComparisonCard } from './ComparisonCard.tsx';
+import { findAlarm } from '../../../../electron/contract/comparison.ts';
+import { factsOf } from '../../../../electron/contract/backup-facts.ts';
+
+/** Edited checks by restore test ID, so that opening the test report does not reset them. */
+const editedChecks = new Map<string, CheckDraft[]>();
+
+function isRestored({ outcome, level }: BackupProof): boolean {
+  return (outcome === 'pass' || outcome === 'warn') && level !== null && countsAsBackup(level);
+}
+
+function routeToBackup({ backup: { source } }: BackupProof): Route {
+  return { screen: 'prove', at: [source.at], source };
+}
+
+function CheckResults({ checks }: Pick<BackupProof, 'checks'>) {
+  if (checks.length === 0) return null;
+  return (
+    <Card title={RESULT.checks}>
+      <ul className="prove-list">
+        {checks.map(({ title, ok, found }, index) => (
+          <li key={index}>
+            <StatusIcon state={ok ? RESULT.passed : RESULT.notPassed} />
+            <span>
+              {title} <span className="block s12 t2">{found}</span>
+            </span>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}
+
+function TestFacts({ view: { proof, runbook, kept, picked_rows } }: { view: RestoreTestView }) {
+  const rate = restoreRate(proof, null);
+  return (
+    <div className="card">
+      <div className="body stack s13 t2 anywhere">
+        <p>{RESULT.tested(proof)}</p>
+        {picked_rows.length > 0 && (
+          <details className="folded">
+            <summary>{RESULT.pickedRows}</summary>
+            {picked_rows.map(({ title, text }) => (
+              <p key={title}>
+                {title}
+                <span className="block mono s12 t1">{text}</span>
+              </p>
+            ))}
+          </details>
+        )}
+        {rate !== null && <p>{rate.measured}</p>}
+        {rate !== null && factsOf(proof.evidence).full_size !== factsOf(proof.evidence).size && (
+          <p>{RESULT.projected(rate.projected)}</p>
+        )}
+        {factsOf(proof.evidence).server_isolated === false && <p className="tx c-amber">{NOT_ISOLATED.restoreTest}</p>}
+        <p>{RESULT.removed}</p>
+        <div className="row">
+          {isRestored(proof) && <Button to={routeToBackup(proof)}>{RESULT.again}</Button>}
+          {runbook !== null && kept === null && <Button to={{ screen: 'runbook', id: runbook }}>{KEPT.open}</Button>}
+        </div>
+      </div>
+    </div>
+  );
+}
+
+function ResultNotices({ view: { proof, kept } }: { view: RestoreTestView }) {
+  return (
+    <>
+      {proof.outcome === 'fail' && (
+        <Notice tone="red">{findAlarm(proof.evidence) === undefined ? RESULT.failed : RESULT.ransomware}</Notice>
+      )}
+      {proof.outcome === 'unknown' && (
+        <Notice tone="amber" shape="unknown">
+          {RESULT.unknown}
+        </Notice>
+      )}
+      {kept?.untried != null && <Notice tone="amber">{kept.untried}</Notice>}
+    </>
+  );
+}
+
+interface NextStepsProps {
+  id: string;
+  runbook: string;
+  needsSignature: boolean;
+  onDialog(dialog: 'sign' | 'nightly'): void;
+}
+
+/** Signing completes the save, so it is the primary action until the files are signed. */
+function NextSteps({ id, runbook, needsSignature, onDialog }: NextStepsProps) {
+  const { start } = useNavigation();
+  const nightly = (): void => onDialog('nightly');
+  return needsSignature ? (
+    <>
+      <Button onPress={nightly}>{KEPT.nightly}</Button>
+      <PrimaryButton id={`sign ${id}`} label={KEPT.sign} onPress={() => onDialog('sign')} />
+    </>
+  ) : (
+    <>
+      <Button onPress={() => start({ runbook, mode: 'rehearsal' })}>{KEPT.rehearse}</Button>
+      <PrimaryButton id={`nightly ${id}`} label={KEPT.nightly} onPress={nightly} />
+    </>
+  );
+}
+
+function RestoreTest({ view, reload }: { view: RestoreTestView; reload(): void }) {
+  const { proof, proposed, kept, runbook, starter } = view;
+  const { id, backup } = proof;
+  const now = useNow();
+  const [dialog, setDialog] = useState<'keep' | 'sign' | 'nightly' | null>(null);
+  const [checks, setChecks] = useState(() => editedChecks.get(id) ?? proposed.map(draftCheck));
+  const timer = useQuery('timer.view', runbook === null ? null : {});
+  const own = useQuery('runbook.added', kept === null ? null : {});
+  const isSigned = own.result?.added.find(({ from }) => from === kept?.sign_path)?.signature.state === 'signed';
+  const ticked = checks.filter((check) => check.ticked);
+  const isGood = isRestored(proof);
+  const canKeep = isGood && runbook === null && view.parts.length > 0;
+  const until = kept?.good_until != null && Date.parse(kept.good_until) > now ? kept.good_until : null;
+  const tree = proof.tree?.parts.length === 0 ? undefined : proof.tree;
+  const levels = <Levels title={RESULT.copy(proof)} levels={ladderLevels(proof)} />;
+  const edit = (changed: CheckDraft[]): void => {
+    editedChecks.set(id, changed);
+    setChecks(changed);
+  };
+  const close = (): void => {
+    setDialog(null);
+    timer.reload();
+    own.reload();
+  };
+  return (
+    <Page className="prove">
+      <PageHead
+        {...RESULT.head(proof, isGood, until)}
+        badge={proof.outcome !== 'pass' && <StatusWord badge state={proofStatus(proof)} />}
+      >
+        <Button to={{ screen: 'proof-page', id }}>{RESULT.page}</Button>
+        {!isGood && <PrimaryButton id={`again ${id}`} label={RESULT.again} to={routeToBackup(proof)} />}
+        {canKeep && (
+          <PrimaryButton
+            id={`checks ${id}`}
+            label={KEEP.open(ticked.length)}
+            missing={ticked.some((check) => parseLimit(check) === null) ? KEEP.needLimits : undefined}
+            onPress={() => setDialog('keep')}
+          />
+        )}
+        {isGood && runbook !== null && (
+          <NextSteps id={id} runbook={runbook} needsSignature={kept !== null && !isSigned} onDialog={setDialog} />
+        )}
+      </PageHead>
+      <ResultNotices view={view} />
+      {timer.result !== null && <TimerNotice timer={timer.result} />}
+      {tree === undefined ? levels : <RestoreTestTree tree={tree} />}
+      <div className={kept === null ? 'prove-halves even' : 'prove-halves'}>
+        <div className="prove-column">
+          {proof.comparison !== undefined && (
+            <ComparisonCard view={view} comparison={proof.comparison} onAccepted={reload} />
+          )}
+          {kept !== null && <KeptCard kept={kept} isSigned={isSigned} />}
+          {groupTables(proof).map((group) => (
+            <ReturnedTables key={group.part} group={group} />
+          ))}
+          <TestFacts view={view} />
+        </div>
+        <div className="prove-column">
+          {view.search !== null && <OlderCopies view={view} />}
+          <OtherBackups backup={backup} />
+          {canKeep && (
+            <Card title={KEEP.checks}>
+              <ProposedChecks value={checks} onChange={edit} />
+            </Card>
+          )}
+          <CheckResults checks={proof.checks.filter(({ is_sample }) => is_sample !== true)} />
+          {view.search === null && <OlderCopies view={view} />}
+          {isGood && starter !== null && <TemplateCard {...starter} id={id} />}
+        </div>
+      </div>
+      {tree !== undefined && levels}
+      {dialog === 'keep' && <KeepDialog view={view} checks={checks} onClose={close} />}
+      {dialog === 'sign' && kept !== null && <AddRunbookDialog path={kept.sign_path} onClose={close} />}
+      {dialog === 'nightly' && <NightlyDialog timer={timer.result} onClose={close} />}
+    </Page>
+  );
+}
+
+export function RestoreTestScreen({ route: { id } }: ScreenProps<'proof'>) {
+  const { result, error, reload } = useQuery('prove.get', { id });
+  return result === null ? (
+    <LoadingPage texts={RESULT.loading} error={error} />
+  ) : (
+    <RestoreTest view={result} reload={reload} />
+  );
+}

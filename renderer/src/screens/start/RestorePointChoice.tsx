@@ -1,0 +1,71 @@
+/** Lists a backup's restore points with their creation time, expected data loss and verification status. */
+import { type ReactNode, useId, useState } from 'react';
+import {
+  type CopySlot,
+  describeBackupSize,
+  isLateBackup,
+  type OfferedRestorePoint,
+  recommendRestorePoint,
+  warnOfNewerMatch,
+} from '../../../../electron/contract/copies.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { Flag, Notice } from '../../components/StatusLabels.tsx';
+import { useNow } from '../../use-now.ts';
+import { COPIES } from './texts.ts';
+import './start.css';
+
+const FEW = 3;
+const TONES = { proven: 'green', outdated: 'amber', none: 'amber', failed: 'red' } as const;
+
+interface RestorePointChoiceProps {
+  slot: CopySlot;
+  value: string;
+  /** Incident start in epoch milliseconds, or null if it is not set. */
+  since: number | null;
+  onChoose(value: string): void;
+  /** Renders an action at the end of a restore point's row. */
+  action?(copy: OfferedRestorePoint): ReactNode;
+}
+
+export function RestorePointChoice({ slot, value, since, onChoose, action }: RestorePointChoiceProps) {
+  const name = useId();
+  const now = useNow();
+  const [showsAll, setShowsAll] = useState(false);
+  const best = recommendRestorePoint(slot);
+  const selected = slot.copies.find((copy) => copy.value === value) ?? null;
+  const newerMatch = warnOfNewerMatch(slot, selected);
+  const shown = slot.copies.filter((copy, index) => showsAll || index < FEW || copy === best || copy.value === value);
+  return (
+    <fieldset className="copies">
+      <legend className="label">{COPIES.legend(slot, now)}</legend>
+      {slot.problem !== null && <Notice tone="amber">{slot.problem}</Notice>}
+      {newerMatch !== null && <Notice tone="amber">{newerMatch}</Notice>}
+      {shown.map((copy) => (
+        <div key={copy.value} className="row">
+          <label className={`radio grow${copy.value === value ? ' on' : ''}`} title={copy.source}>
+            <input type="radio" name={name} checked={copy.value === value} onChange={() => onChoose(copy.value)} />
+            <b className="med tn">{COPIES.made(copy, now)}</b>
+            <span className="tn t2">{describeBackupSize(copy)}</span>
+            <span className="tn">{COPIES.lost(copy, since ?? now)}</span>
+            <span>
+              <Flag tone={copy.suspect !== undefined && copy.standing !== 'failed' ? 'amber' : TONES[copy.standing]}>
+                {COPIES.standing(copy)}
+              </Flag>{' '}
+              <span className="s13 t2">{copy.note}</span>
+            </span>
+          </label>
+          {action?.(copy)}
+        </div>
+      ))}
+      {shown.length < slot.copies.length && (
+        <Button look="quiet" onPress={() => setShowsAll(true)}>
+          {COPIES.older(slot.copies.length - shown.length)}
+        </Button>
+      )}
+      {selected?.suspect !== undefined && <Notice tone="red">{selected.suspect}</Notice>}
+      {shown.some((copy) => copy.value === value && isLateBackup(copy, since ?? now)) && (
+        <Notice tone="amber">{COPIES.late(selected?.is_from_future)}</Notice>
+      )}
+    </fieldset>
+  );
+}
