@@ -44,6 +44,7 @@ export const NEEDS = {
   rclone: need('rclone'),
   registry: need('docker-registry skopeo'),
   restic: need('restic'),
+  shellcheck: need('shellcheck'),
   skopeo: need('skopeo'),
   ssh: need('ssh', 'openssh-client'),
   ssss: need('ssss-split', 'ssss'),
