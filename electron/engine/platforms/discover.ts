@@ -10,6 +10,8 @@ import type { SourceFolder } from '../snapshots/sources/host-access.ts';
 import { discoverNamespaces } from './kubernetes/read/discover-namespaces.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
 import { discoverServices } from './systemd/read/discover-services.ts';
+import { COMPOSE_VERBS } from './compose/read/subject.ts';
+import { SYSTEMD_VERBS } from './systemd/read/subject.ts';
 
 export type DiscoverFrom =
   | { host: TargetOf<'ssh'> | 'laptop' }
@@ -51,7 +53,8 @@ export async function discover(folder: SourceFolder, from: DiscoverFrom, signal:
     const access = { env: folder.options.env, place: from.cluster };
     return { candidates: await discoverNamespaces(access, from.cluster.namespace, signal), problems: [] };
   }
-  return ProductionHost.use({ folder, place: from.host }, null, signal, async (host) => {
+  const subject = { verbs: `${COMPOSE_VERBS}\n${SYSTEMD_VERBS}`, variables: {} };
+  return ProductionHost.use({ folder, place: from.host }, subject, signal, async (host) => {
     const found = await Promise.all([discoverProjects(host), discoverServices(host)]);
     const candidates = found.flatMap((one) => one.candidates);
     const problems = found.flatMap((one) => one.problems);

@@ -7,13 +7,14 @@ import { createPrivateFolder, withDiskErrors } from '../base/files/durable-file.
 import { toolEnvironment } from '../base/tool/environment.ts';
 import { runQuietly } from '../base/tool/run-quietly.ts';
 import type { Reading } from '../snapshots/store/source.ts';
-import { subjectOfProject } from './compose/read/compose-source.ts';
 import { STANDARD_FOLDER } from '../snapshots/sources/config-files.ts';
 import { type HostRequest, keyPathOf, type SourceFolder } from '../snapshots/sources/host-access.ts';
 import { isInside } from '../snapshots/sources/host-files.ts';
 import { prepareReadOnlyRole, type ReadOnlyRole } from './kubernetes/read/read-only-role.ts';
 import { accessTo, accessToCluster, openSource } from './open-source.ts';
 import { PATH_VERBS, type ReadScope, readScript } from '../snapshots/sources/script/read-script.ts';
+import { subjectOfProject } from './compose/read/subject.ts';
+import { subjectOfUnits } from './systemd/read/subject.ts';
 
 export interface ReadOnlyAccess {
   /** The SSH destination whose `authorized_keys` gets the line. */
@@ -64,7 +65,7 @@ export async function prepareReadOnlyAccess(
     access.identity === undefined ? join(folder.dataDir, 'ssh', system) : keyPathOf(access, access.identity);
   const scriptPath = `/usr/local/bin/blackstart-read-${system}`;
   const command = `${access.place.sudo === true ? 'sudo -n ' : ''}${scriptPath}`;
-  const subject = 'compose' in settings ? subjectOfProject(settings) : { units: settings.systemd };
+  const subject = 'compose' in settings ? subjectOfProject(settings) : subjectOfUnits(settings.systemd);
   return {
     host: access.place.ssh,
     script: [
@@ -87,7 +88,7 @@ function scopeOf(
   const firstOf = (verbs: readonly string[]): string[] =>
     requests.flatMap(({ verb, args: [first] }) => (verbs.includes(verb) && first !== undefined ? [first] : []));
   const paths = [
-    ...firstOf(PATH_VERBS),
+    ...firstOf([...PATH_VERBS, 'survey', 'ids', 'digest', 'program']),
     ...(runtime.kind === 'compose' ? [runtime.folder] : []),
     ...images.flatMap(({ kind, names }) => (kind === 'program' ? names : [])),
     ...data.flatMap((item) => item.path ?? []),

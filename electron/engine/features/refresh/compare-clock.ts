@@ -44,7 +44,8 @@ export async function compareClockIfDue(folder: DataFolder, runbook: Runbook, on
     const request = { settings, definition: file.definition, baseDir: dirname(file.path) };
     const access = accessTo(folder, { ...request, onTime: createTimeRecorder(folder) });
     // The time arrives before a forced command's subject is compared, so none is needed.
-    if (access.place !== 'laptop') await ProductionHost.use(access, null, signal, async () => {});
+    if (access.place !== 'laptop')
+      await ProductionHost.use(access, { verbs: '', variables: {} }, signal, async () => {});
   } catch (thrown) {
     if (!(thrown instanceof EngineError) && !signal.aborted) throw thrown;
   }

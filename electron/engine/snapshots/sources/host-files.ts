@@ -2,8 +2,8 @@
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { lastWords } from '../../base/tool/last-words.ts';
-import type { HostAnswer, ProductionHost } from './production-host.ts';
-import { LISTING_BYTES } from './script/file-verbs.ts';
+import type { ProductionHost } from './production-host.ts';
+import { type HostAnswer, LISTING_BYTES } from './script/read-script.ts';
 
 export interface HostEntry {
   path: string;

@@ -5,7 +5,7 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 import { runQuietly } from '../../base/tool/run-quietly.ts';
 import type { HostAccess } from './host-access.ts';
 import { ProductionHost } from './production-host.ts';
-import { PAGE_BYTES, PAGE_OPTIONS } from './script/sample-verbs.ts';
+import { PAGE_BYTES, PAGE_OPTIONS, SAMPLING } from './script/sampling.ts';
 
 export interface LiveSite {
   /** Null for a local file or a cluster. */
@@ -39,7 +39,7 @@ export function withLiveSite<T>(
   const using = (request: Request): Promise<T> => work((url) => readPage(request, new URL(url)));
   if (runtime.kind === 'kubernetes') return using((url) => askIngress(runtime, url, env, signal));
   if (access === null) return work(null);
-  return ProductionHost.use(access, null, signal, (host) =>
+  return ProductionHost.use(access, SAMPLING, signal, (host) =>
     using(async (url) => (await host.ask('page', [url.href, listeningAddress(deployment, url)])).stdout.toString()),
   );
 }

@@ -5,15 +5,17 @@ import { SNAPSHOT_LIMITS } from '../../../contract/snapshot.ts';
 import { formatBytes, formatDuration } from '../../../contract/wording.ts';
 import { lastWords } from '../../base/tool/last-words.ts';
 import { addressOf, type HostAccess, type HostRequest, logIn, type Login, SHELL_READY } from './host-access.ts';
-import { encodeRequest, GREETING, readScript, REFUSED, scriptVersion, type Subject } from './script/read-script.ts';
-
-export interface HostAnswer {
-  status: number;
-  stdout: Buffer;
-  stderr: string;
-  /** True if the request is outside the scope of the forced command. */
-  isRefused: boolean;
-}
+import {
+  encodeRequest,
+  GREETING,
+  type HostAnswer,
+  PROTOCOL,
+  PROTOCOL_1_CAPABILITIES,
+  readScript,
+  REFUSED,
+  type Subject,
+  subjectDigest,
+} from './script/read-script.ts';
 
 export interface RequestLimits {
   maxBytes?: number;
@@ -27,6 +29,8 @@ const STREAM = { maxBytes: SNAPSHOT_LIMITS.imageBytes, timeoutMs: 1_800_000 };
 /** Limits the sum of all answers, because they are held in memory. */
 const SESSION_BYTES = 512 * 1024 ** 2;
 const LOGIN_LINES = 1_000;
+/** A script of protocol 1 greets with a digest of its code in place of the protocol number. */
+const PROTOCOL_1 = /^[0-9a-f]{16}$/u;
 
 export class ProductionHost {
   readonly address: string;
@@ -38,6 +42,7 @@ export class ProductionHost {
   #unread: Buffer = Buffer.alloc(0);
   #received = 0;
   #queue: Promise<unknown> = Promise.resolve();
+  #capabilities: ReadonlySet<string> = new Set();
   #isStarted = false;
   #hasTimedOut = false;
 
@@ -101,8 +106,19 @@ export class ProductionHost {
     }
   }
 
+  /**
+   * Whether the host's script has a verb or a capability, such as `database:postgres`. An earlier release may have
+   * installed it. The reader then leaves that reading out, and reports `outdatedScriptGap`.
+   */
+  knows(capability: string): boolean {
+    return this.#capabilities.has(capability);
+  }
+
   /** Requests are sent at once and answered in order, so all that are awaited together cost one round trip. */
   ask(verb: string, args: readonly string[] = [], limits: RequestLimits = {}): Promise<HostAnswer> {
+    // An unknown verb would end the script, and with it all later requests.
+    if (!this.knows(verb))
+      return Promise.resolve({ status: REFUSED, stdout: Buffer.of(), stderr: `not allowed: ${verb}`, isRefused: true });
     this.#onRequest?.({ verb, args });
     this.#login.write(encodeRequest(this.#mark, verb, args));
     const answer = this.#queue.then(async () => {
@@ -119,22 +135,34 @@ export class ProductionHost {
   /** Skips whatever the login shell prints first. */
   async #start(subject: Subject): Promise<void> {
     for (let count = 0; count < LOGIN_LINES; count += 1) {
-      const [first, version, time = ''] = (await this.#readUntil('\n', ANSWER)).toString().split(' ');
+      const line = await this.#readUntil('\n', ANSWER);
+      const [first, protocol = '', time = '', digest, ...capabilities] = line.toString().split(' ');
       // The braces make the shell parse the entire script before it reads a request.
       if (first === SHELL_READY) this.#login.write(`{\n${readScript(subject, null)}\nexit\n}\n`);
       if (first !== GREETING) continue;
       if (/^\d{1,11}$/u.test(time)) this.#onTime?.(this.address, Number(time) * 1000);
-      if (version !== scriptVersion(subject))
-        throw new EngineError(
-          'refused',
-          `The forced command on ${this.address} is for another version of Blackstart or another system.`,
-          { reason: 'outdated-script', hint: UPDATE_SCRIPT },
-        );
       this.#isStarted = true;
-      return;
+      this.#capabilities = new Set(capabilities);
+      if (protocol === PROTOCOL && digest === subjectDigest(subject)) return;
+      if (PROTOCOL_1.test(protocol) && (await this.#startProtocol1(subject))) return;
+      throw this.#wrongScript();
     }
     this.#stop();
     throw await this.#login.failure();
+  }
+
+  async #startProtocol1({ protocol1 }: Subject): Promise<boolean> {
+    if (protocol1 === undefined) return false;
+    this.#capabilities = new Set([...PROTOCOL_1_CAPABILITIES, ...protocol1.verbs]);
+    return protocol1.matches((verb, args) => this.ask(verb, args));
+  }
+
+  #wrongScript(): EngineError {
+    return new EngineError(
+      'refused',
+      `The forced command on ${this.address} is for another version of Blackstart or another system.`,
+      { reason: 'outdated-script', hint: UPDATE_SCRIPT },
+    );
   }
 
   async #readUntil(end: string, { maxBytes, timeoutMs }: Required<RequestLimits>): Promise<Buffer> {
@@ -173,7 +201,9 @@ export class ProductionHost {
   }
 
   async #lost(): Promise<EngineError> {
-    const { stderr } = await this.#login.ended;
+    const { exitCode, stderr } = await this.#login.ended;
+    // A script of protocol 1 for another platform ends at the first request.
+    if (exitCode === REFUSED) return this.#wrongScript();
     return new EngineError('bad', `The connection to ${this.address} was lost (${lastWords(stderr)}).`, {
       reason: 'unreachable',
       hint: 'Check the network, then try again.',

@@ -5,7 +5,7 @@ import type { FolderSample } from '../inventory/match-data.ts';
 import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { HostAccess } from './host-access.ts';
 import { ProductionHost } from './production-host.ts';
-import { SAMPLE_BYTES } from './script/sample-verbs.ts';
+import { SAMPLE_BYTES, SAMPLING } from './script/sampling.ts';
 
 /** Keyed by the id of the data item. An item that could not be read is absent. */
 export interface DataSamples {
@@ -33,7 +33,9 @@ export async function sampleData(
     }
   };
   if (access !== null)
-    await ProductionHost.use(access, null, signal, (host) => Promise.all(data.map((item) => sampleItem(host, item))));
+    await ProductionHost.use(access, SAMPLING, signal, (host) =>
+      Promise.all(data.map((item) => sampleItem(host, item))),
+    );
   return samples;
 }
 

@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { z } from 'zod';
 import { ConfigFiles } from '../../../../electron/engine/snapshots/sources/config-files.ts';
 import { parseFrom } from '../../../../electron/engine/platforms/discover.ts';
 import type { HostAccess } from '../../../../electron/engine/snapshots/sources/host-access.ts';
@@ -17,11 +18,13 @@ import {
   REFUSED,
 } from '../../../../electron/engine/snapshots/sources/script/read-script.ts';
 import { sourceFolder } from '../../../support/source-folder.ts';
+import { subjectOfProject } from '../../../../electron/engine/platforms/compose/read/subject.ts';
+import { subjectOfUnits } from '../../../../electron/engine/platforms/systemd/read/subject.ts';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'production-')));
 afterAll(() => rmSync(root, { recursive: true }));
 const { signal } = new AbortController();
-const subject = { project: 'shop', engine: 'docker' } as const;
+const subject = subjectOfProject({ compose: 'shop' });
 
 function withDockerStandIn(script: string): HostAccess {
   const bin = mkdtempSync(join(root, 'bin-'));
@@ -139,6 +142,54 @@ describe.runIf(process.platform === 'linux')('the forced command', () => {
   ])('refuses %s %s', (verb, ...args) => {
     const { status, stdout } = send(verb, ...args);
     expect([status, stdout.trim().split('\n').length]).toEqual([REFUSED, 1]);
+  });
+});
+
+describe.runIf(process.platform === 'linux').each(['released', 'current'])('an installed %s script', (age) => {
+  const subjects = { board: subjectOfProject({ compose: 'board' }), ledger: subjectOfUnits(['ledger.service']) };
+  type System = keyof typeof subjects;
+
+  function scriptOf(system: System): string {
+    if (age === 'current') return readScript(subjects[system], { paths: [], images: [], units: [] });
+    const archive = join(import.meta.dirname, '../../../released/56d4f55/systems.tar.xz');
+    const args = ['-xOf', archive, '--wildcards', `*access/${system}.json`];
+    const { stdout } = spawnSync('tar', args, { encoding: 'utf8' });
+    return z.object({ script: z.string() }).parse(JSON.parse(stdout)).script;
+  }
+
+  /** The stand-in for ssh runs the script, as sshd runs a forced command. */
+  function withSshStandIn(system: System): HostAccess {
+    const bin = mkdtempSync(join(root, 'bin-'));
+    const programs = {
+      ssh: scriptOf(system),
+      docker: `echo '"com.docker.compose.project": "board"'`,
+      podman: 'exit 1',
+      systemctl: 'exit 0',
+    };
+    for (const [name, code] of Object.entries(programs))
+      writeFileSync(join(bin, name), `#!/bin/sh\n${code}\n`, { mode: 0o755 });
+    return { folder: sourceFolder({ PATH: `${bin}:/usr/bin:/bin`, HOME: root }), place: { ssh: 'stand-in.invalid' } };
+  }
+
+  it.each(['board', 'ledger'] as const)('of %s keeps answering after a verb that it does not know', async (system) => {
+    const later = { ...subjects[system], verbs: `${subjects[system].verbs}\ndo_later() { :; }` };
+    await ProductionHost.use(withSshStandIn(system), later, signal, async (host) => {
+      expect(host.knows('database:postgres')).toBe(true);
+      expect(host.knows('later')).toBe(false);
+      expect(await host.ask('later')).toMatchObject({ isRefused: true });
+      expect(await host.ask('facts')).toMatchObject({ status: 0 });
+    });
+  });
+
+  it.each([
+    ['another project', 'board', subject],
+    ['another container engine', 'board', subjectOfProject({ compose: 'board', engine: 'podman' })],
+    ['other units', 'ledger', subjectOfUnits(['ledger.service', 'mail.service'])],
+    ['units instead of a project', 'board', subjects.ledger],
+    ['a project instead of units', 'ledger', subjects.board],
+  ] as const)('is refused for %s', async (_, system, other) => {
+    const used = ProductionHost.use(withSshStandIn(system), other, signal, async () => {});
+    await expect(used).rejects.toMatchObject({ reason: 'outdated-script' });
   });
 });
 

@@ -3,15 +3,10 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { SnapshotSource } from '../../../snapshots/store/source.ts';
 import type { HostAccess, SourceFolder } from '../../../snapshots/sources/host-access.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
-import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
 import type { ComposeSettings } from './assemble.ts';
 import { type LocalCopy, readLocalProject } from './read-local-project.ts';
 import { imageNamed, readProject } from './read-project.ts';
-
-export const subjectOfProject = ({ compose, engine = 'docker' }: ComposeSettings): Subject => ({
-  project: compose,
-  engine,
-});
+import { subjectOfProject } from './subject.ts';
 
 export function composeSource(access: HostAccess, settings: ComposeSettings, measures: boolean): SnapshotSource {
   const subject = subjectOfProject(settings);

@@ -4,7 +4,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { SnapshotImage } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
-import type { HostAnswer } from '../../../snapshots/sources/production-host.ts';
+import type { HostAnswer } from '../../../snapshots/sources/script/read-script.ts';
 
 const Text = z.string().catch('');
 const Flag = z.boolean().catch(false);

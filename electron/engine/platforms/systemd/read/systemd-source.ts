@@ -26,11 +26,12 @@ import { portsAmong } from './sockets.ts';
 import { gapsOfUnit, privilegesOf } from './unit-gaps.ts';
 import { fullUnitName, listUnits, type Unit } from './units.ts';
 import { readStartTimes } from './start-times.ts';
+import { subjectOfUnits } from './subject.ts';
 
 type Settings = Extract<SnapshotSettings, { systemd: string[] }>;
 
 export function systemdSource(access: HostAccess, settings: Settings, measures: boolean): SnapshotSource {
-  const subject = { units: settings.systemd };
+  const subject = subjectOfUnits(settings.systemd);
   const programs = new Map<string, Program>();
   async function read(signal: AbortSignal): Promise<Reading> {
     const found = await ProductionHost.use(access, subject, signal, (host) => readServices(host, settings, measures));

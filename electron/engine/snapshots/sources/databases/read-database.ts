@@ -2,10 +2,10 @@
 import type { DatabaseServer, SnapshotGap } from '../../../../contract/snapshot.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import { gap } from '../gaps.ts';
-import type { HostAnswer } from '../production-host.ts';
 import { databaseItem, type DatabaseReading } from './database-reading.ts';
 import { parseMysql } from './mysql.ts';
 import { parsePostgres } from './postgres.ts';
+import type { HostAnswer } from '../script/read-script.ts';
 
 /** What is known about a server without asking it. */
 export interface ExpectedServer {

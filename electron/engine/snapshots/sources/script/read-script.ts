@@ -2,20 +2,40 @@
  * The POSIX shell script that answers every request to a production host. It is either sent at each login or installed
  * as a forced command. A request can only call a function named `do_VERB`, and none of them writes.
  *
- * A request is the line `MARK VERB COUNT`, then COUNT arguments, one on each line. The answer is the verb's output,
- * `\nMARK STATUS `, its error output and `\nMARK `. With the mark `-`, the output is not framed and the script ends.
+ * The script greets with `blackstart-read PROTOCOL TIME SUBJECT CAPABILITIES`. A request is the line `MARK VERB COUNT`,
+ * then COUNT arguments, one on each line. The answer is the verb's output, `\nMARK STATUS `, its error output and
+ * `\nMARK `. With the mark `-`, the output is not framed and the script ends.
+ *
+ * Installed scripts outlive releases. A released verb therefore keeps its arguments, and its reader accepts its old
+ * output. Anything else is a new verb or capability, which the reader tests with `ProductionHost.knows`.
  */
 import { hash } from 'node:crypto';
 import { shellText } from '../../../../contract/quoting.ts';
-import { COMPOSE_VERBS } from './compose-verbs.ts';
+import { SNAPSHOT_LIMITS } from '../../../../contract/snapshot.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 import { DATABASE_SCRIPTS } from './database-verbs.ts';
-import { FILE_VERBS } from './file-verbs.ts';
-import { SAMPLE_VERBS } from './sample-verbs.ts';
-import { sh } from './sh.ts';
-import { SYSTEMD_VERBS } from './systemd-verbs.ts';
 
-/** What the script is about. Discovery has no subject yet, and gets every verb. */
-export type Subject = { project: string; engine: 'docker' | 'podman' } | { units: readonly string[] } | null;
+export interface HostAnswer {
+  status: number;
+  stdout: Buffer;
+  stderr: string;
+  /** True if the request is outside the scope of the forced command, or newer than it. */
+  isRefused: boolean;
+}
+
+/** What a script is about, such as one Compose project. */
+export interface Subject {
+  /** Shell code that defines the verbs, in addition to those for files. */
+  verbs: string;
+  /** The shell variables of that code. They identify the subject: a script with other values is refused. */
+  variables: Readonly<Record<string, string>>;
+  /** A script of protocol 1 greets with neither its subject nor its verbs. Without this, it is refused. */
+  protocol1?: {
+    verbs: readonly string[];
+    /** Finds out from the script's answers whether it was installed for this subject. */
+    matches(ask: (verb: string, args?: readonly string[]) => Promise<HostAnswer>): Promise<boolean>;
+  };
+}
 
 /** What a forced command may read, apart from what the project's containers use. */
 export interface ReadScope {
@@ -26,93 +46,54 @@ export interface ReadScope {
 }
 
 export const GREETING = 'blackstart-read';
+/** Changes only with the framing of requests and answers. */
+export const PROTOCOL = '2';
 /** The exit status of a request that the script does not allow. */
 export const REFUSED = 77;
+/** A listing is cut off after this many bytes of paths. */
+export const LISTING_BYTES = 400_000;
+/** The verbs for files whose first argument must be in the scope. */
+export const PATH_VERBS = ['stat', 'list', 'link', 'read', 'size', 'search'];
 
-const GUARDS = sh`
-set -f; cd /; nl='
-'
-export LC_ALL=C PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin:/snap/bin"
-refuse() { printf 'not allowed: %s\n' "$1" >&2; exit ${REFUSED}; }
-word() { case $1 in '' | [!A-Za-z0-9]* | *[!A-Za-z0-9_.:/@+-]*) refuse "$1" ;; esac; }
-number() { case $1 in '' | *[!0-9]*) refuse "$1" ;; esac; }
-listed() { case $1 in '' | *"$nl"*) return 1 ;; esac; case $nl$2$nl in *"$nl$1$nl"*) ;; *) return 1 ;; esac; }
-member() { [ -z "$restricted" ] || listed "$1" "$2" || refuse "$1"; }
-resolve() { real=$1; if cd -P "\${1%/*}/" 2>/dev/null; then real=\${PWD%/}/\${1##*/}; cd /; fi; }
-allow() {
-  case $1/ in / | [!/]* | *//* | */./* | */../*) refuse "$1" ;; esac
-  [ -n "$restricted" ] || return 0
-  resolve "$1"; IFS=$nl
-  for root in $roots; do case $real/ in "$root"/*) unset IFS; return 0 ;; esac; done
-  refuse "$1"
-}
-learn() { :; }`;
+/** What every script of protocol 1 knows. This list never changes. */
+export const PROTOCOL_1_CAPABILITIES =
+  'facts stat folders list link read size search database:postgres database:mysql'.split(' ');
+/** What today's script knows besides its verbs. */
+const CAPABILITIES = ['database:postgres', 'database:mysql'];
 
-const LOOP = sh`
-if [ -n "$restricted" ]; then
-  learn; IFS=$nl
-  for path in $paths; do
-    resolve "$path"; roots=$roots$nl$real
-    [ ! -h "$path" ] || roots=$roots$nl$(readlink -f "$path")
-  done
-  unset IFS
-fi
-printf '\n%s %s\n' ${GREETING} "$version"
-while read -r mark verb count; do
-  number "$count"; [ \${#count} -le 4 ] || refuse "$count"; set --
-  while [ $# -lt "$count" ]; do
-    IFS= read -r value || exit
-    case $value in *\\*) value=$(printf %b. "$value"); value=\${value%.} ;; esac
-    set -- "$@" "$value"
-  done
-  listed "$verb" "$verbs" || refuse "$verb"
-  [ "$mark" != - ] || { "do_$verb" "$@" </dev/null; exit; }
-  { errors=$("do_$verb" "$@" 2>&1 >&3 3>&- </dev/null); } 3>&1
-  printf '\n%s %s %s\n%s ' "$mark" $? "$errors" "$mark"
-done`;
+const GUARDS = scriptFile(new URL('./guards.sh', import.meta.url));
+const FILE_VERBS = scriptFile(new URL('./file-verbs.sh', import.meta.url));
+const SERVE = scriptFile(new URL('./serve.sh', import.meta.url));
 
-/** The verbs whose first argument must be in the scope. */
-export const PATH_VERBS = `${FILE_VERBS}\n${SYSTEMD_VERBS}`
-  .split(/^(?=\w+\(\))/mu)
-  .flatMap((code) => /^do_(\w+)\(\) \{\s*(?:for path; do allow "\$path"|allow "\$1")/u.exec(code)?.[1] ?? []);
-
-function bodyFor(subject: Subject): string {
-  const verbs = [
-    FILE_VERBS,
-    ...(subject === null || 'project' in subject ? [COMPOSE_VERBS] : []),
-    ...(subject === null || 'units' in subject ? [SYSTEMD_VERBS] : []),
-    ...(subject === null ? [SAMPLE_VERBS] : []),
-  ].join('\n');
-  const about = { project: '', engine: '', units: [], ...subject };
-  return [
-    `project=${shellText(about.project)} engine=${shellText(about.engine)} units=${shellText(about.units.join('\n'))}`,
-    `verbs=${shellText([...verbs.matchAll(/^do_(\w+)\(/gmu)].map(([, verb]) => verb).join('\n'))}`,
-    'roots= inspected=',
-    GUARDS,
-    DATABASE_SCRIPTS,
-    verbs,
-    LOOP,
-  ].join('\n');
+export function subjectDigest({ variables }: Subject): string {
+  const canonical = JSON.stringify(variables, Object.keys(variables).sort());
+  return hash('sha256', canonical).slice(0, 16);
 }
 
-/** Changes with the script's code and its subject, but not with its scope. */
-export function scriptVersion(subject: Subject): string {
-  return hash('sha256', bodyFor(subject)).slice(0, 16);
-}
+const asLines = (values: readonly string[] = []): string => values.filter((value) => !value.includes('\n')).join('\n');
 
 /** @param scope Null for an ordinary login, which can read everything anyway. */
 export function readScript(subject: Subject, scope: ReadScope | null): string {
-  const lines = (values: readonly string[] = []): string =>
-    shellText(values.filter((value) => !value.includes('\n')).join('\n'));
-  return [
-    `version=${scriptVersion(subject)} restricted=${scope === null ? '' : 'yes'}`,
-    `paths=${lines(scope?.paths)}`,
-    `images=${lines(scope?.images)}`,
-    `related=${lines(scope?.units)}`,
-    // This adds the host's time to the greeting. It is outside the versioned code, so installed scripts stay valid.
-    'version="$version $(date +%s)"',
-    bodyFor(subject),
-  ].join('\n');
+  const code = [GUARDS, DATABASE_SCRIPTS, FILE_VERBS, subject.verbs, SERVE].join('\n\n');
+  const verbs = code.match(/(?<=^do_)\w+(?=\(\))/gmu) ?? [];
+  const variables = {
+    ...subject.variables,
+    restricted: scope === null ? '' : 'yes',
+    paths: asLines(scope?.paths),
+    images: asLines(scope?.images),
+    related: asLines(scope?.units),
+    verbs: asLines(verbs),
+    greeting: GREETING,
+    protocol: PROTOCOL,
+    subject: subjectDigest(subject),
+    capabilities: [...verbs, ...CAPABILITIES].join(' '),
+    refused_status: REFUSED,
+    listing_bytes: LISTING_BYTES,
+    // The extra byte shows that a file is too large.
+    file_bytes: SNAPSHOT_LIMITS.fileBytes + 1,
+  };
+  const assignments = Object.entries(variables).map(([name, value]) => `${name}=${shellText(String(value))}`);
+  return [...assignments, code].join('\n');
 }
 
 export function encodeRequest(mark: string, verb: string, args: readonly string[]): string {

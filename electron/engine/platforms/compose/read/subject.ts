@@ -1,0 +1,26 @@
+/** The read script's part for one Compose project. */
+import { scriptFile } from '../../../base/shell/script-file.ts';
+import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
+import type { ComposeSettings } from './assemble.ts';
+
+export const COMPOSE_VERBS = scriptFile(new URL('./verbs.sh', import.meta.url));
+
+const PROJECT_LABEL = /(?<="com\.docker\.compose\.project": ?")[^"]*/gu;
+
+export function subjectOfProject({ compose, engine = 'docker' }: Pick<ComposeSettings, 'compose' | 'engine'>): Subject {
+  return {
+    verbs: COMPOSE_VERBS,
+    variables: { project: compose, engine },
+    protocol1: {
+      verbs: 'projects containers engine images volumes networks changes hashes database save'.split(' '),
+      async matches(ask) {
+        const [version, containers] = await Promise.all([ask('engine'), ask('containers')]);
+        const installedFor = version.stdout.includes('podman') ? 'podman' : 'docker';
+        if (version.status === 0 && installedFor !== engine) return false;
+        // Without containers there is nothing to compare, but then the reader fails too.
+        const projects = containers.stdout.toString().match(PROJECT_LABEL);
+        return projects === null || projects.includes(compose);
+      },
+    },
+  };
+}

@@ -1,0 +1,68 @@
+#!/bin/sh
+# The start of the read script: the checks that every verb applies to its arguments.
+# $restricted is set in a forced command. An ordinary login can read everything anyway.
+# shellcheck disable=SC2154 # read-script.ts sets the variables.
+set -f
+cd / || exit
+nl='
+'
+roots=
+export LC_ALL=C
+export PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin:/snap/bin"
+
+refuse() {
+  printf 'not allowed: %s\n' "$1" >&2
+  exit "$refused_status"
+}
+
+word() {
+  case $1 in '' | [!A-Za-z0-9]* | *[!A-Za-z0-9_.:/@+-]*) refuse "$1" ;; esac
+}
+
+number() {
+  case $1 in '' | *[!0-9]*) refuse "$1" ;; esac
+}
+
+# Succeeds if $1 is one of the lines of $2.
+listed() {
+  case $1 in '' | *"$nl"*) return 1 ;; esac
+  case $nl$2$nl in
+    *"$nl$1$nl"*) return 0 ;;
+    *) return 1 ;;
+  esac
+}
+
+member() {
+  [ -z "$restricted" ] || listed "$1" "$2" || refuse "$1"
+}
+
+# Sets $real to the path with the links in its parent folders resolved.
+resolve() {
+  real=$1
+  if cd -P "${1%/*}/" 2>/dev/null; then
+    real=${PWD%/}/${1##*/}
+    cd / || exit
+  fi
+}
+
+# Refuses a path that is not absolute and normalised, or is outside the scope.
+allow() {
+  case $1/ in / | [!/]* | *//* | */./* | */../*) refuse "$1" ;; esac
+  [ -n "$restricted" ] || return 0
+  resolve "$1"
+  IFS=$nl
+  for root in $roots; do
+    case $real/ in
+      "$root"/*)
+        unset IFS
+        return 0
+        ;;
+    esac
+  done
+  refuse "$1"
+}
+
+# A platform redefines this to add what changes between logins to the scope.
+extend_scope() {
+  :
+}
