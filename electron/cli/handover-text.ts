@@ -1,8 +1,8 @@
 /** The end of a run's summary in the terminal. */
-import { describeHandover, describeKeptItems } from '../contract/rebuild.ts';
 import type { RunView } from '../contract/run.ts';
 import { listKeptData } from '../engine/recovery/run/state/kept-data.ts';
 import type { DataFolder } from '../engine/data-folder/open/open-data-folder.ts';
+import { describeHandover, describeKeptItems } from '../engine/rebuild/describe-handover.ts';
 
 /** A restore in place and a rebuild that stopped early have no hand-over, but may have moved data aside. */
 export function formatHandover({ runs }: DataFolder, { id, rebuild }: RunView): string[] {

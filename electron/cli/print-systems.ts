@@ -22,8 +22,9 @@ import {
   type Verdict,
 } from '../contract/prerequisites.ts';
 import { formatRecoveryTime, isWithinRto } from '../contract/recovery-time.ts';
-import { combineSinglePoints, SINGLE_POINTS, type SinglePoint } from '../contract/single-points.ts';
+import { SINGLE_POINTS, type SinglePoint } from '../contract/single-points.ts';
 import { printKitStatus } from './print-kit-status.ts';
+import { combineSinglePoints } from '../engine/features/status/single-points.ts';
 
 const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
   down: 'red',

@@ -3,8 +3,7 @@
  * events correct earlier ones but never erase them.
  */
 import { z } from 'zod';
-import { compareCodeUnits } from './compare-code-units.ts';
-import { Severity, type ReportActionItem, ReportLine } from './report-facts.ts';
+import { Severity, ReportLine } from './report-facts.ts';
 import { Day, Id } from './scalars.ts';
 import { ActionItemStatus } from './vocabulary.ts';
 
@@ -109,46 +108,6 @@ export const ActionItemCorrection = z.strictObject({
   without_retest: z.string().optional(),
 });
 export type ActionItemCorrection = z.infer<typeof ActionItemCorrection>;
-
-/** Parses a free-text status from a runbook or report. Unrecognised text counts as `open`. */
-export function parseActionItemStatus(text: string | undefined): ActionItemStatus {
-  const words = (text ?? '').trim().toLowerCase();
-  if (/^(?:closed|done|fixed|resolved|verified)$/u.test(words)) return 'done';
-  if (/^(?:risk )?accepted$/u.test(words)) return 'accepted';
-  return /^(?:in[ -]?work|in[ -]?progress|started|doing)$/u.test(words) ? 'in-work' : 'open';
-}
-
-const RANK: readonly (string | null)[] = ['critical', 'high', 'medium', 'low'];
-
-export function compareByDueDate(a: ActionItem, b: ActionItem): number {
-  return (
-    Number(a.closed) - Number(b.closed) ||
-    compareCodeUnits(a.due ?? '9999', b.due ?? '9999') ||
-    RANK.indexOf(a.severity) - RANK.indexOf(b.severity) ||
-    compareCodeUnits(a.title.toLowerCase(), b.title.toLowerCase()) ||
-    // Sort by the RUNBOOK/ID key to match the file order: "a-b" comes before "a".
-    compareCodeUnits(`${a.runbook}/`, `${b.runbook}/`)
-  );
-}
-
-/** Converts an action item to the format used in section 11 of a report. */
-export function toReportActionItem(item: ActionItem): ReportActionItem {
-  const { id, title, description, severity, root_cause, action, owner, due, status, retest_run, retest_drill } = item;
-  const retest = retest_run !== null ? `run ${retest_run}` : retest_drill === null ? null : `planned: ${retest_drill}`;
-  return {
-    id,
-    title,
-    description,
-    severity,
-    root_cause,
-    action,
-    owner,
-    due,
-    // Scripts match this value, so it does not follow the label.
-    status: status === 'in-work' ? 'in work' : status,
-    retest,
-  };
-}
 
 /** Returns text such as `12 days overdue`, `due 2026-12-01` or `no due date`. */
 export function describeDueDate({

@@ -132,21 +132,6 @@ export function warnOfNewerMatch(
     : `A newer backup matches the pattern for ${title}: ${newer.source}. It is not the default because its name differs from the series, so it may hold other data.`;
 }
 
-/** Selected restore points, each with the `before` limit that applied when it was selected. */
-export type HeldCopies = Readonly<Record<string, { value: string; before: string | undefined }>>;
-
-/** Keeps each selection until its `before` limit changes, then falls back to the recommended restore point. */
-export function holdCopies(held: HeldCopies, slots: readonly CopySlot[]): HeldCopies {
-  return Object.fromEntries(
-    slots.flatMap(({ name, before, copies }) => {
-      const former = held[name];
-      const value =
-        former !== undefined && former.before === before ? former.value : recommendRestorePoint({ copies })?.value;
-      return value === undefined ? [] : [[name, { value, before }]];
-    }),
-  );
-}
-
 /** Returns the time that selects the snapshot. With a WAL archive, the data is newer than the base backup. */
 export const timeOfData = ({ made_at, newest_at, has_wal_archive }: OfferedRestorePoint): number =>
   Date.parse(has_wal_archive === true ? (newest_at ?? made_at) : made_at);

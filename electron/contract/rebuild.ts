@@ -216,32 +216,3 @@ export const DNS_TEXTS = {
 };
 
 export const KEPT_TEXTS = { title: 'Replaced and kept on the target', columns: ['Original', 'Kept as'] };
-
-const section = (title: string, lines: readonly string[]): string[] =>
-  lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)];
-
-export function describeDnsChanges({ dns }: Pick<SiteHandover, 'dns'>): string[] {
-  const records = dns.map(
-    ({ name, type, old, new: now }) => `${name}  ${type}  ${old || DNS_TEXTS.noOld} → ${now || DNS_TEXTS.noNew}`,
-  );
-  return section('DNS records to change:', records);
-}
-
-export function describeKeptItems(kept: readonly KeptItem[]): string[] {
-  return section(
-    `${KEPT_TEXTS.title}:`,
-    kept.map(({ original, copy }) => `${original}: ${copy}`),
-  );
-}
-
-export function describeHandover({ dns, paused, kept = [], action_items }: SiteHandover): string[] {
-  return [
-    ...describeDnsChanges({ dns }),
-    ...section(
-      'Paused until you release them. On the new host, or with access to the new cluster, run:',
-      paused.map(({ name, release }) => `${name}: ${release}`),
-    ),
-    ...describeKeptItems(kept),
-    ...section('Action items:', action_items),
-  ];
-}

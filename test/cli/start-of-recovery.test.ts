@@ -3,7 +3,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { holdCopies, warnOfNewerMatch } from '../../electron/contract/copies.ts';
+import { recommendRestorePoint, warnOfNewerMatch } from '../../electron/contract/copies.ts';
 import { listFindings } from '../../electron/contract/place-tests.ts';
 import { parseDatabase, withDatabaseLogin } from '../../electron/contract/system-answers.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
@@ -41,12 +41,11 @@ it('offers, recommends and judges only copies from before the time, also those o
   ] as const) {
     const all = await prepare(id);
     expect(all).toMatchObject({ readiness: 'READY', copies: [{ name, chosen: { name: copyOfDay(3) } }] });
-    const held = holdCopies({}, all.copies);
 
     const early = await prepare(id, { last_good: NOON_OF_DAY_2 });
     expect(early.readiness).toBe('NEEDS_VERIFICATION');
     expect(early.copies[0]?.copies.map((copy) => copy.name)).toEqual([copyOfDay(2), copyOfDay(1)]);
-    expect(holdCopies(held, early.copies)[name]?.value).toBe(copyOfDay(2));
+    expect(early.copies.map((slot) => recommendRestorePoint(slot)?.value)).toEqual([copyOfDay(2)]);
 
     for (const late of [copyOfDay(3), join(cli.folder, 'backups', copyOfDay(3))])
       expect(await prepare(id, { last_good: NOON_OF_DAY_2, [name]: late })).toMatchObject({
@@ -91,7 +90,7 @@ it('offers a newer backup that matches the pattern under another name, and never
   });
   const tested = await prepare('restore-files');
   expect(tested.copies[0]?.copies[0]?.standing).toBe('proven');
-  expect(holdCopies({}, tested.copies)['copy_of_files']?.value).toBe(copyOfDay(3));
+  expect(tested.copies.map((slot) => recommendRestorePoint(slot)?.value)).toEqual([copyOfDay(3)]);
   const warnings = async (params: Record<string, string>) =>
     (await prepare('restore-files', params)).copies.map((slot) => [
       slot.chosen?.name,

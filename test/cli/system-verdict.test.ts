@@ -4,7 +4,7 @@
 import { appendFileSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { alarmOf, NightlyResult } from '../../electron/contract/nightly.ts';
+import { NightlyResult } from '../../electron/contract/nightly.ts';
 import { DAY_MS } from '../../electron/contract/wording.ts';
 import {
   formatMessage,
@@ -21,6 +21,7 @@ import type { CommandFolder } from '../support/command-folder.ts';
 import { sampleReading, storeSnapshot } from '../support/snapshots.ts';
 import { REBUILT } from '../support/system-row.ts';
 import { addTill, openFolder } from '../support/till.ts';
+import { alarmOf } from '../../electron/engine/features/nightly/alarm.ts';
 
 const systemFile = (cli: CommandFolder): string => join(cli.folder, 'till', 'system.yaml');
 

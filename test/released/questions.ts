@@ -5,7 +5,7 @@ import {
   planRun,
   type PlannedStep,
   type RunPlan,
-} from '../../electron/contract/run/plan.ts';
+} from '../../electron/engine/recovery/run/state/plan.ts';
 import type { RunbookSnapshot } from '../../electron/contract/run/snapshot.ts';
 import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 

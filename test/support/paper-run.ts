@@ -5,8 +5,8 @@
 import { createHash } from 'node:crypto';
 import { readRunEvent, type RunEventBody } from '../../electron/contract/run/events.ts';
 import { applyEvent, createRunState } from '../../electron/engine/recovery/run/state/reduce-run.ts';
-import type { RunState } from '../../electron/contract/run/state.ts';
-import { planRun } from '../../electron/contract/run/plan.ts';
+import type { RunState } from '../../electron/engine/recovery/run/state/state.ts';
+import { planRun } from '../../electron/engine/recovery/run/state/plan.ts';
 import { RunSnapshot } from '../../electron/contract/run/snapshot.ts';
 import { type StepBlock, StepBlock as StepSchema } from '../../electron/contract/step.ts';
 import type { Mode } from '../../electron/contract/vocabulary.ts';

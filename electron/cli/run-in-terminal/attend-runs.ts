@@ -1,6 +1,5 @@
 /** Drives runs from this terminal: shows their progress, asks one question at a time, and stops them on a signal. */
 import { dirname } from 'node:path';
-import { describeDnsChanges } from '../../contract/rebuild.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { systemName } from '../../contract/wording.ts';
 import { createTurns } from '../../engine/base/platform/turns.ts';
@@ -14,6 +13,7 @@ import { askOperator, nextStepNeedingPerson } from './operator.ts';
 import { Questions } from './questions.ts';
 import type { TerminalPrompt } from './terminal-prompt.ts';
 import { type WatchOptions, watchRuns } from './watch-runs.ts';
+import { describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
 
 export interface AttendOptions extends WatchOptions {
   answers?: string;

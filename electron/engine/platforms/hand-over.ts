@@ -1,8 +1,9 @@
 /** Lists what remains to be done when the new site has passed its health check. */
-import { describeHandover, type KeptItem, SITE_HANDOVER, type SiteHandover } from '../../contract/rebuild.ts';
+import { type KeptItem, SITE_HANDOVER, type SiteHandover } from '../../contract/rebuild.ts';
 import { listRenewals } from '../rebuild/expired-certificates.ts';
 import { platformOf } from './registry.ts';
 import type { RebuildTask } from '../rebuild/task.ts';
+import { describeHandover } from '../rebuild/describe-handover.ts';
 
 /** A capture has to fit into one event of the audit log. */
 const CAPTURE_BYTES = 7_500;

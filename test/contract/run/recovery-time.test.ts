@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { measureRto } from '../../../electron/contract/run/clocks.ts';
+import { measureRto } from '../../../electron/engine/recovery/run/state/clocks.ts';
 import { applyEvent } from '../../../electron/engine/recovery/run/state/reduce-run.ts';
 import { simulatedRun } from '../../support/paper-run.ts';
 

@@ -3,12 +3,12 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { describeHandover } from '../../../electron/contract/rebuild.ts';
 import { installFiles } from '../../../electron/engine/runbooks/system-file/rebuild/install-files.ts';
 import { keepCommand } from '../../../electron/engine/runbooks/system-file/rebuild/keep-files.ts';
 import { digestArchive, keepTask } from '../../../electron/engine/rebuild/kept-files.ts';
 import { sampleFile, sampleReading } from '../../support/snapshots.ts';
 import { createLocalHost, LOCAL_SITE } from './local-host.ts';
+import { describeHandover } from '../../../electron/engine/rebuild/describe-handover.ts';
 
 const ODD = String.raw`conf.d/it's $(a) \c *.conf `;
 const INSTALL = installFiles(LOCAL_SITE);

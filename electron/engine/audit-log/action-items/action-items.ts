@@ -4,7 +4,6 @@
  */
 import { EngineError } from '../../../contract/errors.ts';
 import {
-  compareByDueDate,
   ACTION_ITEM_FIELDS,
   ActionItemPatch,
   HotWash,
@@ -34,6 +33,7 @@ import {
   type ActionItemHistory,
 } from './reduce-action-items.ts';
 import { readBlobText } from '../journal/blob-text.ts';
+import { compareByDueDate } from './compare-by-due-date.ts';
 
 export interface ActionItemsDeps {
   journal: Journal;

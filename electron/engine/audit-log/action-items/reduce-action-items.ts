@@ -6,7 +6,6 @@ import { z } from 'zod';
 import {
   ActionItemPatch,
   HotWash,
-  parseActionItemStatus,
   type ActionItemChange,
   type ActionItemField,
   type ActionItem,
@@ -18,6 +17,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { JournalEvent } from '../journal/journal.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import { toNoteLine } from '../../base/signed-note/note.ts';
+import type { ActionItemStatus } from '../../../contract/vocabulary.ts';
 
 export const ITEM_RAISED = 'finding.raised';
 export const ITEM_CHANGED = 'finding.changed';
@@ -343,4 +343,12 @@ function changedFields(before: ActionItemPatch, set: ActionItemPatch): ActionIte
   return names
     .filter((name) => (set[name] ?? null) !== (before[name] ?? null))
     .map((field) => ({ field, was: before[field] ?? null, now: set[field] ?? null }));
+}
+
+/** Parses a free-text status from a runbook or report. Unrecognised text counts as `open`. */
+function parseActionItemStatus(text: string | undefined): ActionItemStatus {
+  const words = (text ?? '').trim().toLowerCase();
+  if (/^(?:closed|done|fixed|resolved|verified)$/u.test(words)) return 'done';
+  if (/^(?:risk )?accepted$/u.test(words)) return 'accepted';
+  return /^(?:in[ -]?work|in[ -]?progress|started|doing)$/u.test(words) ? 'in-work' : 'open';
 }

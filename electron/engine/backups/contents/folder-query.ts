@@ -14,12 +14,12 @@
 import { createHash } from 'node:crypto';
 import { constants, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
 import { resolveJsonPointer } from '../../base/assertion/json-pointer.ts';
 import { readChunks } from '../../base/files/file-access.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { RestoredFile, RestoredFiles } from '../core/restored-files.ts';
 import { QueryFailed, NoSuchFile } from '../core/restored.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../base/files/nesting.ts';
 
 const ANSWER_BYTES = 16 * 1024 * 1024;
 const VERBS = ['count', 'size', 'files', 'newest', 'read', 'sha256', 'json'] as const;

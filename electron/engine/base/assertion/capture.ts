@@ -1,5 +1,4 @@
 /** Extracts a value from a tool's output for use in conditions, templates and later steps. */
-import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
 import type { Capture } from '../../../contract/step.ts';
 import { containsMask } from '../secrets/create-redactor.ts';
 import type { CapturedText } from '../tool/tool.ts';
@@ -8,6 +7,7 @@ import { resolveJsonPointer } from './json-pointer.ts';
 import { matchPattern } from './match-pattern.ts';
 import { parseStrictInteger, parseStrictNumber } from './strict-number.ts';
 import { parseJson } from '../platform/attempt.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../files/nesting.ts';
 
 /** `text` is the canonical form: decimal for numbers, and RFC 3339 in UTC with milliseconds for timestamps. */
 export interface CapturedValue {

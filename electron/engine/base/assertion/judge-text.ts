@@ -2,12 +2,12 @@
 import semver from 'semver';
 import type { CapturedText } from '../tool/tool.ts';
 import { type JsonAssertion, type NumberRule, type TextRule, quote } from '../../../contract/describe-assertion.ts';
-import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
 import { resolveJsonPointer } from './json-pointer.ts';
 import { matchPattern } from './match-pattern.ts';
 import { parseStrictNumber } from './strict-number.ts';
 import { fails, holds, type TestVerdict } from './verdict.ts';
 import { parseJson } from '../platform/attempt.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../files/nesting.ts';
 
 const MEBIBYTE = 1024 * 1024;
 

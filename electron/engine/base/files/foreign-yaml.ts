@@ -4,11 +4,11 @@
 import { type Document, isCollection, isPair, isScalar, parseAllDocuments, visit, type YAMLError } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
 import { formatSizeLimit, SIZE_LIMITS } from '../../../contract/limits.ts';
-import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
 import { isRecord } from './plain-data.ts';
 import { readTextFile, TooLargeError } from './read-text-file.ts';
 import { attempt, errorCode } from '../platform/attempt.ts';
 import { normalizeSpaces } from './plain-characters.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from './nesting.ts';
 
 /** Returns the file contents, or the reason why the file cannot be read. */
 export function readDeploymentFile(path: string): { text: string } | { fault: string } {

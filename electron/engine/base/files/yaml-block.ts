@@ -20,12 +20,12 @@ import {
   YAMLParseError,
 } from 'yaml';
 import { DEPTH_LIMITS } from '../../../contract/limits.ts';
-import { nullIfTooDeep } from '../../../contract/nesting.ts';
 import { describeCharacter, findBadCharacter, mixesScripts } from './characters.ts';
 import { explainYaml, quoted } from './explain-yaml.ts';
 import { type FieldPath, type TextPosition, errorAt, warningAt } from './lint-finding.ts';
 import { findWordProcessorCharacter } from './word-characters.ts';
 import { type BlockFault, checkBlockLimits, depthFault } from './yaml-limits.ts';
+import { nullIfTooDeep } from './nesting.ts';
 
 /** Position of a block's content in its file. */
 export interface BlockPosition {

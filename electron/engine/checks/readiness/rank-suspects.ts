@@ -3,8 +3,8 @@
  */
 import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { symptomRelevance } from '../../../contract/suspect.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
+import { symptomRelevance } from './symptom-relevance.ts';
 
 type Symptom = Runbook['symptoms'][number];
 

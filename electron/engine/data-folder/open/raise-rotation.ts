@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import type { NewActionItem } from '../../../contract/after-action.ts';
 import { listCreatedAccounts } from '../../recovery/run/state/note-created-roles.ts';
-import { runbookOf } from '../../../contract/run/plan.ts';
-import { type RunState, valuesInScope } from '../../../contract/run/state.ts';
+import { runbookOf } from '../../recovery/run/state/plan.ts';
+import { type RunState, valuesInScope } from '../../recovery/run/state/state.ts';
 import { SECRET_KINDS, SecretKind } from '../../../contract/secret-rotation.ts';
 import { iso, systemName } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';

@@ -1,10 +1,11 @@
 /** The dependencies between the user's own systems. */
 import { EngineError } from '../../../contract/errors.ts';
-import { type Dependencies, findCycleThrough, refuseCycle } from '../../../contract/recovery-order.ts';
+import { type Dependencies, findCycleThrough } from '../../../contract/recovery-order.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { dependenciesOfRunbooks } from '../../runbooks/format/lint/dependency-rules.ts';
 import type { RunbookLibrary } from './runbook-library.ts';
+import { refuseCycle } from '../../recovery/incident/recovery-order.ts';
 
 type Library = Pick<RunbookLibrary, 'list'>;
 

@@ -1,13 +1,7 @@
 /**
  * Formats the nightly result for external channels. It contains only names, outcomes and times, never backup contents.
  */
-import {
-  alarmOf,
-  isVerified,
-  type NightlyItem,
-  type NightlyResult,
-  type NightlySystem,
-} from '../../../contract/nightly.ts';
+import { isVerified, type NightlyItem, type NightlyResult, type NightlySystem } from '../../../contract/nightly.ts';
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import { RANSOMWARE } from '../../../contract/comparison.ts';
 import {
@@ -21,6 +15,7 @@ import {
 } from '../../../contract/prerequisites.ts';
 import { describeChange, describeRefresh } from '../../../contract/snapshot-changes.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
+import { alarmOf } from './alarm.ts';
 
 const MAX_LINES = 100;
 

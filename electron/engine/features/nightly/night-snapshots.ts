@@ -2,7 +2,7 @@
 import { describeError } from '../../../contract/errors.ts';
 import { isVerified, type NightlySystem } from '../../../contract/nightly.ts';
 import { measureCoverage } from '../../recovery/run/state/coverage.ts';
-import { measureRto } from '../../../contract/run/clocks.ts';
+import { measureRto } from '../../recovery/run/state/clocks.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { isRebuild } from '../../../contract/step.ts';

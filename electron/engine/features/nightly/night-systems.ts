@@ -1,10 +1,11 @@
 /** Adds the verdict of each system to the nightly result. */
-import { alarmOf, type NightlyResult, type NightlySystem } from '../../../contract/nightly.ts';
+import type { NightlyResult, NightlySystem } from '../../../contract/nightly.ts';
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 import { loadHome } from '../status/collect-home.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readSystems } from '../../data-folder/open/systems-reader.ts';
+import { alarmOf } from './alarm.ts';
 
 export type SnapshotWork = Pick<NightlySystem, 'refresh' | 'rehearsal' | 'problems'>;
 

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { measureCoverage, showsSystemFault } from '../../recovery/run/state/coverage.ts';
-import type { RunState } from '../../../contract/run/state.ts';
+import type { RunState } from '../../recovery/run/state/state.ts';
 import type { Runbook, SignatureState, Step } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { endingWhenKilled } from '../../base/tool/end-when-killed.ts';

@@ -1,6 +1,6 @@
 /** Lists the people and channels that a system's runbooks notify. */
 import type { ContactCard } from '../../../contract/comms.ts';
-import { describeCadence } from '../../../contract/run/audiences.ts';
+import { describeCadence } from '../../recovery/run/state/audiences.ts';
 import type { Audience } from '../../../contract/runbook.ts';
 import { readAudienceContacts } from '../../recovery/comms/contact-cards.ts';
 import type { FilledRunbook } from '../status/filled-runbook.ts';

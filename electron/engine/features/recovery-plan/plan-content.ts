@@ -3,7 +3,7 @@ import { isAbsolute } from 'node:path';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeError } from '../../../contract/errors.ts';
 import type { Keeper } from '../../../contract/paper-alone.ts';
-import { dependenciesOf, recoveryOrder } from '../../../contract/recovery-order.ts';
+import { dependenciesOf } from '../../../contract/recovery-order.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
@@ -27,6 +27,7 @@ import { listPlannedKeys, type PlannedKey } from './plan-keys.ts';
 import { type KitReference, readKitReference } from './plan-kit.ts';
 import { listLaptopFolders } from './safe-text.ts';
 import { type ScreenedSteps, screenSteps } from './screen-steps.ts';
+import { recoveryOrder } from '../../recovery/incident/recovery-order.ts';
 
 export type PlanSources = SuspicionSources & { readonly dataDir: string };
 

@@ -2,7 +2,6 @@
 import type { SystemRow } from '../../../contract/home.ts';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatRecoveryTime, isComplete, isWithinRto } from '../../../contract/recovery-time.ts';
-import { combineSinglePoints } from '../../../contract/single-points.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { formatDuration, joinWithAnd, pluralize, systemName } from '../../../contract/wording.ts';
 import { isOnLaptop } from './plan-backups.ts';
@@ -10,6 +9,7 @@ import type { PlannedSecret, PlannedSystem } from './plan-content.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { withoutLaptopPaths } from './safe-text.ts';
 import { listKeysOf, listKitFiles } from './shared-parts.ts';
+import { combineSinglePoints } from '../status/single-points.ts';
 
 type Finding = Omit<PlanGap, 'systems'>;
 

@@ -1,7 +1,7 @@
 /** Resolves the systems of a request to their runbooks, sites, targets and dependencies. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { IncidentRequest, SystemChoice } from '../../../contract/incident-start.ts';
-import { dependenciesOf, recoveryOrder, withoutCycles } from '../../../contract/recovery-order.ts';
+import { dependenciesOf } from '../../../contract/recovery-order.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { systemName } from '../../../contract/wording.ts';
@@ -10,6 +10,7 @@ import { LAPTOP_SITE, siteOfSystem } from '../../runbooks/system-file/site-of.ts
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findSystem, listSystems, validRunbooksOf } from '../tasks/find-system.ts';
+import { recoveryOrder, withoutCycles } from '../../recovery/incident/recovery-order.ts';
 
 export interface SelectedSystem {
   system: string;

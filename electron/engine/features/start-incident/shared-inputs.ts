@@ -1,7 +1,7 @@
 /** Holds the secrets and host keys that one run of an incident was given, for the other runs that ask for the same. */
 import { isAbsolute } from 'node:path';
 import type { RunEvent } from '../../../contract/run/events.ts';
-import type { StepState } from '../../../contract/run/state.ts';
+import type { StepState } from '../../recovery/run/state/state.ts';
 import { nullIfRefused } from '../../../contract/errors.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';

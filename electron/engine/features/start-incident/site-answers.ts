@@ -1,7 +1,7 @@
 /** Pure rules for the questions of a rebuild that are answered once: at the start, or in the first run that asks. */
 import type { IncidentEvent } from '../../recovery/incident/incident-schema.ts';
 import type { RunEvent } from '../../../contract/run/events.ts';
-import type { RunState, StepState } from '../../../contract/run/state.ts';
+import type { RunState, StepState } from '../../recovery/run/state/state.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import type { IncidentRecord } from '../../recovery/incident/read-incidents.ts';
 import type { ResolvedCommand } from '../../recovery/run/rules/resolved-command.ts';

@@ -1,10 +1,11 @@
 /** Finds the single points of failure of one system. What cannot be told is not reported. */
-import { createSinglePoint, type SinglePoint, worstFirst } from '../../../contract/single-points.ts';
+import type { SinglePoint } from '../../../contract/single-points.ts';
 import { joinWithAnd } from '../../../contract/wording.ts';
 import { LAPTOP_SITE, listSitesOfSystem, type Site } from '../../runbooks/system-file/site-of.ts';
 import { type BackupPlace, placeBackups, type PlacedBackup } from './backup-locations.ts';
 import type { FilledRunbook } from './filled-runbook.ts';
 import { type KnownWays, listRecoveryNeeds, THIS_LAPTOP } from './recovery-needs.ts';
+import { createSinglePoint, worstFirst } from './single-points.ts';
 
 const OUTDATED_SHARES =
   'Its key shares may hold an old key. Verify them against the backups, and rotate the escrowed key if that fails.';

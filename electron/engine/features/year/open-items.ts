@@ -1,5 +1,5 @@
 /** Lists the action items that were open at the end of a reporting period. */
-import { compareByDueDate, type ActionItem } from '../../../contract/after-action.ts';
+import type { ActionItem } from '../../../contract/after-action.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import {
   ACTION_ITEM_EVENT_TYPES,
@@ -8,6 +8,7 @@ import {
 } from '../../audit-log/action-items/reduce-action-items.ts';
 import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { YearSources } from './year-sources.ts';
+import { compareByDueDate } from '../../audit-log/action-items/compare-by-due-date.ts';
 
 export type OpenItem = ActionItem & { system: string };
 

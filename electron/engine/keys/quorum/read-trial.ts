@@ -1,8 +1,9 @@
 /** Loads the sample that a canary refers to. */
-import { sampleOf, type KnownAnswer } from '../../../contract/known-answer.ts';
+import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { readSample, toSample } from '../verify/sample.ts';
 import type { KnownAnswerWithSamples } from './quorum.ts';
+import { sampleOf } from './known-answer-sample.ts';
 
 /**
  * @param resolve resolves a path in the canary to an absolute path

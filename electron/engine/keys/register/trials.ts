@@ -2,9 +2,10 @@
 import { basename } from 'node:path';
 import type { SampleProof } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
-import { sampleOf, type KeyProof, type KnownAnswer } from '../../../contract/known-answer.ts';
+import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
 import { loadTrial } from '../quorum/ask-quorum.ts';
 import type { KnownAnswerWithSamples } from '../quorum/quorum.ts';
+import { sampleOf } from '../quorum/known-answer-sample.ts';
 
 /** A sample and a description of its encryption. */
 export interface SampleTrial {

@@ -2,7 +2,7 @@
 import { isAbsolute, join } from 'node:path';
 import { type AudienceContacts, type ContactBook, ContactCard } from '../../../contract/comms.ts';
 import type { Audience, Contacts, Runbook } from '../../../contract/runbook.ts';
-import { describeCadence } from '../../../contract/run/audiences.ts';
+import { describeCadence } from '../run/state/audiences.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import { MASKED_CONTACT } from '../../../contract/tabletop/mask-contacts.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';

@@ -1,6 +1,6 @@
 /** Decides whether a run may join an incident and what it inherits from the incident. */
 import { EngineError } from '../../../contract/errors.ts';
-import type { RunState } from '../../../contract/run/state.ts';
+import type { RunState } from '../run/state/state.ts';
 import type { RunIncident } from '../../../contract/run/summary.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';

@@ -2,7 +2,6 @@
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import type { IncidentEvent } from './incident-schema.ts';
-import { findCycle, refuseCycle } from '../../../contract/recovery-order.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
@@ -17,6 +16,7 @@ import { readIncidents, type IncidentRecord } from './read-incidents.ts';
 import { viewIncident } from './view-incident.ts';
 import { type ClosingAnswers, NOTHING_SAID } from '../../../contract/closing.ts';
 import { findLeftDown } from './left-down.ts';
+import { findCycle, refuseCycle } from './recovery-order.ts';
 
 export interface NewIncident {
   title: string;

@@ -1,7 +1,7 @@
 /** Every live run belongs to an incident. It joins the open one, or opens a new one when it starts. */
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { RunState } from '../../../contract/run/state.ts';
+import type { RunState } from '../run/state/state.ts';
 import { systemName } from '../../../contract/wording.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { Journal, JournalReader } from '../../audit-log/journal/journal.ts';

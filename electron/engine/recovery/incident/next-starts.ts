@@ -1,5 +1,5 @@
 /** Pure rules that decide which planned systems of an incident may start now. */
-import type { RunState } from '../../../contract/run/state.ts';
+import type { RunState } from '../run/state/state.ts';
 import { hasRecoveredSystem } from './admit-run.ts';
 import { runsOf } from './join-incident.ts';
 import type { IncidentRecord, PlanRecord } from './read-incidents.ts';

@@ -1,6 +1,6 @@
 /** Pure functions that list every restore in a live run, including those in called runbooks. */
 import { nullIfRefused } from '../../../contract/errors.ts';
-import { pathInScope } from '../../../contract/run/plan.ts';
+import { pathInScope } from '../run/state/plan.ts';
 import type { RunbookSnapshot, RunSnapshot } from '../../../contract/run/snapshot.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { evaluateExpression, valueTypes } from '../../runbooks/format/expression.ts';

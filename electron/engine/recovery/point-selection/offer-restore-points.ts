@@ -6,7 +6,7 @@ import type { CopySlot, RestorePointTestStatus, OfferedRestorePoint } from '../.
 import { describeError, nullIfRefused } from '../../../contract/errors.ts';
 import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
-import { pathInScope } from '../../../contract/run/plan.ts';
+import { pathInScope } from '../run/state/plan.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { formatUtcDateTime, iso } from '../../../contract/wording.ts';

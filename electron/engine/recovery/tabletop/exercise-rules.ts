@@ -3,7 +3,7 @@
  * is passed in, so that every event can record its time on the exercise clock.
  */
 import type { RunEventBody } from '../../../contract/run/events.ts';
-import { approvalRequirement, approvers, type RunState } from '../../../contract/run/state.ts';
+import { approvalRequirement, approvers, type RunState } from '../run/state/state.ts';
 import type { ClockReading } from '../../../contract/run/clock-reading.ts';
 import { expectationsOf } from '../../../contract/runbook.ts';
 import { SCHEDULER_ACTOR } from '../run/state/tabletop/reduce-exercise.ts';
@@ -14,12 +14,7 @@ import {
   MAX_PLAN_BYTES,
   type ExercisePlan,
 } from '../../../contract/tabletop/plan.ts';
-import {
-  type ExerciseState,
-  findInject,
-  pendingTimedInjects,
-  exerciseClockAt,
-} from '../../../contract/tabletop/state.ts';
+import { type ExerciseState, findInject, pendingTimedInjects, exerciseClockAt } from '../run/state/tabletop/state.ts';
 import { defaultExercisePlan } from '../run/state/tabletop/view-exercise.ts';
 import { createInjectEvents, InjectEffects, presenceEvent } from './inject-effects.ts';
 import { type CommandDecision, reject, accept } from '../run/state/command-decision.ts';

@@ -1,6 +1,6 @@
 import type { ClockReading } from '../../../contract/run/clock-reading.ts';
 import type { RunEventBody } from '../../../contract/run/events.ts';
-import type { RunState } from '../../../contract/run/state.ts';
+import type { RunState } from '../run/state/state.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { ExerciseSources } from './resolve-act.ts';
 

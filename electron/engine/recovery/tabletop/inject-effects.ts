@@ -1,7 +1,7 @@
 /** Applies the effects of an inject, such as services going down or steps failing. */
 import type { RunEventBody, RunEventOf } from '../../../contract/run/events.ts';
-import type { RunState } from '../../../contract/run/state.ts';
-import type { ExerciseState, InjectState, ParticipantState } from '../../../contract/tabletop/state.ts';
+import type { RunState } from '../run/state/state.ts';
+import type { ExerciseState, InjectState, ParticipantState } from '../run/state/tabletop/state.ts';
 
 /**
  * Returns the events for firing an inject, including the services it marks as down and the people it makes unreachable.

@@ -3,7 +3,7 @@
  * changes.
  */
 import { SCHEDULER_ACTOR } from '../run/state/tabletop/reduce-exercise.ts';
-import { pendingTimedInjects, exerciseClockAt } from '../../../contract/tabletop/state.ts';
+import { pendingTimedInjects, exerciseClockAt } from '../run/state/tabletop/state.ts';
 import type { RunEventBody } from '../../../contract/run/events.ts';
 import type { ExerciseRun } from './exercise-run.ts';
 import { createInjectEvents } from './inject-effects.ts';

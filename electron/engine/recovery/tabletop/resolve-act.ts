@@ -2,7 +2,7 @@
 import { EngineError } from '../../../contract/errors.ts';
 import type { Inject } from '../../../contract/runbook.ts';
 import type { FacilitatorAction, ExerciseInject } from '../../../contract/tabletop/plan.ts';
-import type { ExerciseState } from '../../../contract/tabletop/state.ts';
+import type { ExerciseState } from '../run/state/tabletop/state.ts';
 import type { ResolvedAct } from './exercise-rules.ts';
 
 /** The sources that an exercise can take injects and plans from. */

@@ -1,8 +1,8 @@
 /** Pure rules for injects triggered by steps, so that a fast-moving exercise does not miss any. */
 import type { RunEventBody } from '../../../contract/run/events.ts';
-import type { RunState, StepState } from '../../../contract/run/state.ts';
+import type { RunState, StepState } from '../run/state/state.ts';
 import { SCHEDULER_ACTOR } from '../run/state/tabletop/reduce-exercise.ts';
-import { exerciseClockAt, type InjectState, isExerciseRunning } from '../../../contract/tabletop/state.ts';
+import { exerciseClockAt, type InjectState, isExerciseRunning } from '../run/state/tabletop/state.ts';
 import { findStepBefore, injectTargetNames, stepsAffectedBy } from '../run/state/tabletop/view-exercise.ts';
 import { createInjectEvents } from './inject-effects.ts';
 

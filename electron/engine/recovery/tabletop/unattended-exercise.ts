@@ -3,7 +3,7 @@
  * from event to event, so that timed injects fire between the correct steps.
  */
 import { EngineError } from '../../../contract/errors.ts';
-import type { StepState } from '../../../contract/run/state.ts';
+import type { StepState } from '../run/state/state.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import { parseExerciseTime, type FacilitatorAction } from '../../../contract/tabletop/plan.ts';
 import {
@@ -12,7 +12,7 @@ import {
   findInject,
   pendingTimedInjects,
   exerciseClockAt,
-} from '../../../contract/tabletop/state.ts';
+} from '../run/state/tabletop/state.ts';
 import { isStepOver } from '../../../contract/run/final-status.ts';
 import type { ExerciseRun } from './exercise-run.ts';
 import type { ExerciseAnswers } from './exercise-answers.ts';

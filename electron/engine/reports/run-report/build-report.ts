@@ -2,7 +2,7 @@
  * Builds a report from a run's view and events. It is a pure function, so a report can be regenerated from the audit
  * log.
  */
-import { toReportActionItem, type ActionItem, type RecordedHotWash } from '../../../contract/after-action.ts';
+import type { ActionItem, RecordedHotWash } from '../../../contract/after-action.ts';
 import type { IncidentFacts } from '../../../contract/incident-facts.ts';
 import { NOT_ISOLATED } from '../../../contract/isolation.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
@@ -30,6 +30,7 @@ import { buildResults } from './build-results.ts';
 import { communications } from './build-communications.ts';
 import { summariseIncident } from '../../../contract/incident-summary.ts';
 import { movesDueDate } from '../../../contract/tabletop/result.ts';
+import { toReportActionItem } from './report-action-item.ts';
 
 export interface ReportSources {
   view: RunView;

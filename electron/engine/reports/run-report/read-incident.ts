@@ -1,5 +1,4 @@
 /** Reads what the report of an incident needs in addition to the run that carries it. */
-import { compareByDueDate } from '../../../contract/after-action.ts';
 import { type IncidentFacts, toIncidentFacts } from '../../../contract/incident-facts.ts';
 import { orderAttempts, type IncidentSummary, summariseIncident } from '../../../contract/incident-summary.ts';
 import type { RunView } from '../../../contract/run.ts';
@@ -11,6 +10,7 @@ import { readSecretLists, toRotation } from '../../audit-log/action-items/listed
 import { actionItemKey, listActionItems } from '../../audit-log/action-items/reduce-action-items.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { findIncident, viewIncidentByName } from '../../recovery/incident/incidents.ts';
+import { compareByDueDate } from '../../audit-log/action-items/compare-by-due-date.ts';
 
 interface Source {
   reader: JournalReader;

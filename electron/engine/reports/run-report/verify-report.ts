@@ -4,7 +4,6 @@
  */
 import { hash } from 'node:crypto';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
-import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
 import { Report, type ReportStep } from '../../../contract/report.ts';
 import {
   NO_PERSONAL_SIGNATURE,
@@ -27,6 +26,7 @@ import {
 } from '../signed-pages/signed-page.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../base/files/nesting.ts';
 
 /** Data available on the laptop that issued the report. On other laptops, all of it is empty. */
 export interface LocalKnowledge {

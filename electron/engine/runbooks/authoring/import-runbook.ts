@@ -4,7 +4,6 @@ import type { ImportNote } from '../../../contract/authoring.ts';
 import type { Target } from '../../../contract/system.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import { nullIfTooDeep } from '../../../contract/nesting.ts';
 import type { LintFinding } from '../../../contract/runbook.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';
 import { destructiveEffectOfLine } from '../format/commands.ts';
@@ -24,6 +23,7 @@ import {
   type Author,
 } from './runbook-text.ts';
 import { wordSet, tooDeepToImport } from './source.ts';
+import { nullIfTooDeep } from '../../base/files/nesting.ts';
 
 export interface ImportedRunbook {
   id: string;

@@ -7,9 +7,9 @@ import { fromMarkdown } from 'mdast-util-from-markdown';
 import { frontmatterFromMarkdown } from 'mdast-util-frontmatter';
 import { toString } from 'mdast-util-to-string';
 import { frontmatter } from 'micromark-extension-frontmatter';
-import { nullIfTooDeep } from '../../../contract/nesting.ts';
 import { normalizeSpaces } from '../../base/files/plain-characters.ts';
 import { guessBlockType, normalizeFence } from './block-fence.ts';
+import { nullIfTooDeep } from '../../base/files/nesting.ts';
 
 /** A top-level fenced code block. Line numbers are one-based. */
 export interface Fence {

@@ -1,11 +1,11 @@
 /** Runs kubectl outside any step, and parses its answers. Both the source and the rebuild read a cluster through it. */
 import { tmpdir } from 'node:os';
-import { isNestedTooDeeply } from '../../../contract/nesting.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import { listAt } from '../../base/files/foreign-yaml.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 import { runQuietly } from '../../base/tool/run-quietly.ts';
+import { isNestedTooDeeply } from '../../base/files/nesting.ts';
 
 export interface Laptop {
   env: Readonly<Record<string, string>>;

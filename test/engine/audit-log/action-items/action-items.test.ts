@@ -1,6 +1,6 @@
 // @integration
 import { describe, expect, it } from 'vitest';
-import { type NewActionItem, HotWash, toReportActionItem } from '../../../../electron/contract/after-action.ts';
+import { type NewActionItem, HotWash } from '../../../../electron/contract/after-action.ts';
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import { type Clock, systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import {
@@ -17,6 +17,7 @@ import { readReport } from '../../../../electron/engine/reports/run-report/read-
 import { renderReport } from '../../../../electron/engine/reports/run-report/render-report.ts';
 import { ReportManager } from '../../../../electron/engine/reports/run-report/reports.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { toReportActionItem } from '../../../../electron/engine/reports/run-report/report-action-item.ts';
 
 useCheapScryptStandIn();
 

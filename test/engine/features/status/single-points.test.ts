@@ -3,12 +3,13 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { combineSinglePoints, type SinglePoint } from '../../../../electron/contract/single-points.ts';
+import type { SinglePoint } from '../../../../electron/contract/single-points.ts';
 import { parseMountTable } from '../../../../electron/engine/base/files/mount-table.ts';
 import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { fillRunbook } from '../../../../electron/engine/features/status/filled-runbook.ts';
 import { findSinglePoints } from '../../../../electron/engine/features/status/find-single-points.ts';
 import { runbookText, systemText } from '../../../support/system-folder.ts';
+import { combineSinglePoints } from '../../../../electron/engine/features/status/single-points.ts';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'single-points-')));
 afterAll(() => rmSync(root, { recursive: true }));

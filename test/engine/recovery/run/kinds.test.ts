@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { markExerciseMessage } from '../../../../electron/contract/tabletop/mask-contacts.ts';
-import { MESSAGE_VARIABLES } from '../../../../electron/contract/run/messages.ts';
+import { MESSAGE_VARIABLES } from '../../../../electron/engine/runbooks/format/message-variables.ts';
 import { openLab, step } from '../../../support/run-lab.ts';
 import { setClock } from '../../../support/set-clock.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';

@@ -4,7 +4,6 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { alarmOf } from '../../../../electron/contract/nightly.ts';
 import { forEachPrerequisite } from '../../../../electron/contract/prerequisites.ts';
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import { describeChange, describeDrift } from '../../../../electron/contract/snapshot-changes.ts';
@@ -36,6 +35,7 @@ import { openFolder } from '../../../support/till.ts';
 import { describeUpgrade, selectSnapshot } from '../../../../electron/engine/rebuild/select-snapshot.ts';
 import { findUpgrade } from '../../../../electron/engine/snapshots/store/upgrades.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { alarmOf } from '../../../../electron/engine/features/nightly/alarm.ts';
 
 useCheapScryptStandIn();
 

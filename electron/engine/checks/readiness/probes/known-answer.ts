@@ -1,12 +1,13 @@
 /** The `known-answer` probe checks that a secret decrypts a stored canary. */
 import { basename } from 'node:path';
-import { sampleOf, type KeyProof } from '../../../../contract/known-answer.ts';
+import type { KeyProof } from '../../../../contract/known-answer.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { proveKnownAnswer, readSample, toSample } from '../../../keys/verify/known-answer.ts';
 import { proveByCommand } from '../prove-by-command.ts';
 import { proveByGpg } from '../../../backups/core/prove-by-gpg.ts';
 import { fail, unknown, pass } from '../../../backups/core/outcome.ts';
 import type { ProbeRunner } from '../probe.ts';
+import { sampleOf } from '../../../keys/quorum/known-answer-sample.ts';
 
 /**
  * Fails if the key is rejected. Returns `unknown` if the secret or sample is missing, or if the test is inconclusive.

@@ -1,7 +1,6 @@
 /** Reads Helm's releases from the Secrets or ConfigMaps in which it stores them. That needs no Helm. */
 import { gunzipSync } from 'node:zlib';
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
-import { isNestedTooDeeply } from '../../../../contract/nesting.ts';
 import { type HelmRelease, SNAPSHOT_LIMITS, type SnapshotGap } from '../../../../contract/snapshot.ts';
 import { listAt, parseDocuments, textAt } from '../../../base/files/foreign-yaml.ts';
 import { attempt, parseJson } from '../../../base/platform/attempt.ts';
@@ -9,6 +8,7 @@ import { HelmRecord } from '../../../snapshots/store/kubernetes-files.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { LiveObject } from './kubectl.ts';
 import { containersOf, dataOf, isKind, templateOf } from './live-objects.ts';
+import { isNestedTooDeeply } from '../../../base/files/nesting.ts';
 
 export interface LiveRelease {
   summary: HelmRelease;

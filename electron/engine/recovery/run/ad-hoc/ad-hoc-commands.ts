@@ -5,8 +5,8 @@
 import { describeError, EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { RunEventOf } from '../../../../contract/run/events.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
-import type { StepState } from '../../../../contract/run/state.ts';
+import { runbookOf } from '../state/plan.ts';
+import type { StepState } from '../state/state.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
 import { plainText } from '../../../base/tool/terminal-text.ts';
 import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';

@@ -1,7 +1,7 @@
 /** Parses `--answers FILE`, which supplies operator input for unattended runs. Unknown IDs are errors. */
 import { z } from 'zod';
 import { EngineError } from '../../../../contract/errors.ts';
-import type { RunPlan } from '../../../../contract/run/plan.ts';
+import type { RunPlan } from '../state/plan.ts';
 import { PastedResult } from '../../../../contract/run.ts';
 import { StepPath } from '../../../../contract/run/step-path.ts';
 import { Id, Name } from '../../../../contract/scalars.ts';

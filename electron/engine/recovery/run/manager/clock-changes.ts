@@ -1,7 +1,7 @@
 /**
  * Reports changes to the system clock during a run. They help readers interpret the timestamps and never stop the run.
  */
-import type { RunState } from '../../../../contract/run/state.ts';
+import type { RunState } from '../state/state.ts';
 import { formatDuration, formatUtcDateTime } from '../../../../contract/wording.ts';
 import type { JournalEvent, JournalReader } from '../../../audit-log/journal/journal.ts';
 

@@ -1,7 +1,7 @@
 /** Validates a correction to a run's incident start and builds the events that record it. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { OutageCorrectionRequest, OutageTimeChange } from '../../../../contract/outage-correction.ts';
-import type { RunState } from '../../../../contract/run/state.ts';
+import type { RunState } from '../state/state.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { parseIncidentTime } from '../../incident/incident-times.ts';
 import type { NewEvent } from '../../../audit-log/journal/journal.ts';

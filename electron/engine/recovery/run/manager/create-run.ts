@@ -13,7 +13,7 @@ import {
   type StartContext,
 } from './start.ts';
 import { validateStart } from './validate-start.ts';
-import { planRun } from '../../../../contract/run/plan.ts';
+import { planRun } from '../state/plan.ts';
 import { packageDigest } from '../../../base/tool/installation.ts';
 import type { AdmittedRun } from '../../incident/admit-run.ts';
 import { findDownAtStart, readOutageStatus } from '../../../audit-log/service-status/outage.ts';

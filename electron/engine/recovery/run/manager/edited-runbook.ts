@@ -3,9 +3,9 @@
  */
 import { EngineError, describeError } from '../../../../contract/errors.ts';
 import type { EditedRunbook } from '../../../../contract/run.ts';
-import { pathInScope } from '../../../../contract/run/plan.ts';
+import { pathInScope } from '../state/plan.ts';
 import { type RunbookSnapshot, type RunSnapshot, runbooksIn } from '../../../../contract/run/snapshot.ts';
-import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import type { RunState, StepState } from '../state/state.ts';
 import type { Phase, Runbook, Step } from '../../../../contract/runbook.ts';
 import { type FoundRunbook, type StartContext, refuseCircularCall, freezeRunbook } from './start.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';

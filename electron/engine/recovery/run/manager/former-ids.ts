@@ -1,7 +1,7 @@
 /**
  * Maps step IDs from earlier runbook versions (`yaml former-ids`), so that answers files keep working after a rewrite.
  */
-import { pathInScope, type RunPlan, runbookOf } from '../../../../contract/run/plan.ts';
+import { pathInScope, type RunPlan, runbookOf } from '../state/plan.ts';
 import type { FormerIds } from '../../../../contract/runbook.ts';
 
 /** Returns the current path of a step, or null if it was removed. Unknown paths are returned unchanged. */

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { EngineError, messageOf } from '../../../../contract/errors.ts';
 import type { RunView } from '../../../../contract/run.ts';
 import { type RunEvent, type RunEventBody, readRunEvent } from '../../../../contract/run/events.ts';
-import type { RunState } from '../../../../contract/run/state.ts';
+import type { RunState } from '../state/state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { applyEvent } from '../state/reduce-run.ts';
 import { runStatusOf } from '../state/view.ts';

@@ -1,6 +1,6 @@
 /** Adds runs to incidents and closes incidents that unattended runs opened. */
 import type { RunView } from '../../../../contract/run.ts';
-import type { RunState } from '../../../../contract/run/state.ts';
+import type { RunState } from '../state/state.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { JournalEvent } from '../../../audit-log/journal/journal.ts';
 import { admitRun, type AdmittedRun } from '../../incident/admit-run.ts';

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { RunDocument, type RunView } from '../../../../contract/run.ts';
 import { toRunDocument, toRunSummary } from '../state/run-document.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
-import type { RunState } from '../../../../contract/run/state.ts';
+import type { RunState } from '../state/state.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
 import { INDEX_EVERY_ENTRIES, type JournalReader } from '../../../audit-log/journal/journal.ts';
 import { isLiving } from '../../../base/tool/process-table.ts';

@@ -2,7 +2,7 @@
  * Resumes a run that another process started. Finds orphaned processes and asks the operator about interrupted steps.
  */
 import type { RunEventBody, RunPace } from '../../../../contract/run/events.ts';
-import type { StepState } from '../../../../contract/run/state.ts';
+import type { StepState } from '../state/state.ts';
 import {
   findSurvivors,
   killSurvivors,

@@ -7,7 +7,7 @@
  */
 import type { RunCommand, RunView } from '../../../../contract/run.ts';
 import type { RunPace, RunEventBody } from '../../../../contract/run/events.ts';
-import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import type { RunState, StepState } from '../state/state.ts';
 import type { RunSummary } from '../../../../contract/run/summary.ts';
 import type { Mode } from '../../../../contract/vocabulary.ts';
 import type { JournalEvent } from '../../../audit-log/journal/journal.ts';
@@ -27,8 +27,8 @@ import {
 import { type TakeOverRequest, type TakeOverSource, prepareTakeOver, recordTakeOver } from './take-over.ts';
 import { EngineError, describeError } from '../../../../contract/errors.ts';
 import { summariseRun } from '../state/view.ts';
-import { planRun } from '../../../../contract/run/plan.ts';
-import type { ExerciseState } from '../../../../contract/tabletop/state.ts';
+import { planRun } from '../state/plan.ts';
+import type { ExerciseState } from '../state/tabletop/state.ts';
 import { packageDigest } from '../../../base/tool/installation.ts';
 import type { AdmittedRun } from '../../incident/admit-run.ts';
 import { forecastLongestPath } from '../rules/longest-path.ts';

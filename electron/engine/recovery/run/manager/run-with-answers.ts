@@ -4,7 +4,7 @@
  */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
-import type { StepState } from '../../../../contract/run/state.ts';
+import type { StepState } from '../state/state.ts';
 import type { RunStatus } from '../../../../contract/vocabulary.ts';
 import type { People } from '../../../audit-log/people/people.ts';
 import { type Answers, checkAnswers } from './answers.ts';
@@ -18,7 +18,7 @@ import { EXIT, type ExitStatus } from '../../../../contract/exit-codes.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { resolveIn } from '../steps/programs.ts';
-import { siblingPath } from '../../../../contract/run/state.ts';
+import { siblingPath } from '../state/state.ts';
 
 export interface AnsweringOptions {
   people: People;

@@ -1,7 +1,7 @@
 /** Detects runbook edits for unfinished runs, exposes them in the view and journals the operator's choice. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunView } from '../../../../contract/run.ts';
-import type { RunState } from '../../../../contract/run/state.ts';
+import type { RunState } from '../state/state.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
 import { findRunbookEdit, type RunbookEdit } from './edited-runbook.ts';
 import type { RunContext } from '../steps/run-context.ts';

@@ -15,7 +15,7 @@ import { readTemplateFile } from '../steps/programs.ts';
 import { requireValidParams } from '../../../runbooks/format/invalid-params.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
 import { valuesFilledInto, variablesIn } from '../../../runbooks/format/template.ts';
-import { pathInScope } from '../../../../contract/run/plan.ts';
+import { pathInScope } from '../state/plan.ts';
 import { refuseUnreviewed } from '../../../runbooks/format/unreviewed.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { runbookForMode } from '../../../runbooks/system-file/for-mode.ts';

@@ -3,7 +3,7 @@
  */
 import { describeError } from '../../../../contract/errors.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
-import { requireStep } from '../../../../contract/run/state.ts';
+import { requireStep } from '../state/state.ts';
 import type { StepLaunch } from '../rules/next-actions.ts';
 import type { DiskRetry } from './disk-retry.ts';
 import type { RunContext } from '../steps/run-context.ts';

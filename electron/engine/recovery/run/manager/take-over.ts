@@ -6,9 +6,9 @@
 import { basename, join } from 'node:path';
 import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
 import { readRunEvent, type BlobReference, type RunPace, type RunEventBody } from '../../../../contract/run/events.ts';
-import { planRun } from '../../../../contract/run/plan.ts';
+import { planRun } from '../state/plan.ts';
 import type { RunSnapshot, RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
-import type { RunState } from '../../../../contract/run/state.ts';
+import type { RunState } from '../state/state.ts';
 import { createRunStateWithTakeover, inheritedStepEvents, unresolvedOutcomeEvents } from '../state/take-over.ts';
 import type { Runbook, SignatureState } from '../../../../contract/runbook.ts';
 import type { RunIncident } from '../../../../contract/run/summary.ts';

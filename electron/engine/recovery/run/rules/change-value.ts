@@ -4,11 +4,11 @@ import { accept, type CommandDecision, reject } from '../state/command-decision.
 import type { RunEventBody, RunEventOf } from '../../../../contract/run/events.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { hasLines } from '../state/line-pace.ts';
-import { approvalRequirement, approvers, type RunState, type StepState } from '../../../../contract/run/state.ts';
+import { approvalRequirement, approvers, type RunState, type StepState } from '../state/state.ts';
 import { valuesForCall } from './passed-values.ts';
 import { labelOf, listRunValues, presentValue, type RunValue, whyUnchangeable } from './run-values.ts';
 import { evaluateCondition, type TemplateVariables } from './template-variables.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
+import { runbookOf } from '../state/plan.ts';
 import { followHost, HEALTH_CHECK_ADDRESS } from '../../../runbooks/system-file/health-check-address.ts';
 
 export interface ValueChangeRequest {

@@ -1,6 +1,6 @@
 /** Builders for events that several modules write. */
 import type { RunEventOf, ExecutionPurpose, RunEventBody } from '../../../../contract/run/events.ts';
-import type { StepState } from '../../../../contract/run/state.ts';
+import type { StepState } from '../state/state.ts';
 
 export type ResultData = RunEventOf<'step.result'>['data'];
 

@@ -3,13 +3,7 @@
  * secrets have been moved to the secret store, so they never reach this module.
  */
 import type { PastedOutput } from '../../../../contract/run/events.ts';
-import {
-  type RunState,
-  type StepState,
-  approvalRequirement,
-  approvers,
-  siblingPath,
-} from '../../../../contract/run/state.ts';
+import { type RunState, type StepState, approvalRequirement, approvers, siblingPath } from '../state/state.ts';
 import { canBeDoneManually } from '../../../../contract/run/by-hand.ts';
 import { hasLines } from '../state/line-pace.ts';
 import { applyExerciseAct } from '../../tabletop/exercise-rules.ts';

@@ -1,6 +1,6 @@
 /** Estimates the time from the start of a runbook until service is restored. Has no side effects. */
 import { createRunState } from '../state/reduce-run.ts';
-import { planRun } from '../../../../contract/run/plan.ts';
+import { planRun } from '../state/plan.ts';
 import type { RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { Mode } from '../../../../contract/vocabulary.ts';
 import { forecastLongestPath } from './longest-path.ts';

@@ -1,5 +1,5 @@
 /** Pure rules for handing a run over to another operator. */
-import { type RunState, approvers } from '../../../../contract/run/state.ts';
+import { type RunState, approvers } from '../state/state.ts';
 import { isFinalStepStatus } from '../../../../contract/run/final-status.ts';
 
 /** Returns the reason why the handover is not allowed, or null if it is. */

@@ -1,7 +1,7 @@
 /** Pure rules that decide where a staged run pauses for the operator, apart from approvals and prompts. */
 import { goesByLines, isLineRunning } from '../state/line-pace.ts';
-import { attestationOf, runbookOf } from '../../../../contract/run/plan.ts';
-import { type RunState, type StepState, requireStep, valuesInScope } from '../../../../contract/run/state.ts';
+import { attestationOf, runbookOf } from '../state/plan.ts';
+import { type RunState, type StepState, requireStep, valuesInScope } from '../state/state.ts';
 import { commandLinesOf, destructiveEffectOfKind, destructiveEffectOfLine } from '../../../runbooks/format/commands.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { downWithAlternate, modeRule } from './mode-rules.ts';

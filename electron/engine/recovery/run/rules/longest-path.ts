@@ -1,9 +1,9 @@
 /** Pure functions that forecast a branching run by taking the longest path that its open decisions allow. */
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
-import { type Forecast, forecastRun } from '../../../../contract/run/forecast.ts';
+import { type Forecast, forecastRun } from '../state/forecast.ts';
 import { hasLines } from '../state/line-pace.ts';
-import { type RunState, type StepState, siblingPath, stepAndCallers } from '../../../../contract/run/state.ts';
+import { type RunState, type StepState, siblingPath, stepAndCallers } from '../state/state.ts';
 import { isUnneededFallback } from './mode-rules.ts';
 import { evaluateCondition } from './template-variables.ts';
 import { CAPTURES_OF_REHEARSAL } from '../../../../contract/rebuild.ts';

@@ -1,7 +1,7 @@
 /** Determines how a step behaves in each run mode. */
-import { type RunState, type StepState, siblingPath } from '../../../../contract/run/state.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
-import { activeInjects } from '../../../../contract/tabletop/state.ts';
+import { type RunState, type StepState, siblingPath } from '../state/state.ts';
+import { runbookOf } from '../state/plan.ts';
+import { activeInjects } from '../state/tabletop/state.ts';
 import { stepsAffectedBy, injectTargetNames } from '../state/tabletop/view-exercise.ts';
 
 export type ModeRule =

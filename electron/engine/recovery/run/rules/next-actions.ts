@@ -4,18 +4,12 @@
  * starts the effects and repeats until nothing is left.
  */
 import type { ExecutionPurpose, RunEventBody, RunEventOf } from '../../../../contract/run/events.ts';
-import {
-  type RunState,
-  type StepState,
-  approvalRequirement,
-  approvers,
-  requireStep,
-} from '../../../../contract/run/state.ts';
-import { attestationOf } from '../../../../contract/run/plan.ts';
+import { type RunState, type StepState, approvalRequirement, approvers, requireStep } from '../state/state.ts';
+import { attestationOf } from '../state/plan.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { WHY_NOT_NEEDED } from '../../../../contract/rebuild.ts';
 import { isPartOfRebuild, isRebuild } from '../../../../contract/step.ts';
-import { isExerciseRunning } from '../../../../contract/tabletop/state.ts';
+import { isExerciseRunning } from '../state/tabletop/state.ts';
 import {
   downWithAlternate,
   findDownRequirements,

@@ -1,6 +1,6 @@
 /** Rules for recording notifications: who was reached and through which channel. */
-import type { RunState, StepState } from '../../../../contract/run/state.ts';
-import { viewChannels, skippedChannels } from '../../../../contract/run/audiences.ts';
+import type { RunState, StepState } from '../state/state.ts';
+import { viewChannels, skippedChannels } from '../state/audiences.ts';
 import type { Audience } from '../../../../contract/runbook.ts';
 import { type ResolvedCommand, notAsked } from './resolved-command.ts';
 import { type CommandDecision, accept, reject } from '../state/command-decision.ts';

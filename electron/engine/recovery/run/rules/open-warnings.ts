@@ -3,8 +3,8 @@
  * remain on the run and in its report until the cause is fixed.
  */
 import { HEALTH_CERTIFICATE } from '../../../../contract/rebuild.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
-import { type RunState, valuesInScope } from '../../../../contract/run/state.ts';
+import { runbookOf } from '../state/plan.ts';
+import { type RunState, valuesInScope } from '../state/state.ts';
 import { describeHostMismatch } from '../../../runbooks/system-file/health-check-address.ts';
 import { describeStaleCopy, listStaleCopies } from './stale-copies.ts';
 

@@ -1,6 +1,6 @@
 /** Pure functions that compute the parameters that a call passes to the called runbook. */
-import { runbookOf } from '../../../../contract/run/plan.ts';
-import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import { runbookOf } from '../state/plan.ts';
+import type { RunState, StepState } from '../state/state.ts';
 import {
   type Call,
   passedTemplates,

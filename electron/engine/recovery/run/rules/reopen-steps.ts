@@ -1,7 +1,7 @@
 /** Pure rules that preserve runbook order when a resumed run has pending steps that precede finished ones. */
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import { isStepOver } from '../../../../contract/run/final-status.ts';
-import { requireStep, type RunState, type StepState } from '../../../../contract/run/state.ts';
+import { requireStep, type RunState, type StepState } from '../state/state.ts';
 
 /**
  * Reopens a finished call if one of its steps is new or must be repeated. A step that is waiting for user input is

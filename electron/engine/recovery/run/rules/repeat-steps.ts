@@ -3,7 +3,7 @@
  * or when the teardown ran after a failure. The affected steps are identified by the variables that they reference.
  */
 import type { RunEventBody } from '../../../../contract/run/events.ts';
-import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import type { RunState, StepState } from '../state/state.ts';
 import { variablesIn } from '../../../runbooks/format/template.ts';
 import { isTeardownStep } from './next-actions.ts';
 import { findFrozenRunbook } from './template-variables.ts';

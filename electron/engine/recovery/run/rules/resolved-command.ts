@@ -1,7 +1,7 @@
 /** The command types that the run rules receive. */
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { BlobReference, PastedOutput } from '../../../../contract/run/events.ts';
-import type { StepState } from '../../../../contract/run/state.ts';
+import type { StepState } from '../state/state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import type { ResolvedAct } from '../../tabletop/exercise-rules.ts';
 import { type CommandDecision, reject } from '../state/command-decision.ts';

@@ -1,13 +1,7 @@
 /** Pure functions that list a run's parameters, the steps that use them and whether they can be changed. */
 import type { Param } from '../../../../contract/front-matter.ts';
-import { pathInScope, runbookOf, type RunPlan } from '../../../../contract/run/plan.ts';
-import {
-  approvalRequirement,
-  type RunState,
-  type StepState,
-  stepAndCallers,
-  valuesInScope,
-} from '../../../../contract/run/state.ts';
+import { pathInScope, runbookOf, type RunPlan } from '../state/plan.ts';
+import { approvalRequirement, type RunState, type StepState, stepAndCallers, valuesInScope } from '../state/state.ts';
 import type { ValueView } from '../../../../contract/run/unplanned.ts';
 import { findCopyValues } from '../../point-selection/copy-values.ts';
 import { valuesFilledInto } from '../../../runbooks/format/template.ts';

@@ -1,6 +1,6 @@
 /** Finds restore points that are still on the server although the operator has chosen another one. Pure. */
 import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
-import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import type { RunState, StepState } from '../state/state.ts';
 import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { listRunValues } from './run-values.ts';
 

@@ -1,7 +1,7 @@
 /** Resolves the variables available to a step's templates and conditions. */
 import { EngineError } from '../../../../contract/errors.ts';
-import { type RunState, type StepState, valuesInScope } from '../../../../contract/run/state.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
+import { type RunState, type StepState, valuesInScope } from '../state/state.ts';
+import { runbookOf } from '../state/plan.ts';
 import type { RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
 import { paramsEscapingRehearsal, rehearsalRefusalReason } from '../../../runbooks/format/rules/step-rules.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';

@@ -1,8 +1,8 @@
 /** Determines how much of a real recovery a run carried out. */
 import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
 import type { RunCoverage } from '../../../../contract/recovery-time.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
-import { type RunState, stepAndCallers, type StepState } from '../../../../contract/run/state.ts';
+import { runbookOf } from './plan.ts';
+import { type RunState, stepAndCallers, type StepState } from './state.ts';
 import { actionsOf, isRebuild as rebuilds, stageRequestOf } from '../../../../contract/step.ts';
 
 /** A call is represented by its steps. The others take no machine time. */

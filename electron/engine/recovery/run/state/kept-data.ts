@@ -1,7 +1,7 @@
 /** Lists the folders and databases that the restores of a live run have moved aside. */
 import type { KeptItem } from '../../../../contract/rebuild.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
-import type { RunState } from '../../../../contract/run/state.ts';
+import type { RunState } from './state.ts';
 
 export function listKeptData({ mode, keptData, steps }: RunState): KeptItem[] {
   if (mode !== 'live') return [];

@@ -2,7 +2,7 @@
  * Tracks which stages the operator has started. This is derived from step events, so there is no separate event for it.
  */
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
-import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import type { RunState, StepState } from './state.ts';
 import { isPartOfRebuild, isRebuild } from '../../../../contract/step.ts';
 
 /** Cleanup steps belong to no stage but start together like one. This id cannot collide with a stage id. */

@@ -2,7 +2,7 @@
 import type { RunView } from '../../../../contract/run.ts';
 import { isRebuild } from '../../../../contract/step.ts';
 import { iso } from '../../../../contract/wording.ts';
-import type { RunState } from '../../../../contract/run/state.ts';
+import type { RunState } from './state.ts';
 
 const ADDRESS_FIELDS = ['ssh', 'host', 'port', 'mongodb'];
 

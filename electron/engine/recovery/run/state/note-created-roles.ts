@@ -6,7 +6,7 @@ import {
   readCreatedNames,
   readCreatedRoles,
 } from '../../../../contract/run/created-roles.ts';
-import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import type { RunState, StepState } from './state.ts';
 
 /** Returns the accounts that the last attempt of a `restore` step has created. */
 export function listCreatedAccounts({ plan, captures }: StepState): string[] {

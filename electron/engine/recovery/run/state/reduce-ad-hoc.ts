@@ -1,6 +1,6 @@
 /** The reducer for parameter changes, restore point selections, ad-hoc commands and status updates. */
 import type { RunEvent } from '../../../../contract/run/events.ts';
-import { requireStep, type RunState, type StepState } from '../../../../contract/run/state.ts';
+import { requireStep, type RunState, type StepState } from './state.ts';
 
 export type AdHocEvent = Extract<RunEvent, { type: `${'value' | 'copy' | 'command' | 'status'}.${string}` }>;
 

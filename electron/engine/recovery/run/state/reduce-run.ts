@@ -3,7 +3,7 @@
  * read this state, so they cannot disagree. It is incremental: the cost of an event does not depend on the length of
  * the run.
  */
-import { recordSentMessage } from '../../../../contract/run/cadence.ts';
+import { recordSentMessage } from './cadence.ts';
 import type { RunEventOf, RunEvent } from '../../../../contract/run/events.ts';
 import {
   continueAfterHostKey,
@@ -13,21 +13,9 @@ import {
   type StepEvent,
 } from './reduce-step.ts';
 import { CLEANUP_LINE, holdLines, INCIDENT_LINE } from './line-pace.ts';
-import type { RunPlan } from '../../../../contract/run/plan.ts';
-import {
-  type ExerciseState,
-  pauseExerciseClock,
-  newExerciseState,
-  exerciseClockAt,
-} from '../../../../contract/tabletop/state.ts';
-import {
-  type RunState,
-  type StepState,
-  toClockReading,
-  addPresentPerson,
-  newStepState,
-  requireStep,
-} from '../../../../contract/run/state.ts';
+import type { RunPlan } from './plan.ts';
+import { type ExerciseState, pauseExerciseClock, newExerciseState, exerciseClockAt } from './tabletop/state.ts';
+import { type RunState, type StepState, toClockReading, addPresentPerson, newStepState, requireStep } from './state.ts';
 import { type ClockReading, clockSetBackMs } from '../../../../contract/run/clock-reading.ts';
 import {
   applyExerciseEvent,

@@ -1,11 +1,11 @@
 /** The reducer for step events. */
 import type { StepStatus } from '../../../../contract/run.ts';
 import { startsOver } from '../../../../contract/step.ts';
-import { recordSentMessage } from '../../../../contract/run/cadence.ts';
+import { recordSentMessage } from './cadence.ts';
 import type { BlobReference, RunEventOf, RunEvent } from '../../../../contract/run/events.ts';
 import { goesByLines, hasAttendedLines, isLineRunning, pauseLine, startLine } from './line-pace.ts';
 import { noteCreatedRoles } from './note-created-roles.ts';
-import { restoresService } from '../../../../contract/run/plan.ts';
+import { restoresService } from './plan.ts';
 import {
   type InlineOrBlob,
   type RunState,
@@ -15,7 +15,7 @@ import {
   approvers,
   addPresentPerson,
   requireStep,
-} from '../../../../contract/run/state.ts';
+} from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 
 export type StepEvent = Extract<RunEvent, { type: `step.${string}` | 'comms.sent' }>;

@@ -5,8 +5,8 @@
  */
 import type { BlobReference, RunEvent, RunEventBody } from '../../../../contract/run/events.ts';
 import { applyEvent, prepareToContinue, createRunState } from './reduce-run.ts';
-import type { RunPlan } from '../../../../contract/run/plan.ts';
-import { type RunState, type StepState, toClockReading, addPresentPerson } from '../../../../contract/run/state.ts';
+import type { RunPlan } from './plan.ts';
+import { type RunState, type StepState, toClockReading, addPresentPerson } from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 
 /** Separator between a person's role and the laptop on which they held it. */

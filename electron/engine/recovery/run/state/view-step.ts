@@ -3,10 +3,10 @@ import type { Assertion } from '../../../../contract/assertion.ts';
 import type { Audience } from '../../../../contract/runbook.ts';
 import type { RunStepDocument, TimelineSpan, StepView } from '../../../../contract/run.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
-import { symptomRelevance, type ObservedFault } from '../../../../contract/suspect.ts';
+import type { ObservedFault } from '../../../../contract/suspect.ts';
 import { assertionsIn, isRebuild, ownPrograms, describeFallback } from '../../../../contract/step.ts';
-import { stepTimeWindow } from '../../../../contract/run/step-time-window.ts';
-import { wholeSeconds, stepClockMs } from '../../../../contract/run/clocks.ts';
+import { stepTimeWindow } from './step-time-window.ts';
+import { wholeSeconds, stepClockMs } from './clocks.ts';
 import { type BlobReference, BlobSchemas } from '../../../../contract/run/events.ts';
 import {
   type InlineOrBlob,
@@ -16,18 +16,19 @@ import {
   approvalRequirement,
   siblingPath,
   stepAndCallers,
-} from '../../../../contract/run/state.ts';
+} from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { hasLines, isLineRunning } from './line-pace.ts';
-import type { Forecast } from '../../../../contract/run/forecast.ts';
-import { attestationOf, restoresService, runbookOf } from '../../../../contract/run/plan.ts';
-import { viewChannels, draftMessageFor } from '../../../../contract/run/audiences.ts';
+import type { Forecast } from './forecast.ts';
+import { attestationOf, restoresService, runbookOf } from './plan.ts';
+import { viewChannels, draftMessageFor } from './audiences.ts';
 import { maskContacts } from '../../../../contract/tabletop/mask-contacts.ts';
 import { iso } from '../../../../contract/wording.ts';
 import { describeHostKey } from '../../../../contract/host-key.ts';
 import { ONLY_IF_NEEDED } from '../../../../contract/rebuild.ts';
 import { asListItems } from '../../../../contract/run/confirm-statement.ts';
+import { symptomRelevance } from '../../../checks/readiness/symptom-relevance.ts';
 
 export interface RunViewSources {
   now: ClockReading;

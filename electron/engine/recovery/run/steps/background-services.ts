@@ -2,7 +2,7 @@
  * Manages a run's background services. A rehearsal stops them when it ends; a live run leaves them running for their
  * owners.
  */
-import { type StepState, requireStep } from '../../../../contract/run/state.ts';
+import { type StepState, requireStep } from '../state/state.ts';
 import { findSurvivors, killSurvivors } from '../../../base/tool/find-survivors.ts';
 import type { RunContext, BackgroundService } from './run-context.ts';
 import { fillArgv, findStepSecrets, secretFilePlaceholders } from './programs.ts';

@@ -6,7 +6,7 @@ import {
   Assertion as AssertionSchema,
   needsStepOutput,
 } from '../../../../contract/assertion.ts';
-import type { StepState } from '../../../../contract/run/state.ts';
+import type { StepState } from '../state/state.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import type { Capture } from '../../../../contract/step.ts';
 import { captureValue } from '../../../base/assertion/capture.ts';

@@ -1,7 +1,7 @@
 /** Executes one effect of a step, from intent to result. Any exception fails the step with the error message. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { AssertionResult, WaitUntil } from '../../../../contract/assertion.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
+import { runbookOf } from '../state/plan.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { type StepExecution, type RunContext, processMarker } from './run-context.ts';
 import { verifyWithoutOutput } from './verify-without-output.ts';

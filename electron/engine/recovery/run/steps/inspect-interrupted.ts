@@ -3,7 +3,7 @@
  * pass.
  */
 import { describeError } from '../../../../contract/errors.ts';
-import type { StepState } from '../../../../contract/run/state.ts';
+import type { StepState } from '../state/state.ts';
 import { actionsOf, stageRequestOf } from '../../../../contract/step.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { HAS_PROCESS_TABLE } from '../../../base/tool/process-table.ts';

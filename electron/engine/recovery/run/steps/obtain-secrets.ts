@@ -1,8 +1,8 @@
 /** Fetches a step's secrets from the runbook's sources, in order. The operator must supply any that remain. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { SecretSource, SecretSpec } from '../../../../contract/front-matter.ts';
-import type { StepState } from '../../../../contract/run/state.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
+import type { StepState } from '../state/state.ts';
+import { runbookOf } from '../state/plan.ts';
 import { storeSecret, obtainSecret } from '../../../audit-log/credentials/obtain-secret.ts';
 import type { EscrowKeyRequest } from '../../../audit-log/credentials/escrow-access.ts';
 import type { SecretHandle } from '../../../base/secrets/secret.ts';

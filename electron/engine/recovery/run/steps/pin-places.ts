@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
+import { runbookOf } from '../state/plan.ts';
 import type { PinnedTarget } from '../../../../contract/runbook.ts';
 import { lastErrorLine } from '../../../backups/core/run-program.ts';
 import { fillWithVariables, findPin, showArgv } from '../rules/template-variables.ts';

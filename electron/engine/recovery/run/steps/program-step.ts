@@ -4,7 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { RunEventOf, ExecutionPurpose, RunEventBody } from '../../../../contract/run/events.ts';
 import { toEnvelope } from '../../../../contract/errors.ts';
-import { requireStep, type StepState } from '../../../../contract/run/state.ts';
+import { requireStep, type StepState } from '../state/state.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import { isPartOfRebuild } from '../../../../contract/step.ts';
 import type { OutputSink, ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';

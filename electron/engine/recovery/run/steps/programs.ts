@@ -3,7 +3,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
-import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import type { RunState, StepState } from '../state/state.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { withoutUnsetSshOptions } from '../../../../contract/ssh-place.ts';
 import { actionsOf, ownPrograms, stageRequestOf, type StepBlock, type StepOf } from '../../../../contract/step.ts';

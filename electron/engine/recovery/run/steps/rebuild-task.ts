@@ -1,7 +1,7 @@
 /** Executes the task of a rebuild action, with access to the run's snapshot, secrets and host. */
 import { describeError, EngineError } from '../../../../contract/errors.ts';
 import type { SnapshotTask } from '../../../../contract/rebuild.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
+import { runbookOf } from '../state/plan.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { requireSnapshots } from '../../../runbooks/system-file/rebuild/compile-rebuild.ts';
 import { defaultsOf } from '../../../runbooks/system-file/health-check-address.ts';

@@ -1,5 +1,5 @@
 /** Expands a step with `for_each` or multiple actions into one step for each row. */
-import type { StepState } from '../../../../contract/run/state.ts';
+import type { StepState } from '../state/state.ts';
 import type { StepAction } from '../../../../contract/step.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import { fillForDisplay, type TemplateVariables } from '../rules/template-variables.ts';

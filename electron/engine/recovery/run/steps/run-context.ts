@@ -1,7 +1,7 @@
 /** The context shared by the modules of an active run: its state, journal access and the dependencies of effects. */
 import type { CopySlot } from '../../../../contract/copies.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
-import type { RunState, StepState } from '../../../../contract/run/state.ts';
+import type { RunState, StepState } from '../state/state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
 import type { Journal } from '../../../audit-log/journal/journal.ts';

@@ -2,8 +2,8 @@
 import { EngineError } from '../../../../contract/errors.ts';
 import { describeHostKey, type HostKey } from '../../../../contract/host-key.ts';
 import type { BlobReference, RunEventBody } from '../../../../contract/run/events.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
-import { requireStep } from '../../../../contract/run/state.ts';
+import { runbookOf } from '../state/plan.ts';
+import { requireStep } from '../state/state.ts';
 import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';

@@ -2,10 +2,10 @@
 import { readFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { AssertionResult } from '../../../../contract/assertion.ts';
-import { outageStart } from '../../../../contract/run/cadence.ts';
+import { outageStart } from '../state/cadence.ts';
 import type { ExecutionPurpose, RunEventBody } from '../../../../contract/run/events.ts';
-import { runbookOf } from '../../../../contract/run/plan.ts';
-import { requireStep, type RunState, type StepState } from '../../../../contract/run/state.ts';
+import { runbookOf } from '../state/plan.ts';
+import { requireStep, type RunState, type StepState } from '../state/state.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { plainText } from '../../../base/tool/terminal-text.ts';
 import type { StepExecution, RunContext } from './run-context.ts';

@@ -1,6 +1,6 @@
 /** Evaluates the assertions of a step that has no output of its own, such as a check, a wait or a manual step. */
 import type { Assertion, AssertionResult } from '../../../../contract/assertion.ts';
-import type { StepState } from '../../../../contract/run/state.ts';
+import type { StepState } from '../state/state.ts';
 import type { CapturedText } from '../../../base/tool/tool.ts';
 import { writeSecretFiles } from './secret-files.ts';
 import type { RunContext } from './run-context.ts';

@@ -1,5 +1,5 @@
 /** Journals a warning when a tool produces no output for too long, once per period of silence. */
-import type { StepState } from '../../../../contract/run/state.ts';
+import type { StepState } from '../state/state.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import type { RunContext } from './run-context.ts';
 

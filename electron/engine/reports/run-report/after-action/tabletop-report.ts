@@ -2,12 +2,13 @@
 import type { Report, ReportedExercise } from '../../../../contract/report.ts';
 import type { ReportActionItem } from '../../../../contract/report-facts.ts';
 import { formatExerciseTime, type Rating, RATING_WORDS } from '../../../../contract/tabletop/plan.ts';
-import { isPassed, judgeExercise, OUTCOME_WORDS } from '../../../../contract/tabletop/result.ts';
+import { isPassed, OUTCOME_WORDS } from '../../../../contract/tabletop/result.ts';
 import type { ExerciseNoteView } from '../../../../contract/tabletop/view.ts';
 import { formatUtcTime, pluralize } from '../../../../contract/wording.ts';
 import { statusMark, type StatusMark } from '../../../base/document/block.ts';
 import type { ReportSheet } from '../../../base/document/sheet.ts';
 import { nameKey } from '../../../audit-log/people/person-name.ts';
+import { judgeExercise } from '../../../recovery/run/state/tabletop/judge-exercise.ts';
 
 export type TabletopReport = Report & { exercise: ReportedExercise };
 

@@ -5,10 +5,10 @@ import { toMdast } from 'hast-util-to-mdast';
 import { h } from 'hastscript';
 import type { ImportNote } from '../../../../contract/authoring.ts';
 import { DEPTH_LIMITS } from '../../../../contract/limits.ts';
-import { isNestedTooDeeply, NESTED_TOO_DEEPLY, nullIfTooDeep } from '../../../../contract/nesting.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { type Source, tooDeepToImport } from '../source.ts';
 import { readPage } from './markdown.ts';
+import { isNestedTooDeeply, NESTED_TOO_DEEPLY, nullIfTooDeep } from '../../../base/files/nesting.ts';
 
 const MONOSPACE = /font-family:[^;}]*(?:mono|courier|consol|menlo|monaco|source code|fira code)/iu;
 /** Google Docs wraps code blocks in these characters. */

@@ -2,7 +2,6 @@
 import { fromXml } from 'xast-util-from-xml';
 import { Lexer, parse, stringify } from 'yaml';
 import { EngineError } from '../../../../contract/errors.ts';
-import { isStackOverflow } from '../../../../contract/nesting.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { normalizeSpaces } from '../../../base/files/plain-characters.ts';
 import { withoutFence } from '../../../base/files/read-yaml.ts';
@@ -11,6 +10,7 @@ import { findSecrets, isSecretName } from '../find-secrets.ts';
 import { SECRET_NOTE } from '../remove-secrets.ts';
 import { escapeMarkdown, formatFence } from '../runbook-text.ts';
 import { wordSet, type Source, tooDeepToImport } from '../source.ts';
+import { isStackOverflow } from '../../../base/files/nesting.ts';
 
 type Fields = Record<string, unknown>;
 type XmlRoot = ReturnType<typeof fromXml>;

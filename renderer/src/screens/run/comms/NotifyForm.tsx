@@ -14,8 +14,8 @@ import { formatHourMinute } from '../../../wording.ts';
 import { channelKindOf, type NotificationDraft, reachableContacts } from './notification-draft.ts';
 import './comms.css';
 import { CONTACT, NOTIFY } from './texts.ts';
-import { unknownValueMark } from '../../../../../electron/contract/run/messages.ts';
 import { CopyButton } from '../../../components/CopyButton.tsx';
+import { unknownValueMark } from '../../../../../electron/contract/run/message-wording.ts';
 
 export function NotifyForm({ notification, lead }: { notification: NotificationDraft; lead: boolean }) {
   return (

@@ -1,10 +1,10 @@
 /** UI strings for notifications and handovers. */
 import type { AudienceView, RunView, StepView } from '../../../../../electron/contract/run.ts';
-import { describeLateness } from '../../../../../electron/contract/run/audiences.ts';
 import { formatExerciseTime } from '../../../../../electron/contract/tabletop/plan.ts';
 import type { ExerciseClockView } from '../../../../../electron/contract/tabletop/view.ts';
 import { formatHourMinute, formatMinutes } from '../../../wording.ts';
 import { waitingLabel } from '../waiting-label.ts';
+import { describeLateness } from '../../../../../electron/contract/run/message-wording.ts';
 
 /** The notifications section of the side panel. */
 export const AUDIENCES = {

@@ -2,7 +2,7 @@
 /** Property tests for the invariants that must hold for any sequence of user and tool actions. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { RunState, StepState } from '../../../../../electron/contract/run/state.ts';
+import type { RunState, StepState } from '../../../../../electron/engine/recovery/run/state/state.ts';
 import type { ResolvedCommand } from '../../../../../electron/engine/recovery/run/rules/resolved-command.ts';
 import { simulatedRun, type SimulatedRun } from '../../../../support/paper-run.ts';
 

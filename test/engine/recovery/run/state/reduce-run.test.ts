@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { RunDocument, RunView } from '../../../../../electron/contract/run.ts';
-import { measureRpo, measureRto } from '../../../../../electron/contract/run/clocks.ts';
+import { measureRpo, measureRto } from '../../../../../electron/engine/recovery/run/state/clocks.ts';
 import { RunEventBody } from '../../../../../electron/contract/run/events.ts';
-import { elapsedMs } from '../../../../../electron/contract/run/state.ts';
+import { elapsedMs } from '../../../../../electron/engine/recovery/run/state/state.ts';
 import type { ClockReading } from '../../../../../electron/contract/run/clock-reading.ts';
-import { forecastRun } from '../../../../../electron/contract/run/forecast.ts';
+import { forecastRun } from '../../../../../electron/engine/recovery/run/state/forecast.ts';
 import { runStatusOf, viewRun } from '../../../../../electron/engine/recovery/run/state/view.ts';
 import { toRunDocument } from '../../../../../electron/engine/recovery/run/state/run-document.ts';
 import { simulatedRun, type SimulatedRun } from '../../../../support/paper-run.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { runClockMs, measureRto } from '../../../../../electron/contract/run/clocks.ts';
+import { runClockMs, measureRto } from '../../../../../electron/engine/recovery/run/state/clocks.ts';
 import type { RunEvent, RunEventBody } from '../../../../../electron/contract/run/events.ts';
 import { applyEvent } from '../../../../../electron/engine/recovery/run/state/reduce-run.ts';
-import type { RunState, StepState } from '../../../../../electron/contract/run/state.ts';
+import type { RunState, StepState } from '../../../../../electron/engine/recovery/run/state/state.ts';
 import {
   createRunStateWithTakeover,
   inheritedStepEvents,

@@ -1,6 +1,6 @@
 /** The reducer for tabletop exercise events. */
 import type { RunEvent } from '../../../../../contract/run/events.ts';
-import type { RunState, StepState } from '../../../../../contract/run/state.ts';
+import type { RunState, StepState } from '../state.ts';
 import type { ClockReading } from '../../../../../contract/run/clock-reading.ts';
 import {
   type ExerciseState,
@@ -10,7 +10,7 @@ import {
   newInjectState,
   exerciseClockAt,
   type ExerciseMoment,
-} from '../../../../../contract/tabletop/state.ts';
+} from './state.ts';
 import { isFinalStepStatus, isSettled } from '../../../../../contract/run/final-status.ts';
 
 export type ExerciseEvent = Extract<RunEvent, { type: `exercise.${string}` | `inject.${string}` }>;

@@ -2,8 +2,9 @@
 import { expectationsOf, type InjectExpectation } from '../../../../../contract/runbook.ts';
 import { durationSeconds } from '../../../../../contract/scalars.ts';
 import type { ExercisePlan } from '../../../../../contract/tabletop/plan.ts';
-import { countedPoints, passMark } from '../../../../../contract/tabletop/result.ts';
-import type { ExerciseState, InjectState, ScoreState } from '../../../../../contract/tabletop/state.ts';
+import { countedPoints } from '../../../../../contract/tabletop/result.ts';
+import type { ExerciseState, InjectState, ScoreState } from './state.ts';
+import { passMark } from './judge-exercise.ts';
 
 export interface ScoredExpectation {
   expectation: InjectExpectation;

@@ -2,19 +2,14 @@
 import type { RunView } from '../../../../../contract/run.ts';
 import type { Runbook } from '../../../../../contract/runbook.ts';
 import { durationSeconds } from '../../../../../contract/scalars.ts';
-import type { PlannedStep } from '../../../../../contract/run/plan.ts';
-import type { RunState } from '../../../../../contract/run/state.ts';
+import type { PlannedStep } from '../plan.ts';
+import type { RunState } from '../state.ts';
 import type { ClockReading } from '../../../../../contract/run/clock-reading.ts';
-import { isPassed, judgeExercise } from '../../../../../contract/tabletop/result.ts';
+import { isPassed } from '../../../../../contract/tabletop/result.ts';
 import { maskContacts } from '../../../../../contract/tabletop/mask-contacts.ts';
 import { parseExerciseTime, type ExercisePlan, type NoteKind } from '../../../../../contract/tabletop/plan.ts';
 import { scoreInject, scoreExercise, type ScoredExpectation } from './score.ts';
-import {
-  type ExerciseState,
-  type InjectState,
-  exerciseClockAt,
-  type ExerciseMoment,
-} from '../../../../../contract/tabletop/state.ts';
+import { type ExerciseState, type InjectState, exerciseClockAt, type ExerciseMoment } from './state.ts';
 import type {
   DebriefView,
   ExerciseClockView,
@@ -24,6 +19,7 @@ import type {
   ParticipantsView,
 } from '../../../../../contract/tabletop/view.ts';
 import { isFinalStepStatus } from '../../../../../contract/run/final-status.ts';
+import { judgeExercise } from './judge-exercise.ts';
 
 /** @param restored when service is expected to be restored, in epoch milliseconds, if known */
 export function viewExercise(

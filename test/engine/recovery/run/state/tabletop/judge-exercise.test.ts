@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Rating } from '../../../electron/contract/tabletop/plan.ts';
-import { judgeExercise, type JudgedExercise } from '../../../electron/contract/tabletop/result.ts';
+import type { Rating } from '../../../../../../electron/contract/tabletop/plan.ts';
+import type { JudgedExercise } from '../../../../../../electron/contract/tabletop/result.ts';
+import { judgeExercise } from '../../../../../../electron/engine/recovery/run/state/tabletop/judge-exercise.ts';
 
 /** Builds an exercise with four expected actions worth ten points each, or with none if `given` is null. */
 function exercise(ratings: (Rating | null)[], given: { points: number; scored: number } | null): JudgedExercise {

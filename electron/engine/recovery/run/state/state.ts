@@ -1,19 +1,25 @@
 /** The run and step state, with read-only helpers. Only `reduce-run.ts` mutates it. */
-import type { AssertionResult } from '../assertion.ts';
-import type { StepStatus, StepOrigin } from '../run.ts';
-import type { ObservedFault } from '../suspect.ts';
-import type { ExerciseState } from '../tabletop/state.ts';
-import { countedApprovers } from './approvals.ts';
-import type { BlobReference, RunEventOf, RunPace, PastedOutput, ExecutionPurpose } from './events.ts';
+import type { AssertionResult } from '../../../../contract/assertion.ts';
+import type { StepStatus, StepOrigin } from '../../../../contract/run.ts';
+import type { ObservedFault } from '../../../../contract/suspect.ts';
+import type { ExerciseState } from './tabletop/state.ts';
+import { countedApprovers } from '../../../../contract/run/approvals.ts';
+import type {
+  BlobReference,
+  RunEventOf,
+  RunPace,
+  PastedOutput,
+  ExecutionPurpose,
+} from '../../../../contract/run/events.ts';
 import { type PlannedStep, type RunPlan, pathInScope } from './plan.ts';
-import type { Mode, WaitingFor } from '../vocabulary.ts';
-import type { ClockReading } from './clock-reading.ts';
-import type { OutageCorrection } from '../outage-correction.ts';
-import type { HostKey } from '../host-key.ts';
-import type { ChosenRestorePoint } from '../copies.ts';
-import type { ChangedValue, SentStatus, AdHocCommand } from './unplanned.ts';
-import type { Closing } from '../closing.ts';
-import type { CreatedRole } from './created-roles.ts';
+import type { Mode, WaitingFor } from '../../../../contract/vocabulary.ts';
+import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
+import type { OutageCorrection } from '../../../../contract/outage-correction.ts';
+import type { HostKey } from '../../../../contract/host-key.ts';
+import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
+import type { ChangedValue, SentStatus, AdHocCommand } from '../../../../contract/run/unplanned.ts';
+import type { Closing } from '../../../../contract/closing.ts';
+import type { CreatedRole } from '../../../../contract/run/created-roles.ts';
 
 export interface TimeInterval {
   what: 'tool' | 'human' | 'blocked' | 'approval' | 'halted';

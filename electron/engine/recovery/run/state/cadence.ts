@@ -2,11 +2,11 @@
  * Computes when each audience is next due an update. Times are epoch milliseconds on the run's clock. In a tabletop
  * this is the exercise clock, where H+0:00 is the incident start.
  */
-import type { Audience } from '../runbook.ts';
-import { durationSeconds } from '../scalars.ts';
-import { exerciseClockAt } from '../tabletop/state.ts';
+import type { Audience } from '../../../../contract/runbook.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import { exerciseClockAt } from './tabletop/state.ts';
 import type { RunState } from './state.ts';
-import type { ClockReading } from './clock-reading.ts';
+import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 
 /** Converts a clock reading to the time on the run's clock. */
 export function runClockAt(run: RunState, at: ClockReading): number {

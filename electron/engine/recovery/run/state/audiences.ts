@@ -1,14 +1,14 @@
 /** Builds the audience views of a run: when the next update is due, on which channel, and with what text. */
-import type { AudienceView, ChannelView } from '../run.ts';
-import type { Audience } from '../runbook.ts';
-import { durationSeconds } from '../scalars.ts';
-import { iso, pluralize, formatDuration } from '../wording.ts';
+import type { AudienceView, ChannelView } from '../../../../contract/run.ts';
+import type { Audience } from '../../../../contract/runbook.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import { iso, formatDuration } from '../../../../contract/wording.ts';
 import { audienceDueAt, runClockAt, outageStart } from './cadence.ts';
 import type { Forecast } from './forecast.ts';
 import { type MessageDraft, draftMessage } from './messages.ts';
 import { runbookOf } from './plan.ts';
 import type { RunState, StepState } from './state.ts';
-import type { ClockReading } from './clock-reading.ts';
+import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 
 export interface AudienceViewSources {
   now: ClockReading;
@@ -139,12 +139,4 @@ export function skippedChannels(channels: readonly ChannelView[], used: string):
     .flatMap(({ name, kind, dead }) =>
       dead === null ? [] : [dead === kind ? `${name} is down` : `${name} is down (${dead})`],
     );
-}
-
-/** Returns text such as "overdue by 6 minutes", or null if nothing is overdue. */
-export function describeLateness(seconds: number | null): string | null {
-  if (seconds === null || seconds >= 0) return null;
-  return -seconds < 60
-    ? 'due now'
-    : `overdue by ${-seconds < 3600 ? pluralize(Math.floor(-seconds / 60), 'minute', 'minutes') : formatDuration(60 * Math.floor(-seconds / 60))}`;
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { viewRun } from '../../../electron/engine/recovery/run/state/view.ts';
-import type { RunView } from '../../../electron/contract/run.ts';
-import { simulatedRun, type SimulatedRun } from '../../support/paper-run.ts';
+import { viewRun } from '../../../../../electron/engine/recovery/run/state/view.ts';
+import type { RunView } from '../../../../../electron/contract/run.ts';
+import { simulatedRun, type SimulatedRun } from '../../../../support/paper-run.ts';
 
 const MINUTE = 60_000;
 const steps = [

@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import {
   describeCadence,
   viewChannels,
-  describeLateness,
   skippedChannels,
   viewAudiences,
-} from '../../../electron/contract/run/audiences.ts';
-import type { AudienceView } from '../../../electron/contract/run.ts';
-import { AudienceBlock } from '../../../electron/contract/runbook.ts';
-import { type SimulatedRunOptions, simulatedRun, type SimulatedRun } from '../../support/paper-run.ts';
-import { TEXTS } from '../../support/texts.ts';
+} from '../../../../../electron/engine/recovery/run/state/audiences.ts';
+import type { AudienceView } from '../../../../../electron/contract/run.ts';
+import { AudienceBlock } from '../../../../../electron/contract/runbook.ts';
+import { type SimulatedRunOptions, simulatedRun, type SimulatedRun } from '../../../../support/paper-run.ts';
+import { TEXTS } from '../../../../support/texts.ts';
+import { describeLateness } from '../../../../../electron/contract/run/message-wording.ts';
 
 const BEGUN = Date.parse('2026-11-21T10:00:00.000Z');
 const TEXT = { sha256: 'a'.repeat(64), size: 3 };

@@ -2,8 +2,8 @@
  * The state of a tabletop exercise, derived from its events. Times are milliseconds on the exercise clock unless they
  * are a `ClockReading`.
  */
-import type { Runbook } from '../runbook.ts';
-import type { ClockReading } from '../run/clock-reading.ts';
+import type { Runbook } from '../../../../../contract/runbook.ts';
+import type { ClockReading } from '../../../../../contract/run/clock-reading.ts';
 import {
   parseExerciseTime,
   type ExerciseInject,
@@ -13,7 +13,7 @@ import {
   type Presence,
   type Rating,
   type ExpectationVerdict,
-} from './plan.ts';
+} from '../../../../../contract/tabletop/plan.ts';
 
 /** A point in time on both the exercise clock and the real clock. */
 export interface ExerciseMoment {

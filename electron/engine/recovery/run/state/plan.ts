@@ -1,7 +1,7 @@
 /** Flattens a run into one list of steps. The steps of a called runbook follow their call step. */
-import type { Phase, Runbook, Step } from '../runbook.ts';
-import type { StepBlock } from '../step.ts';
-import type { RunSnapshot } from './snapshot.ts';
+import type { Phase, Runbook, Step } from '../../../../contract/runbook.ts';
+import type { StepBlock } from '../../../../contract/step.ts';
+import type { RunSnapshot } from '../../../../contract/run/snapshot.ts';
 
 export interface PlannedStep {
   path: string; // the step id, or `parent/child`

@@ -2,13 +2,13 @@
  * Estimates when a run will end from the critical path of the remaining steps. It uses measured times where available,
  * and budgets otherwise.
  */
-import { durationSeconds } from '../scalars.ts';
-import { isLineStep } from './lines.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import { isLineStep } from '../../../../contract/run/lines.ts';
 import { stepTimeWindow } from './step-time-window.ts';
 import { type PlannedStep, restoresService } from './plan.ts';
 import { type RunState, type StepState, elapsedMs } from './state.ts';
-import type { ClockReading } from './clock-reading.ts';
-import { isSettled } from './final-status.ts';
+import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
+import { isSettled } from '../../../../contract/run/final-status.ts';
 
 export interface Forecast {
   /** Start and end of each unfinished step, in epoch milliseconds. */

@@ -1,8 +1,8 @@
 /** Computes step deadlines from `due: {after, by}`, relative to the incident start. */
-import { durationSeconds } from '../scalars.ts';
-import { exerciseClockAt } from '../tabletop/state.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import { exerciseClockAt } from './tabletop/state.ts';
 import type { RunState, StepState } from './state.ts';
-import type { ClockReading } from './clock-reading.ts';
+import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 
 /** Times are epoch milliseconds. A window is only measured and reported; it never delays or starts a step. */
 export interface StepTimeWindow {

@@ -1,6 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { findCycle, findCycleThrough, recoveryOrder, withoutCycles } from '../../electron/contract/recovery-order.ts';
+import { findCycleThrough } from '../../../../electron/contract/recovery-order.ts';
+import {
+  findCycle,
+  recoveryOrder,
+  withoutCycles,
+} from '../../../../electron/engine/recovery/incident/recovery-order.ts';
 
 const graphOf = (entries: Record<string, string[]>) => new Map(Object.entries(entries));
 

@@ -2,14 +2,14 @@
  * Measures a run's automated, manual and blocked time, and its RTO and RPO. Internal values are in milliseconds, and
  * documents use seconds.
  */
-import { isLateBackup } from '../copies.ts';
-import type { RunDocument } from '../run.ts';
-import { durationSeconds } from '../scalars.ts';
-import type { ExerciseState } from '../tabletop/state.ts';
+import { isLateBackup } from '../../../../contract/copies.ts';
+import type { RunDocument } from '../../../../contract/run.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import type { ExerciseState } from './tabletop/state.ts';
 import { outageStart } from './cadence.ts';
 import { type RunState, type TimeInterval, elapsedMs } from './state.ts';
-import type { ClockReading } from './clock-reading.ts';
-import { MAX_CLOCK_SKEW_MS } from '../wrong-clock.ts';
+import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
+import { MAX_CLOCK_SKEW_MS } from '../../../../contract/wrong-clock.ts';
 
 export type ClockName = 'tool' | 'human' | 'blocked';
 

@@ -1,16 +1,18 @@
 /** Lists sent and due messages and drafts their text. Unknown values are marked as unknown and never guessed. */
-import type { FrontMatter } from '../front-matter.ts';
-import type { RunView, StepStatus } from '../run.ts';
-import { durationSeconds } from '../scalars.ts';
-import { iso, formatDuration, formatUtcDateTime, formatUtcTime } from '../wording.ts';
-import type { Audience } from '../runbook.ts';
-import { markTabletopDraft, markExerciseMessage } from '../tabletop/mask-contacts.ts';
+import type { FrontMatter } from '../../../../contract/front-matter.ts';
+import type { RunView, StepStatus } from '../../../../contract/run.ts';
+import { durationSeconds } from '../../../../contract/scalars.ts';
+import { iso, formatDuration, formatUtcDateTime, formatUtcTime } from '../../../../contract/wording.ts';
+import type { Audience } from '../../../../contract/runbook.ts';
+import { markTabletopDraft, markExerciseMessage } from '../../../../contract/tabletop/mask-contacts.ts';
+import type { MessageVariable } from '../../../runbooks/format/message-variables.ts';
 import { audienceDueAt, outageStart } from './cadence.ts';
 import { measureRpo } from './clocks.ts';
 import type { Forecast } from './forecast.ts';
 import { type RunState, type StepState, valuesInScope } from './state.ts';
-import type { Mode } from '../vocabulary.ts';
-import { isFinalStepStatus } from './final-status.ts';
+import type { Mode } from '../../../../contract/vocabulary.ts';
+import { isFinalStepStatus } from '../../../../contract/run/final-status.ts';
+import { unknownValueMark } from '../../../../contract/run/message-wording.ts';
 
 /**
  * Returns the sent messages of each audience, followed by its next scheduled one.
@@ -76,9 +78,7 @@ const BUILT_IN_VARIABLES = {
   rto_left: (moment) => describeRtoRemaining(moment),
   mode: ({ runState }) => MODE_LABELS[runState.mode],
   now: ({ now }) => dayAndTime(iso(now)),
-} satisfies Record<string, (moment: MessageContext) => string>;
-
-export const MESSAGE_VARIABLES: readonly string[] = Object.keys(BUILT_IN_VARIABLES);
+} satisfies Record<MessageVariable, (moment: MessageContext) => string>;
 
 const MODE_LABELS: Readonly<Record<Mode, string>> = {
   live: 'live recovery',
@@ -136,9 +136,6 @@ function templateOf({ runState, step, audience }: MessageContext): Message {
 
 /** Variables that are always substituted later, regardless of the runbook. */
 const FILLED_LATER = /^(?:runbook_dir|run_dir|data_dir|blackstart|scratch\..+)$/u;
-
-/** Returns the placeholder that stays in a draft until the user fills in the value. */
-export const unknownValueMark = (name: string): string => `‹${name}: unknown›`;
 
 /** Substitutes in a single pass. `{{` in a value is escaped by doubling, so that it is not expanded again later. */
 function substituteBuiltIns(text: string, moment: MessageContext): MessageDraft {

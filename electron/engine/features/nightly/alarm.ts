@@ -1,0 +1,19 @@
+/** Decides what the result of a nightly run alerts about. */
+import type { NightlySystem } from '../../../contract/nightly.ts';
+
+/** For a system without snapshots, only the restore tests decide the outcome of a nightly run. */
+export function alarmOf({
+  verdict,
+  prerequisites,
+  refresh,
+  rehearsal,
+  problems,
+}: NightlySystem): 'fail' | 'warn' | 'pass' {
+  if (refresh === null) return 'pass';
+  const states = Object.values(prerequisites).map(({ state }) => state);
+  if (verdict === 'not-ready' || states.includes('failed') || rehearsal?.outcome === 'fail') return 'fail';
+  const isUnrehearsed = verdict === 'at-risk' && rehearsal?.outcome === 'unknown';
+  // A prerequisite that cannot be checked may be gone, such as a lost snapshot key.
+  const isInDoubt = states.includes('warning') || states.includes('not-checked');
+  return isUnrehearsed || isInDoubt || refresh.error !== null || problems.length > 0 ? 'warn' : 'pass';
+}
