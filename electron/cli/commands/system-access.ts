@@ -1,10 +1,11 @@
 import { dirname } from 'node:path';
 import { shellWord } from '../../contract/quoting.ts';
 import type { ReadOnlyRole } from '../../engine/platforms/kubernetes/read/read-only-role.ts';
-import { prepareReadOnlyAccess, type ReadOnlyAccess } from '../../engine/platforms/read-only-access.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { requireOwnSystem } from '../system-argument.ts';
+import { prepareReadOnlyAccess } from '../../engine/platforms/read-only-access.ts';
+import type { ReadOnlyKey } from '../../engine/snapshots/sources/read-only-key.ts';
 
 export function accessCommand(): CliCommand {
   return new CliCommand('access')
@@ -40,7 +41,7 @@ export function accessCommand(): CliCommand {
     });
 }
 
-const stepsForKey = (access: ReadOnlyAccess, name: string): string[] => [
+const stepsForKey = (access: ReadOnlyKey, name: string): string[] => [
   `The key can read the settings of ${name}, including its secrets, images and data, and these paths:`,
   ...access.paths.map((path) => `  ${path}`),
   '',

@@ -1,7 +1,7 @@
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import { describeChange, describeDrift } from '../../contract/snapshot-changes.ts';
-import { type RefreshResult, type Snapshot, type SnapshotChange, softwareOf } from '../../contract/snapshot.ts';
+import type { RefreshResult, Snapshot, SnapshotChange } from '../../contract/snapshot.ts';
 import { formatAgo, formatBytes, formatUtcDateTime, pluralize } from '../../contract/wording.ts';
 import { listOwnSystemFiles } from '../../engine/data-folder/open/own-system-files.ts';
 import { readSystems } from '../../engine/data-folder/open/systems-reader.ts';
@@ -21,6 +21,7 @@ import { requireOwnSystem } from '../system-argument.ts';
 import type { Terminal } from '../terminal.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
 import { readSuspicions } from '../../engine/data-folder/open/read-suspicions.ts';
+import { modelOf } from '../../engine/runbooks/system-file/platforms/models.ts';
 
 const MAX_CHANGES_SHOWN = 20;
 const PROGRESS_MS = 5_000;
@@ -115,7 +116,7 @@ export function snapshotsCommand(): CliCommand {
 }
 
 function contentsOf({ runtime, images, files, secrets }: Snapshot): string {
-  const software = softwareOf({ runtime });
+  const { software } = modelOf({ runtime });
   return [
     pluralize(images.length, software, `${software}s`),
     pluralize(files.filter(({ kind }) => kind === 'file').length, 'file', 'files'),

@@ -21,6 +21,7 @@ import { changesSinceAccepted, describeUpgrade, selectSnapshot } from '../rebuil
 import type { RebuildTask } from '../rebuild/task.ts';
 import { asListItems } from '../../contract/run/confirm-statement.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
+import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 
 const SUMMARY_BYTES = 4_000;
 const NOTICE_CHARACTERS = 1_000;
@@ -33,9 +34,9 @@ function summarise(changes: readonly string[]): string {
   return asListItems(rest === 0 ? shown : [...shown, `${rest} more, which are listed in the output of the check.`]);
 }
 
-function describeSoftware(workload: Workload, { runtime }: Snapshot): string {
+function describeSoftware(workload: Workload, snapshot: Snapshot): string {
   const images = [...new Set(imagesOf(workload).map(({ name }) => name))];
-  const without = runtime.kind === 'kubernetes' ? 'no stored image' : 'on the host';
+  const without = modelOf(snapshot).texts.withoutImage;
   return [...(images.length > 0 ? images : [without]), ...workload.privileges].join(', ');
 }
 

@@ -5,13 +5,9 @@ import { EngineError } from '../../contract/errors.ts';
 import { parseHostAddress } from '../../contract/host-address.ts';
 import type { TargetOf } from '../../contract/system.ts';
 import type { Discovery } from '../snapshots/sources/candidate.ts';
-import { discoverLocalProject, discoverProjects } from './compose/read/discover-projects.ts';
 import type { SourceFolder } from '../snapshots/sources/host-access.ts';
-import { discoverNamespaces } from './kubernetes/read/discover-namespaces.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
-import { discoverServices } from './systemd/read/discover-services.ts';
-import { COMPOSE_VERBS } from './compose/read/subject.ts';
-import { SYSTEMD_VERBS } from './systemd/read/subject.ts';
+import { PLATFORMS } from './registry.ts';
 
 export type DiscoverFrom =
   | { host: TargetOf<'ssh'> | 'laptop' }
@@ -48,16 +44,23 @@ function parseCluster(text: string): TargetOf<'kubernetes'> {
  * @throws EngineError with the reason `no-engine` or `nothing-deployed`, or an error of `ProductionHost.use`
  */
 export async function discover(folder: SourceFolder, from: DiscoverFrom, signal: AbortSignal): Promise<Discovery> {
-  if ('file' in from) return { candidates: [await discoverLocalProject(from.file)], problems: [] };
+  const searches = Object.values(PLATFORMS).map(({ discovery }) => discovery);
+  if ('file' in from) {
+    const candidates = await Promise.all(searches.flatMap(({ inFile }) => inFile?.(from.file) ?? []));
+    return { candidates, problems: [] };
+  }
   if ('cluster' in from) {
     const access = { env: folder.options.env, place: from.cluster };
-    return { candidates: await discoverNamespaces(access, from.cluster.namespace, signal), problems: [] };
+    const { namespace } = from.cluster;
+    const found = await Promise.all(searches.flatMap(({ inCluster }) => inCluster?.(access, namespace, signal) ?? []));
+    return { candidates: found.flat(), problems: [] };
   }
-  const subject = { verbs: `${COMPOSE_VERBS}\n${SYSTEMD_VERBS}`, variables: {} };
+  const onHost = searches.flatMap((search) => search.onHost ?? []);
+  const subject = { verbs: onHost.map(({ verbs }) => verbs).join('\n'), variables: {} };
   return ProductionHost.use({ folder, place: from.host }, subject, signal, async (host) => {
-    const found = await Promise.all([discoverProjects(host), discoverServices(host)]);
-    const candidates = found.flatMap((one) => one.candidates);
-    const problems = found.flatMap((one) => one.problems);
+    const found = await Promise.all(onHost.map(({ find }) => find(host)));
+    const candidates = found.flatMap((discovery) => discovery.candidates);
+    const problems = found.flatMap((discovery) => discovery.problems);
     if (candidates.length > 0) return { candidates, problems };
     throw (
       problems[0] ??

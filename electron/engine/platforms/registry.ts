@@ -1,15 +1,16 @@
-/** The table of platforms that can be rebuilt. */
-import type { Snapshot } from '../../contract/snapshot.ts';
-import { COMPOSE } from './compose/rebuild/compose-platform.ts';
-import { KUBERNETES } from './kubernetes/rebuild/kubernetes-platform.ts';
-import { onHost } from '../rebuild/on-host.ts';
-import type { RebuildPlatform } from '../rebuild/platform.ts';
-import { SYSTEMD } from './systemd/rebuild/systemd-platform.ts';
+/** The table of platforms. A kind of source without an entry is a compiler error. */
+import type { SourceKind } from '../../contract/system.ts';
+import { type OnPlatform, platformKindOf } from '../runbooks/system-file/platforms/models.ts';
+import type { RuntimeOf, SettingsOf } from '../runbooks/system-file/platforms/platform-model.ts';
+import { COMPOSE_PLATFORM } from './compose/platform.ts';
+import { KUBERNETES_PLATFORM } from './kubernetes/platform.ts';
+import type { Platform } from './platform.ts';
+import { SYSTEMD_PLATFORM } from './systemd/platform.ts';
 
-const PLATFORMS: Readonly<Record<Snapshot['runtime']['kind'], RebuildPlatform>> = {
-  compose: onHost(COMPOSE),
-  systemd: onHost(SYSTEMD),
-  kubernetes: KUBERNETES,
-};
+export const PLATFORMS: Readonly<Record<SourceKind, Platform>> = {
+  compose: COMPOSE_PLATFORM,
+  systemd: SYSTEMD_PLATFORM,
+  kubernetes: KUBERNETES_PLATFORM,
+} satisfies { [Kind in SourceKind]: Platform<SettingsOf<Kind>, RuntimeOf<Kind>> };
 
-export const platformOf = ({ runtime }: Snapshot): RebuildPlatform => PLATFORMS[runtime.kind];
+export const platformOf = (subject: OnPlatform): Platform => PLATFORMS[platformKindOf(subject)];

@@ -6,6 +6,7 @@ import { attempt } from '../base/platform/attempt.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
 import { failed, passed } from './findings.ts';
 import type { HostFacts } from './host-facts.ts';
+import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 
 export type AddressMap = Record<string, string>;
 
@@ -68,7 +69,7 @@ export const filesWithAddress = (files: readonly ConfigFile[], address: string):
 export function ownAddresses({ host, runtime }: Snapshot): string[] {
   const networks = new BlockList();
   networks.addAddress('172.17.0.1');
-  for (const subnet of runtime.kind === 'compose' ? runtime.networks.flatMap(({ subnets }) => subnets) : []) {
+  for (const subnet of runtimeFacts({ runtime }).subnets ?? []) {
     const [address = '', bits] = subnet.split('/');
     attempt(() => networks.addSubnet(address, Number(bits), isIP(address) === 6 ? 'ipv6' : 'ipv4'));
   }

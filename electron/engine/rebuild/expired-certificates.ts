@@ -5,12 +5,13 @@ import { covers } from '../checks/readiness/judge-certificate.ts';
 import { type ExpiredCertificate, findExpiredCertificates } from '../snapshots/checks/judge-tls.ts';
 import { warning } from './findings.ts';
 import type { TaskContext } from './task.ts';
+import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 
 const MAX_CERTIFICATES = 5;
 const TITLE_CHARACTERS = 200;
 
-const locationOf = ({ runtime }: Snapshot, { path }: ExpiredCertificate): string =>
-  (runtime.kind === 'kubernetes' ? runtime.objects.find((one) => one.path === path)?.id : null) ?? path;
+const locationOf = (snapshot: Snapshot, { path }: ExpiredCertificate): string =>
+  runtimeFacts(snapshot).objects?.find((object) => object.path === path)?.id ?? path;
 
 /** An earlier stage would install the expired certificate over a new one. */
 export function describeRenewal(snapshot: Snapshot, certificate: ExpiredCertificate): string {

@@ -9,11 +9,11 @@ import { findEndpoint, requestPage } from './health-tasks.ts';
 import { inspectHost } from './inspect-host.ts';
 import { installTasks } from './install-tasks.ts';
 import { probeOldHost } from './old-site.ts';
-import type { HostPlatform, RebuildPlatform } from './platform.ts';
+import type { HostPlatform, PlatformRebuild } from './platform.ts';
 import type { SiteMove, TaskContext } from './task.ts';
 import { listKeptFiles } from './kept-files.ts';
 
-export function onHost(platform: HostPlatform): RebuildPlatform {
+export function onHost(platform: HostPlatform): PlatformRebuild {
   return {
     tasks: {
       ...installTasks(platform),

@@ -1,4 +1,4 @@
-/** The half of a `RebuildTarget` that runs once the snapshot is known. */
+/** The part of a `Platform` that rebuilds it once the snapshot is known. Its `RebuildTarget` compiles the steps. */
 import type { OldSiteProbe, RebuildCheck, RebuildFinding, SiteHandover } from '../../contract/rebuild.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
@@ -43,12 +43,15 @@ export interface TargetReport extends Omit<RebuildCheck, 'snapshot' | 'changes' 
   content: Pick<PlatformReport, 'present' | 'remote'> | null;
 }
 
-export interface RebuildPlatform {
-  /** Keyed by the names that the platform's actions use. */
+export interface PlatformRebuild {
+  /**
+   * Keyed by the names that the platform's actions use. Each must be repeatable, because a step that is retried or
+   * resumed starts again at its first action.
+   */
   tasks: Readonly<Record<string, RebuildTask>>;
-  /** Changes nothing. */
+  /** Changes nothing, and returns all problems at once as findings, also that the target cannot be reached. */
   inspect(request: CheckRequest, files: SnapshotFiles): Promise<TargetReport>;
-  /** Returns null if the target is the old site. */
+  /** Tests whether the old site still answers, and changes nothing. Returns null if the target is the old site. */
   probeOldSite(request: ProbeRequest): Promise<OldSiteProbe | null>;
   /** `action_items` are in addition to those for the backups and the paused services. */
   handOver(context: TaskContext): Promise<SiteHandover>;
@@ -76,8 +79,8 @@ export interface PlatformReport {
   diskNeeds: Record<string, number>;
 }
 
-/** A platform that runs on one host. `onHost` supplies the rest of a `RebuildPlatform`. */
-export interface HostPlatform extends Pick<RebuildPlatform, 'tasks'> {
+/** A platform that runs on one host. `onHost` supplies the rest of a `PlatformRebuild`. */
+export interface HostPlatform extends Pick<PlatformRebuild, 'tasks'> {
   /**
    * Read-only shell lines that print `KEY VALUE` lines for `HostFacts`. `disk LABEL PATH` reports the free space for a
    * path that does not have to exist.

@@ -9,6 +9,7 @@ import { toCanonicalJson } from '../base/files/canonical-json.ts';
 import type { RestoredSecret } from '../audit-log/action-items/listed-secrets.ts';
 import { siteOfBackup, siteOfHost } from '../runbooks/system-file/site-of.ts';
 import { fillValues } from '../runbooks/system-file/health-check-address.ts';
+import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 
 export interface RestoredSystem {
   /** The runbook of the run, and those that it calls. */
@@ -57,8 +58,10 @@ function listInSnapshot(
 ): RestoredSecret[] {
   const { master_key } = definition ?? {};
   const masterKey = master_key !== undefined && 'secret' in master_key ? master_key.secret : null;
+  const { site, hasContainers } = modelOf({ runtime });
   // Systems on one host can share a file. The same variable or container name in two of them is a coincidence.
-  const host = runtime.kind === 'kubernetes' ? system : (siteOfHost(source?.address ?? '') ?? system);
+  const host = site === 'cluster' ? system : (siteOfHost(source?.address ?? '') ?? system);
+  const serverOwner = hasContainers ? system : host;
   const ownerOf = (where: string): string => `${where.startsWith('/') ? host : system} ${where}`;
   const covered = new Set([
     ...certificates.flatMap(({ path, key_path }) => [path, key_path]),
@@ -78,7 +81,7 @@ function listInSnapshot(
       .filter(({ kind, path }) => kind === 'file' && !covered.has(path) && isKeyFile(path))
       .map(({ path }) => secret('key-file', host, path, 'the snapshot')),
     ...database_servers.flatMap(({ id, accounts, placement }) => {
-      const owner = placement === 'outside' ? '' : runtime.kind === 'systemd' ? host : system;
+      const owner = placement === 'outside' ? '' : serverOwner;
       return accounts.map((name) =>
         secret('database-account', `${owner} database ${id}`, name, `database server ${id}`),
       );

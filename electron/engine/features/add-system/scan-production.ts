@@ -5,7 +5,7 @@ import type { ScanRequest } from '../../../contract/add-system.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { RestoreTestProgress } from '../../../contract/prove.ts';
 import { answerProblem } from '../../../contract/system-answers.ts';
-import { isOnCluster, type Target, type SnapshotSettings } from '../../../contract/system.ts';
+import type { Target, SnapshotSettings } from '../../../contract/system.ts';
 import { isExample } from '../../runbooks/format/examples.ts';
 import { placeSystem, requireFreeRunbook, systemIdOf } from '../system-plan/own-systems.ts';
 import { rebuildPathOf } from '../system-plan/plan-added.ts';
@@ -13,12 +13,14 @@ import type { Reading } from '../../snapshots/store/source.ts';
 import type { Candidate } from '../../snapshots/sources/candidate.ts';
 import { discover, type DiscoverFrom, parseFrom } from '../../platforms/discover.ts';
 import type { HostAccess } from '../../snapshots/sources/host-access.ts';
-import { accessTo, openSource, type SourceRequest } from '../../platforms/open-source.ts';
+import { openSource } from '../../platforms/open-source.ts';
 import { type DataSamples, sampleData } from '../../snapshots/sources/sample-data.ts';
 import { selectCandidate } from '../../platforms/select-candidate.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { targetOfContext } from './cluster-targets.ts';
+import type { SourceRequest } from '../../snapshots/sources/source-request.ts';
+import { platformOf } from '../../platforms/registry.ts';
 
 export interface Work {
   signal: AbortSignal;
@@ -85,15 +87,15 @@ async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 
   report(work, 'Reading the services and their data');
   const reading = await openSource(folder, { ...scan.source, measures: true }).read(work.signal);
   // The read-only key of the nightly refresh cannot compare data, so the host's own login is used.
-  const isHost = reading.deployment.host !== null && reading.deployment.runtime.kind !== 'kubernetes';
-  const access = isHost ? { ...accessTo(folder, scan.source), identity: undefined } : null;
+  const login = platformOf(reading.deployment).hostAccess(folder, scan.source);
+  const access = login && { ...login, identity: undefined };
   return { ...scan, access, reading, samples: await sampleData(access, reading.deployment, work.signal) };
 }
 
 function targetOf(from: DiscoverFrom, settings: SnapshotSettings): Target {
-  if ('cluster' in from && isOnCluster(settings)) {
+  if ('cluster' in from) {
     const { kubernetes, kubeconfig } = from.cluster;
-    return { kubernetes, namespace: settings.kubernetes, ...(kubeconfig && { kubeconfig }) };
+    return { kubernetes, namespace: platformOf(settings).model.nameOf(settings), ...(kubeconfig && { kubeconfig }) };
   }
   return 'host' in from ? from.host : 'laptop';
 }
@@ -119,12 +121,15 @@ function isSameSource(
   host: Target,
   settings: SnapshotSettings,
 ): boolean {
-  if ('compose' in settings && selected.some((name) => name !== settings.compose)) return false;
-  if ('file' in from) return 'compose' in settings && settings.file === from.file;
+  const { model, discovery } = platformOf(settings);
+  const own = model.nameOf(settings);
+  // A system that was merged from several candidates has no single name to compare.
+  if (discovery.merge === undefined && selected.some((name) => name !== own)) return false;
+  if ('file' in from) return 'file' in settings && settings.file === from.file;
   if ('cluster' in from) {
-    const { kubernetes: context, namespace = selected[0] } = from.cluster;
+    const { kubernetes: context, namespace = own } = from.cluster;
     const isSameContext = typeof host === 'object' && 'kubernetes' in host && host.kubernetes === context;
-    return isSameContext && isOnCluster(settings) && (namespace ?? settings.kubernetes) === settings.kubernetes;
+    return isSameContext && namespace === own;
   }
   const addressOf = (place: Target) => (typeof place === 'object' && 'ssh' in place ? [place.ssh, place.port] : place);
   return 'host' in from && isDeepStrictEqual(addressOf(from.host), addressOf(host));

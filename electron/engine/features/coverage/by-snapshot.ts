@@ -5,6 +5,7 @@ import type { Snapshot } from '../../../contract/snapshot.ts';
 import { fullImageName } from '../../snapshots/inventory/recognise.ts';
 import type { ListedAsset } from '../../snapshots/inventory/inventory.ts';
 import type { KnownCheck } from './known-backups.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 function holds({ runtime, images }: Snapshot, { kind, name, object }: ListedAsset): boolean {
   if (kind === 'image') {
@@ -13,9 +14,10 @@ function holds({ runtime, images }: Snapshot, { kind, name, object }: ListedAsse
       pinned === undefined ? names.some((one) => fullImageName(one) === fullImageName(name)) : id === pinned,
     );
   }
-  if (runtime.kind !== 'kubernetes' || object === undefined) return false;
-  const isHere = (object.namespace ?? runtime.namespace) === runtime.namespace;
-  return isHere && runtime.objects.some(({ id }) => id === object.id);
+  const { cluster, objects = [] } = runtimeFacts({ runtime });
+  if (cluster === undefined || object === undefined) return false;
+  const isHere = (object.namespace ?? cluster.namespace) === cluster.namespace;
+  return isHere && objects.some(({ id }) => id === object.id);
 }
 
 function prerequisiteOf({ kind }: ListedAsset): Prerequisite {

@@ -29,6 +29,7 @@ import {
   readSystemFile,
 } from './read-system-file.ts';
 import { chartFolderOf, isChartFolder, isValuesFile, renderChart } from './render-chart.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface DeploymentOptions {
   /** The path on the server that corresponds to the first file's folder. */
@@ -80,9 +81,8 @@ export function readDeployment(
   const charts = new Set(found.filter(isChartFolder));
   const values = charts.size === 0 ? [] : named.filter(isValuesFile);
   const given = found.filter((path) => !charts.has(path) && !values.includes(path));
-  const releases = inventory.snapshots.flatMap(({ runtime }) =>
-    runtime.kind === 'kubernetes' ? runtime.releases : [],
-  );
+  const stored = inventory.snapshots.map(runtimeFacts);
+  const releases = stored.flatMap((facts) => facts.releases ?? []);
   for (const chart of charts)
     sorted.objects.push(...renderChart(inventory, chart, { env: laptop.env, namespace, values, releases }));
   for (const file of new Set(
@@ -102,7 +102,7 @@ export function readDeployment(
   // Read crontabs last, because their jobs refer to containers defined in the other files.
   for (const { file, text } of sorted.crontabs) readCrontab(inventory, file, text);
   for (const system of systems) addSystem(inventory, system);
-  if (sorted.objects.length > 0 && !inventory.snapshots.some(({ runtime }) => runtime.kind === 'kubernetes'))
+  if (sorted.objects.length > 0 && stored.every(({ objects }) => objects === undefined))
     inventory.notes.add(
       `A snapshot stores the Secrets, certificates and images of a namespace, and matches its data with the backups. To take one, run: blackstart system add ${systems[0]?.definition.system ?? 'NAME'} --from kubernetes://CONTEXT/${shellWord(namespace ?? 'NAMESPACE')}`,
     );

@@ -2,13 +2,12 @@
 import { dirname } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { isOnCluster, isFromLocalFile } from '../../../contract/system.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnSystemFiles } from '../../data-folder/open/own-system-files.ts';
 import { recordClockComparison } from '../../audit-log/journal/judge-clock.ts';
 import type { HostAccess } from '../../snapshots/sources/host-access.ts';
-import { accessTo } from '../../platforms/open-source.ts';
 import { ProductionHost } from '../../snapshots/sources/production-host.ts';
+import { platformOf } from '../../platforms/registry.ts';
 
 /** Production may be down, which must not hold up the checks. */
 const LOGIN_MS = 5_000;
@@ -29,7 +28,7 @@ export function createTimeRecorder({ journal, options }: DataFolder): HostAccess
  */
 export async function compareClockIfDue(folder: DataFolder, runbook: Runbook, only?: readonly string[]): Promise<void> {
   const settings = runbook.system?.definition.snapshot;
-  if (settings === undefined || isOnCluster(settings) || isFromLocalFile(settings)) return;
+  if (settings === undefined) return;
   const { checks, wrong_clock: doubt } = folder.readiness.view(runbook);
   const backups = checks.filter(({ id, kind }) => kind === 'backup' && (only?.includes(id) ?? true));
   const isDue = backups.some(
@@ -42,9 +41,9 @@ export async function compareClockIfDue(folder: DataFolder, runbook: Runbook, on
   const signal = AbortSignal.timeout(LOGIN_MS);
   try {
     const request = { settings, definition: file.definition, baseDir: dirname(file.path) };
-    const access = accessTo(folder, { ...request, onTime: createTimeRecorder(folder) });
+    const access = platformOf(settings).hostAccess(folder, { ...request, onTime: createTimeRecorder(folder) });
     // The time arrives before a forced command's subject is compared, so none is needed.
-    if (access.place !== 'laptop')
+    if (access !== null && access.place !== 'laptop')
       await ProductionHost.use(access, { verbs: '', variables: {} }, signal, async () => {});
   } catch (thrown) {
     if (!(thrown instanceof EngineError) && !signal.aborted) throw thrown;

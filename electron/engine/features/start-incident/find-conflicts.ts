@@ -3,8 +3,9 @@ import type { TargetConflict } from '../../../contract/incident-check.ts';
 import type { DiskUse } from '../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { formatBytes, systemName } from '../../../contract/wording.ts';
-import { serviceImages } from '../../platforms/compose/rebuild/images.ts';
 import { isWildcard } from '../../rebuild/judge-host.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import type { Claim } from '../../platforms/platform.ts';
 
 /** What one system needs from its target. */
 export interface Tenant {
@@ -37,10 +38,13 @@ export function findConflicts(all: readonly Tenant[]): TargetConflict[] {
   });
 }
 
-/** The pods of a cluster have addresses of their own. */
+/** The pods of a cluster have addresses and files of their own. */
+const isOnServer = (snapshot: Snapshot | null): boolean =>
+  snapshot !== null && platformOf(snapshot).model.site === 'server';
+
 function listPorts({ snapshot, addresses }: Tenant) {
-  if (snapshot === null || snapshot.runtime.kind === 'kubernetes') return [];
-  const isUnit = snapshot.runtime.kind === 'systemd';
+  if (snapshot === null || !isOnServer(snapshot)) return [];
+  const isUnit = !platformOf(snapshot).model.hasContainers;
   return snapshot.workloads.flatMap(({ name, ports, is_running }) =>
     (is_running ? ports : [])
       .filter(({ port }) => port > 0)
@@ -69,33 +73,15 @@ function ofPorts(a: Tenant, b: Tenant): Found[] {
   return [{ about: 'ports', outcome: 'fail', tenants: [a, b], text, fix: ANOTHER_TARGET }];
 }
 
-/** With `content`, two systems can share the thing if that is equal. */
-interface Claim {
-  name: string;
-  content?: string;
-  /** A packaged service can serve several systems, but each rebuild configures and restarts it. */
-  isService?: boolean;
-}
-
 function listClaims({ snapshot, namespace }: Tenant): Claim[] {
   if (snapshot === null) return [];
-  const { runtime, data, files } = snapshot;
-  if (runtime.kind === 'kubernetes') return [{ name: `the namespace ${namespace ?? runtime.namespace}` }];
-  const onHost = [
+  const own = platformOf(snapshot).claims(snapshot, namespace);
+  if (!isOnServer(snapshot)) return own;
+  const { data, files } = snapshot;
+  return [
+    ...own,
     ...data.filter(({ kind }) => kind === 'folder').map(({ name }) => ({ name: `the folder ${name}` })),
     ...files.filter(({ kind }) => kind !== 'folder').map(({ path, hint }) => ({ name: path, content: hint })),
-  ];
-  if (runtime.kind === 'systemd')
-    return [
-      ...runtime.units.map(({ name, is_packaged }) => ({ name: `the unit ${name}`, isService: is_packaged })),
-      ...data.filter(({ kind }) => kind === 'database').map(({ id }) => ({ name: id.replace(':', ' ') })),
-      ...onHost,
-    ];
-  return [
-    { name: `the Compose project ${runtime.project}` },
-    ...runtime.volumes.map(({ name }) => ({ name: `the volume ${name}` })),
-    ...serviceImages(snapshot).map(({ name, id }) => ({ name: `the image name ${name}`, content: id })),
-    ...onHost,
   ];
 }
 
@@ -109,7 +95,7 @@ function ofNames(a: Tenant, b: Tenant): Found[] {
   const names = [...new Set(shared.map(({ name }) => name))];
   const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
   const text = `${namesOf([a, b])} both use ${names.slice(0, MAX_NAMES).join(', ')}${more}.`;
-  const wereTogether = a.site !== null && a.site === b.site && a.snapshot?.runtime.kind !== 'kubernetes';
+  const wereTogether = a.site !== null && a.site === b.site && isOnServer(a.snapshot);
   const canShare = wereTogether || shared.every(({ isService }) => isService === true);
   const fix = canShare
     ? 'The later rebuild restarts or replaces what they share, and may ask you to confirm that.'

@@ -12,6 +12,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { listChoices, siteKeyOf } from './select-systems.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 /** @param listings A cache. Pass the same one to several calls to query each store only once. */
 export function prepareIncident(
@@ -102,15 +103,14 @@ function forecastEnds({ runs, options }: DataFolder, { mode }: IncidentRequest, 
 function listSites({ systems, joined }: IncidentPlan, { mode }: IncidentRequest): SiteOutlook[] {
   return [...Map.groupBy(systems, siteKeyOf)].map(([site, own]) => ({
     site,
-    kind: own.some(isOnCluster) ? 'cluster' : 'server',
+    kind: own.some((planned) => siteKindOf(planned) === 'cluster') ? 'cluster' : 'server',
     systems: own.map(({ system }) => system),
     target: own[0]?.target ?? null,
     needs_fence: mode === 'live' && own.some(({ runbook }) => isRebuild(runbook)) && joined?.fenced.has(site) !== true,
   }));
 }
 
-const isOnCluster = ({ runbook }: PlannedSystem): boolean =>
-  'kubernetes' in (runbook.system?.definition.snapshot ?? {});
+const siteKindOf = ({ runbook }: PlannedSystem) => modelOf(runbook.system?.definition.snapshot)?.site;
 
 function describeJoined({ runs }: DataFolder, { joined, systems }: IncidentPlan): IncidentOutlook['outage'] {
   if (joined === undefined) return null;

@@ -30,6 +30,7 @@ import { namespaceOfRun } from './cluster-plans.ts';
 import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
 import { listChoices, siteKeyOf } from './select-systems.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface StartOptions {
   pace: RunPace;
@@ -241,9 +242,9 @@ function toSystemPlan(
     mode === 'live' && isRebuild(runbook)
       ? nullIfRefused(() => selectSnapshot(new SnapshotCatalog(dataDir), system, params['snapshot'] ?? '', null))
       : null;
-  const units = snapshot?.runtime.kind === 'systemd' ? snapshot.runtime.units : [];
+  const { sharedServices = [] } = snapshot === null ? {} : runtimeFacts(snapshot);
   const host = target === null ? site : siteOfHost(target);
-  const services = units.filter(({ is_packaged }) => is_packaged).map(({ name }) => `${name} on ${host}`);
+  const services = sharedServices.map((name) => `${name} on ${host}`);
   return {
     runbook: front.id,
     path: locator === front.id ? undefined : locator,

@@ -25,6 +25,7 @@ import type { SystemPlan } from './system-plan.ts';
 import type { TriedBackup } from './try-checks.ts';
 import { toWritablePattern } from './writable-text.ts';
 import { writePlan } from './write-plan.ts';
+import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface AddedSystemRequest {
   system: string;
@@ -91,7 +92,7 @@ export function planAddedSystem(request: AddedSystemRequest): {
   for (const [name, spec] of Object.entries(after.secrets))
     if (plan.existing?.secrets?.[name] === undefined) plan.entries.secrets[name] = spec;
   const title = existing?.definition.title ?? systemTitleOf(settings.name, system);
-  const site = deployment.runtime.kind === 'kubernetes' ? 'cluster' : 'server';
+  const { site } = modelOf(deployment);
   fillRebuild(plan, { title, site }, before, after);
   // An upgrade keeps the system's own way to restore in place.
   const own = existing?.runbooks.find(({ front }) => front.id === `${system}-restore`);
@@ -168,11 +169,8 @@ export function healthSettingsOf(works: HealthCheck | undefined): Pick<AddSettin
 
 /** Returns the jobs that a person can choose to start in a rebuild. Timers and what they start are always paused. */
 export function optionalJobs({ workloads, runtime }: Deployment): string[] {
-  const schedulers = (runtime.kind === 'systemd' ? runtime.units : []).filter(({ name }) =>
-    /\.(?:timer|path)$/u.test(name),
-  );
-  const scheduled = schedulers.flatMap(({ name, triggers }) => [name, ...triggers]);
-  return workloads.flatMap(({ name, role }) => (role === 'job' && !scheduled.includes(name) ? name : []));
+  const { alwaysPaused = [] } = runtimeFacts({ runtime });
+  return workloads.flatMap(({ name, role }) => (role === 'job' && !alwaysPaused.includes(name) ? name : []));
 }
 
 /** An empty list is only written to replace an earlier one. */

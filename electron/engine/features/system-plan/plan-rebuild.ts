@@ -1,7 +1,7 @@
 /** Plans the targets and the two runbooks of a system with snapshots: the rebuild, and the restore in place. */
 import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { SecretSpec } from '../../../contract/front-matter.ts';
-import type { ListedStep, StandardStep } from '../../../contract/listed-step.ts';
+import type { ListedStep } from '../../../contract/listed-step.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import type { Target } from '../../../contract/system.ts';
 import { asTitle, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
@@ -9,6 +9,7 @@ import { contains, holdsDatabaseFiles, isOn, serverOf } from '../../runbooks/sys
 import { CONFIRM_DATA } from '../../runbooks/system-file/rebuild/listed-steps.ts';
 import { RebuildTargets } from './rebuild-targets.ts';
 import type { PlannedStep } from './system-plan.ts';
+import { platformOf } from '../../platforms/registry.ts';
 
 export interface RebuildRequest {
   deployment: Deployment;
@@ -89,61 +90,14 @@ function titleOf({ kind, name }: DataItem): string {
   return `Restore the ${kind} ${asTitle(name)}`;
 }
 
-interface Preparation {
-  title: string;
-  /** Loads what the database needs, and then the rest beside the restores. */
-  steps: StandardStep[];
-  install: ListedStep[];
-  start: StandardStep;
-  /** The ids of the steps that the database and the verification wait for. */
-  beforeDatabase: string[];
-  beforeVerifying: string[];
-}
-
-function prepare({ runtime, images, database_servers: servers }: Deployment, hasDatabase: boolean): Preparation {
-  switch (runtime.kind) {
-    case 'compose': {
-      const first: StandardStep[] = hasDatabase ? ['load-database-images'] : [];
-      const rest: StandardStep[] = images.length > 0 ? ['load-images'] : [];
-      const install: ListedStep[] = [{ do: 'install', needs: ['overwrite'] }];
-      const waits = { beforeDatabase: first, beforeVerifying: rest };
-      return { title: 'Load images', steps: [...first, ...rest], install, start: 'start-database', ...waits };
-    }
-    case 'systemd':
-      // The files of a service belong to its accounts, so they cannot be installed before those exist.
-      return {
-        title: 'Install the program',
-        steps: ['install-programs'],
-        install: ['install'],
-        start: 'start-database',
-        beforeDatabase: [],
-        beforeVerifying: [],
-      };
-    case 'kubernetes': {
-      const manual: StandardStep[] = runtime.operator_databases.length > 0 ? ['operator-database'] : [];
-      return {
-        title: 'Load images',
-        steps: ['push-first-images', 'push-images'],
-        // The installation tests with the first images under which names the cluster can pull.
-        install: [
-          { do: 'install', needs: ['load-database-images'] },
-          ...manual.map((name) => ({ do: name, needs: ['install', 'load-images'] })),
-        ],
-        start: servers.some(({ placement }) => placement === undefined) ? 'start-database' : 'prepare-database',
-        beforeDatabase: manual,
-        beforeVerifying: ['load-images', ...manual],
-      };
-    }
-  }
-}
-
 /** A step without `needs` follows the step before it. */
 function buildStages(deployment: Deployment, { databases, files, isFilesFirst }: RestoreOrder): PlannedStage[] {
   const hasDatabase = databases.length > 0;
-  const { title, steps: loads, install, beforeDatabase, beforeVerifying, ...more } = prepare(deployment, hasDatabase);
+  const preparation = platformOf(deployment).planning.prepare(deployment, hasDatabase);
+  const { title, steps: loads, install, beforeDatabase, beforeVerifying } = preparation;
   const ids = (steps: readonly Restore[]): string[] => steps.map(({ id }) => id);
   const start: ListedStep[] = hasDatabase
-    ? [{ do: more.start, needs: [...(isFilesFirst ? ids(files.slice(-1)) : ['install']), ...beforeDatabase] }]
+    ? [{ do: preparation.start, needs: [...(isFilesFirst ? ids(files.slice(-1)) : ['install']), ...beforeDatabase] }]
     : [];
   const listed = (steps: Restore[], needs: string[] | undefined): ListedStep[] =>
     steps.map(({ title, backup, on, only }, index) => ({
@@ -181,9 +135,9 @@ function planInPlace(
   const needed = deployment.database_servers.filter(
     ({ id, placement }) => placement === undefined && restores.some(({ item }) => isOn(item, id)),
   );
-  const canStop = deployment.runtime.kind === 'kubernetes' ? /^(?:deployment|statefulset|cronjob)\//u : /^/u;
+  const { canStop } = platformOf(deployment).planning;
   const what = deployment.workloads
-    .filter(({ name }) => canStop.test(name))
+    .filter(({ name }) => canStop(name))
     .filter(({ name, is_running }) => is_running && !needed.some(({ id }) => id === name))
     .map(({ name }) => escapeTemplate(name));
   const around = (kind: 'stop' | 'start', title: string): PlannedStep[] =>

@@ -1,10 +1,9 @@
 /** Finds and reads a runbook's system file and the accompanying file of former names. */
 import type { z } from 'zod';
 import type { Param } from '../../../contract/front-matter.ts';
-import { CLUSTER_PARAMS, REBUILD_PARAMS } from '../../../contract/rebuild.ts';
 import { FormerFile, type LintFinding } from '../../../contract/runbook.ts';
 import { Id } from '../../../contract/scalars.ts';
-import { isOnCluster, SystemFile } from '../../../contract/system.ts';
+import { SystemFile } from '../../../contract/system.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { errorAt } from '../../base/files/lint-finding.ts';
@@ -16,6 +15,7 @@ import { releasedNamesOf } from './released-names.ts';
 import { checkSystem } from './system-rules.ts';
 import type { System } from './system.ts';
 import { isBlankYaml } from '../../base/files/read-yaml.ts';
+import { modelOf } from './platforms/models.ts';
 
 export const SYSTEM_FILE = 'system.yaml';
 export const FORMER_FILE = 'former.yaml';
@@ -106,9 +106,10 @@ function readYaml<S extends z.ZodType>(
 }
 
 function paramsOf({ values: own, rehearsal, snapshot }: SystemFile): Record<string, Param> {
-  const implicit = Object.entries(REBUILD_PARAMS)
-    .filter(([name]) => snapshot !== undefined && (isOnCluster(snapshot) || !(name in CLUSTER_PARAMS)))
-    .map(([name, prompt]): [string, Param] => [name, { type: 'string', default: '', prompt }]);
+  const implicit = Object.entries(modelOf(snapshot)?.params ?? {}).map(([name, prompt]): [string, Param] => [
+    name,
+    { type: 'string', default: '', prompt },
+  ]);
   const values: NonNullable<SystemFile['values']> = { ...Object.fromEntries(implicit), ...own };
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => {

@@ -2,12 +2,12 @@
 import type { Param, SecretSpec } from '../../../contract/front-matter.ts';
 import type { FormerIds, Runbook } from '../../../contract/runbook.ts';
 import { SNAPSHOT_CREDENTIAL, SNAPSHOT_ESCROW, SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
-import { isOnCluster, SharedFront } from '../../../contract/system.ts';
+import { SharedFront } from '../../../contract/system.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
-import { CLUSTER_VARIABLES } from './rebuild/cluster-variables.ts';
 import type { System } from './system.ts';
 import { takesValue } from '../../../contract/shown-params.ts';
 import { valuesFilledInto } from '../format/template.ts';
+import { modelOf } from './platforms/models.ts';
 
 /** These fields are merged with the system's entries. Any other field in the runbook overrides the system's. */
 const JOINED = ['secrets', 'scratch', 'params'] as const;
@@ -27,8 +27,8 @@ export function withSharedFront(own: Record<string, unknown>, { definition, valu
     return isRecord(theirs) && isRecord(ours) ? [[field, { ...theirs, ...ours }] as const] : [];
   });
   const front = { ...shared, ...own, ...Object.fromEntries(joined) };
-  if (isOnCluster(definition.snapshot))
-    front['env_pass'] = [...new Set([front['env_pass'] ?? [], CLUSTER_VARIABLES].flat())];
+  const passed = modelOf(definition.snapshot)?.passedVariables ?? [];
+  if (passed.length > 0) front['env_pass'] = [...new Set([front['env_pass'] ?? [], passed].flat())];
   return front;
 }
 

@@ -1,12 +1,13 @@
 /** Checks that every image and program of a snapshot is on this laptop, and can run where production does. */
 import type { RestoredTarget } from '../../../contract/check.ts';
-import { imagesOf, type Snapshot, type SnapshotImage, softwareOf } from '../../../contract/snapshot.ts';
+import { imagesOf, type Snapshot, type SnapshotImage } from '../../../contract/snapshot.ts';
 import { formatBytes, pluralize } from '../../../contract/wording.ts';
 import { formatPlatform, ImageConfig } from '../../checks/readiness/image/image.ts';
 import type { ProbeContext } from '../../checks/readiness/probe.ts';
 import { imageLabel, type ImageStore } from '../store/images.ts';
 import { CLAIM_PROGRAMS, findToolImage } from '../store/tool-image.ts';
 import { failed, type Finding, needsRefresh, passed } from './finding.ts';
+import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 /** A 64-bit processor also runs the 32-bit programs of its family. */
 const ALSO_RUNS: Readonly<Record<string, string>> = { amd64: '386', arm64: 'arm' };
@@ -22,7 +23,7 @@ export async function judgeImages(
   snapshot: Snapshot,
   { signal, progress }: Pick<ProbeContext, 'signal' | 'progress'>,
 ): Promise<Finding[]> {
-  const { images, host, runtime } = snapshot;
+  const { images, host } = snapshot;
   const problems = await store.verify(snapshot, {
     signal,
     onProgress: (image) => progress(`verifying ${imageLabel(image)}`),
@@ -30,10 +31,10 @@ export async function judgeImages(
   // A source that cannot find one of a pod's images reports a gap.
   const absent = snapshot.workloads.filter(
     (workload) =>
-      (workload.image === null && workload.is_running && runtime.kind === 'compose') ||
+      (workload.image === null && workload.is_running && modelOf(snapshot).requiresImages) ||
       imagesOf(workload).some((used) => !images.some(({ id }) => id === used.id)),
   );
-  const ofNodes = runtime.kind === 'kubernetes' ? runtime.platforms : [];
+  const ofNodes = runtimeFacts(snapshot).nodePlatforms ?? [];
   const platformOf = (image: SnapshotImage): string => {
     const config = image.kind === 'image' ? ImageConfig.safeParse(store.config(snapshot, image.id)).data : undefined;
     return config === undefined ? image.platform : formatPlatform(config);
@@ -59,7 +60,7 @@ export async function judgeToolImage(
   snapshot: Snapshot,
   targets: readonly RestoredTarget[],
 ): Promise<Finding[]> {
-  const isNeeded = snapshot.runtime.kind === 'kubernetes' && targets.some(({ kind }) => kind === 'volume');
+  const isNeeded = modelOf(snapshot).needsToolImage && targets.some(({ kind }) => kind === 'volume');
   if (!isNeeded || (await findToolImage(store, snapshot, CLAIM_PROGRAMS)) !== null) return [];
   return [
     failed(
@@ -69,13 +70,14 @@ export async function judgeToolImage(
 }
 
 function describeImages({ images, runtime }: Snapshot): string {
-  const noun = softwareOf({ runtime });
+  const noun = modelOf({ runtime }).software;
   const size = formatBytes(images.reduce((sum, image) => sum + image.size, 0));
   const platforms = [...new Set(images.map(({ platform }) => platform))].join(', ');
   const stored =
     images.length === 0
       ? `No ${noun}s to store.`
       : `${pluralize(images.length, noun, `${noun}s`)} verified (${size}, ${platforms}).`;
-  if (runtime.kind !== 'systemd' || runtime.packages.length === 0) return stored;
-  return `${stored} A new host needs ${pluralize(runtime.packages.length, 'package that is', 'packages that are')} not stored.`;
+  const { packages = [] } = runtimeFacts({ runtime });
+  if (packages.length === 0) return stored;
+  return `${stored} A new host needs ${pluralize(packages.length, 'package that is', 'packages that are')} not stored.`;
 }

@@ -15,6 +15,7 @@ import {
 } from '../../checks/readiness/judge-certificate.ts';
 import { failed, type Finding, notChecked, passed, rankOf, warned } from './finding.ts';
 import { isRestored } from './judge-coverage.ts';
+import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 const FAIL_DAYS = 14;
 const WARN_DAYS = 30;
@@ -42,8 +43,8 @@ export async function judgeTls(request: Request, names: readonly string[]): Prom
     return failed(`No stored certificate is valid for ${name}, only for ${others}. ${NOT_NEEDED}`);
   };
   // An Ingress says which hosts are served, so their certificates count as much as that of the health check.
-  const { runtime } = request.snapshot;
-  const served = (runtime.kind === 'kubernetes' ? runtime.hosts : [])
+  const { routes = [] } = runtimeFacts(request.snapshot);
+  const served = routes
     .filter(
       ({ name, has_tls: hasTls }) =>
         hasTls && /^[\w.-]+$/u.test(name) && servers.some(({ leaf }) => covers(leaf, name)),
@@ -85,9 +86,8 @@ export async function findExpiredCertificates(snapshot: Subject, now: number): P
   });
 }
 
-function noCertificate(which: string, { runtime }: Subject): Finding {
-  const fix =
-    runtime.kind === 'kubernetes' ? 'Keep it in a Secret of the namespace.' : 'Add its folder to snapshot.include.';
+function noCertificate(which: string, snapshot: Subject): Finding {
+  const fix = modelOf(snapshot).texts.addCertificate;
   return notChecked('no-proof', `The snapshot has no certificate${which}. ${fix} ${NOT_NEEDED}`);
 }
 
@@ -143,7 +143,7 @@ async function judgeCertificate(
   if (validity.left_s < FAIL_DAYS * DAY_S) return failed(expiry, evidence);
   if (keyPath === null)
     return failed(
-      `${what} has no private key in the snapshot. ${snapshot.runtime.kind === 'kubernetes' ? 'Add the key to its Secret' : 'Add the key file to snapshot.include'}, then refresh the snapshot.`,
+      `${what} has no private key in the snapshot. ${modelOf(snapshot).texts.addPrivateKey}, then refresh the snapshot.`,
       evidence,
     );
   if (!keyMatches)

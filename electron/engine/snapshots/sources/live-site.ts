@@ -6,6 +6,7 @@ import { runQuietly } from '../../base/tool/run-quietly.ts';
 import type { HostAccess } from './host-access.ts';
 import { ProductionHost } from './production-host.ts';
 import { PAGE_BYTES, PAGE_OPTIONS, SAMPLING } from './script/sampling.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface LiveSite {
   /** Null for a local file or a cluster. */
@@ -35,9 +36,9 @@ export function withLiveSite<T>(
   signal: AbortSignal,
   work: (readPage: ReadPage | null) => Promise<T>,
 ): Promise<T> {
-  const { runtime } = deployment;
+  const { routes } = runtimeFacts(deployment);
   const using = (request: Request): Promise<T> => work((url) => readPage(request, new URL(url)));
-  if (runtime.kind === 'kubernetes') return using((url) => askIngress(runtime, url, env, signal));
+  if (routes !== undefined) return using((url) => askIngress(routes, url, env, signal));
   if (access === null) return work(null);
   return ProductionHost.use(access, SAMPLING, signal, (host) =>
     using(async (url) => (await host.ask('page', [url.href, listeningAddress(deployment, url)])).stdout.toString()),
@@ -45,7 +46,7 @@ export function withLiveSite<T>(
 }
 
 /** The read-only role cannot forward a port, so the request comes from this laptop. */
-async function askIngress({ hosts }: KubernetesNamespace, url: URL, env: LiveSite['env'], signal: AbortSignal) {
+async function askIngress(hosts: KubernetesNamespace['hosts'], url: URL, env: LiveSite['env'], signal: AbortSignal) {
   const [address] = hosts.flatMap(({ name, addresses }) => (name === url.hostname ? addresses : []));
   const target = address?.includes(':') === true ? `[${address}]` : address;
   const route = target === undefined ? [] : ['--noproxy', '*', '--connect-to', `::${target}:`];

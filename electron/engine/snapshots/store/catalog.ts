@@ -12,6 +12,7 @@ import { type DatedSnapshot, pairSnapshots } from '../../../contract/snapshot-pa
 import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
 import { earliestStarts, findUpgrade, Software, StartTimes } from './upgrades.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 /** Each note has its own file, because different processes write them without a lock. */
 const NOTES = {
@@ -179,11 +180,10 @@ export class SnapshotCatalog {
   /** Returns the ids of the clusters that are or were production, or null if the current one is unknown. */
   productionClusters(system: string): string[] | null {
     const { confirmed } = this.history(system);
-    const seen = this.list(system).flatMap(({ id, runtime, taken_at }) =>
-      runtime.kind === 'kubernetes' && runtime.cluster_id !== null
-        ? { cluster: runtime.cluster_id, at: Date.parse(confirmed[id] ?? taken_at) }
-        : [],
-    );
+    const seen = this.list(system).flatMap(({ id, runtime, taken_at }) => {
+      const cluster = runtimeFacts({ runtime }).cluster?.id ?? null;
+      return cluster === null ? [] : { cluster, at: Date.parse(confirmed[id] ?? taken_at) };
+    });
     const ids = seen.map(({ cluster }) => cluster);
     const rebuilt = NOTES.rebuilt.safeParse(this.#read(system, 'rebuilt')).data;
     // A later refresh shows where production really is, also if the rebuild was abandoned.

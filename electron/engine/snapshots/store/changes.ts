@@ -3,6 +3,7 @@ import type { Prerequisite } from '../../../contract/prerequisites.ts';
 import { imagesOf, NO_HINT, type SnapshotChange } from '../../../contract/snapshot.ts';
 import type { ProductionState } from './describe-reading.ts';
 import { releasePaths } from './kubernetes-files.ts';
+import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 /** `shown` is what people see of it. A difference in `hidden` alone is reported as "changed". */
 type Fact = { name: string; shown: string; hidden?: unknown };
@@ -43,14 +44,13 @@ const ASPECTS: readonly Aspect[] = [
   {
     what: 'package',
     prerequisite: 'images',
-    factsOf: ({ runtime }) =>
-      (runtime.kind === 'systemd' ? runtime.packages : []).map(({ name, version }) => ({ name, shown: version })),
+    factsOf: (state) => (runtimeFacts(state).packages ?? []).map(({ name, version }) => ({ name, shown: version })),
   },
   {
     what: 'release',
     prerequisite: 'config',
-    factsOf: ({ runtime }) =>
-      (runtime.kind === 'kubernetes' ? runtime.releases : []).map(({ name, chart, version, revision }) => ({
+    factsOf: (state) =>
+      (runtimeFacts(state).releases ?? []).map(({ name, chart, version, revision }) => ({
         name,
         shown: `${chart} ${version} (revision ${revision})`,
       })),
@@ -126,13 +126,7 @@ const ASPECTS: readonly Aspect[] = [
   {
     what: 'settings',
     prerequisite: 'config',
-    factsOf: ({ runtime }) =>
-      runtime.kind === 'kubernetes'
-        ? [
-            { name: 'The id of the cluster', shown: runtime.cluster_id ?? 'unknown' },
-            { name: 'The Kubernetes version', shown: runtime.version },
-          ]
-        : [],
+    factsOf: (state) => [...(runtimeFacts(state).siteSettings ?? [])],
   },
 ];
 
@@ -213,9 +207,6 @@ function findUnnamed(
       workloads,
     ]),
   );
-  const name =
-    after.runtime.kind === 'kubernetes'
-      ? 'The cluster or the state of a workload'
-      : 'The host or the state of a service';
+  const name = modelOf(after).texts.otherChange;
   return old === now ? [] : [{ ...unnamed, prerequisite: 'config', name }];
 }

@@ -87,11 +87,6 @@ export function filesOfRelease({ chart, config, manifest, ...rest }: HelmRecord)
   ];
 }
 
-export const requiredPathsOf = ({ objects, releases }: KubernetesNamespace): string[] => [
-  ...objects.map(({ path }) => path),
-  ...releases.flatMap(({ name }) => Object.values(releasePaths(name))),
-];
-
 /**
  * `objects` are those that were live, including the ones that a release installed, but not Helm's own Secrets.
  * @throws EngineError `bad` if a file is missing, or is not what the manifest says

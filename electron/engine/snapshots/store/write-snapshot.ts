@@ -11,7 +11,6 @@ import {
   type Snapshot,
   type SnapshotImage,
   SnapshotManifest,
-  softwareOf,
   type StoredImage,
 } from '../../../contract/snapshot.ts';
 import { iso } from '../../../contract/wording.ts';
@@ -29,6 +28,7 @@ import { MANIFEST_FILE, SEALED_FILES } from './paths.ts';
 import { writeImageIndex } from './retention.ts';
 import type { Reading, SnapshotSource } from './source.ts';
 import type { SnapshotStore } from './store.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface CopyProgress {
   software: 'image' | 'program';
@@ -126,7 +126,7 @@ async function fetchMissingImages(
   requireWithinImageLimit(total);
   requireFreeSpace(staging, total);
   const blobs = new IncomingBlobs(staging, (done) =>
-    onProgress?.({ software: softwareOf(state), done, total: Math.max(done, total) }),
+    onProgress?.({ software: modelOf(state).software, done, total: Math.max(done, total) }),
   );
   const imported: StoredImage[] = [];
   try {

@@ -6,6 +6,9 @@ import { type ClusterAccess, ProductionCluster } from './kubectl.ts';
 import { listNamespace } from './list-namespace.ts';
 import { fetchRegistryImages, resolveImages } from './registry-images.ts';
 import type { RegistryAccess } from './skopeo.ts';
+import { EngineError } from '../../../../contract/errors.ts';
+import type { SourceFolder } from '../../../snapshots/sources/host-access.ts';
+import { fillerOf, type SourceRequest } from '../../../snapshots/sources/source-request.ts';
 
 export function kubernetesSource(access: ClusterAccess, settings: KubernetesSettings, dataDir: string): SnapshotSource {
   let registries: RegistryAccess | null = null;
@@ -26,4 +29,24 @@ export function kubernetesSource(access: ClusterAccess, settings: KubernetesSett
       if (registries !== null) yield* fetchRegistryImages(registries, images, signal);
     },
   };
+}
+
+export function accessToCluster({ options: { env } }: SourceFolder, request: SourceRequest): ClusterAccess {
+  const { settings, definition, baseDir } = request;
+  const place = definition.places?.[settings.on];
+  if (
+    typeof place !== 'object' ||
+    !('kubernetes' in place) ||
+    (place.on !== undefined && definition.places?.[place.on] !== 'laptop')
+  )
+    throw new EngineError(
+      'refused',
+      `The snapshot is taken on "${settings.on}", which is not a cluster in this laptop's kubeconfig.`,
+      {
+        hint: 'In the system file, set the field "snapshot.on" to a Kubernetes target that has no "on" of its own.',
+      },
+    );
+  const fill = fillerOf(request);
+  const login = { kubernetes: fill(place.kubernetes) ?? '', kubeconfig: fill(place.kubeconfig) || undefined };
+  return { env, place: login, identity: fill(settings.identity), baseDir };
 }

@@ -1,5 +1,5 @@
 /** The tasks that rebuild a namespace. */
-import type { RebuildPlatform } from '../../../rebuild/platform.ts';
+import type { PlatformRebuild } from '../../../rebuild/platform.ts';
 import {
   applyConfig,
   applyStopped,
@@ -19,7 +19,7 @@ import { requireData, requireOperatorDatabases } from './operator-databases.ts';
 import { captureDatabaseHosts, captureServerState } from './outside-servers.ts';
 import { testPulls } from './test-pulls.ts';
 
-export const KUBERNETES: RebuildPlatform = {
+export const KUBERNETES: PlatformRebuild = {
   tasks: {
     'cluster-database-hosts': captureDatabaseHosts,
     'cluster-database': captureServerState,

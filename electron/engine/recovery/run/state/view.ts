@@ -8,7 +8,6 @@ import { viewMovedHosts } from './moved-hosts.ts';
 import { SITE_HANDOVER, SiteHandover } from '../../../../contract/rebuild.ts';
 import { isRebuild } from '../../../../contract/step.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
-import { isOnCluster } from '../../../../contract/system.ts';
 import { iso, formatUtcTime } from '../../../../contract/wording.ts';
 import { stepTimeWindow } from './step-time-window.ts';
 import { measureRpo, measureRto, runClockMs, wholeSeconds } from './clocks.ts';
@@ -28,6 +27,7 @@ import { summariseTabletop } from './tabletop/summarise-tabletop.ts';
 import { measureCoverage } from './coverage.ts';
 import { formatClusterAddress } from '../../../../contract/cluster-address.ts';
 import { formatHostAddress } from '../../../../contract/host-address.ts';
+import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;
@@ -137,9 +137,8 @@ function viewRebuild(run: RunState, sources: RunViewSources): Pick<RunView, 'reb
   if (site !== null && 'ssh' in site) server = formatHostAddress(fill(site.ssh), fill(String(site.port ?? '')));
   if (site !== null && 'kubernetes' in site)
     server = formatClusterAddress(fill(site.kubernetes) || 'current', fill(site.namespace ?? ''));
-  const isCluster = isOnCluster(snapshot);
   const progress = { server, snapshot: captured('snapshot_id'), handover, ...findLacking(run) };
-  return { rebuild: { site: isCluster ? 'cluster' : 'server', ...progress } };
+  return { rebuild: { site: modelOf(snapshot)?.site ?? 'server', ...progress } };
 }
 
 function findLacking({ mode, order }: RunState): { lacking?: string } {

@@ -2,8 +2,9 @@
 import { type ClusterParams, paramsOfCluster, parseClusterAddress } from '../../../../contract/cluster-address.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
-import { isOnCluster, type SystemFile } from '../../../../contract/system.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
 import { type HostParams, paramsOfHost, parseHostAddress } from '../../../../contract/host-address.ts';
+import { modelOf } from '../platforms/models.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -62,25 +63,32 @@ export function siteParamsOf({ system, front }: Runbook): { host: HostParams | n
   return { host: null, cluster: { context, namespace, kubeconfig } };
 }
 
+const ADDRESS_FORMS = {
+  server: {
+    accepts: (address: string) => /^ssh:/iu.test(address) && parseHostAddress(address) !== null,
+    hint: 'Use ssh://USER@HOST or ssh://USER@HOST:PORT.',
+    target: 'an SSH target',
+  },
+  cluster: {
+    accepts: (address: string) => parseClusterAddress(address) !== null,
+    hint: 'This system runs in a cluster. Use kubernetes://CONTEXT/NAMESPACE.',
+    target: 'a cluster with a namespace',
+  },
+};
+
 /**
  * @param address For example ssh://root@new.example.com:2222 or kubernetes://dr/shop.
  * @throws EngineError `usage`
  */
 export function paramsOfAddress(runbook: Runbook, address: string): Record<string, string> {
   const settings = runbook.system?.definition.snapshot;
-  const isCluster = isOnCluster(settings);
-  if (
-    isCluster ? parseClusterAddress(address) === null : !/^ssh:/iu.test(address) || parseHostAddress(address) === null
-  )
-    throw new EngineError('usage', `${JSON.stringify(address)} is not a valid target address.`, {
-      hint: isCluster
-        ? 'This system runs in a cluster. Use kubernetes://CONTEXT/NAMESPACE.'
-        : 'Use ssh://USER@HOST or ssh://USER@HOST:PORT.',
-    });
+  const form = ADDRESS_FORMS[modelOf(settings)?.site ?? 'server'];
+  if (!form.accepts(address))
+    throw new EngineError('usage', `${JSON.stringify(address)} is not a valid target address.`, { hint: form.hint });
   const { host, cluster } = siteParamsOf(runbook);
   const params = cluster === undefined ? host && paramsOfHost(host, address) : paramsOfCluster(cluster, address);
   if (params !== null) return params;
   throw new EngineError('usage', `The address of target ${settings?.on} cannot be replaced.`, {
-    hint: `It is not ${isCluster ? 'a cluster with a namespace' : 'an SSH target'}, or it uses parameters. Set those with --param.`,
+    hint: `It is not ${form.target}, or it uses parameters. Set those with --param.`,
   });
 }

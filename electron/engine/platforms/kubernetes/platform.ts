@@ -1,0 +1,26 @@
+/** One namespace of a Kubernetes cluster. */
+import type { KubernetesNamespace } from '../../../contract/snapshot.ts';
+import type { KubernetesSettings } from '../../../contract/system.ts';
+import { KUBERNETES_MODEL } from '../../runbooks/system-file/platforms/kubernetes/model.ts';
+import type { Platform } from '../platform.ts';
+import { KUBERNETES_PLANNING } from './planning.ts';
+import { discoverNamespaces } from './read/discover-namespaces.ts';
+import { accessToCluster, kubernetesSource } from './read/kubernetes-source.ts';
+import { prepareReadOnlyRole } from './read/read-only-role.ts';
+import { KUBERNETES } from './rebuild/kubernetes-platform.ts';
+
+export const KUBERNETES_PLATFORM: Platform<KubernetesSettings, KubernetesNamespace> = {
+  ...KUBERNETES,
+  model: KUBERNETES_MODEL,
+  discovery: { noun: 'namespace with workloads', inCluster: discoverNamespaces },
+  planning: KUBERNETES_PLANNING,
+  hostAccess: () => null,
+  openSource: (folder, request) => kubernetesSource(accessToCluster(folder, request), request.settings, folder.dataDir),
+
+  async prepareReadOnlyAccess(folder, request, signal) {
+    const subject = { system: request.system, namespace: request.settings.kubernetes, dataDir: folder.dataDir };
+    return prepareReadOnlyRole(accessToCluster(folder, request), subject, signal);
+  },
+
+  claims: ({ runtime }, namespace) => [{ name: `the namespace ${namespace ?? runtime.namespace}` }],
+};

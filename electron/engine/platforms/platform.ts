@@ -1,0 +1,109 @@
+/**
+ * The interface that every platform implements. Code outside a platform's folders asks `platformOf` or `modelOf`, and
+ * does not test which platform it has. `test/engine/platforms/conformance.test.ts` holds each one to these rules.
+ *
+ * A method only receives the settings and deployments of its own platform. Their names are untrusted text.
+ */
+import type { ListedStep, StandardStep } from '../../contract/listed-step.ts';
+import type { Deployment, Snapshot } from '../../contract/snapshot.ts';
+import type { SnapshotSettings } from '../../contract/system.ts';
+import type { PlatformRebuild } from '../rebuild/platform.ts';
+import type { PlatformModel, Runtime } from '../runbooks/system-file/platforms/platform-model.ts';
+import type { Candidate, Discovery } from '../snapshots/sources/candidate.ts';
+import type { HostAccess, SourceFolder } from '../snapshots/sources/host-access.ts';
+import type { ProductionHost } from '../snapshots/sources/production-host.ts';
+import type { ReadOnlyKey } from '../snapshots/sources/read-only-key.ts';
+import type { SourceRequest } from '../snapshots/sources/source-request.ts';
+import type { SnapshotSource } from '../snapshots/store/source.ts';
+import type { ClusterAccess } from './kubernetes/read/kubectl.ts';
+import type { ReadOnlyRole } from './kubernetes/read/read-only-role.ts';
+
+export type DeploymentOf<Own extends Runtime> = Deployment & { runtime: Own };
+
+export interface Platform<
+  Settings extends SnapshotSettings = SnapshotSettings,
+  Own extends Runtime = Runtime,
+> extends PlatformRebuild {
+  /** The pure half, which the lower layers get from `modelOf`. */
+  model: PlatformModel<Settings, Own>;
+  discovery: PlatformDiscovery<Settings>;
+  planning: PlatformPlanning<Own>;
+
+  /**
+   * Returns the source of the system's snapshots. It does not connect before it is read, and never changes production.
+   * @throws EngineError `refused` if `settings.on` is not the right kind of target.
+   */
+  openSource(folder: SourceFolder, request: SourceRequest<Settings>): SnapshotSource;
+
+  /**
+   * Returns the login of the production host, on which data is sampled and the clock is compared. Returns null if
+   * the system is not read from a host. It does not connect.
+   * @throws EngineError `refused` if `settings.on` is not the right kind of target.
+   */
+  hostAccess(folder: SourceFolder, request: SourceRequest<Settings>): HostAccess | null;
+
+  /**
+   * Returns a credential that can only read this system, for the user to install. It may read production and create a
+   * key on this laptop. A second call keeps that key.
+   * @throws EngineError `refused` if the system is read without a login, or an error of its source.
+   */
+  prepareReadOnlyAccess(
+    folder: SourceFolder,
+    request: SourceRequest<Settings> & { system: string },
+    signal: AbortSignal,
+  ): Promise<ReadOnlyKey | ReadOnlyRole>;
+
+  /**
+   * Lists the names that a rebuild takes on its target, so that two systems are not rebuilt over each other. The list
+   * is never empty. The ports, files and folders of a host are compared for all platforms, and are left out.
+   * @param namespace The part of the target that the operator selected, if it has parts.
+   */
+  claims(snapshot: Snapshot & { runtime: Own }, namespace: string | null): Claim[];
+}
+
+/** Finds what could be added as a system, and changes nothing. A platform has at least one of the three searches. */
+export interface PlatformDiscovery<Settings extends SnapshotSettings> {
+  /** What a message calls a candidate. */
+  noun: string;
+  onHost?: {
+    /** The part of the read script that `find` needs. One login serves all platforms, so no verb may be another's. */
+    verbs: string;
+    /** Finds nothing if the platform is not installed. A search that is denied is returned as a problem. */
+    find(host: ProductionHost): Promise<Discovery>;
+  };
+  /** @throws EngineError if the cluster cannot be read, or has no workloads. */
+  inCluster?(access: ClusterAccess, namespace: string | undefined, signal: AbortSignal): Promise<Candidate[]>;
+  /** @throws EngineError `not-found` or `refused` if the path does not define a deployment. */
+  inFile?(path: string): Promise<Candidate>;
+  /** Whether a name that the user typed means the candidate, although it is not the candidate's name. */
+  isAlias?(name: string, candidate: Candidate): boolean;
+  /** Joins two candidates into one system. Without it, each is a system of its own. */
+  merge?(first: Settings, second: Settings): Settings;
+}
+
+/** Shapes the system file and the runbooks that `system add` writes. All methods are pure. */
+export interface PlatformPlanning<Own extends Runtime> {
+  /** Returns the steps before the data is restored. Their ids are released, because answers files name them. */
+  prepare(deployment: DeploymentOf<Own>, hasDatabase: boolean): Preparation;
+  /** Whether a `stop` step can stop the workload, for a restore in place. */
+  canStop(workload: string): boolean;
+}
+
+export interface Preparation {
+  title: string;
+  /** Loads what the database needs, and then the rest beside the restores. */
+  steps: StandardStep[];
+  install: ListedStep[];
+  start: StandardStep;
+  /** The ids of the steps that the database and the verification wait for. */
+  beforeDatabase: string[];
+  beforeVerifying: string[];
+}
+
+/** With `content`, two systems can share the thing if that is equal. */
+export interface Claim {
+  name: string;
+  content?: string;
+  /** A packaged service can serve several systems, but each rebuild configures and restarts it. */
+  isService?: boolean;
+}

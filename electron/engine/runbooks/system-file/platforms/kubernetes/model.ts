@@ -1,0 +1,35 @@
+/** Describes a namespace to the layers below `platforms/`. */
+import { REBUILD_PARAMS } from '../../../../../contract/rebuild.ts';
+import type { KubernetesNamespace } from '../../../../../contract/snapshot.ts';
+import { CLUSTER_VARIABLES } from '../../rebuild/cluster-variables.ts';
+import type { PlatformModel, SettingsOf } from '../platform-model.ts';
+
+export const KUBERNETES_MODEL: PlatformModel<SettingsOf<'kubernetes'>, KubernetesNamespace> = {
+  site: 'cluster',
+  sandbox: 'namespace',
+  software: 'image',
+  hasContainers: true,
+  requiresImages: false,
+  needsToolImage: true,
+  params: REBUILD_PARAMS,
+  passedVariables: CLUSTER_VARIABLES,
+  texts: {
+    addCertificate: 'Keep it in a Secret of the namespace.',
+    addPrivateKey: 'Add the key to its Secret',
+    otherChange: 'The cluster or the state of a workload',
+    withoutImage: 'no stored image',
+  },
+  nameOf: ({ kubernetes }) => kubernetes,
+  factsOf: ({ objects, releases, hosts, platforms, cluster_id, context, namespace, version }) => ({
+    definitionFiles: objects.map(({ path }) => path),
+    routes: hosts,
+    objects,
+    releases,
+    nodePlatforms: platforms,
+    cluster: { id: cluster_id, context, namespace },
+    siteSettings: [
+      { name: 'The id of the cluster', shown: cluster_id ?? 'unknown' },
+      { name: 'The Kubernetes version', shown: version },
+    ],
+  }),
+};

@@ -1,0 +1,21 @@
+/** Describes systemd services to the layers below `platforms/`. */
+import type { SystemdServices } from '../../../../../contract/snapshot.ts';
+import { HOST_MODEL } from '../host-model.ts';
+import type { PlatformModel, SettingsOf } from '../platform-model.ts';
+
+export const SYSTEMD_MODEL: PlatformModel<SettingsOf<'systemd'>, SystemdServices> = {
+  ...HOST_MODEL,
+  sandbox: 'systemd',
+  software: 'program',
+  hasContainers: false,
+  requiresImages: false,
+  nameOf: ({ systemd }) => systemd.join(', '),
+  factsOf({ packages, units }) {
+    const schedulers = units.filter(({ name }) => /\.(?:timer|path)$/u.test(name));
+    return {
+      packages,
+      sharedServices: units.filter(({ is_packaged }) => is_packaged).map(({ name }) => name),
+      alwaysPaused: schedulers.flatMap(({ name, triggers }) => [name, ...triggers]),
+    };
+  },
+};

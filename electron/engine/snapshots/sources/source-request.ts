@@ -1,0 +1,43 @@
+/** Turns the `snapshot` settings of a system file into a login. */
+import { EngineError } from '../../../contract/errors.ts';
+import type { SnapshotSettings, SystemFile } from '../../../contract/system.ts';
+import type { HostAccess, SourceFolder } from './host-access.ts';
+
+export interface SourceRequest<Settings extends SnapshotSettings = SnapshotSettings> {
+  settings: Settings;
+  /** A system that is being added only needs the target that `settings.on` names. */
+  definition: Pick<SystemFile, 'places' | 'values'>;
+  /** The folder of the system file. Relative paths start from it. */
+  baseDir: string;
+  /** Measures the size of volumes and folders, which can take minutes. Otherwise their size is null. */
+  measures?: boolean;
+  onTime?: HostAccess['onTime'];
+}
+
+/** Returns a function that substitutes the defaults of the system's parameters. */
+export const fillerOf =
+  ({ definition, baseDir }: SourceRequest) =>
+  (text: string | number | undefined): string | undefined =>
+    text?.toString().replace(/\{\{\s*(\w+)\s*\}\}/gu, (whole, name: string) => {
+      const value = name === 'runbook_dir' ? baseDir : definition.values?.[name];
+      return String((typeof value === 'object' ? value.default : value) ?? whole);
+    });
+
+/** @throws EngineError `refused` if `settings.on` is not a host. */
+export function accessTo(folder: SourceFolder, request: SourceRequest): HostAccess {
+  const { settings, definition, baseDir, onTime } = request;
+  const place = definition.places?.[settings.on];
+  if (place === 'laptop') return { folder, place };
+  if (place === undefined || !('ssh' in place))
+    throw new EngineError('refused', `The snapshot is taken on "${settings.on}", which is not a host.`, {
+      hint: 'In the system file, set the field "snapshot.on" to an SSH target.',
+    });
+  const fill = fillerOf(request);
+  const login = {
+    ssh: fill(place.ssh) ?? '',
+    via: fill(place.via),
+    port: fill(place.port),
+    identity: fill(place.identity),
+  };
+  return { folder, place: { ...place, ...login }, identity: fill(settings.identity), baseDir, onTime };
+}
