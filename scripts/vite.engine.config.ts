@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
 import { prepareRunbooks } from '../electron/engine/runbooks/format/prepare-runbooks.ts';
 import { engineChunks } from './engine-chunks.ts';
+import { inlineApplications } from './inline-applications.ts';
 import { inlineScripts } from './inline-scripts.ts';
 import { OUTSIDE_BUNDLES } from './outside-bundles.mjs';
 import { verifierPage } from './verifier-page.ts';
@@ -81,7 +82,7 @@ function runbookKeeper(): Plugin {
 
 export default defineConfig({
   root: ROOT,
-  plugins: [inlineScripts(), placeKeeper(), runbookKeeper(), verifierPage()],
+  plugins: [inlineApplications(), inlineScripts(), placeKeeper(), runbookKeeper(), verifierPage()],
   publicDir: false,
   // Verifier keys for the runbooks shipped with this build. They are not stored in git.
   define: {

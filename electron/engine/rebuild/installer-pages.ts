@@ -1,15 +1,5 @@
 /** Recognises the setup pages that applications show, with status 200, when their database is empty. */
-
-const SIGNS: readonly RegExp[] = [
-  // WordPress
-  /<body[^>]*class="[^"]*\bwp-core-ui\b[^"]*\blanguage-chooser|<form[^>]*id="setup"[^>]*action="(?:install\.php|setup-config\.php|\?step=1)/u,
-  // Gitea and Forgejo
-  /class="page-content install[ "]/u,
-  // Nextcloud
-  /<input[^>]*name="install"[^>]*value="true"/u,
-  // MediaWiki
-  /LocalSettings\.php not found/u,
-];
+import { APPLICATIONS } from '../applications/catalogue.ts';
 
 /** A title such as "Installation - Gitea" or "WordPress › Installation", but not "Installation guide". */
 const TITLE =
@@ -17,5 +7,5 @@ const TITLE =
 
 export function isInstallerPage(html: string): boolean {
   const heading = /<title[^>]*>([^<]{1,300})</iu.exec(html)?.[1]?.trim() ?? '';
-  return TITLE.test(heading) || SIGNS.some((sign) => sign.test(html));
+  return TITLE.test(heading) || APPLICATIONS.some(({ installer_page: sign }) => sign?.test(html));
 }

@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { APPLICATIONS } from '../../../electron/engine/backups/applications/applications.ts';
+import { APPLICATIONS } from '../../../electron/engine/applications/catalogue.ts';
 import { makeBench } from '../../support/probe.ts';
 import { type FileProof, proveAs } from '../../support/prove-file.ts';
 
@@ -41,7 +41,8 @@ const ANY_DATABASE = sqlite('CREATE TABLE lamps(id); INSERT INTO lamps VALUES (1
 
 it('the manual says of each application whether its layout was seen or only read', () => {
   const manual = readFileSync(join(import.meta.dirname, '../../../docs/backup-kinds.md'), 'utf8');
-  for (const { name, source } of APPLICATIONS) expect(manual).toContain(`| ${name} | ${source} |`);
+  const described = APPLICATIONS.filter(({ layouts }) => layouts.length > 0);
+  for (const { name, layout_source: source } of described) expect(manual).toContain(`| ${name} | ${source} |`);
 });
 
 describe('Gitea', () => {

@@ -7,8 +7,9 @@ import type { BackupFault } from '../../../contract/readiness.ts';
 import { countOf } from '../../../contract/wording.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
 import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
-import type { Application, Layout, Manifest } from './application.ts';
-import { APPLICATIONS } from './applications.ts';
+import type { Application } from '../../applications/application.ts';
+import type { Layout, Manifest } from '../../applications/backup-layout.ts';
+import { APPLICATIONS } from '../../applications/catalogue.ts';
 import { readManifest, valuesOf } from './read-manifest.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
 
@@ -22,7 +23,7 @@ export interface FoundLayout {
   application: Application;
   /** Root folder with a trailing slash, or an empty string for the top level. */
   root: string;
-  withoutDatabase: Layout['withoutDatabase'];
+  withoutDatabase: Layout['without_database'];
   findings: Finding[];
   /** True if the application encrypted its parts with its own scheme. */
   isLocked: boolean;
@@ -50,13 +51,13 @@ export async function findLayouts(files: RestoredFiles, copy: string, signal: Ab
   const common = commonFolder(files.list);
   const found: FoundLayout[] = [];
   for (const application of APPLICATIONS)
-    for (const layout of application.layouts.filter((one) => one.copy?.test(copy) ?? true))
+    for (const layout of application.layouts.filter((one) => one.archive?.test(copy) ?? true))
       for (const [root, name] of findRoots(layout, telling, common)) {
         if (found.some((one) => one.application === application && one.root === root)) continue;
         if (layout.beside !== undefined && !hasFile(files, root, layout.beside)) continue;
         if (layout.says?.test(await readBeginning(files, name)) === false) continue;
         const { findings, isLocked } = await checkAgainstManifest(application.manifest, files, root, signal);
-        const { withoutDatabase, warning } = layout;
+        const { without_database: withoutDatabase, warning } = layout;
         if (warning !== undefined) findings.push({ outcome: 'warn', text: warning });
         found.push({ application, root, withoutDatabase, findings, isLocked });
       }
@@ -105,7 +106,7 @@ async function checkAgainstManifest(
   signal: AbortSignal,
 ): Promise<Pick<FoundLayout, 'findings' | 'isLocked'>> {
   if (manifest === undefined) return { findings: [], isLocked: false };
-  const { file, names = [], admits = [], locksParts } = manifest;
+  const { file, names = [], admits = [], locks_parts: locksParts } = manifest;
   const failed = (fault: BackupFault, text: string): Finding => ({ outcome: 'fail', fault, text });
   const inRoot = files.list.filter(({ name }) => name.startsWith(root));
   if (!inRoot.some(({ name }) => name === root + file))

@@ -1,8 +1,8 @@
 /** Identifies the application behind a restored database from its table names. */
 import type { CountedTable } from '../../../contract/prove.ts';
 import { faultTruncated, type FoundFault } from '../core/fault.ts';
-import type { Application } from './application.ts';
-import { APPLICATIONS } from './applications.ts';
+import type { Application } from '../../applications/application.ts';
+import { APPLICATIONS } from '../../applications/catalogue.ts';
 
 export interface RecognisedDatabase {
   application: Application;

@@ -3,7 +3,8 @@
  * persisted.
  */
 import type { RestoredFile } from '../core/restored-files.ts';
-import type { Application, FileRows } from '../applications/application.ts';
+import type { Application } from '../../applications/application.ts';
+import type { FileRows } from '../../applications/backup-layout.ts';
 import type { FoundLayout } from '../applications/find-layouts.ts';
 
 /** Column values that may each refer to a file. */

@@ -4,8 +4,8 @@
  */
 import { type RestoreTestNode, type ProofOutcome, WORST_FIRST } from '../../../contract/proof-tree.ts';
 import type { BackupContext } from '../core/context.ts';
-import type { Application } from '../applications/application.ts';
-import { APPLICATIONS } from '../applications/applications.ts';
+import type { Application } from '../../applications/application.ts';
+import { APPLICATIONS } from '../../applications/catalogue.ts';
 import { atAnyLevel, type Finding, type FoundLayout } from '../applications/find-layouts.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { backupFailed } from '../core/fault.ts';
@@ -152,13 +152,13 @@ function describeNoDatabase({ application: { name }, withoutDatabase: outcome }:
   return outcome === 'fail' ? { outcome, fault: 'missing', text } : { outcome: outcome ?? 'pass', text };
 }
 
-function describeKey({ key }: Application, system: readonly Inventory[]): Finding[] {
+function describeKey({ key_file: key }: Application, system: readonly Inventory[]): Finding[] {
   if (key === undefined) return [];
   const pattern = atAnyLevel(key.file);
   const hasKey = ({ fileLists }: Inventory): boolean =>
     fileLists.some((list) => list.some(({ name, size }) => size > 0 && pattern.test(name)));
   const holder = system.findIndex(hasKey);
-  if (holder < 0) return [note(`The key file ${key.called} is not in this backup. ${key.ifAbsent}`)];
+  if (holder < 0) return [note(`The key file ${key.called} is not in this backup. ${key.if_absent}`)];
   return [
     note(`The key file ${key.called} is in ${holder === 0 ? 'this backup' : 'another backup at this location'}.`),
   ];

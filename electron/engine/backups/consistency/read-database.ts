@@ -1,6 +1,6 @@
 /** Queries a restored database for file references and encrypted values. */
 import { parseJson } from '../../base/platform/attempt.ts';
-import type { FileRows } from '../applications/application.ts';
+import type { FileRows } from '../../applications/backup-layout.ts';
 import { comparable } from '../applications/find-layouts.ts';
 import { recogniseDatabase, type RecognisedDatabase } from '../applications/recognise-database.ts';
 import { toDisplayName, listColumns, type RestoredQuery } from '../contents/count-tables.ts';
@@ -79,7 +79,7 @@ const levelsOf = (path: string): string[] =>
     .filter((level) => level !== '' && level !== '.');
 
 async function readKnownRows(
-  { called, from, where = '1 = 1', onlyIf, path, levels }: FileRows,
+  { called, from, where = '1 = 1', only_if: onlyIf, path, levels }: FileRows,
   { application, prefix }: RecognisedDatabase,
   dialect: SqlDialect,
   ask: Ask,

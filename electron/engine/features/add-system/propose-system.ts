@@ -23,12 +23,11 @@ import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import { isInside } from '../../snapshots/sources/host-files.ts';
 import type { Scan } from './scan-production.ts';
+import { proposeExclusions } from '../../snapshots/inventory/disposable.ts';
 
 /** Keyed by the id of the data item. */
 export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
 
-/** Message brokers and databases call their data a log too. */
-const LOGS = /^\/var\/log\/|(?:^|[-_/])(?<!(?:kafka|kraft|combined|commit|bin|wal|txn?|raft|audit)[-_/])logs?$/u;
 const SERVER_NAMES = { postgres: 'PostgreSQL', mariadb: 'MariaDB', mysql: 'MySQL' };
 const PLACEMENTS = { outside: 'External', operator: 'Operator-managed' };
 
@@ -58,24 +57,6 @@ function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string)
 
 /** An image in a registry is only measured when it is copied. */
 const sizeOf = (image: SnapshotImage): number | null => (isFromRegistry(image) ? null : image.size);
-
-/** A job's own backup folder is where the backups go, so restoring it would write over them. */
-function proposeExclusions({ data, workloads, runtime }: Deployment): Record<string, string> {
-  if (runtime.kind === 'systemd') return {};
-  const isJob = (name: string): boolean => workloads.some((one) => one.name === name && one.role === 'job');
-  const logs = data.filter(({ kind, name }) => kind !== 'database' && LOGS.test(name));
-  const outputs = data.filter(
-    ({ kind, name, workloads: users }) =>
-      kind !== 'database' &&
-      users.length > 0 &&
-      users.every(isJob) &&
-      /(?<![a-z])(?:backups?|dumps?)(?![a-z])/iu.test(name),
-  );
-  return Object.fromEntries([
-    ...logs.map(({ id }) => [id, 'Log files'] as const),
-    ...outputs.map(({ id }) => [id, 'Output of a backup job'] as const),
-  ]);
-}
 
 export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSettings, 'url' | 'text'>): AddSettings {
   const { reading, existing, source } = scan;

@@ -216,16 +216,21 @@ export function settingsOf(parts: readonly ComposePart[], field: string): Map<st
   );
 }
 
-/** Returns each port with its variables unexpanded. `published` is empty if the engine chooses it. */
+/**
+ * Returns each port. `published` is empty if the engine chooses it.
+ * @param expand Is applied first, because a variable may hold both an address and a port.
+ */
 export function portsOf(
   parts: readonly ComposePart[],
+  expand = (text: string): string => text,
 ): { address: string; published: string; target: string; protocol: string }[] {
   return parts
     .flatMap(({ value }) => listAt(value, 'ports'))
     .map((port) => {
-      const [short, protocol = textAt(port, 'protocol') ?? 'tcp'] = textAt(port)?.split(/\/(?=\w+$)/u) ?? [];
-      const long = ['target', 'published', 'host_ip'].map((field) => textAt(port, field) ?? '');
-      const [target = '', published = '', ...address] = short === undefined ? long : splitAtColons(short).toReversed();
+      const field = (...path: string[]): string => expand(textAt(port, ...path) ?? '');
+      const [short = '', protocol = field('protocol') || 'tcp'] = field().split(/\/(?=\w+$)/u);
+      const long = [field('target'), field('published'), field('host_ip')];
+      const [target = '', published = '', ...address] = short === '' ? long : splitAtColons(short).toReversed();
       return { address: address.toReversed().join(':').replace(/[[\]]/gu, ''), published, target, protocol };
     });
 }

@@ -14,6 +14,25 @@ export function interpolate(text: string, values: Pick<ReadonlyMap<string, strin
   });
 }
 
+/**
+ * Returns the variables that a text needs and that are not set. A default or an alternative only counts if it applies.
+ * `isRequired` means that Compose refuses to start without the variable.
+ */
+export function findUnsetVariables(
+  text: string,
+  values: ReadonlyMap<string, string>,
+): { name: string; isRequired: boolean }[] {
+  return [...text.matchAll(VARIABLE)].flatMap(([, bare, braced, rest = '']) => {
+    const name = bare ?? braced;
+    if (name === undefined) return [];
+    const [, colon, sign, other = ''] = /^(:?)([-+?])(.*)$/su.exec(rest) ?? [];
+    const isSet = values.has(name) && (values.get(name) !== '' || colon !== ':');
+    if (sign === '+') return isSet ? findUnsetVariables(other, values) : [];
+    if (isSet) return [];
+    return sign === '-' ? findUnsetVariables(other, values) : [{ name, isRequired: sign === '?' }];
+  });
+}
+
 export function variablesIn(text: string): { name: string; hasDefault: boolean }[] {
   return [...text.matchAll(VARIABLE)].flatMap(([, bare, braced, rest = '']) => {
     const name = bare ?? braced;

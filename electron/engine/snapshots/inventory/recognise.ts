@@ -1,5 +1,6 @@
 /** Heuristics that classify an item by its names and values. They do not decide whether it is covered. */
 import { VARIABLE } from '../compose-file/variables.ts';
+import { baseNameOf } from '../../applications/detect.ts';
 
 const DATABASES: readonly { family: string; image: RegExp; data: RegExp }[] = [
   {
@@ -72,47 +73,18 @@ export function databaseNameIn(family: string | null, environment: ReadonlyMap<s
   return keys.flatMap((key) => environment.get(key) ?? [])[0] ?? (family === 'PostgreSQL' ? 'postgres' : undefined);
 }
 
-const ACME_CLIENT = /(?:^|[\s/_.-])(?:certbot|acme|lego|dehydrated|letsencrypt)(?:$|[\s_.-])/u;
-const JOB_NAME =
-  /(?:^|[_.-])(?:(?:db|pg)?backups?|restic|borg(?:matic)?|kopia|duplicati|duplicity|pgbackrest|barman|wal-?g|litestream|rclone|prune|(?:super)?cron(?:ic|d|jobs?)?|ofelia|scheduler?|(?:celery)?beat|workers?|queues?|jobs?|consumers?|mailer|sidekiq|celery|horizon|runner|watchtower|ddclient|ddns)\d*(?:$|[_.-])/u;
-const JOB_COMMAND =
-  /(?:^|[\s/])(?:crond?|cron\.sh|supercronic|sidekiq|(?:rq|celery)?worker|beat|horizon|(?:queue|schedule|jobs):(?:work|listen|run)|messenger:consume|restic|borg|wal-g)(?:\s|$)/u;
 const PROXY_IMAGE =
   /^(?:nginx(?:-unprivileged|-proxy(?:-manager)?)?|openresty|caddy(?:-docker-proxy)?|traefik|haproxy|envoy|swag|https-portal)$/u;
 
-const imageName = (image: string): string =>
-  image
-    .replace(/@.*/u, '')
-    .replace(/:[^/]*$/u, '')
-    .split('/')
-    .at(-1) ?? '';
-
-/** Returns true for a service that acts on the outside world by itself: a backup, cron, queue worker or ACME client. */
-export function isJob(service: {
-  name: string;
-  image: string;
-  command: readonly string[];
-  hasPorts: boolean;
-}): boolean {
-  const { name, image, command, hasPorts } = service;
-  const line = command.join(' ');
-  if (isProxy(image)) return false;
-  if (
-    ACME_CLIENT.test(name) ||
-    /certbot|acme-companion|acme\.sh|go-acme|letsencrypt/u.test(`${image} ${line.split(' ')[0] ?? ''}`)
-  )
-    return true;
-  if (hasPorts || /^(?:app|web|server|api|frontend|backend)$/u.test(name)) return false;
-  const usesClient = CLIENT_PROGRAM.test(line) && databaseFamily(image, []) !== null;
-  return JOB_NAME.test(name) || JOB_NAME.test(imageName(image)) || JOB_COMMAND.test(line) || usesClient;
-}
+export const callsDatabaseClient = (image: string, command: string): boolean =>
+  CLIENT_PROGRAM.test(command) && databaseFamily(image, []) !== null;
 
 export function fullImageName(name: string): string {
   const short = name.replace(/^(?:(?:index\.)?docker\.io\/)?(?:library\/)?/u, '');
   return /:[^/]+$/u.test(short) ? short : `${short}:latest`;
 }
 
-export const isProxy = (image: string): boolean => PROXY_IMAGE.test(imageName(image));
+export const isProxy = (image: string): boolean => PROXY_IMAGE.test(baseNameOf(image));
 
 export function isDataFolder(family: string | null, mount: string): boolean {
   return DATABASES.some((one) => one.family === family && one.data.test(mount));

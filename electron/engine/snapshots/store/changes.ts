@@ -204,7 +204,8 @@ function findUnnamed(
       host,
       named.length === 0 ? gaps : [],
       images.map(({ size: _, ...image }) => image),
-      workloads,
+      // A role is inferred, so a new version of Blackstart may change it while production stays the same.
+      workloads.map(({ role: _, ...workload }) => workload),
     ]),
   );
   const name = modelOf(after).texts.otherChange;

@@ -28,13 +28,13 @@ const SECRET_COLUMN = /passw|secret|token|hash|salt|crypt|key|mail/iu;
 /** An empty installation has these rows too. */
 const SEEDED_TABLE = /migration|version|schema|permission|role|locale|language|countr|currenc|content_?type/iu;
 
-const KNOWN_PAGES: Readonly<Record<string, (prefix: string, json: (value: string) => string) => string>> = {
-  Gitea: (prefix, json) =>
-    `SELECT ${json("concat('/', owner_name, '/', name)")}, ${json("coalesce(nullif(description, ''), name)")} FROM ${prefix}repository WHERE NOT is_private ORDER BY id LIMIT 3`,
-  // The installer creates the first three posts.
-  WordPress: (prefix, json) =>
-    `SELECT ${json("concat('/?p=', ID)")}, ${json('post_title')} FROM ${prefix}posts WHERE post_status = 'publish' AND post_type = 'post' AND post_password = '' ORDER BY ID <= 3, ID LIMIT 3`,
-};
+function selectKnownPages(tables: readonly string[], json: (value: string) => string): string | undefined {
+  const known = recogniseDatabase(tables, '');
+  const page = known?.application.health_page;
+  if (known === null || page === undefined) return undefined;
+  const from = page.from.replace(/(?<=^|\s)%/gu, known.prefix);
+  return `SELECT ${json(page.path)}, ${json(page.text)} FROM ${from} LIMIT 3`;
+}
 
 async function listTextColumns(dialect: SqlDialect, query: RestoredQuery) {
   const tables = (await listColumns(dialect, query).catch(unlessQueryFailed)) ?? new Map<string, never[]>();
@@ -67,8 +67,7 @@ export async function sampleDatabase(
     .toSorted((a, b) => Number(SHOWN_COLUMN.test(b.name)) - Number(SHOWN_COLUMN.test(a.name)))
     .slice(0, MAX_COLUMNS)
     .map(({ from, quoted }) => `SELECT ${json(quoted)} AS v FROM ${from} LIMIT ${ROWS_PER_COLUMN}`);
-  const known = recogniseDatabase(tables, '');
-  const select = KNOWN_PAGES[known?.application.name ?? '']?.(known?.prefix ?? '', json);
+  const select = selectKnownPages(tables, json);
   const rows = select === undefined ? null : await query(select).then(parseRows, unlessQueryFailed);
   const pages = (rows ?? []).map(([path = '', text = '']) => ({ path, text }));
   return { tables, texts: [...new Set(await askAll(selects, query))], pages };

@@ -6,6 +6,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { BackupProof } from '../../../../contract/prove.ts';
 import { SYSTEM_FILE } from '../../../runbooks/system-file/read-system.ts';
 import { findInstallation } from '../../../base/tool/installation.ts';
+import { APPLICATIONS } from '../../../applications/catalogue.ts';
 
 const SUFFIX = '.starter';
 const ALIASES = new Map([
@@ -67,15 +68,11 @@ export function readTemplate(typed: string): TemplateText {
   };
 }
 
+const APPLICATION_TEMPLATES = APPLICATIONS.flatMap(({ template }) => template ?? []);
+
 /** Application templates take precedence. Each is only offered for backup types that it supports. */
 const SIGNS: readonly { name: string; engines: readonly BackupEngine[]; tables: readonly RegExp[] }[] = [
-  { name: 'wordpress', engines: ['mysqldump'], tables: [/postmeta$/u, /term_taxonomy$/u] },
-  { name: 'wordpress', engines: ['tar'], tables: [/\bwp-content\b/u] },
-  { name: 'nextcloud', engines: ['mysqldump'], tables: [/filecache$/u, /appconfig$/u] },
-  { name: 'n8n', engines: ['sqlite', 'tar'], tables: [/workflow_entity$/u, /credentials_entity$/u] },
-  { name: 'n8n', engines: ['tar'], tables: [/\.n8n\b/u] },
-  { name: 'vaultwarden', engines: ['sqlite', 'tar'], tables: [/\bciphers$/u, /\busers_organizations$/u] },
-  { name: 'gitlab', engines: ['tar'], tables: [/^db\/?$/u, /^repositories(?:\/|$)/u] },
+  ...APPLICATION_TEMPLATES.flatMap(({ name, signs }) => signs.map((sign) => ({ name, ...sign }))),
   { name: 'compose', engines: ['tar'], tables: [/\bvolume-backups\b/u] },
   { name: 'mariadb', engines: ['mysqldump'], tables: [] },
   { name: 'postgres', engines: ['postgres-custom', 'postgres-plain'], tables: [] },
@@ -97,6 +94,7 @@ export function templateFor(proof: {
 /** Returns true if the template's `backup` parameter accepts this backup as is. */
 export function takesBackup({ name }: Template, { engine, layers, pattern }: BackupProof['backup']): boolean {
   if (!isAbsolute(pattern) || engine === 'sqlite') return false;
-  if (engine === 'tar') return name !== 'wordpress' && ['', 'gzip', 'zstd', 'xz', 'bzip2'].includes(layers.join());
+  const takesArchive = APPLICATION_TEMPLATES.find((template) => template.name === name)?.takes_archive ?? true;
+  if (engine === 'tar') return takesArchive && ['', 'gzip', 'zstd', 'xz', 'bzip2'].includes(layers.join());
   return layers.length === 0 || (engine !== 'postgres-custom' && layers.join() === 'gzip');
 }

@@ -4,7 +4,6 @@ import type { ComposeProject, Deployment, SnapshotGap, Workload } from '../../..
 import type { SnapshotSettings } from '../../../../contract/system.ts';
 import { parseEnvFile } from '../../../base/files/env-file.ts';
 import { entriesAt, listAt, textAt } from '../../../base/files/foreign-yaml.ts';
-import { dependenciesOf } from '../../../snapshots/compose-file/compose-model.ts';
 import { databaseNameIn } from '../../../snapshots/inventory/recognise.ts';
 import type { Reading } from '../../../snapshots/store/source.ts';
 import { findCertificates } from '../../../snapshots/sources/certificates.ts';
@@ -173,18 +172,13 @@ function runtimeOf({ settings, files, engine_version, profiles, subnets }: Proje
 }
 
 function workloadOf(
-  { name, role, container, image, imageName, user, ports, mounts, privileges }: RoledService,
-  { host, files }: ProjectState,
+  { name, role, container, image, imageName, user, ports, mounts, privileges, relations }: RoledService,
+  { host }: ProjectState,
 ): Workload {
-  // Without a host, a service is taken to run unless another one waits for it to exit.
-  const isOneShot = (): boolean =>
-    dependenciesOf([...files.model.services.values()].flat()).some(
-      (one) => one.name === name && one.condition === 'service_completed_successfully',
-    );
   return {
     name,
     role,
-    is_running: container?.State.Running ?? (host === null && !isOneShot()),
+    is_running: container?.State.Running ?? (host === null && !relations.isInitialiser),
     image: image === null ? null : { id: image.Id, name: imageName },
     user,
     ports,

@@ -7,7 +7,7 @@ import { joinWithAnd } from '../../../../contract/wording.ts';
 import { settingsOf } from '../../../snapshots/compose-file/compose-model.ts';
 import { readDeploymentFile, tryReadDeploymentFile } from '../../../base/files/foreign-yaml.ts';
 import { readProjectVariables } from '../../../snapshots/compose-file/env-files.ts';
-import { variablesIn } from '../../../snapshots/compose-file/variables.ts';
+import { findUnsetVariables } from '../../../snapshots/compose-file/variables.ts';
 import { withOverride } from '../../../snapshots/compose-file/override-file.ts';
 import { isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
 import type { Reading } from '../../../snapshots/store/source.ts';
@@ -96,21 +96,22 @@ function missingImage(
   ];
 }
 
-/** A name without a value under `environment` is optional, unless it is a secret. */
+/** The official database images do not initialise without these. */
+const SERVER_PASSWORD = /^(?:POSTGRES|(?:MYSQL|MARIADB)_ROOT)_PASSWORD$/u;
+
+/** A name without a value under `environment` is optional, because Compose leaves it out if it is not set. */
 function unsetVariables({ model, variables }: ProjectFiles, { name }: Service): SnapshotGap[] {
   const parts = model.services.get(name) ?? [];
-  const text = JSON.stringify(parts.map(({ value }) => value));
-  const passed = [...settingsOf(parts, 'environment')]
-    .filter(([key]) => isSecretVariable(key))
-    .map(([, one]) => one.text);
-  const unset = variablesIn(`${text} ${passed.join(' ')}`.replace(/\$\{\w+:?(?:-\}|\+)/gu, ''))
-    .filter((one) => !one.hasDefault && !variables.has(one.name))
-    .map((one) => one.name);
-  return [...Map.groupBy(new Set(unset), (one) => isSecretVariable(one))].map(([isSecret, all]) =>
-    gap(
+  const written = JSON.stringify(parts.map(({ value }) => value));
+  const passwords = [...settingsOf(parts, 'environment')].filter(([key]) => SERVER_PASSWORD.test(key));
+  const texts = [written, ...passwords.map(([, { text }]) => text)];
+  const unset = texts.flatMap((text) => findUnsetVariables(text, variables));
+  return [...Map.groupBy(unset, (variable) => isSecretVariable(variable.name))].map(([isSecret, group]) => {
+    const names = new Set(group.map((variable) => variable.name));
+    return gap(
       isSecret ? 'keys' : 'config',
-      isSecret || all.some((one) => text.includes(`\${${one}:?`) || text.includes(`\${${one}?`)) ? 'fail' : 'warn',
-      `The service ${name} uses ${joinWithAnd(all)}, which no file defines. Add production's value to .env next to the Compose file.`,
-    ),
-  );
+      isSecret || group.some(({ isRequired }) => isRequired) ? 'fail' : 'warn',
+      `The service ${name} uses ${joinWithAnd([...names])}, which no file defines. Add production's value to .env next to the Compose file.`,
+    );
+  });
 }

@@ -6,10 +6,12 @@ import { readServiceVariables } from '../../../snapshots/compose-file/env-files.
 import { hasGeneratedName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
 import { type ComposePart, lastList, portsOf, settingsOf } from '../../../snapshots/compose-file/compose-model.ts';
 import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { databaseFamily, isJob, isProxy, servedDatabase } from '../../../snapshots/inventory/recognise.ts';
+import { databaseFamily, isProxy, servedDatabase } from '../../../snapshots/inventory/recognise.ts';
 import type { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
 import { type Container, type Image, isSameImageName } from './inspect.ts';
 import { bytesOf, type ProjectFiles } from './project-files.ts';
+import { isJob, type ServiceSigns } from '../../../snapshots/inventory/jobs.ts';
+import { isContacted, isInitialiser } from '../../../snapshots/compose-file/service-relations.ts';
 
 /** `path` is where the content is on the host, if that is known. */
 export type ServiceMount = Workload['mounts'][number] & { path: string | null };
@@ -25,6 +27,7 @@ export interface Service extends Pick<Workload, 'name' | 'user' | 'ports' | 'pri
   ownCommand: string[];
   /** Without the variables that come from the image or the engine. */
   environment: Map<string, string>;
+  relations: { isInitialiser: boolean; isContacted: boolean };
 }
 
 const SET_BY_ENGINE =
@@ -61,7 +64,7 @@ export function declaredService(files: ProjectFiles, config: ConfigFiles, name: 
     imageName: imageNameOf(files, name),
     image,
     user: field('user'),
-    ports: sorted(portsOf(parts).flatMap((port) => expandPort(port, (text) => model.expand(text)))).slice(0, MAX_PORTS),
+    ports: sorted(portsOf(parts, (text) => model.expand(text)).flatMap(expandPort)).slice(0, MAX_PORTS),
     mounts: [...model.mountsOf(parts)].map(([target, { source: written, isNamed, isReadOnly }]) => {
       const source = isNamed && hasGeneratedName(written) ? '' : written;
       const isBind = !isNamed && source !== '';
@@ -79,6 +82,7 @@ export function declaredService(files: ProjectFiles, config: ConfigFiles, name: 
     }),
     command,
     ownCommand: command,
+    relations: { isInitialiser: isInitialiser(model, name), isContacted: isContacted(model, name) },
     environment: new Map([
       ...readServiceVariables(
         model.envFilesOf(parts).map(({ path, isRaw }) => ({ bytes: bytesOf(config, path), isRaw })),
@@ -99,7 +103,7 @@ export function runningService(files: ProjectFiles, declared: Service, container
   const ports = Object.entries(HostConfig.PortBindings).flatMap(([inner, bindings]) => {
     const [target = '', protocol = ''] = inner.split('/');
     return bindings.flatMap(({ HostIp, HostPort }) =>
-      expandPort({ address: HostIp, published: HostPort, target, protocol }, String),
+      expandPort({ address: HostIp, published: HostPort, target, protocol }),
     );
   });
   const mounts = (Mounts ?? []).flatMap(({ Type, Name, Source, Destination, RW }): ServiceMount[] => {
@@ -138,15 +142,13 @@ export function runningService(files: ProjectFiles, declared: Service, container
 const normalise = (path: string): string => posix.resolve('/', path);
 
 /** A range on both sides maps each port. A range only on the host's side lets the engine choose, like no port. */
-function expandPort(port: ReturnType<typeof portsOf>[number], expand: (text: string) => string): Workload['ports'] {
+function expandPort(port: ReturnType<typeof portsOf>[number]): Workload['ports'] {
   const [[from = 0, to = from] = [], [inner = 0, innerEnd = inner] = []] = [port.published, port.target].map((text) =>
-    expand(text)
-      .split('-')
-      .map((number) => (/^\d{1,5}$/u.test(number) ? Number(number) : 0)),
+    text.split('-').map((number) => (/^\d{1,5}$/u.test(number) ? Number(number) : 0)),
   );
   const isFixed = from > 0 && to - from === innerEnd - inner;
   return Array.from({ length: Math.min(innerEnd - inner + 1, MAX_PORTS) }, (_, offset) => ({
-    address: expand(port.address).replace(/^0\.0\.0\.0$/u, ''),
+    address: port.address.replace(/^0\.0\.0\.0$/u, ''),
     port: isFixed ? from + offset : 0,
     protocol: port.protocol === 'udp' ? 'udp' : 'tcp',
     inner_port: inner + offset,
@@ -172,8 +174,12 @@ export interface ServiceRole {
   family: string | null;
 }
 
+function signsOf({ name, imageName, ownCommand, ports, relations }: Service): ServiceSigns {
+  return { name, image: imageName, command: ownCommand, hasPorts: ports.length > 0, ...relations };
+}
+
 export function roleOf(service: Service, all: readonly Service[]): ServiceRole {
-  const { name, imageName: image, ownCommand, ports } = service;
+  const { name, imageName: image, ownCommand } = service;
   const isDatabaseImage = (one: Service): boolean => databaseFamily(one.imageName, []) !== null;
   const others = all.filter((other) => other !== service && isDatabaseImage(other)).flatMap(({ mounts }) => mounts);
   const written = service.mounts
@@ -182,8 +188,12 @@ export function roleOf(service: Service, all: readonly Service[]): ServiceRole {
       target,
       isShared: source !== '' && others.some((other) => other.source === source),
     }));
-  const family = servedDatabase(image, ownCommand, written);
-  const looksLikeJob = isJob({ name, image, command: family === null ? ownCommand : [], hasPorts: ports.length > 0 });
+  // An initialiser may use the server's image and volume, for example to set the owner of the files.
+  const isHelper =
+    service.relations.isInitialiser && ownCommand.length > 0 && written.every(({ isShared }) => isShared);
+  const family = isHelper ? null : servedDatabase(image, ownCommand, written);
+  const otherSigns = all.filter((other) => other !== service).map(signsOf);
+  const looksLikeJob = isJob({ ...signsOf(service), command: family === null ? ownCommand : [] }, otherSigns);
   // An image that is built on a database image inherits its data volume, even if it only makes backups.
   if (family !== null && (isDatabaseImage(service) || !looksLikeJob)) return { role: 'database', family };
   if (looksLikeJob) return { role: 'job', family: null };

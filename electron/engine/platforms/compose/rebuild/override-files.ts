@@ -11,24 +11,37 @@ import { serviceImages } from './images.ts';
 import { hasPostgres, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
 import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
 import { anonymousVolumes } from './resources.ts';
+import { isNamedInitialiser } from '../../../snapshots/compose-file/service-relations.ts';
 
-/** Returns what each of the project's files says about a service. */
-function definitionsOf(snapshot: Snapshot, files: OpenedSnapshot['files']): (name: string) => ComposePart[] {
+function modelOf(snapshot: Snapshot, files: OpenedSnapshot['files']): ComposeModel {
   const { folder, files: paths } = projectOf(snapshot);
   const read = (path: string): string =>
     Buffer.from(files.find((file) => file.path === path)?.content ?? []).toString('utf8');
   const parts = paths
     .filter((file) => !isGenerated(file))
     .flatMap((file) => parseDocuments(read(file)).documents.map((value) => ({ file, value, folder })));
-  const { services } = new ComposeModel(parts, { paths: posix, expand: (text) => text, read });
+  return new ComposeModel(parts, { paths: posix, expand: (text) => text, read });
+}
+
+/** Returns what each of the project's files says about a service. */
+function definitionsOf(snapshot: Snapshot, files: OpenedSnapshot['files']): (name: string) => ComposePart[] {
+  const { services } = modelOf(snapshot, files);
   return (name) => services.get(name) ?? [];
 }
 
-/** Returns the services that others wait for to exit, such as one that fills a volume. */
+/** Returns the initialisers, such as one that fills a volume. They have exited in production, but a new host needs them. */
 export function oneShotServices(snapshot: Snapshot, { files }: OpenedSnapshot, started: readonly string[]): string[] {
-  return dependenciesOf(started.flatMap(definitionsOf(snapshot, files)))
-    .filter(({ condition }) => condition === 'service_completed_successfully')
-    .map(({ name }) => name);
+  const model = modelOf(snapshot, files);
+  const needed = new Set([...model.services.keys()].filter((name) => isNamedInitialiser(model, name)));
+  // The loop also visits the services that it adds, because an initialiser may wait for another.
+  const waiting = new Set([...started, ...needed]);
+  for (const service of waiting)
+    for (const { name, condition } of dependenciesOf(model.services.get(service) ?? [])) {
+      if (condition !== 'service_completed_successfully') continue;
+      needed.add(name);
+      waiting.add(name);
+    }
+  return [...needed];
 }
 
 const ARCHIVING_OFF = ['-c', 'archive_mode=off'];

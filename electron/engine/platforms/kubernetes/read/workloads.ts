@@ -1,11 +1,12 @@
 /** Describes the objects of a namespace that start pods. */
 import type { Workload } from '../../../../contract/snapshot.ts';
 import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { databaseFamily, familyOf, isJob, isProxy, servedDatabase } from '../../../snapshots/inventory/recognise.ts';
+import { databaseFamily, familyOf, isProxy, servedDatabase } from '../../../snapshots/inventory/recognise.ts';
 import type { LiveObject } from './kubectl.ts';
 import { containersOf, idOf, isKind, type LiveObjects, selects, templateOf, textsAt } from './live-objects.ts';
 import { type Container, readContainer } from './pod-settings.ts';
 import { isSchedule } from './select-objects.ts';
+import { isJob } from '../../../snapshots/inventory/jobs.ts';
 
 export interface LiveWorkload {
   id: string;

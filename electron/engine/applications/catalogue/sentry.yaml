@@ -1,0 +1,6 @@
+name: Sentry
+documentation: https://github.com/getsentry/self-hosted
+detect:
+  images: [getsentry/sentry, sentry-self-hosted-local]
+port: 9000
+jobs: [uptime-checker]

@@ -1,0 +1,5 @@
+name: Umami
+documentation: https://github.com/umami-software/umami
+detect:
+  images: [umami]
+port: 3000
