@@ -1,4 +1,4 @@
-// @needs hosts, postgres, mariadb, age, restic, ssss, skopeo
+// @needs hosts, postgres, mariadb, age, restic, shellcheck, ssss, skopeo
 /** Types the commands of the recovery plan into bash, after the old site and the laptop are gone. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
@@ -21,7 +21,7 @@ import { startRegistry } from '../support/hosts/registry.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { ssssShares } from '../support/shares.ts';
 import { SAMPLE_KEY } from '../support/snapshots.ts';
-import { flatSteps, followSteps, stepsIn, writeStepFiles } from '../support/printed-steps.ts';
+import { flatSteps, followSteps, shellCheck, stepsIn, writeStepFiles } from '../support/printed-steps.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
 
@@ -48,6 +48,7 @@ async function loseLaptop(lab: HostLab, laptop: Laptop, env = {}) {
   const steps = stepsIn(laptop.folder, laptop.data);
   const packed = await laptop.run('kit', 'pack', kit, '--no-program');
   expect(existsSync(join(kit, 'MANIFEST')), packed.stdout + packed.stderr).toBe(true);
+  expect.soft(shellCheck(join(kit, 'rebuild'))).toBe('');
   rmSync(laptop.data, { recursive: true });
   const all = flatSteps(steps.procedures[0]);
   const inPlace = flatSteps(steps.procedures[1]);

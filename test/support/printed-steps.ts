@@ -1,5 +1,5 @@
 /** An operator who has a kit and types the printed commands into bash. Blackstart does not run. */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { globSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -11,6 +11,7 @@ import { rebuildPath } from '../../electron/engine/runbooks/kit/kit-layout.ts';
 import type { PrintedProcedure, PrintedStep } from '../../electron/engine/features/printed-steps/printed-step.ts';
 import { type SystemSteps, systemSteps } from '../../electron/engine/features/printed-steps/system-steps.ts';
 import { loadRunbook } from './load-runbook.ts';
+import { SAMPLE_KEY } from './snapshots.ts';
 
 /** Returns the steps of the runbooks in a folder. */
 export const stepsIn = (folder: string, dataDir: string, isLost = (): boolean => false): SystemSteps =>
@@ -28,9 +29,9 @@ export function stepsOf(runbooks: readonly Runbook[], dataDir: string, isLost = 
 export const flatSteps = (procedure: PrintedProcedure | undefined): PrintedStep[] =>
   procedure?.stages.flatMap(({ steps }) => steps) ?? [];
 
-/** Writes the files of a system that has no snapshot and no secrets. */
+/** Writes the files of a system, without encrypting those that end in `.age`. */
 export async function writeStepFiles(kit: string, system: string, steps: SystemSteps): Promise<void> {
-  for (const { name, bytes } of await steps.files('')) {
+  for (const { name, bytes } of await steps.files(SAMPLE_KEY)) {
     const path = join(kit, rebuildPath(system, name));
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, bytes);
@@ -49,12 +50,14 @@ interface Operator {
   env?: Readonly<Record<string, string>>;
   /** For the first command that prompts. */
   typed?: string;
+  /** The operator has pasted all commands, so a failure does not stop the next one. */
+  isPasted?: boolean;
 }
 
 /** Stops at the first command that fails. `output` has each command and what it printed. */
 export async function followSteps(
   steps: readonly PrintedStep[],
-  { folder, values, env = {}, typed = '' }: Operator,
+  { folder, values, env = {}, typed = '', isPasted = false }: Operator,
 ): Promise<{ isDone: boolean; output: string; home: string }> {
   const lines = steps.flatMap(({ commands, variables }) => [
     ...commands,
@@ -62,8 +65,9 @@ export async function followSteps(
   ]);
   const home = mkdtempSync(join(folder, 'operator-'));
   const shown = (line: string): string => `'$ ${line.replaceAll("'", String.raw`'\''`)}'`;
+  const stop = isPasted ? '' : '[ $? = 0 ] || exit 1\n';
   // `||` would turn off `set -e` inside the functions.
-  const script = lines.map((line) => `printf '%s\\n' ${shown(line)}\n${line}\n[ $? = 0 ] || exit 1\n`);
+  const script = lines.map((line) => `printf '%s\\n' ${shown(line)}\n${line}\n${stop}`);
   writeFileSync(join(home, 'typed.sh'), [START, ...script].join(''));
   const child = spawn('bash', ['typed.sh'], {
     cwd: home,
@@ -73,4 +77,12 @@ export async function followSteps(
   child.stdin.end(typed);
   const [output] = await Promise.all([text(child.stdout), once(child, 'close')]);
   return { isDone: child.exitCode === 0, output, home };
+}
+
+/** Returns ShellCheck's findings for the scripts in a folder. The test file must declare the need `shellcheck`. */
+export function shellCheck(folder: string): string {
+  const scripts = globSync('**/*.sh', { cwd: folder });
+  const { stdout, stderr, error } = spawnSync('shellcheck', ['--norc', ...scripts], { cwd: folder, encoding: 'utf8' });
+  if (error !== undefined) throw error;
+  return stdout + stderr;
 }

@@ -11,6 +11,13 @@ const START_SECONDS = 300;
 export const serverOfTask = ({ args, snapshot, system }: TaskContext): DatabaseServer | undefined =>
   findServer(snapshot(), system, args['place'] ?? '');
 
+/** An operator or a cloud provider does not let anyone turn archiving off. */
+export function isManagedServer(context: TaskContext): boolean {
+  const place = context.system.places?.[context.args['place'] ?? ''];
+  const isBesideCluster = isOnCluster(context.settings) && typeof place === 'object' && 'host' in place;
+  return isBesideCluster || serverOfTask(context)?.placement === 'operator';
+}
+
 export const waitForDatabase: RebuildTask = async (context) => {
   let state: string[] = [];
   const reason = await waitUntil(context, START_SECONDS, async () => {
@@ -21,12 +28,7 @@ export const waitForDatabase: RebuildTask = async (context) => {
   if (reason !== null) return { problem: `The server did not start within ${START_SECONDS / 60} minutes. ${reason}` };
   const [, archiveMode = 'off', hasArchiveCommand] = state;
   const name = context.args['place'] ?? '';
-  const place = context.system.places?.[name];
-  // An operator or a cloud provider does not let anyone turn archiving off.
-  const isManaged =
-    serverOfTask(context)?.placement === 'operator' ||
-    (isOnCluster(context.settings) && typeof place === 'object' && 'host' in place);
-  if (archiveMode !== 'off' && isManaged)
+  if (archiveMode !== 'off' && isManagedServer(context))
     context.print('Warning: WAL archiving is on. Make sure that this server does not write into the old backups.');
   else if (archiveMode !== 'off')
     return {

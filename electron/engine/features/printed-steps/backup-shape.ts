@@ -4,17 +4,14 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import type { StageRequest } from '../../../contract/stage-request.ts';
-import { FORMATS } from '../../backups/formats/formats.ts';
+import type { ManualStaging } from '../../databases/core/manual-staging.ts';
+import { FILES } from '../../backups/contents/content.ts';
+import { ENGINES, FORMATS } from '../../backups/formats/formats.ts';
 import { hasBackupName } from '../../backups/names/endings.ts';
 import type { Level } from '../../backups/plan/opened-path.ts';
-import type { LastLevel } from '../../backups/plan/plan-open.ts';
 import { RESTORE_TEST_ENDED, readRestoreTests } from '../../checks/restore-test/read-restore-tests.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { toWritablePattern } from '../system-plan/writable-text.ts';
-
-/** A level of a backup that is ready to be read. */
-export type OpenLevel = Omit<LastLevel, 'commands'>;
 
 export interface BackupShape {
   /** Matches all restore points. */
@@ -119,15 +116,12 @@ export function readShapes(journal: Pick<JournalReader, 'events' | 'blobs'>): Te
   return [...read.shapes.values()];
 }
 
-function engineOfName(name: string, into: StageRequest['into']): BackupEngine | undefined {
-  const [, ending = ''] = /\.(tar|tgz|zip|7z|sql|dump|pgdump|sqlite3?|db)(?:\.\w+)*$/iu.exec(name) ?? [];
-  const engines: Partial<Record<StageRequest['into'], Record<string, BackupEngine>>> = {
-    folder: { tar: 'tar', tgz: 'tar', zip: 'zip', '7z': '7z' },
-    postgres: { sql: 'postgres-plain', dump: 'postgres-custom', pgdump: 'postgres-custom' },
-    mysql: { sql: 'mysqldump' },
-    sqlite: { sqlite: 'sqlite', sqlite3: 'sqlite', db: 'sqlite', sql: 'sqlite-text' },
-  };
-  return engines[into]?.[ending.toLowerCase()];
+function engineOfName(name: string, { formats }: ManualStaging): BackupEngine | undefined {
+  const endings = /(?:\.\w+)*$/u.exec(name.toLowerCase())?.[0].split('.') ?? [];
+  const matches = endings.flatMap((ending) => ENGINES.filter((engine) => formats[engine]?.includes(ending)));
+  // A dump inside an archive cannot be found without a restore test.
+  const isArchive = endings.some((ending) => ['tar', 'tgz', 'zip', '7z'].includes(ending));
+  return matches.findLast((engine) => !isArchive || FORMATS[engine].content === FILES);
 }
 
 export function findTestedShape(
@@ -145,9 +139,9 @@ export function findTestedShape(
 /** Returns undefined if the name does not tell, or if it does not tell how the backup is encrypted. */
 export function guessShape(
   { at, engine: given, key }: { at: string; engine?: BackupEngine | undefined; key?: string | undefined },
-  into: StageRequest['into'],
+  staging: ManualStaging,
 ): BackupShape | undefined {
-  const engine = given ?? engineOfName(at, into);
+  const engine = given ?? engineOfName(at, staging);
   if (engine === undefined || (key !== undefined && !('repository' in FORMATS[engine]))) return undefined;
   const level = levelOfName(engine, at);
   return { pattern: at, level, parts: [], roots: [], databases: [], isChained: false, hasPrivateKey: false };

@@ -1,6 +1,6 @@
 /** The printed steps that mount a claim in a temporary pod. */
 import type { Step } from '../../../contract/runbook.ts';
-import { claimPodName, isClaim } from '../../runbooks/system-file/targets/claim.ts';
+import { claimPodName } from '../../runbooks/system-file/targets/claim.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { findClaimRestores } from '../../runbooks/system-file/rebuild/claim-dry-runs.ts';
 import { machineOf } from '../../runbooks/system-file/resolved-targets.ts';
@@ -58,19 +58,16 @@ export function dryRunClaimPods(procedure: Procedure, list: StepList, step: Step
   list.run(...new Set(volumes.map((volume) => procedure.line([...createPod(rebuild, volume), '--dry-run=server']))));
 }
 
-/** Mounts a claim in a temporary pod around the commands that `restore` adds. Other targets need nothing. */
-export function withClaimPod(procedure: Procedure, list: StepList, place: ResolvedTarget, restore: () => void): void {
-  const volume = machineOf(place);
-  if (volume === null || !isClaim(volume)) return restore();
+/** Returns the lines that stand in for the task `claim-pod`. */
+export function mountClaim(procedure: Procedure, list: StepList, place: ResolvedTarget): string[] {
+  const volume = machineOf(place) ?? place;
   const rebuild = requireSnapshot(procedure);
   const pod = `pod/${claimPodName(claimOf(procedure, volume))}`;
   list.say(
-    "claim_pod mounts the claim in a temporary pod. If the namespace refuses root, it runs as the workload's user, who then owns all files. In that case, ignore errors about the owner, mode or time of the claim's top folder.",
+    "The claim is mounted in a temporary pod. If the namespace refuses root, it runs as the workload's user, who then owns all files.",
   );
-  list.run(
+  return [
     procedure.line(createPod(rebuild, volume)),
     procedure.line(kubectl(rebuild, 'wait', pod, '--for=condition=Ready', '--timeout=10m')),
-  );
-  restore();
-  list.run(procedure.line(kubectl(rebuild, 'delete', pod)));
+  ];
 }

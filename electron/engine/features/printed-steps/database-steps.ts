@@ -1,61 +1,80 @@
-/** The commands that wait for the database servers of a rebuild, and that create their accounts. */
-import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
+/** Prints the actions that prepare the database servers of a rebuild. */
+import type { StepAction } from '../../../contract/step.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { isManagedServer } from '../../rebuild/database-tasks.ts';
+import { databaseActions, listDatabaseServers } from '../../runbooks/system-file/rebuild/database-actions.ts';
+import type { RebuildSite } from '../../runbooks/system-file/rebuild/rebuild-target.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
-import { findServer } from '../../runbooks/system-file/rebuild/data-of-target.ts';
-import { listDatabaseServers, stateQuery } from '../../runbooks/system-file/rebuild/database-actions.ts';
-import { STOP_ON_ERROR } from './database-scripts.ts';
-import { mysqlClientOf } from './load-database.ts';
-import { type Rebuild, Recorder } from './recorder.ts';
-import { failWith, quoteAll, toIdentifier } from './shell-syntax.ts';
+import { ActionValues } from './action-values.ts';
+import { ActionPrinter, type Substitutes } from './print-actions.ts';
 import type { StepList } from './printed-step.ts';
+import { PrintingPlacer } from './printing-placer.ts';
+import { offlineContext, type Rebuild, Recorder } from './recorder.ts';
+import { quote, toIdentifier } from './shell-syntax.ts';
+
+const WAIT_FOR_SERVER = scriptFile(new URL('./wait-for-server.sh', import.meta.url));
+const IS_READY = 'The database server is ready.';
 
 export const databasesOf = ({ procedure, settings }: Rebuild): ResolvedTarget[] =>
   listDatabaseServers(procedure.scene, settings.on);
 
-const isPostgres = ({ definition }: ResolvedTarget): boolean => kindOf(definition) === 'postgres';
-
-const ARCHIVING_IS_ON =
-  'WAL archiving is on, so this server can write into the old backups. Set archive_mode=off, restart the server and repeat this command.';
-
-export function addWait(rebuild: Rebuild, list: StepList): void {
-  const { procedure, snapshot, system } = rebuild;
-  const places = databasesOf(rebuild);
-  for (const place of places) {
-    const { name, parent, behaviour } = place;
-    const isInContainer = parent !== null && ['pod', 'container'].includes(kindOf(parent.definition));
-    const query = behaviour.ask?.([stateQuery(isPostgres(place) ? 'postgres' : 'mysql', isInContainer)]) ?? [];
-    const anywhere = isPostgres(place) ? '--dbname=postgres' : '--database=information_schema';
-    const ask = `${quoteAll(procedure.targets.on(place, [...query, anywhere]))} </dev/null`;
-    // An operator or a cloud provider does not let anyone turn archiving off.
-    const isManaged =
-      findServer(snapshot, system, name)?.placement === 'operator' ||
-      (snapshot.runtime.kind === 'kubernetes' && behaviour.fields['host'] !== undefined);
-    if (isManaged) list.say(`Make sure that the server of ${name} does not write into the old backups.`);
-    const lines = [
-      '_tries=0',
-      `until _state=$(${ask} 2>/dev/null) && [ "\${_state%%|*}" = t ]; do`,
-      `  [ $((_tries += 1)) -lt 150 ] || { ${ask} || true; ${failWith('The server did not start.')}; }`,
-      '  sleep 2',
-      'done',
-      ...(isManaged ? [] : [`case $_state in 't|on|'* | 't|always|'*) ${failWith(ARCHIVING_IS_ON)} ;; esac`]),
-      "echo 'The database server is up.'",
-    ];
-    list.run(procedure.define(`wait_for_${toIdentifier(name)}`, () => lines));
-  }
-  if (places.length > 0) list.expect('“The database server is up.”, and no error.');
+function actionsOf(rebuild: Rebuild, place: ResolvedTarget): ReturnType<typeof databaseActions> {
+  const { procedure, system, settings } = rebuild;
+  const placer = new PrintingPlacer(procedure, settings.on);
+  const host = placer.place();
+  const site: RebuildSite = {
+    system,
+    host,
+    placer,
+    databases: databasesOf(rebuild),
+    there: (argv) => placer.at(host, argv),
+  };
+  return databaseActions(site, place);
 }
 
-export function addAccounts(rebuild: Rebuild, list: StepList): void {
+function substitutesOf(rebuild: Rebuild, list: StepList, place: ResolvedTarget): Substitutes {
   const { procedure } = rebuild;
-  for (const place of databasesOf(rebuild)) {
-    const print = procedure.secretFile(`${place.name}-accounts.sql`, async (open) => {
-      const task = { name: 'database-accounts', args: { place: place.name } };
-      const [sql] = await new Recorder(rebuild, open).inputsOf(task);
-      return Buffer.concat([Buffer.from(isPostgres(place) ? `${STOP_ON_ERROR}\n` : ''), sql ?? Buffer.alloc(0)]);
+  const args = { place: place.name };
+  const wait = (command: string): string[] => {
+    const isManaged = isManagedServer(offlineContext(rebuild, { args }));
+    if (isManaged) list.say(`Make sure that the server of ${place.name} does not write into the old backups.`);
+    procedure.include(WAIT_FOR_SERVER);
+    return [`_wait_for_server ${isManaged} ${command}`];
+  };
+  const accounts = (command: string): string[] => {
+    const decrypt = procedure.secretFile(`${place.name}-accounts.sql`, async (open) => {
+      const inputs = await new Recorder(rebuild, open).inputsOf({ name: 'database-accounts', args });
+      return Buffer.concat(inputs.filter((input) => input !== null));
     });
-    const client = isPostgres(place)
-      ? ['psql', '-Xq', '-d', 'postgres']
-      : [mysqlClientOf(place), '-D', 'information_schema'];
-    list.run(procedure.line({ pipe: [print, procedure.targets.on(place, client)] }));
-  }
+    return [`${procedure.line(decrypt)} | ${command} > /dev/null`];
+  };
+  return { tasks: { 'database-up': wait, 'database-accounts': accounts } };
+}
+
+function addFunctions(
+  rebuild: Rebuild,
+  list: StepList,
+  verb: string,
+  select: (actions: ReturnType<typeof databaseActions>) => StepAction[],
+): void {
+  const { procedure } = rebuild;
+  const names = databasesOf(rebuild).flatMap((place) => {
+    const actions = select(actionsOf(rebuild, place));
+    if (actions.length === 0) return [];
+    const name = `${verb}_${toIdentifier(place.name)}`;
+    const values = new ActionValues(procedure.values, name);
+    const lines = new ActionPrinter(procedure, values, substitutesOf(rebuild, list, place)).print(actions);
+    return procedure.define(name, () => [...lines, `echo ${quote(IS_READY)}`]);
+  });
+  if (names.length > 0) list.run(...names).expect(`“${IS_READY}”`);
+}
+
+/** @throws NoPrintedCommand */
+export function addPreparation(rebuild: Rebuild, list: StepList): void {
+  addFunctions(rebuild, list, 'prepare', (actions) => Object.values(actions).flat());
+}
+
+/** @throws NoPrintedCommand */
+export function addAccounts(rebuild: Rebuild, list: StepList): void {
+  addFunctions(rebuild, list, 'apply_accounts', ({ accounts }) => [accounts].flat());
 }

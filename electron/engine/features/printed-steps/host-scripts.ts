@@ -107,7 +107,7 @@ export class HostScripts {
       ...ownersByName(rebuild, files),
       ...wrapped.map((service) => {
         const mark = archivingMark(service);
-        const advice = `A wrapper starts PostgreSQL in ${service}, and could write into the old WAL archive. On the server, turn archiving off in the wrapper, or set another command in ${file}. Then delete the line "${mark}" from that file, and repeat this command.`;
+        const advice = `A wrapper starts the database server in ${service}, and could write into the old WAL archive. On the server, turn archiving off in the wrapper, or set another command in ${file}. Then delete the line "${mark}" from that file, and repeat this command.`;
         return `! ${quoteAll(['grep', '-qxF', mark, file])} || ${failWith(advice)}`;
       }),
       `echo ${quote(IS_INSTALLED)}`,

@@ -3,21 +3,28 @@ import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
-import type { StageRequest } from '../../../contract/stage-request.ts';
 import type { Backup } from '../../../contract/system.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { repositoryOf } from '../../backups/formats/formats.ts';
 import type { Level } from '../../backups/plan/opened-path.ts';
-import { type LastLevel, planOpen, unpack } from '../../backups/plan/plan-open.ts';
+import {
+  type LastLevel,
+  type OpenLevel,
+  planOpen,
+  unpack,
+  unpackOnly,
+  unpacksToFile,
+} from '../../backups/plan/plan-open.ts';
 import { awsCommand, rcloneTarget, sshArguments } from '../../backups/commands/fetch-commands.ts';
 import { hasAgeIdentity } from '../../backups/commands/layer-commands.ts';
 import type { StockCommand } from '../../backups/commands/stock-command.ts';
 import { KIT_PATHS, storeOf } from '../../runbooks/kit/kit-layout.ts';
 import { isDataFolder } from '../system-plan/offer-parts.ts';
-import { type BackupShape, findTestedShape, guessShape, type OpenLevel } from './backup-shape.ts';
+import { listPhysicalBackups, replayLog, unpackPhysicalBackup } from '../../backups/plan/physical-backups.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import type { ManualStaging } from '../../databases/core/manual-staging.ts';
+import { type BackupShape, findTestedShape, guessShape } from './backup-shape.ts';
 import { printStorageSecret } from './kit-secrets.ts';
-import { listPhysicalBackups, unpackPhysicalBackup } from './physical-postgres.ts';
-import { IS_REPLAYED, REPLAY_WAL } from './postgres-scripts.ts';
 import type { Procedure } from './procedure.ts';
 import {
   hasVariable,
@@ -31,6 +38,8 @@ import {
   variable,
 } from './shell-syntax.ts';
 import { NoPrintedCommand, StepList } from './printed-step.ts';
+
+const UNPACK_FUNCTIONS = scriptFile(new URL('./unpack-functions.sh', import.meta.url));
 
 /** What the commands of the formats write where a credential belongs. */
 const CREDENTIALS = new Map([
@@ -63,7 +72,7 @@ export class BackupOpener {
   readonly #selected: string;
 
   /** @throws NoPrintedCommand if the format is unknown */
-  constructor(procedure: Procedure, name: string, into: StageRequest['into']) {
+  constructor(procedure: Procedure, name: string, staging: ManualStaging) {
     const { values, system, runbook, facts } = procedure;
     const backup = system?.backups?.[name] ?? { at: '' };
     const fill = (text = ''): string | undefined => values.fill(text) || undefined;
@@ -75,7 +84,7 @@ export class BackupOpener {
     const reachable = (path: string, what = name): string =>
       facts.isLost(path) ? askForRestorePoint(procedure, what, path) : path;
     const tested = findTestedShape(facts.shapes, { at, stanza });
-    const shape = tested ?? guessShape({ ...backup, at }, into);
+    const shape = tested ?? guessShape({ ...backup, at }, staging);
     if (shape === undefined)
       throw new NoPrintedCommand(
         `The format of the backup at ${showWord(reachable(at))} is unknown, because it had no restore test when this plan was made. Restore it with the tool that created it. To get the commands, run blackstart prove on it, and make a new plan.`,
@@ -133,15 +142,17 @@ export class BackupOpener {
     if (level.engine === 'folder') return places.input.file;
     const folder = `${this.#procedure.runbook.front.system}-${this.#name}${depth === 0 ? '' : `-${depth}`}`;
     if (isDataFolder(level.engine)) return this.#recover(list, { level, places }, folder);
-    const commands = unpack(level, { ...places, folder, database: `${folder}.db` })
-      // The server belongs on the target.
-      .filter((command) => !('run' in command) || command.run?.[0] !== 'redis-server');
-    const lines = this.#lines(commands.map((command) => this.#adapt(command)));
+    const result = unpacksToFile(level) ? `${folder}.db` : folder;
+    const commands = unpackOnly(level, { ...places, folder, database: `${folder}.db` });
+    const lines = this.#lines(commands.map((command) => this.#adapt(command))).map((line) =>
+      /^(?:#|export|mkdir) /u.test(line) ? line : `${line} || discard ${quote(result)}`,
+    );
+    if (level.engine === 'tar') lines.push(`check_tar ${quote(result)}`);
+    this.#procedure.include(UNPACK_FUNCTIONS);
     if (this.shape.isChained && depth === 0)
       list.say(
-        `This backup can be incremental. Set ${this.#selected} to the last full backup first. Then repeat the commands up to the one that unpacks it, except rm, for each later backup up to the restore point, oldest first.`,
+        `This backup can be incremental. Set ${this.#selected} to the last full backup first. Then repeat the commands that fetch, unpack and check it, except rm, for each later backup up to the restore point, oldest first.`,
       );
-    const result = isFile(level) ? `${folder}.db` : folder;
     const isRun = this.#once(list, [`rm -rf ${quote(result)}`, ...lines]);
     if (isRun && level.engine === 'restic') list.expect('restic reports what it restores and verifies.');
     return result;
@@ -151,26 +162,15 @@ export class BackupOpener {
   #recover(list: StepList, opened: OpenLevel, folder: string): string {
     const procedure = this.#procedure;
     const { at, wal } = this.#source;
-    const { engine } = opened.level;
-    const replay = procedure.line([procedure.define('replay_wal', () => REPLAY_WAL), folder]);
+    const replay = replayLog(procedure, opened, { folder, isLocal: storeOf(at) === null });
     const isElsewhere = wal !== undefined && JSON.stringify(storeOf(wal)) !== JSON.stringify(storeOf(at));
     const lines = [
       ...(isElsewhere ? this.#login('wal') : []),
       `rm -rf ${quote(folder)}`,
       ...this.#lines(unpackPhysicalBackup(procedure, opened, folder)),
-      replay,
+      procedure.line(replay.run),
     ];
-    if (!this.#once(list, lines)) return folder;
-    list.say(
-      `replay_wal runs a temporary server on this computer, as the account postgres${engine === 'pgbackrest' && storeOf(at) === null ? ', which must be able to read the repository' : ''}. Install the PostgreSQL server of production's major version first. If it fails, start again at rm. These commands do not restore tablespaces.`,
-    );
-    if (wal !== undefined || engine !== 'postgres-files')
-      list.say(
-        `It replays the whole WAL archive. To stop earlier, add a time, as in: ${replay} '2030-01-31 02:00:00+00'`,
-      );
-    list.expect(
-      `The messages of the backup tool, the time of the last replayed transaction if there is one, and “${IS_REPLAYED}” Check that time, because recovery also ends at a WAL file that is missing.`,
-    );
+    if (this.#once(list, lines)) list.say(...replay.text).expect(replay.expect);
     return folder;
   }
 
@@ -194,7 +194,7 @@ export class BackupOpener {
       // The format takes a path that starts with a variable for a relative one.
       const absolute = (word: string): string => (word.startsWith(`../${this.#source.at}`) ? word.slice(3) : word);
       if (argv[0] === 'borg') return argv.map(absolute).toSpliced(2, 0, '--numeric-ids');
-      return argv[0] === 'tar' ? [...argv, '--numeric-owner', ...incremental] : argv;
+      return argv[0] === 'tar' ? [...argv, '--numeric-owner', '-vR', '--index-file=tar.log', ...incremental] : argv;
     };
     const { run, pipe } = command;
     return { ...command, ...(run && { run: adapt(run) }), ...(pipe && { pipe: pipe.map(adapt) }) };
@@ -361,9 +361,6 @@ function askForRestorePoint({ values }: Procedure, backup: string, path: string)
   values.asked.set(name, { name, meaning, example: null });
   return `${variable(name)}${rest}`;
 }
-
-/** These formats restore to one SQLite file. */
-const isFile = ({ engine }: Level): boolean => ['sqlite', 'sqlite-text', 'litestream'].includes(engine);
 
 /** Takes the options for the repository from the format's restore command. */
 function listRepository({ level, places }: OpenLevel): StockCommand {

@@ -101,3 +101,7 @@ export class StepList {
 export class NoPrintedCommand extends Error {
   override readonly name = 'NoPrintedCommand';
 }
+
+/** @param feature A noun phrase. */
+export const unprintable = (feature: string): NoPrintedCommand =>
+  new NoPrintedCommand(`Only Blackstart can run this step, because it uses ${feature}. Perform it manually.`);

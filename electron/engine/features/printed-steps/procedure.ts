@@ -10,7 +10,7 @@ import type { OpenedSnapshot } from '../../snapshots/store/source.ts';
 import type { SnapshotStore } from '../../snapshots/store/store.ts';
 import type { TestedShape } from './backup-shape.ts';
 import { RunbookValues } from './runbook-values.ts';
-import { FILES, KEY, quote, showWord, variable } from './shell-syntax.ts';
+import { FILES, KEY, PWD, quote, scriptHeader, showWord, variable } from './shell-syntax.ts';
 import type { PrintedFile, PrintedStep } from './printed-step.ts';
 import { Targets } from './targets.ts';
 
@@ -56,6 +56,7 @@ export class Procedure {
   readonly scene: ResolvedTargets;
   readonly values: RunbookValues;
   readonly targets: Targets;
+  readonly pwd = PWD;
   /** The steps that select a restore point, keyed by backup. They come before anything is stopped. */
   readonly selections = new Map<string, PrintedStep[]>();
   /** Lines that unpack a backup, and need not be repeated for its other targets. */
@@ -63,6 +64,7 @@ export class Procedure {
   readonly #programs = new Set<string>();
   readonly #files = new Map<string, Generated<string | Uint8Array>>();
   readonly #functions = new Map<string, Generated<string[]>>();
+  readonly #libraries = new Set<string>();
 
   constructor(runbook: Runbook, facts: SystemFacts) {
     this.runbook = runbook;
@@ -101,6 +103,22 @@ export class Procedure {
     return `${FILES}/${name}`;
   }
 
+  /** Adds a bash script to the kit, and returns its path as a word. */
+  scriptFile(name: string, text: string): string {
+    return this.file(name, () => `${scriptHeader('bash')}\n${text}\n`);
+  }
+
+  /** Defines a shell function that runs a command of a script in the kit, and returns its name. */
+  defineCommand(script: { name: string; text: string }, command: string): string {
+    const path = this.scriptFile(script.name, script.text);
+    return this.define(command, () => [`bash ${quote(path)} ${command} "$@"`]);
+  }
+
+  /** Adds a script that only defines shell functions. */
+  include(library: string): void {
+    this.#libraries.add(library);
+  }
+
   /** Adds an encrypted file to the kit, and returns the command that prints it. */
   secretFile(name: string, content: Generated<string | Uint8Array>): string[] {
     return decrypt(this.file(`${name}.age`, content));
@@ -123,12 +141,16 @@ export class Procedure {
     if (!this.hasFiles) return [];
     const { id } = this.runbook.front;
     const definitions = [
+      scriptHeader('bash'),
       `# Shell functions for the steps of ${id} in the recovery plan.`,
       ...(variables.length === 0 ? [] : [`unset ${variables.join(' ')}`]),
+      ...this.#libraries,
       ...this.targets.definitions(),
     ];
     for (const [name, lines] of this.#functions)
-      definitions.push([`${name}() (`, ...['set -e', ...(await lines(open))].map((one) => `  ${one}`), ')'].join('\n'));
+      definitions.push(
+        [`${name}() (`, ...['set -e', ...(await lines(open))].map((line) => line && `  ${line}`), ')'].join('\n'),
+      );
     const files = [{ name: `${id}/${FUNCTIONS_FILE}`, bytes: Buffer.from(`${definitions.join('\n\n')}\n`) }];
     for (const [name, content] of this.#files) {
       files.push({ name: `${id}/${name}`, bytes: Buffer.from(await content(open)) });

@@ -7,7 +7,7 @@ import { describePlace } from '../../runbooks/system-file/resolved-targets.ts';
 import { hostNames } from '../../rebuild/on-host.ts';
 import { changesSinceAccepted } from '../../rebuild/select-snapshot.ts';
 import { ClusterSteps } from './cluster-steps.ts';
-import { addAccounts, addWait, databasesOf } from './database-steps.ts';
+import { addAccounts, addPreparation, databasesOf } from './database-steps.ts';
 import { addRebuildHealthCheck } from './health-check.ts';
 import { HostSteps } from './host-steps.ts';
 import type { Procedure } from './procedure.ts';
@@ -47,8 +47,7 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
       return list.steps;
     case 'start-database':
       site.startDatabase(list);
-      addWait(rebuild, list);
-      addAccounts(rebuild, list);
+      addPreparation(rebuild, list);
       return list.steps;
     case 'verify-data':
       // Only Blackstart can sample the restored data. The health check and the cutover ask a person to look instead.

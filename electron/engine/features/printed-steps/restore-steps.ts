@@ -1,28 +1,29 @@
-/** The commands of a `restore` step. */
+/** The commands of a `restore` step on paper. They open the backup, and pass it to the kit's function. */
 import { posix } from 'node:path';
 import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import type { WrittenStepOf } from '../../../contract/written-step.ts';
-import { FILES, MONGO_COLLECTIONS } from '../../backups/contents/content.ts';
+import { FILES } from '../../backups/contents/content.ts';
 import { hasSystemDumpName } from '../../backups/contents/system-dumps.ts';
-import { FORMATS } from '../../backups/formats/formats.ts';
+import { ENGINES, FORMATS } from '../../backups/formats/formats.ts';
 import { matchesPath } from '../../backups/names/selection.ts';
 import type { Level } from '../../backups/plan/opened-path.ts';
-import { applies, directTarget } from '../../backups/commands/load-commands.ts';
-import { feed, type PrintedInput } from '../../backups/commands/stock-command.ts';
-import { fillTemplate } from '../../runbooks/format/template.ts';
-import { isClaim } from '../../runbooks/system-file/targets/claim.ts';
-import { machineOf } from '../../runbooks/system-file/resolved-targets.ts';
-import { planLoad } from '../../databases/plan-load.ts';
-import { NOTHING_REPLACED } from '../../databases/core/require-empty.ts';
-import { databaseKindOf, isDataFolder, patternOfPart, toOnly } from '../system-plan/offer-parts.ts';
-import { levelOfName, type OpenLevel } from './backup-shape.ts';
-import { withClaimPod } from './claim-pods.ts';
-import { loadDatabase, type Restore } from './load-database.ts';
+import type { PrintedInput } from '../../backups/commands/stock-command.ts';
+import { manualStagingOf } from '../../databases/plan-load.ts';
+import { isDataFolder, patternOfPart, toOnly } from '../system-plan/offer-parts.ts';
+import { DATA_DIRECTORY_NOTE, dumpDatabase, manualDumpCommand } from '../../backups/plan/physical-backups.ts';
+import { type OpenLevel, unpacksToFile } from '../../backups/plan/plan-open.ts';
+import { defineRestore, IS_RESTORED, type Restore } from './restore-function.ts';
+import { levelOfName } from './backup-shape.ts';
 import { BackupOpener } from './open-backup.ts';
 import type { Procedure } from './procedure.ts';
-import { isPattern, quote, quoteAll, quotePattern, showWord, toIdentifier, variable } from './shell-syntax.ts';
+import { isPattern, quote, quotePattern, showWord, variable } from './shell-syntax.ts';
 import { NoPrintedCommand, type StepList } from './printed-step.ts';
+
+/** The file or folder that the stage script reads. */
+type OpenedBackup = PrintedInput & { hasOwners?: boolean };
+
+const atPath = (file: string): OpenedBackup => ({ file, stages: [] });
 
 /** A nested backup, with the archives that contain it. */
 interface Part {
@@ -39,18 +40,26 @@ export function addRestore(
 ): void {
   const { values, scene } = procedure;
   const place = scene.place(step.on);
-  const { database, path, owner = '' } = place.behaviour.fields;
-  const opener = new BackupOpener(procedure, step.backup, request.into);
-  const target = values.fill(database ?? path ?? '');
-  const short = step.id.replace(/^restore-/u, '');
-  const label = procedure.runbook.steps.some(({ id }) => id === short) ? step.id : short;
-  const restore = { procedure, list, opener, place, target, owner: values.fill(owner), label, request };
+  const staging = manualStagingOf(request.into);
+  const opener = new BackupOpener(procedure, step.backup, staging);
+  const restore = { procedure, list, opener, step, request, staging, place, target: values.fill(request.target) };
   const only = values.fill(request.backup.only ?? '').replace(/^\.?\/+(?=.)|\/+$/gu, '');
-  if (request.into === 'folder') return withClaimPod(procedure, list, place, () => restoreFiles(restore, only));
-  const { opened, depth } = openDatabase(restore, only);
-  if (request.into !== 'sqlite') return loadDatabase(restore, opened, depth);
-  const input = { file: opener.unpack(list, opened, depth), stages: [] };
-  withClaimPod(procedure, list, place, () => replaceFiles(restore, input, 'files'));
+  const {
+    file,
+    stages,
+    hasOwners = true,
+  } = request.into === 'folder' ? openFiles(restore, only) : openDump(restore, only);
+  const name = defineRestore(restore, hasOwners);
+  const existing = request.replace === false ? 'refuses to replace data' : 'keeps the previous data';
+  list.say(
+    `${name} reads the whole backup before it changes anything, and ${existing}.${request.into === 'folder' ? '' : ' It does not compare row counts.'} Without the kit, ${staging.withoutKit}.`,
+  );
+  if (stages.length === 0) list.run(procedure.line([name, file]));
+  else {
+    // In a pipe, the restore could not see that an earlier program has failed. The subshell makes bash report that.
+    list.run(`(${procedure.line({ pipe: stages, stdout: 'dump.tmp' })} && ${name} dump.tmp)`);
+  }
+  list.expect(`The last line is “${IS_RESTORED}”`);
 }
 
 function listParts(nodes: readonly RestoreTestNode[], above: Part = { path: '', way: [] }): Part[] {
@@ -71,8 +80,8 @@ function choosePath(list: StepList, folder: string, name: string): string {
   if (!isPattern(name)) return posix.join(folder, name);
   list.say('If ls prints several paths, the one that was modified last is used.');
   // Names only break ties, because dates such as 30-11-2026 and rotation numbers do not sort by time.
-  const pickLatest = 'PART= && while IFS= read -r found; do [ "$PART" -nt "$found" ] || PART=$found; done < found.txt';
-  list.run(`ls -d ${quote(folder)}/${quotePattern(name)} | sort -V | tee found.txt && ${pickLatest}`);
+  const pickLatest = 'while IFS= read -r found; do [ "$PART" -nt "$found" ] || PART=$found; done < found.txt';
+  list.run(`PART=; ls -d ${quote(folder)}/${quotePattern(name)} | sort -V | tee found.txt && ${pickLatest}`);
   return variable('PART');
 }
 
@@ -83,12 +92,11 @@ function descend({ list, opener }: Restore, way: readonly Level[]): OpenLevel {
   );
 }
 
-function openDatabase(restore: Restore, only: string): { opened: OpenLevel; depth: number } {
-  const { opener, request, target } = restore;
-  const fits = ({ engine }: Level): boolean =>
-    request.into === 'mongodb'
-      ? FORMATS[engine].content === MONGO_COLLECTIONS
-      : databaseKindOf(engine) === request.into;
+function findDatabase(restore: Restore, only: string): { opened: OpenLevel; depth: number } {
+  const { opener, staging, target } = restore;
+  const kindOf = (engine: Level['engine']): object => FORMATS[engine].content.dialect ?? FORMATS[engine].content;
+  const kinds = new Set(ENGINES.filter((engine) => engine in staging.formats).map(kindOf));
+  const fits = ({ engine }: Level): boolean => kinds.has(kindOf(engine));
   if (fits(opener.shape.level)) return { opened: descend(restore, []), depth: 0 };
   const all = listParts(opener.shape.parts).filter(
     ({ path, way }) => way.slice(-1).every(fits) && (['', '.'].includes(only) || matchesPath(only, path)),
@@ -106,7 +114,55 @@ function openDatabase(restore: Restore, only: string): { opened: OpenLevel; dept
   return { opened: descend(restore, part.way), depth: part.way.length };
 }
 
-function restoreFiles(restore: Restore, only: string): void {
+/** @throws NoPrintedCommand */
+function openDump(restore: Restore, only: string): OpenedBackup {
+  const { list, opener, staging, request } = restore;
+  const { opened, depth } = findDatabase(restore, only);
+  const { level, places } = opened;
+  if (level.engine in staging.formats) {
+    const converted = level.isFolder ? FORMATS[level.engine].stockDump?.(places) : undefined;
+    return converted?.input ?? places.input;
+  }
+  if (unpacksToFile(level)) return atPath(opener.unpack(list, opened, depth));
+  if (request.all_databases === true)
+    throw new NoPrintedCommand(
+      'Copy the backup to the new database server, and restore it with the tool that created it.',
+    );
+  return dumpFromFiles(restore, opened, depth);
+}
+
+/**
+ * A physical backup is not a dump, and cannot be loaded into a server that runs.
+ * @throws NoPrintedCommand
+ */
+function dumpFromFiles(
+  { procedure, list, opener, place, target }: Restore,
+  opened: OpenLevel,
+  depth: number,
+): OpenedBackup {
+  const name = opener.database ?? target;
+  const { engine } = opened.level;
+  if (isDataFolder(engine)) {
+    const folder = opener.unpack(list, opened, depth);
+    const user = procedure.values.fill(place.behaviour.fields['user'] ?? '');
+    list.say(`The last command starts that server again, and dumps the database ${showWord(name)} from it.`);
+    return { file: folder, stages: [dumpDatabase(procedure, folder, user, name)] };
+  }
+  const command = manualDumpCommand(opened);
+  if (command === null)
+    throw new NoPrintedCommand(
+      `Load the database ${showWord(name)} from this ${engine} backup with the tool that created it.`,
+    );
+  list.say(
+    `This backup is not a dump. After these commands, start a temporary server of the same major version on its files, as an account other than root. Wait until it has recovered, and dump the database ${showWord(name)} from it with ${command}.`,
+  );
+  opener.unpack(list, opened, depth);
+  list.ask('DUMP', 'the path of that dump');
+  return atPath(variable('DUMP'));
+}
+
+/** @throws NoPrintedCommand */
+function openFiles(restore: Restore, only: string): OpenedBackup {
   const { list, opener } = restore;
   const isInside = ({ path, way }: Part): boolean =>
     way.every(({ engine }) => FORMATS[engine].content === FILES) &&
@@ -121,89 +177,33 @@ function restoreFiles(restore: Restore, only: string): void {
   const { engine } = opened.level;
   const isArchive = FORMATS[engine].content === FILES;
   const isAll = !isArchive || inner === '.' || (inner === '' && only !== '');
-  const { content, isRestoredFirst = false } = FORMATS[engine];
-  if (content === MONGO_COLLECTIONS || (!isArchive && content.dialect !== undefined && !isRestoredFirst))
+  const { content, writeAllDatabases, isRestoredFirst = false } = FORMATS[engine];
+  const isDump = (content.dialect ?? writeAllDatabases) !== undefined && !isRestoredFirst;
+  if (!isArchive && isDump)
     throw new NoPrintedCommand(
       `Decrypt and decompress the dump in ${showWord(opener.shape.pattern)} into this folder.`,
     );
-  if (engine === 'tar' && isAll && !opener.shape.isChained) return putFiles(restore, opened.places.input, 'folder');
   const folder = opener.unpack(list, opened, way.length);
-  if (isDataFolder(engine)) return putDataDirectory(restore, `${folder}/data`);
-  if (['zip', '7z'].includes(engine) && restore.owner === '')
-    list.say("This archive has no owners. Afterwards, give the files to the application's account with chown.");
-  if (!isAll) return putSelected(restore, folder, inner);
-  const isFile = folder.endsWith('.db');
-  putFiles(restore, isFile ? packed('.', `./${folder}`) : packed(folder, '.'), isFile ? 'files' : 'folder');
+  if (isDataFolder(engine)) {
+    list.say(DATA_DIRECTORY_NOTE);
+    if (restore.request.owner === '') list.say("Afterwards, give it to the server's account with chown.");
+    return atPath(`${folder}/data`);
+  }
+  const path = isAll ? folder : selectPath(restore, folder, inner);
+  return { ...atPath(path), hasOwners: isArchive && !['zip', '7z'].includes(engine) };
 }
-
-function putDataDirectory(restore: Restore, data: string): void {
-  const { procedure, list, place, target, owner } = restore;
-  putFiles(restore, packed(data, '.'), 'folder');
-  list.run(procedure.line(procedure.targets.on(machineOf(place), ['chmod', '700', '--', target])));
-  list.say(
-    `The data directory has WAL archiving off, and no ALTER SYSTEM settings.${owner === '' ? " Give it to the server's account with chown." : ''}`,
-  );
-}
-
-const packed = (folder: string, member: string): PrintedInput => ({
-  file: folder,
-  stages: [['tar', '-cf', '-', '--numeric-owner', '-C', folder, member]],
-});
 
 /** @param only A path in the unpacked folder. Empty if the system file does not say. */
-function putSelected(restore: Restore, folder: string, only: string): void {
-  const { list, opener, target } = restore;
+function selectPath({ list, opener, target }: Restore, folder: string, only: string): string {
   if (only === '') {
     list.run(`find ${quote(folder)} -maxdepth 4 -type d | head -n 50`);
     list.ask('FOLDER', `the folder that has the content of ${showWord(target === '.' ? 'the volume' : target)}`);
-    return putFiles(restore, packed(variable('FOLDER'), '.'), 'folder');
+    return variable('FOLDER');
   }
-  if (!opener.shape.roots.some((root) => !root.endsWith('/') && toOnly(root) === only))
-    return putFiles(restore, packed(choosePath(list, folder, only), '.'), 'folder');
-  if (isPattern(only))
+  const isFile = opener.shape.roots.some((root) => !root.endsWith('/') && toOnly(root) === only);
+  if (isFile && isPattern(only))
     throw new NoPrintedCommand(
       `Unpack ${showWord(opener.shape.pattern)}, and copy ${showWord(only)} from it into this folder.`,
     );
-  putFiles(restore, packed(posix.join(folder, posix.dirname(only)), `./${posix.basename(only)}`), 'files');
-}
-
-/** The target of a rebuild has been checked to be empty, so there is nothing to keep. */
-function putFiles(restore: Restore, input: PrintedInput, form: 'folder' | 'files'): void {
-  const { procedure, list, place, target, owner } = restore;
-  const machine = machineOf(place);
-  const on = (...argv: string[]): string[] => procedure.targets.on(machine, argv);
-  if (procedure.isRebuild) {
-    // BusyBox cannot read concatenated archives.
-    const options = machine !== null && isClaim(machine) ? '-xpf' : '-xipf';
-    const extract = on('tar', options, '-', '--numeric-owner', ...(target === '.' ? [] : ['-C', target]));
-    if (target !== '.') list.run(procedure.line(on('mkdir', '-p', '--', target)));
-    list.run(procedure.line(feed(input, extract))).expect('tar prints nothing.');
-  } else replaceFiles(restore, input, form);
-  if (owner !== '') list.run(procedure.line(on('chown', '-hR', '--', owner, target)));
-}
-
-/** Runs the actions of a `restore` step that need nothing from Blackstart, so the previous files are kept the same way. */
-function replaceFiles(restore: Restore, input: PrintedInput, form: 'folder' | 'files'): void {
-  const { procedure, list, place, target, owner, request } = restore;
-  const mode = request.replace === false ? 'new' : 'replace';
-  const actions = planLoad({
-    ...directTarget({ into: request.into, mode, name: target }),
-    owner: request.into === 'sqlite' && owner !== '' ? '{{owner}}' : undefined,
-  });
-  const values = { form, owner, mode: '', new: 'new', kept: `before-${variable('_time')}`, room: variable('_room') };
-  // The other assertions compare with what Blackstart has read from the backup.
-  const lines = actions
-    .filter((action) => applies(action, values) && (action.verify === undefined || action.title === NOTHING_REPLACED))
-    .map(({ run = [], stdin, capture = {}, verify }) => {
-      const argv = run.map((word) => fillTemplate(word, values, { in: 'argv' }));
-      const line = `${quoteAll(procedure.targets.on(machineOf(place), argv))}${stdin === undefined ? ' </dev/null' : ''}`;
-      if (verify !== undefined) return `[ "$(${line})" -eq 0 ] || { echo 'The target is not empty.' >&2; exit 1; }`;
-      return 'room' in capture ? `_room=$(${line})` : line;
-    });
-  const name = procedure.define(`replace_${toIdentifier(restore.label)}`, () => [
-    '_time=$(date +%Y%m%d-%H%M%S)',
-    ...lines,
-  ]);
-  list.say(`${name} writes the data next to the target, moves the previous data aside, and swaps the new data in.`);
-  list.run(procedure.line(feed(input, [name]))).expect('“Kept:”, and where the previous data is.');
+  return choosePath(list, folder, only);
 }

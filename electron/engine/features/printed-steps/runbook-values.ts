@@ -57,6 +57,14 @@ export class RunbookValues {
     );
   }
 
+  isParameter(name: string): boolean {
+    return this.#params.has(name);
+  }
+
+  withoutEmptyOptions(argv: readonly string[]): string[] {
+    return withoutEmptyOptions(argv, this.#known);
+  }
+
   secretFile(name: string): string {
     this.secrets.add(name);
     return `${RAM}/${name}`;

@@ -18,7 +18,7 @@ export const ARGUMENTS = variable('@');
 /** The kit's folder for the current runbook. */
 export const FILES = variable('R');
 
-function mapParts(word: string, literal: (text: string) => string, named: (name: string) => string): string {
+export function mapParts(word: string, literal: (text: string) => string, named: (name: string) => string): string {
   return word
     .split(MARK)
     .map((part, index) => (index % 2 === 1 ? named(part) : part === '' ? '' : literal(part)))
@@ -51,5 +51,9 @@ export const toIdentifier = (name: string): string => name.replace(/\W/gu, '_');
 /** Returns a line that prints the message and ends a script. */
 export const failWith = (message: string): string => `{ printf '%s\\n' ${quote(message)} >&2; exit 1; }`;
 
+/** Commands for another shell or for awk are in single quotes on purpose. */
+export const scriptHeader = (shell: 'sh' | 'bash'): string => `#!/bin/${shell}\n# shellcheck disable=SC2016`;
+
 /** The braces make the shell read the whole script before any command can consume its input. */
-export const shellScript = (lines: readonly string[]): string => ['{', 'set -e', ...lines, '} </dev/null\n'].join('\n');
+export const shellScript = (lines: readonly string[]): string =>
+  [scriptHeader('sh'), '{', 'set -e', ...lines, '} </dev/null\n'].join('\n');

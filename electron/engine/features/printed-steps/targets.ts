@@ -1,8 +1,9 @@
 /** Generates the shell function `on`, which runs a command on a target with the same wrappers as a run. */
 import type { TargetOf } from '../../../contract/system.ts';
-import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
 import { asRoot, toArgv } from '../../runbooks/system-file/targets/command-wrappers.ts';
 import type { PlacedCommand, ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
 import type { RunbookValues } from './runbook-values.ts';
 import { ARGUMENTS, quote, quoteAll, toIdentifier } from './shell-syntax.ts';
 
@@ -14,25 +15,11 @@ export interface Login {
   place: TargetOf<'ssh'>;
 }
 
-/** A secret that a command names is copied into the host's memory for as long as the command runs. */
-const SSH_FUNCTIONS = String.raw`_login() (
-  _line=
-  for _word; do _line="$_line '$(printf '%s' "$_word" | sed "s/'/'\\\\''/g")'"; done
-  ssh ${'$'}{SSH_OPTIONS-} ${'$'}{_via:+-J "$_via"} -- "$_host" "$_line"
-)
+const SSH_FUNCTIONS = scriptFile(new URL('./ssh-functions.sh', import.meta.url));
 
-_ssh() (
-  _host=$1 _via=$2; shift 2
-  _secrets=$(printf '%s\n' "$@" | grep -o "${'$'}{RAM:?}/[a-z0-9_]*" | sed 's|.*/||') || true
-  if [ -n "$_secrets" ]; then
-    tar -cf - -C "$RAM" $_secrets | _login sh -c 'mkdir -m 700 "$0" && tar -xof - -C "$0"' "$RAM" || exit
-    trap '_login rm -r "$RAM" </dev/null' EXIT
-  fi
-  _login "$@"
-)`;
-
-/** These targets add options to their own clients. */
-const WITH_CLIENTS = ['postgres', 'mysql', 'mongodb', 'kubernetes', 'compose'];
+/** The options of AWS depend on the other arguments, so its wrapper sets environment variables instead. */
+const addsClientOptions = ({ definition, behaviour }: ResolvedTarget): boolean =>
+  !behaviour.takes([ARGUMENTS]) && kindOf(definition) !== 'aws';
 
 export class Targets {
   /** The SSH hosts that commands have used, keyed by target. */
@@ -60,7 +47,7 @@ export class Targets {
   on(place: ResolvedTarget | null, argv: readonly string[], settings?: StepSettings): string[] {
     if (place === null || (place.definition === 'laptop' && settings === undefined)) return [...argv];
     const label = settings?.label ?? place.name;
-    const isClient = WITH_CLIENTS.includes(kindOf(place.definition)) && place.behaviour.takes(argv);
+    const isClient = addsClientOptions(place) && place.behaviour.takes(argv);
     const client = isClient ? argv.slice(0, argv[0] === 'docker' ? 2 : 1) : [];
     const command = { env: {}, ...settings, readsInput: true, argv: [...client, ARGUMENTS] };
     const words = [label, ...client];

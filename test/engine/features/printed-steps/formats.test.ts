@@ -83,10 +83,17 @@ it.each([
   const setUp = printedStep('', {
     commands: ['set -o pipefail', `KIT=${at('kit')} RAM=$PWD KEY=${cli.write('kit.key', SAMPLE_KEY)}`],
   });
-  const { isDone, output } = await followSteps([setUp, ...flatSteps(steps.procedures[0])], {
-    folder: cli.folder,
-    values: { BACKUP_ALL: row.chosen },
-  });
+  const typed = [setUp, ...flatSteps(steps.procedures[0])];
+  if (row.name !== 'Borg') {
+    shell('head -c -5 nas/* > truncated');
+    const refused = await followSteps(typed, {
+      folder: cli.folder,
+      values: { BACKUP_ALL: at('truncated') },
+      isPasted: true,
+    });
+    expect(shell("ls live/uploads; sqlite3 live/shop.db 'SELECT count(*) FROM orders'"), refused.output).toBe('0\n');
+  }
+  const { isDone, output } = await followSteps(typed, { folder: cli.folder, values: { BACKUP_ALL: row.chosen } });
   expect(isDone, output).toBe(true);
   expect(readFileSync(at('live/uploads/invoice.txt'), 'utf8'), output).toBe('restored\n');
   expect(shell("sqlite3 live/shop.db 'SELECT item FROM orders'"), output).toBe('lantern\n');

@@ -1,10 +1,12 @@
 // @needs age, aws, barman-cloud, ceph, conda, duplicity, gpg, postgres, rclone, restic, root, sshd
 /** Tests a backup, packs a kit, and types the printed commands: for each kind of storage, and for whole servers. */
-import { execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { CreateBucketCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SNAPSHOT_CREDENTIAL } from '../../../../electron/contract/snapshot.ts';
 import {
   requirePostgres,
@@ -47,6 +49,8 @@ interface Recovery {
   /** What the operator adds to `replay_wal`. */
   time?: string;
   env?: Record<string, string>;
+  /** The steps must first refuse each truncated form of this file of the backup. */
+  truncated?: { file: string; forms: Buffer[] };
 }
 
 function laptop(env: Readonly<Record<string, string>> = {}) {
@@ -99,14 +103,22 @@ function laptop(env: Readonly<Record<string, string>> = {}) {
     for (const lost of [cli.data, home.folder, at('key')]) rmSync(lost, { recursive: true });
 
     const key = printedStep('', { commands: [`RAM=$(mktemp -d -p /dev/shm) KEY=${cli.write('kit.key', SAMPLE_KEY)}`] });
-    const { isDone, output } = await followSteps(
-      [...firstSteps({ threshold: 1 }).slice(0, 1), key, ...steps, ...lastSteps()],
-      {
+    const follow = () =>
+      followSteps([...firstSteps({ threshold: 1 }).slice(0, 1), key, ...steps, ...lastSteps()], {
         folder: cli.folder,
         values: { KIT: `'${at('the kit')}'`, BACKUP_ALL: `'${chosen}'` },
         env: { ...NO_METADATA, ...more.env },
-      },
-    );
+      });
+    if (more.truncated !== undefined) {
+      const { file, forms } = more.truncated;
+      const complete = readFileSync(file);
+      for (const form of forms) {
+        writeFileSync(file, form);
+        expect((await follow()).output).toMatch(/is truncated.*\nNo changes were made/u);
+      }
+      writeFileSync(file, complete);
+    }
+    const { isDone, output } = await follow();
     expect(isDone, output).toBe(true);
     expect(output.replace(/^\$ .*/gmu, '')).toContain(more.listed ?? chosen);
     return output;
@@ -380,26 +392,48 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
   });
 });
 
-it.each([
-  { form: 'an archive', dump: '--archive --gzip > nas/shop.archive.gz', path: 'nas/shop.archive.gz' },
-  { form: 'a folder', dump: '--gzip --out=nas/dump', path: 'nas/dump' },
-  { form: 'the folder of one database', dump: '--out=nas/dump', path: 'nas/dump/shop' },
-])('loads MongoDB from $form', { timeout: DOWNLOAD_MS }, async ({ dump, path }) => {
-  const env = { PATH: await installPrograms('mongodb=8.3', 'mongo-tools=100.13') };
-  const { at, shell, recover } = laptop(env);
-  const port = await freePort();
-  const options = [`--dbpath=${at('source')}`, `--logpath=${at('log')}`, `--port=${port}`, '--bind_ip=127.0.0.1'];
-  const server = spawn('mongod', [...options, '--nounixsocket', '--wiredTigerCacheSizeGB=0.25'], {
-    env,
-    stdio: 'ignore',
+describe('MongoDB', { timeout: DOWNLOAD_MS }, () => {
+  const env = { PATH };
+  let storage: ReturnType<typeof commandFolder>;
+  let server: ChildProcess;
+  let uri = '';
+
+  beforeAll(async () => {
+    env.PATH = await installPrograms('mongodb=8.3', 'mongo-tools=100.13');
+    storage = commandFolder();
+    const log = join(storage.folder, 'log');
+    const port = await freePort();
+    const options = [`--dbpath=${storage.folder}`, `--logpath=${log}`, `--port=${port}`, '--bind_ip=127.0.0.1'];
+    server = spawn('mongod', [...options, '--nounixsocket', '--wiredTigerCacheSizeGB=0.25'], { env, stdio: 'ignore' });
+    await vi.waitFor(() => expect(readFileSync(log, 'utf8')).toContain('Waiting for connections'), 120_000);
+    uri = `mongodb://127.0.0.1:${port}`;
+  }, DOWNLOAD_MS);
+  afterAll(async () => {
+    if (server.kill('SIGKILL')) await once(server, 'exit');
+    storage.remove();
   });
-  onTestFinished(() => void server.kill('SIGKILL'));
-  await vi.waitFor(() => expect(readFileSync(at('log'), 'utf8')).toContain('Waiting for connections'), 120_000);
-  const uri = `mongodb://127.0.0.1:${port}`;
-  const orders = `--quiet --uri=${uri} --db=shop --collection=orders`;
-  shell(`seq 30 | sed 's/.*/{"n": &}/' | mongoimport ${orders}; mongodump --quiet --uri=${uri} --db=shop ${dump}
-    mongoimport ${orders} --drop </dev/null`);
-  expect(shell(`mongoexport ${orders} | wc -l`)).toBe('0');
-  const output = await recover({ backup: { at: at(path) }, place: { mongodb: uri }, env });
-  expect(shell(`mongoexport ${orders} | wc -l`), output).toBe('30');
+
+  /** An archive is also cut between two of its blocks, where it ends like a complete one. */
+  function truncate(file: string): Buffer[] {
+    const bytes = readFileSync(file);
+    if (!file.endsWith('.archive.gz')) return [bytes.subarray(0, -5)];
+    const archive = gunzipSync(bytes);
+    const lastBlock = archive.lastIndexOf('\x02db\0') - 4;
+    return [lastBlock, lastBlock - 20].map((length) => gzipSync(archive.subarray(0, length)));
+  }
+
+  it.each([
+    { form: 'an archive', dump: '--archive --gzip > nas/shop.archive.gz', path: 'nas/shop.archive.gz', member: '' },
+    { form: 'a folder', dump: '--gzip --out=nas/dump', path: 'nas/dump', member: 'shop/orders.bson.gz' },
+    { form: 'the folder of one database', dump: '--out=nas/dump', path: 'nas/dump/shop', member: 'orders.bson' },
+  ])('is loaded from $form, unless that is truncated', async ({ dump, path, member }) => {
+    const { at, shell, recover } = laptop(env);
+    const orders = `--quiet --uri=${uri} --db=shop --collection=orders`;
+    shell(`seq 30 | sed 's/.*/{"n": &}/' | mongoimport ${orders} --drop; mongodump --quiet --uri=${uri} --db=shop ${dump}
+      mongoimport ${orders} --drop </dev/null`);
+    expect(shell(`mongoexport ${orders} | wc -l`)).toBe('0');
+    const truncated = { file: at(path, member), forms: truncate(at(path, member)) };
+    const output = await recover({ backup: { at: at(path) }, place: { mongodb: uri }, env, truncated });
+    expect(shell(`mongoexport ${orders} | wc -l`), output).toBe('30');
+  });
 });

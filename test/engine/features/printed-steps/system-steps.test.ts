@@ -1,11 +1,10 @@
-// @needs jq
+// @needs jq, shellcheck
 // @integration
 /** The printed steps, without a host. `test/hosts/printed-steps.test.ts` follows those of a rebuild. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { mysqlFilter, postgresFilter } from '../../../../electron/engine/features/printed-steps/database-scripts.ts';
 import { firstSteps, lastSteps } from '../../../../electron/engine/features/printed-steps/shared-steps.ts';
 import { printedStep } from '../../../../electron/engine/features/printed-steps/printed-step.ts';
 import { type CommandFolder, commandFolder } from '../../../support/command-folder.ts';
@@ -19,7 +18,14 @@ import {
   sampleReading,
   storeSnapshot,
 } from '../../../support/snapshots.ts';
-import { flatSteps, followSteps, stepsIn, stepsOf, writeStepFiles } from '../../../support/printed-steps.ts';
+import {
+  flatSteps,
+  followSteps,
+  shellCheck,
+  stepsIn,
+  stepsOf,
+  writeStepFiles,
+} from '../../../support/printed-steps.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 import type { ConfigFile } from '../../../../electron/engine/snapshots/store/source.ts';
 
@@ -81,7 +87,7 @@ describe('a runbook', () => {
   });
 
   it('never leaves a template or a broken line in a built-in example', async () => {
-    for (const [, runbooks] of Map.groupBy(shippedRunbooks(), ({ front }) => front.system)) {
+    for (const [system, runbooks] of Map.groupBy(shippedRunbooks(), ({ front }) => front.system)) {
       const steps = stepsOf(runbooks, cli.data);
       const all = steps.procedures.flatMap(flatSteps);
       expect(JSON.stringify(all)).not.toMatch(/\{\{(?!json|range|end|if|or|index|println)[a-z]|\uFDD0/u);
@@ -91,8 +97,10 @@ describe('a runbook', () => {
         ...functions.map(({ bytes }) => Buffer.from(bytes).toString()),
         ...all.flatMap((one) => one.commands),
       ];
-      execFileSync('sh', ['-n'], { input: input.join('\n') });
+      execFileSync('bash', ['-n'], { input: input.join('\n') });
+      await writeStepFiles(at('kit'), system, steps);
     }
+    expect(shellCheck(at('kit'))).toBe('');
   });
 });
 
@@ -115,7 +123,7 @@ describe('a restore in place', () => {
     expect(isDone, output).toBe(true);
     expect(readFileSync(join(target, 'invoice.txt'), 'utf8')).toBe('restored');
     expect(existsSync(join(target, 'ransom.txt'))).toBe(false);
-    expect(globSync('*blackstart-before-*/ransom.txt', { cwd: cli.folder })).toHaveLength(1);
+    expect(globSync('*blackstart-before_*/ransom.txt', { cwd: cli.folder })).toHaveLength(1);
     expect(globSync('**/pwned', { cwd: cli.folder })).toEqual([]);
   });
 
@@ -131,7 +139,7 @@ describe('a restore in place', () => {
     printed({ backups, places: { files: { folder: '/srv' } } }, [restore]);
     const steps = flatSteps(stepsIn(at('shop'), cli.data, () => true).procedures[0]);
     expect(steps.flatMap(({ commands }) => commands)).toContain(
-      '(cd shop-files && borg extract --numeric-ids "$COPY_OF_FILES"/repo::"$BACKUP_FILES")',
+      '(cd shop-files && borg extract --numeric-ids "$COPY_OF_FILES"/repo::"$BACKUP_FILES") || discard shop-files',
     );
   });
 
@@ -146,7 +154,8 @@ describe('a restore in place', () => {
         'SERVER=ssh://root@shop.example.com:2222',
         'age -d -i "$KEY" "$KIT"/secrets/shop/s3-backups.age > "$RAM"/s3.env',
         'aws --endpoint-url=https://s3.example.com s3 cp s3://backups/shop/"$BACKUP_FILES" ./"$BACKUP_FILES"',
-        'zstd -dc ./"$BACKUP_FILES" | replace_files',
+        expect.stringContaining('zstd -dc ./"$BACKUP_FILES" | tar --extract'),
+        'restore_files shop-files',
       ]),
     );
     expect(steps.programs).toEqual(expect.arrayContaining(['aws', 'zstd']));
@@ -215,6 +224,11 @@ describe('a rebuild', () => {
     expect(textOf('health check')).toContain('https://shop.example.com/');
   });
 
+  it('generates scripts that pass ShellCheck', async () => {
+    await writeStepFiles(at('kit'), 'shop', (await store('1.0', Date.now())).steps);
+    expect(shellCheck(at('kit'))).toBe('');
+  });
+
   it('keeps a file that the configuration replaces', async () => {
     const path = cli.write("app's.env", 'rotated key');
     const { steps } = await store('1.0', Date.now(), [sampleFile(path, 'old key')]);
@@ -244,44 +258,5 @@ describe('a rebuild', () => {
         files.some((one) => one.name.startsWith(`shop-rebuild/${name}`)),
         name,
       ).toBe(true);
-  });
-});
-
-describe('the filter for a dump', () => {
-  const sed = (script: string, lines: readonly string[]): string[] =>
-    execFileSync('sed', ['-Ef', cli.write('filter.sed', script)], { input: `${lines.join('\n')}\n` })
-      .toString()
-      .trim()
-      .split('\n');
-
-  it('takes one database from pg_dumpall, and leaves its rows alone', () => {
-    const rows = ['COPY public.notes (text) FROM stdin;', 'CREATE DATABASE kept;', String.raw`\.`];
-    const dump = [
-      'CREATE ROLE shop;',
-      'CREATE DATABASE other;',
-      String.raw`\connect other`,
-      'CREATE TABLE a ();',
-      ...rows,
-      'CREATE DATABASE shop;',
-      String.raw`\connect shop`,
-      String.raw`\restrict x`,
-      'CREATE TABLE notes ();',
-      ...rows,
-      String.raw`\connect shop2`,
-      'CREATE TABLE b ();',
-    ];
-    expect(sed(postgresFilter('shop'), dump)).toEqual(['CREATE TABLE notes ();', ...rows]);
-  });
-
-  it('never lets a MySQL dump select or drop a database', () => {
-    const ofDatabase = (name: string): string[] => [
-      `/*!40000 DROP DATABASE IF EXISTS \`${name}\`*/;`,
-      `CREATE DATABASE \`${name}\`;`,
-      `USE \`${name}\`;`,
-      `CREATE TABLE of_${name} ();`,
-    ];
-    const dump = ['SET NAMES utf8mb4;', ...['mysql', 'shop', 'wiki'].flatMap(ofDatabase)];
-    expect(sed(mysqlFilter('shop'), dump)).toEqual(['SET NAMES utf8mb4;', 'CREATE TABLE of_shop ();']);
-    expect(sed(mysqlFilter(null), ofDatabase('old'))).toEqual(['CREATE TABLE of_old ();']);
   });
 });

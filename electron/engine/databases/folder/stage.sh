@@ -1,0 +1,37 @@
+#!/bin/bash
+# Packs an unpacked folder, or one file, for the load actions. See ManualStaging.
+if [ -d "${BACKUP:?}" ]; then
+  fact form folder
+  top=$BACKUP
+  find "$top"/ -mindepth 1 -maxdepth 1 -printf './%f\0' > members
+else
+  fact form files
+  top=$(dirname -- "$BACKUP")
+  printf './%s\0' "${BACKUP##*/}" > members
+fi
+
+find "$BACKUP" -type f -printf '%U %G\n' > owners
+fact files "$(wc -l < owners)"
+[ -s owners ] || stat -c '%u %g' "$BACKUP" > owners
+read -r _ user group < <(sort owners | uniq -c | sort -n | tail -n 1)
+fact main_owner "$user"
+
+# A backup that does not record its top folder leaves it as the operator created it.
+if [ "$top" != "$BACKUP" ] || [ "$(stat -c '%u %a' "$top")" = "$(id -u) 700" ]; then
+  fact mode ''
+else
+  read -r user group mode < <(stat -c '%u %g %a' "$top")
+  fact mode "$mode"
+fi
+
+if [ -n "${OWNER-}" ]; then
+  fact owners place
+elif [ "${HAS_OWNERS:?}" = true ]; then
+  fact owners backup
+else
+  fact owners present
+fi
+
+# The top folder must be writable, so that the restored files can be moved out of it.
+tar -cf data --numeric-owner --owner=":$user" --group=":$group" --mode=u+rwx --no-recursion -C "$top" .
+tar -rf data --numeric-owner -C "$top" --null -T - < members

@@ -1,0 +1,12 @@
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { type ManualStaging, SELECT_DATABASE } from '../core/manual-staging.ts';
+
+export const MYSQL_STAGING: ManualStaging = {
+  script: [SELECT_DATABASE, scriptFile(new URL('./stage.sh', import.meta.url))].join('\n\n'),
+  facts: ['form', 'owners', 'databases'],
+  formats: { mysqldump: ['sql'] },
+  clients: [],
+  programs: [],
+  withoutKit: 'load the dump on an empty server with mariadb or mysql',
+  countTables: 'SELECT count(*) FROM information_schema.tables WHERE table_schema = database()',
+};

@@ -1,0 +1,12 @@
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { type ManualStaging, SELECT_DATABASE } from '../core/manual-staging.ts';
+
+export const POSTGRES_STAGING: ManualStaging = {
+  script: [SELECT_DATABASE, scriptFile(new URL('./stage.sh', import.meta.url))].join('\n\n'),
+  facts: ['form', 'encoding', 'main_owner', 'owners', 'databases'],
+  formats: { 'postgres-plain': ['sql'], 'postgres-custom': ['dump', 'pgdump'], 'postgres-dumpall': [] },
+  clients: ['pg_restore'],
+  programs: [],
+  withoutKit: 'load the dump on an empty server with pg_restore, or with psql if it is plain SQL',
+  countTables: 'SELECT count(*) FROM pg_stat_user_tables',
+};

@@ -1,0 +1,106 @@
+/** Prints the actions of a `restore` step as a shell function, which takes the path of the opened backup. */
+import { PREVIOUS, type StageFact, type StageRequest } from '../../../contract/stage-request.ts';
+import type { WrittenStepOf } from '../../../contract/written-step.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import type { ManualStaging } from '../../databases/core/manual-staging.ts';
+import { compileRestore } from '../../runbooks/system-file/compile-restore.ts';
+import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
+import type { StepAction } from '../../../contract/step.ts';
+import { valuesFilledInto } from '../../runbooks/format/template.ts';
+import { CREATED } from '../../../contract/run/created-roles.ts';
+import { ActionValues } from './action-values.ts';
+import { mountClaim } from './claim-pods.ts';
+import type { BackupOpener } from './open-backup.ts';
+import { ActionPrinter } from './print-actions.ts';
+import type { StepList } from './printed-step.ts';
+import { PrintingPlacer } from './printing-placer.ts';
+import type { Procedure } from './procedure.ts';
+import { quote, quoteAll, showWord, toIdentifier, variable } from './shell-syntax.ts';
+
+const STAGING_FUNCTIONS = scriptFile(new URL('./staging-functions.sh', import.meta.url));
+const ACCOUNT_WAS_CREATED = 'ACTION NEEDED: the account of the owner was created. Set its password, and unlock it.';
+const OCCUPIED = 'target_occupied';
+
+export const IS_RESTORED = 'The data is restored.';
+
+export interface Restore {
+  procedure: Procedure;
+  list: StepList;
+  opener: BackupOpener;
+  step: WrittenStepOf<'restore'>;
+  request: StageRequest;
+  staging: ManualStaging;
+  place: ResolvedTarget;
+  /** The name of the database, or the path. */
+  target: string;
+}
+
+/**
+ * Returns the name of the function.
+ * @throws NoPrintedCommand
+ */
+export function defineRestore(restore: Restore, hasOwners: boolean): string {
+  const { procedure, list, step, request, staging, place } = restore;
+  const { actions } = compileRestore(step, new PrintingPlacer(procedure, step.on));
+  const values = new ActionValues(procedure.values, request.prefix);
+  const printer = new ActionPrinter(procedure, values, {
+    stage: () => [...stage(restore, values, hasOwners), ...assignFacts(restore, values, actions)],
+    tasks: { 'claim-pod': () => mountClaim(procedure, list, place) },
+    summary: staging.summary,
+  });
+  // The operator has already selected and fetched the backup.
+  const lines = printer.print(
+    actions.map((action) => (action.stage === undefined ? action : { ...action, title: 'Read the whole backup' })),
+  );
+  const report = (capture: string, line: (value: string) => string): void => {
+    const name = `${request.prefix}_${capture}`;
+    if (actions.some((action) => action.capture?.[name] !== undefined)) lines.push(line(values.declare(name)));
+  };
+  report(CREATED, (created) => `[[ $${created} != *=* ]] || echo ${quote(ACCOUNT_WAS_CREATED)}`);
+  report(PREVIOUS, (previous) => `echo "Kept: \${${previous}:-nothing}"`);
+  lines.push(`echo ${quote(IS_RESTORED)}`);
+  const short = step.id.replace(/^restore-/u, '');
+  const label = procedure.runbook.steps.some(({ id }) => id === short) ? step.id : short;
+  return procedure.define(`restore_${toIdentifier(label)}`, () => lines);
+}
+
+function stage(restore: Restore, values: ActionValues, hasOwners: boolean): string[] {
+  const { procedure, opener, request, staging, place, target } = restore;
+  const settings = Object.entries({
+    TARGET: target,
+    OWNER: values.fill(request.owner),
+    DATABASE: opener.database ?? '',
+    ALL_DATABASES: String(request.all_databases === true),
+    HAS_OWNERS: String(hasOwners),
+  }).map(([name, value]) => `${name}=${quote(value)}`);
+  const script = procedure.scriptFile(`stage-${request.into}.sh`, staging.script);
+  const [onTarget = []] = staging.clients.map((client) => procedure.targets.on(place, [client]).slice(0, -1));
+  for (const program of staging.programs) procedure.needs(program);
+  procedure.include(STAGING_FUNCTIONS);
+  return [`${settings.join(' ')} ${quoteAll(['_stage', script, variable('{1:?}'), ...onTarget])}`];
+}
+
+/** Sets the facts that the actions after the staging read. */
+function assignFacts(restore: Restore, values: ActionValues, [, ...actions]: readonly StepAction[]): string[] {
+  const { request, staging, place, target } = restore;
+  const used = new Set([...valuesFilledInto(actions), ...actions.map((action) => action.only_if?.name)]);
+  const named = (fact: StageFact): string => `${request.prefix}_${fact}`;
+  // Database names are limited to 63 bytes.
+  const start =
+    place.behaviour.fields['database'] === undefined ? '' : `${toIdentifier(showWord(target)).slice(0, 32)}_`;
+  values.set(named('staged'), variable('_staged'));
+  // All attempts load under the same name, so each cleans up after the last. The name of the kept data is never reused.
+  values.set(named('new'), `${start}new_manual`);
+  const sources = new Map(staging.facts.map((fact) => [named(fact), `$(_fact ${fact})`]));
+  sources.set(named('kept'), `${start}before_$(date -u +%Y%m%d_%H%M%S)_$RANDOM`);
+  const lines = [...sources].flatMap(([name, source]) => (used.has(name) ? `${values.declare(name)}=${source}` : []));
+  return used.has(OCCUPIED) ? [...lines, ...findOccupied(restore, values.declare(OCCUPIED))] : lines;
+}
+
+/** A run knows this from its check of the target. An operator can skip that check, so the target is asked again. */
+function findOccupied({ procedure, staging, place }: Restore, occupied: string): string[] {
+  const query = staging.countTables === undefined ? undefined : place.behaviour.ask?.([staging.countTables]);
+  if (query === undefined) return [`${occupied}=true`];
+  const count = quoteAll(procedure.targets.on(place, query));
+  return [`${occupied}=true`, `[ "$(${count} 2> /dev/null)" != 0 ] || ${occupied}=false`];
+}
