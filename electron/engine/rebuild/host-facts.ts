@@ -1,22 +1,11 @@
 /** Inspects a rebuild's target with one read-only script. */
 import { shellWord } from '../../contract/quoting.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
+import { scriptFile } from '../base/shell/script-file.ts';
 
 const END = 'inspected';
 
-const COMMON = String.raw`export LC_ALL=C
-disk() {
-  p=$2; while [ ! -e "$p" ] && [ -n "$p" ]; do p=$(dirname -- "$p"); done
-  echo "disk $1 $(stat -L -c %d -- "$p") $(df -Pk -- "$p" | awk 'END { print $(NF - 2), $NF }')"
-}
-echo "machine $(uname -m)"
-echo "uid $(id -u)"
-echo "time $(date +%s)"
-echo "connection $SSH_CONNECTION"
-for p in curl tar xargs find; do command -v $p >/dev/null || echo "missing $p"; done
-ip -o address show | awk '{ print "ip", $4, $2 }' | grep . || hostname -I | awk '{ for (i = 1; i <= NF; i++) print "ip", $i }'
-cat /proc/net/tcp /proc/net/tcp6 | awk '$4 == "0A" { print "tcp", $2 }'
-cat /proc/net/udp /proc/net/udp6 | awk '$4 == "07" { print "udp", $2 }'`;
+const COMMON = scriptFile(new URL('./host-facts.sh', import.meta.url));
 
 export const dataFolders = ({ data }: Snapshot): Snapshot['data'] => data.filter(({ kind }) => kind === 'folder');
 

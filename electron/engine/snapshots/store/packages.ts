@@ -1,18 +1,11 @@
 /** Compares the packages of a snapshot with those of the machine that will run it. */
 import { shellText } from '../../../contract/quoting.ts';
 import type { SystemdServices } from '../../../contract/snapshot.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
 
 type Package = SystemdServices['packages'][number];
 
-/** Prints `manager NAME`, and `package NAME VERSION` for each installed one. A renamed package provides its old name. */
-const QUERY = String.raw`if [ -s /var/lib/dpkg/status ]; then
-  echo manager dpkg
-  dpkg-query -W -f '${'$'}{db:Status-Status} ${'$'}{Version} ${'$'}{Package}, ${'$'}{Provides}\n' | awk -v wanted=" $wanted " '$1 == "installed" {
-    for (i = 3; i <= NF; i++) { name = $i; sub(/,$/, "", name); if (name != "" && index(wanted, " " name " ")) print "package", name, $2 } }'
-elif command -v rpm >/dev/null; then
-  echo manager rpm
-  for name in $wanted; do version=$(rpm -q --whatprovides --queryformat '%{VERSION} ' -- "$name") && echo "package $name $version"; done
-fi`;
+const QUERY = scriptFile(new URL('./query-packages.sh', import.meta.url));
 
 /** Any other name could not be installed, and must not reach a command that an operator copies. */
 export const isPackageName = (name: string): boolean => /^\w[\w.+-]*$/u.test(name);

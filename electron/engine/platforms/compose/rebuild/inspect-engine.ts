@@ -1,5 +1,5 @@
 /** Checks the container engine of a target, and whether it already holds the project. */
-import { shellWord } from '../../../../contract/quoting.ts';
+import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
@@ -10,6 +10,7 @@ import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
 import { projectOf } from './project.ts';
 import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
 import { volumesOf } from './resources.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 
 const INFO = {
   docker: '{{.ServerVersion}} {{.DockerRootDir}}',
@@ -27,33 +28,17 @@ const replacedFiles = (snapshot: Snapshot): string[] => [
 /** The folder of a bound volume can hold data before the volume exists, for example on a disk from the old host. */
 const boundFolders = ({ data }: Snapshot): string[] => data.map(deviceOf).filter((path) => path !== '');
 
-/** The mount point of a volume with a device is empty until a container uses it. */
-const inspectVolume = (engine: string): string => `volume() {
-  v=$(${engine} volume inspect --format '{{.Driver}} {{or (index .Options "type") "none"}} {{or (index .Options "device") .Mountpoint}}' -- "$2") || return
-  driver=\${v%% *}; v=\${v#* }
-  case "$driver $v" in
-    'local tmpfs '*) ;;
-    'local none '* | 'local bind '*) f=$(ls -A -- "\${v#* }") && [ -z "$f" ] || echo "volume $1" ;;
-    'local '*) echo "remote $1 \${v%% *}" ;;
-    *) echo "remote $1 $driver" ;;
-  esac
-}`;
+const FUNCTIONS = scriptFile(new URL('./inspect-engine.sh', import.meta.url));
 
 export function inspectEngine(snapshot: Snapshot): string[] {
   const { engine, project, folder } = projectOf(snapshot);
-  const compose = composeProgram({ engine }).join(' ');
-  const ofProject = shellWord(`label=com.docker.compose.project=${project}`);
   return [
-    inspectVolume(engine),
-    `command -v ${engine} >/dev/null && echo installed`,
-    `if info=$(${engine} info --format '${INFO[engine]}') && [ -n "\${info%% *}" ]; then`,
-    `  echo "engine \${info%% *}"; disk engine "\${info#* }"`,
-    `  ${engine} ps --all --filter ${ofProject} --format 'container {{.Names}} {{.Ports}}'`,
-    ...volumesOf(snapshot).map(({ name }, index) => `  volume ${index} ${shellWord(name)}`),
+    `engine=${engine}`,
+    FUNCTIONS,
+    `if ${shellCommand(['inspect_engine', INFO[engine], project])}; then :`,
+    ...volumesOf(snapshot).map(({ name }, index) => `  inspect_volume ${index} ${shellWord(name)}`),
     'fi',
-    // podman-compose 1.0.3, which Debian 12 has, does not know --short.
-    `echo "compose $(${compose} version --short | grep . || ${compose} version | grep -o '[0-9][0-9.]*' | head -n 1)"`,
-    `grep -q '^[^ ]* /proc .*hidepid=[1-4inp]' /proc/mounts && echo hidepid`,
+    shellCommand(['inspect_compose', ...composeProgram({ engine })]),
     `disk project ${shellWord(folder)}`,
     ...boundFolders(snapshot).map((path, index) => ifFilled(path, `bound ${index}`)),
     '{ :',

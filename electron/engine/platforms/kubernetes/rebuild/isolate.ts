@@ -17,16 +17,14 @@ import { LOGIN_SECRET } from './planned-objects.ts';
 import { findLogin, repositoryOf } from './registry.ts';
 import { refuseProduction, refuseSandbox } from './sandbox-namespace.ts';
 import { loginSecret, outcomeOf, testPod, waitForServiceAccount } from './test-pulls.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 
 const POLICY_NAME = 'blackstart-isolation';
 const PROBE_SECONDS = 600;
 /** A policy takes a moment to reach the nodes. */
 const ATTEMPTS = 3;
 const BLOCKED = 9;
-const CONNECT = `h=$KUBERNETES_SERVICE_HOST p=$KUBERNETES_SERVICE_PORT
-if command -v curl; then [ "$(curl -sk -m 3 --noproxy '*' -o /dev/null -w '%{http_code}' "https://$h:$p/")" != 000 ]
-elif command -v nc; then nc -w 3 "$h" "$p" </dev/null
-else timeout 3 bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$h" "$p"; fi || exit ${BLOCKED}`;
+const CONNECT = [`blocked=${BLOCKED}`, scriptFile(new URL('./connect-to-api.sh', import.meta.url))].join('\n');
 
 const inNamespace = (name: string): Fields => ({
   namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': name } },

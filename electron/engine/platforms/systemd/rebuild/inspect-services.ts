@@ -7,17 +7,9 @@ import { comparePackages, installCommand, packageQuery, postgresConfigOf } from 
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
 import { servicesOf, unitsOf } from './units.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 
-/** The main process of a server holds its listening sockets. */
-const INSPECT_UNIT = String.raw`unit() {
-  echo "unit $1 $(systemctl show --property=LoadState --value -- "$2") $(systemctl is-active -- "$2")"
-  sockets=" $(find "/proc/$(systemctl show --property=MainPID --value -- "$2")/fd" -lname 'socket:*' -printf '%l ' | tr -dc '0-9 ')"
-  cat /proc/net/tcp /proc/net/tcp6 /proc/net/udp /proc/net/udp6 |
-    awk -v own="$sockets" '($4 == "0A" || $4 == "07") && index(own, " " $10 " ") { sub(/.*:/, "", $2); print "held", $2 }'
-}`;
-const OTHER_SITES = String.raw`for site in /etc/nginx/sites-enabled/* /etc/apache2/sites-enabled/*; do
-  case $site in *'*' | */default | */000-default.conf) ;; *) echo "site $site" ;; esac
-done`;
+const INSPECT_SYSTEMD = scriptFile(new URL('./inspect-services.sh', import.meta.url));
 
 function inspectServer({ files }: Snapshot, { id, engine, port, databases }: DatabaseServer, index: number): string[] {
   const config = engine === 'postgres' ? postgresConfigOf(files, id) : null;
@@ -39,13 +31,11 @@ export function inspectServices(snapshot: Snapshot): string[] {
   const { packages, other_packages: others } = servicesOf(snapshot);
   const units = unitsOf(snapshot);
   return [
-    '[ -d /run/systemd/system ] && systemctl --version | head -n 1',
+    INSPECT_SYSTEMD,
     `[ ! -e ${STAND_INS} ] || echo sandbox`,
     packageQuery([...packages.map(({ name }) => name), ...others]),
-    'for p in useradd runuser; do command -v $p >/dev/null || echo "missing $p"; done',
-    INSPECT_UNIT,
-    ...units.map(({ name }, index) => `unit ${index} ${shellWord(name)}`),
-    ...(units.some(({ role }) => role === 'proxy') ? [OTHER_SITES] : []),
+    ...units.map(({ name }, index) => `inspect_unit ${index} ${shellWord(name)}`),
+    ...(units.some(({ role }) => role === 'proxy') ? ['inspect_sites'] : []),
     ...snapshot.database_servers.flatMap((server, index) => inspectServer(snapshot, server, index)),
     ...snapshot.images.map(({ names: [path = '/'] }, index) => `disk program-${index} ${shellWord(path)}`),
     'disk databases /var/lib',

@@ -6,6 +6,7 @@ import { script } from '../../../databases/core/load-target.ts';
 import { installFiles, reinstallFiles } from './install-files.ts';
 import { MARK_PAUSED } from './paused-services.ts';
 import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 
 type Engine = 'docker' | 'podman';
 
@@ -22,21 +23,11 @@ export const upOptions = (engine: Engine): string =>
 
 const OF_PROJECT = '--filter "label=com.docker.compose.project=$1"';
 
-/** When Docker starts, it also starts the stopped containers whose restart policy is `always`. */
-const KEEP_STOPPED = [
-  `all=$(docker ps --all --quiet ${OF_PROJECT})`,
-  `always=$([ -z "$all" ] || docker inspect --format '{{{{.HostConfig.RestartPolicy.Name}} {{{{.Id}}' $all | sed -n 's/^always //p')`,
-  '[ -z "$always" ] || docker update --restart=unless-stopped $always',
-];
+const STOP_PROJECT = scriptFile(new URL('../platforms/compose/stop-project.sh', import.meta.url));
+const CREATE_VOLUME = scriptFile(new URL('../platforms/compose/create-volume.sh', import.meta.url));
 
-const createVolume = (engine: Engine): string[] => [
-  `if ${engine} volume inspect -- "$1" >/dev/null 2>&1; then exit 0; fi`,
-  `${engine} volume create $2 \${3:+--opt=type=none --opt=o=bind "--opt=device=$3"} -- "$1"`,
-  '[ -n "$4" ] && [ "$(id -u)" = 0 ] || exit 0',
-  `d=$(${engine} volume inspect --format '{{{{.Mountpoint}}' -- "$1")`,
-  'chown -- "$4" "$d"',
-  'chmod -- "$5" "$d"',
-];
+/** The engine's format strings must not be taken for templates of the runbook. */
+const withEngine = (engine: Engine, code: string): string[] => [`engine=${engine}`, code.replaceAll('{{', '{{{{')];
 
 export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget {
   const { there } = site;
@@ -81,12 +72,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
         title: "Stop the project's containers, if there are any",
         run: there(
           script(
-            [
-              'set -e',
-              ...(engine === 'docker' ? KEEP_STOPPED : []),
-              `ids=$(${engine} ps --quiet ${OF_PROJECT})`,
-              `[ -z "$ids" ] || ${engine} stop $ids`,
-            ],
+            withEngine(engine, STOP_PROJECT),
             '{{compose_project}}',
           ),
         ),
@@ -119,7 +105,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
       },
       {
         title: 'Create missing volumes',
-        run: there(forEachInput(5, createVolume(engine)), true),
+        run: there(forEachInput(5, withEngine(engine, CREATE_VOLUME)), true),
         by_hand:
           'The input is the name, Compose labels, bound folder, UID:GID and mode of each external or restored volume.',
         ...task('compose-volumes'),

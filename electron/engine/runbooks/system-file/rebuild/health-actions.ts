@@ -6,21 +6,12 @@ import { TargetError, type ResolvedTarget } from '../targets/target-behaviour.ts
 import { script } from '../../../databases/core/load-target.ts';
 import { DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll } from '../health-check.ts';
 import { type RebuildSite, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 
 /** The last line of stderr if the page could only be read without verifying the certificate. */
 export const UNVERIFIED_MARK = 'certificate-not-verified';
 
-const REQUEST = [
-  // curl may read its CA file twice, so the certificates cannot stay in a pipe.
-  'f=$(mktemp)',
-  `trap 'rm -f "$f"' EXIT`,
-  'cat > "$f"',
-  '"$@" --cacert "$f"',
-  'status=$?',
-  // These statuses mean that curl rejected the certificate. A second request shows whether the data is served.
-  String.raw`case $status in 51 | 60) "$@" --insecure && printf '\n%s\n' ${UNVERIFIED_MARK} >&2 ;; esac`,
-  'exit $status',
-];
+const REQUEST = [`unverified_mark=${UNVERIFIED_MARK}`, scriptFile(new URL('./request-page.sh', import.meta.url))];
 
 export const ENDPOINT_CAPTURES = { health_endpoint: 'string', health_scheme: 'string', health_url: 'string' } as const;
 

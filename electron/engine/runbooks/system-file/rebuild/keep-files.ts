@@ -5,36 +5,14 @@
 import type { StepAction } from '../../../../contract/step.ts';
 import { script } from '../../../databases/core/load-target.ts';
 import { FIND_STATE_FOLDER, type RebuildSite, task } from './rebuild-target.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 
 const FIND_COPIES = ['set -e', FIND_STATE_FOLDER, 'd=$d/blackstart-kept/$1'];
 
 /** A link is kept as a file that names its target. A real link could lead other copies out of the private folder. */
 export const LINK_SUFFIX = '.symlink';
 
-const KEEP_ONE = [
-  // The dot protects a line break at the end of a name.
-  String.raw`case $path in *\\*) path=$(printf '%b.' "$path"); ` + 'path=${path%.} ;; esac',
-  `if [ -h "$path" ]; then suffix=${LINK_SUFFIX}; elif [ -f "$path" ]; then suffix=; else continue; fi`,
-  'found=$(content | sha256sum)',
-  '[ "${found%% *}$suffix" != "${line%% *}" ] || continue',
-  // An earlier attempt may have made the copy, and failed before it replaced the file.
-  'for copy in "$d"/before_*"$path$suffix"; do [ ! -f "$copy" ] || [ "$(sha256sum < "$copy")" != "$found" ] || continue 2; done',
-  '[ -n "$batch" ] || { mkdir -p -- "$d"; batch=$(mktemp -d "$d/before_$(date -u +%Y%m%d_%H%M%S)_XXXXXX"); }',
-  'mkdir -p -- "$batch${path%/*}"',
-  'content > "$d/partial"',
-  'mv -- "$d/partial" "$batch$path$suffix"',
-  String.raw`printf 'Kept: %s\n' "$batch$path$suffix"`,
-];
-
-/** Each input line has the digest of a new file, and its path. A digest can reveal a short secret, so it is no argument. */
-const KEEP = [
-  ...FIND_COPIES,
-  'umask 077',
-  'batch=',
-  'content() { if [ -h "$path" ]; then readlink -- "$path"; else cat -- "$path"; fi; }',
-  `while IFS= read -r line; do path=\${line#* }; ${KEEP_ONE.join('; ')}; done`,
-  '[ -z "$batch" ] || sync -f "$batch" 2>/dev/null || sync',
-];
+const KEEP = [...FIND_COPIES, `link_suffix=${LINK_SUFFIX}`, scriptFile(new URL('./keep-files.sh', import.meta.url))];
 
 const LIST = [...FIND_COPIES, '[ ! -d "$d" ] || find "$d" -mindepth 2 -type f -print0'];
 

@@ -6,23 +6,14 @@ import { serviceContainers } from '../targets/compose.ts';
 import { script } from '../../../databases/core/load-target.ts';
 import { pauseFile } from './systemd-target.ts';
 import { FIND_STATE_FOLDER } from './rebuild-target.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 
 /** Sets `$d` to the folder of the marks for project `$1`. It only exists on a rebuilt site. */
 const FIND_MARKS = `${FIND_STATE_FOLDER}; d=$d/blackstart-paused/$1`;
 const IF_MARKED = 'if [ -e "$d/$2.paused" ]; then echo "$2 stays paused."; exit; fi';
 const RUN_REST = 'shift 2; exec "$@"';
 
-/** The arguments are the project and its paused services. Prints the folder of the marks. */
-export const MARK_PAUSED = [
-  'set -e',
-  'umask 022',
-  FIND_MARKS,
-  'shift',
-  'mkdir -p -- "$d"',
-  'rm -f -- "$d"/*.paused',
-  'for service; do : > "$d/$service.paused"; done',
-  'echo "$d"',
-];
+export const MARK_PAUSED = [FIND_MARKS, scriptFile(new URL('../platforms/compose/mark-paused.sh', import.meta.url))];
 
 type Guard = (service: string, command: readonly string[]) => string[];
 

@@ -4,6 +4,7 @@ import { script } from '../../../databases/core/load-target.ts';
 import { installFiles } from './install-files.ts';
 import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
 import { keepFiles } from './keep-files.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 
 /** The captures that translate the old host's ids to the new host's, such as `0=0,1500=998`. */
 export const USER_MAP = 'uid_map';
@@ -13,34 +14,17 @@ export const GROUP_MAP = 'gid_map';
  * While this drop-in exists, nothing can start the unit: neither a unit that depends on it, nor its package, nor a
  * reboot.
  */
-export const pauseFile = (unit: string): string => `/etc/systemd/system/${unit}.d/blackstart-paused.conf`;
+const PAUSE_DROP_IN = 'blackstart-paused.conf';
+export const pauseFile = (unit: string): string => `/etc/systemd/system/${unit}.d/${PAUSE_DROP_IN}`;
 /** The database settings that a rebuild takes over from production. */
 export const POSTGRES_OVERRIDES = 'blackstart.conf';
 
 const withInput = (lines: readonly string[]): string[] => ['xargs', '-0', '-r', ...script(['set -e', ...lines])];
 
-/** systemctl exits with 5 for a unit that does not exist. */
-const PAUSE = [
-  'umask 022',
-  `for unit; do file="${pauseFile('$unit')}"; mkdir -p "$(dirname "$file")"; printf '[Unit]\\nConditionPathExists=!${pauseFile('%%n')}\\n' > "$file"; done`,
-  'systemctl daemon-reload',
-  'for unit; do systemctl stop -- "$unit" 2>/dev/null || [ $? = 5 ]; [ "$(systemctl is-enabled -- "$unit" 2>&1)" != enabled ] || systemctl disable -- "$unit"; done',
-];
-
-const CREATE_GROUP = [
-  'if getent group -- "$1"; then exit; fi',
-  'if getent group "$2" >/dev/null; then id=--system; else id=--gid=$2; fi',
-  'groupadd "$id" -- "$1"',
-  'getent group -- "$1"',
-];
-
-const CREATE_ACCOUNT = [
-  'if getent passwd "$2" >/dev/null; then id=--system; else id=--uid=$2; fi',
-  'case $5 in /home/*) home=--create-home ;; *) home=--no-create-home ;; esac',
-  'getent passwd -- "$1" >/dev/null || useradd "$id" $home --gid="$3" --home-dir="$5" --shell="$6" -- "$1"',
-  '[ -z "$4" ] || usermod --append --groups="$4" -- "$1"',
-  'getent passwd -- "$1"',
-];
+const PAUSE_UNITS = scriptFile(new URL('../platforms/systemd/pause-units.sh', import.meta.url));
+const CREATE_GROUP = scriptFile(new URL('../platforms/systemd/create-group.sh', import.meta.url));
+const CREATE_ACCOUNT = scriptFile(new URL('../platforms/systemd/create-account.sh', import.meta.url));
+const START_UNITS = scriptFile(new URL('../platforms/systemd/start-units.sh', import.meta.url));
 
 /** The first line of the input is the program's path. Nothing outside it is extracted. */
 const EXTRACT_PROGRAM = ['set -e', 'umask 022', 'IFS= read -r path'];
@@ -83,14 +67,14 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
             action(
               'Stop and pause the units, if they exist',
               'pause',
-              withInput(PAUSE),
+              withInput([`drop_in=${PAUSE_DROP_IN}`, PAUSE_UNITS]),
               'the units in snapshot.json, except database servers',
             ),
             {
               ...action(
                 'Create missing groups',
                 'groups',
-                forEachInput(2, CREATE_GROUP),
+                forEachInput(2, [CREATE_GROUP]),
                 'the name and gid of each group in snapshot.json',
               ),
               ...taskCaptures({ [GROUP_MAP]: 'string' }),
@@ -99,7 +83,7 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
               ...action(
                 'Create missing accounts',
                 'accounts',
-                forEachInput(6, CREATE_ACCOUNT),
+                forEachInput(6, [CREATE_ACCOUNT]),
                 'the name, uid, group, other groups, home and shell of each account in snapshot.json. If an id differs on this host, use the new one for all files and data',
               ),
               ...taskCaptures({ [USER_MAP]: 'string' }),
@@ -159,10 +143,7 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
       action(
         'Start the units',
         'start',
-        withInput([
-          'systemctl reset-failed -- "$@" 2>/dev/null || true',
-          'systemctl start -- "$@" || { for unit; do systemctl is-active --quiet -- "$unit" || journalctl --quiet --lines=4 --output=cat --unit="$unit"; done >&2; exit 1; }',
-        ]),
+        withInput([START_UNITS        ]),
         'those of them that were running or enabled',
       ),
       action(

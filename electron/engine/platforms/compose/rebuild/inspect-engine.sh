@@ -1,0 +1,39 @@
+#!/bin/sh
+# Functions that print KEY VALUE lines about a target's container engine. They follow rebuild/host-facts.sh.
+# shellcheck disable=SC2154 # The caller sets $engine.
+
+# Fails if the engine does not answer. Arguments: INFO_FORMAT PROJECT
+inspect_engine() {
+  command -v "$engine" >/dev/null && echo installed
+  grep -q '^[^ ]* /proc .*hidepid=[1-4inp]' /proc/mounts && echo hidepid
+  info=$("$engine" info --format "$1") || return
+  [ -n "${info%% *}" ] || return
+  echo "engine ${info%% *}"
+  disk engine "${info#* }"
+  "$engine" ps --all --filter "label=com.docker.compose.project=$2" --format 'container {{.Names}} {{.Ports}}'
+  return 0
+}
+
+# The arguments are the Compose command. podman-compose 1.0.3, which Debian 12 has, does not know --short.
+inspect_compose() {
+  echo "compose $("$@" version --short | grep . || "$@" version | grep -o '[0-9][0-9.]*' | head -n 1)"
+}
+
+# Reports a volume that may hold data. Arguments: INDEX NAME
+inspect_volume() {
+  # The mount point of a volume with a device is empty until a container uses it.
+  format='{{.Driver}} {{or (index .Options "type") "none"}} {{or (index .Options "device") .Mountpoint}}'
+  found=$("$engine" volume inspect --format "$format" -- "$2") || return
+  driver=${found%% *}
+  found=${found#* }
+  type=${found%% *}
+  folder=${found#* }
+  case "$driver $type" in
+    'local tmpfs') ;;
+    'local none' | 'local bind')
+      if ! content=$(ls -A -- "$folder") || [ -n "$content" ]; then echo "volume $1"; fi
+      ;;
+    'local '*) echo "remote $1 $type" ;;
+    *) echo "remote $1 $driver" ;;
+  esac
+}

@@ -1,0 +1,28 @@
+#!/bin/sh
+# Prints KEY VALUE lines about a rebuild's target, and changes nothing. A platform's inspection follows it.
+export LC_ALL=C
+
+# Prints the device, free KiB and mount point for a path that does not have to exist. Arguments: LABEL PATH
+disk() {
+  existing=$2
+  while [ ! -e "$existing" ] && [ -n "$existing" ]; do
+    existing=$(dirname -- "$existing")
+  done
+  echo "disk $1 $(stat -L -c %d -- "$existing") $(df -Pk -- "$existing" | awk 'END { print $(NF - 2), $NF }')"
+}
+
+require() {
+  for program; do
+    command -v "$program" >/dev/null || echo "missing $program"
+  done
+}
+
+echo "machine $(uname -m)"
+echo "uid $(id -u)"
+echo "time $(date +%s)"
+echo "connection $SSH_CONNECTION"
+require curl tar xargs find
+ip -o address show | awk '{ print "ip", $4, $2 }' | grep . ||
+  hostname -I | awk '{ for (i = 1; i <= NF; i++) print "ip", $i }'
+cat /proc/net/tcp /proc/net/tcp6 | awk '$4 == "0A" { print "tcp", $2 }'
+cat /proc/net/udp /proc/net/udp6 | awk '$4 == "07" { print "udp", $2 }'
