@@ -70,12 +70,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
     install: () => [
       {
         title: "Stop the project's containers, if there are any",
-        run: there(
-          script(
-            withEngine(engine, STOP_PROJECT),
-            '{{compose_project}}',
-          ),
-        ),
+        run: there(script(withEngine(engine, STOP_PROJECT), '{{compose_project}}')),
       },
       {
         title: 'Mark the paused services',

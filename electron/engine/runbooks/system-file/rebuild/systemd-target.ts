@@ -140,12 +140,7 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
         ['xargs', '-0', '-r', 'systemctl', 'enable', '--'],
         'those of them that were enabled',
       ),
-      action(
-        'Start the units',
-        'start',
-        withInput([START_UNITS        ]),
-        'those of them that were running or enabled',
-      ),
+      action('Start the units', 'start', withInput([START_UNITS]), 'those of them that were running or enabled'),
       action(
         'Verify the state of the units',
         'running',
