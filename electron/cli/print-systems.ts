@@ -9,6 +9,7 @@ import { formatDuration, systemName } from '../contract/wording.ts';
 import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import type { SystemsReader } from '../engine/data-folder/open/systems-reader.ts';
 import { loadHome } from '../engine/features/status/collect-home.ts';
+import type { JudgedHome } from '../engine/features/status/home-view.ts';
 import { type NamedSystem, validRunbooksOf } from '../engine/features/tasks/find-system.ts';
 import { describeEntry } from './system-argument.ts';
 import type { Session } from './session.ts';
@@ -25,6 +26,7 @@ import { formatRecoveryTime, isWithinRto } from '../contract/recovery-time.ts';
 import { SINGLE_POINTS, type SinglePoint } from '../contract/single-points.ts';
 import { printKitStatus } from './print-kit-status.ts';
 import { combineSinglePoints } from '../engine/features/status/single-points.ts';
+import { toSystemJson } from './system-json.ts';
 
 const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
@@ -120,7 +122,13 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
     path,
     error: error?.toEnvelope() ?? null,
   }));
-  terminal.document({ system, is_example: named.isExample, runbooks, open_runs: open, wrong_clock: home.wrong_clock });
+  terminal.document({
+    system: toSystemJson(system),
+    is_example: named.isExample,
+    runbooks,
+    open_runs: open,
+    wrong_clock: home.wrong_clock,
+  });
   printWrongClock(terminal, home);
   printRow(terminal, system);
   printSinglePoints(terminal, system.single_points);
@@ -169,12 +177,12 @@ function printFirstSteps({ terminal, command }: Output, { missing_paths = [], in
   terminal.line('To test a backup, run:', `  ${command(['prove', 'PATH'])}`);
 }
 
-export function printSystems({ terminal, command }: Output, home: HomeView): ExitStatus {
+export function printSystems({ terminal, command }: Output, home: JudgedHome): ExitStatus {
   const { headline, detail, systems, incidents = [], open_runs: open } = home;
   const single_points = combineSinglePoints(systems);
   terminal.document({
     headline,
-    systems,
+    systems: systems.map(toSystemJson),
     single_points,
     incidents,
     open_runs: open,

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { IncidentView } from './incident-view.ts';
 import { RunSummary } from './run/summary.ts';
-import { ExerciseKind, ActionItemStatus, ProofLevel, ReadinessState } from './vocabulary.ts';
+import { ExerciseKind, ActionItemStatus, ProofLevel } from './vocabulary.ts';
 import { RansomwareAlarm } from './comparison.ts';
 import { Fix, Prerequisites, Verdict } from './prerequisites.ts';
 import { PlanStatus } from './recovery-plan.ts';
@@ -23,9 +23,6 @@ const DrillResult = z.object({
   rpo_target_s: z.number().nullable(),
   status: z.string(),
 });
-/** An older, coarser form of the verdict that scripts rely on. It only considers a restore onto an existing server. */
-export const Recoverable = z.enum(['down', 'no', 'unknown', 'probably', 'yes']);
-export type Recoverable = z.infer<typeof Recoverable>;
 
 export const SystemRow = z.object({
   system: z.string(),
@@ -41,7 +38,6 @@ export const SystemRow = z.object({
   single_points: z.array(SinglePoint),
   /** Null if the system is ready or down. */
   fix: Fix.nullable(),
-  recoverable: Recoverable,
   /** The verdict as text. `because` gives the reason in one or two sentences. */
   answer: z.string(),
   because: z.string(),
@@ -51,9 +47,8 @@ export const SystemRow = z.object({
   ransomware: RansomwareAlarm.optional(),
   /** Set for every system on a host whose backups show signs of ransomware, until it is recovered. */
   suspicion: Suspicion.optional(),
-  /** The recovery time that every screen shows. `takes_s` is its duration. */
+  /** The recovery time that every screen shows. */
   recovery_time: RecoveryTime.nullable(),
-  takes_s: z.number().nullable(),
   rto_s: z.number().nullable(),
   /** Age of the latest verified recovery point. With several backups, the oldest of these is used. */
   lost_s: z.number().nullable(),
@@ -61,8 +56,6 @@ export const SystemRow = z.object({
   runbooks: z.array(z.string()),
   /** The runbook that rebuilds the system, or else the first one. */
   main_runbook: z.string(),
-  state: ReadinessState,
-  why: z.string(), // one sentence
   checked: z.boolean(), // whether any of its checks has ever run
   backup: z.object({ level: ProofLevel.nullable(), at: z.string().nullable(), summary: z.string() }).nullable(),
   key: z.object({ level: z.string(), at: z.string().nullable() }).nullable(),

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { HostKey } from './host-key.ts';
 import { TargetFinding } from './place-tests.ts';
+import type { PrerequisiteState } from './prerequisites.ts';
 import { OldSiteProbe, RebuildCheck } from './rebuild.ts';
 
 export const SystemCheck = z.object({
@@ -38,37 +39,35 @@ export const IncidentCheck = z.object({
 });
 export type IncidentCheck = z.infer<typeof IncidentCheck>;
 
-/**
- * `unchecked`: there is no result, or a system has no target that can be tested. `unanswered`: a login did not
- * succeed. Only `ready` may be shown as ready.
- */
-export type PreflightState = 'unchecked' | 'unanswered' | 'failed' | 'warnings' | 'ready';
-
-export interface PreflightVerdict {
-  state: PreflightState;
+export interface PreflightResult {
+  /**
+   * `not-checked`: there is no result, or a system has no target that can be tested. `unanswered`: a login did not
+   * succeed. Only `ok` may be shown as ready.
+   */
+  state: Exclude<PrerequisiteState, 'not-needed'> | 'unanswered';
   passed: number;
   of: number;
 }
 
 /** @param check Null while the check for the current request has not finished. */
-export function judgePreflight(check: IncidentCheck | null): PreflightVerdict {
-  if (check === null) return { state: 'unchecked', passed: 0, of: 0 };
+export function judgePreflight(check: IncidentCheck | null): PreflightResult {
+  if (check === null) return { state: 'not-checked', passed: 0, of: 0 };
   const findings = check.systems.flatMap(({ targets }) => targets.flatMap((target) => target.findings));
   const outcomes = [
     ...[...findings, ...check.conflicts].map(({ outcome }) => outcome),
     ...check.old_sites.map(({ state }) => (state === 'silent' ? 'pass' : 'warn')),
   ];
   const passed = outcomes.filter((outcome) => outcome === 'pass').length;
-  const states: [PreflightState, boolean][] = [
+  const states: [PreflightResult['state'], boolean][] = [
     [
       'unanswered',
       check.host_keys.length > 0 || findings.some(({ about, outcome }) => about === 'login' && outcome !== 'pass'),
     ],
     ['failed', outcomes.includes('fail')],
-    ['unchecked', check.systems.length === 0 || check.systems.some(({ targets }) => targets.length === 0)],
-    ['warnings', passed < outcomes.length],
+    ['not-checked', check.systems.length === 0 || check.systems.some(({ targets }) => targets.length === 0)],
+    ['warning', passed < outcomes.length],
   ];
-  return { state: states.find(([, applies]) => applies)?.[0] ?? 'ready', passed, of: outcomes.length };
+  return { state: states.find(([, applies]) => applies)?.[0] ?? 'ok', passed, of: outcomes.length };
 }
 
 /** Starting then takes a confirmation. A new host key is no obstacle, because the first run asks for it. */

@@ -27,7 +27,10 @@ function prepare(env: Record<string, string> = {}) {
   const status = async () => {
     const { status: exit, stdout } = await cli.run('status', '--json');
     const { headline, systems } = z
-      .object({ headline: z.string(), systems: z.tuple([SystemRow]) })
+      .object({
+        headline: z.string(),
+        systems: z.tuple([SystemRow.extend({ recoverable: z.string(), state: z.string() })]),
+      })
       .parse(JSON.parse(stdout));
     return { exit, headline, row: systems[0] };
   };

@@ -42,9 +42,6 @@ export function sampleRow(system: string, more: Partial<SystemRow> = {}, ...stat
     verdict: 'ready',
     answer: 'Ready',
     fix: null,
-    recoverable: 'yes',
-    state: 'READY',
-    why: '',
     checked: true,
     because: 'Rebuilt in a rehearsal 4 d ago, and passed its health check.',
     prerequisites: forEachPrerequisite((one) => ({
@@ -52,7 +49,6 @@ export function sampleRow(system: string, more: Partial<SystemRow> = {}, ...stat
       summary: SUMMARIES[one],
     })),
     recovery_time: REBUILT,
-    takes_s: REBUILT.seconds,
     rto_s: REBUILT.rto_s,
     lost_s: 7200,
     rpo_s: 86_400,

@@ -15,6 +15,7 @@ import { printRow, printSinglePoints } from '../print-systems.ts';
 import { offerSigning } from '../prove/print-kept.ts';
 import type { AddContext } from './ask-source.ts';
 import type { Draft } from './draft.ts';
+import { toSystemJson } from '../system-json.ts';
 
 async function sign({ session, options, dialog }: AddContext, added: AddedSystem): Promise<boolean> {
   if (options.sign !== true) return dialog !== null && options.yes !== true && offerSigning(dialog, added, options.by);
@@ -45,7 +46,7 @@ export async function finishSystem(
     ...added,
     signed,
     proposal: { ...draft.proposal, settings: draft.settings },
-    status: row ?? null,
+    status: row === undefined ? null : toSystemJson(row),
   });
   if (rehearsal?.problem != null) terminal.line('', terminal.paint('amber', rehearsal.problem));
   terminal.line('');

@@ -10,6 +10,7 @@ import { refreshCommand, snapshotsCommand } from './system-refresh.ts';
 import { systemDependsOnCommand } from './system-depends-on.ts';
 import { systemNotNeededCommand } from './system-not-needed.ts';
 import { systemAddCommand } from './system-add.ts';
+import { toSystemJson } from '../system-json.ts';
 
 export function systemCommand(): CliCommand {
   return new CliCommand('system')
@@ -46,7 +47,12 @@ function listCommand(): CliCommand {
       const invalid = named.flatMap(({ id, entries }) =>
         entries.filter(({ runbook }) => runbook === null).map(({ path }) => ({ system: id, path })),
       );
-      terminal.document({ systems, examples, invalid, missing_paths });
+      terminal.document({
+        systems: systems.map(toSystemJson),
+        examples: examples.map(toSystemJson),
+        invalid,
+        missing_paths,
+      });
       const width = Math.max(0, ...named.map(({ id }) => id.length));
       const print = (rows: typeof systems): void => {
         for (const row of rows)

@@ -27,8 +27,9 @@ it('refreshes the start page after sleep, so that a missed RPO is no longer show
   const readRow = async () => (await callEngine(engine, 'home.view', {})).systems[0];
   let shown = await readRow();
   expect(shown?.lost_s).toBeLessThan(3600);
-  const { recoverable: before, because } = shown ?? {};
-  expect(before).toBe('probably');
+  const { verdict: before, because } = shown ?? {};
+  expect(shown).not.toHaveProperty('inputs');
+  expect(before).toBe('data-only');
 
   const events: EngineEvent[] = [];
   engine.subscribe((event) => events.push(event));
@@ -38,7 +39,7 @@ it('refreshes the start page after sleep, so that a missed RPO is no longer show
     expect(needsRefetch(method, { event: 'clock.changed' })).toBe(true);
   shown = await readRow();
   expect(shown?.lost_s).toBeGreaterThanOrEqual(3 * DAY_S);
-  expect(shown?.recoverable).toBe('unknown');
+  expect(shown?.verdict).toBe('not-checked');
   expect(shown?.because).not.toBe(because);
 });
 

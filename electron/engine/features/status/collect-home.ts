@@ -1,5 +1,4 @@
 /** Collects the facts for the home view. `status` loads this, so it must not import escrow code statically. */
-import type { HomeView } from '../../../contract/home.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { hasVerifiedBackup } from '../../checks/restore-test/read-restore-tests.ts';
 import { readRestoreTestMarks } from '../../recovery/point-selection/proof-marks.ts';
@@ -9,18 +8,18 @@ import type { SystemsReader } from '../../data-folder/open/systems-reader.ts';
 import { listDueExercises } from '../../data-folder/exercises/due-drills.ts';
 import { readTimer } from '../../data-folder/open/read-timer.ts';
 import { hasEnrolledKey } from './escrow-facts.ts';
-import { createHomeView } from './home-view.ts';
+import { type JudgedHome, judgeHome } from './home-view.ts';
 import { readLaptopFacts } from './read-laptop-facts.ts';
 import { readSuspicions } from '../../data-folder/open/read-suspicions.ts';
 
 /** @param chosen Defaults to all runbooks except the built-in examples. */
-export async function loadHome(folder: SystemsReader, now: number, chosen?: readonly Runbook[]): Promise<HomeView> {
+export async function loadHome(folder: SystemsReader, now: number, chosen?: readonly Runbook[]): Promise<JudgedHome> {
   const entries = chosen === undefined ? folder.library.list() : [];
   const runbooks = chosen ?? ownRunbooksIn(entries);
   const escrow = hasEnrolledKey(folder.journal) ? await import('./read-escrowed-keys.ts') : null;
   const escrowed = escrow?.readEscrowedKeys(folder.journal, now) ?? [];
   const runs = folder.runs.summaries();
-  return createHomeView({
+  return judgeHome({
     ...readLaptopFacts(folder.journal, folder.dataDir, escrowed),
     runbooks,
     unloaded: listUnloaded(entries),

@@ -13,7 +13,15 @@ import { linesOfRunbook } from '../../../contract/run/lines.ts';
 import type { RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { joinWithAnd, systemName, pluralize, formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
-import { idsByTitle, lastExercise, runbooksOf, type SystemFacts, systemRow } from './system-row.ts';
+import {
+  idsByTitle,
+  type JudgedSystem,
+  lastExercise,
+  runbooksOf,
+  type SystemFacts,
+  systemRow,
+  withoutInputs,
+} from './system-row.ts';
 
 export interface HomeFacts extends SystemFacts {
   examples: { hidden: boolean; runbooks: readonly Runbook[] };
@@ -28,7 +36,17 @@ export interface HomeFacts extends SystemFacts {
   findings: readonly ActionItem[];
 }
 
+export interface JudgedHome extends HomeView {
+  systems: JudgedSystem[];
+}
+
+/** Returns the view for the window. */
 export function createHomeView(facts: HomeFacts): HomeView {
+  const home = judgeHome(facts);
+  return { ...home, systems: home.systems.map(withoutInputs) };
+}
+
+export function judgeHome(facts: HomeFacts): JudgedHome {
   const { examples, unloaded = { invalid_runbooks: 0, missing_paths: [] } } = facts;
   const exampleIds = new Set(examples.runbooks.map(({ front }) => front.id));
   const own = facts.runbooks.filter(({ front }) => !exampleIds.has(front.id));
@@ -59,7 +77,7 @@ export function createHomeView(facts: HomeFacts): HomeView {
     examples: {
       hidden: examples.hidden,
       all: systemsOf(samples).map((system) => ({ system, runbooks: idsByTitle(runbooksOf(system, samples)) })),
-      systems: exampleRows,
+      systems: exampleRows.map(withoutInputs),
     },
     dead: [...facts.dead],
     kit: facts.kit,
@@ -98,7 +116,7 @@ function viewDemo({ examples, runs }: HomeFacts): HomeView['demo'] {
   };
 }
 
-function systemRows(facts: HomeFacts): SystemRow[] {
+function systemRows(facts: HomeFacts): JudgedSystem[] {
   return systemsOf(facts.runbooks)
     .map((system) => systemRow(system, facts))
     .sort(

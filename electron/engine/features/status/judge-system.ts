@@ -1,6 +1,6 @@
 /** Decides the verdict of a system from its five prerequisites and its rehearsals. No side effects. */
 import { RANSOMWARE } from '../../../contract/comparison.ts';
-import type { Recoverable, SystemRow } from '../../../contract/home.ts';
+import type { SystemRow } from '../../../contract/home.ts';
 import {
   type Fix,
   Prerequisite,
@@ -8,18 +8,16 @@ import {
   type Prerequisites,
   type PrerequisiteState,
   SNAPSHOT_CHECK_PREFIX,
-  type Verdict,
   VERDICT_LABELS,
 } from '../../../contract/prerequisites.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
-import type { RecoveryTime } from '../../../contract/recovery-time.ts';
-import type { ReadinessState } from '../../../contract/vocabulary.ts';
 import { DAY_MS, formatAgo, systemName } from '../../../contract/wording.ts';
 import { TARGET_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
 import type { Downtime } from './downtime.ts';
 import { judgePrerequisites, type PrerequisiteFacts } from './judge-prerequisites.ts';
 import type { SnapshotFacts } from './read-laptop-facts.ts';
 import type { Attempt } from './rehearsals.ts';
+import type { RequiredChecks } from './system-checks.ts';
 import { CHECK_CLOCK } from '../../../contract/wrong-clock.ts';
 
 const REHEARSAL_VALID_DAYS = 90;
@@ -28,9 +26,7 @@ const AHEAD_MS = 120_000;
 
 export interface VerdictFacts extends PrerequisiteFacts {
   system: string;
-  /** The worst readiness of its runbooks, and the reason. They cover the checks that count under none of the five. */
-  state: ReadinessState;
-  why: string;
+  required: RequiredChecks;
   /** Undefined if the system has no snapshots. */
   snapshot: SnapshotFacts | undefined;
   isFromLocalFile: boolean;
@@ -40,14 +36,13 @@ export interface VerdictFacts extends PrerequisiteFacts {
   lockedSystems?: readonly string[] | undefined;
   /** Latest first. */
   attempts: readonly Attempt[];
-  recoveryTime: RecoveryTime | null;
   /** This laptop's clock may be wrong, and a check result depends on it. */
   dependsOnClock?: boolean;
   down: Downtime | null;
   now: number;
 }
 
-export type Judgement = Pick<SystemRow, 'prerequisites' | 'verdict' | 'answer' | 'because' | 'fix' | 'recoverable'>;
+export type Judgement = Pick<SystemRow, 'prerequisites' | 'verdict' | 'answer' | 'because' | 'fix'>;
 type Finding = Pick<Judgement, 'verdict' | 'because' | 'fix'>;
 
 const NOUNS: Readonly<Record<Prerequisite, string>> = {
@@ -73,7 +68,7 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
         judgeRehearsals(facts))
       : { verdict: 'down', because: `${down.because} ${alarm}`.trim(), fix: null };
   const answer = down?.answer ?? (backups.ransomware === undefined ? VERDICT_LABELS[found.verdict] : RANSOMWARE);
-  return { ...found, prerequisites, answer, recoverable: toRecoverable(found.verdict, facts) };
+  return { ...found, prerequisites, answer };
 }
 
 const firstIn = (prerequisites: Prerequisites, state: PrerequisiteState): Prerequisite | undefined =>
@@ -106,7 +101,7 @@ function findLockedKit({ system, lockedSystems = [] }: VerdictFacts, { backups }
 }
 
 function findFailure(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {
-  const { state, why, backups, snapshot, attempts, now } = facts;
+  const { required, backups, snapshot, attempts, now } = facts;
   const name = systemName(facts.system);
   const notReady = (because: string, title: string, action: Fix['action'] = 'open'): Finding => ({
     verdict: 'not-ready',
@@ -119,7 +114,7 @@ function findFailure(facts: VerdictFacts, prerequisites: Prerequisites): Finding
     const finding = notReady(`${prerequisites[failed].summary} ${fallback}`, `Fix the ${NOUNS[failed]} of ${name}`);
     return { ...finding, fix: fixOfCheck(facts, failed, 'fail') ?? finding.fix };
   }
-  if (state === 'NOT_READY') return notReady(why, `Fix what blocks a recovery of ${name}`);
+  if (required.state === 'failed') return notReady(required.summary, `Fix what blocks a recovery of ${name}`);
   const attempt = findFailedRehearsal(attempts);
   if (attempt === undefined) return null;
   const { snapshot: id, failed_step: step } = attempt.coverage;
@@ -150,15 +145,15 @@ function findWrongClock({ dependsOnClock }: VerdictFacts): Finding | null {
 }
 
 function findRisk(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {
-  const { system, state, why, snapshot } = facts;
+  const { system, required, snapshot } = facts;
   const name = systemName(system);
   const warned = firstIn(prerequisites, 'warning');
-  if (warned === undefined && state !== 'READY_WITH_OVERRIDES') return null;
+  if (warned === undefined && required.state !== 'warning') return null;
   const title = `Review the ${warned === undefined ? 'overridden checks' : NOUNS[warned]} of ${name}`;
   const ofCheck = warned === undefined ? null : fixOfCheck(facts, warned, 'warn');
   return {
     verdict: 'at-risk',
-    because: warned === undefined ? why : prerequisites[warned].summary,
+    because: warned === undefined ? required.summary : prerequisites[warned].summary,
     fix: snapshot?.isBehind === true ? refresh(name) : (ofCheck ?? { title, action: 'open' }),
   };
 }
@@ -177,7 +172,7 @@ function findUnrehearsedChange({ system, attempts, snapshot, now }: VerdictFacts
 }
 
 function findUnchecked(facts: VerdictFacts, prerequisites: Prerequisites): Finding | null {
-  const { state, why, snapshot, checks } = facts;
+  const { required, snapshot, checks } = facts;
   const name = systemName(facts.system);
   const unchecked = firstIn(prerequisites, 'not-checked');
   const check: Fix = { title: `Run the checks of ${name}`, action: 'check' };
@@ -189,7 +184,7 @@ function findUnchecked(facts: VerdictFacts, prerequisites: Prerequisites): Findi
     };
     return { verdict: 'not-checked', because: prerequisites.backups.summary, fix };
   }
-  const open = state === 'NEEDS_VERIFICATION' ? why : '';
+  const open = required.state === 'not-checked' ? required.summary : '';
   if (unchecked === undefined) return open === '' ? null : { verdict: 'not-checked', because: open, fix: check };
   const because = `${PREREQUISITE_LABELS[unchecked]} not checked. ${prerequisites[unchecked].summary}`;
   if (prerequisites.backups.state !== 'ok') return { verdict: 'not-checked', because, fix: check };
@@ -250,15 +245,4 @@ function whyNotRehearsed(last: Attempt | undefined, now: number): string {
   return last.result === 'unconfirmed'
     ? 'The health check may pass without restored data. Under “works” in the system file, expect a text from the data that is not in the URL, and remove any “unverified”. Then rehearse again.'
     : `The last full rehearsal was ${formatAgo(last.at, now)}. It counts for ${REHEARSAL_VALID_DAYS} days.`;
-}
-
-function toRecoverable(
-  verdict: Verdict,
-  { state, backups: { problem }, recoveryTime: time }: VerdictFacts,
-): Recoverable {
-  if (verdict === 'down') return 'down';
-  if (verdict === 'not-ready') return 'no';
-  if (state === 'NEEDS_VERIFICATION' || problem?.code === 'unverified') return 'unknown';
-  const isInTime = time !== null && time.seconds <= (time.rto_s ?? Infinity);
-  return state === 'READY' && isInTime && problem?.state !== 'warning' ? 'yes' : 'probably';
 }

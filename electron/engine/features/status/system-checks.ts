@@ -1,10 +1,11 @@
 /** Combines the check results of a system's runbooks. No side effects. */
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import type { UnavailableDependency } from '../../../contract/outage.ts';
-import { Prerequisite, SNAPSHOT_CHECK_PREFIX } from '../../../contract/prerequisites.ts';
+import { Prerequisite, type PrerequisiteState, SNAPSHOT_CHECK_PREFIX } from '../../../contract/prerequisites.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
+import type { ReadinessState } from '../../../contract/vocabulary.ts';
 import { pluralize, toSentence } from '../../../contract/wording.ts';
 import { describeMissingRunbook } from '../../checks/readiness/build-readiness-report.ts';
 import { blocksRecovery } from '../../audit-log/service-status/dependencies.ts';
@@ -36,12 +37,38 @@ export function withoutRepeatedChecks(
   return { ...report, checks: report.checks.filter(({ kind }) => kind !== 'snapshot') };
 }
 
+/** The combined result of the checks that a system's runbooks require, including those outside the five prerequisites. */
+export interface RequiredChecks {
+  /** `warning` means that a check was overridden. */
+  state: Exclude<PrerequisiteState, 'not-needed'>;
+  summary: string;
+}
+
+const WORST_FIRST: readonly ReadinessState[] = ['NOT_READY', 'NEEDS_VERIFICATION', 'READY_WITH_OVERRIDES', 'READY'];
+
+export const STATE_OF_READINESS: Readonly<Record<ReadinessState, RequiredChecks['state']>> = {
+  NOT_READY: 'failed',
+  NEEDS_VERIFICATION: 'not-checked',
+  READY_WITH_OVERRIDES: 'warning',
+  READY: 'ok',
+};
+
+export function compareWorstFirst(a: ReadinessReport, b: ReadinessReport): number {
+  return WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state);
+}
+
+/** @param reports Worst first. */
+export function judgeRequiredChecks(reports: readonly ReadinessReport[]): RequiredChecks {
+  const [worst] = reports;
+  if (worst === undefined) return { state: 'not-checked', summary: 'The runbook has errors.' };
+  return { state: STATE_OF_READINESS[worst.state], summary: summariseChecks(reports) };
+}
+
 /** Summarises all of a system's runbooks in one sentence. The worst problem takes precedence. */
-export function summariseChecks(reports: readonly ReadinessReport[]): string {
+function summariseChecks(reports: readonly ReadinessReport[]): string {
   const checks = distinctChecks(reports);
   const blockers = checks.filter(({ severity }) => severity === 'blocker');
   const failed = blockers.find(({ outcome, expired }) => outcome === 'fail' && !expired) ?? checks.find(isFailedBackup);
-  if (reports.length === 0) return 'The runbook has errors.';
   const [missing] = reports.flatMap(({ missing_runbooks: ids = [] }) => ids);
   if (missing !== undefined) return describeMissingRunbook(missing);
   const blocked = reports.flatMap(({ dependencies }) => dependencies).find(blocksRecovery);

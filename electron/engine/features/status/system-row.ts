@@ -10,7 +10,7 @@ import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summa
 import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
-import { isReadyToRun, type ProofLevel, type ReadinessState } from '../../../contract/vocabulary.ts';
+import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import type { RestoreTestMark } from '../../recovery/point-selection/proof-marks.ts';
 import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
@@ -20,7 +20,13 @@ import { judgeSystem } from './judge-system.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import type { LaptopFacts } from './read-laptop-facts.ts';
 import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
-import { distinctChecks, summariseChecks, withoutRepeatedChecks } from './system-checks.ts';
+import {
+  compareWorstFirst,
+  distinctChecks,
+  judgeRequiredChecks,
+  type RequiredChecks,
+  withoutRepeatedChecks,
+} from './system-checks.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { isOnCluster, sourceKindOf, isFromLocalFile } from '../../../contract/system.ts';
 import { withoutFalseAges } from './backup-history.ts';
@@ -42,7 +48,14 @@ export interface SystemFacts extends LaptopFacts {
   now: number;
 }
 
-const WORST_FIRST: readonly ReadinessState[] = ['NOT_READY', 'NEEDS_VERIFICATION', 'READY_WITH_OVERRIDES', 'READY'];
+/** A row with two inputs of its verdict. Only the released JSON fields need them, so the window does not get them. */
+export interface JudgedSystem extends SystemRow {
+  inputs: { required: RequiredChecks; backupProblem: BackupTests['problem'] };
+}
+
+export function withoutInputs({ inputs: _inputs, ...row }: JudgedSystem): SystemRow {
+  return row;
+}
 
 export function runbooksOf(system: string, runbooks: readonly Runbook[]): Runbook[] {
   return runbooks.filter(({ front }) => front.system === system);
@@ -55,7 +68,7 @@ export function idsByTitle(runbooks: readonly Runbook[]): string[] {
     .map(({ id }) => id);
 }
 
-export function systemRow(system: string, facts: SystemFacts): SystemRow {
+export function systemRow(system: string, facts: SystemFacts): JudgedSystem {
   const { incidents = [], marks, now } = facts;
   const runbooks = runbooksOf(system, facts.runbooks);
   const inherited = runbooks.find((one) => one.system !== undefined)?.system;
@@ -65,9 +78,8 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
       const report = facts.readiness.get(runbook.front.id);
       return report === undefined ? [] : [withoutRepeatedChecks(report, runbook, runbooks)];
     })
-    .sort((a, b) => WORST_FIRST.indexOf(a.state) - WORST_FIRST.indexOf(b.state));
-  const state = reports[0]?.state ?? 'NEEDS_VERIFICATION';
-  const why = summariseChecks(reports);
+    .sort(compareWorstFirst);
+  const required = judgeRequiredChecks(reports);
   const ids = withParts(runbooks).map(({ front }) => front.id);
   const runs = facts.runs.filter(({ runbook }) => ids.includes(runbook.id));
   const drill = lastExercise(withParts(runbooks), runs);
@@ -87,8 +99,7 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
   );
   const judged = judgeSystem({
     system,
-    state,
-    why,
+    required,
     backups,
     attempts,
     down,
@@ -99,15 +110,11 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     isFromLocalFile: isFromLocalFile(settings),
     lacksSandbox: isOnCluster(settings) && sandboxOf(inherited?.definition) === null,
     dependsOnClock,
-    recoveryTime: time,
     lockedSystems: facts.lockedSystems,
   });
-  // The check results may predate the failed restore test.
-  const isOutdated = isReadyToRun(state) && judged.recoverable === 'no';
   return {
     system,
     ...namesOf(system, inherited, runbooks),
-    ...(isOutdated ? { state: 'NOT_READY', why: judged.because } : { state, why }),
     checked: reports.some(({ checks }) => checks.some(({ checked_at }) => checked_at !== null)),
     backup: latestBackup(reports),
     key: keyLevel(reports),
@@ -115,12 +122,12 @@ export function systemRow(system: string, facts: SystemFacts): SystemRow {
     last_drill: drill,
     next_due: nextDue(ids, facts.drills),
     recovery_time: time,
-    takes_s: time?.seconds ?? null,
     lost_s: dependsOnClock ? null : backups.lostSeconds,
     ...objectives,
     ...alarmsOf(backups),
     ...(down?.isLeftDown === true ? { is_left_down: true } : {}),
     ...judged,
+    inputs: { required, backupProblem: backups.problem },
   };
 }
 

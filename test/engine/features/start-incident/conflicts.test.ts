@@ -66,12 +66,12 @@ it('is only ready when every target has answered and passed', () => {
   const judge = (more: Partial<IncidentCheck>) =>
     judgePreflight({ systems: [good], conflicts: [], host_keys: [], old_sites: [], ...more }).state;
   const conflict = { about: 'ports', outcome: 'fail', target: '', text: '', fix: '' } as const;
-  expect(judge({})).toBe('ready');
-  expect(judgePreflight(null).state).toBe('unchecked');
-  expect(judge({ systems: [good, system()] })).toBe('unchecked');
+  expect(judge({})).toBe('ok');
+  expect(judgePreflight(null).state).toBe('not-checked');
+  expect(judge({ systems: [good, system()] })).toBe('not-checked');
   expect(judge({ systems: [good, system({ about: 'login', outcome: 'unknown' })] })).toBe('unanswered');
   expect(judge({ conflicts: [{ ...conflict, systems: [] }] })).toBe('failed');
-  expect(judge({ old_sites: [{ site: 'old', state: 'answers', text: '' }] })).toBe('warnings');
+  expect(judge({ old_sites: [{ site: 'old', state: 'answers', text: '' }] })).toBe('warning');
 });
 
 it('takes turns for one key, also after a failure, and lets cancelled work leave the queue', async () => {

@@ -9,6 +9,7 @@ import { readinessStateOf } from '../../../../electron/engine/checks/readiness/b
 import { selectLatestRuns } from '../../../../electron/engine/recovery/run/manager/latest-runs.ts';
 import { judgeSystem, type VerdictFacts } from '../../../../electron/engine/features/status/judge-system.ts';
 import { chooseRecoveryTime, listAttempts } from '../../../../electron/engine/features/status/rehearsals.ts';
+import { STATE_OF_READINESS } from '../../../../electron/engine/features/status/system-checks.ts';
 import { runView } from '../../../support/run-view.ts';
 import { REBUILT, RESTORED } from '../../../support/system-row.ts';
 
@@ -51,13 +52,11 @@ function judge(checks: CheckResult[], runs: RunSummary[] = [], more: Partial<Ver
   return judgeSystem({
     system: 'shop',
     checks,
-    state: readinessStateOf(checks),
-    why: 'Disk: full.',
+    required: { state: STATE_OF_READINESS[readinessStateOf(checks)], summary: 'Disk: full.' },
     now: NOW,
     down: null,
     notNeeded: {},
     isFromLocalFile: false,
-    recoveryTime: chooseRecoveryTime(runs, []),
     lacksSandbox: false,
     backups: { lostSeconds: 60, latest: 'It is a minute old.', problem: null },
     snapshot: hasSnapshots ? { latest: OLD, isBehind: false } : undefined,
@@ -118,7 +117,6 @@ describe('the verdict', () => {
     expect(judge([BACKUP, target], [run(1, RESTORED)])).toMatchObject({
       verdict: 'data-only',
       answer: 'Data only',
-      recoverable: 'yes',
       fix: { action: 'add' },
       because: 'Backups restore, but only to an existing server. Target server is not checked.',
     });
@@ -141,7 +139,6 @@ describe('the verdict', () => {
     };
     expect(judge(five(), [run(1)], { down })).toMatchObject({
       verdict: 'down',
-      recoverable: 'down',
       answer: down.answer,
     });
   });
@@ -217,7 +214,7 @@ describe('the verdict', () => {
   it('counts the failure of a nightly rehearsal', () => {
     const night = { system: 'shop', at: iso(NOW), seconds: 9, coverage: { ...REBUILT, snapshot: NEW } };
     const attempts = listAttempts([run(5)], [{ ...night, outcome: 'fail' }], true, []);
-    expect(judge(five(), [], { attempts })).toMatchObject({ verdict: 'not-ready', recoverable: 'no' });
+    expect(judge(five(), [], { attempts })).toMatchObject({ verdict: 'not-ready' });
   });
 });
 
