@@ -5,6 +5,7 @@ import { KnownAnswer } from './known-answer.ts';
 import { Prerequisite } from './prerequisites.ts';
 import { Duration, Id, Name, Period, Sha256, Size } from './scalars.ts';
 import { ProofLevel } from './vocabulary.ts';
+import { RestoreKind } from './databases.ts';
 
 export const BackupEngine = z.enum([
   'postgres-custom',
@@ -114,7 +115,7 @@ export const OtherSource = z.strictObject({
 
 /** What a `restore` step takes from a backup. */
 export const PartRestore = z.strictObject({
-  into: z.enum(['postgres', 'mysql', 'mongodb', 'sqlite', 'folder']),
+  into: RestoreKind,
   only: z.string().optional(),
 });
 export type PartRestore = z.infer<typeof PartRestore>;
@@ -161,7 +162,7 @@ export const BackupToProve = backupKind.probe;
 
 /** What a `restore` step writes to, in the terms of a snapshot. */
 export const RestoredTarget = z.strictObject({
-  kind: z.enum(['volume', 'folder', 'sqlite', 'postgres', 'mysql']),
+  kind: z.enum(['volume', ...RestoreKind.options]),
   /** The name of the volume or database, or the path. */
   name: z.string(),
   /** The container that runs the database server. */

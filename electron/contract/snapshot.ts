@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { Prerequisite } from './prerequisites.ts';
 import { Id } from './scalars.ts';
+import { ServerProduct } from './databases.ts';
 
 /** The secret that decrypts snapshots. Every system with snapshots has it without declaring it. */
 export const SNAPSHOT_KEY = 'snapshot_key';
@@ -150,7 +151,7 @@ export const DatabaseServer = z.object({
   placement: z.enum(['outside', 'operator']).optional(),
   /** The host names that clients in a cluster use for it. */
   hosts: many(Text).optional(),
-  engine: z.enum(['postgres', 'mariadb', 'mysql']),
+  engine: ServerProduct,
   /** Null if the server could not be asked. */
   version: Text.nullable(),
   /** The superuser that the server's own client logs in as. */

@@ -6,6 +6,7 @@ import { shellCommand } from './quoting.ts';
 import { RebuildVerb, SnapshotTask } from './rebuild.ts';
 import { Duration, Id, Name } from './scalars.ts';
 import { StageRequest } from './stage-request.ts';
+import { DatabaseId } from './databases.ts';
 
 export const Approval = z.strictObject({
   by: z.array(z.string()).min(1),
@@ -132,7 +133,7 @@ export const StepAction = z.strictObject({
   /** The action is skipped unless a capture from an earlier action has this value. */
   only_if: z.strictObject({ name: Name, is: z.string() }).optional(),
   /** The client for this database may print row data, so only its error message is recorded. */
-  hides_rows: z.enum(['postgres', 'mysql', 'mongodb']).optional(),
+  hides_rows: DatabaseId.optional(),
   /**
    * `run` cleans up if the action fails or is stopped. If `run` is unset or also fails, `left` tells the operator what
    * remains.

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import type { BackupProof } from './prove.ts';
 import { parseTypedDuration } from './typed-duration.ts';
 import { DAY_MS, HOUR_MS } from './wording.ts';
+import { RestoreKind, ADDRESSING } from './databases.ts';
 
 /** A part of a backup that has its own target, such as a database, a folder or a configuration file. */
 export const SystemPart = z.object({
@@ -13,7 +14,7 @@ export const SystemPart = z.object({
   id: z.string(),
   title: z.string(),
   /** The kind of target. */
-  kind: z.enum(['postgres', 'mysql', 'mongodb', 'sqlite', 'folder']),
+  kind: RestoreKind,
   /** Path of the part inside an archive or repository. */
   only: z.string().optional(),
   /** Set if the backup contains several databases. */
@@ -137,8 +138,9 @@ export function databaseLoginProblem(field: 'user' | 'port', typed: string): str
  * @param host the SSH host, or empty for this laptop
  */
 export function usualDatabaseLogin({ kind }: SystemPart, host: string): { user: string; port: string } {
-  const user = kind === 'postgres' && host.trim() !== '' ? 'postgres' : 'your user name';
-  return { user, port: kind === 'postgres' ? '5432' : '3306' };
+  const { account, port = '' } = ADDRESSING[kind];
+  const user = account !== undefined && host.trim() !== '' ? account : 'your user name';
+  return { user, port: String(port) };
 }
 
 /** Splits a command into arguments, respecting quotes. Returns null if it uses shell syntax. */
@@ -191,18 +193,21 @@ export function answerProblem(field: TextAnswer, typed: string): string | null {
   return field === 'works' ? healthCheckProblem(text) : null;
 }
 
-export const isOnServer = ({ kind }: SystemPart): boolean => kind === 'postgres' || kind === 'mysql';
+export const isOnServer = ({ kind }: SystemPart): boolean => ADDRESSING[kind].by === 'name';
+/** Such a part brings its own database names, so its target is a whole server. */
+export const isAtUrl = ({ kind }: SystemPart): boolean => ADDRESSING[kind].by === 'url';
+export const isDatabaseFile = ({ kind }: SystemPart): boolean => kind !== 'folder' && ADDRESSING[kind].by === 'path';
 
 export function targetProblem(part: SystemPart, typed: string): string | null {
   const to = typed.trim();
-  if (part.kind === 'mongodb')
-    return /^mongodb(?:\+srv)?:\/\/[^\s/@]+(?:\/(?:\?\S*)?)?$/u.test(to)
+  if (isAtUrl(part))
+    return /^(\w+)(?:\+srv)?:\/\/[^\s/@]+(?:\/(?:\?\S*)?)?$/u.exec(to)?.[1] === part.kind
       ? null
-      : 'Enter mongodb://HOST:PORT, without credentials or a database name.';
+      : `Enter ${part.kind}://HOST:PORT, without credentials or a database name.`;
   if (isOnServer(part))
     return parseDatabase(to) === null ? 'Enter the database as NAME, :PORT/NAME or USER@HOST:PORT/NAME.' : null;
   if (!/^(?:\/|[A-Za-z]:)/u.test(to) || to.split('/').includes('..')) return 'Enter an absolute path.';
-  if (part.kind === 'sqlite')
+  if (isDatabaseFile(part))
     return to.endsWith('/') || isSharedFolder(to) ? 'Enter the path to a file, not a folder.' : null;
   return part.keeps_others !== true && isSharedFolder(to)
     ? `Everything in ${to} would be replaced. Enter a folder that only this system uses.`
@@ -216,8 +221,8 @@ export function ownerProblem(part: SystemPart, typed: string): string | null {
 
 /** Returns the field labels for a part. `owner` is null if the target has no owner. */
 export function labelsOfPart(part: SystemPart): { to: string; owner: string | null } {
-  if (part.kind === 'mongodb') return { to: 'Server address', owner: null };
-  const to = isOnServer(part) ? 'Database name' : part.kind === 'sqlite' ? 'File path' : 'Folder';
+  if (isAtUrl(part)) return { to: 'Server address', owner: null };
+  const to = isOnServer(part) ? 'Database name' : isDatabaseFile(part) ? 'File path' : 'Folder';
   return { to, owner: 'Owner (default: from the backup)' };
 }
 
@@ -227,7 +232,7 @@ export function labelsOfPart(part: SystemPart): { to: string; owner: string | nu
  */
 export function proposeTarget(part: SystemPart, system: string, host: string, into: string): string {
   const { usual_place: usual } = part;
-  if (isOnServer(part) || part.kind === 'mongodb' || usual.startsWith('/')) return usual;
+  if (isOnServer(part) || isAtUrl(part) || usual.startsWith('/')) return usual;
   const top = host.trim() === '' ? `${into}/${system}-restored` : `/srv/${system}`;
   return usual === '' ? top : `${top}/${usual}`;
 }

@@ -7,23 +7,13 @@ import { KnownAnswer } from './known-answer.ts';
 import { Prerequisite } from './prerequisites.ts';
 import { DependsOn } from './recovery-order.ts';
 import { Id, Name } from './scalars.ts';
+import { DATABASE_TARGETS } from './databases.ts';
 
 const Text = z.string().max(1024);
 const Port = z.union([z.int().min(1).max(65_535), Text]);
 const Engine = z.enum(['docker', 'podman']);
 /** The target that hosts this one. Defaults to this laptop. */
 const on = { on: Id.optional() };
-const login = {
-  host: Text.optional(),
-  port: Port.optional(),
-  user: Text.optional(),
-  /** The name of a secret. */
-  password: Name.optional(),
-  /** In a container, takes the password from the variables of the official images, such as POSTGRES_PASSWORD. */
-  password_from_env: z.boolean().optional(),
-  /** Owner of the restored data. */
-  owner: Text.optional(),
-};
 
 /** All target kinds, keyed by the field that identifies the kind. */
 export const TARGET_KINDS = {
@@ -64,30 +54,7 @@ export const TARGET_KINDS = {
     ...on,
   }),
   container: z.strictObject({ container: Text, user: Text.optional(), engine: Engine.optional(), ...on }),
-  postgres: z.strictObject({
-    postgres: Text,
-    ...login,
-    as: Text.optional(),
-    /** A step creates the server during the run, so readiness checks do not try to connect to it. */
-    new: z.boolean().optional(),
-    ...on,
-  }),
-  mysql: z.strictObject({
-    mysql: Text,
-    ...login,
-    options: Text.optional(),
-    client: z.enum(['mariadb', 'mysql']).optional(),
-    ...on,
-  }),
-  mongodb: z.strictObject({
-    /** The server URL, without a password or database name. */
-    mongodb: Text.regex(/^[^@]*$/u, 'The URL must not contain credentials. Use the user and options fields instead.'),
-    user: Text.optional(),
-    /** A configuration file for the MongoDB database tools that contains the password. */
-    options: Text.optional(),
-    ...on,
-  }),
-  sqlite: z.strictObject({ sqlite: Text, owner: Text.optional(), ...on }),
+  ...DATABASE_TARGETS,
   folder: z.strictObject({
     folder: Text,
     owner: Text.optional(),

@@ -20,7 +20,7 @@ import { directTarget } from '../../electron/engine/backups/commands/load-comman
 import { PROBES } from '../../electron/engine/checks/readiness/probe-table.ts';
 import { probePower } from '../../electron/engine/checks/readiness/probes/laptop.ts';
 import { awsRegion } from '../../electron/engine/runbooks/system-file/targets/aws.ts';
-import { ALLOWED_PARENTS } from '../../electron/engine/runbooks/system-file/targets/behaviour-of.ts';
+import { allowedParentsOf } from '../../electron/engine/runbooks/system-file/targets/behaviour-of.ts';
 import { intoMongoDb } from '../../electron/engine/databases/mongodb/load.ts';
 import { planLoad } from '../../electron/engine/databases/plan-load.ts';
 import { MODULES, ROOT } from '../../scripts/places.mjs';
@@ -103,7 +103,7 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
     'system.ts': () => expect(TARGET_KINDS.aws.parse({ aws: 'eu-west-1' })).toEqual({ aws: 'eu-west-1' }),
     'aws.ts': () => expect(awsRegion({ aws: 'eu-west-1' }).title).toContain('eu-west-1'),
     'behaviour-of.ts': (file) => {
-      expect(ALLOWED_PARENTS).toHaveProperty('aws');
+      expect(allowedParentsOf).toHaveProperty('aws');
       hasCode(/\bawsRegion\(place\b/u)(file);
     },
   },

@@ -10,7 +10,7 @@ import {
 } from '../../electron/engine/snapshots/store/kubernetes-files.ts';
 import { MEDIA_TYPES } from '../../electron/engine/snapshots/store/oci.ts';
 import { CLAIM_PROGRAMS } from '../../electron/engine/snapshots/store/tool-image.ts';
-import { assumedDatabase } from '../../electron/engine/snapshots/sources/databases/read-database.ts';
+import { assumedDatabase } from '../../electron/engine/snapshots/sources/read-database.ts';
 import { SAMPLE_APP_KEY, type SampleImage, sampleImage, type SampleReading, sampleWorkload } from './snapshots.ts';
 
 const digestOf = (bytes: Buffer): string => `sha256:${hash('sha256', bytes)}`;

@@ -1,9 +1,9 @@
 /** The tasks of `start-database` that all platforms share. */
-import { sqlText } from '../../contract/quoting.ts';
 import type { DatabaseServer } from '../../contract/snapshot.ts';
 import { isOnCluster } from '../../contract/system.ts';
 import { findServer } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../runbooks/system-file/rebuild/database-actions.ts';
+import { engineOfServer } from '../databases/registry.ts';
 import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
 
 const START_SECONDS = 300;
@@ -38,15 +38,6 @@ export const waitForDatabase: RebuildTask = async (context) => {
   return { captures: { [archivingCapture(name)]: String(hasArchiveCommand === 't') } };
 };
 
-/** A restore keeps the encoding and collation of a database that exists, and a dump does not contain the collation. */
-function createDatabases({ engine, databases }: DatabaseServer): string[] {
-  return (engine === 'postgres' ? databases : []).map(({ name, owner, encoding, collation }) => {
-    const values = [name, owner, encoding, collation, collation].map(sqlText).join(', ');
-    return `SELECT format('CREATE DATABASE %I TEMPLATE template0 OWNER %I ENCODING %L LC_COLLATE %L LC_CTYPE %L', ${values})
-      WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = ${sqlText(name)}) AND ${sqlText(collation)} <> '' \\gexec`;
-  });
-}
-
 /** MariaDB prints the failed statement before the error, and a syntax error quotes it. It can contain a password hash. */
 export function describeAccountsError({ stderr, error }: Pick<CommandResult, 'stderr' | 'error'>): string {
   return (/^ERROR \d+.*/mu.exec(stderr)?.[0] ?? error).replace(/(?:IDENTIFIED|near ['"]).*/su, '…');
@@ -59,14 +50,9 @@ export const createAccounts: RebuildTask = async (context) => {
   // An operator creates the accounts from its own Secrets.
   if (server.placement === 'operator') return {};
   const accounts = (await context.open()).values.database_accounts[server.id];
-  // A missing locale must not stop the rebuild, because the restore can still create the database.
-  const databases = createDatabases(server);
-  const sql = [
-    accounts?.sql ?? '',
-    ...(databases.length === 0 ? [] : [String.raw`\set ON_ERROR_STOP 0`, ...databases]),
-  ];
-  if (sql.join('') === '') return {};
-  const { ok, stderr, error } = await context.run({ bytes: Buffer.from(`${sql.join('\n')}\n`) });
+  const statements = engineOfServer(server).server.prepare(server, accounts?.sql ?? '');
+  if (statements === '') return {};
+  const { ok, stderr, error } = await context.run({ bytes: Buffer.from(`${statements}\n`) });
   if (!ok) return { problem: describeAccountsError({ stderr, error }) };
   for (const line of stderr.split('\n').filter((one) => one.includes('ERROR'))) context.print(`Warning: ${line}`);
   context.print(accounts === undefined ? 'The snapshot has no accounts.' : `Accounts: ${server.accounts.join(', ')}.`);

@@ -10,6 +10,7 @@ import type { RestoredSecret } from '../audit-log/action-items/listed-secrets.ts
 import { siteOfBackup, siteOfHost } from '../runbooks/system-file/site-of.ts';
 import { fillValues } from '../runbooks/system-file/health-check-address.ts';
 import { modelOf } from '../runbooks/system-file/platforms/models.ts';
+import { databaseOf } from '../databases/registry.ts';
 
 export interface RestoredSystem {
   /** The runbook of the run, and those that it calls. */
@@ -92,9 +93,8 @@ function listInSnapshot(
 function listLogins(definition: SystemFile | undefined, values: RestoredSystem['values']): string[] {
   return Object.values(definition?.places ?? {})
     .flatMap((place) => {
-      if (place === 'laptop') return [];
-      if ('postgres' in place || 'mysql' in place) return [place.owner, place.user];
-      return 'mongodb' in place ? [place.user] : [];
+      const database = databaseOf(place);
+      return database === undefined || database.by === 'path' ? [] : [database.target.owner, database.target.user];
     })
     .map((name) => fillValues(name ?? '', values))
     .filter((name) => name !== '' && !name.includes('{{'));

@@ -12,8 +12,9 @@ import { scanOnDisk, StreamScan } from '../../../electron/engine/backups/file-ty
 import { readBundleHeader } from '../../../electron/engine/backups/formats/git/bundle-chain.ts';
 import { CorruptDump } from '../../../electron/engine/backups/formats/postgres-dump/dump-item.ts';
 import { filterPsqlInput } from '../../../electron/engine/backups/formats/postgres-dump/filter-psql-input.ts';
-import { passwordFits } from '../../../electron/engine/snapshots/checks/data/password-hashes.ts';
 import { SCHEMES } from '../../../electron/engine/snapshots/checks/master-key/schemes.ts';
+import { MYSQL_LOGINS } from '../../../electron/engine/databases/mysql/logins.ts';
+import { POSTGRES_LOGINS } from '../../../electron/engine/databases/postgres/logins.ts';
 import { qcow2, sparseVmdk } from '../../support/disk-images.ts';
 import { ENCRYPTED_VALUES, masterKeyOf } from '../../support/encrypted-values.ts';
 import {
@@ -129,7 +130,8 @@ describe('a corrupt value never proves a wrong secret right', () => {
     const samples = ['SCRAM-SHA-256$16:c2FsdA==$a2V5:a2V5', `md5${'a'.repeat(32)}`, `*${'A'.repeat(40)}`];
     const inputs = [...samples, `$A$000$${'s'.repeat(20)}${'d'.repeat(43)}`].map((one) => damagedText(one, ['$', ':']));
     return fuzz(fc.oneof(...inputs), { rounds: 60 }, async (stored) => {
-      expect(await passwordFits(stored, 'shop', 'wrong')).not.toBe(true);
+      for (const logins of [POSTGRES_LOGINS, MYSQL_LOGINS])
+        expect(await logins.fits(stored, 'shop', 'wrong')).not.toBe(true);
     });
   });
 });

@@ -35,7 +35,7 @@ import { archiveOf, filesOfArchive } from '../../../electron/engine/snapshots/st
 import { encryptTo } from '../../../electron/engine/snapshots/store/key.ts';
 import { parseObjects } from '../../../electron/engine/snapshots/store/kubectl.ts';
 import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
-import { parseMysql } from '../../../electron/engine/snapshots/sources/databases/mysql.ts';
+import { parseMysql } from '../../../electron/engine/databases/mysql/parse.ts';
 import { parseEntries } from '../../../electron/engine/snapshots/sources/host-files.ts';
 import { readReleases } from '../../../electron/engine/platforms/kubernetes/read/helm-releases.ts';
 import { qcow2, sparseVmdk } from '../../support/disk-images.ts';

@@ -24,8 +24,8 @@ import {
 } from '../../../electron/engine/platforms/compose/read/read-local-project.ts';
 import { declaredService, roleOf, runningService } from '../../../electron/engine/platforms/compose/read/services.ts';
 import { findShellVariables } from '../../../electron/engine/platforms/compose/read/shell-variables.ts';
-import { parseMysql } from '../../../electron/engine/snapshots/sources/databases/mysql.ts';
-import { parsePostgres } from '../../../electron/engine/snapshots/sources/databases/postgres.ts';
+import { parseMysql } from '../../../electron/engine/databases/mysql/parse.ts';
+import { parsePostgres } from '../../../electron/engine/databases/postgres/parse.ts';
 import { parseEntries } from '../../../electron/engine/snapshots/sources/host-files.ts';
 import { proposeServices } from '../../../electron/engine/platforms/systemd/read/discover-services.ts';
 import { listPackages } from '../../../electron/engine/platforms/systemd/read/packages.ts';

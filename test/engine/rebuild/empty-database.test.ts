@@ -1,6 +1,7 @@
 // @needs mariadb, postgres
 import { expect, it, onTestFinished } from 'vitest';
-import { FIND_DATA } from '../../../electron/engine/runbooks/system-file/rebuild/cluster-target.ts';
+import { MYSQL_CATALOG } from '../../../electron/engine/databases/mysql/catalog.ts';
+import { POSTGRES_CATALOG } from '../../../electron/engine/databases/postgres/catalog.ts';
 import { startMariaDbSource } from '../../support/mariadb.ts';
 import { startSource } from '../../support/postgres.ts';
 import { makeBench } from '../../support/probe.ts';
@@ -13,7 +14,7 @@ it("does not take an extension's table for recovered data", async () => {
     'CREATE TABLE spatial_ref_sys AS SELECT 4326 AS srid; ALTER EXTENSION plpgsql ADD TABLE spatial_ref_sys',
   );
   onTestFinished(() => server.stop());
-  const count = async (): Promise<number> => Number(await server.query(FIND_DATA.postgres));
+  const count = async (): Promise<number> => Number(await server.query(POSTGRES_CATALOG.countFilled));
   expect(await count()).toBe(0);
   await server.query('CREATE TABLE orders AS SELECT 1 AS id');
   expect(await count()).toBe(1);
@@ -22,7 +23,8 @@ it("does not take an extension's table for recovered data", async () => {
 it("reads the tables in MySQL, whatever the server's row estimate says", { timeout: 120_000 }, async () => {
   const server = await startMariaDbSource();
   onTestFinished(() => server.stop());
-  const find = (statements: string): string => server.sql(`USE shop; ${statements}; ${FIND_DATA.mysql}`).trim();
+  const find = (statements: string): string =>
+    server.sql(`USE shop; ${statements}; ${MYSQL_CATALOG.countFilled}`).trim();
   const estimate = (rows: number): string =>
     `UPDATE mysql.innodb_table_stats SET n_rows = ${rows} WHERE database_name = 'shop'; FLUSH TABLES`;
   server.sql('CREATE DATABASE shop');

@@ -10,7 +10,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { requireMariaDb } from '../../../electron/engine/backups/contents/mariadb/find-mariadb.ts';
 import { runAsAccount, serverAccount } from '../../../electron/engine/backups/contents/postgres/account.ts';
 import { requirePostgres } from '../../../electron/engine/backups/contents/postgres/scratch-postgres.ts';
-import { stateQuery } from '../../../electron/engine/runbooks/system-file/rebuild/database-actions.ts';
+import { mysqlStateQuery } from '../../../electron/engine/databases/mysql/prepare.ts';
+import { postgresStateQuery } from '../../../electron/engine/databases/postgres/prepare.ts';
 
 const asServer = (argv: string[]): [string, string[]] => {
   const [program = '', ...args] = runAsAccount(serverAccount('The test', ['nobody']), argv, { dieWithParent: true });
@@ -34,7 +35,7 @@ it("Bitnami's PostgreSQL is still initialising while it only listens on localhos
   run([`${folder}/initdb`, '--no-sync', data]);
   const stateWith = (addresses: string, isInContainer: boolean): string | undefined => {
     const argv = [`${folder}/postgres`, '--single', '-D', data, '-c', `listen_addresses=${addresses}`, 'postgres'];
-    return / = "(\w+)"/u.exec(run(argv, `${stateQuery('postgres', isInContainer)}\n`))?.[1];
+    return / = "(\w+)"/u.exec(run(argv, `${postgresStateQuery(isInContainer)}\n`))?.[1];
   };
   const states = [
     stateWith('', true),
@@ -68,13 +69,7 @@ it.each([
   const child = spawn(...asServer([server, ...common, ...options]), { cwd: '/', stdio: 'ignore' });
   onTestFinished(() => void child.kill('SIGKILL'));
   const ask = (isInContainer: boolean): string =>
-    run([
-      client,
-      ...common,
-      '--batch',
-      '--skip-column-names',
-      `--execute=${stateQuery('mysql', isInContainer)}`,
-    ]).trim();
+    run([client, ...common, '--batch', '--skip-column-names', `--execute=${mysqlStateQuery(isInContainer)}`]).trim();
   expect(await vi.waitFor(() => ask(true), { timeout: 30_000, interval: 300 })).toBe(state);
   expect(ask(false)).toBe('t');
 });

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { sqlName, sqlText } from '../../../contract/quoting.ts';
 import type { StepAction } from '../../../contract/step.ts';
+import type { DatabaseId } from '../../../contract/databases.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { type LoadTarget, STAGED } from '../../databases/core/load-target.ts';
 import { planLoad } from '../../databases/plan-load.ts';
@@ -12,7 +13,7 @@ export type Values = Readonly<Record<string, string>>;
 
 /** Describes how the database client reads a dump. */
 export interface StockDump {
-  into: 'postgres' | 'mysql' | 'mongodb';
+  into: DatabaseId;
   form: 'sql' | 'archive';
   input: PrintedInput;
   /** True if the dump creates its own databases. */

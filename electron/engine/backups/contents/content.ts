@@ -94,11 +94,3 @@ export const FILES: Content = {
     return { isEmpty: bytes === 0, amount: `${countOf(count, 'file', 'files')} (${formatBytes(bytes)})` };
   },
 };
-
-/** The content that each kind of database target takes. */
-export const DATABASE_CONTENTS = {
-  postgres: POSTGRES_TABLES,
-  mysql: MYSQL_TABLES,
-  mongodb: MONGO_COLLECTIONS,
-  sqlite: SQLITE_TABLES,
-};

@@ -2,7 +2,7 @@
 import type { PartRestore } from '../../../contract/check.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { iso } from '../../../contract/wording.ts';
-import { DATABASE_CONTENTS, FILES } from '../contents/content.ts';
+import { FILES } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { ageSeconds } from '../core/age.ts';
 import { backupFailed } from '../core/fault.ts';
@@ -13,6 +13,7 @@ import { leadsInto } from '../names/selection.ts';
 import { type PartTime, timeOfPart } from '../parts/date-parts.ts';
 import { preferApplication, preferDatabase, selectNamed } from '../parts/select-parts.ts';
 import type { BackupNode, OpenedNode, PartNode } from '../tree/node.ts';
+import { databaseContentOf } from '../formats/database-contents.ts';
 import { type AgeDemands, findTooOld } from './judge-age.ts';
 import { judgeNode } from './judge-node.ts';
 
@@ -83,7 +84,7 @@ function findRestored(outer: RestoredPart, restore: PartRestore, database: strin
     return archives
       .filter(({ path }) => leadsInto(only, path))
       .flatMap((archive) => [archive, ...findRestored(archive, restore, database)]);
-  const dumps = (named ?? []).filter(({ node }) => FORMATS[node.engine].content === DATABASE_CONTENTS[into]);
+  const dumps = (named ?? []).filter(({ node }) => FORMATS[node.engine].content === databaseContentOf(into));
   if (dumps.length > 0) return preferApplication(preferDatabase(dumps, database)).map(enter);
   return archives.flatMap((archive) => findRestored(archive, restore, database));
 }

@@ -5,6 +5,7 @@ import { mysqlName, sqlName, sqlText } from '../../../contract/quoting.ts';
 import { type CreatedRole, AS_BEFORE } from '../../../contract/run/created-roles.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { STAGED } from '../../databases/core/load-target.ts';
+import { engineOf } from '../../databases/registry.ts';
 import { type Content, summarizeTables } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
@@ -63,7 +64,7 @@ export async function prepareDatabase(
     return { facts: { ...facts, staged_sha256: await hashWithProgress(data, context) }, notes: [] };
   const least = owned.databases === undefined ? minimumCounts(demands, dialect) : [];
   write(STAGED.counts, countScript(client, tables.length > 0 ? tables : least));
-  if (client.kind === 'mysql') {
+  if (engineOf(client.kind).server?.hasOwners !== true) {
     write(STAGED.roles, definerScript(owned));
     return { facts: { ...facts, owners: demands.owner === '' ? 'present' : 'place' }, notes: [] };
   }

@@ -1,12 +1,14 @@
 /** Types for a restore request, and for the data that is staged before the target is modified. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { CountedTable, DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
-import { type Content, MONGO_COLLECTIONS } from '../contents/content.ts';
+import { ENGINES } from '../../databases/registry.ts';
+import type { Content } from '../contents/content.ts';
 import type { FileOwners } from '../core/restored-files.ts';
 import type { OwnedDump } from '../formats/format.ts';
 import { repositoryOf } from '../formats/formats.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
 import type { Level, RestoreTarget, Taken, TakenDatabase } from '../plan/opened-path.ts';
+import { databaseContentOf } from '../formats/database-contents.ts';
 import type { LatestRow } from './latest-row.ts';
 
 export interface BackupRestoreRequest {
@@ -30,8 +32,8 @@ export function takes({ target }: Pick<BackupRestoreRequest, 'target'>, content:
 }
 
 export function programOfTarget(target: Exclude<BackupRestoreRequest['target'], { kind: 'folder' }>): string {
-  if (target.kind === 'all-databases' && target.content === MONGO_COLLECTIONS) return 'MongoDB';
-  return (target.kind === 'all-databases' ? target.content : target).dialect?.client?.title ?? 'SQLite';
+  const { id, family = '' } = ENGINES.find((engine) => takes({ target }, databaseContentOf(engine.id))) ?? {};
+  return (id && databaseContentOf(id).dialect?.client?.title) ?? family;
 }
 
 export function levelOfCopy(

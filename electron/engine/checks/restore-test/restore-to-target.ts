@@ -8,7 +8,7 @@ import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { listFiles } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
-import { FILES, MYSQL_TABLES, POSTGRES_TABLES } from '../../backups/contents/content.ts';
+import { FILES } from '../../backups/contents/content.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { backupTitle } from '../../backups/restore-points/detect-content.ts';
 import { severalDatabases } from '../../backups/restore/choose-parts.ts';
@@ -46,6 +46,8 @@ import { trackProgress } from '../../backups/core/track-progress.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { buildSpec } from '../../backups/recognise/build-spec.ts';
+import { engineOf } from '../../databases/registry.ts';
+import { databaseContentOf } from '../../backups/formats/database-contents.ts';
 import type { RestoreTestRequest } from './restore-copy.ts';
 import { BY_FILE_TIME } from '../../backups/names/made-at.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
@@ -89,7 +91,7 @@ export async function checkTarget(
   const names = await server.listNames();
   const isPresent = names !== null;
   // If tables already exist, restoring the dump's privileges could change the privileges on their schema.
-  const mayHaveOwners = server.client.kind === 'postgres' && (names ?? []).length === 0;
+  const mayHaveOwners = engineOf(server.client.kind).server?.hasOwners === true && (names ?? []).length === 0;
   const roles = mayHaveOwners ? await server.listRoles(isPresent) : null;
   const takesOwners: BackupRestoreRequest['takesOwners'] = (dump) => roles !== null && canKeepOwners(roles, dump);
   return { order: { ...order, takesOwners }, server, isPresent, roles };
@@ -184,7 +186,7 @@ async function load(
   context: BackupContext,
 ): Promise<{ delivery: Delivery; commands: string[] }> {
   refuseClash(staged, (await server.listNames()) ?? [], server.database);
-  const content = server.client.kind === 'postgres' ? POSTGRES_TABLES : MYSQL_TABLES;
+  const content = databaseContentOf(server.client.kind);
   const { facts } = await prepareDatabase(staged, { content, owner: '' }, context);
   const known = { ...facts, staged: context.scratchDir, tables: listSome(staged.names) };
   const { delivery, values } = await runPlan(planned.load?.actions ?? [], known, server, context.signal);

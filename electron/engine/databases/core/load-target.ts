@@ -18,7 +18,8 @@ export interface LoadTarget {
   /** Database name or path. */
   name: string;
   owner?: string | undefined;
-  mysqlClient?: 'mariadb' | 'mysql' | undefined;
+  /** The client, if the engine has several. */
+  program?: string | undefined;
   /** Whether this is a temporary server for a rehearsal. */
   isTemporary?: boolean;
   /** In a rebuild, existing data is only kept if the capture `target_occupied` is true. */
@@ -37,6 +38,9 @@ export interface LoadTarget {
 
 /** Input files in the staging folder. */
 export const STAGED = { data: 'data', roles: 'roles.sql', counts: 'counts.sql', collections: 'collections' } as const;
+
+export const ROLES_BY_HAND = 'Instead of running roles.sql, create the roles that the dump refers to.';
+export const COUNTS_BY_HAND = 'Instead of running counts.sql, count the rows in the main tables.';
 
 export const stagedFile = ({ fact }: LoadTarget, name: keyof typeof STAGED): StepAction['stdin'] => ({
   file: `${fact('staged')}/${STAGED[name]}`,

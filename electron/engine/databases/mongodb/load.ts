@@ -3,9 +3,9 @@
  * database tools, but not the MongoDB shell.
  */
 import type { StepAction } from '../../../contract/step.ts';
-import { MONGORESTORE_OPTIONS } from '../core/clients.ts';
 import { incompleteServer, type LoadTarget, onFailure, script, stagedFile } from '../core/load-target.ts';
 import { NOTHING_REPLACED } from '../core/require-empty.ts';
+import { MONGORESTORE_OPTIONS } from './clients.ts';
 
 const ALL_CHECKED = 'All collections are checked.';
 

@@ -15,7 +15,8 @@ import {
   onFailure,
   stagedFile,
 } from '../core/load-target.ts';
-import { COUNT_ON_SERVER, requireEmpty } from '../core/require-empty.ts';
+import { requireEmpty } from '../core/require-empty.ts';
+import { MYSQL_CATALOG } from './catalog.ts';
 
 const text = (template: string): string => `'${quoteTemplate(template, '|mysql')}'`;
 const name = (template: string): string => `\`${quoteTemplate(template, '|mysqlname')}\``;
@@ -27,7 +28,7 @@ const LOAD_OPTIONS = ['--skip-force', '--binary-mode', '--loose-skip-print-query
 const NO_DATABASE = 'information_schema';
 
 function commandsOf(target: LoadTarget) {
-  const client = target.mysqlClient ?? 'mariadb';
+  const client = target.program ?? 'mariadb';
   const rows = [client, UTF8, '--batch', '--raw', '--skip-column-names'];
   const reading = (argv: string[], database: string): string[] =>
     target.client([...argv, `--database=${database}`], true);
@@ -99,7 +100,7 @@ export function intoMysql(target: LoadTarget): StepAction[] {
 function loadAllDatabases(target: LoadTarget): StepAction[] {
   const { ask, loading, load, count } = commandsOf(target);
   return [
-    requireEmpty('The server has no data', ask(COUNT_ON_SERVER.mysql)),
+    requireEmpty('The server has no data', ask(MYSQL_CATALOG.countOnServer)),
     {
       title: 'Create missing definer accounts (locked)',
       run: loading(NO_DATABASE),

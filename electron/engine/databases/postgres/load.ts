@@ -4,7 +4,6 @@
  */
 import { quoteTemplate } from '../../../contract/quoting.ts';
 import type { StepAction } from '../../../contract/step.ts';
-import { PG_RESTORE, PSQL } from '../core/clients.ts';
 import {
   createdRoles,
   HAS_ALL_ROWS,
@@ -16,7 +15,9 @@ import {
   onFailure,
   stagedFile,
 } from '../core/load-target.ts';
-import { COUNT_ON_SERVER, requireEmpty } from '../core/require-empty.ts';
+import { requireEmpty } from '../core/require-empty.ts';
+import { PG_RESTORE, PSQL } from './clients.ts';
+import { POSTGRES_CATALOG } from './catalog.ts';
 
 const inOneLine = (sql: string): string => sql.replace(/\n\s*/gu, ' ');
 const text = (template: string): string => `'${quoteTemplate(template, '|sql')}'`;
@@ -148,7 +149,7 @@ export function intoPostgres(target: LoadTarget): StepAction[] {
     case 'all-databases': {
       const data = reading('data', ...PSQL, `--dbname=${server}`, '--file=-');
       return [
-        requireEmpty('The server has no data', psql(server, COUNT_ON_SERVER.postgres)),
+        requireEmpty('The server has no data', psql(server, POSTGRES_CATALOG.countOnServer)),
         roles,
         ...onFailure(incompleteServer(target), [
           { title: 'Load all databases', hides_rows: 'postgres', ...data },

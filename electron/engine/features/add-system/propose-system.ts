@@ -11,9 +11,11 @@ import {
 import { proposeAnswers } from '../../../contract/system-answers.ts';
 import { type SnapshotSettings, sourceKindOf } from '../../../contract/system.ts';
 import { capitalize } from '../../../contract/wording.ts';
+import { SERVER_PRODUCTS } from '../../../contract/databases.ts';
 import { findUncovered } from '../../snapshots/checks/judge-coverage.ts';
 import { proposeMasterKey } from '../../snapshots/checks/master-key/propose-master-key.ts';
 import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
+import { seriesOf } from '../../snapshots/checks/data/judge-servers.ts';
 import type { ProposedHealthCheck } from '../system-plan/health-check/propose-health-check.ts';
 import { describeCertificates } from '../system-plan/health-check/site-address.ts';
 import type { TestedBackup } from '../system-plan/backup-contents.ts';
@@ -28,7 +30,6 @@ import { proposeExclusions } from '../../snapshots/inventory/disposable.ts';
 /** Keyed by the id of the data item. */
 export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
 
-const SERVER_NAMES = { postgres: 'PostgreSQL', mariadb: 'MariaDB', mysql: 'MySQL' };
 const PLACEMENTS = { outside: 'External', operator: 'Operator-managed' };
 
 /** Dumps replace the files of a database server, so those are not listed. */
@@ -44,9 +45,9 @@ export function chosenOffers(offers: Offers, covers: AddSettings['covers']): { i
 function typeOf(deployment: Deployment, item: DataItem): string {
   const server = serverOf(deployment, item);
   if (server === undefined) return capitalize(item.kind);
-  const series = (server.engine === 'postgres' ? /^\d+/u : /^\d+\.\d+/u).exec(server.version ?? '') ?? [];
+  const series = server.version === null ? [] : [seriesOf(server.version, server.engine).join('.')];
   const placement = server.placement === undefined ? [] : [PLACEMENTS[server.placement]];
-  return [...placement, SERVER_NAMES[server.engine], ...series, 'database'].join(' ');
+  return [...placement, SERVER_PRODUCTS[server.engine].title, ...series, 'database'].join(' ');
 }
 
 function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string): string {

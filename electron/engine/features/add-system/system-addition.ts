@@ -13,6 +13,7 @@ import {
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
 import type { TargetOf } from '../../../contract/system.ts';
+import { ADDRESSING } from '../../../contract/databases.ts';
 import { seriesPattern } from '../../backups/names/series.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
@@ -294,7 +295,9 @@ function requireSameBackup(id: string, name: string, own: string, { at }: Backup
 function textsOf(offers: readonly OfferedBackup[]) {
   // A SQLite database is backed up with the files around it.
   const inner = offers.flatMap((offer) =>
-    offer.tested.databases.filter(({ kind, part }) => kind === 'sqlite' && isInside(part, offer)),
+    offer.tested.databases.filter(
+      ({ kind, part }) => kind !== null && ADDRESSING[kind].by === 'path' && isInside(part, offer),
+    ),
   );
   const all = [...inner, ...offers];
   return { texts: all.flatMap(({ texts }) => texts), pages: all.flatMap(({ pages }) => pages) };

@@ -9,6 +9,7 @@ import { withExposedParams } from '../../runbooks/system-file/open-values.ts';
 import { paramsOfAddress } from '../../runbooks/system-file/rebuild/host-params.ts';
 import { hostOfSite, siteOfHost } from '../../runbooks/system-file/site-of.ts';
 import { defaultsOf, fillValues } from '../../runbooks/system-file/health-check-address.ts';
+import { databaseOf } from '../../databases/registry.ts';
 import type { SelectedSystem } from './select-systems.ts';
 
 type Entries = [name: string, value: string][];
@@ -48,11 +49,12 @@ function movePlace(name: string, place: Target, move: Move): Entries {
   const { site, to, fill } = move;
   if ('ssh' in place) return siteOfHost(fill(place.ssh), fill(place.port)) === site ? moveLogin(name, place, move) : [];
   const isOldHost = (host: string): boolean => siteOfHost(host) === hostOfSite(site);
-  if ('mongodb' in place) {
-    const url = URL.parse(fill(place.mongodb));
+  const database = databaseOf(place);
+  if (database?.by === 'url') {
+    const url = URL.parse(fill(database.address));
     if (url === null || !isOldHost(url.hostname)) return [];
     url.hostname = to.host.includes(':') ? `[${to.host}]` : to.host;
-    return [[paramOf(name, 'address', place.mongodb), url.href]];
+    return [[paramOf(name, 'address', database.address), url.href]];
   }
   return 'host' in place && isOldHost(fill(place.host)) ? [[paramOf(name, 'host', place.host), to.host]] : [];
 }

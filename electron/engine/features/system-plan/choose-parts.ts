@@ -8,6 +8,7 @@ import {
   SYSTEM_QUESTIONS,
   type SystemAnswers,
   targetProblem,
+  isAtUrl,
 } from '../../../contract/system-answers.ts';
 import { offerParts } from './offer-parts.ts';
 import type { ChosenPart } from './plan-parts.ts';
@@ -22,7 +23,7 @@ const withSlash = (path: string): string => path.replace(/\/*$/u, '/');
 
 /** Replacing a folder removes anything that an earlier step restored into it. */
 function replaces(later: ChosenPart, earlier: ChosenPart): boolean {
-  if (later.kind === 'mongodb' || later.keeps_others === true) return false;
+  if (isAtUrl(later) || later.keeps_others === true) return false;
   if (isOnServer(later)) return earlier.kind === later.kind && earlier.to === later.to;
   return !isOnServer(earlier) && withSlash(earlier.to).startsWith(withSlash(later.to));
 }

@@ -3,6 +3,7 @@ import type { BackupChoice } from '../../../contract/add-system.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
+import { SERVER_PRODUCTS } from '../../../contract/databases.ts';
 import { type DataMatch, matchDatabase, matchFolder } from '../../snapshots/inventory/match-data.ts';
 import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { DataSamples } from '../../snapshots/sources/sample-data.ts';
@@ -145,7 +146,7 @@ function inDumps(item: DataItem, { deployment, samples }: Production, { proof, d
   const engine = serverOf(deployment, item)?.engine;
   // An operator's database without SQL has no server that a dump could be loaded into.
   if (engine === undefined) return [];
-  const wanted = engine === 'postgres' ? 'postgres' : 'mysql';
+  const wanted = SERVER_PRODUCTS[engine].engine;
   const tables = samples.tables.get(item.id)?.map(plainTable) ?? null;
   return databases.flatMap(({ part, kind, isOneOfSeveral, texts, pages, ...dump }) => {
     const located = locatePart(proof.tree?.parts ?? [], part, proof.copy.made_at);

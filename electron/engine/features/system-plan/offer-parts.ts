@@ -5,11 +5,12 @@ import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { isSharedFolder, type SystemPart } from '../../../contract/system-answers.ts';
 import { isVerified } from '../../../contract/nightly.ts';
-import { FILES, MONGO_COLLECTIONS } from '../../backups/contents/content.ts';
+import { type DatabaseId, ADDRESSING } from '../../../contract/databases.ts';
+import { FILES } from '../../backups/contents/content.ts';
 import { hasSystemDumpName, hasOnlySystemData } from '../../backups/contents/system-dumps.ts';
-import { MYSQL, POSTGRES, SQLITE } from '../../backups/contents/sql-dialects.ts';
 import { backupName, isDated, withoutDates, withoutTags, withoutVersions } from '../../backups/names/series.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
+import { engineOfFormat } from '../../databases/registry.ts';
 import { toWritablePattern } from './writable-text.ts';
 import { matchesPath } from '../../backups/names/selection.ts';
 
@@ -17,7 +18,6 @@ type Offer = Omit<SystemPart, 'id'>;
 
 /** Names that a temporary server gives a database when the dump does not specify one. */
 export const UNNAMED = /^(?:restored|blackstart_scratch|postgres)$/u;
-const LOCAL_MONGODB = 'mongodb://localhost:27017';
 
 export const listIn = ({ evidence }: BackupProof, field: string): string[] =>
   [evidence[field]].flat().filter((one) => typeof one === 'string');
@@ -26,9 +26,10 @@ export const listIn = ({ evidence }: BackupProof, field: string): string[] =>
 export const isServersOwn = ({ backup, tables }: BackupProof): boolean =>
   hasSystemDumpName(backup.name) && (tables.every(({ rows }) => rows === 0) || hasOnlySystemData(tables, backup.name));
 
-export function databaseKindOf(engine: BackupEngine): 'postgres' | 'mysql' | 'sqlite' | null {
-  const { dialect } = FORMATS[engine].content;
-  return dialect === POSTGRES ? 'postgres' : dialect === MYSQL ? 'mysql' : dialect === SQLITE ? 'sqlite' : null;
+/** Returns null unless the format holds an SQL database. */
+export function databaseKindOf(format: BackupEngine): DatabaseId | null {
+  const engine = engineOfFormat(format);
+  return engine?.sql === undefined ? null : engine.id;
 }
 
 const toDatabaseName = (name: string): string => name.replace(/\W+/gu, '_').slice(0, 60) || 'restored';
@@ -44,9 +45,11 @@ function offerDatabases(proof: BackupProof, engine: BackupEngine): Offer[] {
   const { name } = proof.backup;
   const whole = { title: `${name} (${proof.tree?.title ?? engine})`, ticked: !isServersOwn(proof) };
   const kind = databaseKindOf(engine);
-  if (FORMATS[engine].content === MONGO_COLLECTIONS) return [{ ...whole, kind: 'mongodb', usual_place: LOCAL_MONGODB }];
+  const { id = 'folder' } = engineOfFormat(engine) ?? {};
+  const { by, port } = ADDRESSING[id];
+  if (by === 'url') return [{ ...whole, kind: id, usual_place: `${id}://localhost:${port}` }];
   if (kind === null) return [{ ...whole, kind: 'folder', usual_place: toDatabaseName(name) }];
-  if (kind === 'sqlite') return [{ ...whole, kind, usual_place: `${toDatabaseName(name)}.db` }];
+  if (by === 'path') return [{ ...whole, kind, usual_place: `${toDatabaseName(name)}.db` }];
   const databases = offerOnServer(proof, { ...whole, kind });
   if (!isDataFolder(engine)) return databases;
   return [
@@ -133,7 +136,7 @@ function offerInner(
     const offer = { title: `${only} from ${backup} (${title})`, only };
     const comesWithFiles = roots.length === 0 || roots.some((root) => root.endsWith('/') && path.startsWith(root));
     const kind = databaseKindOf(engine);
-    if (kind === 'sqlite') {
+    if (kind !== null && ADDRESSING[kind].by === 'path') {
       const folder = usualPath(path, true);
       const file = `${backupName(posix.basename(name))}.db`;
       const usual_place = folder === '' ? file : posix.join(folder, posix.basename(name));

@@ -3,11 +3,13 @@ import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import type { ComposeProject, DatabaseServer, DataItem, Deployment } from '../../../contract/snapshot.ts';
-import type { Target, TargetOf } from '../../../contract/system.ts';
+import type { Target } from '../../../contract/system.ts';
+import { type DatabaseLogin, SERVER_PRODUCTS } from '../../../contract/databases.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { listOutsideDatabases } from '../../runbooks/system-file/rebuild/outside-databases.ts';
 import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
+import { engineOfServer } from '../../databases/registry.ts';
 
 /** Compose finds these files without being told. */
 const DEFAULT_FILES = /^(?:docker-)?compose\.ya?ml(?: (?:docker-)?compose\.override\.ya?ml)?$/u;
@@ -51,34 +53,25 @@ export class RebuildTargets {
   #database(item: DataItem): string {
     const server = serverOf(this.#deployment, item);
     if (server === undefined) throw new Error(`the snapshot has no server for ${item.id}`);
-    const name = escapeTemplate(item.name);
     const known = server.placement === 'outside' ? this.#findOutside(item, server) : undefined;
     if (known !== undefined) return known;
-    const access = this.#accessTo(server);
-    if (server.engine !== 'postgres') {
-      // The program named mariadb first appeared in 10.4.
-      const isMysql = server.engine === 'mysql' || /^(?:5|10\.[0-3])\./u.test(server.version ?? '');
-      const { on, ...login } = access;
-      return this.#add('db', { mysql: name, ...login, client: isMysql ? 'mysql' : undefined, on });
-    }
-    const owner = server.databases.find((one) => one.name === item.name)?.owner;
-    const port = [0, 5432].includes(server.port) ? undefined : server.port;
-    const { on, ...login } = access;
-    return this.#add('db', { postgres: name, ...login, owner: owner && escapeTemplate(owner), port, on });
+    const { on, ...login } = this.#accessTo(server);
+    const literal = engineOfServer(server).server.targetFor(server, item, login);
+    const texts = Object.entries(literal).filter((entry): entry is [string, string] => typeof entry[1] === 'string');
+    const escaped = Object.fromEntries(texts.map(([field, text]) => [field, escapeTemplate(text)]));
+    return this.#add('db', { ...literal, ...escaped, on });
   }
 
-  #accessTo(
-    server: DatabaseServer,
-  ): Pick<TargetOf<'postgres'>, 'host' | 'user' | 'password' | 'password_from_env' | 'on'> {
+  #accessTo(server: DatabaseServer): DatabaseLogin {
     const { runtime } = this.#deployment;
     const id = escapeTemplate(server.id);
-    const login = { user: escapeTemplate(server.administrator), password_from_env: true };
+    const login = { user: server.administrator, password_from_env: true };
     if (runtime.kind === 'systemd') return { on: this.#host };
     if (runtime.kind === 'compose')
       return { ...login, on: this.#add(`${server.id}-container`, { container: id, on: this.application }) };
     if (server.placement === undefined)
       return { ...login, on: this.#add(`${posix.basename(server.id)}-pod`, { pod: id, on: this.#host }) };
-    const administrator = server.engine === 'postgres' ? 'postgres' : 'root';
+    const { administrator } = engineOfServer(server).server;
     if (server.placement === 'operator') {
       // The Service leads to the primary, whichever pod that is.
       const services = (server.hosts ?? []).map((host) => host.replace(/\..*/u, ''));
@@ -89,14 +82,14 @@ export class RebuildTargets {
     if (!MANAGED_HOST.test(server.id)) return { on: this.#add('db-server', { ssh: `root@${id}` }) };
     const password = `${server.engine}_admin_password`;
     this.secrets[password] = { sources: ['prompt'], prompt: "Password of the new database server's administrator" };
-    return { host: id, user: administrator, password };
+    return { host: server.id, user: administrator, password };
   }
 
   /** Only a person knows how to log in to a server outside the cluster, so their edits of its target are kept. */
   #findOutside({ name }: DataItem, { id, engine }: DatabaseServer): string | undefined {
     const system = { places: { ...this.#existing }, snapshot: { kubernetes: '', on: this.#host } };
     const named = listOutsideDatabases(system).filter(
-      (one) => one.database === escapeTemplate(name) && (one.engine === 'postgres') === (engine === 'postgres'),
+      (one) => one.database === escapeTemplate(name) && one.engine === SERVER_PRODUCTS[engine].engine,
     );
     const others = this.#deployment.database_servers.map((server) => server.id);
     return (named.find(({ host }) => host === id) ?? named.find(({ host }) => !others.includes(host)))?.place;

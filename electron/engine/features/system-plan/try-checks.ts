@@ -7,8 +7,8 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { RestoreTestRequest } from '../../checks/restore-test/proofs.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
+import { engineOfFormat } from '../../databases/registry.ts';
 import { type AppKeySource, readAppKeys } from './app-key.ts';
-import { FORMATS } from '../../backups/formats/formats.ts';
 import type { RestoredQuery } from '../../backups/contents/count-tables.ts';
 import { APP_SECRET, detectCipher, canaryRowAssertion, storedSecretQuery } from './known-secret.ts';
 import { UNNAMED } from './offer-parts.ts';
@@ -113,10 +113,10 @@ export async function tryChecks(
 }
 
 async function askDatabaseName({ engine }: BackupProof['backup'], query: RestoredQuery): Promise<string | null> {
-  const client = engine === null ? undefined : FORMATS[engine].content.dialect?.client;
+  const catalog = engine === null ? undefined : engineOfFormat(engine)?.sql?.catalog;
   // A pg_dump archive can be restored under any name.
-  if (client === undefined || engine === 'postgres-custom') return null;
-  const name = await query(client.kind === 'mysql' ? 'SELECT database()' : 'SELECT current_database()');
+  if (catalog === undefined || engine === 'postgres-custom') return null;
+  const name = await query(catalog.currentDatabase);
   return UNNAMED.test(name) || !isWritable(name) ? null : name;
 }
 

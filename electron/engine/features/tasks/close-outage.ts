@@ -17,6 +17,7 @@ import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
 import { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { raiseRotation } from '../../data-folder/open/raise-rotation.ts';
+import { databaseOf } from '../../databases/registry.ts';
 import { setParameterDefault } from './edit-system.ts';
 
 export interface IncidentClosing {
@@ -155,14 +156,8 @@ function formatKeptBlock(
   const on = target.id.replace(ON_SERVER, '');
   const place = system?.definition.places?.[on];
   const { block } = steps.find((step) => step.id === before) ?? {};
-  const onServer =
-    typeof place === 'object' && 'postgres' in place
-      ? ['psql', '--no-psqlrc', '--set=ON_ERROR_STOP=1', '--dbname=postgres', `--command=${text}`]
-      : [
-          typeof place === 'object' && 'mysql' in place ? (place.client ?? 'mariadb') : '',
-          '--database=information_schema',
-          `--execute=${text}`,
-        ];
+  const database = databaseOf(place);
+  const onServer = database?.engine.sql?.catalog?.maintenanceCommand(database.target, text) ?? [];
   const here = {
     env: block?.at === undefined && block !== undefined && 'env' in block ? block.env : undefined,
     modes: { rehearsal: 'simulate' },

@@ -2,13 +2,15 @@
  * Inspects the target of a `restore` step for server version, existing data and free space. All commands are read-only.
  */
 import type { TargetFinding, TargetDiskSpace } from '../../../contract/place-tests.ts';
-import { quoteTemplate } from '../../../contract/quoting.ts';
 import type { StageRequest } from '../../../contract/stage-request.ts';
 import { pluralize } from '../../../contract/wording.ts';
+import { type DatabaseTarget, ADDRESSING, SERVER_PRODUCTS } from '../../../contract/databases.ts';
 import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
-import { COUNT_ON_SERVER } from '../../databases/core/require-empty.ts';
 import { machineOf } from '../../runbooks/system-file/resolved-targets.ts';
+import { engineOf, engineOfKind } from '../../databases/registry.ts';
+import type { SqlCatalog } from '../../databases/engine.ts';
+import type { ServerEngine } from '../../databases/server-engine.ts';
 import type { RunOnTarget } from './place-access.ts';
 
 type Disk = Omit<TargetDiskSpace, 'needs'>;
@@ -20,16 +22,14 @@ interface Seen {
   disk?: Disk | undefined;
 }
 
-/** Conflicting MongoDB collections are unknown until the dump has been read. */
-const lookAtMongoDb = async (): Promise<Seen> => ({ content: null });
-
-const LOOKS = {
-  postgres: lookAtPostgres,
-  mysql: lookAtMysql,
-  mongodb: lookAtMongoDb,
-  sqlite: lookAtPath,
-  folder: lookAtPath,
-};
+/** Without SQL, what a restore would replace is unknown until the dump has been read. */
+async function lookAt(place: ResolvedTarget, { into }: StageRequest, ask: RunOnTarget): Promise<Seen> {
+  if (ADDRESSING[into].by === 'path') return lookAtPath(place, ask);
+  const { server, sql } = engineOfKind(into) ?? {};
+  return server === undefined || sql?.catalog === undefined
+    ? { content: null }
+    : lookAtDatabase(place, server, sql.catalog, ask);
+}
 
 /** @param orders The requests of the steps that restore to this target. */
 export async function inspectTarget(
@@ -39,7 +39,7 @@ export async function inspectTarget(
 ): Promise<{ findings?: TargetFinding[]; disk?: Disk | undefined }> {
   const [order] = orders;
   if (order === undefined) return {};
-  const { version, content, disk } = await LOOKS[order.into](place, ask);
+  const { version, content, disk } = await lookAt(place, order, ask);
   const findings: TargetFinding[] = [
     describeContent(order.all_databases === true ? await lookAtServer(place, order, ask) : content, order),
   ];
@@ -49,11 +49,8 @@ export async function inspectTarget(
   return { findings, disk };
 }
 
-const WITHOUT_OWNER: Partial<Record<StageRequest['into'], string>> = {
-  sqlite: 'The file will belong to the owner of its folder, or to the login if the folder is new, with mode 600.',
-  folder: 'The files will keep the numeric owners in the backup, which may be other accounts on this host.',
-  mysql: "The application's database account will not be created.",
-};
+const FILES_WITHOUT_OWNER =
+  'The files will keep the numeric owners in the backup, which may be other accounts on this host.';
 
 /** Data that is missing suggests a new server, which may also lack the application's account. */
 async function checkOwner(
@@ -62,11 +59,11 @@ async function checkOwner(
   ask: RunOnTarget,
 ): Promise<TargetFinding[]> {
   const warn = (words: string): TargetFinding[] => [{ about: 'content', outcome: 'warn', words }];
-  const consequence = WITHOUT_OWNER[into];
+  const consequence = into === 'folder' ? FILES_WITHOUT_OWNER : engineOf(into).loading.withoutOwner;
   const isOnServer = kindOf(machineOf(place)?.definition ?? 'laptop') === 'ssh';
   if (consequence === undefined || is_new === true || !isOnServer) return [];
   if (owner === '') return warn(`Target ${place.name} has no owner. ${consequence} Set owner in the system file.`);
-  if (into === 'mysql') return [];
+  if (ADDRESSING[into].by !== 'path') return [];
   const [found] = (await ask(machineOf(place), ['sh', '-c', FIND_ACCOUNT, 'sh', owner])) ?? [];
   return found === 'missing' ? warn(`The owner of ${place.name} has no account on this host. Create it first.`) : [];
 }
@@ -74,9 +71,10 @@ async function checkOwner(
 const FIND_ACCOUNT = 'u=${1%%:*}; case $u in *[!0-9]*) id -u -- "$u" >/dev/null 2>&1 || echo missing ;; esac';
 
 async function lookAtServer(place: ResolvedTarget, { into }: StageRequest, ask: RunOnTarget): Promise<Seen['content']> {
-  if (into !== 'postgres' && into !== 'mysql') return null;
-  const anywhere = into === 'postgres' ? '--dbname=postgres' : '--database=information_schema';
-  const [count] = (await ask(place, [...(place.behaviour.ask?.([COUNT_ON_SERVER[into]]) ?? []), anywhere])) ?? [];
+  const catalog = engineOfKind(into)?.sql?.catalog;
+  if (catalog === undefined) return null;
+  const anywhere = catalog.maintenance.option;
+  const [count] = (await ask(place, [...(place.behaviour.ask?.([catalog.countOnServer]) ?? []), anywhere])) ?? [];
   if (count === undefined) return null;
   return count === '0' ? 'absent' : { what: 'The server contains data' };
 }
@@ -135,31 +133,28 @@ async function lookAtPath(place: ResolvedTarget, ask: RunOnTarget): Promise<Seen
   return { content: found === 'absent' ? found : present, disk: readDisk(place, lines) };
 }
 
-/**
- * Compares postmaster.pid to confirm that the folder belongs to this server, which may be behind a tunnel or in a
- * container.
- */
-const READ_SERVER_DISK = '[ "$(head -n 3 "$1/postmaster.pid" | tr -cd 0-9)" = "$2" ] && df -Pk -- "$1/base/."';
-const LOCK_DIGITS = `SELECT regexp_replace(array_to_string((string_to_array(pg_read_file('postmaster.pid'), chr(10)))[1:3], ''), '[^0-9]', '', 'g')`;
-
-async function lookAtPostgres(place: ResolvedTarget, ask: RunOnTarget): Promise<Seen> {
+async function lookAtDatabase(
+  place: ResolvedTarget,
+  engine: ServerEngine,
+  catalog: SqlCatalog<DatabaseTarget>,
+  ask: RunOnTarget,
+): Promise<Seen> {
   const sql = (statements: string[], ...more: string[]) =>
     ask(place, [...(place.behaviour.ask?.(statements) ?? []), ...more]);
-  const name = quoteTemplate(place.behaviour.fields['database'] ?? '', '|sql');
+  const name = place.behaviour.fields['database'] ?? '';
+  const { disk, maintenance } = catalog;
   const [server, folder] = await Promise.all([
-    sql(['SHOW server_version', `SELECT count(*) FROM pg_database WHERE datname = '${name}'`], '--dbname=postgres'),
-    sql(['SHOW data_directory', LOCK_DIGITS], '--dbname=postgres'),
+    sql([catalog.version, catalog.countDatabases(name)], maintenance.option),
+    disk === undefined ? null : sql([...disk.queries], maintenance.option),
   ]);
   const [version, databases] = server ?? [];
   const [data_folder = '', lock_digits = ''] = folder ?? [];
   const [tables, free] = await Promise.all([
-    databases === '1'
-      ? sql([`SELECT count(*) FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'f')`])
-      : null,
-    data_folder.startsWith('/') && lock_digits !== ''
+    databases === '1' ? sql([catalog.countTables(name)]) : null,
+    disk !== undefined && data_folder.startsWith('/') && lock_digits !== ''
       ? ask(
           machineOf(place),
-          ['sh', '-c', READ_SERVER_DISK, 'sh', '{{folder_of_server}}', lock_digits.replace(/\D/gu, '')],
+          ['sh', '-c', disk.script, 'sh', '{{folder_of_server}}', lock_digits.replace(/\D/gu, '')],
           { folder_of_server: data_folder },
         )
       : null,
@@ -169,25 +164,9 @@ async function lookAtPostgres(place: ResolvedTarget, ask: RunOnTarget): Promise<
       ? (holding(tables?.[0], 'table or view', 'tables and views') ?? { what: 'The database exists' })
       : null;
   return {
-    version: nameVersion('PostgreSQL', version),
+    version: nameVersion(SERVER_PRODUCTS[engine.productOf(version ?? '')].title, version),
     content: databases === '0' ? 'absent' : present,
     disk: readDisk(place, free),
-  };
-}
-
-/** Free space stays unknown, because there is no reliable way to confirm that a folder belongs to this server. */
-async function lookAtMysql(place: ResolvedTarget, ask: RunOnTarget): Promise<Seen> {
-  const name = `'${quoteTemplate(place.behaviour.fields['database'] ?? '', '|mysql')}'`;
-  const statements = [
-    'SELECT version()',
-    `SELECT count(*) FROM schemata WHERE schema_name = ${name}`,
-    `SELECT count(*) FROM tables WHERE table_schema = ${name}`,
-  ];
-  const [version, databases, tables] =
-    (await ask(place, [...(place.behaviour.ask?.(statements) ?? []), '--database=information_schema'])) ?? [];
-  return {
-    version: nameVersion(version?.includes('MariaDB') === true ? 'MariaDB' : 'MySQL', version),
-    content: databases === '0' ? 'absent' : holding(tables, 'table or view', 'tables and views'),
   };
 }
 

@@ -3,6 +3,7 @@
  * -c`.
  */
 import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
+import { programBaseName } from '../../base/shell/placed-command.ts';
 import { rowsOf } from './table-rows.ts';
 import type { FieldPath } from '../../base/files/lint-finding.ts';
 import { guessCommands, readShell } from '../../base/shell/read-shell.ts';
@@ -75,10 +76,6 @@ export function isLocalWrapper(wrapper: string): boolean {
 
 const OTHER_LANGUAGES: ReadonlySet<string> = new Set(['fish', 'pwsh', 'powershell', 'cmd']);
 const SHELLS: ReadonlySet<string> = new Set(['sh', 'bash', 'dash', 'zsh', 'ksh', 'ash', 'busybox', ...OTHER_LANGUAGES]);
-
-export function programBaseName(word: string): string {
-  return (word.split(/[/\\]/u).at(-1) ?? word).replace(/\.exe$/iu, '').toLowerCase();
-}
 
 export function isShell(program: string): boolean {
   return SHELLS.has(program);

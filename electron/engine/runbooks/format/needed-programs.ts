@@ -2,14 +2,8 @@
  * Finds the programs that a command line is certain to run locally: the command itself, commands behind wrappers such
  * as `sudo`, and those in a simple script.
  */
-import {
-  ASSIGNMENT,
-  programsStartedBy,
-  isShell,
-  programBaseName,
-  inlineShellScript,
-  isLocalWrapper,
-} from './commands.ts';
+import { programBaseName } from '../../base/shell/placed-command.ts';
+import { ASSIGNMENT, programsStartedBy, isShell, inlineShellScript, isLocalWrapper } from './commands.ts';
 
 /** Shell builtins and keywords. */
 const SHELL_BUILTINS: ReadonlySet<string> = new Set([

@@ -5,10 +5,12 @@ import { STAGE_FACTS, type StageRequest } from '../../../contract/stage-request.
 import type { StepAction } from '../../../contract/step.ts';
 import type { Backup, Target } from '../../../contract/system.ts';
 import type { WrittenStepOf } from '../../../contract/written-step.ts';
+import { RestoreKind } from '../../../contract/databases.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
+import { withQuotedValues } from '../../base/shell/placed-command.ts';
+import { engineOf, type BoundDatabase, databaseOf } from '../../databases/registry.ts';
 import { probeOfBackup } from './backups.ts';
 import { kindOf } from './targets/behaviour-of.ts';
-import { withQuotedValues } from './targets/command-wrappers.ts';
 import { TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
 import { withClaimPod } from './rebuild/claim-actions.ts';
 import { GROUP_MAP, USER_MAP } from './rebuild/systemd-target.ts';
@@ -19,14 +21,7 @@ import { planLoad } from '../../databases/plan-load.ts';
 
 type Restore = WrittenStepOf<'restore'>;
 
-const SQL_QUOTES = { "'": 'sql', '"': 'sqlname' };
-const KINDS = {
-  postgres: { quotes: SQL_QUOTES, input: 'the dump' },
-  mysql: { quotes: { "'": 'mysql', '`': 'mysqlname' }, input: 'the dump, with any USE statements removed,' },
-  sqlite: { quotes: SQL_QUOTES, input: 'the database file' },
-  mongodb: { quotes: {}, input: "the archive, or a tar archive of the dump folder's contents," },
-  folder: { quotes: {}, input: "a tar archive of the folder's contents" },
-} as const;
+const FOLDER_INPUT = { data: "a tar archive of the folder's contents", others: [] };
 
 export function compileRestore(
   step: Restore,
@@ -34,18 +29,13 @@ export function compileRestore(
 ): Pick<Restore, 'needs_alive'> & { actions: StepAction[] } {
   const backup = findBackup(step, placer.scene);
   const place = placer.place();
-  const into = kindOf(place.definition).replace('volume', 'folder');
-  if (!isTarget(into))
-    throw new TargetError(
-      `Target ${place.name} does not support restores.`,
-      'Specify a postgres, mysql, mongodb, sqlite, folder or volume target.',
-    );
-  const mode = modeOf(step, into);
+  const database = databaseOf(place.definition);
+  const into = restoreKindOf(place);
+  const mode = modeOf(step, database);
   const prefix = step.id.replaceAll('-', '_').slice(0, 48);
   const named = (word: string): string => `${prefix}_${word}`;
   const { owner } = place.behaviour.fields;
   const target = targetOf(place);
-  const { definition } = place;
   const isNewHost = step.new_host === true && !place.isTemporary;
   const loadTarget: LoadTarget = {
     into,
@@ -55,7 +45,7 @@ export function compileRestore(
     name: target,
     isTemporary: place.isTemporary,
     isNewHost,
-    mysqlClient: typeof definition === 'object' && 'mysql' in definition ? definition.client : undefined,
+    program: database?.engine.loading.programOf?.(database.target),
     client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
     withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],
     onMachine: (argv, readsInput) => placer.onMachineOf(place, argv, readsInput),
@@ -72,7 +62,7 @@ export function compileRestore(
     copy: step.copy,
     replace: mode === 'all-databases' ? false : step.replace,
     all_databases: mode === 'all-databases' ? true : undefined,
-    newest: withQuotedValues(backup.newest ?? '', KINDS[into].quotes),
+    newest: withQuotedValues(backup.newest ?? '', database?.engine.sql?.quotes ?? {}),
     into,
     known_as: nameInBackup(
       new ResolvedTargets(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on),
@@ -91,12 +81,19 @@ export function compileRestore(
   };
 }
 
-const isTarget = (kind: string): kind is StageRequest['into'] => Object.hasOwn(KINDS, kind);
+function restoreKindOf({ name, definition }: ResolvedTarget): RestoreKind {
+  const kind = RestoreKind.safeParse(kindOf(definition).replace('volume', 'folder')).data;
+  if (kind !== undefined) return kind;
+  throw new TargetError(
+    `Target ${name} does not support restores.`,
+    `Specify a ${RestoreKind.options.join(', ')} or volume target.`,
+  );
+}
 
-/** A MongoDB dump always specifies its own databases. */
-function modeOf({ all_databases: isAll, replace }: Restore, into: StageRequest['into']): LoadTarget['mode'] {
-  if (isAll !== true && into !== 'mongodb') return replace === false ? 'new' : 'replace';
-  if (into === 'folder' || into === 'sqlite')
+function modeOf({ all_databases: isAll, replace }: Restore, database: BoundDatabase | undefined): LoadTarget['mode'] {
+  const onlyAdds = database?.engine.loading.onlyAdds?.(database.target) === true;
+  if (isAll !== true && !onlyAdds) return replace === false ? 'new' : 'replace';
+  if (database === undefined || database.by === 'path')
     throw new TargetError('all_databases requires a database server.', 'Remove it, or specify a different target.', [
       'all_databases',
     ]);
@@ -143,6 +140,7 @@ export const describeTime = (time: string): string =>
 function stageAction(stage: StageRequest, { named, fact }: LoadTarget): StepAction {
   const { name, backup, before, into, all_databases: isAll = false } = stage;
   const { at, or_at: other, only, cipher, endpoint, ca, wal } = backup;
+  const input = into === 'folder' ? FOLDER_INPUT : engineOf(into).loading.describeInput(isAll);
   const sentences = [
     `Use the latest backup at ${at}${other === undefined ? '' : `, falling back to ${other.at}`}.`,
     ...(endpoint === undefined
@@ -154,16 +152,10 @@ function stageAction(stage: StageRequest, { named, fact }: LoadTarget): StepActi
     ...(stage.copy === undefined ? [] : ['If the run specifies a restore point, use that instead.']),
     `Fetch it${cipher === undefined ? '' : `, decrypt it with ${cipher.secret}`} and unpack it.`,
     ...(only === undefined ? [] : [`Extract ${only} from it.`]),
-    `Save ${isAll && into !== 'mongodb' ? 'the whole dump' : KINDS[into].input} as ${fact('staged')}/data.`,
+    `Save ${input.data} as ${fact('staged')}/data.`,
     ...(stage.new_ids === undefined ? [] : ['Give its files the ids that their owners have on the new host.']),
     ...(isAll ? [] : [`Choose two unused names for ${fact('new')} and ${fact('kept')}.`]),
-    ...(into === 'mongodb' ? ['In the file "collections", write one DATABASE COLLECTION line per collection.'] : []),
-    ...(into === 'postgres' || (into === 'mysql' && isAll)
-      ? ['Instead of running roles.sql, create the roles that the dump refers to.']
-      : []),
-    ...(into === 'postgres' || into === 'mysql'
-      ? ['Instead of running counts.sql, count the rows in the main tables.']
-      : []),
+    ...input.others,
   ];
   return {
     title: `Select a restore point for ${name}, fetch it and read it in full`,

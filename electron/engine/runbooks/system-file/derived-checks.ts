@@ -3,6 +3,7 @@ import type { CheckBlock } from '../../../contract/check.ts';
 import type { Check, Runbook, Step } from '../../../contract/runbook.ts';
 import { isRebuild, stageRequestOf } from '../../../contract/step.ts';
 import type { SystemFile } from '../../../contract/system.ts';
+import { databasePathOf } from '../../databases/registry.ts';
 import { commandLinesOf } from '../format/commands.ts';
 import { evaluateExpression, valueTypes } from '../format/expression.ts';
 import { neededPrograms } from '../format/needed-programs.ts';
@@ -157,7 +158,7 @@ export function testedTarget(place: ResolvedTarget): ResolvedTarget | null {
   for (let one: ResolvedTarget | null = place; one !== null; one = one.parent)
     if (typeof one.definition === 'object' && 'new' in one.definition && one.definition.new === true) return null;
   const { definition } = place;
-  const isPath = typeof definition === 'object' && ('folder' in definition || 'sqlite' in definition);
+  const isPath = typeof definition === 'object' && ('folder' in definition || databasePathOf(definition) !== undefined);
   const tested = isPath ? machineOf(place) : place;
   if (tested !== null && isClaim(tested)) return tested.parent;
   return tested?.definition === 'laptop' ? null : tested;

@@ -3,7 +3,7 @@ import { SANDBOX_ADDRESS, HEALTH_CHECK, type HealthCheck } from '../../../contra
 import type { OutputAssertion } from '../../../contract/assertion.ts';
 import type { Target, SystemFile } from '../../../contract/system.ts';
 import type { WrittenStep, WrittenStepOf } from '../../../contract/written-step.ts';
-import { kindOf } from './targets/behaviour-of.ts';
+import { databaseOf } from '../../databases/registry.ts';
 import { NoSandbox, type ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
 import { expectations } from './step-placer.ts';
 
@@ -77,7 +77,7 @@ function rehearsedHealthCheck(scene: ResolvedTargets): HealthCheck | undefined {
   return { ...works, on: works.on !== undefined && scene.isOnThrowawayHost(works.on) ? works.on : scene.hosted };
 }
 
-const isDatabase = (place: Target): boolean => ['postgres', 'mysql', 'mongodb'].includes(kindOf(place));
+const isDatabase = (place: Target): boolean => (databaseOf(place)?.by ?? 'path') !== 'path';
 
 /** Returns the health check's command, expected output and polling settings. */
 export function healthCheckPoll(works: HealthCheck) {

@@ -4,6 +4,7 @@
  */
 import type { Application, HealthCheck } from '../../../contract/application.ts';
 import type { Target } from '../../../contract/system.ts';
+import { databaseOf, databasePathOf } from '../../databases/registry.ts';
 import { kindOf } from './targets/behaviour-of.ts';
 import type { ResolvedTarget } from './targets/target-behaviour.ts';
 import type { System } from './system.ts';
@@ -11,7 +12,7 @@ import { machineOf, ResolvedTargets } from './resolved-targets.ts';
 import { NoHealthCheckTarget } from './health-check.ts';
 
 export function isDataTarget(place: Target | undefined): boolean {
-  return place !== undefined && ['postgres', 'mysql', 'sqlite', 'folder'].includes(kindOf(place));
+  return place !== undefined && (kindOf(place) === 'folder' || databaseOf(place)?.engine.sql !== undefined);
 }
 
 const option = (name: string, value: string | number | undefined): string[] =>
@@ -66,7 +67,7 @@ function dataArgs(live: ResolvedTarget, temporary: ResolvedTarget): string[] {
   const copy = temporary.behaviour.fields;
   const machine = machineOf(live)?.behaviour.fields ?? {};
   const kind = kindOf(live.definition);
-  if (kind === 'folder' || kind === 'sqlite')
+  if (kind === 'folder' || databasePathOf(live.definition) !== undefined)
     return ['--files', live.name, machine['container'] ?? '', real['path'] ?? '', copy['path'] ?? ''];
   const hosts = [live.name, real['host'], machine['container'], machine['host']?.replace(/^.*@/u, '')];
   return [

@@ -10,6 +10,7 @@ import { actionsOf, isRebuild, stageRequestOf, type StepBlock } from '../../../c
 import type { Target, SystemFile } from '../../../contract/system.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
+import { databaseOf } from '../../databases/registry.ts';
 import { valuesFilledInto } from '../format/template.ts';
 import { deriveChecks, TARGET_CHECK_PREFIX } from './derived-checks.ts';
 import { addClaimDryRuns } from './rebuild/claim-dry-runs.ts';
@@ -62,20 +63,22 @@ function openFieldsOf(place: Target): OpenField[] {
     };
     return [host, ...field('port', 'port', place.port)];
   }
-  if ('postgres' in place || 'mysql' in place) {
-    const [kind, database] = 'postgres' in place ? ['postgres', place.postgres] : ['mysql', place.mysql];
-    // A restore connects to the `postgres` database while it replaces another database.
-    const named = database === 'postgres' ? [] : field(kind, 'name', database);
+  const database = databaseOf(place);
+  if (database?.by === 'name') {
+    const { engine, address, target } = database;
+    // A restore connects to the maintenance database while it replaces another database.
+    const named = address === engine.sql?.catalog?.maintenance.database ? [] : field(engine.id, 'name', address);
     return [
-      ...field('host', 'host', place.host),
-      ...field('port', 'port', place.port ?? ''),
-      ...field('user', 'user', place.user),
+      ...field('host', 'host', target.host),
+      ...field('port', 'port', target.port ?? ''),
+      ...field('user', 'user', target.user),
       ...named,
     ];
   }
-  if ('mongodb' in place) return [...field('mongodb', 'address', place.mongodb), ...field('user', 'user', place.user)];
+  if (database?.by === 'url')
+    return [...field(database.engine.id, 'address', database.address), ...field('user', 'user', database.target.user)];
   const paths: Readonly<Record<string, unknown>> = place;
-  return ['folder', 'sqlite', 'compose'].flatMap((name) => {
+  return (database === undefined ? ['folder', 'compose'] : [database.engine.id]).flatMap((name) => {
     const path = paths[name];
     return typeof path === 'string' && path.startsWith('/') ? field(name, 'path', path) : [];
   });

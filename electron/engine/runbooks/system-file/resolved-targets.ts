@@ -4,14 +4,15 @@ import { quoteTemplate } from '../../../contract/quoting.ts';
 import type { PinnedTarget } from '../../../contract/runbook.ts';
 import { isOnCluster, type Target, type SystemFile } from '../../../contract/system.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
+import type { PlacedCommand } from '../../base/shell/placed-command.ts';
 import { behaviourOf, kindOf } from './targets/behaviour-of.ts';
 import { toArgv } from './targets/command-wrappers.ts';
 import { ASK_CLUSTER, PINNED_FIELDS } from './targets/kubernetes.ts';
 import { parentNameOf } from './targets/parent-name.ts';
 import { THROWAWAY_LOGIN, throwawayHost } from './targets/throwaway-host.ts';
-import { type PlacedCommand, TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
+import { TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
 import { listOutsideDatabases } from './rebuild/outside-databases.ts';
-import { DATABASE_PODS, inDatabasePod, sandboxClusterOf } from './rebuild/sandbox-cluster.ts';
+import { databasePodName, inDatabasePod, sandboxClusterOf } from './rebuild/sandbox-cluster.ts';
 
 /** This target always exists. Its steps run locally in every mode. */
 export const THIS_LAPTOP = 'laptop';
@@ -108,14 +109,10 @@ export class ResolvedTargets {
       return this.#resolved(name, { ...sandbox, namespace: `{{scratch.${scratchName(name)}.namespace}}` }, null);
     }
     const outside = listOutsideDatabases(system).find(({ place }) => place === name);
-    if (hosted === undefined || outside === undefined || live === 'laptop' || !('postgres' in live || 'mysql' in live))
-      return null;
-    const pod = this.#resolved(
-      `${name}-pod`,
-      { pod: DATABASE_PODS[outside.engine].name, on: hosted },
-      this.place(hosted),
-    );
-    return this.#resolved(name, inDatabasePod(system, live), pod);
+    const inPod = inDatabasePod(system, live);
+    if (hosted === undefined || outside === undefined || inPod === undefined) return null;
+    const pod = this.#resolved(`${name}-pod`, { pod: databasePodName(outside.engine), on: hosted }, this.place(hosted));
+    return this.#resolved(name, inPod, pod);
   }
 
   #resolved(name: string, definition: Target, parent: ResolvedTarget | null, isTemporary = false): ResolvedTarget {

@@ -6,10 +6,10 @@ import type { Step } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { stageRequestOf } from '../../../contract/step.ts';
 import type { SystemFile } from '../../../contract/system.ts';
+import { engineOfKind, databaseOf } from '../../databases/registry.ts';
 import { checkIdOfBackup } from './backups.ts';
 import { restoredTargetOf } from './rebuild/data-of-target.ts';
 import type { ResolvedTargets } from './resolved-targets.ts';
-import { PSQL } from '../../databases/core/clients.ts';
 import { StepPlacer } from './step-placer.ts';
 import { defaultsOf, findAddress } from './health-check-address.ts';
 
@@ -88,13 +88,11 @@ export function probeOfRestoredData(scene: ResolvedTargets, places: readonly str
   const placer = new StepPlacer(scene, undefined, false);
   const databases = places.flatMap((name) => {
     const into = restoredTargetOf(system, name);
-    if (into?.kind !== 'postgres' && into?.kind !== 'mysql') return [];
+    if (into === null || engineOfKind(into.kind)?.sql?.catalog === undefined) return [];
     const place = scene.place(name);
-    const { definition } = place;
-    const client =
-      typeof definition === 'object' && 'mysql' in definition
-        ? [definition.client ?? 'mariadb', '--batch', '--raw', '--skip-column-names']
-        : [...PSQL, '-At', '--field-separator=\t', '--file=-'];
+    const database = databaseOf(place.definition);
+    const client = database?.engine.sql?.catalog?.rowsCommand(database.target);
+    if (client === undefined) return [];
     return [{ into, run: placer.at(place, client, { readsInput: true }) }];
   });
   const restored = { snapshot: '{{snapshot_id}}', secret: SNAPSHOT_KEY, databases };

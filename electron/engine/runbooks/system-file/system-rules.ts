@@ -7,7 +7,7 @@ import { isRecord } from '../../base/files/plain-data.ts';
 import { paramValueProblem } from '../format/params.ts';
 import { BUILT_IN_VARIABLES, parseTemplate, valuesFilledInto } from '../format/template.ts';
 import { checkIdOfBackup } from './backups.ts';
-import { kindOf, ALLOWED_PARENTS } from './targets/behaviour-of.ts';
+import { kindOf, allowedParentsOf } from './targets/behaviour-of.ts';
 import type { SystemFault } from './system.ts';
 import { parentNameOf } from './targets/parent-name.ts';
 import { THIS_LAPTOP } from './resolved-targets.ts';
@@ -110,7 +110,7 @@ function* checkParent(path: string[], place: Target, all: Places, above: string[
   const name = parentNameOf(place);
   if (name === undefined) return;
   const parent = name === THIS_LAPTOP ? 'laptop' : all[name];
-  const allowed = ALLOWED_PARENTS[kindOf(place)];
+  const allowed = allowedParentsOf(kindOf(place));
   if (above.includes(name))
     yield { path, message: `These targets form a cycle: ${above.join(', ')}.`, fix: 'Remove one of the "on" fields.' };
   else if (parent === undefined) yield* above.length === 1 ? [unknown(path, 'place', name, Object.keys(all))] : [];

@@ -1,6 +1,8 @@
 /** Lists the local files that a system's targets refer to. */
 import type { InheritedSystem } from '../../../contract/runbook.ts';
 import type { Target, SystemFile } from '../../../contract/system.ts';
+import { databaseOf } from '../../databases/registry.ts';
+import { ownPathOf } from './rebuild/data-of-target.ts';
 
 type Places = Readonly<Record<string, Target | 'temporary' | 'none'>>;
 
@@ -10,7 +12,7 @@ export function listTargetFiles({ places = {}, rehearsal }: SystemFile): Inherit
     Object.values(named).flatMap((place) => (typeof place === 'object' && isOnLaptop(place, named) ? [place] : [])),
   );
   const distinct = (paths: (string | undefined)[]): string[] => [...new Set(paths.flatMap((path) => path ?? []))];
-  return { keys: distinct(all.map(keyFileOf)), live: distinct(all.map(livePathOf)) };
+  return { keys: distinct(all.map(keyFileOf)), live: distinct(all.map(ownPathOf)) };
 }
 
 function isOnLaptop(place: Exclude<Target, 'laptop'>, places: Places): boolean {
@@ -21,11 +23,5 @@ function keyFileOf(place: Exclude<Target, 'laptop'>): string | undefined {
   if ('ssh' in place) return place.identity;
   if ('kubernetes' in place) return place.kubeconfig;
   if ('aws' in place) return place.credentials;
-  return 'mysql' in place || 'mongodb' in place ? place.options : undefined;
-}
-
-function livePathOf(place: Exclude<Target, 'laptop'>): string | undefined {
-  if ('folder' in place) return place.folder;
-  if ('compose' in place) return place.compose;
-  return 'sqlite' in place ? place.sqlite : undefined;
+  return databaseOf(place)?.target.options;
 }

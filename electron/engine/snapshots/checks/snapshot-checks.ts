@@ -7,6 +7,7 @@ import type { MasterKey } from '../../../contract/system.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import type { ProbeContext, SnapshotProber } from '../../checks/readiness/probe.ts';
 import { runBackupProbe } from '../../checks/readiness/run-probe.ts';
+import { engineOfKind } from '../../databases/registry.ts';
 import { SnapshotStore } from '../store/store.ts';
 import { CheckNotes } from './check-notes.ts';
 import { stateOfSnapshots } from './current-results.ts';
@@ -133,7 +134,7 @@ export class SnapshotChecks implements SnapshotProber {
     // A corrupt image would be taken for one without the programs.
     if (own.every(({ outcome }) => outcome === 'pass'))
       own.push(...(await judgeToolImage(this.#store.images, latest, targets)));
-    const restores = (probe.restores ?? []).filter(({ into }) => into.kind === 'postgres' || into.kind === 'mysql');
+    const restores = (probe.restores ?? []).filter(({ into }) => engineOfKind(into.kind)?.server !== undefined);
     const data = await this.#samples.collect({ ...probe, restores }, host.masterKey, host.context);
     const { snapshot, servers } = await findFittingSnapshot(latest, data, host);
     const images = snapshot.images.filter((image) => !latest.images.some(({ id }) => id === image.id));

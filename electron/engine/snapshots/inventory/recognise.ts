@@ -1,20 +1,26 @@
 /** Heuristics that classify an item by its names and values. They do not decide whether it is covered. */
+import { ENGINES, SERVER_ENGINES, engineOfFamily } from '../../databases/registry.ts';
 import { VARIABLE } from '../compose-file/variables.ts';
 import { baseNameOf } from '../../applications/detect.ts';
 
-const DATABASES: readonly { family: string; image: RegExp; data: RegExp }[] = [
+const DATABASES = [
+  ...SERVER_ENGINES.map(({ family, server }) => ({ family, ...server.detect })),
   {
-    family: 'PostgreSQL',
-    image: /^(?:postgres(?:ql)?|postgis|timescaledb(?:-ha)?|pgvector|pgvecto-rs|pgautoupgrade|spilo-\d+)$/u,
-    data: /^\/(?:var\/lib|bitnami)\/postgresql(?:\/data(?:\/pgdata)?|\/\d+\/\w+)?\/?$/u,
+    family: 'MongoDB',
+    images: /^mongo(?:db(?:-community-server)?)?$/u,
+    dataPaths: /^\/(?:data\/db|bitnami\/mongodb)\/?$/u,
+    hasCommonPath: false,
+    serverPrograms: /^mongod$/u,
+    clientPrograms: /^mongo(?:dump|restore|sh)$/u,
   },
   {
-    family: 'MySQL',
-    image: /^(?:mysql|mariadb|percona)(?:-server|-galera|[-_]xtradb[-_]cluster[\d_]*)?$/u,
-    data: /^\/(?:var\/lib|bitnami)\/(?:mysql|mariadb)\/?$/u,
+    family: 'Redis',
+    images: /^(?:redis(?:mod|-stack(?:-server)?)?|valkey|keydb)$/u,
+    dataPaths: /^\/data\/?$/u,
+    hasCommonPath: true,
+    serverPrograms: /^(?:redis|valkey|keydb)(?:-stack)?-server$/u,
+    clientPrograms: /^(?:redis|valkey)-cli$/u,
   },
-  { family: 'MongoDB', image: /^mongo(?:db(?:-community-server)?)?$/u, data: /^\/(?:data\/db|bitnami\/mongodb)\/?$/u },
-  { family: 'Redis', image: /^(?:redis(?:mod|-stack(?:-server)?)?|valkey|keydb)$/u, data: /^\/data\/?$/u },
 ];
 const OTHER_DATABASE =
   /(?:^|\/)(elasticsearch|opensearch|cassandra|couchdb|influxdb|clickhouse|cockroach|neo4j|etcd|rethinkdb|mssql|azure-sql-edge)(?:[-/]server)?$/u;
@@ -24,15 +30,22 @@ export function databaseFamily(image: string, mounts: readonly string[]): string
   const repository = image.replace(/@.*/u, '').replace(/:(?:\$\{.*|[^/]*)$/u, '');
   const name = repository.split('/').at(-1) ?? '';
   const known =
-    DATABASES.find((one) => one.image.test(name)) ??
-    DATABASES.find(({ family, data }) => family !== 'Redis' && mounts.some((mount) => data.test(mount)));
+    DATABASES.find((one) => one.images.test(name)) ??
+    DATABASES.find(
+      ({ hasCommonPath, dataPaths }) => hasCommonPath !== true && mounts.some((mount) => dataPaths.test(mount)),
+    );
   return known?.family ?? OTHER_DATABASE.exec(repository)?.[1] ?? null;
 }
 
-const SERVER_PROGRAM =
-  /(?:^|[\s/'"])(?:postgres|postmaster|pg_ctl|patroni|mysqld(?:_safe)?|mariadbd(?:-safe)?|mongod|(?:redis|valkey|keydb)(?:-stack)?-server|docker-entrypoint\.sh)(?:[\s'";]|$)/u;
-const CLIENT_PROGRAM =
-  /\b(?:pg_dump(?:all)?|pg_restore|pg_isready|psql|mysqldump|mysqladmin|mariadb-(?:dump|admin)|mongo(?:dump|restore|sh)|(?:redis|valkey)-cli)\b/u;
+function namesServer(line: string): boolean {
+  const programs = line.split(/[\s'";]/u).map((word) => word.slice(word.lastIndexOf('/') + 1));
+  return programs.some(
+    (name) => name === 'docker-entrypoint.sh' || DATABASES.some(({ serverPrograms }) => serverPrograms.test(name)),
+  );
+}
+
+const namesClient = (line: string): boolean =>
+  line.split(/[^\w-]/u).some((name) => DATABASES.some(({ clientPrograms }) => clientPrograms.test(name)));
 
 /**
  * Returns true if a container only uses a database image for its client tools, or only reads another database's files.
@@ -46,9 +59,9 @@ export function isDatabaseHelper(family: string, command: readonly string[], has
   const starts = command
     .join(' ')
     .split(/[;&|\n]/u)
-    .filter((part) => !CLIENT_PROGRAM.test(part));
-  if (starts.some((part) => SERVER_PROGRAM.test(part)) || first.endsWith('.conf')) return false;
-  return !hasData || CLIENT_PROGRAM.test(command.join(' '));
+    .filter((part) => !namesClient(part));
+  if (starts.some(namesServer) || first.endsWith('.conf')) return false;
+  return !hasData || namesClient(command.join(' '));
 }
 
 /**
@@ -69,15 +82,14 @@ export function servedDatabase(
 
 /** Returns the database that an official image creates on its first start. */
 export function databaseNameIn(family: string | null, environment: ReadonlyMap<string, string>): string | undefined {
-  const keys = ['POSTGRES_DB', 'POSTGRES_USER', 'MARIADB_DATABASE', 'MYSQL_DATABASE', 'MONGO_INITDB_DATABASE'];
-  return keys.flatMap((key) => environment.get(key) ?? [])[0] ?? (family === 'PostgreSQL' ? 'postgres' : undefined);
+  return engineOfFamily(family)?.server.expect({ environment, command: [] }).databases[0];
 }
 
 const PROXY_IMAGE =
   /^(?:nginx(?:-unprivileged|-proxy(?:-manager)?)?|openresty|caddy(?:-docker-proxy)?|traefik|haproxy|envoy|swag|https-portal)$/u;
 
 export const callsDatabaseClient = (image: string, command: string): boolean =>
-  CLIENT_PROGRAM.test(command) && databaseFamily(image, []) !== null;
+  namesClient(command) && databaseFamily(image, []) !== null;
 
 export function fullImageName(name: string): string {
   const short = name.replace(/^(?:(?:index\.)?docker\.io\/)?(?:library\/)?/u, '');
@@ -87,15 +99,12 @@ export function fullImageName(name: string): string {
 export const isProxy = (image: string): boolean => PROXY_IMAGE.test(baseNameOf(image));
 
 export function isDataFolder(family: string | null, mount: string): boolean {
-  return DATABASES.some((one) => one.family === family && one.data.test(mount));
+  return DATABASES.some((one) => one.family === family && one.dataPaths.test(mount));
 }
 
 /** Maps a backup engine, dump program or URL scheme to a database family. */
 export function familyOf(word: string): string | null {
-  if (/^(?:postgres|pg)/u.test(word)) return 'PostgreSQL';
-  if (/^(?:mysql|mariadb|mydumper)/u.test(word)) return 'MySQL';
-  if (word.startsWith('sqlite')) return 'SQLite';
-  return word.startsWith('mongo') ? 'MongoDB' : null;
+  return ENGINES.find(({ words }) => words.test(word))?.family ?? null;
 }
 
 export function isSecretVariable(name: string, value = ''): boolean {

@@ -40,10 +40,3 @@ export function installCommand(manager: string, packages: readonly Pick<Package,
   const names = packages.map(({ name }) => name).filter(isPackageName);
   return `${manager === 'rpm' ? 'dnf' : 'apt-get'} install ${names.join(' ')}`;
 }
-
-/** Returns the path of a PostgreSQL server's main configuration file, which is the same on a new host. */
-export function postgresConfigOf(files: readonly { path: string }[], unit: string): string | null {
-  const [, version, cluster] = /^postgresql@(\d+)-([\w.-]+)\.service$/u.exec(unit) ?? [];
-  if (version !== undefined) return `/etc/postgresql/${version}/${cluster ?? ''}/postgresql.conf`;
-  return files.find(({ path }) => path.endsWith('/postgresql.conf'))?.path ?? null;
-}

@@ -1,13 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { judgePasswords } from '../../../../electron/engine/snapshots/checks/data/judge-passwords.ts';
-import { passwordFits } from '../../../../electron/engine/snapshots/checks/data/password-hashes.ts';
+import { MYSQL_LOGINS } from '../../../../electron/engine/databases/mysql/logins.ts';
+import { POSTGRES_LOGINS } from '../../../../electron/engine/databases/postgres/logins.ts';
 import { CheckedSystem } from '../../../support/checked-system.ts';
 import { sampleFile, sampleImage, sampleReading, sampleWorkload } from '../../../support/snapshots.ts';
 
 const PASSWORD = 'correct horse';
 const NATIVE = '*0E8F21E4240F5AD5A07D088F9C93890D13D78A4E';
 
-describe('passwordFits', () => {
+describe('a password hash', () => {
   it.each([
     [
       'SCRAM in PostgreSQL 15',
@@ -26,9 +27,10 @@ describe('passwordFits', () => {
       '244124303041240B6E380B6F3615331E050F043C0656587C686A102E4C554C4465492E51634545472F322F71537747474C5470384433757759775868767733416F5743727634',
       'a password that is longer than thirty-two bytes: é',
     ],
-  ])('knows %s', async (_, written, password) => {
+  ])('knows %s', async (title, written, password) => {
+    const logins = title.includes('PostgreSQL') ? POSTGRES_LOGINS : MYSQL_LOGINS;
     const hash = written.startsWith('24') ? Buffer.from(written, 'hex').toString('latin1') : written;
-    expect([await passwordFits(hash, 'shop', password), await passwordFits(hash, 'shop', `${password}!`)]).toEqual([
+    expect([await logins.fits(hash, 'shop', password), await logins.fits(hash, 'shop', `${password}!`)]).toEqual([
       true,
       false,
     ]);
@@ -37,7 +39,8 @@ describe('passwordFits', () => {
   it.each(['SCRAM-SHA-256$2000000000:c2FsdA==$a2V5:a2V5', 'ZIgUREUg5PVgQ6LskhXmO+eZLS0nC8be6HPjYWR4YJY'])(
     'cannot tell for %s',
     async (hash) => {
-      expect(await passwordFits(hash, 'shop', PASSWORD)).toBeNull();
+      for (const logins of [POSTGRES_LOGINS, MYSQL_LOGINS])
+        expect(await logins.fits(hash, 'shop', PASSWORD)).toBeNull();
     },
   );
 });

@@ -1,6 +1,6 @@
 /** Client commands for PostgreSQL (psql and related tools). */
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { PSQL } from '../../../databases/core/clients.ts';
+import { PSQL } from '../../../databases/postgres/clients.ts';
 import { findErrorLine } from '../../core/run-program.ts';
 import { postgresMessageWithoutValues } from '../../core/without-values.ts';
 import { postgresAdvice } from '../../servers/install-advice.ts';

@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { z } from 'zod';
 import { isFolder, listFiles, namesInFolder } from '../../../base/files/file-access.ts';
+import { MONGORESTORE_OPTIONS as OPTIONS, mongoErrorMessage } from '../../../databases/mongodb/clients.ts';
 import { withUnpackedFile } from '../../layers/read-compressed.ts';
 import type { RestoreOptions } from '../format.ts';
 import { diskFull, saysDiskFull } from '../../core/laptop-faults.ts';
@@ -9,7 +10,6 @@ import type { BackupContext } from '../../core/context.ts';
 import { mongoCommands } from '../../contents/mongodb/mongo-command.ts';
 import { queryMongo } from '../../contents/mongodb/mongo-query.ts';
 import { startScratchMongoDb } from '../../contents/mongodb/scratch-mongodb.ts';
-import { MONGORESTORE_OPTIONS as OPTIONS } from '../../../databases/core/clients.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed, type RestoredBackup } from '../../core/restored.ts';
 
@@ -69,10 +69,6 @@ export function folderOptions(path: string): string[] {
     ...(database === null ? [] : [`--db=${database}`]),
   ];
 }
-
-/** Cuts the message at the first brace, because the rest contains document data. */
-export const mongoErrorMessage = (printed: string): string =>
-  /(?:Failed|error connecting to host): ([^{\n]*)/u.exec(printed)?.[1]?.replace(/[\s:]+$/u, '') ?? 'no error message';
 
 /** Only a duplicate key error indicates a bad dump regardless of the server version. */
 function explainFailure(printed: string, laptop: string | null, dump: string | null): Error {

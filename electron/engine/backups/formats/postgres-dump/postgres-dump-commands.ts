@@ -1,5 +1,5 @@
 /** Builds the standard commands that prepare a PostgreSQL dump for psql or pg_restore. */
-import { PG_RESTORE } from '../../../databases/core/clients.ts';
+import { PG_RESTORE } from '../../../databases/postgres/clients.ts';
 import { through } from '../../commands/layer-commands.ts';
 import { loadedByClient } from '../../commands/load-commands.ts';
 

@@ -5,7 +5,7 @@
 import { createWriteStream } from 'node:fs';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { PG_RESTORE } from '../../../databases/core/clients.ts';
+import { PG_RESTORE } from '../../../databases/postgres/clients.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, requireProgram, runProgram } from '../../core/run-program.ts';
 import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';

@@ -2,10 +2,10 @@
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DatedRestorePoint, RecognisedBackup } from '../../../../contract/prove.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
+import { ADDRESSING } from '../../../../contract/databases.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { DATABASE_CONTENTS, FILES, summarizeTables } from '../../contents/content.ts';
-import { MYSQL, POSTGRES, SQLITE } from '../../contents/sql-dialects.ts';
+import { FILES, summarizeTables } from '../../contents/content.ts';
 import { backupTitle } from '../../restore-points/detect-content.ts';
 import { BY_FILE_TIME } from '../../names/made-at.ts';
 import { backupFailed } from '../../core/fault.ts';
@@ -13,6 +13,7 @@ import { FORMATS } from '../../formats/formats.ts';
 import { describeFewRows, WantedPaths } from '../../judge/judge-demands.ts';
 import { buildSpec } from '../../recognise/build-spec.ts';
 import { withStoredCredentials } from '../../sources/s3/stored-credentials.ts';
+import { databaseContentOf } from '../../formats/database-contents.ts';
 import { severalDatabases } from '../choose-parts.ts';
 import { describeCaveat, describeFinding, explainNothingStaged } from '../conclude-restore.ts';
 import { partOf } from '../../plan/opened-path.ts';
@@ -38,10 +39,13 @@ interface Choice {
 
 function targetOf({ into, all_databases: isAll, known_as: at }: StageRequest): BackupRestoreRequest['target'] {
   if (into === 'folder') return { kind: 'folder', at };
-  if (into === 'sqlite') return { kind: 'file', at, dialect: SQLITE };
-  if (isAll === true) return { kind: 'all-databases', content: DATABASE_CONTENTS[into] };
+  const content = databaseContentOf(into);
+  const { dialect } = content;
+  // Only SQL can export one database of several, so any other dump is staged whole.
+  if (isAll === true || dialect === undefined) return { kind: 'all-databases', content };
+  if (ADDRESSING[into].by === 'path') return { kind: 'file', at, dialect };
   const address = { user: null, host: null, port: null, database: at, settings: {} };
-  return { kind: 'server', at, dialect: into === 'mysql' ? MYSQL : POSTGRES, address };
+  return { kind: 'server', at, dialect, address };
 }
 
 /** @throws EngineError if the requested data is missing from the backup or is ambiguous */
@@ -82,7 +86,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     const { into, owner } = order;
     const input =
       staged.kind === 'database' && into !== 'folder'
-        ? await prepareDatabase(staged, { content: DATABASE_CONTENTS[into], owner, rows: order.backup.rows }, context)
+        ? await prepareDatabase(staged, { content: databaseContentOf(into), owner, rows: order.backup.rows }, context)
         : await prepareFiles(staged, order, context.scratchDir, context.signal);
     return describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
   } finally {

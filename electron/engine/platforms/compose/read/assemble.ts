@@ -4,16 +4,15 @@ import type { ComposeProject, Deployment, SnapshotGap, Workload } from '../../..
 import type { SnapshotSettings } from '../../../../contract/system.ts';
 import { parseEnvFile } from '../../../base/files/env-file.ts';
 import { entriesAt, listAt, textAt } from '../../../base/files/foreign-yaml.ts';
-import { databaseNameIn } from '../../../snapshots/inventory/recognise.ts';
 import type { Reading } from '../../../snapshots/store/source.ts';
 import { findCertificates } from '../../../snapshots/sources/certificates.ts';
 import type { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
-import type { DatabaseReading } from '../../../snapshots/sources/databases/database-reading.ts';
-import type { ExpectedServer } from '../../../snapshots/sources/databases/read-database.ts';
+import type { DatabaseReading, ExpectedServer } from '../../../databases/core/database-reading.ts';
 import { sortGaps } from '../../../snapshots/sources/gaps.ts';
 import type { HostFiles } from '../../../snapshots/sources/host-files.ts';
 import { findSecrets } from '../../../snapshots/sources/secrets.ts';
 import { addIncluded, searchData, textsOf } from '../../../snapshots/sources/text-files.ts';
+import { engineOfFamily } from '../../../databases/registry.ts';
 import { describeImage } from './inspect.ts';
 import { type RoledService, sortMounts } from './mounts.ts';
 import { bytesOf, type ProjectFiles } from './project-files.ts';
@@ -43,16 +42,12 @@ export const isExcludedBy =
   (id: string): boolean =>
     Object.hasOwn(exclude, id);
 
-export function expectedServer({ name, family, imageName, environment, image }: RoledService): ExpectedServer | null {
-  if (family !== 'PostgreSQL' && family !== 'MySQL') return null;
-  const isMariadb = imageName.includes('mariadb') || image?.Config?.Env.has('MARIADB_VERSION') === true;
-  const database = databaseNameIn(family, environment);
-  return {
-    id: name,
-    engine: family === 'PostgreSQL' ? 'postgres' : isMariadb ? 'mariadb' : 'mysql',
-    administrator: environment.get('POSTGRES_USER'),
-    databases: database === undefined ? [] : [database],
-  };
+export function expectedServer(service: RoledService): ExpectedServer | null {
+  const { name, family, imageName, image } = service;
+  const server = engineOfFamily(family)?.server;
+  if (server === undefined) return null;
+  const stated = server.versions.variables.filter((variable) => image?.Config?.Env.has(variable) === true);
+  return { id: name, engine: server.productOf([imageName, ...stated].join(' ')), ...server.expect(service) };
 }
 
 export function networksOf({ model, project }: ProjectFiles): ComposeProject['networks'] {

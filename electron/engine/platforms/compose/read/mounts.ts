@@ -5,6 +5,7 @@ import { isDataFolder } from '../../../snapshots/inventory/recognise.ts';
 import { ALL_LEVELS, type ConfigFiles } from '../../../snapshots/sources/config-files.ts';
 import { gap, unreadableGap } from '../../../snapshots/sources/gaps.ts';
 import { type HostEntry, type HostFiles, isInside, type Listing } from '../../../snapshots/sources/host-files.ts';
+import { engineOfFamily } from '../../../databases/registry.ts';
 import type { Service, ServiceMount, ServiceRole } from './services.ts';
 
 export type RoledService = Service & ServiceRole;
@@ -80,12 +81,11 @@ function writtenHomeFolder({ isExcluded }: MountContext, { kind, source, is_read
   return [gap('backups', 'unknown', text)];
 }
 
-function databaseOf(uses: readonly Use[]): Use | undefined {
+function databaseUseOf(uses: readonly Use[]): Use | undefined {
   return uses.find(({ service: { family, container, environment }, target }) => {
-    const folder = container?.Config.Env.get('PGDATA') ?? environment.get('PGDATA');
-    return (
-      isDataFolder(family, target) || (family === 'PostgreSQL' && folder !== undefined && isInside(folder, target))
-    );
+    const variable = engineOfFamily(family)?.server.detect.dataVariable ?? '';
+    const folder = container?.Config.Env.get(variable) ?? environment.get(variable);
+    return isDataFolder(family, target) || (folder !== undefined && isInside(folder, target));
   });
 }
 
@@ -95,7 +95,7 @@ function dataItem(
   uses: readonly Use[],
   top: HostEntry | undefined,
 ): FoundData {
-  const database = databaseOf(uses)?.service;
+  const database = databaseUseOf(uses)?.service;
   const location = uses.find(({ path }) => path !== null)?.path ?? null;
   return {
     id: `${kind}:${name}`,
@@ -106,7 +106,7 @@ function dataItem(
     workloads: [...new Set(uses.map(({ service }) => service.name))].sort(),
     owner: top?.kind === 'folder' ? { uid: top.uid, gid: top.gid, mode: top.mode } : null,
     size: null,
-    files_of: database?.family === 'PostgreSQL' || database?.family === 'MySQL' ? database.name : null,
+    files_of: database !== undefined && engineOfFamily(database.family) !== undefined ? database.name : null,
     location,
     hasCertificates:
       database === undefined &&
@@ -162,7 +162,7 @@ async function judgeBind(
   }
   if (top.kind === 'file') return judgeFile(context, top, isWritable) ? { path: real, listing } : null;
   if (top.kind !== 'folder') return null;
-  if (!isConfigTarget || databaseOf(uses) !== undefined || isExcluded(`folder:${real}`)) return asData();
+  if (!isConfigTarget || databaseUseOf(uses) !== undefined || isExcluded(`folder:${real}`)) return asData();
   const content = await host.list(real, ALL_LEVELS);
   const files = content.entries.filter(({ kind }) => kind === 'file');
   const isLarge =

@@ -12,7 +12,7 @@ import { withOverride } from '../../../snapshots/compose-file/override-file.ts';
 import { isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
 import type { Reading } from '../../../snapshots/store/source.ts';
 import { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
-import { assumedDatabase } from '../../../snapshots/sources/databases/read-database.ts';
+import { assumedDatabase } from '../../../snapshots/sources/read-database.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import { assembleReading, type ComposeSettings, expectedServer, isExcludedBy } from './assemble.ts';
 import type { Image } from './inspect.ts';

@@ -2,13 +2,15 @@
 import { posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { SNAPSHOT_LIMITS, type SnapshotGap } from '../../../../contract/snapshot.ts';
+import { ADDRESSING } from '../../../../contract/databases.ts';
 import type { Reading } from '../../../snapshots/store/source.ts';
 import { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
-import { readDatabase } from '../../../snapshots/sources/databases/read-database.ts';
+import { readDatabase } from '../../../snapshots/sources/read-database.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import { readHostFacts } from '../../../snapshots/sources/host-facts.ts';
 import { filesOn, type HostFiles } from '../../../snapshots/sources/host-files.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import { engineOfServer } from '../../../databases/registry.ts';
 import { assembleReading, type ComposeSettings, expectedServer, isExcludedBy, networksOf } from './assemble.ts';
 import {
   type Container,
@@ -213,8 +215,9 @@ async function queryDatabase(host: ProductionHost, service: RoledService): Promi
   if (expected === null) return [];
   if (container?.State.Running !== true) return [readDatabase(expected, null)];
   const ask = (how: string) => host.ask('database', [container.Id, how]);
-  const answer = await ask(expected.engine === 'postgres' ? 'postgres' : 'mysql');
-  const asAccount = answer.status !== 0 && expected.engine === 'postgres' ? await ask('postgres-peer') : null;
+  const { id } = engineOfServer(expected);
+  const answer = await ask(id);
+  const asAccount = answer.status !== 0 && ADDRESSING[id].account !== undefined ? await ask(`${id}-peer`) : null;
   return [readDatabase(expected, asAccount?.status === 0 ? asAccount : answer)];
 }
 

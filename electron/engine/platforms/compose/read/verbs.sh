@@ -120,11 +120,10 @@ do_hashes() {
 
 do_database() {
   container "$1"
+  reader "${2%-peer}"
   case $2 in
-    postgres) "$engine" exec "$1" sh -c "$read_postgres" ;;
-    postgres-peer) "$engine" exec -u postgres "$1" sh -c "$read_postgres" ;;
-    mysql) "$engine" exec "$1" sh -c "$read_mysql" ;;
-    *) refuse "$2" ;;
+    *-peer) "$engine" exec -u "${account:?}" "$1" sh -c "$script" ;;
+    *) "$engine" exec "$1" sh -c "$script" ;;
   esac
 }
 

@@ -7,6 +7,7 @@ import { archivingCapture } from '../../../runbooks/system-file/rebuild/database
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
+import { databaseOf } from '../../../databases/registry.ts';
 import { isStoredImage, loadImages, serviceImages, verifyImages } from './images.ts';
 import { inspectEngine, judgeEngine } from './inspect-engine.ts';
 import { archivingMark, oneShotServices, withOverrideFiles, wrappedServers } from './override-files.ts';
@@ -112,7 +113,7 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
     `cd ${shellWord(project.folder)} && ${composeProgram(project).join(' ')} ${composeOptions(snapshot, { isArchiving })} up --detach ${upOptions(project.engine)} ${shellWord(service)}`;
   const places = Object.entries(system.places ?? {});
   const archiving = places.flatMap(([name, place]) => {
-    const parent = typeof place === 'object' && 'postgres' in place ? system.places?.[place.on ?? ''] : undefined;
+    const parent = system.places?.[databaseOf(place)?.target.on ?? ''];
     const isPaused = values[archivingCapture(name)] === 'true';
     return isPaused && typeof parent === 'object' && 'container' in parent ? (parent.container ?? []) : [];
   });

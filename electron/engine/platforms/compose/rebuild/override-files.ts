@@ -7,8 +7,10 @@ import { listAt, parseDocuments, textAt, valueAt } from '../../../base/files/for
 import { ComposeModel, type ComposePart, dependenciesOf } from '../../../snapshots/compose-file/compose-model.ts';
 import type { ConfigFile, OpenedSnapshot } from '../../../snapshots/store/source.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
+import { engineOfServer } from '../../../databases/registry.ts';
+import type { Archiving } from '../../../databases/server-engine.ts';
 import { serviceImages } from './images.ts';
-import { hasPostgres, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
+import { mayArchive, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
 import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
 import { anonymousVolumes } from './resources.ts';
 import { isNamedInitialiser } from '../../../snapshots/compose-file/service-relations.ts';
@@ -44,21 +46,23 @@ export function oneShotServices(snapshot: Snapshot, { files }: OpenedSnapshot, s
   return [...needed];
 }
 
-const ARCHIVING_OFF = ['-c', 'archive_mode=off'];
-
 /**
  * Returns the server's command with archiving off, or null if it is not started directly. The last setting wins.
  * @param mayBeAppended podman-compose 1.0.3 appends a list to the project's command, so it must only contain options.
  */
-function withoutArchiving(command: readonly string[], mayBeAppended: boolean): string[] | null {
+function withoutArchiving(
+  { program, off }: Archiving,
+  command: readonly string[],
+  mayBeAppended: boolean,
+): string[] | null {
   // The official entrypoint starts postgres if the command only has options.
   const entrypoint = command.findIndex((word) => /entrypoint(?:\.sh)?$/u.test(word));
   const [first = '', ...rest] = command.slice(entrypoint + 1);
-  const isNamed = posix.basename(first) === 'postgres';
+  const isNamed = posix.basename(first) === program;
   if (!isNamed && !first.startsWith('-')) return null;
   const own = isNamed && entrypoint >= 0 && mayBeAppended ? rest : [first, ...rest];
-  const earlier = own.slice(-2).join(' ') === ARCHIVING_OFF.join(' ') ? own.slice(0, -2) : own;
-  return [...earlier, ...ARCHIVING_OFF].map((word) => word.replaceAll('$', '$$$$'));
+  const earlier = own.slice(-off.length).join(' ') === off.join(' ') ? own.slice(0, -off.length) : own;
+  return [...earlier, ...off].map((word) => word.replaceAll('$', '$$$$'));
 }
 
 /** The operator deletes this line from the generated file after turning archiving off. */
@@ -69,16 +73,16 @@ export function wrappedServers(
   { database_servers: servers }: Snapshot,
   { workloads }: OpenedSnapshot['values'],
 ): string[] {
-  const isDirect = (command: readonly string[]): boolean => {
-    const [first = 'postgres'] = command.slice(posix.basename(command[0] ?? '') === 'docker-entrypoint.sh' ? 1 : 0);
-    return posix.basename(first) === 'postgres' || first.startsWith('-');
+  const isDirect = ({ program }: Archiving, command: readonly string[]): boolean => {
+    const [first = program] = command.slice(posix.basename(command[0] ?? '') === 'docker-entrypoint.sh' ? 1 : 0);
+    return posix.basename(first) === program || first.startsWith('-');
   };
-  return servers
-    .filter(
-      ({ id, engine, is_archiving }) =>
-        engine === 'postgres' && is_archiving !== false && !isDirect(workloads[id]?.command ?? []),
-    )
-    .map(({ id }) => id);
+  return servers.flatMap(({ id, engine, is_archiving }) => {
+    const { archiving } = engineOfServer({ engine }).server;
+    return archiving === undefined || is_archiving === false || isDirect(archiving, workloads[id]?.command ?? [])
+      ? []
+      : id;
+  });
 }
 
 export function withOverrideFiles({ snapshot: get }: TaskContext, { files, values }: OpenedSnapshot): ConfigFile[] {
@@ -106,18 +110,18 @@ export function withOverrideFiles({ snapshot: get }: TaskContext, { files, value
     return [service, { image: name, pull_policy: 'never', ...(volumes.length === 0 ? {} : { volumes }) }] as const;
   });
   const named = anonymous.length === 0 ? {} : { volumes: Object.fromEntries(anonymous.map(({ key }) => [key, {}])) };
-  const commands = snapshot.database_servers
-    .filter(({ engine }) => engine === 'postgres')
-    .map(({ id }) => {
-      const words = withoutArchiving(values.workloads[id]?.command ?? [], program === 'podman');
-      // podman-compose 1.0.3 also refuses to merge a list into a string.
-      const isString = definitionsOf(
-        snapshot,
-        files,
-      )(id).some(({ value }) => typeof valueAt(value, 'command') === 'string');
-      const command = words !== null && isString ? words.map(shellWord).join(' ') : words;
-      return [id, command === null ? { pull_policy: 'never' } : { command }] as const;
-    });
+  const commands = snapshot.database_servers.flatMap(({ id, engine }) => {
+    const { archiving } = engineOfServer({ engine }).server;
+    if (archiving === undefined) return [];
+    const words = withoutArchiving(archiving, values.workloads[id]?.command ?? [], program === 'podman');
+    // podman-compose 1.0.3 also refuses to merge a list into a string.
+    const isString = definitionsOf(
+      snapshot,
+      files,
+    )(id).some(({ value }) => typeof valueAt(value, 'command') === 'string');
+    const command = words !== null && isString ? words.map(shellWord).join(' ') : words;
+    return [[id, command === null ? { pull_policy: 'never' } : { command }] as const];
+  });
   // The engine does not create the folder that a volume is bound to.
   const devices = snapshot.data
     .filter((item) => deviceOf(item) !== '')
@@ -134,7 +138,7 @@ export function withOverrideFiles({ snapshot: get }: TaskContext, { files, value
     ...devices,
     ...files.filter(({ path }) => !isGenerated(path)),
     generate(IMAGES_FILE, 'It pins the loaded images, and names anonymous volumes.', images, named),
-    ...(hasPostgres(snapshot)
+    ...(mayArchive(snapshot)
       ? [
           generate(
             NO_ARCHIVING_FILE,

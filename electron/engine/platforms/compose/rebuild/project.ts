@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { ComposeProject, Snapshot } from '../../../../contract/snapshot.ts';
+import { engineOfServer } from '../../../databases/registry.ts';
 
 /** Pins the images. It is merged after the project's own files. */
 export const IMAGES_FILE = 'compose.blackstart.yaml';
@@ -19,8 +20,8 @@ export function projectOf({ runtime, workloads }: Snapshot): ComposeProject {
   });
 }
 
-export const hasPostgres = ({ database_servers: servers }: Snapshot): boolean =>
-  servers.some(({ engine }) => engine === 'postgres');
+export const mayArchive = ({ database_servers: servers }: Snapshot): boolean =>
+  servers.some((server) => engineOfServer(server).server.archiving !== undefined);
 
 /** A snapshot of a rebuilt site lists the files of that rebuild, which are generated again. */
 export const isGenerated = (path: string): boolean => [IMAGES_FILE, NO_ARCHIVING_FILE].includes(posix.basename(path));
@@ -28,7 +29,7 @@ export const isGenerated = (path: string): boolean => [IMAGES_FILE, NO_ARCHIVING
 export function composeOptions(snapshot: Snapshot, { isArchiving = false } = {}): string {
   const { project, folder, files, env_files, profiles, engine } = projectOf(snapshot);
   const own = files.filter((path) => !isGenerated(path));
-  const generated = [IMAGES_FILE, ...(hasPostgres(snapshot) && !isArchiving ? [NO_ARCHIVING_FILE] : [])];
+  const generated = [IMAGES_FILE, ...(mayArchive(snapshot) && !isArchiving ? [NO_ARCHIVING_FILE] : [])];
   const relative = (path: string): string => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : path);
   const isElsewhere = engine === 'docker' && posix.dirname(own[0] ?? '') !== folder;
   return [

@@ -5,10 +5,11 @@
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { DatabaseServer, DataItem, SnapshotGap } from '../../../../contract/snapshot.ts';
 import { listAt, textAt } from '../../../base/files/foreign-yaml.ts';
-import { databaseItem, type DatabaseReading } from '../../../snapshots/sources/databases/database-reading.ts';
-import { type KnownAccount, sqlOfAccounts } from '../../../snapshots/sources/databases/known-accounts.ts';
-import { assumedDatabase } from '../../../snapshots/sources/databases/read-database.ts';
+import { databaseItem, type DatabaseReading } from '../../../databases/core/database-reading.ts';
+import { assumedDatabase } from '../../../snapshots/sources/read-database.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
+import type { KnownAccount, ServerEngine } from '../../../databases/server-engine.ts';
+import { SERVER_ENGINES, engineOfFamily } from '../../../databases/registry.ts';
 import { type Connection, connectionsOf, familyNamedIn } from './connections.ts';
 import type { LiveObject } from './kubectl.ts';
 import { isKind, type LiveObjects, textsAt } from './live-objects.ts';
@@ -29,8 +30,8 @@ interface Server {
   id: string;
   family: string;
   placement?: DatabaseServer['placement'];
-  /** Its image, operator or connection string says so. */
-  isMariadb: boolean;
+  /** Its image, operator or host name, which may name the product. */
+  software: string;
   services: readonly LiveObject[];
   declared: string[];
   /** The variables and the command of its own container. */
@@ -39,7 +40,8 @@ interface Server {
   clients: Connection[];
 }
 
-const isSql = (family: string | null): boolean => family === 'PostgreSQL' || family === 'MySQL';
+/** Only such a server is looked for in the settings of its clients. */
+const canBeRemote = (family: string | null): boolean => engineOfFamily(family)?.server.remote !== undefined;
 const LOCAL = /^(?:localhost|127\.[\d.]+|\[?::1\]?|\/.*)$/u;
 const HOST_NAME = /^(?:\w[\w.-]{0,252}|\[[\da-f:]+\])$/iu;
 const PLAIN_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_.$@ -]{0,63}$/u;
@@ -47,7 +49,7 @@ const MAX_ACCOUNTS = 50;
 
 /** The official images and Bitnami's use the same words, with different prefixes. */
 function settingOf(variables: ReadonlyMap<string, string>, ...words: string[]): string | undefined {
-  const prefixes = ['POSTGRES', 'POSTGRESQL', 'MARIADB', 'MYSQL'];
+  const prefixes = SERVER_ENGINES.flatMap(({ server }) => server.detect.variablePrefixes);
   return words.flatMap((word) => prefixes.map((prefix) => variables.get(`${prefix}_${word}`))).find(Boolean);
 }
 
@@ -63,7 +65,7 @@ function serverOfWorkload({ id, family, services, containers: [main] }: LiveWork
     variables,
     command: main?.command ?? [],
     clients: [],
-    isMariadb: main?.image.includes('mariadb') === true,
+    software: main?.image ?? '',
     declared: [settingOf(variables, 'DB', 'DATABASE') ?? []].flat(),
   };
 }
@@ -72,7 +74,7 @@ const otherServer = (id: string, family: string, placement: Server['placement'])
   id,
   family,
   placement,
-  isMariadb: id.includes('mariadb'),
+  software: id,
   services: [],
   declared: [],
   variables: new Map(),
@@ -105,11 +107,11 @@ function locate({ host, family }: Connection, servers: Server[], scope: Database
   const inside = service && servers.find(({ services }) => services.includes(service));
   if (inside !== undefined) return inside;
   const behind = service && scope.workloads.find(({ services }) => services.includes(service));
-  if (behind?.role === 'database' && !isSql(behind.family)) return 'other';
+  if (behind?.role === 'database' && !canBeRemote(behind.family)) return 'other';
   const outside = service === undefined ? host : targetOf(service, scope.live);
   if (outside === undefined || !HOST_NAME.test(outside)) return 'indirect';
   const known = servers.find(({ id }) => id === outside);
-  if (known !== undefined || !isSql(family)) return known ?? 'indirect';
+  if (known !== undefined || !canBeRemote(family)) return known ?? 'indirect';
   const server = otherServer(outside, family, 'outside');
   servers.push(server);
   return server;
@@ -150,14 +152,17 @@ function connectClients(servers: Server[], scope: DatabaseScope): SnapshotGap[] 
 function databasesOf({ id, family, placement, declared, variables, clients }: Server): string[] {
   const named = [...declared, ...clients.map(({ database }) => database)].filter((name) => PLAIN_NAME.test(name));
   // A backup job connects to the maintenance database, which every server has.
-  const own = named.filter((name) => name !== 'postgres' && name !== 'mysql');
+  const engine = engineOfFamily(family)?.server;
+  const own = named.filter((name) => name !== engine?.remote?.systemDatabase);
   if (named.length > 0) return [...new Set(own.length > 0 ? own : named)].sort();
-  const [user = 'postgres'] = [settingOf(variables, 'USER'), ...clients.map((one) => one.user)].filter(
-    (name) => name !== undefined && PLAIN_NAME.test(name),
-  );
+  const [user = engine?.remote?.systemDatabase ?? ''] = [
+    settingOf(variables, 'USER'),
+    ...clients.map((one) => one.user),
+  ].filter((name) => name !== undefined && PLAIN_NAME.test(name));
   // Without a data item, nothing would ask for a backup of a server that has no claim here.
   if (placement === 'operator') return [id.slice(id.indexOf('/') + 1)];
-  return family === 'PostgreSQL' || placement === 'outside' ? [user] : [];
+  const hasDefault = engine?.expect({ environment: new Map(), command: [] }).databases.length === 1;
+  return hasDefault || placement === 'outside' ? [user] : [];
 }
 
 /** The superuser of an outside server, and an account that a container creates itself, keep their own passwords. */
@@ -176,15 +181,13 @@ function accountsOf(server: Server, databases: readonly string[], administrator:
     .slice(0, MAX_ACCOUNTS);
 }
 
-function describeServer(server: Server, seed: string): DatabaseReading {
-  const { id, family, placement, services, variables, command, clients } = server;
-  const engine = family === 'PostgreSQL' ? 'postgres' : server.isMariadb ? 'mariadb' : 'mysql';
+function describeServer(server: Server, engine: ServerEngine, seed: string): DatabaseReading {
+  const { id, placement, services, variables, command, clients } = server;
   const databases = databasesOf(server);
-  // Bitnami's image creates POSTGRES_USER as an ordinary account.
-  const superuser =
-    engine === 'postgres' && !variables.has('BITNAMI_DEBUG') ? variables.get('POSTGRES_USER') : undefined;
-  const assumed = assumedDatabase({ id, engine, administrator: superuser, databases });
+  const expected = engine.expect({ environment: variables, command });
+  const assumed = assumedDatabase({ ...expected, id, engine: engine.productOf(server.software), databases });
   const accounts = accountsOf(server, databases, assumed.server.administrator);
+  const statements = accounts.flatMap((account) => engine.logins?.create(account, `${seed}/${id}`) ?? []);
   const ownerOf = (name: string): string | undefined =>
     clients.find(({ database, user }) => database === name && PLAIN_NAME.test(user))?.user;
   const hosts = [...services.map(({ metadata }) => metadata.name), ...clients.flatMap(({ host }) => host ?? [])];
@@ -196,13 +199,13 @@ function describeServer(server: Server, seed: string): DatabaseReading {
       hosts: [...new Set(hosts)].filter((host) => HOST_NAME.test(host)).sort(),
       port: port ?? assumed.server.port,
       databases: assumed.server.databases.map((one) =>
-        engine === 'postgres' ? { ...one, owner: ownerOf(one.name) ?? one.owner } : one,
+        engine.hasOwners === true ? { ...one, owner: ownerOf(one.name) ?? one.owner } : one,
       ),
       accounts: accounts.map(({ user }) => user),
       ...(/\barchive_mode=(?:on|always)\b/u.test(command.join(' ')) ? { is_archiving: true } : {}),
     },
     // A hash that is made from a client's password would be no evidence that the password fits.
-    accounts: { sql: sqlOfAccounts(engine, accounts, `${seed}/${id}`), hashes: {} },
+    accounts: { sql: statements.map((statement) => `${statement};\n`).join(''), hashes: {} },
     data: assumed.data,
   };
 }
@@ -213,7 +216,7 @@ export function findDatabases(scope: DatabaseScope): {
   gaps: SnapshotGap[];
 } {
   const all: Server[] = [
-    ...scope.workloads.filter((one) => isSql(one.family) && !isReplica(one)).map(serverOfWorkload),
+    ...scope.workloads.filter((one) => canBeRemote(one.family) && !isReplica(one)).map(serverOfWorkload),
     ...scope.operated.map(({ id, family, object, databases }) => ({
       ...otherServer(id, family, 'operator'),
       declared: databases,
@@ -221,8 +224,11 @@ export function findDatabases(scope: DatabaseScope): {
     })),
   ];
   const gaps = connectClients(all, scope);
-  const servers = all.filter(({ family }) => isSql(family)).map((server) => describeServer(server, scope.seed));
-  const others = all.filter(({ family }) => !isSql(family));
+  const servers = all.flatMap((server) => {
+    const engine = engineOfFamily(server.family)?.server;
+    return engine?.remote === undefined ? [] : describeServer(server, engine, scope.seed);
+  });
+  const others = all.filter(({ family }) => !canBeRemote(family));
   const data = [
     ...servers.flatMap((one) => one.data),
     ...others.flatMap((server) => databasesOf(server).map((name) => databaseItem(server.id, name, null))),

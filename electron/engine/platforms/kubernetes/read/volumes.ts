@@ -5,6 +5,7 @@ import { isDataFolder } from '../../../snapshots/inventory/recognise.ts';
 import { outsideTypeOf } from '../../../snapshots/store/kubernetes-files.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import { isInside } from '../../../snapshots/sources/host-files.ts';
+import { engineOfFamily } from '../../../databases/registry.ts';
 import { isReplica } from './databases.ts';
 import type { LiveObject } from './kubectl.ts';
 import { volumesOf } from './pod-settings.ts';
@@ -14,7 +15,7 @@ const NODE_FILES =
   /^\/(?:dev|proc|sys|run|etc|lib|usr|tmp|var\/(?:run|log|lib\/(?:docker|kubelet|containerd)))(?:\/|$)/u;
 
 function holdsFilesOf({ family, containers: [main] }: LiveWorkload, claim: string): boolean {
-  const folder = main?.environment.get('PGDATA');
+  const folder = main?.environment.get(engineOfFamily(family)?.server.detect.dataVariable ?? '');
   return (main?.mounts ?? []).some(
     ({ source, target }) =>
       source === claim && (isDataFolder(family, target) || (folder !== undefined && isInside(folder, target))),

@@ -5,6 +5,8 @@ import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
+import { engineOfServer } from '../../../databases/registry.ts';
+import type { Archiving } from '../../../databases/server-engine.ts';
 import { type Fields, fieldsAt, podSpecOf, podTemplateOf, recordsAt, withTexts } from './objects.ts';
 import type { PlannedObject } from './planned-objects.ts';
 
@@ -27,7 +29,7 @@ function mainContainerOf({ snapshot }: TaskContext, id: string, content: Fields)
 }
 
 /** Returns the container's `args` with archiving off, or null if a wrapper starts the server. The last setting wins. */
-function argsWithoutArchiving(container: Fields, image: unknown): string[] | null {
+function argsWithoutArchiving({ program, off }: Archiving, container: Fields, image: unknown): string[] | null {
   const words = (value: unknown, ...path: string[]): string[] | undefined =>
     valueAt(value, ...path) == null ? undefined : listAt(value, ...path).map(String);
   const command = words(container, 'command');
@@ -35,9 +37,9 @@ function argsWithoutArchiving(container: Fields, image: unknown): string[] | nul
   const all = [...(command ?? words(image, 'config', 'Entrypoint') ?? []), ...args];
   const hasEntrypoint = posix.basename(all[0] ?? '') === 'docker-entrypoint.sh';
   const [first = ''] = all.slice(hasEntrypoint ? 1 : 0);
-  const isDirect = posix.basename(first) === 'postgres' || (hasEntrypoint && first.startsWith('-'));
+  const isDirect = posix.basename(first) === program || (hasEntrypoint && first.startsWith('-'));
   if (!isDirect) return null;
-  return args.at(-1) === 'archive_mode=off' ? args : [...args, '-c', 'archive_mode=off'];
+  return args.at(-1) === off.at(-1) ? args : [...args, ...off];
 }
 
 /**
@@ -78,7 +80,8 @@ export function quietDatabases(context: TaskContext, planned: readonly PlannedOb
     const image = attempt(() =>
       context.store.images.config(snapshot, workload.images.get(textAt(main, 'name') ?? '') ?? ''),
     );
-    const args = engine === 'postgres' ? argsWithoutArchiving(main, image) : null;
+    const archiving = engine && engineOfServer({ engine }).server.archiving;
+    const args = archiving === undefined ? null : argsWithoutArchiving(archiving, main, image);
     if (args !== null) main['args'] = args;
     // Without this, kubectl exec enters the first container.
     if (recordsAt(spec, 'containers')[0] !== main && 'name' in main)

@@ -2,19 +2,16 @@
 import { hash } from 'node:crypto';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DatabaseServer, SnapshotImage } from '../../../../contract/snapshot.ts';
-import { DATABASE_PODS, databaseImageOf } from '../../../runbooks/system-file/rebuild/sandbox-cluster.ts';
+import { type DatabaseId, ADDRESSING } from '../../../../contract/databases.ts';
+import { databasePodName, databaseImageOf } from '../../../runbooks/system-file/rebuild/sandbox-cluster.ts';
 import type { AddressMap } from '../../../rebuild/addresses.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
+import { engineOf, engineOfServer } from '../../../databases/registry.ts';
 import type { Fields } from './objects.ts';
-
-const ENGINES = {
-  postgres: { port: 5432, passwords: ['POSTGRES_PASSWORD'] },
-  mysql: { port: 3306, passwords: ['MARIADB_ROOT_PASSWORD', 'MYSQL_ROOT_PASSWORD'] },
-} as const;
 
 export interface DatabasePod {
   name: string;
-  engine: keyof typeof ENGINES;
+  engine: DatabaseId;
   image: SnapshotImage;
   servers: DatabaseServer[];
 }
@@ -22,12 +19,12 @@ export interface DatabasePod {
 /** @throws EngineError `not-found` if the snapshot lacks an image */
 export function listDatabasePods({ isLive, snapshot, settings }: TaskContext): DatabasePod[] {
   const outside = isLive ? [] : snapshot().database_servers.filter(({ placement }) => placement === 'outside');
-  const byEngine = Map.groupBy(outside, ({ engine }) => (engine === 'postgres' ? engine : 'mysql'));
+  const byEngine = Map.groupBy(outside, (server) => engineOfServer(server).id);
   return [...byEngine].flatMap(([engine, servers]) => {
     const wanted = databaseImageOf({ snapshot: settings }, engine);
     if (wanted === undefined) return [];
     const image = snapshot().images.find(({ names }) => names.includes(wanted));
-    if (image !== undefined) return { name: DATABASE_PODS[engine].name, engine, image, servers };
+    if (image !== undefined) return { name: databasePodName(engine), engine, image, servers };
     throw new EngineError('not-found', `The snapshot does not have the image ${wanted} for the sandbox's database.`, {
       hint: 'Refresh the snapshot, and rehearse it with --snapshot.',
     });
@@ -52,7 +49,8 @@ export function databasePodObjects(
   image: string,
   spec: Fields,
 ): Fields[] {
-  const { port: targetPort, passwords } = ENGINES[engine];
+  const { port: targetPort } = ADDRESSING[engine];
+  const passwords = engineOf(engine).server?.remote?.passwordVariables ?? [];
   const metadata = { name, labels: { 'blackstart/database': engine } };
   const env = passwords.map((variable) => ({ name: variable, value: hash('sha256', runDir) }));
   const ports = [...new Set(servers.map(({ port }) => port || targetPort))].map((port) => ({

@@ -3,6 +3,7 @@ import { describeUnacceptedKey } from '../../../../contract/host-key.ts';
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
+import { SERVER_PRODUCTS } from '../../../../contract/databases.ts';
 import { fillTemplate } from '../../../runbooks/format/template.ts';
 import {
   addressCapture,
@@ -14,6 +15,7 @@ import { type AddressMap, parseHostMap } from '../../../rebuild/addresses.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { CheckRequest, TargetReport } from '../../../rebuild/platform.ts';
 import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
+import { engineOf, engineOfServer } from '../../../databases/registry.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -27,9 +29,7 @@ function serverOf(
   { engine, database }: OutsideDatabase,
   host: string,
 ): DatabaseServer | undefined {
-  const alike = all.filter(
-    (one) => one.placement === 'outside' && (one.engine === 'postgres') === (engine === 'postgres'),
-  );
+  const alike = all.filter((one) => one.placement === 'outside' && engineOfServer(one).id === engine);
   return (
     alike.find(({ id }) => id === host) ??
     alike.find(({ databases }) => databases.some(({ name }) => name === database))
@@ -106,7 +106,8 @@ export async function checkServer(
   if (answer.hostKey !== undefined)
     return { findings: unknown(describeUnacceptedKey(answer.hostKey)), host_key: answer.hostKey, present: null };
   if (!answer.ok) {
-    const install = `${database.engine === 'postgres' ? 'PostgreSQL' : 'MySQL or MariaDB'}${server?.version == null ? '' : ` ${server.version}`}`;
+    const products = Object.values(SERVER_PRODUCTS).filter(({ engine }) => engine === database.engine);
+    const install = `${products.map(({ title }) => title).join(' or ')}${server?.version == null ? '' : ` ${server.version}`}`;
     const fix = `Install ${install} on a new server, and set the parameter addresses to ${old}=NEW. The login is under places.${database.holder} in the system file.`;
     return {
       findings: [
@@ -133,9 +134,7 @@ export async function checkServer(
           failed(
             'database',
             `The database server ${host} only listens on localhost, so the pods cannot connect.`,
-            database.engine === 'postgres'
-              ? 'Set listen_addresses, allow the pods in pg_hba.conf, and restart it.'
-              : 'Set bind-address, and restart it.',
+            engineOf(database.engine).server?.remote?.listenAdvice ?? '',
           ),
         ]
       : []),

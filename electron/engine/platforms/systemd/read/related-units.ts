@@ -1,14 +1,14 @@
 /** Decides which units form a system, and the role of each. No side effects. */
 import type { Workload } from '../../../../contract/snapshot.ts';
+import { engineOfUnit } from '../../../databases/registry.ts';
 import { isPartOfOs } from './operating-system.ts';
 import { kindOfUnit, stemOf, type Unit } from './units.ts';
 
-const DATABASE = /^(?:postgresql(?:-\d+)?|mariadb|mysqld?)$/u;
 const PROXY = /^(?:nginx|caddy|apache2|httpd|haproxy)\.service$/u;
 const JOB =
   /(?:^|[-_])(?:backups?|beat|celery|consumer|cron|horizon|jobs?|mailer|queue|scheduler|sidekiq|workers?)(?:$|[-_\d])/u;
 
-export const isDatabase = ({ name }: Pick<Unit, 'name'>): boolean => DATABASE.test(stemOf(name));
+export const isDatabase = ({ name }: Pick<Unit, 'name'>): boolean => engineOfUnit(name)?.server.packaged !== undefined;
 export const isProxy = ({ name }: Unit): boolean => PROXY.test(name);
 
 /** Files in /run are generated at boot, and a unit without a file is built in. */

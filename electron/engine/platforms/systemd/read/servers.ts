@@ -1,19 +1,20 @@
 /** Finds the database servers and stores that a service uses, from its settings. */
-import type { DatabaseServer, SnapshotGap } from '../../../../contract/snapshot.ts';
+import type { SnapshotGap } from '../../../../contract/snapshot.ts';
+import { ADDRESSING } from '../../../../contract/databases.ts';
 import { databaseNamedBy } from '../../../snapshots/inventory/recognise.ts';
-import type { DatabaseReading } from '../../../snapshots/sources/databases/database-reading.ts';
-import { readDatabase } from '../../../snapshots/sources/databases/read-database.ts';
+import type { DatabaseReading } from '../../../databases/core/database-reading.ts';
+import { readDatabase } from '../../../snapshots/sources/read-database.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import { type EngineWithServer, SERVER_ENGINES } from '../../../databases/registry.ts';
 import type { Service } from './read-service.ts';
 import { isDatabase } from './related-units.ts';
 import { portsAmong } from './sockets.ts';
-import type { Unit } from './units.ts';
+import { stemOf, type Unit } from './units.ts';
 
 /** Each server's unit, and how the settings of its clients refer to it. */
 const SERVERS: readonly { unit: RegExp; client: RegExp }[] = [
-  { unit: /^postgresql/u, client: /postgres|pgsql|\bPG(?:HOST|DATABASE)|\b5432\b/iu },
-  { unit: /^(?:mariadb|mysqld?)\b/u, client: /mysql|mariadb|\b3306\b|define\(\s*'DB_NAME'/iu },
+  ...SERVER_ENGINES.map(({ server: { detect } }) => ({ unit: detect.units, client: detect.clientSettings })),
   { unit: /^(?:redis|valkey)(?:-server)?\b/u, client: /redis|valkey|\b6379\b/iu },
   { unit: /^memcached\b/u, client: /memcache|\b11211\b/iu },
   { unit: /^mongodb?\b/u, client: /mongo|\b27017\b/iu },
@@ -23,16 +24,17 @@ const SERVERS: readonly { unit: RegExp; client: RegExp }[] = [
 /** @param settings The commands, variables and configuration files of the services. */
 export function findServers(all: readonly Unit[], members: readonly Unit[], settings: string): Unit[] {
   const named = members.flatMap(({ wants, after }) => [...wants, ...after]);
-  return SERVERS.filter(({ unit, client }) => client.test(settings) || named.some((name) => unit.test(name))).flatMap(
-    ({ unit: pattern }) =>
-      // On Debian, postgresql.service only starts the units of the clusters.
-      all.filter(
-        (unit) =>
-          pattern.test(unit.name) &&
-          unit.name.endsWith('.service') &&
-          !unit.isOneShot &&
-          (unit.isActive || isFailedDependency(unit, named)),
-      ),
+  return SERVERS.filter(
+    ({ unit, client }) => client.test(settings) || named.some((name) => unit.test(stemOf(name))),
+  ).flatMap(({ unit: pattern }) =>
+    // On Debian, postgresql.service only starts the units of the clusters.
+    all.filter(
+      (unit) =>
+        pattern.test(stemOf(unit.name)) &&
+        unit.name.endsWith('.service') &&
+        !unit.isOneShot &&
+        (unit.isActive || isFailedDependency(unit, named)),
+    ),
   );
 }
 
@@ -46,14 +48,15 @@ const isFailedDependency = (unit: Unit, named: readonly string[]): boolean =>
 export async function readServer(
   host: ProductionHost,
   service: Service,
+  { id: kind, server }: EngineWithServer,
   settings: string,
 ): Promise<DatabaseReading & { gaps: SnapshotGap[] }> {
   const { name: id } = service;
-  const engine = id.startsWith('postgresql') ? 'postgres' : id.startsWith('mariadb') ? 'mariadb' : 'mysql';
+  const engine = server.productOf(id);
   const socket = service.endpoints.flatMap((one) =>
-    typeof one === 'string' ? (/\.s\.PGSQL\.(\d+)$/u.exec(one)?.[1] ?? []) : [],
+    typeof one === 'string' ? (server.packaged?.socketPort?.exec(one)?.[1] ?? []) : [],
   );
-  const port = socket[0] ?? String(portsAmong(service.endpoints)[0]?.port ?? 5432);
+  const port = socket[0] ?? String(portsAmong(service.endpoints)[0]?.port ?? ADDRESSING[kind].port);
   const answer = service.isActive ? await host.ask('server', [id, engine, port]) : null;
   const read = readDatabase({ id, engine, databases: [] }, answer);
   const words = new Set(settings.match(/[\w$-]+/gu));
@@ -79,12 +82,4 @@ export function findExternalDatabases(
     const text = `The variable ${name} points to a database on another host, which was not read. Add it as a system of its own, then add "database:${name}" to "snapshot.exclude".`;
     return [gap('backups', 'unknown', text)];
   });
-}
-
-/** Returns the files that would show which packages provide the extensions that a server's databases use. */
-export function extensionFilesOf({ version, databases }: DatabaseServer): string[] {
-  const major = Number.parseInt(version ?? '', 10);
-  const folders = [`/usr/share/postgresql/${major}`, `/usr/pgsql-${major}/share`, '/usr/share/pgsql'];
-  const names = databases.flatMap(({ extensions }) => extensions.map(({ name }) => name));
-  return folders.flatMap((folder) => names.map((name) => `${folder}/extension/${name}.control`));
 }

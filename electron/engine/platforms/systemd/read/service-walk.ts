@@ -1,12 +1,12 @@
 /** Starts at the selected units, and reads every service and file that they depend on. */
 import { posix } from 'node:path';
 import type { SnapshotHost } from '../../../../contract/snapshot.ts';
-import { POSTGRES_OVERRIDES } from '../../../runbooks/system-file/rebuild/systemd-target.ts';
 import { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import { filesOn, type HostFiles, isInside } from '../../../snapshots/sources/host-files.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { searchData, textsOf } from '../../../snapshots/sources/text-files.ts';
+import { engineOfUnit } from '../../../databases/registry.ts';
 import { readAccounts } from './accounts.ts';
 import { Footprint, type Subject } from './footprint.ts';
 import { CADDY_STORAGE, findSites, NOT_STORED, type ProxySites } from './proxies.ts';
@@ -25,13 +25,6 @@ export interface Selection {
   include: readonly string[];
   excluded: readonly string[];
 }
-
-const MYSQL_SETTINGS = [
-  '/etc/my.cnf',
-  '/etc/my.cnf.d',
-  ...['conf.d', 'mariadb.conf.d', 'mysql.conf.d'].map((name) => `/etc/mysql/${name}`),
-];
-const POSTGRES_SETTINGS = ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf', 'conf.d', POSTGRES_OVERRIDES];
 
 export class ServiceWalk {
   readonly services: Service[] = [];
@@ -163,8 +156,8 @@ export class ServiceWalk {
   /** The data directory comes back from the dumps, so only the server's package and settings are kept. */
   async #followDatabase(service: Service): Promise<void> {
     const program = service.process?.program ?? service.commands[0]?.[0] ?? '/';
-    // The server does not start without its preloaded libraries.
-    const modules = service.process?.libraries.filter((path) => /\/(?:postgresql|pgsql[^/]*)\//u.test(path)) ?? [];
+    const packaged = engineOfUnit(service.name)?.server.packaged;
+    const modules = service.process?.libraries.filter((path) => packaged?.modules?.test(path) === true) ?? [];
     const traceOf = await this.footprint.tracer.trace([program, ...modules]);
     for (const name of [program, ...modules].flatMap((path) => traceOf(path).package ?? []))
       this.footprint.packages.programs.add(name);
@@ -176,11 +169,7 @@ export class ServiceWalk {
           `The database server ${service.name} is not from a package, so a rebuild cannot set it up. Install it from a package, or exclude it and recover it as a system of its own.`,
         ),
       );
-    const [, version, cluster] = /^postgresql@(\d+)-(.+)\.service$/u.exec(service.name) ?? [];
-    const folder =
-      version === undefined ? this.environmentOf(service)['PGDATA'] : `/etc/postgresql/${version}/${cluster ?? ''}`;
-    const ofPostgres = folder === undefined ? [] : POSTGRES_SETTINGS.map((name) => posix.resolve('/', folder, name));
-    const paths = service.name.startsWith('postgresql') ? ofPostgres : MYSQL_SETTINGS;
+    const paths = packaged?.settingsPaths(service.name, this.environmentOf(service)) ?? [];
     const exists = await this.footprint.tracer.trace(paths);
     await Promise.all(paths.filter((path) => 'kind' in exists(path).target).map((path) => this.config.add(path)));
   }

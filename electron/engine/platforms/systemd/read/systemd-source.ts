@@ -14,13 +14,14 @@ import { isInside } from '../../../snapshots/sources/host-files.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { findSecrets } from '../../../snapshots/sources/secrets.ts';
 import { searchData, textsOf } from '../../../snapshots/sources/text-files.ts';
+import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
 import { findCronJobs, parseOwners, readAccounts } from './accounts.ts';
 import { findPackages, listPackages } from './packages.ts';
 import { copyProgram, identifyProgram, type Program, programChanged, type ProgramRequest } from './programs.ts';
 import type { Service } from './read-service.ts';
 import { parseEnvironmentFile } from './read-service.ts';
 import { credentialsOf, environmentFilesOf, pathsIn, valuesOf } from './references.ts';
-import { extensionFilesOf, findExternalDatabases, readServer } from './servers.ts';
+import { findExternalDatabases, readServer } from './servers.ts';
 import { ServiceWalk } from './service-walk.ts';
 import { portsAmong } from './sockets.ts';
 import { gapsOfUnit, privilegesOf } from './unit-gaps.ts';
@@ -93,7 +94,10 @@ async function readServices(
   const names = services.map(({ name }) => name);
   const [servers, identified, folders] = await Promise.all([
     Promise.all(
-      services.filter(({ role }) => role === 'database').map((one) => readServer(host, one, walk.settingsText)),
+      services.flatMap((service) => {
+        const engine = service.name.endsWith('.service') ? engineOfUnit(service.name) : undefined;
+        return engine === undefined ? [] : [readServer(host, service, engine, walk.settingsText)];
+      }),
     ),
     Promise.all(listPrograms(walk).map((request) => identifyProgram(host, request, facts.platform))),
     listDataFolders(walk, measures),
@@ -148,7 +152,7 @@ async function readServices(
   }));
   const extensions = await findPackages(
     host,
-    servers.flatMap(({ server }) => extensionFilesOf(server)),
+    servers.flatMap(({ server }) => engineOfServer(server).server.packaged?.extensionFiles?.(server) ?? []),
   );
   for (const name of extensions.values()) walk.footprint.packages.programs.add(name);
   const packages = listPackages(installed.stdout.toString(), walk.footprint.packages);

@@ -171,10 +171,10 @@ do_groups() {
 do_server() {
   unit "$1"
   number "$3"
-  case $2 in
-    postgres) PGPORT=$3 runuser -u postgres -- sh -c "$read_postgres" ;;
-    *) sh -c "$read_mysql" ;;
-  esac
+  reader "$2"
+  export BLACKSTART_PORT="$3"
+  [ -z "$account" ] || exec runuser -u "$account" -- sh -c "$script"
+  sh -c "$script"
 }
 
 # Lists what may be configuration, a secret or data in a program's folder.

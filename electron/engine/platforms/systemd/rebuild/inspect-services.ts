@@ -1,23 +1,23 @@
 /** Checks that a target has systemd and the packages, and whether it already holds the services. */
-import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
+import { shellWord } from '../../../../contract/quoting.ts';
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import { STAND_INS } from '../../../sandbox/stand-ins.ts';
-import { comparePackages, installCommand, packageQuery, postgresConfigOf } from '../../../snapshots/store/packages.ts';
+import { comparePackages, installCommand, packageQuery } from '../../../snapshots/store/packages.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
+import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
 import { servicesOf, unitsOf } from './units.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 
 const INSPECT_SYSTEMD = scriptFile(new URL('./inspect-services.sh', import.meta.url));
 
-function inspectServer({ files }: Snapshot, { id, engine, port, databases }: DatabaseServer, index: number): string[] {
-  const config = engine === 'postgres' ? postgresConfigOf(files, id) : null;
-  const psql = "runuser -u postgres -- psql -XAtwc 'SELECT datname FROM pg_database' postgres";
-  const list =
-    engine === 'postgres'
-      ? `cd /; PGPORT=${port} ${psql} || ${psql}`
-      : `$(command -v mariadb || command -v mysql) -BNe 'SHOW DATABASES'`;
+function inspectServer({ files }: Snapshot, server: DatabaseServer, index: number): string[] {
+  const { id, databases } = server;
+  const { packaged } = engineOfServer(server).server;
+  if (packaged === undefined) return [];
+  const config = packaged.mainConfig?.(files, id) ?? null;
+  const list = packaged.listCommand(server);
   return [
     ...(config === null ? [] : [`[ -e ${shellWord(config)} ] || echo uninitialised ${index}`]),
     `names=$(${list}) || echo silent ${index}`,
@@ -121,13 +121,7 @@ function judgePackages({ snapshot, facts }: Inspected): RebuildFinding[] {
 function judgeServers({ snapshot, facts }: Inspected): RebuildFinding[] {
   return facts.all('uninitialised').map(([index]) => {
     const id = snapshot.database_servers[Number(index)]?.id ?? '';
-    const [, version, cluster] = /^postgresql@(\d+)-([\w.-]+)\.service$/u.exec(id) ?? [];
-    const major = /^postgresql-(\d+)\./u.exec(id)?.[1];
-    const setup = major === undefined ? 'postgresql-setup --initdb' : `postgresql-${major}-setup initdb`;
-    const command =
-      version === undefined
-        ? `${setup} && systemctl start ${shellWord(id)}`
-        : shellCommand(['pg_createcluster', '--start', version, cluster ?? '']);
+    const command = engineOfUnit(id)?.server.packaged?.initCommand?.(id) ?? '';
     return failed('software', `The cluster of ${id} does not exist.`, `On the target, run: ${command}`);
   });
 }

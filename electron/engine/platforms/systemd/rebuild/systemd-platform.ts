@@ -2,13 +2,12 @@
 import { posix } from 'node:path';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { SiteHandover } from '../../../../contract/rebuild.ts';
-import type { SnapshotImage } from '../../../../contract/snapshot.ts';
+import type { SnapshotImage, Snapshot } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
-import { pauseFile, POSTGRES_OVERRIDES } from '../../../runbooks/system-file/rebuild/systemd-target.ts';
+import { pauseFile } from '../../../runbooks/system-file/rebuild/systemd-target.ts';
 import { archiveOf } from '../../../snapshots/store/files-archive.ts';
-import { postgresConfigOf } from '../../../snapshots/store/packages.ts';
 import { parseAddressMap, withNewAddresses } from '../../../rebuild/addresses.ts';
 import { dataFolders } from '../../../rebuild/host-facts.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
@@ -19,6 +18,8 @@ import {
   resultOf,
   type TaskContext,
 } from '../../../rebuild/task.ts';
+import { POSTGRES_OVERRIDES } from '../../../databases/postgres/packaged.ts';
+import { engineOfUnit } from '../../../databases/registry.ts';
 import { createAccounts, createGroups, withNewOwners } from './accounts.ts';
 import { withDatabaseSettings } from './database-settings.ts';
 import { inspectServices, judgeServices } from './inspect-services.ts';
@@ -126,8 +127,8 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
     ].join(' && '),
   }));
   const isArchiving = Object.keys(system.places ?? {}).some((name) => values[archivingCapture(name)] === 'true');
-  const archiving = snapshot.database_servers.flatMap(({ id, engine }) => {
-    const config = isArchiving && engine === 'postgres' ? postgresConfigOf(snapshot.files, id) : null;
+  const archiving = snapshot.database_servers.flatMap(({ id }) => {
+    const config = isArchiving ? mainConfigOf(snapshot, id) : null;
     if (config === null) return [];
     const file = shellWord(posix.join(posix.dirname(config), POSTGRES_OVERRIDES));
     return [
@@ -166,7 +167,7 @@ export const SYSTEMD: HostPlatform = {
         .filter(({ role }) => role === 'database')
         .flatMap(({ name, is_enabled: isEnabled }) => [
           name,
-          (name.startsWith('postgresql') ? postgresConfigOf(snapshot().files, name) : null) ?? '',
+          mainConfigOf(snapshot(), name) ?? '',
           isEnabled ? 'enable' : '',
         ]),
     ),
@@ -181,3 +182,7 @@ export const SYSTEMD: HostPlatform = {
   files: filesOf,
   paused: listPaused,
 };
+
+function mainConfigOf({ files }: Snapshot, unit: string): string | null {
+  return engineOfUnit(unit)?.server.packaged?.mainConfig?.(files, unit) ?? null;
+}

@@ -5,7 +5,6 @@
 import { quoteValue } from '../../../../contract/quoting.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { CommandTarget } from '../../../../contract/run/unplanned.ts';
-import { kindOf } from '../../../runbooks/system-file/targets/behaviour-of.ts';
 import { toArgv } from '../../../runbooks/system-file/targets/command-wrappers.ts';
 import { TargetError, type ResolvedTarget } from '../../../runbooks/system-file/targets/target-behaviour.ts';
 import {
@@ -14,6 +13,7 @@ import {
   ResolvedTargets,
   THIS_LAPTOP,
 } from '../../../runbooks/system-file/resolved-targets.ts';
+import { databaseOf } from '../../../databases/registry.ts';
 
 export interface ReachableTarget extends CommandTarget {
   /** May contain templates, as may the title. */
@@ -42,11 +42,12 @@ function targetsAt(place: ResolvedTarget, hasTerminal: boolean): ReachableTarget
   const title = describePlace(place);
   const reached = (argv: string[]): string[] =>
     toArgv(wrapForTarget(place, { argv, env: {}, readsInput: true, hasTerminal }));
-  // The MongoDB database tools do not include an interactive client.
-  if (kindOf(definition) === 'mongodb') return [];
+  const engine = databaseOf(definition)?.engine;
+  // An ad-hoc command is either SQL or a shell command.
+  if (engine !== undefined && engine.sql === undefined) return [];
   try {
     if (behaviour.session === undefined)
-      return kindOf(definition) === 'sqlite'
+      return engine !== undefined
         ? [{ id: name, title, language: 'sql', quoting: '|sql', argv: reached(behaviour.ask?.([]) ?? []) }]
         : [
             {
@@ -57,7 +58,7 @@ function targetsAt(place: ResolvedTarget, hasTerminal: boolean): ReachableTarget
               argv: reached(hasTerminal ? INTERACTIVE_SHELL : SHELL),
             },
           ];
-    const sql = { language: 'sql', quoting: kindOf(definition) === 'mysql' ? '|mysql' : '|sql' } as const;
+    const sql = { language: 'sql', quoting: `|${engine?.sql?.quotes["'"] ?? 'sql'}` } as const;
     return [
       { ...sql, id: name, title, argv: reached(behaviour.session('database')) },
       {

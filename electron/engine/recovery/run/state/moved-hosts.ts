@@ -2,9 +2,10 @@
 import type { RunView } from '../../../../contract/run.ts';
 import { isRebuild } from '../../../../contract/step.ts';
 import { iso } from '../../../../contract/wording.ts';
+import { DatabaseId, ADDRESSING } from '../../../../contract/databases.ts';
 import type { RunState } from './state.ts';
 
-const ADDRESS_FIELDS = ['ssh', 'host', 'port', 'mongodb'];
+const ADDRESS_FIELDS = ['ssh', 'host', 'port', ...DatabaseId.options.filter((id) => ADDRESSING[id].by === 'url')];
 
 /** A rebuild updates the system file itself. */
 export function viewMovedHosts({ plan, mode, created, createdAt }: RunState): Pick<RunView, 'moved_hosts'> {

@@ -3,6 +3,7 @@
  * pass.
  */
 import { describeError } from '../../../../contract/errors.ts';
+import { engineOfKind } from '../../../databases/registry.ts';
 import type { StepState } from '../state/state.ts';
 import { actionsOf, stageRequestOf } from '../../../../contract/step.ts';
 import { toSentence } from '../../../../contract/wording.ts';
@@ -68,7 +69,8 @@ function inspectProgress(context: RunContext, step: StepState): Inspection {
   if (next === undefined)
     return { holds: null, words: 'All parts of the step completed, but its result was not recorded.' };
   const order = stageRequestOf(step.plan.block);
-  const isUntouched = order !== undefined && order.into !== 'mysql' && order.all_databases !== true && later.length > 0;
+  const isAtomic = engineOfKind(order?.into)?.loading.isAtomic ?? true;
+  const isUntouched = order !== undefined && isAtomic && order.all_databases !== true && later.length > 0;
   const advice = isUntouched ? ' Live data was not modified, so it is safe to retry.' : '';
   const left = next.action?.on_failure?.left;
   return {

@@ -6,6 +6,9 @@ import { createHash, randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
+import { ADDRESSING } from '../../../../contract/databases.ts';
+import { engineOf, engineOfKind } from '../../../databases/registry.ts';
+import { databaseContentOf } from '../../../backups/formats/database-contents.ts';
 import { runbookOf } from '../state/plan.ts';
 import { requireStep, type StepState } from '../state/state.ts';
 import { PREVIOUS, STAGE_FACTS, type StageFact, StageRequest } from '../../../../contract/stage-request.ts';
@@ -14,11 +17,8 @@ import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts'
 import { removeWhenKilled } from '../../../base/tool/remove-when-killed.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
-import { MARIADB_CLIENT } from '../../../backups/contents/mariadb/mariadb-client.ts';
-import { POSTGRES_CLIENT } from '../../../backups/contents/postgres/postgres-client.ts';
 import type { OpenedContent } from '../../../backups/core/context.ts';
 import { fail } from '../../../backups/core/outcome.ts';
-import { mongoErrorMessage } from '../../../backups/formats/mongodump/restore-mongodump.ts';
 import { findRestorePointTime, stageForStep } from '../../../backups/restore/for-step/stage-for-step.ts';
 import { removeLeftoverData } from '../../../checks/restore-test/leftover-data.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
@@ -110,7 +110,7 @@ async function findMismatches(
   if (system?.definition.snapshot === undefined || !steps.some(({ block }) => block.at?.does === 'rebuild')) return [];
   const into = restoredTargetOf(system.definition, plan.block.at?.name ?? '');
   const id = nullIfRefused(() => fillWithVariables('{{snapshot_id}}', context.templateVariables(plan.scope), 'text'));
-  if (id === null || (into?.kind !== 'postgres' && into?.kind !== 'mysql')) return [];
+  if (id === null || into === null || engineOfKind(into.kind)?.server === undefined) return [];
   return (await judgeBeforeLoading({ system: system.definition.system, id }, into, content, probing)).map(
     ({ text }) => text,
   );
@@ -155,19 +155,16 @@ function namesOfAttempt(
   const ofRun = createHash('sha256').update(`${context.id}/${plan.path}`).digest('hex').slice(0, 8);
   const now = new Date(context.clock.now()).toISOString().slice(0, 19).replace(/[-:]/gu, '').replace('T', '_');
   // Database names are limited to 63 bytes.
-  const start = into === 'postgres' || into === 'mysql' ? `${target.replace(/\W/gu, '_').slice(0, 32)}_` : '';
+  const start = ADDRESSING[into].by === 'name' ? `${target.replace(/\W/gu, '_').slice(0, 32)}_` : '';
   return { new: `${start}new_${ofRun}`, kept: `${start}before_${now}_${randomBytes(2).toString('hex')}` };
 }
 
 /** Replaces the client's output in the outcome with just the server's error message. */
 export function withoutRows(outcome: ToolOutcome, server: NonNullable<StepAction['hides_rows']>): ToolOutcome {
-  const { complaint } = { postgres: POSTGRES_CLIENT, mysql: MARIADB_CLIENT, mongodb: { complaint: mongoErrorMessage } }[
-    server
-  ];
-  const counts = /(\d+) document\(s\) restored successfully\. (\d+) document/u.exec(outcome.stderr.text);
-  const summary =
-    server === 'mongodb' && counts !== null ? `${counts[1] ?? ''} restored, ${counts[2] ?? ''} failed` : '';
-  const stderr = outcome.ok ? '' : `${complaint(outcome.stderr.text)}\n`;
+  const printed = outcome.stderr.text;
+  const { result: summary = '', error } = engineOf(server).loading.summarize?.(printed) ?? {};
+  const complaint = error ?? databaseContentOf(server).dialect?.client?.complaint(printed) ?? '';
+  const stderr = outcome.ok ? '' : `${complaint}\n`;
   return { ...outcome, stdout: { text: summary, truncated: false }, stderr: { text: stderr, truncated: false } };
 }
 

@@ -1,6 +1,7 @@
 /** Lint rules for kubectl, velero and containers. */
 import semver from 'semver';
-import { kubectlVerb, kubectlOperands, programBaseName } from '../commands.ts';
+import { programBaseName } from '../../../base/shell/placed-command.ts';
+import { kubectlVerb, kubectlOperands } from '../commands.ts';
 import { type ProgramUse, type CommandRule, hasOption, hasWait, optionValue, positionalArguments } from './subject.ts';
 
 export const ttyFlag: CommandRule = ({ subject, command, used }) => {

@@ -1,6 +1,7 @@
 /** Checks that a change to a workload is followed by a rollout check. */
 import type { StepBlock } from '../../../../contract/step.ts';
-import { kubectlVerb, kubectlOperands, programBaseName, commandLinesOf } from '../commands.ts';
+import { programBaseName } from '../../../base/shell/placed-command.ts';
+import { kubectlVerb, kubectlOperands, commandLinesOf } from '../commands.ts';
 import { type LintSubject, hasOption, optionValue, type SubjectAdvice, mainPrograms } from './subject.ts';
 
 /** `kubectl apply`, `scale`, `set` and `rollout restart|undo` return before any pod has been updated. */

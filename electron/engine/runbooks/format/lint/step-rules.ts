@@ -1,13 +1,8 @@
 /** Lint rules for steps and checks that lack verification, confirmation, waits or budgets. */
 import type { Step } from '../../../../contract/runbook.ts';
 import { needsStepOutput } from '../../../../contract/assertion.ts';
-import {
-  commandLinesOf,
-  destructiveEffect,
-  destructiveEffectOfKind,
-  kubectlVerb,
-  programBaseName,
-} from '../commands.ts';
+import { programBaseName } from '../../../base/shell/placed-command.ts';
+import { commandLinesOf, destructiveEffect, destructiveEffectOfKind, kubectlVerb } from '../commands.ts';
 import { isPsqlScript } from './database-rules.ts';
 import { findPlaceholder } from './shell-rules.ts';
 import {

@@ -2,8 +2,8 @@
 import type { Assertion, OutputAssertion, QueryAssertion } from '../../../../contract/assertion.ts';
 import type { CheckBlock, Probe } from '../../../../contract/check.ts';
 import { sizeBytes } from '../../../../contract/scalars.ts';
-import { programBaseName } from '../commands.ts';
 import type { FieldPath } from '../../../base/files/lint-finding.ts';
+import { programBaseName } from '../../../base/shell/placed-command.ts';
 import type { LintSubject, SubjectAdvice } from './subject.ts';
 import type { NumberRule } from '../../../../contract/describe-assertion.ts';
 

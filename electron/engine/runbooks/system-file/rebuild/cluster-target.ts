@@ -1,6 +1,7 @@
 /** Rebuilds a namespace. The images come from this laptop, through a registry that the operator names. */
 import { CLUSTER_PARAMS, IS_ISOLATED, TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
+import { engineOfKind } from '../../../databases/registry.ts';
 import type { ResolvedTarget } from '../targets/target-behaviour.ts';
 import { APPLY, clusterArgs, RECORD_COUNT, TEMPORARY_LABEL } from './cluster-access.ts';
 import { restoredTargetOf } from './data-of-target.ts';
@@ -26,19 +27,6 @@ export const PUSH = [
   '--preserve-digests',
   '--retry-times=2',
 ];
-
-/** Each query returns 0 if no table has data. */
-export const FIND_DATA = {
-  // An extension such as PostGIS fills its own tables in an empty database.
-  postgres: `SELECT count(*) FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND pg_relation_size(oid) > 0 AND oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')`,
-  // The column table_rows is a cached estimate, so the tables themselves are read.
-  mysql: [
-    'SET SESSION group_concat_max_len = 16777216',
-    "SELECT concat('SELECT ', coalesce(group_concat('EXISTS (SELECT 1 FROM `', replace(table_name, '`', '``'), '`)' SEPARATOR ' OR '), '0')) INTO @query FROM information_schema.tables WHERE table_schema = database() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')",
-    'PREPARE find_data FROM @query',
-    'EXECUTE find_data',
-  ].join('; '),
-};
 
 /** A rehearsal never connects to the servers that the system file names. */
 const outsideOf = ({ system, placer }: RebuildSite) => (placer.scene.isRehearsal ? [] : listOutsideDatabases(system));
@@ -209,10 +197,11 @@ function requireData({ system, placer, host }: RebuildSite): StepAction[] {
   const isInPod = ({ parent }: ResolvedTarget): boolean => parent?.behaviour.fields['pod'] !== undefined;
   return listDatabases(placer.scene, host.name).flatMap((name) => {
     const { kind, server } = restoredTargetOf(system, name) ?? {};
-    if (server !== undefined || (kind !== 'postgres' && kind !== 'mysql') || !isInPod(placer.place(name))) return [];
+    const catalog = engineOfKind(kind)?.sql?.catalog;
+    if (server !== undefined || catalog === undefined || !isInPod(placer.place(name))) return [];
     return {
       title: `Verify that ${name} is not empty`,
-      run: placer.sql(FIND_DATA[kind], name),
+      run: placer.sql(catalog.countFilled, name),
       by_hand: 'The result must not be 0.',
       ...task('cluster-filled', { place: name }),
     };

@@ -3,6 +3,8 @@ import { posix } from 'node:path';
 import type { RestoredTarget } from '../../../../contract/check.ts';
 import type { DatabaseServer, DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import type { Target, SystemFile } from '../../../../contract/system.ts';
+import { ADDRESSING, SERVER_PRODUCTS } from '../../../../contract/databases.ts';
+import { databaseOf, databasePathOf } from '../../../databases/registry.ts';
 import { parentNameOf } from '../targets/parent-name.ts';
 
 type Places = Pick<SystemFile, 'places'>;
@@ -15,10 +17,10 @@ export function restoredTargetOf(system: Places, name: string): RestoredTarget |
   const parent = system.places?.[parentNameOf(place) ?? ''];
   const workload = workloadOf(parent);
   const server = workload === undefined ? {} : { server: workload };
-  if ('postgres' in place) return { kind: 'postgres', name: place.postgres, ...server };
-  if ('mysql' in place) return { kind: 'mysql', name: place.mysql, ...server };
+  const database = databaseOf(place);
+  if (database?.by === 'name') return { kind: database.engine.id, name: database.address, ...server };
   const path = pathOnHost(system, name);
-  return path === null ? null : { kind: 'sqlite' in place ? 'sqlite' : 'folder', name: path };
+  return path === null ? null : { kind: database?.engine.id ?? 'folder', name: path };
 }
 
 /** A pod's name or a Service does not say which workload it belongs to. */
@@ -31,13 +33,12 @@ function workloadOf(place: Target | undefined): string | undefined {
 export const serversOf = (
   { database_servers: all }: Pick<Deployment, 'database_servers'>,
   { kind, server }: RestoredTarget,
-): DatabaseServer[] =>
-  all.filter(({ id, engine }) => (engine === 'postgres' ? 'postgres' : 'mysql') === kind && (server ?? id) === id);
+): DatabaseServer[] => all.filter(({ id, engine }) => SERVER_PRODUCTS[engine].engine === kind && (server ?? id) === id);
 
 /** A folder inside a volume does not stand for the volume. */
 export function standsFor({ kind, name, server }: RestoredTarget, item: DataItem): boolean {
   if (kind === 'volume') return item.kind === 'volume' && item.name === name;
-  if (kind === 'folder' || kind === 'sqlite') return item.path === name;
+  if (ADDRESSING[kind].by === 'path') return item.path === name;
   return item.kind === 'database' && item.name === name && (server === undefined || isOn(item, server));
 }
 
@@ -90,12 +91,17 @@ export function holdsDatabaseFiles(
   return item.files_of !== null || needed.some((path) => contains(item, path));
 }
 
+/** Returns the path of a folder, a Compose project or a database file, as it is written. */
+export function ownPathOf(place: Exclude<Target, 'laptop'>): string | undefined {
+  if ('folder' in place) return place.folder;
+  return 'compose' in place ? place.compose : databasePathOf(place);
+}
+
 function pathOnHost(system: Places, name: string, depth = 0): string | null {
   const place = system.places?.[name];
   if (typeof place !== 'object' || depth > 8) return null;
-  const own =
-    'folder' in place ? place.folder : 'sqlite' in place ? place.sqlite : 'compose' in place ? place.compose : null;
-  if (own === null) return null;
+  const own = ownPathOf(place);
+  if (own === undefined) return null;
   const parentName = parentNameOf(place) ?? '';
   const parent = system.places?.[parentName];
   // A parameter may be an absolute path.

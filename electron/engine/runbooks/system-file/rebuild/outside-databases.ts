@@ -1,13 +1,14 @@
 /** Finds the targets of a cluster's databases that run outside it. */
 import { isOnCluster, type Target, type SystemFile } from '../../../../contract/system.ts';
-import { quoteTemplate } from '../../../../contract/quoting.ts';
+import type { DatabaseId } from '../../../../contract/databases.ts';
+import { engineOf, databaseOf } from '../../../databases/registry.ts';
 import type { ResolvedTarget } from '../targets/target-behaviour.ts';
 import { parentNameOf } from '../targets/parent-name.ts';
 
 /** All texts are templates. */
 export interface OutsideDatabase {
   place: string;
-  engine: 'postgres' | 'mysql';
+  engine: DatabaseId;
   database: string;
   /** The target and its field that have the server's address. `login` is what precedes the host there. */
   holder: string;
@@ -33,14 +34,13 @@ export function listOutsideDatabases({ places = {}, snapshot }: System): Outside
     const place = places[name ?? ''];
     return place === undefined || depth > 8 ? [] : [[name ?? '', place], ...chainOf(parentNameOf(place), depth + 1)];
   };
-  return Object.entries(places).flatMap(([name, place]): OutsideDatabase[] => {
-    if (typeof place !== 'object' || !('postgres' in place || 'mysql' in place)) return [];
+  return Object.entries(places).flatMap(([name, definition]): OutsideDatabase[] => {
+    const database = databaseOf(definition);
+    if (database?.engine.server?.remote === undefined) return [];
+    const { target: place } = database;
     const chain = chainOf(name);
     if (chain.some(([one]) => one === snapshot.on)) return [];
-    const own =
-      'postgres' in place
-        ? ({ place: name, engine: 'postgres', database: place.postgres } as const)
-        : ({ place: name, engine: 'mysql', database: place.mysql } as const);
+    const own = { place: name, engine: database.engine.id, database: database.address };
     const [holder = name, root] = chain.at(-1) ?? [];
     const isLocal = /^(?:$|localhost$|127\.0\.0\.1$|\/)/u.test(place.host ?? '');
     if (!isLocal || typeof root !== 'object' || !('ssh' in root))
@@ -52,18 +52,8 @@ export function listOutsideDatabases({ places = {}, snapshot }: System): Outside
 
 /** Returns a command that prints one line each: the version, 1 if the database exists, and where the server listens. */
 export function inspectServer({ behaviour }: ResolvedTarget, { engine, database }: OutsideDatabase): string[] {
-  const statements =
-    engine === 'postgres'
-      ? [
-          'SHOW server_version',
-          `SELECT count(*) FROM pg_database WHERE datname = '${quoteTemplate(database, '|sql')}'`,
-          'SHOW listen_addresses',
-        ]
-      : [
-          'SELECT version()',
-          `SELECT count(*) FROM schemata WHERE schema_name = '${quoteTemplate(database, '|mysql')}'`,
-          "SELECT coalesce(@@bind_address, '*')",
-        ];
-  const anywhere = engine === 'postgres' ? '--dbname=postgres' : '--database=information_schema';
-  return [...(behaviour.ask?.(statements) ?? []), anywhere];
+  const catalog = engineOf(engine).sql?.catalog;
+  if (catalog === undefined) throw new Error(`${engine} has no catalog`);
+  const statements = [catalog.version, catalog.countDatabases(database), catalog.listenAddresses];
+  return [...(behaviour.ask?.(statements) ?? []), catalog.maintenance.option];
 }

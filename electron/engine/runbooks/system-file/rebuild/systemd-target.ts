@@ -1,6 +1,7 @@
 /** Rebuilds systemd services. Installing their packages is the operator's step. */
 import type { StepAction } from '../../../../contract/step.ts';
 import { script } from '../../../databases/core/load-target.ts';
+import { POSTGRES_OVERRIDES } from '../../../databases/postgres/packaged.ts';
 import { installFiles } from './install-files.ts';
 import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
 import { keepFiles } from './keep-files.ts';
@@ -16,8 +17,6 @@ export const GROUP_MAP = 'gid_map';
  */
 const PAUSE_DROP_IN = 'blackstart-paused.conf';
 export const pauseFile = (unit: string): string => `/etc/systemd/system/${unit}.d/${PAUSE_DROP_IN}`;
-/** The database settings that a rebuild takes over from production. */
-export const POSTGRES_OVERRIDES = 'blackstart.conf';
 
 const withInput = (lines: readonly string[]): string[] => ['xargs', '-0', '-r', ...script(['set -e', ...lines])];
 

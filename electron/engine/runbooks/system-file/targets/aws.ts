@@ -1,7 +1,7 @@
 /** Target type for an AWS account and region. */
 import type { TargetOf } from '../../../../contract/system.ts';
-import { programOf, withOptions } from './command-wrappers.ts';
-import type { TargetBehaviour } from './target-behaviour.ts';
+import { programOf, withOptions } from '../../../base/shell/placed-command.ts';
+import type { TargetBehaviour } from '../../../base/shell/target-behaviour.ts';
 
 /** Global services reject requests that are signed for another region. */
 const GLOBAL_SERVICES: ReadonlySet<string> = new Set([

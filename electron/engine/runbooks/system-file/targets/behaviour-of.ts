@@ -1,20 +1,23 @@
 /** Registry of target types. */
 import { type Target, TARGET_KINDS, type TargetKindName } from '../../../../contract/system.ts';
+import { type DatabaseId, isDatabaseId, ADDRESSING } from '../../../../contract/databases.ts';
+import type { TargetBehaviour } from '../../../base/shell/target-behaviour.ts';
+import { databaseOf } from '../../../databases/registry.ts';
 import { awsRegion } from './aws.ts';
 import { claim, isClaim } from './claim.ts';
 import { composeProject, volume } from './compose.ts';
-import { mongodb, mysql, postgres } from './databases.ts';
-import { folder, sqlite } from './files.ts';
+import { folder, wholePath } from './files.ts';
 import { cluster } from './kubernetes.ts';
 import { container, LAPTOP, pod, sshHost } from './machines.ts';
-import type { TargetBehaviour, TargetSetting } from './target-behaviour.ts';
+import type { TargetSetting } from './target-behaviour.ts';
 
 export type TargetKind = TargetKindName | 'laptop';
 
 const MACHINES = ['laptop', 'ssh', 'pod', 'container'] as const;
 
-/** The parent types allowed for each target type. */
-export const ALLOWED_PARENTS: Readonly<Record<TargetKind, readonly TargetKind[]>> = {
+const PATH_PARENTS = [...MACHINES, 'folder', 'compose', 'volume'] as const;
+
+const ALLOWED_PARENTS: Readonly<Record<Exclude<TargetKind, DatabaseId>, readonly TargetKind[]>> = {
   laptop: [],
   ssh: [],
   kubernetes: ['laptop', 'ssh'],
@@ -22,13 +25,14 @@ export const ALLOWED_PARENTS: Readonly<Record<TargetKind, readonly TargetKind[]>
   compose: ['laptop', 'ssh'],
   volume: ['laptop', 'ssh', 'compose', 'kubernetes'],
   container: ['laptop', 'ssh', 'compose'],
-  postgres: MACHINES,
-  mysql: MACHINES,
-  mongodb: MACHINES,
-  sqlite: [...MACHINES, 'folder', 'compose', 'volume'],
-  folder: [...MACHINES, 'folder', 'compose', 'volume'],
+  folder: PATH_PARENTS,
   aws: [],
 };
+
+export function allowedParentsOf(kind: TargetKind): readonly TargetKind[] {
+  if (!isDatabaseId(kind)) return ALLOWED_PARENTS[kind];
+  return ADDRESSING[kind].by === 'path' ? PATH_PARENTS : MACHINES;
+}
 
 const isKindName = (word: string): word is TargetKindName => Object.hasOwn(TARGET_KINDS, word);
 
@@ -50,9 +54,8 @@ export function behaviourOf(place: Target, setting: TargetSetting): TargetBehavi
   if ('compose' in place) return composeProject(place);
   if ('volume' in place) return isClaim({ definition: place, ...setting }) ? claim(place) : volume(place, setting);
   if ('container' in place) return container(place, setting);
-  if ('postgres' in place) return postgres(place, setting);
-  if ('mysql' in place) return mysql(place);
-  if ('mongodb' in place) return mongodb(place);
-  if ('sqlite' in place) return sqlite(place, setting);
-  return 'folder' in place ? folder(place, setting) : awsRegion(place);
+  if ('folder' in place) return folder(place, setting);
+  if ('aws' in place) return awsRegion(place);
+  const resolvePath = (path: string): string => wholePath(path, setting);
+  return databaseOf(place).engine.connect(place, { parent: setting.parent?.definition, resolvePath });
 }

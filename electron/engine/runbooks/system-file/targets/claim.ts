@@ -1,7 +1,8 @@
 /** Target type for a PersistentVolumeClaim. Its commands run in a temporary pod, which a `restore` step creates. */
 import type { TargetOf } from '../../../../contract/system.ts';
+import type { TargetBehaviour } from '../../../base/shell/target-behaviour.ts';
 import { pod } from './machines.ts';
-import type { TargetBehaviour, ResolvedTarget } from './target-behaviour.ts';
+import type { ResolvedTarget } from './target-behaviour.ts';
 
 /** The claim is the working directory of this container. */
 export const CLAIM_CONTAINER = 'restore';

@@ -1,9 +1,10 @@
 /** Target types for a Compose project, identified by its folder, and for its volumes. */
 import { posix } from 'node:path';
 import type { TargetOf } from '../../../../contract/system.ts';
+import type { TargetBehaviour } from '../../../base/shell/target-behaviour.ts';
 import { parseAnonymousVolume } from './anonymous-volumes.ts';
 import { asShellLine } from './command-wrappers.ts';
-import type { TargetBehaviour, TargetSetting } from './target-behaviour.ts';
+import type { TargetSetting } from './target-behaviour.ts';
 
 export function composeProgram({ engine }: Pick<TargetOf<'compose'>, 'engine'>): string[] {
   return engine === 'podman' ? ['podman-compose'] : ['docker', 'compose'];

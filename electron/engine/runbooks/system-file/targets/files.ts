@@ -1,18 +1,15 @@
-/** Target types for folders and single-file databases. */
+/** The target type for folders. */
 import type { TargetOf } from '../../../../contract/system.ts';
-import { programOf, withQuotedValues } from './command-wrappers.ts';
-import type { TargetBehaviour, TargetSetting } from './target-behaviour.ts';
-import { MACHINE_ANSWERS } from './machines.ts';
-
-const TEMPORARY_FOLDER = { kind: 'directory', temporary: true } as const;
+import { type TargetBehaviour, MACHINE_ANSWERS, TEMPORARY_FOLDER } from '../../../base/shell/target-behaviour.ts';
+import type { TargetSetting } from './target-behaviour.ts';
 
 /** Resolves the path relative to the parent target's path, if it has one. */
-function wholePath(path: string, { parent }: TargetSetting): string {
+export function wholePath(path: string, { parent }: TargetSetting): string {
   const above = parent?.behaviour.fields['path'];
   return above === undefined ? path : `${above}/${path}`;
 }
 
-/** Only the host is tested, because the file or folder may be what was lost. */
+/** Only the host is tested, because the folder may be what was lost. */
 const test = MACHINE_ANSWERS;
 
 export function folder(place: TargetOf<'folder'>, setting: TargetSetting): TargetBehaviour {
@@ -24,24 +21,5 @@ export function folder(place: TargetOf<'folder'>, setting: TargetSetting): Targe
     enter: (command) => ({ ...command, cwd: command.cwd ?? path }),
     test,
     temporary: (scratch) => ({ spec: TEMPORARY_FOLDER, place: { folder: `{{${scratch}.path}}/files` } }),
-  };
-}
-
-export function sqlite(place: TargetOf<'sqlite'>, setting: TargetSetting): TargetBehaviour {
-  const path = wholePath(place.sqlite, setting);
-  return {
-    title: `the database ${path}`,
-    fields: { path, owner: place.owner },
-    takes: (argv) => programOf(argv) === 'sqlite3',
-    enter: (command) => command,
-    test,
-    // With mode=rw, a missing file causes an error instead of being created.
-    ask: (statements) => [
-      'sqlite3',
-      '-bail',
-      `file:${path}?mode=rw`,
-      ...statements.map((sql) => withQuotedValues(sql, { "'": 'sql', '"': 'sqlname' })),
-    ],
-    temporary: (scratch) => ({ spec: TEMPORARY_FOLDER, place: { sqlite: `{{${scratch}.path}}/database.sqlite` } }),
   };
 }

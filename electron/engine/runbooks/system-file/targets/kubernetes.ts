@@ -1,7 +1,8 @@
 /** Target type for a kubeconfig context and namespace. */
 import type { TargetOf } from '../../../../contract/system.ts';
-import { programOf, withOptions } from './command-wrappers.ts';
-import type { TargetBehaviour, TargetSetting } from './target-behaviour.ts';
+import { programOf, withOptions } from '../../../base/shell/placed-command.ts';
+import type { TargetBehaviour } from '../../../base/shell/target-behaviour.ts';
+import type { TargetSetting } from './target-behaviour.ts';
 
 /** The context and namespace options of each client. Velero uses its own namespace. */
 const CLIENTS: Readonly<Record<string, { context: string; namespace?: string }>> = {

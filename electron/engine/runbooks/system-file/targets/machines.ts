@@ -1,19 +1,12 @@
 /** Target types that can run any program: this laptop, an SSH host, a pod and a container. */
 import type { TargetOf } from '../../../../contract/system.ts';
 import { TARGET_OPTION } from '../../../../contract/ssh-place.ts';
-import {
-  asAccount,
-  asRoot,
-  asShellLine,
-  toArgv,
-  refuseSecretFiles,
-  secretCannotEnter,
-  withPlainSettings,
-} from './command-wrappers.ts';
+import { asAccount, withPlainSettings } from '../../../base/shell/placed-command.ts';
+import { type TargetBehaviour, MACHINE_ANSWERS } from '../../../base/shell/target-behaviour.ts';
+import { asRoot, asShellLine, toArgv, refuseSecretFiles, secretCannotEnter } from './command-wrappers.ts';
 import { composeProgram, findPodmanContainers } from './compose.ts';
-import type { TargetBehaviour, TargetSetting } from './target-behaviour.ts';
+import type { TargetSetting } from './target-behaviour.ts';
 
-export const MACHINE_ANSWERS = { run: ['echo', 'reached'], verify: [{ stdout: { contains: 'reached' } }] };
 const machine = { takes: () => true, test: MACHINE_ANSWERS } satisfies Partial<TargetBehaviour>;
 
 export const LAPTOP: TargetBehaviour = { ...machine, title: 'this laptop', fields: {}, enter: (command) => command };

@@ -1,9 +1,9 @@
 /** The target that replaces a system's host in a rehearsal. `sandbox` creates it. */
 import { SANDBOX_ADDRESS } from '../../../../contract/application.ts';
+import { MACHINE_ANSWERS, type TargetBehaviour } from '../../../base/shell/target-behaviour.ts';
 import { secretFilesIn } from '../../format/template.ts';
 import { toArgv } from './command-wrappers.ts';
-import { MACHINE_ANSWERS } from './machines.ts';
-import type { TargetBehaviour, ResolvedTarget } from './target-behaviour.ts';
+import type { ResolvedTarget } from './target-behaviour.ts';
 
 export const THROWAWAY_LOGIN = `root@${SANDBOX_ADDRESS}`;
 

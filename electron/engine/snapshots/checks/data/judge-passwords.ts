@@ -1,21 +1,20 @@
 /** Checks that the application can log in to the restored database with the password in its configuration. */
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
+import { engineOfServer } from '../../../databases/registry.ts';
+import type { Logins } from '../../../databases/server-engine.ts';
 import type { OpenedSnapshot } from '../../store/source.ts';
 import { failed, type Finding, passed } from '../finding.ts';
 import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { findLogins, type Login, loginsOfWorkload } from './find-logins.ts';
-import { passwordFits } from './password-hashes.ts';
 import type { RestoredSample } from './sample-database.ts';
 
 type Hashes = RestoredSample['hashes'];
 const MAX_LOGINS = 50;
 const LOCAL = /^(?:localhost|127\.[\d.]+|\[?::1\]?|\/.*)$/u;
 
-/** MySQL has one account for each user and host. */
-function hashesByUser(accounts: Readonly<Record<string, string>>, { engine }: DatabaseServer): Hashes {
-  const userOf = (account: string): string =>
-    engine === 'postgres' ? account : account.replace(/@[^@]*$/u, '').replace(/^(['`])(.*)\1$/u, '$2');
-  const grouped = Map.groupBy(Object.entries(accounts), ([account]) => userOf(account));
+/** A user can have several accounts. */
+function hashesByUser(accounts: Readonly<Record<string, string>>, logins: Logins): Hashes {
+  const grouped = Map.groupBy(Object.entries(accounts), ([account]) => logins.userOf(account));
   return new Map([...grouped].map(([user, all]) => [user, all.map(([, hash]) => hash)]));
 }
 
@@ -33,10 +32,12 @@ export async function judgePasswords(
     const { user, password, foundIn } = login;
     const results: { fits: boolean | null; isMeant: boolean }[] = [];
     for (const [server, ofData] of servers) {
+      const { logins } = engineOfServer(server).server;
+      if (logins === undefined) continue;
       const isMeant = connectsTo(login, server, snapshot);
-      const ofSnapshot = hashesByUser(opened.values.database_accounts[server.id]?.hashes ?? {}, server);
+      const ofSnapshot = hashesByUser(opened.values.database_accounts[server.id]?.hashes ?? {}, logins);
       const hashes = ofData.get(user) ?? ofSnapshot.get(user);
-      for (const hash of hashes ?? []) results.push({ fits: await passwordFits(hash, user, password), isMeant });
+      for (const hash of hashes ?? []) results.push({ fits: await logins.fits(hash, user, password), isMeant });
       // Without a stored hash, a new container creates the account from its own variables.
       const container = hashes === undefined ? snapshot.workloads.find(({ name }) => name === server.id) : undefined;
       const created = container?.role === 'database' ? loginsOfWorkload(container, opened) : [];

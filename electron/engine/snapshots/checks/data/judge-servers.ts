@@ -1,14 +1,14 @@
 /** Checks that the database server of a snapshot has the version and the extensions that a dump needs. */
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
+import { SERVER_PRODUCTS } from '../../../../contract/databases.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
+import { engineOfServer } from '../../../databases/registry.ts';
 import { failed, type Finding, notChecked, passed, warned } from '../finding.ts';
 import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { RestoredSample } from './sample-database.ts';
 import { findMissingExtensions, type ServerHost, softwareOf, versionOf } from './server-software.ts';
 
 type Needs = Pick<RestoredSample, 'into' | 'dumpedFrom' | 'extensions'>;
-
-const PRODUCTS = { postgres: 'PostgreSQL', mariadb: 'MariaDB', mysql: 'MySQL' } as const;
 
 export async function judgeServers(
   snapshot: Snapshot,
@@ -39,9 +39,9 @@ function describeNeeds({ into, dumpedFrom, extensions }: Needs): Finding {
 }
 
 /** Returns [16] for PostgreSQL 16.4, [9, 6] for 9.6.3, and [10, 11] for MariaDB 10.11.6. */
-function seriesOf(version: string, engine: DatabaseServer['engine']): number[] {
+export function seriesOf(version: string, engine: DatabaseServer['engine']): number[] {
   const numbers = (/\d+(?:\.\d+)?/u.exec(version)?.[0].split('.') ?? []).map(Number);
-  return engine === 'postgres' && (numbers[0] ?? 0) >= 10 ? numbers.slice(0, 1) : numbers;
+  return numbers.slice(0, engineOfServer({ engine }).server.versions.seriesLength(numbers[0] ?? 0));
 }
 
 const isNewer = ([major = 0, minor = 0]: number[], [otherMajor = 0, otherMinor = minor]: number[]): boolean =>
@@ -64,16 +64,16 @@ async function judgeServer(
     );
   const has = seriesOf(versionOf(snapshot, server, host) ?? '', server.engine);
   const needs = seriesOf(dumpedFrom, server.engine);
-  const product = `${PRODUCTS[server.engine]} ${has.join('.')}`;
+  const product = `${SERVER_PRODUCTS[server.engine].title} ${has.join('.')}`;
   if (has.length === 0)
     return notChecked(
       'not-read',
       `The database version of ${software} is unknown, so it was not compared with the dump.`,
     );
   const mismatch = `The dump of ${into.name} is from ${dumpedFrom}, but ${software} has ${product}. ${fix}`;
-  const isOtherProduct = needs.length > 0 && !dumpedFrom.startsWith(PRODUCTS[server.engine]);
-  // An older MariaDB or MySQL loads most dumps, but an older pg_restore rejects the archive.
-  if (isOtherProduct || isNewer(needs, has)) return server.engine === 'postgres' ? failed(mismatch) : warned(mismatch);
+  const isOtherProduct = needs.length > 0 && !dumpedFrom.startsWith(SERVER_PRODUCTS[server.engine].title);
+  const { rejectsNewerDumps } = engineOfServer(server).server.versions;
+  if (isOtherProduct || isNewer(needs, has)) return rejectsNewerDumps ? failed(mismatch) : warned(mismatch);
   if (missing === null)
     return notChecked(
       'not-read',

@@ -1,22 +1,20 @@
 /** Reads what is needed to compare a restored database with the software. A sample stays in memory. */
 import type { RestoredTarget } from '../../../../contract/check.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
+import { type DatabaseId, isDatabaseId, ADDRESSING } from '../../../../contract/databases.ts';
 import type { RestoredQuery } from '../../../backups/contents/count-tables.ts';
-import { MYSQL, POSTGRES, SQLITE } from '../../../backups/contents/sql-dialects.ts';
 import type { BackupContext, OpenedContent } from '../../../backups/core/context.ts';
 import { FORMATS } from '../../../backups/formats/formats.ts';
 import { type DumpNeeds, readDumpNeeds } from '../../../backups/formats/postgres-dump/dump-needs.ts';
 import { openOrFail } from '../../../backups/formats/postgres-dump/open-dump.ts';
 import { withDump } from '../../../backups/formats/postgres-dump/pg-restore-fallback.ts';
+import { engineOfFormat } from '../../../databases/registry.ts';
 import { type EncryptedValues, findEncryptedValues } from '../master-key/find-values.ts';
 
-export const DIALECTS = { postgres: POSTGRES, mysql: MYSQL, sqlite: SQLITE };
-type Engine = keyof typeof DIALECTS;
-const ENGINES = ['postgres', 'mysql', 'sqlite'] as const;
 const MAX_DATABASES = 20;
 
 export interface DatabaseSample {
-  engine: Engine;
+  engine: DatabaseId;
   /** The file in the backup. */
   part: string;
   /** Null unless the backup has several databases. */
@@ -38,8 +36,9 @@ export async function sampleBackup(
   context: BackupContext,
 ): Promise<DatabaseSample[]> {
   const { restored, dumpedFrom, name: part } = content;
-  const engine = ENGINES.find((one) => DIALECTS[one] === FORMATS[content.engine].content.dialect);
-  if (engine === undefined) return [];
+  const { id: engine, sql } = engineOfFormat(content.engine) ?? {};
+  const { dialect } = FORMATS[content.engine].content;
+  if (engine === undefined || dialect === undefined) return [];
   const needs = await readNeeds(content, context);
   const hashes = new Map([...(needs?.hashes ?? [])].map(([role, hash]) => [role, [hash]]));
   // Without a temporary server, a dump still says what it needs.
@@ -52,8 +51,8 @@ export async function sampleBackup(
   const samples: DatabaseSample[] = [];
   for (const { name, query } of named.length > 1 ? named : [{ name: null, query: restored.query }]) {
     const ofDump = needs?.extensions.filter(({ database }) => name === null || (database ?? name) === name);
-    const extensions = ofDump?.map((one) => one.name) ?? (engine === 'postgres' ? await askExtensions(query) : []);
-    const encrypted = await findEncryptedValues(DIALECTS[engine], query, masterKey);
+    const extensions = ofDump?.map((one) => one.name) ?? (await askExtensions(query, sql?.catalog?.extensions));
+    const encrypted = await findEncryptedValues(dialect, query, masterKey);
     samples.push({ engine, part, name, dumpedFrom, extensions, hashes, encrypted });
   }
   return samples;
@@ -67,13 +66,15 @@ async function readNeeds({ engine, path }: OpenedContent, context: BackupContext
   );
 }
 
-const askExtensions = async (query: RestoredQuery): Promise<string[]> =>
-  (await query('SELECT extname FROM pg_extension')).split('\n').filter((name) => name !== '');
+const askExtensions = async (query: RestoredQuery, statement: string | undefined): Promise<string[]> =>
+  statement === undefined ? [] : (await query(statement)).split('\n').filter((name) => name !== '');
 
 /** Selects the databases that a step restores from all that its backup contains. */
 export function samplesFor(into: RestoredTarget, samples: readonly DatabaseSample[]): RestoredSample[] {
-  const engine = into.kind === 'postgres' || into.kind === 'mysql' ? into.kind : 'sqlite';
-  const fitting = samples.filter((sample) => sample.engine === engine);
+  // A database file comes back with the folder around it.
+  const fitting = samples.filter(({ engine }) =>
+    isDatabaseId(into.kind) ? engine === into.kind : ADDRESSING[engine].by === 'path',
+  );
   const named = into.all_databases === true ? [] : fitting.filter(({ name }) => name === into.name);
   return (named.length > 0 ? named : fitting).map((sample) => ({ ...sample, into }));
 }

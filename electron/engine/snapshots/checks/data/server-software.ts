@@ -5,6 +5,7 @@ import type { DatabaseServer, Snapshot, Workload } from '../../../../contract/sn
 import type { BackupContext } from '../../../backups/core/context.ts';
 import { readTar } from '../../../backups/formats/tar/read-tar.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
+import { engineOfServer } from '../../../databases/registry.ts';
 import type { SnapshotStore } from '../../store/store.ts';
 import type { CheckNotes } from '../check-notes.ts';
 
@@ -16,14 +17,8 @@ export interface ServerHost {
 
 const CONTROL_FILE = /(?:^|\/)extension\/([^/]+)\.control$/u;
 const ImageEnvironment = z.object({ config: z.object({ Env: z.array(z.string()) }) });
-const VERSION_VARIABLE = /^(?:PG_MAJOR|PG_VERSION|MARIADB_VERSION|MYSQL_VERSION)=(?:\d+:)?(.+)$/u;
-/** The tag of any other image may be the version of something else. */
-const VERSION_TAG = /(?:^|\/)(?:postgres(?:ql)?|mariadb|mysql):(\d+(?:\.\d+)*)(?:[-@]|$)/u;
-const SERVER_PACKAGES = {
-  postgres: /^postgresql(?:-\d+|\d*-server)$/u,
-  mariadb: /^mariadb-server/u,
-  mysql: /^mysql-(?:community-)?server/u,
-};
+const VERSION_VARIABLE = /^(\w+)=(?:\d+:)?(.+)$/u;
+const VERSION_TAG = /(?:^|\/)([\w-]+):(\d+(?:\.\d+)*)(?:[-@]|$)/u;
 const MAX_REMEMBERED = 20;
 
 const containerOf = ({ runtime, workloads }: Snapshot, { id }: DatabaseServer): Workload | undefined =>
@@ -41,16 +36,19 @@ export function versionOf(
 ): string | undefined {
   if (server.version !== null) return server.version;
   const { runtime } = snapshot;
+  const { versions } = engineOfServer(server).server;
   if (runtime.kind === 'systemd')
-    return runtime.packages
-      .find(({ name }) => SERVER_PACKAGES[server.engine].test(name))
-      ?.version.replace(/^\d+:/u, '');
+    return runtime.packages.find(({ name }) => versions.packages.test(name))?.version.replace(/^\d+:/u, '');
   const image = containerOf(snapshot, server)?.image;
   const config = attempt(() => store.images.config(snapshot, image?.id ?? ''));
   const variables = ImageEnvironment.safeParse(config).data?.config.Env ?? [];
-  return (
-    variables.flatMap((line) => VERSION_VARIABLE.exec(line)?.[1] ?? [])[0] ?? VERSION_TAG.exec(image?.name ?? '')?.[1]
-  );
+  for (const line of variables) {
+    const [, name = '', version] = VERSION_VARIABLE.exec(line) ?? [];
+    if (versions.variables.includes(name)) return version;
+  }
+  // The tag of any other image may be the version of something else.
+  const [, repository = '', tag] = VERSION_TAG.exec(image?.name ?? '') ?? [];
+  return versions.taggedImages.test(repository) ? tag : undefined;
 }
 
 /**

@@ -2,29 +2,27 @@
 import type { ProbeOf, RestoredTarget } from '../../../../contract/check.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
+import { DatabaseId } from '../../../../contract/databases.ts';
 import type { OpenedContent } from '../../../backups/core/context.ts';
 import { QueryFailed } from '../../../backups/core/restored.ts';
 import { lastErrorLine } from '../../../backups/core/run-program.ts';
 import { answerOrError } from '../../../backups/open/ask-queries.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { runWithSecrets } from '../../../checks/readiness/run-with-secrets.ts';
+import { engineOf } from '../../../databases/registry.ts';
+import { databaseContentOf } from '../../../backups/formats/database-contents.ts';
 import { CheckNotes } from '../check-notes.ts';
 import { SnapshotStore } from '../../store/store.ts';
 import { type Finding, notChecked, summarize } from '../finding.ts';
 import { findEncryptedValues } from '../master-key/find-values.ts';
 import { type DataHost, judgeSecrets } from './judge-data.ts';
 import { judgeServers } from './judge-servers.ts';
-import { DIALECTS, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
+import { type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
 
 type Restored = NonNullable<ProbeOf<'snapshot'>['restored']>;
 
 const QUERY_MS = 10 * 60_000;
 const ANSWER_BYTES = 16 * 1024 * 1024;
-/** Names are in hex too, so that a tab or a line break in one cannot split a row. */
-const ACCOUNTS = {
-  postgres: `SELECT encode(convert_to(rolname, 'UTF8'), 'hex'), encode(convert_to(rolpassword, 'UTF8'), 'hex') FROM pg_authid WHERE rolpassword IS NOT NULL`,
-  mysql: `SELECT hex(user), hex(authentication_string) FROM mysql.user WHERE authentication_string <> ''`,
-};
 
 /** Returns the problems that would make loading this backup fail. The dump has not reached the target yet. */
 export async function judgeBeforeLoading(
@@ -63,7 +61,10 @@ async function sampleTarget(
   { into, run }: Restored['databases'][number],
   { context, masterKey }: DataHost,
 ): Promise<RestoredSample> {
-  const engine = into.kind === 'mysql' ? 'mysql' : 'postgres';
+  const engine = DatabaseId.parse(into.kind);
+  const catalog = engineOf(engine).sql?.catalog;
+  const { dialect } = databaseContentOf(engine);
+  if (catalog === undefined || dialect === undefined) throw new Error(`${engine} has no SQL server to examine`);
   const query = async (sql: string): Promise<string> => {
     const stdin = { bytes: Buffer.from(`${sql};\n`) };
     const outcome = await runWithSecrets(context, {
@@ -78,8 +79,8 @@ async function sampleTarget(
   };
   const [accounts, encrypted] = await Promise.all([
     // Only an administrator can read the hashes. Those in the snapshot are used otherwise.
-    answerOrError(query, ACCOUNTS[engine]),
-    findEncryptedValues(DIALECTS[engine], query, masterKey),
+    answerOrError(query, catalog.passwordHashes),
+    findEncryptedValues(dialect, query, masterKey),
   ]);
   const rows = (accounts instanceof QueryFailed ? '' : accounts)
     .split('\n')

@@ -13,6 +13,7 @@ import { hash } from 'node:crypto';
 import { shellText } from '../../../../contract/quoting.ts';
 import { SNAPSHOT_LIMITS } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
+import { SERVER_ENGINES } from '../../../databases/registry.ts';
 import { DATABASE_SCRIPTS } from './database-verbs.ts';
 
 export interface HostAnswer {
@@ -59,7 +60,7 @@ export const PATH_VERBS = ['stat', 'list', 'link', 'read', 'size', 'search'];
 export const PROTOCOL_1_CAPABILITIES =
   'facts stat folders list link read size search database:postgres database:mysql'.split(' ');
 /** What today's script knows besides its verbs. */
-const CAPABILITIES = ['database:postgres', 'database:mysql'];
+const CAPABILITIES = SERVER_ENGINES.map(({ id }) => `database:${id}`);
 
 const GUARDS = scriptFile(new URL('./guards.sh', import.meta.url));
 const FILE_VERBS = scriptFile(new URL('./file-verbs.sh', import.meta.url));

@@ -10,14 +10,13 @@ do_sample() {
 
 # Arguments: DATABASE_ENGINE DATABASE [CONTAINER_ENGINE PROJECT SERVICE]
 do_tables() {
-  script=$read_mysql
-  [ "$1" != postgres ] || script=$read_postgres
+  reader "$1"
   if [ "$3" = docker ] || [ "$3" = podman ]; then
     by=label=com.docker.compose
     id=$("$3" ps -q --filter "$by.project=$4" --filter "$by.service=$5" | head -n 1)
-    "$3" exec "$id" sh -c "$script" tables "$2" || "$3" exec -u postgres "$id" sh -c "$script" tables "$2"
-  elif [ "$1" = postgres ]; then
-    runuser -u postgres -- sh -c "$script" tables "$2"
+    "$3" exec "$id" sh -c "$script" tables "$2" || "$3" exec -u "${account:?}" "$id" sh -c "$script" tables "$2"
+  elif [ -n "$account" ]; then
+    runuser -u "$account" -- sh -c "$script" tables "$2"
   else
     sh -c "$script" tables "$2"
   fi

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { judgePasswords } from '../../../../../electron/engine/snapshots/checks/data/judge-passwords.ts';
-import { passwordFits } from '../../../../../electron/engine/snapshots/checks/data/password-hashes.ts';
 import { findUncovered } from '../../../../../electron/engine/snapshots/checks/judge-coverage.ts';
 import type { LiveObject } from '../../../../../electron/engine/platforms/kubernetes/read/kubectl.ts';
+import { POSTGRES_LOGINS } from '../../../../../electron/engine/databases/postgres/logins.ts';
 import { sampleKubernetesReading } from '../../../../support/kubernetes-snapshots.ts';
 import { CheckedSystem } from '../../../../support/checked-system.ts';
 import {
@@ -78,7 +78,7 @@ describe('outside the cluster', () => {
     const { values, database_servers: servers } = await readCaptured({ items: [client(all)] });
     const { sql = '', hashes } = values.database_accounts['pg.example.com'] ?? {};
     expect(servers).toMatchObject([{ accounts: ['app'], databases: [{ name: 'orders', owner: 'app' }] }]);
-    expect(await passwordFits(/SCRAM[^']+/u.exec(sql)?.[0] ?? '', 'app', "p'w x")).toBe(true);
+    expect(await POSTGRES_LOGINS.fits(/SCRAM[^']+/u.exec(sql)?.[0] ?? '', 'app', "p'w x")).toBe(true);
     expect(hashes).toEqual({});
   });
 

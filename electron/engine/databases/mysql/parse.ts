@@ -1,7 +1,7 @@
-/** Parses the output of `$read_mysql`. */
-import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
-import { mysqlName } from '../../../../contract/quoting.ts';
-import { databaseItem, type DatabaseReading } from './database-reading.ts';
+/** Parses the output of `read.sh`. */
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { mysqlName } from '../../../contract/quoting.ts';
+import { databaseItem, type DatabaseReading } from '../core/database-reading.ts';
 
 const SYSTEM_DATABASES = ['information_schema', 'mysql', 'performance_schema', 'sys'];
 /** A new server creates these accounts itself, with passwords that its own scripts depend on. */

@@ -1,10 +1,10 @@
-/** Parses the output of `$read_postgres`. */
+/** Parses the output of `read.sh`. */
 import { z } from 'zod';
-import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
-import { sqlName } from '../../../../contract/quoting.ts';
-import { nonEmptyLines } from '../../../base/files/characters.ts';
-import { attempt } from '../../../base/platform/attempt.ts';
-import { databaseItem, type DatabaseReading } from './database-reading.ts';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import { sqlName } from '../../../contract/quoting.ts';
+import { nonEmptyLines } from '../../base/files/characters.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import { databaseItem, type DatabaseReading } from '../core/database-reading.ts';
 
 /** An aggregate over no rows is null, and its order is not defined. */
 const rows = <T extends z.ZodType>(item: T) =>

@@ -1,11 +1,18 @@
-import type { DataItem, DatabaseServer } from '../../../../contract/snapshot.ts';
-import type { PrivateValues } from '../../store/source.ts';
+import type { DataItem, DatabaseServer } from '../../../contract/snapshot.ts';
+
+/** What is known about a server without asking it. */
+export interface ExpectedServer {
+  id: string;
+  engine: DatabaseServer['engine'];
+  administrator?: string | undefined;
+  databases: readonly string[];
+}
 
 /** Everything that a snapshot holds about one database server. */
 export interface DatabaseReading {
   server: DatabaseServer;
   /** The hashes are keyed as in `server.accounts`: by role for PostgreSQL, and by USER@HOST for MySQL and MariaDB. */
-  accounts: PrivateValues['database_accounts'][string];
+  accounts: { sql: string; hashes: Record<string, string> };
   /** One item for each database that needs a backup. */
   data: DataItem[];
 }

@@ -1,27 +1,19 @@
-/** Turns the answer of `$read_postgres` or `$read_mysql` into the description of a database server. */
-import type { DatabaseServer, SnapshotGap } from '../../../../contract/snapshot.ts';
-import { lastWords } from '../../../base/tool/last-words.ts';
-import { gap } from '../gaps.ts';
-import { databaseItem, type DatabaseReading } from './database-reading.ts';
-import { parseMysql } from './mysql.ts';
-import { parsePostgres } from './postgres.ts';
-import type { HostAnswer } from '../script/read-script.ts';
-
-/** What is known about a server without asking it. */
-export interface ExpectedServer {
-  id: string;
-  engine: DatabaseServer['engine'];
-  administrator?: string | undefined;
-  databases: readonly string[];
-}
+/** Turns the answer of an engine's read script into the description of a database server. */
+import type { SnapshotGap } from '../../../contract/snapshot.ts';
+import { ADDRESSING } from '../../../contract/databases.ts';
+import { lastWords } from '../../base/tool/last-words.ts';
+import { engineOfServer } from '../../databases/registry.ts';
+import { gap } from './gaps.ts';
+import { databaseItem, type DatabaseReading, type ExpectedServer } from '../../databases/core/database-reading.ts';
+import type { HostAnswer } from './script/read-script.ts';
 
 /** @param answer Null if the server is not running. */
 export function readDatabase(
   expected: ExpectedServer,
   answer: HostAnswer | null,
 ): DatabaseReading & { gaps: SnapshotGap[] } {
-  const parse = expected.engine === 'postgres' ? parsePostgres : parseMysql;
-  const read = answer?.status === 0 ? parse(expected.id, answer.stdout.toString()) : null;
+  const { server } = engineOfServer(expected);
+  const read = answer?.status === 0 ? server.parse(expected.id, answer.stdout.toString()) : null;
   if (read !== null) return { ...read, gaps: [] };
   const text =
     answer === null
@@ -31,19 +23,19 @@ export function readDatabase(
 }
 
 export function assumedDatabase({ id, engine, administrator, databases }: ExpectedServer): DatabaseReading {
-  const isPostgres = engine === 'postgres';
-  const user = administrator ?? (isPostgres ? 'postgres' : 'root');
+  const { id: kind, server } = engineOfServer({ engine });
+  const user = administrator ?? server.administrator;
   return {
     server: {
       id,
       engine,
       version: null,
       administrator: user,
-      port: isPostgres ? 5432 : 3306,
+      port: ADDRESSING[kind].port ?? 0,
       available_extensions: null,
       databases: databases.map((name) => ({
         name,
-        owner: isPostgres ? user : '',
+        owner: server.hasOwners === true ? user : '',
         encoding: '',
         collation: '',
         extensions: [],

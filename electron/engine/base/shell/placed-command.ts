@@ -1,0 +1,67 @@
+/** Adapts a command to the target that it runs on. */
+import type { EnvValue } from '../../../contract/step.ts';
+
+/** A command that is being wrapped, layer by layer, to run on its target from this laptop. */
+export interface PlacedCommand {
+  argv: readonly string[];
+  env: Readonly<Record<string, EnvValue>>;
+  cwd?: string | undefined;
+  readsInput?: boolean | undefined;
+  /** Whether the command is interactive. */
+  hasTerminal?: boolean | undefined;
+}
+
+export function programBaseName(word: string): string {
+  return (word.split(/[/\\]/u).at(-1) ?? word).replace(/\.exe$/iu, '').toLowerCase();
+}
+
+export const programOf = (argv: readonly string[]): string => programBaseName(argv[0] ?? '');
+
+/** Inserts options after the program name. An option that the command already has, in any form, is left unchanged. */
+export function withOptions(
+  argv: readonly string[],
+  options: readonly (readonly [spellings: string, value: string | number | undefined])[],
+): string[] {
+  const end = argv.indexOf('--');
+  const own = (end < 0 ? argv : argv.slice(0, end)).map((word) => word.split('=')[0]);
+  const added = options.flatMap(([spellings, value]) => {
+    const names = spellings.split(' ');
+    if (value === undefined || value === '' || names.some((name) => own.includes(name))) return [];
+    return [`${names[0] ?? ''}=${String(value).replace(/^\{\{([\w.-]+)\}\}$/u, '{{$1|optional}}')}`];
+  });
+  return [...argv.slice(0, 1), ...added, ...argv.slice(1)];
+}
+
+/**
+ * Moves the working directory and non-secret variables into an `env` prefix. Secrets must still be passed separately.
+ */
+export function withPlainSettings({ argv, env, cwd, ...rest }: PlacedCommand): PlacedCommand {
+  const entries = Object.entries(env);
+  const words = [
+    ...(cwd === undefined ? [] : ['-C', cwd]),
+    ...entries.flatMap(([name, value]) => (typeof value === 'string' ? [`${name}=${value}`] : [])),
+  ];
+  return {
+    ...rest,
+    argv: words.length === 0 ? argv : ['env', ...words, ...argv],
+    env: Object.fromEntries(entries.filter(([, value]) => typeof value !== 'string')),
+  };
+}
+
+/** Runs the command as another user on the same host. */
+export function asAccount(command: PlacedCommand, account: string, isRoot: boolean): PlacedCommand {
+  const inner = withPlainSettings(command);
+  const kept = Object.keys(inner.env);
+  const words = isRoot
+    ? ['runuser', '-u', account, '--']
+    : ['sudo', '-n', ...(kept.length === 0 ? [] : [`--preserve-env=${kept.join(',')}`]), '-u', account, '--'];
+  return { ...inner, argv: [...words, ...inner.argv] };
+}
+
+/** Escapes template values that appear inside quotes in SQL. */
+export function withQuotedValues(sql: string, marks: Readonly<Record<string, string>>): string {
+  return sql.replace(/--.*|'[^']*'|"[^"]*"|`[^`]*`/gu, (quoted) => {
+    const mark = marks[quoted.charAt(0)];
+    return mark === undefined ? quoted : quoted.replace(/(?<!\{)\{\{([\w.-]+)\}\}/gu, `{{$1|${mark}}}`);
+  });
+}

@@ -1,0 +1,99 @@
+/**
+ * The interface that every database engine implements. Scanning, matching, checking, rebuilding and printing ask it,
+ * and never branch on an engine's name. `test/engine/databases/` holds each engine to this contract.
+ *
+ * No method performs I/O. An engine only describes commands, so the same ones run over SSH, in a pod, in a sandbox and on
+ * paper. Commands and the fields of a target are templates. No command may have a password in an argument. Unless a method
+ * says otherwise, it never throws, whatever production or a snapshot contains.
+ */
+import type { BackupEngine } from '../../contract/check.ts';
+import type { Target } from '../../contract/system.ts';
+import type { DatabaseId, DatabaseTarget } from '../../contract/databases.ts';
+import type { StepAction } from '../../contract/step.ts';
+import type { TargetBehaviour } from '../base/shell/target-behaviour.ts';
+import type { ServerEngine } from './server-engine.ts';
+import type { LoadTarget } from './core/load-target.ts';
+import type { ManualStaging } from './core/manual-staging.ts';
+
+export interface DatabaseEngine<T = DatabaseTarget> {
+  id: DatabaseId;
+  /** The name that people see, and by which an inventory refers to the engine. */
+  family: string;
+  /** The backup formats that `load` accepts once they are staged. They all have the same content type. */
+  formats: readonly [BackupEngine, ...BackupEngine[]];
+  /** Matches the start of its URL schemes, its dump programs and the prefixes of its clients' variables, in lower case. */
+  words: RegExp;
+
+  /** Returns the wrapper that adds the target's address and login to a client's command. A wrong login fails that command. */
+  connect(target: T, setting: ClientSetting): TargetBehaviour;
+
+  /**
+   * Returns the actions that load a staged backup. In the mode `replace`, they must not change existing data before the
+   * backup has been read to its end, and they must keep that data under the name in the fact `kept`. A retry starts at
+   * the first action. An action that can leave something incomplete has an `on_failure`.
+   */
+  load(target: LoadTarget): StepAction[];
+  loading: Loading<T>;
+  /** How the printed steps stage a backup for `load` without Blackstart. */
+  staging: ManualStaging;
+
+  /** Missing if the engine has no SQL. Its data is then not searched for encrypted values or for a health check's text. */
+  sql?: SqlEngine<T>;
+  /** Missing if a database is only a file. */
+  server?: ServerEngine<T>;
+}
+
+export interface ClientSetting {
+  /** The target on which the client runs. */
+  parent: Target | undefined;
+  /** Resolves a path against that target's own, if it has one. */
+  resolvePath(path: string): string;
+}
+
+export interface Loading<T> {
+  /** False if an interrupted `replace` can leave the live data incomplete. */
+  isAtomic: boolean;
+  /** Returns true if the target only takes the mode `all-databases`, and so never replaces data. */
+  onlyAdds?(target: T): boolean;
+  /** Returns `LoadTarget.program`, if the engine has several clients. */
+  programOf?(target: T): string;
+  /** Says what the staged file `data` is, and what a person does about the other staged files. */
+  describeInput(isAllDatabases: boolean): { data: string; others: string[] };
+  /** Reduces the error output of an action with `hides_rows` to a result and an error, which contain no data. */
+  summarize?(stderr: string): { result: string; error: string };
+  /** The consequence of restoring to a new host without an `owner`. Missing if the backup brings its own. */
+  withoutOwner?: string;
+}
+
+export interface SqlEngine<T> {
+  /** The template filter for the text inside each kind of quote. */
+  quotes: { "'": 'sql' | 'mysql' } & Readonly<Record<string, string>>;
+  /** Missing if there is no server. */
+  catalog?: SqlCatalog<T>;
+}
+
+/** Queries about a server. Each returns one value, unless it says otherwise. */
+export interface SqlCatalog<T> {
+  /** A database that exists even if the target's is lost, and the client's option that selects it. */
+  maintenance: { database: string; option: string };
+  /** Returns a client that reads statements from stdin and prints tab-separated rows. It exits at the first error. */
+  rowsCommand(target: T): string[];
+  /** Returns a client that runs one statement in the maintenance database. */
+  maintenanceCommand(target: T, statement: string): string[];
+  version: string;
+  currentDatabase: string;
+  listenAddresses: string;
+  /** These two take a template. The first runs in the maintenance database, and the second in the one that it counts. */
+  countDatabases(name: string): string;
+  countTables(name: string): string;
+  /** Returns 0 on a new server. */
+  countOnServer: string;
+  /** Returns 0 if no table of the current database has a row. */
+  countFilled: string;
+  /** Returns the user and the password hash of each account, in hex. It fails for anyone but an administrator. */
+  passwordHashes: string;
+  /** Returns one row for each extension of the current database. */
+  extensions?: string;
+  /** The queries return the data folder and a token. Given both, the script runs `df` only if the folder is this server's. */
+  disk?: { queries: readonly string[]; script: string };
+}

@@ -1,0 +1,87 @@
+/** PostgreSQL, and the distributions that add extensions to it. */
+import { type DatabaseTarget, ADDRESSING } from '../../../contract/databases.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import type { DatabaseEngine } from '../engine.ts';
+import type { ServerEngine } from '../server-engine.ts';
+import { ROLES_BY_HAND, COUNTS_BY_HAND } from '../core/load-target.ts';
+import { withSetting } from '../core/with-setting.ts';
+import { STANDARD_QUOTES } from '../core/connect.ts';
+import { POSTGRES_CATALOG } from './catalog.ts';
+import { POSTGRES_LOGINS } from './logins.ts';
+import { parsePostgres } from './parse.ts';
+import { PSQL } from './clients.ts';
+import { PACKAGED_POSTGRES } from './packaged.ts';
+import { postgresStateQuery, preparePostgres } from './prepare.ts';
+import { intoPostgres } from './load.ts';
+import { connectPostgres } from './connect.ts';
+import { POSTGRES_STAGING } from './staging.ts';
+
+const CLIENT = [...PSQL, '-At', '--dbname=postgres'];
+
+const server: ServerEngine<DatabaseTarget<'postgres'>> = {
+  detect: {
+    images: /^(?:postgres(?:ql)?|postgis|timescaledb(?:-ha)?|pgvector|pgvecto-rs|pgautoupgrade|spilo-\d+)$/u,
+    dataPaths: /^\/(?:var\/lib|bitnami)\/postgresql(?:\/data(?:\/pgdata)?|\/\d+\/\w+)?\/?$/u,
+    dataVariable: 'PGDATA',
+    serverPrograms: /^(?:postgres|postmaster|pg_ctl|patroni)$/u,
+    clientPrograms: /^(?:pg_dump(?:all)?|pg_restore|pg_isready|psql)$/u,
+    units: /^postgresql(?:-\d+)?$/u,
+    clientSettings: /postgres|pgsql|\bPG(?:HOST|DATABASE)|\b5432\b/iu,
+    variablePrefixes: ['POSTGRES', 'POSTGRESQL'],
+  },
+  administrator: 'postgres',
+  hasOwners: true,
+  productOf: () => 'postgres',
+  expect({ environment }) {
+    const user = environment.get('POSTGRES_USER');
+    // Bitnami's image creates POSTGRES_USER as an ordinary account.
+    const administrator = environment.has('BITNAMI_DEBUG') ? undefined : user;
+    return { administrator, databases: [environment.get('POSTGRES_DB') ?? user ?? 'postgres'] };
+  },
+  readScript: withSetting(scriptFile(new URL('./read.sh', import.meta.url))),
+  parse: parsePostgres,
+  targetFor({ databases, port }, { name }, login) {
+    const owner = databases.find((database) => database.name === name)?.owner;
+    return { postgres: name, ...login, owner, port: [0, ADDRESSING.postgres.port].includes(port) ? undefined : port };
+  },
+  stateCommand: (_, isInContainer) => [...CLIENT, `--command=${postgresStateQuery(isInContainer)}`],
+  prepareCommand: () => [...CLIENT, '--file=-'],
+  prepare: preparePostgres,
+  versions: {
+    variables: ['PG_MAJOR', 'PG_VERSION'],
+    taggedImages: /^postgres(?:ql)?$/u,
+    packages: /^postgresql(?:-\d+|\d*-server)$/u,
+    seriesLength: (major) => (major >= 10 ? 1 : 2),
+    rejectsNewerDumps: true,
+  },
+  logins: POSTGRES_LOGINS,
+  packaged: PACKAGED_POSTGRES,
+  remote: {
+    images: /(?:postgres|postgis|pgvector|timescaledb)[\w-]*(?:[:@]|$)/u,
+    exampleImage: 'postgres:17',
+    passwordVariables: ['POSTGRES_PASSWORD'],
+    inPod: (live) => ({ postgres: live.postgres, user: 'postgres', owner: live.owner, password_from_env: true }),
+    listenAdvice: 'Set listen_addresses, allow the pods in pg_hba.conf, and restart it.',
+    systemDatabase: 'postgres',
+  },
+  archiving: { program: 'postgres', off: ['-c', 'archive_mode=off'] },
+};
+
+export const postgres = {
+  id: 'postgres',
+  family: 'PostgreSQL',
+  formats: ['postgres-custom', 'postgres-plain', 'postgres-dumpall', 'postgres-files', 'pgbackrest', 'barman'],
+  words: /^(?:postgres|pg)/u,
+  connect: connectPostgres,
+  load: intoPostgres,
+  staging: POSTGRES_STAGING,
+  loading: {
+    isAtomic: true,
+    describeInput: (isAll) => ({
+      data: isAll ? 'the whole dump' : 'the dump',
+      others: [ROLES_BY_HAND, COUNTS_BY_HAND],
+    }),
+  },
+  sql: { quotes: STANDARD_QUOTES, catalog: POSTGRES_CATALOG },
+  server,
+} satisfies DatabaseEngine<DatabaseTarget<'postgres'>>;
