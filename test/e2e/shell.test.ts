@@ -348,6 +348,8 @@ describe('the console of one data folder', () => {
   it('says in plain words when the engine cannot start, and tries again when asked', async () => {
     const dataDir = newDataDir();
     const opened = await open(dataDir, { BLACKSTART_TEST_HOST: 'fails' });
+    await expect.poll(() => lines(dataDir)).toHaveLength(1);
+    writeFileSync(join(dataDir, 'go'), '');
     await opened.page.waitForURL('app://blackstart/engine-failed');
     const text = await opened.page.innerText('main');
     expect(text).toContain('The data folder <b>cannot</b> be written.');
