@@ -140,17 +140,17 @@ export class Procedure {
   async generate(open: OpenSnapshot, variables: readonly string[]): Promise<PrintedFile[]> {
     if (!this.hasFiles) return [];
     const { id } = this.runbook.front;
-    const definitions = [
-      scriptHeader('bash'),
-      `# Shell functions for the steps of ${id} in the recovery plan.`,
-      ...(variables.length === 0 ? [] : [`unset ${variables.join(' ')}`]),
-      ...this.#libraries,
-      ...this.targets.definitions(),
-    ];
+    const definitions = [...this.#libraries, ...this.targets.definitions()];
     for (const [name, lines] of this.#functions)
       definitions.push(
         [`${name}() (`, ...['set -e', ...(await lines(open))].map((line) => line && `  ${line}`), ')'].join('\n'),
       );
+    const head = [scriptHeader('bash'), `# Shell functions for the steps of ${id} in the recovery plan.`];
+    const words = new Set(definitions.join('\n').match(/(?<="\$)\w+(?=")/gu));
+    const used = variables.filter((name) => words.has(name));
+    if (variables.length > 0) head.push(`unset ${variables.join(' ')}`);
+    if (used.length > 0) head.push(`declare ${used.join(' ')} # The operator sets these.`);
+    definitions.unshift(head.join('\n'));
     const files = [{ name: `${id}/${FUNCTIONS_FILE}`, bytes: Buffer.from(`${definitions.join('\n\n')}\n`) }];
     for (const [name, content] of this.#files) {
       files.push({ name: `${id}/${name}`, bytes: Buffer.from(await content(open)) });

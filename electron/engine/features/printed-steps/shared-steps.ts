@@ -14,7 +14,7 @@ export function firstSteps({ threshold }: SharedFacts): PrintedStep[] {
   return [
     printedStep('Open a shell', {
       text: [
-        'Use a Linux computer that can reach the backups and the new servers. Open bash as root, so that restored files keep their owners, and type all commands of this plan into that one shell. Backups are unpacked in a new folder in /var/tmp, so it needs room for them.',
+        'Use a Linux computer that can reach the backups and the new servers. Open bash as root, so that restored files keep their owners, and type all commands of this plan into that one shell. Backups are unpacked in a new folder in /var/tmp, so it needs room for twice their size.',
         'After these commands, the shell prints FAILED whenever a command fails. Fix the cause and repeat the command before you continue.',
         'If you lose the shell, repeat these first steps and the stage “Prepare” of your system, and set its other variables again. Then continue where you were.',
       ],
