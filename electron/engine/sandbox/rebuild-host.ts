@@ -9,7 +9,7 @@ import { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { processorOfMachine, processorOfPlatform } from '../snapshots/store/processors.ts';
 import { findMemoryShortage, FREE_MEMORY, planStorage, type StoragePlan } from './plan-storage.ts';
 import { type Laptop, SandboxServer } from './sandbox-server.ts';
-import { TRY_ENGINE } from './scripts/engine.ts';
+import { MISSING_PROGRAMS, TRY_ENGINE } from './scripts/engine.ts';
 import { installStandIns, standInMounts } from './stand-ins.ts';
 import {
   enterHost,
@@ -20,12 +20,6 @@ import {
 } from './throwaway-host.ts';
 
 export type HostSpec = Extract<ScratchSpec, { kind: 'host' }>;
-
-const MISSING_PROGRAMS = `command -v curl >/dev/null || echo curl
-[ "$0" != containers ] || docker compose version >/dev/null 2>&1 || echo 'Docker Compose 2 or later, or podman-compose'
-if [ "$0" = containers ] && [ ! -e /etc/docker/daemon.json ]; then
-  podman network create trial >/dev/null && podman network inspect trial | grep -q '"dns_enabled": true' || echo aardvark-dns
-fi`;
 
 /**
  * @param isTrial Whether to test that the latest snapshot can run there.

@@ -5,32 +5,11 @@
 import { spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
+import { scriptFile } from '../shell/script-file.ts';
 import { MARKER_NAME } from './processes-without-proc.ts';
 import type { RunTool } from './tool.ts';
 
-/**
- * Each input line is a tab-separated list of what is running: `-GROUP` for a process group, and `NAME=MARKER` for
- * processes that have left their group (Linux only). `$0` is a PID, or `none`. If that process is still alive, the
- * cleanup is cancelled.
- */
-const WAIT_AND_END = `while IFS= read -r line; do running=$line; done
-[ -n "$running" ] || exit
-[ "$0" = none ] || { sleep 1; kill -s 0 "$0" && exit; }
-IFS='\t\n'
-signal() {
-  found=
-  for one in $running; do
-    case $one in
-      -*) kill -s "$1" -- "$one" && found=yes ;;
-      *) for pid in $(grep -lzxF -- "$one" /proc/[0-9]*/environ | cut -d / -f 3); do kill -s "$1" "$pid" && found=yes; done ;;
-    esac
-  done
-  [ -n "$found" ]
-}
-for name in TERM CONT 0 0 0 0 KILL; do
-  signal $name || exit
-  [ $name = TERM ] || sleep 1
-done`;
+const WAIT_AND_END = scriptFile(new URL('./end-when-killed.sh', import.meta.url));
 
 /**
  * Background services and interactive terminals are not killed, because they may outlive a run. On Windows, Node's job

@@ -1,15 +1,11 @@
 /** A killed process cannot stop its programs or remove its folders, so a watchdog shell does that instead. */
 import { spawn } from 'node:child_process';
 import { tmpdir } from 'node:os';
+import { scriptFile } from '../shell/script-file.ts';
 import { ownedFolderMark } from './owned-folder.ts';
 import { MARKER_NAME } from './processes-without-proc.ts';
 
-/** EOF without a line means that the owner has died. The sleep gives the owner's servers time to exit. */
-const WAIT_AND_REMOVE = `read -r _ && exit
-[ -z "$1" ] || kill $(grep -lzxF -- "${MARKER_NAME}=$1" /proc/[0-9]*/environ | cut -d / -f 3)
-shift
-sleep 2
-for parent; do rm -rf -- "$parent"/bs-*-"$0"-?????? || exit; done`;
+const WAIT_AND_REMOVE = scriptFile(new URL('./remove-when-killed.sh', import.meta.url));
 
 interface Leftovers {
   scratchDir: string;
@@ -41,7 +37,8 @@ export function scheduleRemovalOnKill({ scratchDir, marker = '' }: Leftovers): (
   if (process.platform === 'win32') return () => {};
   // Remove from `scratchDir` last, because leftovers there tell the next startup to check the other folders.
   const parents = ['/dev/shm', '/tmp', tmpdir(), scratchDir];
-  const shell = spawn('/bin/sh', ['-c', WAIT_AND_REMOVE, ownedFolderMark(), marker, ...parents], {
+  const variable = marker === '' ? '' : `${MARKER_NAME}=${marker}`;
+  const shell = spawn('/bin/sh', ['-c', WAIT_AND_REMOVE, ownedFolderMark(), variable, ...parents], {
     detached: true,
     cwd: '/',
     env: { PATH: '/usr/bin:/bin' },

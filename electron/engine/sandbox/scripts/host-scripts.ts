@@ -1,18 +1,35 @@
 /** A throwaway host needs only a POSIX shell and util-linux, so the same scripts create it here and over SSH. */
+import { SANDBOX_ADDRESS } from '../../../contract/application.ts';
 import { shellText } from '../../../contract/quoting.ts';
-import { REMOVE_HOST } from '../../base/tool/subordinate-ids.ts';
-import { BOOT, BUILD } from './build.ts';
-import { ENGINE, SERVICES } from './engine.ts';
-import { ENTER, KEEP } from './keep.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { ID_FUNCTIONS, REMOVE_HOST } from '../../base/tool/subordinate-ids.ts';
+import { DATA_DISK, ON_DISK } from './build.ts';
 
+const KEEP = scriptFile(new URL('./keep.sh', import.meta.url));
+const ENTER = scriptFile(new URL('./enter.sh', import.meta.url));
+const BUILD = scriptFile(new URL('./build.sh', import.meta.url));
+const BOOT = scriptFile(new URL('./boot.sh', import.meta.url));
+const FIND_ENGINE = scriptFile(new URL('./find-engine.sh', import.meta.url));
+const INSTALL_ENGINE = scriptFile(new URL('./install-engine.sh', import.meta.url));
+const SERVICES = scriptFile(new URL('./services.sh', import.meta.url));
+
+const withFunctions = (script: string): string => `${ID_FUNCTIONS}\n${script}`;
+
+function withVariables(variables: Readonly<Record<string, string>>, script: string): string {
+  const assignments = Object.entries(variables).map(([name, value]) => `${name}=${shellText(value)}`);
+  return [...assignments, script].join('\n');
+}
+
+/** Each script is a file in the host's folder, and finds the others there. */
 const FILES = {
-  keep: KEEP,
+  keep: withFunctions(KEEP),
   remove: REMOVE_HOST,
   enter: ENTER,
-  build: BUILD,
-  boot: BOOT,
-  engine: ENGINE,
-  services: SERVICES,
+  build: withVariables({ ON_DISK: ON_DISK.join(' '), SANDBOX_ADDRESS }, withFunctions(BUILD)),
+  boot: withVariables({ SANDBOX_ADDRESS }, BOOT),
+  'find-engine': withFunctions(FIND_ENGINE),
+  'install-engine': withFunctions(INSTALL_ENGINE),
+  services: withVariables({ DATA_DISK }, SERVICES),
 };
 
 /** Takes an empty folder, then the arguments of `keep`. */
@@ -22,10 +39,8 @@ export const START_HOST = [
   'exec sh "$0/keep" "$@"',
 ].join('\n');
 
-/** Takes the arguments of `keep`. It first removes the hosts that a lost connection or a power failure has left. */
-export const START_REMOTE_HOST = `remove=${shellText(REMOVE_HOST)} start=${shellText(START_HOST)}
-for old in /var/tmp/blackstart-host.*; do
-  [ -O "$old" ] && [ ! -h "$old" ] && [ -e "$old/keeper" ] || continue
-  grep -qsF "$old/keep" "/proc/$(cat "$old/keeper")/cmdline" || sh -c "$remove" sh "$old"
-done </dev/null
-folder=$(mktemp -d /var/tmp/blackstart-host.XXXXXX) && exec sh -c "$start" "$folder" "$@"`;
+/** Takes the arguments of `keep`. */
+export const START_REMOTE_HOST = withVariables(
+  { REMOVE_HOST, START_HOST },
+  scriptFile(new URL('./start-remote-host.sh', import.meta.url)),
+);

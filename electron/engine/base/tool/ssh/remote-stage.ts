@@ -1,6 +1,7 @@
 /** Runs one pipeline stage on a remote host: uploads it, executes it and queries its outcome. */
 import { createHash } from 'node:crypto';
 import type { SshProblem } from '../tool.ts';
+import { scriptFile } from '../../shell/script-file.ts';
 import { type Connection, randomId } from './connection.ts';
 import { endScript, type HostCommand, uploadScript, readyScript, stopScript } from './host-scripts.ts';
 import { withHostSecrets } from './host-secrets.ts';
@@ -13,26 +14,7 @@ export interface StageProblem {
 
 const ANSWER_MS = 30_000;
 
-/**
- * Wraps the local `ssh` and discards login shell output before the command ID ($0). If the ID never appears, the
- * command is not known to have started, which counts as an `ssh` failure. The ID is also appended to stdin as an end
- * marker.
- */
-const SSH_WRAPPER = String.raw`
-skip() {
-  held=
-  while IFS= read -r line; do
-    case $line in *"$0") command -p cat; return ;; esac
-    held="$held$line
-"
-  done
-  printf %s "$held" >&2; printf ' 255' >&5
-}
-feed() { [ "$input" != stream ] || { command -p cat && printf %s "$0"; }; }
-send() { if [ "$input" = direct ]; then "$@" 2>&1 >&3; else feed 3>&- | "$@" 2>&1 >&3; fi; }
-input=$1; shift; exec 4>&1
-status=$({ { { send "$@"; printf ' %s' $? >&5; } | skip >&2 3>&-; } 3>&1 | skip >&4; } 5>&1)
-exit "${'$'}{status##* }"`;
+const SSH_WRAPPER = scriptFile(new URL('./ssh-wrapper.sh', import.meta.url));
 
 export class RemoteStage {
   readonly #stage: SshStage;

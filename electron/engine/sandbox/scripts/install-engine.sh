@@ -1,0 +1,75 @@
+#!/bin/sh
+# Configures the host's own, empty container engine. It is offered under the commands of both Docker and Podman, because
+# the steps use those of production. It follows id-functions.sh.
+# shellcheck disable=SC2016 # The offered commands expand their variables when they run.
+set -e
+
+# `offer NAME SCRIPT` installs a command.
+offer() {
+  printf '#!/bin/sh\n%s\n' "$2" >"root/usr/local/sbin/$1"
+  chmod 755 "root/usr/local/sbin/$1"
+}
+
+mkdir -p root/etc/docker root/etc/containers
+if grep -q dockerd engine-programs; then
+  offer podman 'exec docker "$@"'
+  offer podman-compose 'exec docker compose "$@"'
+  echo '{ "rootless": true, "log-opts": { "max-size": "10m" } }' >root/etc/docker/daemon.json
+  exit
+fi
+
+compose=/usr/local/lib/docker/cli-plugins/docker-compose
+if grep -q $compose programs; then
+  offer podman-compose "DOCKER_HOST=unix:///run/docker.sock exec $compose \"\$@\""
+fi
+offer docker '
+  [ "$1" = compose ] || exec podman "$@"
+  shift
+  exec podman-compose "$@"'
+cat >root/etc/containers/containers.conf <<EOF
+[containers]
+cgroups = "disabled"
+cgroupns = "host"
+pids_limit = 0
+log_driver = "k8s-file"
+log_size_max = 10000000
+keyring = false
+default_ulimits = []
+[engine]
+cgroup_manager = "cgroupfs"
+events_logger = "file"
+static_dir = "/var/lib/containers/storage/libpod"
+EOF
+
+if ! has crun; then
+  # Podman only runs crun without cgroups. runc can do the same, but only without resource limits and crun's option.
+  offer crun '
+    for arg; do
+      shift
+      [ "$last" != --bundle ] || sed -i "s/\"resources\":{/\"unused\":{/" "$arg/config.json"
+      last=$arg
+      case $arg in
+        --cgroup-manager | disabled) ;;
+        *) set -- "$@" "$arg" ;;
+      esac
+    done
+    exec '"$(command -v runc)"' "$@"'
+  cat >>root/etc/containers/containers.conf <<EOF
+runtime = "crun"
+[engine.runtimes]
+crun = ["/usr/local/sbin/crun"]
+EOF
+fi
+
+case $(stat -f -c %T disk) in
+  ext* | xfs | btrfs | f2fs | tmpfs) driver=overlay ;;
+  *) driver=vfs ;;
+esac
+cat >root/etc/containers/storage.conf <<EOF
+[storage]
+driver = "$driver"
+runroot = "/run/containers"
+graphroot = "/var/lib/containers/storage"
+EOF
+echo '{ "default": [{ "type": "insecureAcceptAnything" }] }' >root/etc/containers/policy.json
+echo 'unqualified-search-registries = ["docker.io"]' >root/etc/containers/registries.conf

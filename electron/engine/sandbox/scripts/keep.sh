@@ -1,0 +1,79 @@
+#!/bin/sh
+# `keep KIND [MOUNT...]` starts the host, prints `ready PROCESSOR FREE_KIB FOLDER`, and removes it when stdin ends. That
+# also happens if Blackstart is killed or the SSH connection is lost. KIND is `containers`, `systemd` or `command`.
+# It follows id-functions.sh.
+folder=$(dirname "$0")
+kind=$1
+cd "$folder" || exit
+echo $$ >keeper
+
+end() {
+  trap '' HUP INT TERM PIPE
+  if [ -n "$host" ]; then
+    if read -r init _ <pid && [ -d /proc/"$host" ]; then
+      kill -s KILL "$init"
+    else
+      kill -s KILL "$host"
+    fi
+    wait "$host"
+  fi 2>/dev/null
+  cd / || true
+  sh "$folder/remove" "$folder"
+}
+
+is_running() {
+  read -r row 2>/dev/null <"/proc/$1/stat" || return
+  case $row in
+    *") Z "*) return 1 ;;
+  esac
+}
+
+# Reports the need that another script has logged, or else the given one.
+fail_with_log() {
+  grep '^needs ' log >&2 || fail "$1 Error: $(grep -v dmesg log | tail -n 1)"
+  exit 1
+}
+
+host=
+trap end EXIT
+trap exit HUP INT TERM PIPE
+
+for need in unshare:util-linux nsenter:util-linux setpriv:util-linux ip:iproute2; do
+  has "${need%:*}" || fail "Program ${need%:*} on HERE. Install ${need#*:}."
+done
+if [ "$kind" != command ] && [ "$(id -u)" != 0 ]; then
+  has newuidmap || fail 'Program newuidmap on HERE. Install uidmap or shadow-utils.'
+  if [ -z "$(first_id /etc/subuid)" ] || [ -z "$(first_id /etc/subgid)" ]; then
+    fail "65536 subordinate ids for user $(id -un) in /etc/subuid and /etc/subgid on HERE." \
+      'Add them with usermod --add-subuids and --add-subgids.'
+  fi
+fi
+case $kind in
+  containers) sh ./find-engine || exit ;;
+  systemd) [ -x /usr/lib/systemd/systemd ] || [ -x /lib/systemd/systemd ] || fail 'Program systemd on HERE.' ;;
+esac
+
+scope=
+if [ "$kind" = systemd ]; then
+  scope='systemd-run --scope --quiet --property=Delegate=yes'
+  if [ "$(id -u)" != 0 ]; then
+    XDG_RUNTIME_DIR=/run/user/$(id -u)
+    export XDG_RUNTIME_DIR
+    scope="$scope --user"
+  fi
+  $scope true 2>/dev/null || scope=
+fi
+$scope sh ./build start "$@" </dev/null >log 2>&1 &
+host=$!
+until [ -s pid ]; do
+  is_running "$host" || fail_with_log 'Permission to create user, mount and network namespaces on HERE.'
+  sleep 0.02
+done
+
+network=$(readlink /proc/"$(cut -d ' ' -f 1 pid)"/ns/net)
+[ "$network" != "$(readlink /proc/$$/ns/net)" ] || fail 'An isolated network namespace.'
+sh ./enter -- sh -s "$@" <services >log 2>&1 || fail_with_log 'A working sandbox on HERE.'
+echo "ready $(uname -m) $(df -Pk . | awk 'NR == 2 { print $4 }') $folder"
+while read -r _; do
+  :
+done
