@@ -17,6 +17,7 @@ import type { SourceRequest } from '../snapshots/sources/source-request.ts';
 import type { SnapshotSource } from '../snapshots/store/source.ts';
 import type { ClusterAccess } from './kubernetes/read/kubectl.ts';
 import type { ReadOnlyRole } from './kubernetes/read/read-only-role.ts';
+import type { Inventory } from '../snapshots/inventory/inventory.ts';
 
 export type DeploymentOf<Own extends Runtime> = Deployment & { runtime: Own };
 
@@ -28,6 +29,8 @@ export interface Platform<
   model: PlatformModel<Settings, Own>;
   discovery: PlatformDiscovery<Settings>;
   planning: PlatformPlanning<Own>;
+  /** Missing if `cover` cannot read the platform's files. */
+  files?: PlatformFiles;
 
   /**
    * Returns the source of the system's snapshots. It does not connect before it is read, and never changes production.
@@ -79,6 +82,26 @@ export interface PlatformDiscovery<Settings extends SnapshotSettings> {
   isAlias?(name: string, candidate: Candidate): boolean;
   /** Joins two candidates into one system. Without it, each is a system of its own. */
   merge?(first: Settings, second: Settings): Settings;
+}
+
+export interface DeploymentDocument {
+  file: string;
+  value: unknown;
+  /** `file` is then the folder of a template, such as a Helm chart. */
+  isRendered?: boolean;
+}
+
+/** Reads a deployment from files on this laptop, for `cover`. It runs no program and needs no production. */
+export interface PlatformFiles {
+  /** Returns the platform's own among the YAML documents of a file. They may have any shape. */
+  select(documents: readonly unknown[], file: string): unknown[];
+  /**
+   * Adds what needs a backup, with the same readers as the platform's source. It never throws: what it cannot follow
+   * goes to `inventory.unread`. The ids are released, because users declare coverage by them. No name or hint may
+   * contain a secret.
+   * @param namespace Applies to the documents that do not name one.
+   */
+  listAssets(inventory: Inventory, documents: readonly DeploymentDocument[], namespace?: string): void;
 }
 
 /** Shapes the system file and the runbooks that `system add` writes. All methods are pure. */

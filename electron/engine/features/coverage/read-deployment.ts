@@ -7,19 +7,10 @@ import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { withOverride } from '../../snapshots/compose-file/override-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import {
-  entriesAt,
-  listAt,
-  parseDocuments,
-  readDeploymentFile,
-  textAt,
-  valueAt,
-} from '../../base/files/foreign-yaml.ts';
+import { parseDocuments, readDeploymentFile } from '../../base/files/foreign-yaml.ts';
 import { Inventory } from '../../snapshots/inventory/inventory.ts';
-import type { ComposePart } from '../../snapshots/compose-file/compose-model.ts';
-import { readCompose } from './read-compose.ts';
 import { isCrontab, readCrontab } from './read-crontab.ts';
-import { readKubernetes, type KubernetesObject } from './read-kubernetes.ts';
+import { isKustomization, KUBERNETES_FILES } from '../../platforms/kubernetes/read/list-assets.ts';
 import {
   addSystem,
   composeFoldersOf,
@@ -30,6 +21,8 @@ import {
 } from './read-system-file.ts';
 import { chartFolderOf, isChartFolder, isValuesFile, renderChart } from './render-chart.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import type { DeploymentDocument, PlatformFiles } from '../../platforms/platform.ts';
+import { PLATFORMS } from '../../platforms/registry.ts';
 
 export interface DeploymentOptions {
   /** The path on the server that corresponds to the first file's folder. */
@@ -43,11 +36,11 @@ interface Laptop {
 }
 
 interface SortedFiles {
-  compose: ComposePart[];
-  objects: KubernetesObject[];
+  documents: (DeploymentDocument & { reader: PlatformFiles })[];
   crontabs: { file: string; text: string }[];
 }
 
+const READERS = Object.values(PLATFORMS).flatMap(({ files }) => files ?? []);
 const KINDS = 'a Compose file, a Kubernetes manifest, a Helm chart, a crontab or a system file';
 
 /** @throws EngineError `not-found` if a path does not exist, or `refused` if nothing can be read. */
@@ -73,7 +66,7 @@ export function readDeployment(
     deployedAt ?? (second === undefined && named.length > 0 ? project?.path : undefined),
   );
   for (const [file, fault] of faults) inventory.unread.add(`${inventory.nameOf(file)}: ${fault}.`);
-  const sorted: SortedFiles = { compose: [], objects: [], crontabs: [] };
+  const sorted: SortedFiles = { documents: [], crontabs: [] };
   inventory.snapshots.push(...systems.flatMap(({ definition }) => laptop.latestSnapshot(definition.system) ?? []));
   const found = named
     .map(chartFolderOf)
@@ -83,26 +76,22 @@ export function readDeployment(
   const given = found.filter((path) => !charts.has(path) && !values.includes(path));
   const stored = inventory.snapshots.map(runtimeFacts);
   const releases = stored.flatMap((facts) => facts.releases ?? []);
-  for (const chart of charts)
-    sorted.objects.push(...renderChart(inventory, chart, { env: laptop.env, namespace, values, releases }));
+  for (const chart of charts) {
+    const rendered = renderChart(inventory, chart, { env: laptop.env, namespace, values, releases });
+    sorted.documents.push(...rendered.map((document) => ({ ...document, reader: KUBERNETES_FILES })));
+  }
   for (const file of new Set(
     [...given, ...composeFilesOf(projects, given, inventory)].filter((one) => !isSystemFileName(one)),
   )) {
     const fault = sortFile(file, sorted, paths.includes(file));
     if (fault !== null) inventory.unread.add(`${inventory.nameOf(file)}: ${fault}.`);
   }
-  for (const [folder, files] of Map.groupBy(sorted.compose, ({ file }) => dirname(file)))
-    readCompose(
-      inventory,
-      folder,
-      files,
-      folder === inventory.base ? '' : `${inventory.nameOf(folder).replace(/^\.\//u, '')}/`,
-    );
-  readKubernetes(inventory, sorted.objects, namespace);
+  const byReader = Map.groupBy(sorted.documents, ({ reader }) => reader);
+  for (const reader of READERS) reader.listAssets(inventory, byReader.get(reader) ?? [], namespace);
   // Read crontabs last, because their jobs refer to containers defined in the other files.
   for (const { file, text } of sorted.crontabs) readCrontab(inventory, file, text);
   for (const system of systems) addSystem(inventory, system);
-  if (sorted.objects.length > 0 && stored.every(({ objects }) => objects === undefined))
+  if (byReader.has(KUBERNETES_FILES) && stored.every(({ objects }) => objects === undefined))
     inventory.notes.add(
       `A snapshot stores the Secrets, certificates and images of a namespace, and matches its data with the backups. To take one, run: blackstart system add ${systems[0]?.definition.system ?? 'NAME'} --from kubernetes://CONTEXT/${shellWord(namespace ?? 'NAMESPACE')}`,
     );
@@ -171,8 +160,7 @@ function sortFile(file: string, sorted: SortedFiles, isNamed: boolean): string |
   const read = readDeploymentFile(file);
   if ('fault' in read) return read.fault;
   const { text } = read;
-  const isKustomization = /^kustomization\.ya?ml$/u.test(basename(file));
-  if (!isKustomization && !/^(?:services|include):|\bapiVersion"?:|"services":/mu.test(text)) {
+  if (!isKustomization(file) && !/^(?:services|include):|\bapiVersion"?:|"services":/mu.test(text)) {
     if (isCrontab(text)) sorted.crontabs.push({ file, text });
     else if (isNamed || /compose.*\.ya?ml$/u.test(basename(file)))
       return 'the file contains no services, Kubernetes objects or cron jobs';
@@ -181,14 +169,9 @@ function sortFile(file: string, sorted: SortedFiles, isNamed: boolean): string |
   const { documents, fault } = parseDocuments(text);
   if (/^\s*(?:- )?(?:name|image): "?\{\{/mu.test(text) || (fault !== null && text.includes('{{')))
     return 'the file is a template. Pass the rendered file, or the folder of its Helm chart';
-  const compose = documents.filter(
-    (value) =>
-      entriesAt(value, 'services').length > 0 || (valueAt(value, 'include') !== undefined && /\.ya?ml$/u.test(file)),
+  const selected = READERS.flatMap((reader) =>
+    reader.select(documents, file).map((value) => ({ file, value, reader })),
   );
-  const objects = documents
-    .flatMap((value) => (textAt(value, 'kind')?.endsWith('List') === true ? listAt(value, 'items') : [value]))
-    .filter((value) => isKustomization || textAt(value, 'kind') !== undefined);
-  sorted.compose.push(...compose.map((value) => ({ file, value })));
-  sorted.objects.push(...objects.map((value) => ({ file, value })));
-  return fault ?? (isNamed && compose.length + objects.length === 0 ? `the file is not ${KINDS}` : null);
+  sorted.documents.push(...selected);
+  return fault ?? (isNamed && selected.length === 0 ? `the file is not ${KINDS}` : null);
 }

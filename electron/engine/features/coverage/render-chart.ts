@@ -8,7 +8,7 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { runBlocking } from '../../base/tool/run-blocking.ts';
 import type { Inventory } from '../../snapshots/inventory/inventory.ts';
-import type { KubernetesObject } from './read-kubernetes.ts';
+import type { DeploymentDocument } from '../../platforms/platform.ts';
 
 export interface ChartOptions {
   env: Readonly<Record<string, string | undefined>>;
@@ -24,7 +24,7 @@ export const isChartFolder = (path: string): boolean => isFile(join(path, CHART_
 export const chartFolderOf = (path: string): string => (basename(path) === CHART_FILE ? dirname(path) : path);
 export const isValuesFile = (path: string): boolean => /values.*\.ya?ml$/iu.test(basename(path)) && isFile(path);
 
-export function renderChart(inventory: Inventory, folder: string, options: ChartOptions): KubernetesObject[] {
+export function renderChart(inventory: Inventory, folder: string, options: ChartOptions): DeploymentDocument[] {
   const { namespace, values, releases } = options;
   const unread = (why: string): [] => {
     inventory.unread.add(`${inventory.nameOf(join(folder, CHART_FILE))}: ${why}.`);

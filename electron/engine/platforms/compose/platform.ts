@@ -15,6 +15,7 @@ import { defaultFolder } from './read/read-local-project.ts';
 import { COMPOSE_VERBS, subjectOfProject } from './read/subject.ts';
 import { COMPOSE } from './rebuild/compose-platform.ts';
 import { serviceImages } from './rebuild/images.ts';
+import { COMPOSE_FILES } from './read/list-assets.ts';
 
 const hostAccess = (folder: SourceFolder, request: SourceRequest<ComposeSettings>): HostAccess | null =>
   request.settings.file === undefined ? accessTo(folder, request) : null;
@@ -28,6 +29,7 @@ export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
     inFile: discoverLocalProject,
   },
   planning: COMPOSE_PLANNING,
+  files: COMPOSE_FILES,
   hostAccess,
 
   openSource(folder, request) {

@@ -8,12 +8,14 @@ import { discoverNamespaces } from './read/discover-namespaces.ts';
 import { accessToCluster, kubernetesSource } from './read/kubernetes-source.ts';
 import { prepareReadOnlyRole } from './read/read-only-role.ts';
 import { KUBERNETES } from './rebuild/kubernetes-platform.ts';
+import { KUBERNETES_FILES } from './read/list-assets.ts';
 
 export const KUBERNETES_PLATFORM: Platform<KubernetesSettings, KubernetesNamespace> = {
   ...KUBERNETES,
   model: KUBERNETES_MODEL,
   discovery: { noun: 'namespace with workloads', inCluster: discoverNamespaces },
   planning: KUBERNETES_PLANNING,
+  files: KUBERNETES_FILES,
   hostAccess: () => null,
   openSource: (folder, request) => kubernetesSource(accessToCluster(folder, request), request.settings, folder.dataDir),
 

@@ -12,15 +12,13 @@ import { SOCKET_FOLDERS } from './database-bridge.ts';
 import { type IsolationSpec, requireProgram } from './isolation-spec.ts';
 import { TRY_ENGINE } from '../scripts/engine.ts';
 import { enterHost, type HostPlan, MissingPrerequisiteError, type ThrowawayHost } from '../throwaway-host.ts';
+import { engineOfFamily } from '../../databases/registry.ts';
+import { databaseFamily } from '../../snapshots/inventory/recognise.ts';
 
 const PREFIX = 'app';
 /** The containers' ids are unknown, so everyone in the host gets access. */
 const COPY_FILES = `tar -c -C / -- ".$0" | "$@" sh -c 'tar -x --no-same-owner -C / && chmod -R a+rwX,ug-s "$0"' "$0"`;
 const COPY_IMAGE = 'image=$1; shift; "$0" save --quiet -- "$image" | "$@" docker load --quiet';
-const SERVER_IMAGES = {
-  postgres: /(?:^|\/)(?:postgres(?:ql)?|postgis|pgvector|pgvecto-rs|timescaledb)(?::|@|$)/u,
-  mysql: /(?:^|\/)(?:mysql|mariadb|percona(?:-server)?)(?::|@|$)/u,
-};
 
 export class ComposeRuntime implements AppRuntime {
   readonly port: number | null;
@@ -38,7 +36,7 @@ export class ComposeRuntime implements AppRuntime {
     this.#spec = spec;
     this.#podman = requireProgram(spec, 'podman', 'podman');
     const all = readComposeServices(compose, new Map(Object.entries(spec.variables)));
-    this.names = all.flatMap(namesOf);
+    this.names = all.flatMap(({ hostNames }) => hostNames);
     this.#services = all.filter((service) => !this.#isReplaced(service));
     const front = spec.address === null ? undefined : this.#findFront();
     this.#front = front?.service;
@@ -47,12 +45,9 @@ export class ComposeRuntime implements AppRuntime {
 
   #isReplaced(service: ComposeService): boolean {
     const { replaced, postgres, mysql } = this.#spec;
-    const image = service.image ?? '';
-    if (namesOf(service).some((name) => replaced.includes(name))) return true;
-    return (
-      (postgres.length > 0 && SERVER_IMAGES.postgres.test(image)) ||
-      (mysql.length > 0 && SERVER_IMAGES.mysql.test(image))
-    );
+    if (service.hostNames.some((name) => replaced.includes(name))) return true;
+    const engine = engineOfFamily(databaseFamily(service.image ?? '', []));
+    return Object.entries({ postgres, mysql }).some(([id, restored]) => id === engine?.id && restored.length > 0);
   }
 
   #findFront(): { service: ComposeService; port: number } | undefined {
@@ -95,7 +90,7 @@ export class ComposeRuntime implements AppRuntime {
 
   async start(host: ThrowawayHost): Promise<{ ended: Promise<string> }> {
     this.#enter = enterHost(host);
-    const choices = this.#services.map((one) => `${namesOf(one).map(shellText).join('|')}) name=${one.name} ;;`);
+    const choices = this.#services.map((one) => `${one.hostNames.map(shellText).join('|')}) name=${one.name} ;;`);
     await writeInHost(
       host,
       LAUNCHER,
@@ -193,8 +188,4 @@ export class ComposeRuntime implements AppRuntime {
           hint: 'Check its output above.',
         });
   }
-}
-
-function namesOf({ name, containerName, hostname }: ComposeService): string[] {
-  return [name, containerName, hostname].filter((one) => one !== undefined);
 }

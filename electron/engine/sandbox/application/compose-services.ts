@@ -2,21 +2,14 @@
 import { hash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
-import { entriesAt, listAt, parseDocuments, textAt, valueAt } from '../../base/files/foreign-yaml.ts';
+import { entriesAt, parseDocuments, valueAt } from '../../base/files/foreign-yaml.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { readNamedFile } from '../../base/files/read-text-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import {
-  argumentsOf,
-  ComposeModel,
-  type ComposePart,
-  dependenciesOf,
-  lastList,
-  portsOf,
-  settingsOf,
-} from '../../snapshots/compose-file/compose-model.ts';
+import { ComposeModel } from '../../snapshots/compose-file/compose-model.ts';
 import { interpolate } from '../../snapshots/compose-file/variables.ts';
 import { MissingPrerequisiteError } from '../throwaway-host.ts';
+import { readServiceDefinitions, type ServiceDefinition } from '../../snapshots/compose-file/service-definition.ts';
 
 /** The supported fields, by the forms that they may have. */
 const FIELDS = {
@@ -28,7 +21,12 @@ const SUPPORTED = new Set(Object.values(FIELDS).flat());
 /** These fields have no effect on a single short-lived start. */
 const WITHOUT_EFFECT = /^(?:x-.*|restart|networks|links|labels|logging|build|deploy|pull_policy|stop_\w+|init|tty)$/u;
 
-export type ComposeService = ReturnType<typeof describeService>;
+export interface ComposeService extends Omit<ServiceDefinition, 'ports' | 'hostConfig'> {
+  /** Includes the ports that are only exposed, because all services share one network. */
+  ports: { port: number; published: number }[];
+  /** The fields that a rehearsal ignores. */
+  leftOut: string[];
+}
 
 /**
  * Excludes services that belong to a profile. Paths stay relative, because they refer to production.
@@ -61,9 +59,9 @@ export function readComposeServices(
     expand: (text) => interpolate(text, variables),
     read: () => null,
   });
-  return [...model.services]
-    .filter(([, parts]) => lastList(parts, 'profiles').length === 0)
-    .map(([name, parts]) => describeService(model, name, parts));
+  return readServiceDefinitions(model)
+    .filter(({ profiles }) => profiles.length === 0)
+    .map((definition) => forSandbox(definition, valueAt(value, 'services', definition.name)));
 }
 
 /** YAML reads `.inf` and `.nan` as numbers, and their text is then lost. */
@@ -90,36 +88,11 @@ function findInvalidField(document: unknown): string | undefined {
   return undefined;
 }
 
-/** Variables are expanded, except in `environment`, which also sees the restored `.env`. */
-function describeService(model: ComposeModel, name: string, parts: readonly ComposePart[]) {
-  const fields = parts[0]?.value;
-  const expand = (text: string): string => model.expand(text);
-  const test = valueAt(fields, 'healthcheck', 'test') ?? ['NONE'];
-  const inMemory = listAt(fields, 'volumes').filter((one) => textAt(one, 'type') === 'tmpfs');
+function forSandbox(definition: ServiceDefinition, fields: unknown): ComposeService {
+  const ports = [...definition.ports, ...definition.exposed.map((target) => ({ target, published: '' }))];
   return {
-    name,
-    image: model.last(parts, 'image'),
-    containerName: model.last(parts, 'container_name'),
-    hostname: model.last(parts, 'hostname'),
-    user: model.last(parts, 'user'),
-    workingDir: model.last(parts, 'working_dir'),
-    entrypoint: argumentsOf(parts, 'entrypoint')?.map(expand),
-    command: argumentsOf(parts, 'command')?.map(expand),
-    environment: [...settingsOf(parts, 'environment')],
-    envFiles: model.envFilesOf(parts),
-    mounts: [...model.mountsOf(parts)].map(([target, mount]) => ({
-      ...mount,
-      target,
-      isAnonymous: mount.source === '' && (mount.written.text === '' || expand(mount.written.text) === target),
-    })),
-    tmpfs: [...lastList(parts, 'tmpfs'), ...inMemory.flatMap((one) => textAt(one, 'target') ?? [])].map(expand),
-    ports: [...portsOf(parts), ...lastList(parts, 'expose').map((target) => ({ target, published: '' }))].map(
-      ({ target, published }) => ({ port: Number(expand(target)), published: Number(expand(published)) }),
-    ),
-    healthCheck: (typeof test === 'string' ? ['CMD-SHELL', test] : listAt(test)).map((word) =>
-      expand(textAt(word) ?? ''),
-    ),
-    dependencies: dependenciesOf(parts),
+    ...definition,
+    ports: ports.map(({ target, published }) => ({ port: Number(target), published: Number(published) })),
     leftOut: entriesAt(fields)
       .map(([field]) => field)
       .filter((field) => !SUPPORTED.has(field) && !WITHOUT_EFFECT.test(field)),

@@ -4,7 +4,7 @@ import type { Application, DisposableKind } from '../../applications/application
 import { baseNameOf, detectApplications } from '../../applications/detect.ts';
 import { isOn } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 
-interface Storage {
+export interface Storage {
   /** The name of the volume, or the path of the folder. */
   name: string;
   users: readonly { service: string; image: string; target: string; isReadOnly: boolean; isJob: boolean }[];

@@ -5,6 +5,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
+import type { Storage } from './disposable.ts';
 
 export interface Asset {
   kind: CoverKind;
@@ -17,6 +18,8 @@ export interface Asset {
   loss?: Loss;
   /** For a volume, the id of the database whose files it contains. */
   dataOf?: string | undefined;
+  /** Where workloads mount a volume. */
+  mounts?: Storage['users'];
   /** The asset's path inside a Velero backup. */
   veleroMember?: string | undefined;
   /** The Kubernetes object that it is or that defines it, with an id as in a snapshot. */
@@ -55,10 +58,11 @@ export class Inventory {
     this.#deployedAt = deployedAt.replace(/\/+$/u, '');
   }
 
-  /** Adds an asset and returns its id. If the asset already exists, the first definition wins. */
+  /** Adds an asset and returns its id. If the asset already exists, the first definition wins, but mounts add up. */
   add(asset: Asset, user?: string): string {
     const id = `${asset.kind}:${asset.name}`;
-    const known = this.assets.get(id) ?? { ...asset, id, usedBy: [] };
+    const known = this.assets.get(id) ?? { ...asset, id, usedBy: [], mounts: [] };
+    known.mounts = [...(known.mounts ?? []), ...(asset.mounts ?? [])];
     if (user !== undefined && !known.usedBy.includes(user)) known.usedBy.push(user);
     this.assets.set(id, known);
     return id;

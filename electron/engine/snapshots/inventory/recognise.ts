@@ -1,5 +1,5 @@
 /** Heuristics that classify an item by its names and values. They do not decide whether it is covered. */
-import { ENGINES, SERVER_ENGINES, engineOfFamily } from '../../databases/registry.ts';
+import { ENGINES, SERVER_ENGINES } from '../../databases/registry.ts';
 import { VARIABLE } from '../compose-file/variables.ts';
 import { baseNameOf } from '../../applications/detect.ts';
 
@@ -78,11 +78,6 @@ export function servedDatabase(
   const family = databaseFamily(image, own);
   const hasData = written.some(({ target }) => isDataFolder(family, target));
   return family === null || isDatabaseHelper(family, command, hasData) ? null : family;
-}
-
-/** Returns the database that an official image creates on its first start. */
-export function databaseNameIn(family: string | null, environment: ReadonlyMap<string, string>): string | undefined {
-  return engineOfFamily(family)?.server.expect({ environment, command: [] }).databases[0];
 }
 
 const PROXY_IMAGE =

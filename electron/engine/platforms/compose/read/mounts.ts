@@ -81,13 +81,15 @@ function writtenHomeFolder({ isExcluded }: MountContext, { kind, source, is_read
   return [gap('backups', 'unknown', text)];
 }
 
-function databaseUseOf(uses: readonly Use[]): Use | undefined {
-  return uses.find(({ service: { family, container, environment }, target }) => {
-    const variable = engineOfFamily(family)?.server.detect.dataVariable ?? '';
-    const folder = container?.Config.Env.get(variable) ?? environment.get(variable);
-    return isDataFolder(family, target) || (folder !== undefined && isInside(folder, target));
-  });
+/** Whether the service is a database server that keeps its files in the mount. */
+export function isDatabaseMount({ family, container, environment }: RoledService, target: string): boolean {
+  const variable = engineOfFamily(family)?.server.detect.dataVariable ?? '';
+  const folder = container?.Config.Env.get(variable) ?? environment.get(variable);
+  return isDataFolder(family, target) || (folder !== undefined && isInside(folder, target));
 }
+
+const databaseUseOf = (uses: readonly Use[]): Use | undefined =>
+  uses.find(({ service, target }) => isDatabaseMount(service, target));
 
 function dataItem(
   kind: 'volume' | 'folder',

@@ -29,7 +29,15 @@ export interface ProjectFiles extends ProjectLocation {
 /** Each round reads the files that the previous one refers to. */
 const MAX_ROUNDS = 8;
 
-export const bytesOf = (config: ConfigFiles, path: string): Uint8Array => config.get(path)?.content ?? new Uint8Array();
+/** What is needed to describe the services. */
+export type ParsedProject = Pick<ProjectFiles, 'project' | 'model' | 'variables'>;
+
+export interface FileContents {
+  get(path: string): { content: Uint8Array } | null;
+}
+
+export const bytesOf = (config: FileContents, path: string): Uint8Array =>
+  config.get(path)?.content ?? new Uint8Array();
 
 /** @param shell Variables that are known to have come from the shell. */
 export async function readProjectFiles(

@@ -18,7 +18,7 @@ import { assembleReading, type ComposeSettings, expectedServer, isExcludedBy } f
 import type { Image } from './inspect.ts';
 import { localFiles } from './local-files.ts';
 import { type ProjectFiles, readProjectFiles } from './project-files.ts';
-import { declaredService, imageNameOf, isBuilt, roleOf, selectProfiles, type Service } from './services.ts';
+import { declaredService, imageNameOf, roleOf, selectProfiles, type Service } from './services.ts';
 
 export interface LocalCopy {
   /** The main Compose file on this laptop. */
@@ -74,17 +74,16 @@ export async function readLocalProject(
     subnets: new Map(),
     engine_version: '',
     profiles,
-    gaps: services.flatMap((service) => [...missingImage(files, service, settings), ...unsetVariables(files, service)]),
+    gaps: services.flatMap((service) => [...missingImage(service, settings), ...unsetVariables(files, service)]),
   });
 }
 
 function missingImage(
-  { model }: ProjectFiles,
-  { name, image, imageName }: Service,
+  { name, image, imageName, definition }: Service,
   { engine = 'docker' }: ComposeSettings,
 ): SnapshotGap[] {
   if (image !== null) return [];
-  const command = isBuilt(model.services.get(name) ?? [])
+  const command = definition.isBuilt
     ? `${engine} compose build ${shellWord(name)}`
     : `${engine} pull ${shellWord(imageName)}`;
   return [

@@ -4,19 +4,24 @@ import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { Workload } from '../../../../contract/snapshot.ts';
 import { readServiceVariables } from '../../../snapshots/compose-file/env-files.ts';
 import { hasGeneratedName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
-import { type ComposePart, lastList, portsOf, settingsOf } from '../../../snapshots/compose-file/compose-model.ts';
-import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { entriesAt } from '../../../base/files/foreign-yaml.ts';
 import { databaseFamily, isProxy, servedDatabase } from '../../../snapshots/inventory/recognise.ts';
-import type { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
 import { type Container, type Image, isSameImageName } from './inspect.ts';
-import { bytesOf, type ProjectFiles } from './project-files.ts';
+import { bytesOf, type FileContents, type ParsedProject, type ProjectFiles } from './project-files.ts';
 import { isJob, type ServiceSigns } from '../../../snapshots/inventory/jobs.ts';
 import { isContacted, isInitialiser } from '../../../snapshots/compose-file/service-relations.ts';
+import {
+  readServiceDefinition,
+  readServiceDefinitions,
+  type ServiceDefinition,
+} from '../../../snapshots/compose-file/service-definition.ts';
 
 /** `path` is where the content is on the host, if that is known. */
 export type ServiceMount = Workload['mounts'][number] & { path: string | null };
 
 export interface Service extends Pick<Workload, 'name' | 'user' | 'ports' | 'privileges'> {
+  /** What the files say. A running container may differ. */
+  definition: ServiceDefinition;
   container: Container | null;
   imageName: string;
   /** Null if the engine does not have it. */
@@ -38,8 +43,8 @@ const sorted = <T>(items: readonly T[]): T[] =>
     .sort(([a], [b]) => compareCodeUnits(a, b))
     .map(([, item]) => item);
 
-export function imageNameOf({ model, project }: ProjectFiles, service: string): string {
-  return model.last(model.services.get(service) ?? [], 'image') ?? `${project}-${service}`;
+export function imageNameOf({ model, project }: ParsedProject, service: string): string {
+  return readServiceDefinition(model, service).image ?? `${project}-${service}`;
 }
 
 export function volumeKeys({ model, project }: ProjectFiles): Map<string, string> {
@@ -49,46 +54,39 @@ export function volumeKeys({ model, project }: ProjectFiles): Map<string, string
   );
 }
 
-export function declaredService(files: ProjectFiles, config: ConfigFiles, name: string, image: Image | null): Service {
+export function declaredService(
+  files: ParsedProject,
+  config: FileContents,
+  name: string,
+  image: Image | null,
+): Service {
   const { model, variables } = files;
-  const parts = model.services.get(name) ?? [];
-  const field = (key: string): string => model.last(parts, key) ?? '';
-  const all = (key: string): string[] =>
-    parts.flatMap(({ value }) =>
-      listAt(value, key).map((one) => model.expand(textAt(one) ?? textAt(one, 'source') ?? '')),
-    );
-  const command = ['entrypoint', 'command'].flatMap((key) => lastList(parts, key)).map((word) => model.expand(word));
+  const definition = readServiceDefinition(model, name);
+  const command = definition.writtenCommand;
   return {
     name,
+    definition,
     container: null,
     imageName: imageNameOf(files, name),
     image,
-    user: field('user'),
-    ports: sorted(portsOf(parts, (text) => model.expand(text)).flatMap(expandPort)).slice(0, MAX_PORTS),
-    mounts: [...model.mountsOf(parts)].map(([target, { source: written, isNamed, isReadOnly }]) => {
+    user: definition.user ?? '',
+    ports: sorted(definition.ports.flatMap(expandPort)).slice(0, MAX_PORTS),
+    mounts: definition.mounts.map(({ target, source: written, isNamed, isReadOnly }) => {
       const source = isNamed && hasGeneratedName(written) ? '' : written;
       const isBind = !isNamed && source !== '';
       const path = isBind ? source : (model.deviceOf(source) ?? null);
       return { kind: isBind ? 'bind' : 'volume', source, target: normalise(target), is_read_only: isReadOnly, path };
     }),
-    privileges: privilegesOf({
-      Privileged: field('privileged') === 'true',
-      CapAdd: all('cap_add'),
-      SecurityOpt: all('security_opt'),
-      NetworkMode: field('network_mode'),
-      PidMode: field('pid'),
-      IpcMode: field('ipc'),
-      Devices: all('devices').map((device) => ({ PathOnHost: device.split(':')[0] ?? '' })),
-    }),
+    privileges: privilegesOf(definition.hostConfig),
     command,
     ownCommand: command,
     relations: { isInitialiser: isInitialiser(model, name), isContacted: isContacted(model, name) },
     environment: new Map([
       ...readServiceVariables(
-        model.envFilesOf(parts).map(({ path, isRaw }) => ({ bytes: bytesOf(config, path), isRaw })),
+        definition.envFiles.map(({ path, isRaw }) => ({ bytes: bytesOf(config, path), isRaw })),
         variables,
       ),
-      ...[...settingsOf(parts, 'environment')].map(([key, { text }]) => [key, model.expand(text)] as const),
+      ...[...definition.environment].map(([key, { text }]) => [key, model.expand(text)] as const),
     ]),
   };
 }
@@ -142,7 +140,7 @@ export function runningService(files: ProjectFiles, declared: Service, container
 const normalise = (path: string): string => posix.resolve('/', path);
 
 /** A range on both sides maps each port. A range only on the host's side lets the engine choose, like no port. */
-function expandPort(port: ReturnType<typeof portsOf>[number]): Workload['ports'] {
+function expandPort(port: ServiceDefinition['ports'][number]): Workload['ports'] {
   const [[from = 0, to = from] = [], [inner = 0, innerEnd = inner] = []] = [port.published, port.target].map((text) =>
     text.split('-').map((number) => (/^\d{1,5}$/u.test(number) ? Number(number) : 0)),
   );
@@ -200,12 +198,9 @@ export function roleOf(service: Service, all: readonly Service[]): ServiceRole {
   return { role: isProxy(image) || /^(?:reverse[_-]?)?proxy$/u.test(name) ? 'proxy' : 'application', family: null };
 }
 
-const profilesOf = (parts: readonly ComposePart[]): string[] =>
-  parts.flatMap(({ value }) => listAt(value, 'profiles').flatMap((one) => textAt(one) ?? []));
-
 /** Returns the profiles that start the given services and as few others as possible, and the services that they start. */
 export function selectProfiles({ model, variables }: ProjectFiles, deployed: readonly string[] | null) {
-  const services = [...model.services].map(([name, parts]) => ({ name, profiles: profilesOf(parts) }));
+  const services = readServiceDefinitions(model);
   const chosen = new Set(deployed === null ? (variables.get('COMPOSE_PROFILES') ?? '').split(',').filter(Boolean) : []);
   const extra = (profile: string): number =>
     services.filter(({ name, profiles }) => profiles.includes(profile) && deployed?.includes(name) !== true).length;
@@ -219,6 +214,3 @@ export function selectProfiles({ model, variables }: ProjectFiles, deployed: rea
     profiles.length === 0 || (deployed?.includes(name) ?? profiles.some((one) => chosen.has(one)));
   return { profiles: [...chosen].sort(), active: services.filter(isActive).map(({ name }) => name) };
 }
-
-export const isBuilt = (parts: readonly ComposePart[]): boolean =>
-  parts.some(({ value }) => valueAt(value, 'build') !== undefined);

@@ -7,7 +7,8 @@ import { gap } from '../../../snapshots/sources/gaps.ts';
 import { type HostFiles, isInside } from '../../../snapshots/sources/host-files.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import type { RoledService } from './mounts.ts';
-import type { ProjectFiles } from './project-files.ts';
+import type { ParsedProject } from './project-files.ts';
+import { readServiceDefinitions } from '../../../snapshots/compose-file/service-definition.ts';
 
 const SCRATCH =
   /^\/(?:tmp|run|dev|etc|usr\/(?:lib|share)|var\/(?:tmp|run|log|cache|lib\/(?:apt|dpkg|rpm)))\/|\/(?:\.?cache|tmp|sessions?|logs?|node_modules|__pycache__|\.local|\.npm)\//u;
@@ -53,21 +54,36 @@ async function addedPaths(host: ProductionHost, id: string): Promise<string[]> {
   return [...stdout.toString().matchAll(/^[AC] (\/.*)$/gmu)].map(([, path = '']) => path);
 }
 
-/** The host's name is never shown, because an unusual password can end up in it. */
+export interface OutsideConnection {
+  service: string;
+  variable: string;
+  family: string;
+  /** It must never be shown, because an unusual password can end up in it. */
+  host: string;
+}
+
 export function findOutsideDatabases(
-  { model }: ProjectFiles,
+  project: ParsedProject,
   services: readonly RoledService[],
   isExcluded: (id: string) => boolean,
 ): SnapshotGap[] {
+  return listOutsideConnections(project, services)
+    .filter(({ variable }) => !isExcluded(`database:${variable}`))
+    .map(({ service, variable }) => {
+      const text = `The variable ${variable} of ${service} points to a database outside the project, which was not read. Add it as a system of its own, then add "database:${variable}" to "snapshot.exclude".`;
+      return gap('backups', 'unknown', text);
+    });
+}
+
+export function listOutsideConnections(
+  { model }: ParsedProject,
+  services: readonly RoledService[],
+): OutsideConnection[] {
   // A cache in the project does not explain a connection to a database on the host.
   const hasServer = (wanted: string): boolean =>
     services.some(({ family }) => (wanted === '' ? family !== null && family !== 'Redis' : family === wanted));
   const inside = [
-    ...[...model.services].flatMap(([name, parts]) => [
-      name,
-      model.last(parts, 'container_name'),
-      model.last(parts, 'hostname'),
-    ]),
+    ...readServiceDefinitions(model).flatMap(({ hostNames }) => hostNames),
     ...services.flatMap(({ container }) => [
       container?.Name.replace(/^\//u, ''),
       ...Object.values(container?.NetworkSettings.Networks ?? {}).flatMap(({ Aliases }) => Aliases),
@@ -78,12 +94,11 @@ export function findOutsideDatabases(
     .flatMap(({ name, environment }) =>
       [...environment].flatMap(([key, value]) => {
         const named = databaseNamedBy(key, value);
-        if (named === null || isExcluded(`database:${key}`)) return [];
+        if (named === null) return [];
         const host = named.host.replace(/^(?:localhost:)?\/.*/u, '');
         if (inside.includes(host) || (['localhost', '127.0.0.1', ''].includes(host) && hasServer(named.family)))
           return [];
-        const text = `The variable ${key} of ${name} points to a database outside the project, which was not read. Add it as a system of its own, then add "database:${key}" to "snapshot.exclude".`;
-        return [gap('backups', 'unknown', text)];
+        return { ...named, service: name, variable: key };
       }),
     );
 }

@@ -7,8 +7,9 @@ import { attempt, parseJson } from '../../../base/platform/attempt.ts';
 import { HelmRecord } from '../../../snapshots/store/kubernetes-files.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { LiveObject } from './kubectl.ts';
-import { containersOf, dataOf, isKind, templateOf } from './live-objects.ts';
+import { dataOf, isKind } from './live-objects.ts';
 import { isNestedTooDeeply } from '../../../base/files/nesting.ts';
+import { containersOf } from '../pod-spec.ts';
 
 export interface LiveRelease {
   summary: HelmRelease;
@@ -52,7 +53,7 @@ function describe(record: HelmRecord, namespace: string): LiveRelease & { gaps: 
     },
     record,
     images: [...ofHooks, ...rendered.filter((one) => textAt(one, 'kind') === 'Job')]
-      .flatMap((one) => containersOf(templateOf(one)))
+      .flatMap(containersOf)
       .flatMap((container) => textAt(container, 'image') ?? []),
     gaps: isElsewhere ? [gap('config', 'warn', elsewhere)] : [],
   };

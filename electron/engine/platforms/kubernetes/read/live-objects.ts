@@ -16,29 +16,20 @@ export const textsAt = (value: unknown, ...path: string[]): string[] =>
 export const controllerOf = ({ metadata }: LiveObject): string | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid;
 
-/** Returns the pod template of any kind that has one, such as an Argo Rollout. A pod is its own template. */
-export function templateOf(object: unknown): unknown {
-  const templates = [valueAt(object, 'spec', 'template'), valueAt(object, 'spec', 'jobTemplate', 'spec', 'template')];
-  return [...templates, ...(textAt(object, 'kind') === 'Pod' ? [object] : [])].find((template) =>
-    listAt(template, 'spec', 'containers').some((container) => textAt(container, 'image') !== undefined),
-  );
-}
-
-export const containersOf = (template: unknown): unknown[] => [
-  ...listAt(template, 'spec', 'containers'),
-  ...listAt(template, 'spec', 'initContainers'),
-];
-
 export function selects(service: LiveObject, template: unknown): boolean {
   const selector = entriesAt(service, 'spec', 'selector');
   return selector.length > 0 && selector.every(([key, value]) => textAt(template, 'metadata', 'labels', key) === value);
 }
 
-/** Returns the entries of a Secret or a ConfigMap. */
+/** Returns the entries of a Secret or a ConfigMap. Only a manifest has `stringData`. */
 export function dataOf(object: LiveObject): [key: string, value: Buffer][] {
   const decode = (field: string, encoding: BufferEncoding): [string, Buffer][] =>
     entriesAt(object, field).map(([key, value]) => [key, Buffer.from(textAt(value) ?? '', encoding)]);
-  return [...decode('data', object.kind === 'Secret' ? 'base64' : 'utf8'), ...decode('binaryData', 'base64')];
+  return [
+    ...decode('data', object.kind === 'Secret' ? 'base64' : 'utf8'),
+    ...decode('binaryData', 'base64'),
+    ...decode('stringData', 'utf8'),
+  ];
 }
 
 /** Some operators mark what they create only with labels, so that it outlives their own object. */

@@ -4,7 +4,8 @@ import type { Workload } from '../../../../contract/snapshot.ts';
 import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { objectPath } from '../../../snapshots/store/kubernetes-files.ts';
 import type { LiveObject } from './kubectl.ts';
-import { dataOf, isKind, type LiveObjects, templateOf, textsAt } from './live-objects.ts';
+import { dataOf, isKind, type LiveObjects, textsAt } from './live-objects.ts';
+import { volumesOf } from '../pod-spec.ts';
 
 export interface Container {
   name: string;
@@ -12,7 +13,11 @@ export interface Container {
   command: string[];
   /** A variable NAME_FILE that points to a mounted entry appears as NAME, with the entry's value. */
   environment: Map<string, string>;
+  /** The variables whose values are written in the object itself. */
+  literals: Map<string, string>;
   mounts: Workload['mounts'];
+  /** Every mount by the name of the pod's volume, even if its claim does not exist. */
+  volumeMounts: { volume: string; target: string; isReadOnly: boolean; isSubPath: boolean }[];
   /** The mounted entries of Secrets and ConfigMaps, keyed by their path in the container. */
   files: Map<string, string>;
   /** The ids of the Secrets and ConfigMaps without which it does not start. */
@@ -20,8 +25,6 @@ export interface Container {
 }
 
 const MAX_VALUE_LENGTH = 128 * 1024;
-
-export const volumesOf = (object: LiveObject): unknown[] => listAt(templateOf(object), 'spec', 'volumes');
 
 /** A StatefulSet names its claims TEMPLATE-NAME-ORDINAL. */
 function claimsOf(workload: LiveObject, volume: string, live: LiveObjects): string[] {
@@ -49,7 +52,9 @@ export function readContainer(workload: LiveObject, spec: unknown, live: LiveObj
     image: textAt(spec, 'image') ?? '',
     command: [...textsAt(spec, 'command'), ...textsAt(spec, 'args')],
     environment: new Map(),
+    literals: new Map(),
     mounts: [],
+    volumeMounts: [],
     files: new Map(),
     required: [],
   };
@@ -67,7 +72,7 @@ export function readContainer(workload: LiveObject, spec: unknown, live: LiveObj
 type EntriesOf = (reference: ReturnType<typeof referenceIn>) => ReadonlyMap<string, string>;
 
 function addMount(
-  { mounts, files }: Container,
+  { mounts, volumeMounts, files }: Container,
   mount: unknown,
   workload: LiveObject,
   live: LiveObjects,
@@ -78,6 +83,7 @@ function addMount(
   if (name.startsWith('kube-api-access-')) return;
   const volume = volumesOf(workload).find((one) => textAt(one, 'name') === name);
   const isReadOnly = [mount, valueAt(volume, 'persistentVolumeClaim')].some((one) => valueAt(one, 'readOnly') === true);
+  volumeMounts.push({ volume: name, target, isReadOnly, isSubPath: subPath !== undefined });
   for (const source of [...textsAt(volume, 'persistentVolumeClaim', 'claimName'), ...claimsOf(workload, name, live)])
     mounts.push({ kind: 'volume', source, target, is_read_only: isReadOnly });
   for (const source of textsAt(volume, 'hostPath', 'path'))
@@ -98,15 +104,17 @@ function addMount(
   }
 }
 
-function addVariables({ environment, files }: Container, spec: unknown, entriesOf: EntriesOf): void {
+function addVariables({ environment, literals, files }: Container, spec: unknown, entriesOf: EntriesOf): void {
   for (const source of listAt(spec, 'envFrom'))
     for (const [key, value] of entriesOf(referenceIn(source, ['secretRef', 'configMapRef'])))
       environment.set(`${textAt(source, 'prefix') ?? ''}${key}`, value);
   for (const variable of listAt(spec, 'env')) {
+    const name = textAt(variable, 'name') ?? '';
+    const literal = textAt(variable, 'value');
+    if (literal !== undefined) literals.set(name, literal);
     const reference = referenceIn(valueAt(variable, 'valueFrom'), ['secretKeyRef', 'configMapKeyRef']);
-    const value =
-      entriesOf(reference).get(textAt(reference?.spec, 'key') ?? '') ?? expand(textAt(variable, 'value'), environment);
-    if (value !== undefined) environment.set(textAt(variable, 'name') ?? '', value);
+    const value = entriesOf(reference).get(textAt(reference?.spec, 'key') ?? '') ?? expand(literal, environment);
+    if (value !== undefined) environment.set(name, value);
   }
   for (const [name, path] of new Map(environment)) {
     const text = /_FILE$/iu.test(name) ? files.get(path) : undefined;

@@ -4,7 +4,8 @@ import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { groupOf } from '../../../snapshots/store/kubernetes-files.ts';
 import type { LiveObject } from './kubectl.ts';
 import type { Resource } from './list-namespace.ts';
-import { idOf, isCustom, isKind, templateOf, textsAt } from './live-objects.ts';
+import { idOf, isCustom, isKind, textsAt } from './live-objects.ts';
+import { definesPods, podSpecOf } from '../pod-spec.ts';
 
 export const distinct = (texts: readonly string[]): string[] => [...new Set(texts)].filter(Boolean).sort();
 
@@ -12,7 +13,7 @@ const annotation = ({ metadata }: LiveObject, name: string): string[] => [metada
 
 function outsideObjectsOf(object: LiveObject): string[] {
   const spec = object['spec'];
-  const pod = valueAt(templateOf(object), 'spec');
+  const pod = definesPods(object) ? podSpecOf(object) : {};
   const ids = (type: string, names: readonly string[]): string[] => names.map((name) => `${type}/${name}`);
   const nameIf = (kind: string, field: string): string[] =>
     textAt(spec, field, 'kind') === kind ? textsAt(spec, field, 'name') : [];

@@ -4,10 +4,11 @@ import { listAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { parseImageName } from '../../../snapshots/store/image-name.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { LiveObject } from './kubectl.ts';
-import { containersOf, type LiveObjects } from './live-objects.ts';
+import type { LiveObjects } from './live-objects.ts';
 import type { Container } from './pod-settings.ts';
 import type { WantedImage } from './registry-images.ts';
 import type { LiveWorkload } from './workloads.ts';
+import { containersOf } from '../pod-spec.ts';
 
 export interface RunningImages {
   wanted: WantedImage[];

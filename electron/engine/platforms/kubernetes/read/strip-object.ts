@@ -3,7 +3,8 @@ import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-
 import { isRecord } from '../../../base/files/plain-data.ts';
 import type { KubernetesObject } from '../../../snapshots/store/kubernetes-files.ts';
 import type { LiveObject } from './kubectl.ts';
-import { controllerOf, isCustom, type LiveObjects, templateOf } from './live-objects.ts';
+import { controllerOf, isCustom, type LiveObjects } from './live-objects.ts';
+import { definesPods, podTemplateOf } from '../pod-spec.ts';
 
 /** Labels and annotations that controllers and kubectl write. The last applied configuration can repeat secrets. */
 const RUNTIME_KEY = new RegExp(
@@ -94,7 +95,7 @@ export function stripObject(original: LiveObject, live: LiveObjects): Kubernetes
   const copy: KubernetesObject = { ...body, metadata: { name, labels, annotations } };
   remove(copy, 'status');
   stripMetadata(copy.metadata);
-  stripMetadata(valueAt(templateOf(copy), 'metadata'));
+  if (definesPods(copy)) stripMetadata(valueAt(podTemplateOf(copy), 'metadata'));
   if (!isCustom(original)) BY_KIND[copy.kind]?.(copy, original);
   resetReplicas(copy, live);
   return copy;

@@ -8,8 +8,8 @@ import { isInside } from '../../../snapshots/sources/host-files.ts';
 import { engineOfFamily } from '../../../databases/registry.ts';
 import { isReplica } from './databases.ts';
 import type { LiveObject } from './kubectl.ts';
-import { volumesOf } from './pod-settings.ts';
 import type { LiveWorkload } from './workloads.ts';
+import { volumesOf } from '../pod-spec.ts';
 
 const NODE_FILES =
   /^\/(?:dev|proc|sys|run|etc|lib|usr|tmp|var\/(?:run|log|lib\/(?:docker|kubelet|containerd)))(?:\/|$)/u;

@@ -3,10 +3,11 @@ import type { Workload } from '../../../../contract/snapshot.ts';
 import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { databaseFamily, familyOf, isProxy, servedDatabase } from '../../../snapshots/inventory/recognise.ts';
 import type { LiveObject } from './kubectl.ts';
-import { containersOf, idOf, isKind, type LiveObjects, selects, templateOf, textsAt } from './live-objects.ts';
+import { idOf, isKind, type LiveObjects, selects, textsAt } from './live-objects.ts';
 import { type Container, readContainer } from './pod-settings.ts';
 import { isSchedule } from './select-objects.ts';
 import { isJob } from '../../../snapshots/inventory/jobs.ts';
+import { containersOf, definesPods, mainContainersOf, podTemplateOf } from '../pod-spec.ts';
 
 export interface LiveWorkload {
   id: string;
@@ -21,18 +22,20 @@ export interface LiveWorkload {
 }
 
 /** Returns the family of the database that the container serves. */
-export function familyServedBy({ image, command, mounts }: Container): string | null {
-  const written = mounts.filter(({ is_read_only }) => !is_read_only).map(({ target }) => ({ target, isShared: false }));
+export function familyServedBy({ image, command, volumeMounts }: Container): string | null {
+  const written = volumeMounts
+    .filter(({ isReadOnly }) => !isReadOnly)
+    .map(({ target }) => ({ target, isShared: false }));
   return servedDatabase(image, command, written);
 }
 
 export function readWorkload(object: LiveObject, live: LiveObjects): LiveWorkload | null {
   const id = idOf(object);
-  const template = templateOf(object);
-  if (template === undefined)
+  const template = podTemplateOf(object);
+  if (!definesPods(object))
     return isSchedule(object) ? { id, object, role: 'job', family: null, containers: [], services: [] } : null;
   const all = containersOf(template).map((spec) => readContainer(object, spec, live));
-  const running = all.slice(0, listAt(template, 'spec', 'containers').length);
+  const running = all.slice(0, mainContainersOf(object).length);
   const services = live.ofKind('Service').filter((service) => selects(service, template));
   const isBatch =
     isKind(object, 'CronJob', 'Job') || (textAt(template, 'spec', 'restartPolicy') ?? 'Always') !== 'Always';
@@ -80,7 +83,7 @@ function portsOf({ object, services }: LiveWorkload): Workload['ports'] {
         return port > 0 ? { address: '', port, protocol, inner_port: Number(textAt(one, inner)) || port } : [];
       });
   return [
-    ...portsIn(containersOf(templateOf(object)), 'hostPort', 'containerPort'),
+    ...portsIn(containersOf(object), 'hostPort', 'containerPort'),
     ...portsIn(
       balanced.map((service) => service['spec']),
       'port',
@@ -99,7 +102,7 @@ export function describeWorkload(
   digestOf: (container: Container) => string | null,
 ): Workload {
   const { id, role, containers } = workload;
-  const template = templateOf(stored);
+  const template = podTemplateOf(stored);
   const [main] = containers;
   const used = containers.flatMap((container) => {
     const digest = digestOf(container);

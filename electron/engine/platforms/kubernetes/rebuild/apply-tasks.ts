@@ -12,12 +12,13 @@ import { withoutDns } from './external-dns.ts';
 import { findLaterRevisions, releaseSecrets } from './helm-records.ts';
 import { isStoredImage, nameInCluster } from './images.ts';
 import { keepReplacedObjects } from './kept-objects.ts';
-import { type Fields, fieldsAt, idOf, nameOf, podTemplateOf, statusesOf } from './objects.ts';
+import { type Fields, fieldsAt, idOf, nameOf, statusesOf } from './objects.ts';
 import { prepareOperatorDatabases } from './operator-databases.ts';
 import { asStopped, heldSecrets, withoutAcme } from './paused.ts';
 import { inPhase, LOGIN_SECRET, type PlannedObject, planObjects, pullsWithLogin } from './planned-objects.ts';
 import { POD_SIZES, withResources } from './pod-resources.ts';
 import { podsOf, waitForPods, waitUntilGone } from './wait-for-pods.ts';
+import { podTemplateOf } from '../pod-spec.ts';
 
 const asResult = (problem: string | null): TaskResult => (problem === null ? {} : { problem });
 

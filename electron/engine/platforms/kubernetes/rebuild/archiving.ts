@@ -7,8 +7,9 @@ import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import type { Archiving } from '../../../databases/server-engine.ts';
-import { type Fields, fieldsAt, podSpecOf, podTemplateOf, recordsAt, withTexts } from './objects.ts';
+import { type Fields, fieldsAt, recordsAt, withTexts } from './objects.ts';
 import type { PlannedObject } from './planned-objects.ts';
+import { mainContainersOf, podSpecOf, podTemplateOf } from '../pod-spec.ts';
 
 const BACKUP_SIDECAR = /backrest|wal-?[ge]\b|barman|backup|litestream|restic|kopia|borg/iu;
 const ARCHIVING_ON = /(archive[_-]mode(?:\s*=\s*|\s+(?:to\s+)?)['"]?)(?:on|always|true|yes|1)\b/giu;
@@ -23,9 +24,7 @@ export interface QuietDatabase {
 
 function mainContainerOf({ snapshot }: TaskContext, id: string, content: Fields): Fields | undefined {
   const others = snapshot().workloads.find(({ name }) => name === id)?.other_images ?? [];
-  return recordsAt(podSpecOf(content), 'containers').find(
-    ({ name }) => !others.some(({ container }) => container === name),
-  );
+  return mainContainersOf(content).find(({ name }) => !others.some(({ container }) => container === name));
 }
 
 /** Returns the container's `args` with archiving off, or null if a wrapper starts the server. The last setting wins. */

@@ -8,9 +8,10 @@ import { admit, describeRefusal, listLeavingPods, readLimits } from './admission
 import { claimPodVariants } from './claim-pod-spec.ts';
 import type { Cluster } from './cluster.ts';
 import { findClaimImage, listClaims } from './images.ts';
-import { type Fields, idOf, podSpecOf, removeFields } from './objects.ts';
+import { type Fields, idOf, removeFields } from './objects.ts';
 import type { NamespaceLimits } from './pod-resources.ts';
 import { testPod } from './test-pulls.ts';
+import { podSpecOf } from '../pod-spec.ts';
 
 /** @param stored The snapshot's objects. Null without its key, and then the pods for the claims are not known. */
 export async function checkAdmission(

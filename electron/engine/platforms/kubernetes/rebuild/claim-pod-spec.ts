@@ -2,9 +2,10 @@
 import { textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { CLAIM_CONTAINER, claimPodName } from '../../../runbooks/system-file/targets/claim.ts';
 import { TEMPORARY_LABEL } from '../../../runbooks/system-file/rebuild/cluster-access.ts';
-import { type Fields, hasEnded, nameOf, podSpecOf, recordsAt, removeFields, RESTRICTED } from './objects.ts';
+import { type Fields, hasEnded, nameOf, recordsAt, removeFields, RESTRICTED } from './objects.ts';
 import { NO_NODE } from './paused.ts';
 import { type NamespaceLimits, POD_SIZES, withResources } from './pod-resources.ts';
+import { podSpecOf, volumesOf } from '../pod-spec.ts';
 
 /** The pod of an aborted run frees its claim by itself after this time. */
 const LIFETIME_SECONDS = 48 * 3600;
@@ -13,9 +14,7 @@ const LIFETIME_SECONDS = 48 * 3600;
 function claimsBeside(workload: Fields, claim: string): string[] {
   const suffix = `-${nameOf(workload)}-${/\d*$/u.exec(claim)?.[0]}`;
   const all = [
-    ...recordsAt(podSpecOf(workload), 'volumes').flatMap(
-      (volume) => textAt(volume, 'persistentVolumeClaim', 'claimName') ?? [],
-    ),
+    ...volumesOf(workload).flatMap((volume) => textAt(volume, 'persistentVolumeClaim', 'claimName') ?? []),
     ...recordsAt(workload, 'spec', 'volumeClaimTemplates').map((template) => `${nameOf(template)}${suffix}`),
   ];
   return all.includes(claim) ? all : [];

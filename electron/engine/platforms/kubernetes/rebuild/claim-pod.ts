@@ -11,8 +11,9 @@ import { type Admission, admit, describeRefusal, listLeavingPods, readLimits, ty
 import { claimPodVariants, findClaim } from './claim-pod-spec.ts';
 import { Cluster } from './cluster.ts';
 import { findClaimImage, nameInCluster, NO_TOOL_IMAGE } from './images.ts';
-import { asInput, containersOf, type Fields } from './objects.ts';
+import { asInput, type Fields } from './objects.ts';
 import { waitForPods } from './wait-for-pods.ts';
+import { containersOf } from '../pod-spec.ts';
 
 const KINDS = ['persistentvolumeclaims,pods,deployments,statefulsets,daemonsets,cronjobs'];
 /** A stopped workload's pods count against the quota until they have terminated. */

@@ -3,7 +3,8 @@ import { type ClassChoice, NO_CLASS, type RebuildFinding } from '../../../../con
 import { entriesAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { parsePairs } from '../../../rebuild/addresses.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
-import { type Fields, fieldsAt, nameOf, podSpecOf, recordsAt } from './objects.ts';
+import { type Fields, fieldsAt, nameOf, recordsAt } from './objects.ts';
+import { volumesOf } from '../pod-spec.ts';
 
 /** The predecessor of `ingressClassName`. */
 export const INGRESS_CLASS = 'kubernetes.io/ingress.class';
@@ -14,9 +15,7 @@ export const ingressClassOf = (ingress: Fields): string =>
 /** Returns the `spec` of a claim, or of each claim that a workload creates. */
 export function claimSpecsOf(object: Fields): Fields[] {
   if (object['kind'] === 'PersistentVolumeClaim') return [fieldsAt(object, 'spec')];
-  const ephemeral = recordsAt(podSpecOf(object), 'volumes').flatMap((one) =>
-    recordsAt(one, 'ephemeral', 'volumeClaimTemplate'),
-  );
+  const ephemeral = volumesOf(object).flatMap((one) => recordsAt(one, 'ephemeral', 'volumeClaimTemplate'));
   return [...recordsAt(object, 'spec', 'volumeClaimTemplates'), ...ephemeral].map((one) => fieldsAt(one, 'spec'));
 }
 

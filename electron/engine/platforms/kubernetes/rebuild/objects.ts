@@ -1,5 +1,5 @@
 /** Reads and edits Kubernetes objects. They are untrusted, so no field is assumed to exist. */
-import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
+import { listAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import type { ToolInput } from '../../../base/tool/tool.ts';
 import { objectIdOf } from '../../../snapshots/store/kubernetes-files.ts';
@@ -24,18 +24,6 @@ export const nameOf = (object: unknown): string => textAt(object, 'metadata', 'n
 
 export const idOf = (object: unknown): string =>
   objectIdOf(textAt(object, 'apiVersion') ?? '', textAt(object, 'kind') ?? '', nameOf(object));
-
-/** Returns the part that has a pod's `metadata` and `spec`, or null if the object starts no pods. */
-export function podTemplateOf(object: Fields): Fields | null {
-  const paths = [[], ['spec', 'template'], ['spec', 'jobTemplate', 'spec', 'template']];
-  const templates = paths.map((path) => valueAt(object, ...path)).filter(isRecord);
-  return templates.find((one) => Array.isArray(valueAt(one, 'spec', 'containers'))) ?? null;
-}
-
-export const podSpecOf = (object: Fields): Fields => fieldsAt(podTemplateOf(object) ?? {}, 'spec');
-
-export const containersOf = (object: Fields): Fields[] =>
-  ['initContainers', 'containers'].flatMap((field) => recordsAt(podSpecOf(object), field));
 
 export const replicasOf = (object: Fields): number => Number(textAt(object, 'spec', 'replicas') ?? 1);
 

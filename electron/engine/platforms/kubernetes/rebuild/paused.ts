@@ -12,8 +12,9 @@ import type { TaskContext } from '../../../rebuild/task.ts';
 import type { QuietDatabase } from './archiving.ts';
 import { Cluster } from './cluster.ts';
 import { releaseDns } from './external-dns.ts';
-import { type Fields, fieldsAt, listOf, podSpecOf, removeFields, replicasOf } from './objects.ts';
+import { type Fields, fieldsAt, listOf, removeFields, replicasOf } from './objects.ts';
 import { inPhase, type PlannedObject } from './planned-objects.ts';
+import { podSpecOf } from '../pod-spec.ts';
 
 /** No node has this label, so a DaemonSet that selects it has no pods. */
 export const NO_NODE = 'blackstart/paused';

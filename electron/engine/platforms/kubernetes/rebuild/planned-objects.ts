@@ -17,18 +17,9 @@ import { claimSpecsOf, INGRESS_CLASS, ingressClassOf } from './classes.ts';
 import { Cluster, findResource, namespaceOf } from './cluster.ts';
 import { databasePodAddresses, withoutRequiredTls } from './database-pods.ts';
 import { imageIdOf, nameInCluster } from './images.ts';
-import {
-  containersOf,
-  type Fields,
-  fieldsAt,
-  idOf,
-  podSpecOf,
-  podTemplateOf,
-  recordsAt,
-  removeFields,
-  withTexts,
-} from './objects.ts';
+import { type Fields, fieldsAt, idOf, recordsAt, removeFields, withTexts } from './objects.ts';
 import { type Entry, isWorkloadKind, type Phase, phaseOf } from './phases.ts';
+import { containersOf, podSpecOf, podTemplateOf, volumesOf } from '../pod-spec.ts';
 
 export interface PlannedObject extends Entry {
   phase: Phase;
@@ -186,7 +177,7 @@ function adaptStorage({ content }: PlannedObject, context: TaskContext): void {
   }
   if (context.isLive) return;
   // The node mounts such a volume, so no NetworkPolicy keeps the pod from production's storage.
-  for (const volume of recordsAt(podSpecOf(content), 'volumes')) {
+  for (const volume of volumesOf(content)) {
     const type = outsideTypeOf(volume);
     // The sandbox's Pod Security Standard refuses a hostPath.
     if (type === undefined || type === 'hostPath') continue;

@@ -1,6 +1,7 @@
 /** Chooses the requests and limits of a temporary pod, so that they fit the LimitRanges and quotas of its namespace. */
 import { entriesAt, listAt, textAt } from '../../../base/files/foreign-yaml.ts';
-import { type Fields, podSpecOf, recordsAt } from './objects.ts';
+import { type Fields, recordsAt } from './objects.ts';
+import { podSpecOf } from '../pod-spec.ts';
 
 export interface NamespaceLimits {
   /** Kinds other than LimitRange and ResourceQuota are ignored. */

@@ -10,10 +10,11 @@ import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';
 import { Cluster } from './cluster.ts';
 import { registryOf, samplesOf } from './images.ts';
-import { describePod, type Fields, nameOf, podSpecOf, recordsAt, RESTRICTED, statusesOf } from './objects.ts';
+import { describePod, type Fields, nameOf, recordsAt, RESTRICTED, statusesOf } from './objects.ts';
 import { inPhase, LOGIN_SECRET, planObjects } from './planned-objects.ts';
 import { type NamespaceLimits, POD_SIZES, withResources } from './pod-resources.ts';
 import { findLogin, ownTag, repositoryOf } from './registry.ts';
+import { podSpecOf } from '../pod-spec.ts';
 
 const PULL_SECONDS = 600;
 const PULL_ERRORS = /^(?:ErrImage|ImagePullBackOff|InvalidImageName|RegistryUnavailable|SignatureValidation)/u;

@@ -10,11 +10,11 @@ import {
   idOf,
   isPodOf,
   nameOf,
-  podTemplateOf,
   recordsAt,
   replicasOf,
   statusesOf,
 } from './objects.ts';
+import { podTemplateOf } from '../pod-spec.ts';
 
 const WAIT_SECONDS = 600;
 const MAX_RESTARTS = 4;

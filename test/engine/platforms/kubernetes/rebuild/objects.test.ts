@@ -9,11 +9,7 @@ import { listOutsideDatabases } from '../../../../../electron/engine/runbooks/sy
 import { quietDatabases } from '../../../../../electron/engine/platforms/kubernetes/rebuild/archiving.ts';
 import { chooseClasses } from '../../../../../electron/engine/platforms/kubernetes/rebuild/classes.ts';
 import { judgeApis, judgeNodes } from '../../../../../electron/engine/platforms/kubernetes/rebuild/judge-cluster.ts';
-import {
-  containersOf,
-  isPodOf,
-  podSpecOf,
-} from '../../../../../electron/engine/platforms/kubernetes/rebuild/objects.ts';
+import { isPodOf } from '../../../../../electron/engine/platforms/kubernetes/rebuild/objects.ts';
 import {
   cloudNativePgVersions,
   prepareOperatorDatabases,
@@ -29,6 +25,7 @@ import { SnapshotStore } from '../../../../../electron/engine/snapshots/store/st
 import { sampleKubernetesReading, sampleObject } from '../../../../support/kubernetes-snapshots.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../../../../support/snapshots.ts';
 import { useCheapScryptStandIn } from '../../../../support/scrypt.ts';
+import { containersOf, podSpecOf } from '../../../../../electron/engine/platforms/kubernetes/pod-spec.ts';
 
 useCheapScryptStandIn();
 

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { listLeavingPods } from '../../../../../electron/engine/platforms/kubernetes/rebuild/admission.ts';
-import { containersOf, type Fields } from '../../../../../electron/engine/platforms/kubernetes/rebuild/objects.ts';
+import type { Fields } from '../../../../../electron/engine/platforms/kubernetes/rebuild/objects.ts';
 import {
   fitsQuotas,
   POD_SIZES,
   withResources,
 } from '../../../../../electron/engine/platforms/kubernetes/rebuild/pod-resources.ts';
+import { containersOf } from '../../../../../electron/engine/platforms/kubernetes/pod-spec.ts';
 
 const podWith = (resources: object = {}): Fields => ({
   kind: 'Pod',

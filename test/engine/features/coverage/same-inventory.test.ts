@@ -1,0 +1,118 @@
+/** `cover` and `system add` must agree about the same deployment. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import {
+  liveDeployment,
+  liveObject,
+  liveSecret,
+  readCaptured,
+} from '../../platforms/kubernetes/read/captured-namespace.ts';
+import type { Deployment } from '../../../../electron/contract/snapshot.ts';
+import { judgeLoss } from '../../../../electron/engine/features/coverage/judge-loss.ts';
+import { readDeployment } from '../../../../electron/engine/features/coverage/read-deployment.ts';
+import { readLocalProject } from '../../../../electron/engine/platforms/compose/read/read-local-project.ts';
+import { proposeExclusions } from '../../../../electron/engine/snapshots/inventory/disposable.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'same-inventory-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function coverOf(name: string, text: string) {
+  writeFileSync(join(folder, name), text);
+  const assets = [...readDeployment([join(folder, name)], {}).assets.values()];
+  const volumes = assets.filter(({ kind }) => kind === 'volume');
+  return {
+    databases: assets.flatMap((asset) => (asset.kind === 'database' ? asset.name : [])).sort(),
+    volumes: Object.fromEntries(
+      volumes.map((volume) => {
+        const content = judgeLoss(volume, assets) === 'time' ? 'disposable' : (volume.dataOf ?? 'data');
+        return [volume.name, content];
+      }),
+    ),
+  };
+}
+
+function proposalOf(deployment: Deployment) {
+  const excluded = proposeExclusions(deployment);
+  const nameOf = (workload: string): string => workload.replace(/^deployment\//u, '');
+  const volumes = deployment.data.filter(({ kind }) => kind !== 'database');
+  return {
+    databases: deployment.database_servers.map(({ id }) => nameOf(id)).sort(),
+    volumes: Object.fromEntries(
+      volumes.map(({ id, name, files_of: server }) => {
+        const content = server === null ? 'data' : `database:${nameOf(server)}`;
+        return [name, id in excluded ? 'disposable' : content];
+      }),
+    ),
+  };
+}
+
+const COMPOSE = `services:
+  fix-permissions: { image: 'mariadb:11', command: 'chown -R 999 /var/lib/mysql', volumes: ['billing:/var/lib/mysql'] }
+  billing: { image: 'mariadb:11', volumes: ['billing:/var/lib/mysql', 'run:/run/mysqld'] }
+  orders: { image: 'postgres:17', environment: { PGDATA: /store/17 }, volumes: ['orders:/store'] }
+  nightly: { image: 'postgres:17', command: 'pg_dump -h orders -f /out/a.sql', volumes: ['dumps:/out'] }
+  web:
+    image: tickets:3
+    ports: ['80:80']
+    volumes: ['cache:/app/cache', 'tmp:/app/attachments', '/srv/scans:/app/scans', '/app/exports']
+`;
+
+it('finds the same databases, data and caches in a Compose file', async () => {
+  const expected = {
+    databases: ['billing', 'orders'],
+    volumes: {
+      billing: 'database:billing',
+      orders: 'database:orders',
+      run: 'disposable',
+      dumps: 'disposable',
+      cache: 'disposable',
+      tmp: 'data',
+      '/srv/scans': 'data',
+      'web/app/exports': 'data',
+    },
+  };
+  expect(coverOf('compose.yaml', COMPOSE)).toEqual(expected);
+  const copy = { file: join(folder, 'compose.yaml'), folder: '/srv/tickets' };
+  const { deployment } = await readLocalProject(copy, { compose: 'tickets', on: 'server' }, async () => []);
+  expect(proposalOf(deployment)).toEqual(expected);
+});
+
+function withClaim(name: string, image: string, claim: string, mountPath: string) {
+  const volumes = [{ name: 'own', persistentVolumeClaim: { claimName: claim } }];
+  const containers = [{ name, image, volumeMounts: [{ name: 'own', mountPath }] }];
+  return [
+    liveObject('Deployment apps/v1', name, { spec: { template: { spec: { containers, volumes } } } }),
+    liveObject('PersistentVolumeClaim', claim, { spec: {} }),
+  ];
+}
+
+const manifestOf = (items: object[]): string => JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+
+it('finds the same in manifests as in the namespace that runs them', async () => {
+  const items = [
+    ...withClaim('orders', 'postgres:17', 'orders', '/var/lib/postgresql/data'),
+    ...withClaim('pg-backup', 'example/copier', 'dumps', '/var/lib/postgresql'),
+    ...withClaim('web', 'tickets:3', 'cache', '/app/cache'),
+    ...withClaim('api', 'tickets:3', 'scans', '/app/scans'),
+  ];
+  const expected = {
+    databases: ['orders'],
+    volumes: { orders: 'database:orders', dumps: 'disposable', cache: 'disposable', scans: 'data' },
+  };
+  expect(coverOf('all.json', manifestOf(items))).toEqual(expected);
+  expect(proposalOf(await readCaptured({ items }))).toEqual(expected);
+});
+
+it('follows a Secret to a database outside the cluster, but not to a placeholder', () => {
+  const urls = { ORDERS: 'postgres://app:pw@pg.example.net/orders', DB_HOST: 'CHANGE_ME' };
+  const items = [liveSecret('urls', urls), liveDeployment('api', { envFrom: [{ secretRef: { name: 'urls' } }] })];
+  expect(coverOf('outside.json', manifestOf(items)).databases).toEqual(['api/ORDERS']);
+});
+
+it('lists the pods that a custom resource has at any depth', () => {
+  const pod = { containers: [{ name: 'search' }], volumes: [{ name: 'index', nfs: { path: '/index' } }] };
+  const search = liveObject('Search example.com/v1', 'main', { spec: { nodes: [{ pod }] } });
+  expect(coverOf('custom.json', manifestOf([search])).volumes).toEqual({ 'main/index': 'data' });
+});
