@@ -125,6 +125,8 @@ export const SystemProposal = z.object({
   free_bytes: z.number(),
   /** What could not be read, or would not come back in a rebuild. */
   gaps: z.array(z.string()),
+  /** What the proposal has guessed, and what a rebuild cannot do. They do not affect the verdict. */
+  notes: z.array(z.string()),
   /** Where the proposed text of the health check was found, or why none is proposed. */
   health_note: z.string(),
   settings: AddSettings,

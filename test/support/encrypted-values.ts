@@ -1,5 +1,7 @@
 /** Values that real applications have encrypted. The keys protect nothing. */
 import type { MasterKeyValue } from '../../electron/engine/snapshots/checks/master-key/scheme.ts';
+import { APPLICATIONS } from '../../electron/engine/applications/catalogue.ts';
+import { schemeOf } from '../../electron/engine/snapshots/checks/master-key/schemes.ts';
 
 export const LARAVEL_KEY = 'base64:a2tra2tra2tra2tra2tra2tra2tra2tra2tra2tra2s=';
 const FERNET_KEY = 'ZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmY=';
@@ -8,6 +10,11 @@ const RAILS_SECRETS = {
   ACTIVE_RECORD_ENCRYPTION_KEY_DERIVATION_SALT: 'rails-salt',
   ACTIVE_RECORD_ENCRYPTION_DETERMINISTIC_KEY: 'rails-deterministic-key',
 };
+
+export function schemeOfColumn(column: string, value: string) {
+  const [cipher] = APPLICATIONS.flatMap(({ master_key: key }) => key?.encrypted?.columns[column] ?? []);
+  return schemeOf(value, cipher);
+}
 
 export const masterKeyOf = (value: string): MasterKeyValue => ({
   name: 'ACTIVE_RECORD_ENCRYPTION_PRIMARY_KEY',

@@ -39,6 +39,7 @@ export function sampleProposal(): SystemProposal {
     gaps: [],
     files: 9,
     free_bytes: 1e11,
+    notes: [],
     health_note: '',
     other_systems: [],
     settings: {

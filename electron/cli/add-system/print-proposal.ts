@@ -120,7 +120,7 @@ export function printProposal(terminal: Terminal, proposal: SystemProposal, sett
   const problems = proposal.backups.flatMap(({ name, problem }) =>
     problem === null ? [] : `Backup ${name} cannot be used. ${problem}`,
   );
-  for (const problem of [...problems, ...describeUnrestored(proposal, settings), ...proposal.gaps])
+  for (const problem of [...problems, ...describeUnrestored(proposal, settings), ...proposal.gaps, ...proposal.notes])
     terminal.line('', terminal.paint('amber', problem));
   const { amount, what } = describeCopy(proposal, settings);
   terminal.line(

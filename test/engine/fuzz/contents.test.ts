@@ -16,7 +16,7 @@ import { SCHEMES } from '../../../electron/engine/snapshots/checks/master-key/sc
 import { MYSQL_LOGINS } from '../../../electron/engine/databases/mysql/logins.ts';
 import { POSTGRES_LOGINS } from '../../../electron/engine/databases/postgres/logins.ts';
 import { qcow2, sparseVmdk } from '../../support/disk-images.ts';
-import { ENCRYPTED_VALUES, masterKeyOf } from '../../support/encrypted-values.ts';
+import { ENCRYPTED_VALUES, masterKeyOf, schemeOfColumn } from '../../support/encrypted-values.ts';
 import {
   chunksOf,
   damaged,
@@ -116,8 +116,8 @@ it('sampled rows give valid digests without their values, whatever the server an
 
 describe('a corrupt value never proves a wrong secret right', () => {
   it.each(ENCRYPTED_VALUES)('if it was made by %s', (_, column, key, value) => {
-    const scheme = SCHEMES.find(({ stored, shape }) => (stored?.columns.includes(column) ?? true) && shape.test(value));
-    const schemes = [scheme ?? expect.fail(), ...SCHEMES.slice(-1)];
+    const scheme = schemeOfColumn(column, value);
+    const schemes = [scheme ?? expect.fail(), SCHEMES.unknown];
     const tries = schemes.map((one) => [one.shape, one.prepare(masterKeyOf(`X${key.slice(1)}`))] as const);
     const encoding = /^[\da-f]+$/u.test(value) ? 'hex' : value.startsWith('gAAAA') ? 'base64url' : 'base64';
     const decoded = damaged(Buffer.from(value, encoding), ['"']).map((bytes) => bytes.toString(encoding));

@@ -12,4 +12,5 @@ master_key:
       connection.password: fernet
       connection.extra: fernet
       variable.val: fernet
+      trigger.kwargs: fernet
 jobs: [airflow-triggerer, airflow-dag-processor]

@@ -1,5 +1,6 @@
 /** Builds the proposal from the scan and the tested backups. */
 import { posix } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { type AddSettings, SOURCE_LABELS, type SystemProposal } from '../../../contract/add-system.ts';
 import {
   type DataItem,
@@ -26,6 +27,7 @@ import type { Reading } from '../../snapshots/store/source.ts';
 import { isInside } from '../../snapshots/sources/host-files.ts';
 import type { Scan } from './scan-production.ts';
 import { proposeExclusions } from '../../snapshots/inventory/disposable.ts';
+import { listNotes } from './proposal-notes.ts';
 
 /** Keyed by the id of the data item. */
 export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
@@ -73,6 +75,8 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
   );
   const sandbox = sandboxOf(existing?.definition);
   const usual = proposeAnswers(chosenOffers(offers, covers).map(({ offer }) => offer.tested.proof));
+  const offered = new Set([...offers.values()].flat().flatMap(({ tested }) => tested.databases));
+  const encrypted = [...offered].flatMap((database) => database.encrypted ?? []);
   return {
     name: title ?? capitalize(scan.name),
     into: scan.into,
@@ -84,7 +88,7 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
       snapshot === undefined
         ? (source.settings.paused ?? jobs)
         : [...new Set([...(snapshot.paused ?? []), ...newJobs])],
-    master_key: key ?? proposeMasterKey(reading),
+    master_key: key ?? proposeMasterKey(reading, encrypted),
     no_tls: notNeeded?.tls ?? '',
     accepts_unverified_text: false,
     rto: targets?.rto ?? usual.rto,
@@ -104,6 +108,7 @@ export function withNewProposal(settings: AddSettings, before: AddSettings, afte
     ...settings,
     ...(isHealthUntouched ? { url: after.url, text: after.text } : {}),
     rpo: settings.rpo === before.rpo ? after.rpo : settings.rpo,
+    master_key: isDeepStrictEqual(settings.master_key, before.master_key) ? after.master_key : settings.master_key,
     covers: Object.fromEntries([...found, ...chosen]),
   };
 }
@@ -190,6 +195,7 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
     files: files.filter(({ kind }) => kind === 'file').length,
     config_folders: listConfigFolders(scan.reading),
     gaps: deployment.gaps.map(({ text }) => text),
+    notes: listNotes(scan.reading),
     health_note: health.note,
   } satisfies Partial<SystemProposal>;
 }

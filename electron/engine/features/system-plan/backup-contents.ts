@@ -8,6 +8,7 @@ import { ArchiveBytes } from '../../backups/formats/postgres-dump/archive-bytes.
 import { readArchiveHead } from '../../backups/formats/postgres-dump/archive-head.ts';
 import { type KnownPage, sampleDatabase, sampleFileNames } from './health-check/backup-texts.ts';
 import { databaseKindOf } from './offer-parts.ts';
+import { type ColumnValues, sampleEncryptedValues } from '../../snapshots/checks/master-key/find-values.ts';
 
 export interface BackupContents {
   /** `part` is the path of a nested archive or dump, and is empty for the backup itself. */
@@ -21,6 +22,7 @@ export interface BackupContents {
     tables: string[];
     texts: string[];
     pages: KnownPage[];
+    encrypted?: ColumnValues[];
   }[];
 }
 
@@ -58,6 +60,7 @@ export async function collectContents(into: BackupContents, opened: OpenedConten
   const archived = await readArchivedName(opened);
   for (const { name, query } of databases) {
     const about = { part, name: archived ?? name, kind: databaseKindOf(engine), isOneOfSeveral: databases.length > 1 };
-    into.databases.push({ ...about, ...(await sampleDatabase(dialect, query)) });
+    const { columns: encrypted } = await sampleEncryptedValues(dialect, query);
+    into.databases.push({ ...about, encrypted, ...(await sampleDatabase(dialect, query)) });
   }
 }

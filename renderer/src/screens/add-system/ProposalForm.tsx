@@ -97,7 +97,7 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
           <ServicesCard {...form} />
           <DataCard {...form} location={location} find={find.run} onStarted={started} />
           <SecretsCard proposal={proposal} settings={settings} />
-          <Gaps gaps={proposal.gaps} />
+          <Gaps gaps={[...proposal.gaps, ...proposal.notes]} />
         </div>
         <SettingsCard {...form} kubeconfig={request?.kubeconfig ?? ''} />
       </fieldset>

@@ -15,6 +15,7 @@ import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
 import { filesWith, sealedSample } from '../../../support/secret-traces.ts';
 import { sampleFile, sampleImage, sampleReading } from '../../../support/snapshots.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+import { ENCRYPTED_VALUES, LARAVEL_KEY } from '../../../support/encrypted-values.ts';
 
 useCheapScryptStandIn();
 
@@ -142,6 +143,28 @@ describe('the master key', () => {
     expect((await shop.check('keys')).outcome).toBe('pass');
     backUp([`for ${NEW}`]);
     expect((await shop.check('keys')).outcome).toBe('fail');
+  });
+
+  it('passes while the encrypted columns of a described application are empty', async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    const outcomeAfter = async (sql: string) => {
+      shop.backUp('shop.db', hoursAgo(2), (path) => new Database(path).exec(sql).close());
+      return (await shop.check('keys')).outcome;
+    };
+    const tables = 'CREATE TABLE workflow_entity AS SELECT 1 AS id; CREATE TABLE credentials_entity (data TEXT)';
+    expect(await outcomeAfter(tables)).toBe('pass');
+    expect(await outcomeAfter("INSERT INTO credentials_entity VALUES ('an unknown format')")).toBe('unknown');
+  });
+
+  it.each([
+    [OLD, 'unknown'],
+    [LARAVEL_KEY, 'pass'],
+  ])('only accepts "none" for encrypted values if a stored secret decrypts them (%#)', async (key, outcome) => {
+    const [, , , ciphertext = ''] = ENCRYPTED_VALUES[0] ?? [];
+    await shop.snapshot(await withKey(key), hoursAgo(30));
+    define({ none: 'Nothing is encrypted' });
+    backUp([ciphertext]);
+    expect((await shop.check('keys')).outcome).toBe(outcome);
   });
 
   it('needs a name or a reason, and a secret of that name', async () => {

@@ -2,12 +2,11 @@ import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { LARAVEL } from '../../../../electron/engine/snapshots/checks/master-key/laravel.ts';
 import { proposeMasterKey } from '../../../../electron/engine/snapshots/checks/master-key/propose-master-key.ts';
-import { SCHEMES } from '../../../../electron/engine/snapshots/checks/master-key/schemes.ts';
-import { ENCRYPTED_VALUES, LARAVEL_KEY, masterKeyOf } from '../../../support/encrypted-values.ts';
+import { ENCRYPTED_VALUES, LARAVEL_KEY, masterKeyOf, schemeOfColumn } from '../../../support/encrypted-values.ts';
 import { sampleImage, sampleReading } from '../../../support/snapshots.ts';
 
 function tryKey(column: string, key: string, value: string) {
-  const scheme = SCHEMES.find(({ stored, shape }) => (stored?.columns.includes(column) ?? true) && shape.test(value));
+  const scheme = schemeOfColumn(column, value);
   const masterKey = masterKeyOf(key);
   return { opens: scheme?.prepare(masterKey)(value), isCertain: scheme?.isCertain(masterKey) };
 }
@@ -43,11 +42,26 @@ describe('a built-in scheme', () => {
 });
 
 describe('proposeMasterKey', () => {
+  const [, , , ciphertext = ''] = ENCRYPTED_VALUES[0] ?? [];
+  const columns = [{ column: 'orders.card', scheme: LARAVEL, values: [ciphertext] }];
+
+  it('prefers the secret that decrypts the backup to one with a likely name', async () => {
+    const reading = await sampleReading({ secrets: { APP_KEY: 'made-up', SITE_TOKEN: LARAVEL_KEY } });
+    expect(proposeMasterKey(reading, columns)).toEqual({ secret: 'SITE_TOKEN' });
+  });
+
+  it('does not propose "none" if the backup has encrypted values', async () => {
+    const reading = await sampleReading({ images: { web: await sampleImage('wordpress:6') }, secrets: {} });
+    expect(proposeMasterKey(reading, columns)).toBeNull();
+  });
+
   it.each([
     ['shop:1', ['AWS_SECRET_KEY', 'PUSHER_APP_KEY', 'SECRET_KEY', 'web/APP_KEY'], { secret: 'web/APP_KEY' }],
     ['gitea/gitea:1.24', ['DB_PASSWORD', 'app.ini/SECRET_KEY'], { secret: 'app.ini/SECRET_KEY' }],
     ['shop:1', ['SECRET_KEY', 'FIELD_ENCRYPTION_KEY'], { secret: 'FIELD_ENCRYPTION_KEY' }],
     ['docker.io/library/wordpress:6', ['SECRET_KEY'], { none: expect.stringContaining('WordPress') }],
+    ['shop:1', ['SECRET_KEY', 'SECRET_KEY_BASE', 'LINK_URL_ENCRYPTION_KEY', 'SESSION_ENCRYPTION_KEY'], null],
+    ['ghcr.io/plausible/community-edition:v3', ['SECRET_KEY_BASE', 'TOTP_VAULT_KEY'], { secret: 'TOTP_VAULT_KEY' }],
     ['shop:1', ['DB_PASSWORD', 'STRIPE_SECRET_KEY'], null],
   ])('for %s with %j', async (image, names, proposed) => {
     const secrets = Object.fromEntries(names.map((name) => [name, 'made-up']));

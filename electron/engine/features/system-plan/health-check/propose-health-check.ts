@@ -19,7 +19,7 @@ export interface ProposedHealthCheck {
 }
 
 const SHORTEST_TEXT = 6;
-const MAX_ORIGINS = 3;
+const MAX_ORIGINS = 6;
 const MAX_LINKS = 5;
 /** A link with a query string or a verb may change something. */
 const LINK = /href=["'](\/(?!\/)[\w/-]+)["']/gu;

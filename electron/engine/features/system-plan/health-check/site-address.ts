@@ -1,16 +1,11 @@
 /** Works out the URL under which users reach the system. */
 import { X509Certificate } from 'node:crypto';
 import type { SystemProposal } from '../../../../contract/add-system.ts';
-import { type Deployment, type KubernetesNamespace, TLS_PORTS } from '../../../../contract/snapshot.ts';
+import type { Deployment, KubernetesNamespace } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { Reading } from '../../../snapshots/store/source.ts';
-
-const HOST_NAME = String.raw`[a-z\d][a-z\d-]*(?:\.[a-z\d-]+)*\.[a-z][a-z\d-]+`;
-/** Settings such as APP_URL and ROOT_URL, and the server names of nginx, Apache, Traefik and Caddy. */
-const NAMED = new RegExp(
-  String.raw`(?:(?:(?:APP|ROOT|BASE|SITE|PUBLIC|EXTERNAL)_URL|WP_HOME|VIRTUAL_HOST|\bDOMAIN)\W{1,6}(?:https?://)?|server_?name\s+|Host\(\W|^(?=\S+ \{$))(${HOST_NAME})`,
-  'gimu',
-);
+import { listHostNames, statedAddresses } from './host-names.ts';
+import { isTls, rankWebPorts } from './web-ports.ts';
 
 export function describeCertificates({ certificates }: Deployment): SystemProposal['certificates'] {
   return certificates.flatMap(({ chain, key_matches }) => {
@@ -42,7 +37,8 @@ export function proposeOrigins(reading: Reading): string[] {
   const { deployment } = reading;
   if (deployment.runtime.kind === 'kubernetes') return originsOfRoutes(deployment.runtime);
   const certified = describeCertificates(deployment).flatMap(({ names }) => names);
-  const configured = [...configText(reading).matchAll(NAMED)].map(([, name = '']) => name.toLowerCase());
+  const stated = statedAddresses(reading);
+  const configured = listHostNames(stated, configText(reading));
   const isCertified = (name: string): boolean =>
     certified.includes(name) || certified.includes(name.replace(/^[^.]+/u, '*'));
   const name =
@@ -51,16 +47,11 @@ export function proposeOrigins(reading: Reading): string[] {
     configured[0] ??
     deployment.host?.address.replace(/^.*@/u, '') ??
     'localhost';
-  const isTls = ({ port, inner_port: inner }: { port: number; inner_port: number }): boolean =>
-    TLS_PORTS.includes(port) || TLS_PORTS.includes(inner);
-  const origins = deployment.workloads
-    .filter(({ role }) => role === 'proxy' || role === 'application')
-    .toSorted((a, b) => Number(b.role === 'proxy') - Number(a.role === 'proxy'))
-    .flatMap(({ ports }) => ports.filter(({ protocol, inner_port: inner }) => protocol === 'tcp' && inner !== 22))
-    .toSorted((a, b) => Number(isTls(b)) - Number(isTls(a)))
-    .flatMap((one) => {
-      const host = name.includes(':') ? `[${name}]` : name;
-      return URL.parse(`${isTls(one) ? 'https' : 'http'}://${host}:${one.port}`)?.origin ?? [];
-    });
+  const host = name.includes(':') ? `[${name}]` : name;
+  const ownAddresses = stated.filter(({ url }) => [name, 'localhost'].includes(url.hostname));
+  const statedPorts = ownAddresses.map(({ url }) => Number(url.port));
+  const origins = rankWebPorts(deployment.workloads, statedPorts).flatMap(
+    (port) => URL.parse(`${isTls(port) ? 'https' : 'http'}://${host}:${port.port}`)?.origin ?? [],
+  );
   return [...new Set(origins)];
 }

@@ -14,6 +14,8 @@ import type { SampledData } from './backup-samples.ts';
 import { judgePasswords } from './judge-passwords.ts';
 import { judgeServers } from './judge-servers.ts';
 import type { RestoredSample } from './sample-database.ts';
+import { secretValues } from '../master-key/try-secrets.ts';
+import { applicationsOf } from '../../store/applications-of.ts';
 
 export interface DataHost {
   store: SnapshotStore;
@@ -49,10 +51,11 @@ export async function judgeSecrets(
 ): Promise<Finding[]> {
   const opened = await openSnapshot(snapshot, host);
   if ('outcome' in opened) return [opened];
-  const secrets = Object.fromEntries(Object.entries(opened.values.secrets).map(([name, { value }]) => [name, value]));
+  const secrets = secretValues(opened.values.secrets);
+  const applications = applicationsOf(snapshot, opened);
   const encrypted = databases.map((database) => database.encrypted);
   return [
-    await judgeMasterKey({ secrets, encrypted, subject }, host),
+    await judgeMasterKey({ system: snapshot.system, applications, secrets, encrypted, subject }, host),
     ...(await judgePasswords(snapshot, opened, databases)),
   ];
 }

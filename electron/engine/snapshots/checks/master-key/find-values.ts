@@ -6,7 +6,9 @@ import { QueryFailed } from '../../../backups/core/restored.ts';
 import { queryFaultWithoutValues } from '../../../backups/core/without-values.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import type { Scheme } from './scheme.ts';
-import { SCHEMES } from './schemes.ts';
+import { schemeOf, SCHEMES } from './schemes.ts';
+import type { CipherName } from '../../../applications/application.ts';
+import { APPLICATIONS } from '../../../applications/catalogue.ts';
 
 export interface ColumnValues {
   /** TABLE.COLUMN, or the name of the setting that has the query. */
@@ -18,6 +20,8 @@ export interface ColumnValues {
 
 export interface EncryptedValues {
   columns: ColumnValues[];
+  /** Set if an application file names the encrypted columns of this database. */
+  described?: 'empty' | 'filled';
   /** Why no values could be read, as a clause. It quotes no data. */
   error?: string;
 }
@@ -42,17 +46,12 @@ interface Column {
   isBinary: boolean;
   /** The column that orders the rows by age. */
   order: string | undefined;
-  /** The scheme that is known to use this column. */
-  scheme: Scheme | undefined;
+  /** Set if an application file names this column. */
+  cipher: CipherName | undefined;
 }
 
-const schemeOf = (value: string, known?: Scheme): Scheme | null =>
-  (known === undefined ? SCHEMES.filter(({ stored }) => stored === undefined) : [known]).find(({ shape }) =>
-    shape.test(value),
-  ) ?? null;
-
-function groupByScheme(column: string, values: readonly string[], known?: Scheme): ColumnValues[] {
-  return [...Map.groupBy(new Set(values), (value) => schemeOf(value, known))].map(([scheme, some]) => ({
+function groupByScheme(column: string, values: readonly string[], cipher?: CipherName): ColumnValues[] {
+  return [...Map.groupBy(new Set(values), (value) => schemeOf(value, cipher))].map(([scheme, some]) => ({
     column,
     scheme,
     values: some,
@@ -65,10 +64,21 @@ export async function findEncryptedValues(
   query: RestoredQuery,
   masterKey: MasterKey | undefined,
 ): Promise<EncryptedValues> {
-  if (masterKey === undefined || 'none' in masterKey) return { columns: [] };
-  const { query: sql } = masterKey;
+  if (masterKey === undefined) return { columns: [] };
+  if ('secret' in masterKey) return sampleEncryptedValues(dialect, query, masterKey.query);
+  // Only values that are found contradict the statement that there is no master key.
+  const { error: _, ...found } = await sampleEncryptedValues(dialect, query);
+  return found;
+}
+
+/** @param sql Selects the values. Without it, the columns are searched. */
+export async function sampleEncryptedValues(
+  dialect: SqlDialect,
+  query: RestoredQuery,
+  sql?: string,
+): Promise<EncryptedValues> {
   try {
-    return { columns: await (sql === undefined ? searchColumns(dialect, query) : askForValues(query, sql)) };
+    return sql === undefined ? await searchColumns(dialect, query) : { columns: await askForValues(query, sql) };
   } catch (thrown) {
     if (!(thrown instanceof QueryFailed)) throw thrown;
     const what = sql === undefined ? 'the search for encrypted values' : QUERY_COLUMN;
@@ -82,8 +92,24 @@ async function askForValues(query: RestoredQuery, sql: string): Promise<ColumnVa
   return groupByScheme(QUERY_COLUMN, values.slice(0, MAX_QUERIED));
 }
 
-async function searchColumns(dialect: SqlDialect, query: RestoredQuery): Promise<ColumnValues[]> {
-  const columns = chooseColumns(await listColumns(dialect, query));
+async function searchColumns(dialect: SqlDialect, query: RestoredQuery): Promise<EncryptedValues> {
+  const chosen = chooseColumns(await listColumns(dialect, query));
+  const columns = await sampleColumns(dialect, query, chosen);
+  const described = chosen.filter(({ cipher }) => cipher !== undefined);
+  if (described.length === 0) return { columns };
+  // The samples leave out values of an unexpected length or form, so they cannot show that a column is empty.
+  const counts = described.map(
+    ({ table, name }) => `(SELECT count(*) FROM ${dialect.quote(table)} WHERE length(${dialect.quote(name)}) > 0)`,
+  );
+  const total = await query(`SELECT ${counts.join(' + ')}`);
+  return { columns, described: total.trim() === '0' ? 'empty' : 'filled' };
+}
+
+async function sampleColumns(
+  dialect: SqlDialect,
+  query: RestoredQuery,
+  columns: readonly Column[],
+): Promise<ColumnValues[]> {
   if (columns.length === 0) return [];
   const answer = await query(
     columns.flatMap((column, index) => selectEnds(dialect, column, index)).join(' UNION ALL '),
@@ -92,12 +118,12 @@ async function searchColumns(dialect: SqlDialect, query: RestoredQuery): Promise
     answer.split('\n').map((line) => line.split('\t')),
     ([index]) => index,
   );
-  return columns.flatMap(({ label, scheme, isBinary }, index) => {
+  return columns.flatMap(({ label, cipher, isBinary }, index) => {
     const values = (rows.get(String(index)) ?? [])
       .map(([, json = '']) => parseJson(json))
       .filter((value) => typeof value === 'string');
     const written = values.map((value) => (isBinary ? fromHex(value) : value));
-    return groupByScheme(label, written, scheme).filter((found) => found.scheme !== null);
+    return groupByScheme(label, written, cipher).filter((found) => found.scheme !== null);
   });
 }
 
@@ -107,36 +133,42 @@ function fromHex(hex: string): string {
   return /^[ -~]+$/u.test(text) ? text : `\\x${hex}`;
 }
 
-/** If the application is known, only its own columns are read. */
+/** If the application has a cipher of its own, only the columns that its file names are read. */
 function chooseColumns(tables: Awaited<ReturnType<typeof listColumns>>): Column[] {
   const bare = (table: string): string => toDisplayName(table).replace(/^.*\./u, '');
   const names = new Set([...tables.keys()].map(bare));
-  const known = SCHEMES.filter(({ stored }) => stored?.tables.every((table) => names.has(table)) === true);
+  const known = APPLICATIONS.flatMap(({ master_key: key }) => key?.encrypted ?? []).filter((encrypted) =>
+    encrypted.tables.every((table) => names.has(table)),
+  );
+  const ciphers = new Map(known.flatMap(({ columns }) => Object.entries(columns)));
   const all = [...tables].flatMap(([table, columns]) => {
     const order = columns.find(({ name, type }) => toDisplayName(name) === 'id' && type.includes('int'))?.name;
     return columns
       .filter(({ type }) => TEXT.test(type) || BINARY.test(type))
       .map(({ name, type }) => {
         const label = `${bare(table)}.${toDisplayName(name)}`;
-        const scheme = known.find(({ stored }) => stored?.columns.includes(label) === true);
-        return { label, table, name, order, scheme, isBinary: BINARY.test(type) };
+        const cipher = ciphers.get(label);
+        return { label, table, name, order, cipher, isBinary: BINARY.test(type) };
       });
   });
-  if (known.length > 0) return all.filter(({ scheme }) => scheme !== undefined);
-  return all
+  const described = all.filter(({ cipher }) => cipher !== undefined);
+  if ([...ciphers.values()].some((cipher) => SCHEMES[cipher].needsColumn)) return described;
+  const others = all
+    .filter(({ cipher }) => cipher === undefined)
     .toSorted((a, b) => Number(SOUNDS_SECRET.test(b.label)) - Number(SOUNDS_SECRET.test(a.label)))
     .slice(0, MAX_COLUMNS);
+  return [...described, ...others];
 }
 
 /** After a rotation, the oldest rows may still have the old key while the latest have the new one. */
 function selectEnds(
   dialect: SqlDialect,
-  { label, table, name, order, scheme, isBinary }: Column,
+  { label, table, name, order, cipher, isBinary }: Column,
   index: number,
 ): string[] {
   const column = dialect.quote(name);
   const hex = dialect === POSTGRES ? "encode(v, 'hex')" : 'hex(v)';
-  const isLikely = scheme !== undefined || SOUNDS_SECRET.test(label);
+  const isLikely = cipher !== undefined || SOUNDS_SECRET.test(label);
   const filter = (value: string): string =>
     `length(${value}) BETWEEN ${SHORTEST} AND ${MAX_LENGTH}${isBinary ? '' : ` AND ${value} NOT LIKE '% %'`}`;
   const orders =

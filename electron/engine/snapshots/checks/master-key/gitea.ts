@@ -10,11 +10,10 @@ import type { Scheme } from './scheme.ts';
 const IV_BYTES = 16;
 const SHORTEST_TEXT = 12;
 
-function giteaScheme(columns: string[], digest: 'md5' | 'sha256', encoding: 'base64' | 'hex'): Scheme {
+function giteaScheme(digest: 'md5' | 'sha256', encoding: 'base64' | 'hex'): Scheme {
   return {
     name: 'Gitea',
-    stored: { tables: ['repository', 'repo_unit'], columns },
-    secretNames: [/(?:GITEA|FORGEJO)__security__SECRET_KEY$/iu, /app\.ini\/SECRET_KEY$/u],
+    needsColumn: true,
     shape: encoding === 'hex' ? /^(?:[\da-f]{2})+$/u : /^[A-Za-z\d+/]+={0,2}$/u,
     isCertain: () => true,
     prepare: (key) => (value) => {
@@ -28,5 +27,5 @@ function giteaScheme(columns: string[], digest: 'md5' | 'sha256', encoding: 'bas
   };
 }
 
-export const GITEA_TWO_FACTOR = giteaScheme(['two_factor.secret'], 'md5', 'base64');
-export const GITEA_SECRETS = giteaScheme(['webhook.header_authorization_encrypted', 'secret.data'], 'sha256', 'hex');
+export const GITEA_MD5 = giteaScheme('md5', 'base64');
+export const GITEA_SHA256 = giteaScheme('sha256', 'hex');

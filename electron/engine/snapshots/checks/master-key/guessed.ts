@@ -20,7 +20,6 @@ export function opensGcm(key: Buffer, nonce: string, ciphertext: string, tag: st
 
 export const GUESSED: Scheme = {
   name: 'a common cipher',
-  secretNames: [],
   // A nonce and a tag take at least 38 characters.
   shape: /^(?:\\x|(?:[a-z]{1,8}\d?:){0,2})[\w+/-]{38,}={0,2}$/u,
   isCertain: () => false,

@@ -10,8 +10,12 @@ import type { CheckNotes } from '../check-notes.ts';
 import { failed, type Finding, notChecked, passed, warned } from '../finding.ts';
 import type { ColumnValues, EncryptedValues } from './find-values.ts';
 import type { MasterKeyValue } from './scheme.ts';
+import { findUndecryptable, isCiphertext } from './try-secrets.ts';
+import type { Application } from '../../../applications/application.ts';
 
 interface Trial {
+  system: string;
+  applications: readonly Application[];
   secrets: MasterKeyValue['secrets'];
   /** One entry for each database. */
   encrypted: readonly EncryptedValues[];
@@ -31,32 +35,30 @@ interface Tally {
   opened: number;
 }
 
-const HOW_TO_CHECK =
-  'In the system file, add a query and an answer to master_key, or give a reason under master_key.none.';
+const howToSkip = ({ system }: Trial): string =>
+  `If nothing is encrypted, run: blackstart system add ${system} --not-needed master-key=REASON`;
+const howToCheck = (trial: Trial): string =>
+  `To test it, add a query and an answer to master_key in the system file. ${howToSkip(trial)}`;
 
 export async function judgeMasterKey(trial: Trial, { masterKey, notes, context }: Host): Promise<Finding> {
   if (masterKey === undefined)
     return notChecked(
       'no-proof',
-      'The system file names no master key. Add master_key with a secret, or give a reason under master_key.none.',
+      `The system file names no master key. Add master_key with a secret. ${howToSkip(trial)}`,
     );
-  if ('none' in masterKey)
-    return passed(`The snapshot key opens the secrets. No master key: ${masterKey.none.replace(/\.$/u, '')}.`);
+  if ('none' in masterKey) return judgeWithoutKey(masterKey.none, trial);
   const { secret: name, answer, query } = masterKey;
   const value = Object.hasOwn(trial.secrets, name) ? trial.secrets[name] : undefined;
   if (value === undefined)
     return failed(`The master key ${name} is not in the snapshot. Correct master_key.secret in the system file.`);
   const columns = trial.encrypted.flatMap((one) => one.columns);
-  const error = trial.encrypted.find((one) => one.error !== undefined)?.error;
-  if (columns.length === 0 && (answer?.kind !== 'command' || query !== undefined))
-    return notChecked(
-      'no-proof',
-      error === undefined
-        ? `The master key ${name} was not tested: no encrypted value was found in ${trial.subject}. ${HOW_TO_CHECK}`
-        : `The master key ${name} was not tested, because ${error}.`,
-    );
-  if (answer === undefined)
-    return judgeTally(tryBuiltIn({ name, value, secrets: trial.secrets }, columns, notes), name, trial);
+  if (answer === undefined) {
+    const tally = tryBuiltIn({ name, value, secrets: trial.secrets }, columns, notes);
+    if (tally.samples === 0 && hasNothingEncrypted(trial))
+      return passed(`The master key ${name} is in the snapshot. Nothing in ${trial.subject} is encrypted with it yet.`);
+    return columns.length === 0 ? noValues(name, trial) : judgeTally(tally, name, trial);
+  }
+  if (columns.length === 0 && (answer.kind !== 'command' || query !== undefined)) return noValues(name, trial);
   if (answer.kind !== 'command' && query === undefined)
     return notChecked(
       'refused',
@@ -70,6 +72,37 @@ export async function judgeMasterKey(trial: Trial, { masterKey, notes, context }
   return proof.verdict === 'opens'
     ? passed(`The command in master_key accepts ${name} and rejects a random key.`)
     : wrongKey(name, trial, 'the command in master_key rejects it');
+}
+
+function noValues(name: string, trial: Trial): Finding {
+  const error = trial.encrypted.find((database) => database.error !== undefined)?.error;
+  if (error !== undefined) return notChecked('no-proof', `The master key ${name} was not tested, because ${error}.`);
+  return notChecked(
+    'no-proof',
+    `The master key ${name} was not tested: no value with a known cipher was found in ${trial.subject}. ${howToCheck(trial)}`,
+  );
+}
+
+/** A search can miss values in an unknown format, so only the columns that an application file names are evidence. */
+function hasNothingEncrypted({ encrypted }: Trial): boolean {
+  const isPlain = ({ described, columns, error }: EncryptedValues): boolean => {
+    if (described === undefined) return error === undefined && columns.length === 0;
+    return described === 'empty' && !columns.some(isCiphertext);
+  };
+  return encrypted.some(({ described }) => described === 'empty') && encrypted.every(isPlain);
+}
+
+/** The reason may have been true when it was written, before users stored anything encrypted. */
+function judgeWithoutKey(reason: string, { applications, encrypted, secrets, subject }: Trial): Finding {
+  const isKeyInData = applications.some(({ master_key: key }) => key?.in_data !== undefined);
+  const columns = encrypted.flatMap((database) => database.columns);
+  const locked = isKeyInData ? [] : findUndecryptable(secrets, columns);
+  if (locked.length === 0)
+    return passed(`The snapshot key opens the secrets. No master key: ${reason.replace(/\.$/u, '')}.`);
+  return notChecked(
+    'no-proof',
+    `No secret in the snapshot decrypts ${listSome(locked)} in ${subject}. Add the key's file to snapshot.include in the system file, and name the key under master_key.`,
+  );
 }
 
 async function tryAnswer(
@@ -117,7 +150,7 @@ function judgeTally({ columns, samples, opened }: Tally, name: string, trial: Tr
   if (samples === 0)
     return notChecked(
       'no-proof',
-      `The master key ${name} was not tested: the application's encryption is not known. ${HOW_TO_CHECK}`,
+      `The master key ${name} was not tested: the application's encryption is not known. ${howToCheck(trial)}`,
     );
   const count = `${opened} of ${pluralize(samples, 'sample', 'samples')}${columns.length === 0 ? '' : ` from ${listSome([...new Set(columns)])}`}`;
   const evidence = { master_key: { secret: name, samples, opened } };

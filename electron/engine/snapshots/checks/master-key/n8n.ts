@@ -9,8 +9,7 @@ const CIPHER = { kind: 'openssl-enc', cipher: 'aes-256-cbc', kdf: 'bytes-to-key'
 
 export const N8N: Scheme = {
   name: 'n8n',
-  stored: { tables: ['credentials_entity', 'workflow_entity'], columns: ['credentials_entity.data'] },
-  secretNames: [/N8N_ENCRYPTION_KEY$/u],
+  needsColumn: true,
   shape: /^U2FsdGVkX1[A-Za-z\d+/]+={0,2}$/u,
   isCertain: () => true,
   prepare: (secret) => (value) => {

@@ -2,13 +2,10 @@
 
 export interface Scheme {
   name: string;
-  /**
-   * Set if the values can only be recognised by where they are. `tables` identify the application, and each column is
-   * written as TABLE.COLUMN.
-   */
-  stored?: { tables: readonly string[]; columns: readonly string[] };
-  /** The names under which the application reads its master key, most likely first. */
-  secretNames: readonly RegExp[];
+  /** True if its values can only be recognised by their column, which an application file must name. */
+  needsColumn?: boolean;
+  /** The name under which a library reads its key, in any application. */
+  secretName?: RegExp;
   shape: RegExp;
   /**
    * Returns true if the key is used as this scheme describes, so that a value that it does not decrypt proves it wrong.

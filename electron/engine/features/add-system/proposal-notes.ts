@@ -1,0 +1,38 @@
+/** What a person should know before accepting a proposal: guesses, and what a rebuild cannot prevent. */
+import type { Deployment } from '../../../contract/snapshot.ts';
+import { joinWithAnd } from '../../../contract/wording.ts';
+import { applicationOfImage } from '../../applications/detect.ts';
+import { isOn } from '../../runbooks/system-file/rebuild/data-of-target.ts';
+import type { Reading } from '../../snapshots/store/source.ts';
+
+function describeInnerJobs({ workloads }: Deployment): string[] {
+  const main = workloads.filter(({ role }) => role === 'application');
+  const known = main.filter(({ image }) => applicationOfImage(image?.name ?? '')?.runs_jobs_inside);
+  if (known.length > 0) {
+    const names = joinWithAnd(known.map(({ name }) => name));
+    return [`Background jobs, such as sending mail, run inside ${names}. A rebuild cannot pause them.`];
+  }
+  if (main.length === 0 || workloads.some(({ role }) => role === 'job')) return [];
+  return ['No job service was found. If the application sends mail or runs jobs itself, a rebuild cannot pause them.'];
+}
+
+/** A server that could not be asked is assumed to have its image's default database, unless a variable names one. */
+function describeGuessedNames({ deployment, values }: Reading): string[] {
+  const settings = Object.values(values.workloads).flatMap(({ environment }) => Object.entries(environment));
+  const stated = settings.flatMap(([name, value]) => {
+    if (/(?:DB|DATABASE)(?:_*NAME)?$/iu.test(name)) return value;
+    return /^[\w+:]+:\/\/[^/]*\/([^/?]+)/u.exec(value)?.[1] ?? [];
+  });
+  const unasked = deployment.database_servers.filter(({ version, placement }) => version === null && !placement);
+  return unasked.flatMap(({ id, administrator }) =>
+    deployment.data
+      .filter((item) => isOn(item, id) && item.name === administrator && !stated.includes(item.name))
+      .map(
+        ({ name }) => `The name of the database ${name} in ${id} is a guess. Read the running server to confirm it.`,
+      ),
+  );
+}
+
+export function listNotes(reading: Reading): string[] {
+  return [...describeGuessedNames(reading), ...describeInnerJobs(reading.deployment)];
+}
