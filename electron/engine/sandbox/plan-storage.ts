@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { contains } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { deviceOf } from '../snapshots/compose-file/bound-volumes.ts';
-import { ON_DISK } from './scripts/build.ts';
+import { ON_DISK } from './scripts/disk-folders.ts';
 import type { HostMount } from './throwaway-host.ts';
 
 export interface StoragePlan {

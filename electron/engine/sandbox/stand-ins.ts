@@ -16,7 +16,7 @@ import {
 import { LOCAL_SERVERS } from '../backups/contents/local-servers.ts';
 import { engineOfServer } from '../databases/registry.ts';
 import { scriptFile } from '../base/shell/script-file.ts';
-import { DATA_DISK } from './scripts/build.ts';
+import { DATA_DISK } from './scripts/disk-folders.ts';
 import type { HostMount } from './throwaway-host.ts';
 
 /** Exists in a host whose packages have been compared. */

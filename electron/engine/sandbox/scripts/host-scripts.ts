@@ -3,7 +3,7 @@ import { SANDBOX_ADDRESS } from '../../../contract/application.ts';
 import { shellText } from '../../../contract/quoting.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { ID_FUNCTIONS, REMOVE_HOST } from '../../base/tool/subordinate-ids.ts';
-import { DATA_DISK, ON_DISK } from './build.ts';
+import { DATA_DISK, ON_DISK } from './disk-folders.ts';
 
 const KEEP = scriptFile(new URL('./keep.sh', import.meta.url));
 const ENTER = scriptFile(new URL('./enter.sh', import.meta.url));
