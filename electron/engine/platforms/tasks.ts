@@ -8,7 +8,7 @@ import { dryRunClaimPod, mountClaim } from './kubernetes/rebuild/claim-pod.ts';
 import { platformOf } from './registry.ts';
 import type { RebuildTask, TaskContext, TaskResult } from '../rebuild/task.ts';
 
-const COMMON: Readonly<Record<string, RebuildTask>> = {
+export const COMMON_TASKS: Readonly<Record<string, RebuildTask>> = {
   'select-snapshot': chooseSnapshot,
   'check-target': checkTarget,
   'old-site': checkOldSite,
@@ -42,7 +42,7 @@ function queueOf(name: string, { hosts }: TaskContext): string | null {
 }
 
 export async function runTask(name: string, context: TaskContext): Promise<TaskResult> {
-  const task = COMMON[name] ?? platformOf(context.snapshot()).tasks[name];
+  const task = COMMON_TASKS[name] ?? platformOf(context.snapshot()).tasks[name];
   const queue = queueOf(name, context);
   if (task !== undefined) return queue === null ? task(context) : takeTurn(queue, () => task(context), context.signal);
   throw new EngineError('refused', 'The snapshot is of another kind than the system file says.', {

@@ -18,6 +18,7 @@ import { engineOfServer } from '../databases/registry.ts';
 import { scriptFile } from '../base/shell/script-file.ts';
 import { DATA_DISK } from './scripts/disk-folders.ts';
 import type { HostMount } from './throwaway-host.ts';
+import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 
 /** Exists in a host whose packages have been compared. */
 export const STAND_INS = '/run/blackstart-stand-ins';
@@ -42,7 +43,8 @@ function programFolderFor(server: DatabaseServer, env: Readonly<Record<string, s
 
 /** Shares the servers that are installed outside /usr, such as those from `kit add`. */
 export function standInMounts(snapshot: Snapshot | undefined, env: Readonly<Record<string, string>>): HostMount[] {
-  const servers = snapshot?.runtime.kind === 'systemd' ? snapshot.database_servers : [];
+  if (snapshot === undefined || modelOf(snapshot).hasContainers) return [];
+  const servers = snapshot.database_servers;
   const folders = servers.flatMap((server) => programFolderFor(server, env) ?? []).map((folder) => dirname(folder));
   return [...new Set(folders)].filter((folder) => folder !== '/usr/local').map((folder) => ['ro', folder, folder]);
 }
@@ -56,15 +58,14 @@ export async function installStandIns(
   inside: (script: string) => Promise<{ stdout: string }>,
   { where, env }: { where: string; env: Readonly<Record<string, string>> },
 ): Promise<string | null> {
-  const { runtime, database_servers: servers } = snapshot;
-  if (runtime.kind !== 'systemd') return null;
+  if (modelOf(snapshot).hasContainers) return null;
+  const { packages = [] } = runtimeFacts(snapshot);
+  const servers = snapshot.database_servers;
   const run = async (script: string, args: readonly string[]): Promise<string> =>
     (await inside(`set -- ${args.map(shellText).join(' ')}\n${script}`)).stdout;
   const packaged = servers.flatMap((server) => engineOfServer(server).server.packaged ?? []);
-  const installed = runtime.packages.map(({ name }) => name);
-  const wanted = runtime.packages.filter(
-    ({ name }) => !packaged.some((server) => server.replacesPackage(name, installed)),
-  );
+  const installed = packages.map(({ name }) => name);
+  const wanted = packages.filter(({ name }) => !packaged.some((server) => server.replacesPackage(name, installed)));
   const names = wanted.map(({ name }) => name).filter(isPackageName);
   const rows = (await run(`${packageQuery(names)}\n${FOLDERS}`, names)).split('\n').map((line) => line.split(' '));
   const { missing, different } = comparePackages(

@@ -2,8 +2,6 @@
 import type { Snapshot, Workload } from '../../../contract/snapshot.ts';
 import { dataFolders, HostFacts, inspectionScript } from '../../rebuild/host-facts.ts';
 import type { HostPlatform } from '../../rebuild/platform.ts';
-import { unitsOf } from '../../platforms/systemd/rebuild/units.ts';
-import { isPackageName } from '../../snapshots/store/packages.ts';
 import { machinesOf, processorOfPlatform } from '../../snapshots/store/processors.ts';
 import type { Rebuild } from './recorder.ts';
 import { failWith, quote, quoteAll, shellScript } from './shell-syntax.ts';
@@ -15,34 +13,11 @@ export const publishedPorts = ({ workloads }: Pick<Snapshot, 'workloads'>): Work
 
 const problem = (text: string): string => `problem ${quote(text)}`;
 /** The patterns match the lines that the inspection prints. */
-const demand = (pattern: string, text: string): string => `has ${quote(pattern)} || ${problem(text)}`;
-const refuse = (pattern: string, text: string): string => `! has ${quote(pattern)} || ${problem(text)}`;
+export const demand = (pattern: string, text: string): string => `has ${quote(pattern)} || ${problem(text)}`;
+export const refuse = (pattern: string, text: string): string => `! has ${quote(pattern)} || ${problem(text)}`;
 
-const NOT_ROOT = demand('^uid 0$', 'The login is not root.');
+export const NOT_ROOT = demand('^uid 0$', 'The login is not root.');
 const OCCUPIED = 'The server already holds this system or its files. Use an empty server.';
-
-function softwareTests(snapshot: Snapshot): string[] {
-  const { runtime } = snapshot;
-  if (runtime.kind === 'compose')
-    return [
-      ...(runtime.engine === 'docker' ? [NOT_ROOT] : []),
-      demand('^engine ', `${runtime.engine} is not installed, or does not respond.`),
-      demand('^compose .', 'Compose is not installed.'),
-    ];
-  if (runtime.kind !== 'systemd') return [];
-  const packages = runtime.packages.map(({ name }) => name).filter(isPackageName);
-  return [
-    NOT_ROOT,
-    demand('^systemd ', 'The server does not run systemd.'),
-    ...packages.map((name) =>
-      demand(`^package ${name.replace(/[.+]/gu, '[$&]')} `, `The package ${name} is not installed.`),
-    ),
-    refuse('^(uninitialised|silent) ', 'The database server does not answer. Create its cluster, and start it.'),
-    ...unitsOf(snapshot).flatMap(({ name, is_packaged: isPackaged }, index) =>
-      isPackaged ? [] : refuse(`^unit ${index} loaded`, `The unit ${name} exists. Use an empty server.`),
-    ),
-  ];
-}
 
 function portTests(snapshot: Snapshot): string[] {
   return publishedPorts(snapshot).map(({ port, protocol }) => {
@@ -65,7 +40,7 @@ function diskTest({ procedure, snapshot, settings }: Rebuild, platform: HostPlat
 }
 
 /** Runs the inspection of a rebuild, and lists every problem. */
-export function checkScript(rebuild: Rebuild, platform: HostPlatform): string {
+export function checkScript(rebuild: Rebuild, platform: HostPlatform, softwareTests: readonly string[]): string {
   const { snapshot } = rebuild;
   const processor = processorOfPlatform(snapshot.host?.platform ?? '');
   return shellScript([
@@ -78,7 +53,7 @@ export function checkScript(rebuild: Rebuild, platform: HostPlatform): string {
     ...['tar', 'xargs', 'find', 'useradd', 'runuser'].map((name) =>
       refuse(`^missing ${name}$`, `${name} is not installed.`),
     ),
-    ...softwareTests(snapshot),
+    ...softwareTests,
     refuse('^(container|volume|bound|configured|filled|remote|database|site) ', OCCUPIED),
     ...new Set(portTests(snapshot)),
     diskTest(rebuild, platform),

@@ -9,6 +9,7 @@ import type { Procedure } from './procedure.ts';
 import type { Rebuild } from './recorder.ts';
 import { hasVariable, quote, shellScript, variable } from './shell-syntax.ts';
 import { NoPrintedCommand, type StepList } from './printed-step.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 type PageCheck = Extract<HealthCheck, { http: string }>;
 
@@ -54,8 +55,8 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
     throw new NoPrintedCommand(
       'Request a page with stored data from the new site, using curl --resolve or a hosts file.',
     );
-  const isCluster = snapshot.runtime.kind === 'kubernetes';
-  const endpoint = endpointOf(isCluster ? { ...snapshot, workloads: [] } : snapshot, given);
+  const isRouted = runtimeFacts(snapshot).routes !== undefined;
+  const endpoint = endpointOf(isRouted ? { ...snapshot, workloads: [] } : snapshot, given);
   const { url, port, wanted } = endpoint;
   const settingsOfCurl = [
     // A proxy would ask DNS, and reach the old site.

@@ -1,55 +1,45 @@
-/** The scripts that install and start a Compose project or systemd services on the new server. */
+/** The scripts that install and start a system on the new server. */
 import { isIP } from 'node:net';
 import type { StepAction } from '../../../contract/step.ts';
-import { composeTarget } from '../../runbooks/system-file/rebuild/compose-target.ts';
 import type { RebuildSite, RebuildTarget } from '../../runbooks/system-file/rebuild/rebuild-target.ts';
-import { systemdTarget } from '../../runbooks/system-file/rebuild/systemd-target.ts';
 import { StepPlacer } from '../../runbooks/system-file/step-placer.ts';
 import { filesWithAddress, ownAddresses } from '../../rebuild/addresses.ts';
-import { COMPOSE } from '../../platforms/compose/rebuild/compose-platform.ts';
-import { serviceImages } from '../../platforms/compose/rebuild/images.ts';
-import { archivingMark, wrappedServers } from '../../platforms/compose/rebuild/override-files.ts';
-import { NO_ARCHIVING_FILE } from '../../platforms/compose/rebuild/project.ts';
-import { dataFolders } from '../../rebuild/host-facts.ts';
-import { pausedServices } from '../../rebuild/paused-workloads.ts';
 import type { HostPlatform } from '../../rebuild/platform.ts';
-import { SYSTEMD } from '../../platforms/systemd/rebuild/systemd-platform.ts';
-import { releasedUnits, unitsOf } from '../../platforms/systemd/rebuild/units.ts';
-import { hexOf } from '../../snapshots/store/paths.ts';
-import type { ConfigFile } from '../../snapshots/store/source.ts';
+import type { ConfigFile, OpenedSnapshot } from '../../snapshots/store/source.ts';
 import { databasesOf } from './database-steps.ts';
 import type { OpenSnapshot } from './procedure.ts';
 import { offlineContext, type Rebuild, Recorder } from './recorder.ts';
 import { failWith, quote, quoteAll, shellScript } from './shell-syntax.ts';
 import { keepCommand } from '../../runbooks/system-file/rebuild/keep-files.ts';
+import { checkScript } from './check-script.ts';
 
 export const IS_INSTALLED = 'The configuration is installed.';
 export const IS_STARTED = 'The services are running.';
 
 /** These tasks send an archive or its digests, or judge an output, so the scripts and the printed steps do their work. */
-const NOT_RECORDED = [
-  'files',
-  'files-in-data',
-  'compose-load',
-  'compose-loaded',
-  'compose-running',
-  'systemd-programs',
-  'systemd-put-back',
-  'systemd-running',
-  'keep-files',
-  'keep-files-in-data',
-  'systemd-keep-programs',
-];
+const NOT_RECORDED = ['files', 'files-in-data', 'keep-files', 'keep-files-in-data'];
 
-export const hostPlatformOf = ({ snapshot }: Rebuild): HostPlatform =>
-  snapshot.runtime.kind === 'compose' ? COMPOSE : SYSTEMD;
+/** What a platform supplies for the scripts. */
+export interface ScriptParts {
+  platform: HostPlatform;
+  target(site: RebuildSite): RebuildTarget;
+  /** The platform's own additions to `NOT_RECORDED`. */
+  notRecorded: readonly string[];
+  /** Returns the lines that judge the software of the new server. */
+  softwareTests(): string[];
+  /** Returns the last lines of the installation. */
+  finishInstall(files: readonly ConfigFile[], opened: OpenedSnapshot): string[];
+  /** Returns lines that fail unless everything that was started is running. */
+  verifyRunning(target: RebuildTarget, recorder: Recorder): Promise<string[]>;
+}
 
 export class HostScripts {
   readonly #rebuild: Rebuild;
+  readonly #parts: ScriptParts;
   readonly #target: RebuildTarget;
 
-  constructor(rebuild: Rebuild) {
-    const { procedure, system, settings, snapshot } = rebuild;
+  constructor(rebuild: Rebuild, parts: ScriptParts) {
+    const { procedure, system, settings } = rebuild;
     const site: RebuildSite = {
       system,
       databases: databasesOf(rebuild),
@@ -57,13 +47,14 @@ export class HostScripts {
       placer: new StepPlacer(procedure.scene, settings.on, false),
       there: (argv) => [...argv],
     };
-    const { runtime } = snapshot;
     this.#rebuild = rebuild;
-    this.#target = runtime.kind === 'compose' ? composeTarget(site, runtime.engine) : systemdTarget(site);
+    this.#parts = parts;
+    this.#target = parts.target(site);
   }
 
   async #record(open: OpenSnapshot, actions: readonly StepAction[]): Promise<string[]> {
-    const recorded = actions.filter(({ task }) => !NOT_RECORDED.includes(task?.name ?? ''));
+    const skipped = [...NOT_RECORDED, ...this.#parts.notRecorded];
+    const recorded = actions.filter(({ task }) => !skipped.includes(task?.name ?? ''));
     return new Recorder(this.#rebuild, open).linesOf([...this.#target.describe(), ...recorded]);
   }
 
@@ -74,6 +65,8 @@ export class HostScripts {
     return [actions.slice(0, at), actions.slice(at)];
   }
 
+  check = (): string => checkScript(this.#rebuild, this.#parts.platform, this.#parts.softwareTests());
+
   accounts = async (open: OpenSnapshot): Promise<string> =>
     shellScript(await this.#record(open, this.#target.loadImages('others')));
 
@@ -81,7 +74,7 @@ export class HostScripts {
     shellScript(await this.#record(open, this.#install()[0]));
 
   /** The script has digests of secrets, so it must be stored encrypted. */
-  async keep(open: OpenSnapshot, name: 'keep-files' | 'systemd-keep-programs'): Promise<string> {
+  async keep(open: OpenSnapshot, name: string): Promise<string> {
     const [input] = await new Recorder(this.#rebuild, open).inputsOf({ name, args: {} });
     const command = quoteAll(keepCommand(this.#rebuild.system.system));
     return shellScript([`printf %s ${quote(input?.toString() ?? '')} | ${command}`]);
@@ -97,19 +90,11 @@ export class HostScripts {
     const rebuild = this.#rebuild;
     const opened = await open();
     const { snapshot } = rebuild;
-    const files = hostPlatformOf(rebuild).files(offlineContext(rebuild, {}), opened);
-    const { runtime } = snapshot;
-    const wrapped = runtime.kind === 'compose' ? wrappedServers(snapshot, opened.values) : [];
-    const file = `${runtime.kind === 'compose' ? runtime.folder : ''}/${NO_ARCHIVING_FILE}`;
+    const files = this.#parts.platform.files(offlineContext(rebuild, {}), opened);
     return shellScript([
       ...replaceAddresses(ownAddresses(snapshot), files),
       ...(await this.#record(open, this.#install()[1])),
-      ...ownersByName(rebuild, files),
-      ...wrapped.map((service) => {
-        const mark = archivingMark(service);
-        const advice = `A wrapper starts the database server in ${service}, and could write into the old WAL archive. On the server, turn archiving off in the wrapper, or set another command in ${file}. Then delete the line "${mark}" from that file, and repeat this command.`;
-        return `! ${quoteAll(['grep', '-qxF', mark, file])} || ${failWith(advice)}`;
-      }),
+      ...this.#parts.finishInstall(files, opened),
       `echo ${quote(IS_INSTALLED)}`,
     ]);
   };
@@ -121,37 +106,9 @@ export class HostScripts {
     shellScript([
       ...(await this.#record(open, this.#target.start())),
       '\n# Verify what runs',
-      ...(this.#rebuild.snapshot.runtime.kind === 'compose' ? await this.#verifyContainers(open) : this.#verifyUnits()),
+      ...(await this.#parts.verifyRunning(this.#target, new Recorder(this.#rebuild, open))),
       `echo ${quote(IS_STARTED)}`,
     ]);
-
-  async #verifyContainers(open: OpenSnapshot): Promise<string[]> {
-    const { snapshot, settings } = this.#rebuild;
-    const recorder = new Recorder(this.#rebuild, open);
-    await recorder.linesOf(this.#target.describe());
-    const list = this.#target.start().find(({ task }) => task?.name === 'compose-running')?.run ?? [];
-    const paused = pausedServices(snapshot, settings);
-    const tests = snapshot.workloads
-      .filter(({ name, is_running }) => is_running && !paused.includes(name))
-      .map(({ name }) => {
-        const id = serviceImages(snapshot).find(({ service }) => service === name)?.id;
-        const stored = snapshot.stored_images.find((one) => one.id === id);
-        if (stored === undefined) return failWith(`The snapshot has no image for ${name}. Start it manually.`);
-        const lines = [stored.id, stored.config, stored.manifest].flatMap((one) => ['-e', `${hexOf(one)} ${name}`]);
-        return `echo "$running" | ${quoteAll(['grep', '-qxF', ...lines])} || ${failWith(`${name} does not run the image in the snapshot. Check its log.`)}`;
-      });
-    return [`running=$(${quoteAll(recorder.fill(list))} | sed 's/^sha256://')`, ...tests];
-  }
-
-  #verifyUnits(): string[] {
-    const { snapshot, settings } = this.#rebuild;
-    return releasedUnits(unitsOf(snapshot), settings)
-      .filter((unit) => unit.is_running)
-      .map(
-        ({ name }) =>
-          `${quoteAll(['systemctl', 'is-active', '--quiet', '--', name])} || ${failWith(`${name} is not active. Check its log with journalctl.`)}`,
-      );
-  }
 }
 
 /** Only a person knows which new address replaces which, if the configuration has several old ones. */
@@ -169,17 +126,5 @@ function replaceAddresses(own: readonly string[], files: readonly ConfigFile[]):
       `for pass in 1 2; do LC_ALL=C sed -Ei ${quote(replace)}"$1"'\\2/g' -- ${quoteAll(paths)}; done`,
       `printf 'Replaced %s with %s in %s.\\n' ${quote(old)} "$1" ${quote(where)}`,
     ];
-  });
-}
-
-/** An account gets another id if its old one is taken, and the archive has the old ids. */
-function ownersByName({ snapshot }: Rebuild, files: readonly ConfigFile[]): string[] {
-  const { runtime } = snapshot;
-  if (runtime.kind !== 'systemd') return [];
-  const folders = dataFolders(snapshot).flatMap(({ name, owner }) => (owner === null ? [] : { path: name, ...owner }));
-  return [...files, ...folders].flatMap(({ path, uid, gid }) => {
-    const user = runtime.accounts.find((one) => one.uid === uid)?.name;
-    const group = runtime.groups.find((one) => one.gid === gid)?.name;
-    return (user ?? group) === undefined ? [] : quoteAll(['chown', '-h', '--', `${user ?? uid}:${group ?? gid}`, path]);
   });
 }

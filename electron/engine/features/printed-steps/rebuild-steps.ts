@@ -9,14 +9,20 @@ import { changesSinceAccepted } from '../../rebuild/select-snapshot.ts';
 import { ClusterSteps } from './cluster-steps.ts';
 import { addAccounts, addPreparation, databasesOf } from './database-steps.ts';
 import { addRebuildHealthCheck } from './health-check.ts';
-import { HostSteps } from './host-steps.ts';
 import type { Procedure } from './procedure.ts';
 import { type Rebuild, requireSnapshot } from './recorder.ts';
 import type { SiteSteps } from './site-steps.ts';
 import { type StepList, type PrintedStep, printedStep } from './printed-step.ts';
+import { platformKindOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { ComposeSteps } from './platforms/compose/steps.ts';
+import { SystemdSteps } from './platforms/systemd/steps.ts';
+import type { SourceKind } from '../../../contract/system.ts';
 
-const siteOf = (rebuild: Rebuild): SiteSteps =>
-  rebuild.snapshot.runtime.kind === 'kubernetes' ? new ClusterSteps(rebuild) : new HostSteps(rebuild);
+const SITE_STEPS: Readonly<Record<SourceKind, new (rebuild: Rebuild) => SiteSteps>> = {
+  compose: ComposeSteps,
+  systemd: SystemdSteps,
+  kubernetes: ClusterSteps,
+};
 
 const isLoad = ({ block }: Step): boolean => ['load-database-images', 'load-images'].includes(block.at?.verb ?? '');
 
@@ -26,7 +32,7 @@ const isLoad = ({ block }: Step): boolean => ['load-database-images', 'load-imag
  */
 export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, verb: RebuildVerb): PrintedStep[] {
   const rebuild = requireSnapshot(procedure);
-  const site = siteOf(rebuild);
+  const site = new SITE_STEPS[platformKindOf(rebuild.snapshot)](rebuild);
   switch (verb) {
     case 'check-target':
       site.check(list);
@@ -114,9 +120,9 @@ function verifyManually({ system }: Rebuild): PrintedStep {
 }
 
 function changeDns({ procedure, system: { works }, snapshot }: Rebuild): PrintedStep {
-  const { runtime } = snapshot;
+  const { routes = [] } = runtimeFacts(snapshot);
   const url = works !== undefined && 'http' in works ? procedure.values.show(works.http) : '';
-  const routed = runtime.kind === 'kubernetes' ? runtime.hosts.map(({ name }) => name) : [];
+  const routed = routes.map(({ name }) => name);
   const names = [...new Set([...routed, ...hostNames(snapshot, url)])];
   return printedStep('Change the DNS records', {
     text: [

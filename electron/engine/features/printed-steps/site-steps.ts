@@ -1,6 +1,6 @@
 import type { StepList } from './printed-step.ts';
 
-/** The steps of a rebuild that differ between a server and a cluster. Each adds its text and commands to the list. */
+/** The steps of a rebuild that differ between platforms. Each adds its text and commands to the list. */
 export interface SiteSteps {
   /** Changes nothing. */
   check(list: StepList): void;

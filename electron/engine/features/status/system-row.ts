@@ -28,8 +28,9 @@ import {
   withoutRepeatedChecks,
 } from './system-checks.ts';
 import { isRebuild } from '../../../contract/step.ts';
-import { isOnCluster, sourceKindOf, isFromLocalFile } from '../../../contract/system.ts';
+import { sourceKindOf, isFromLocalFile } from '../../../contract/system.ts';
 import { withoutFalseAges } from './backup-history.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -108,7 +109,7 @@ export function systemRow(system: string, facts: SystemFacts): JudgedSystem {
     notNeeded: inherited?.definition.not_needed ?? {},
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
     isFromLocalFile: isFromLocalFile(settings),
-    lacksSandbox: isOnCluster(settings) && sandboxOf(inherited?.definition) === null,
+    lacksSandbox: modelOf(settings)?.sandbox === 'namespace' && sandboxOf(inherited?.definition) === null,
     dependsOnClock,
     lockedSystems: facts.lockedSystems,
   });

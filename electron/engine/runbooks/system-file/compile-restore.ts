@@ -18,6 +18,7 @@ import { ResolvedTargets } from './resolved-targets.ts';
 import type { StepPlacer } from './step-placer.ts';
 import type { LoadTarget } from '../../databases/core/load-target.ts';
 import { planLoad } from '../../databases/plan-load.ts';
+import { modelOf } from './platforms/models.ts';
 
 type Restore = WrittenStepOf<'restore'>;
 
@@ -106,7 +107,7 @@ function modeOf({ all_databases: isAll, replace }: Restore, database: BoundDatab
 
 /** Only a rebuild of systemd services creates accounts. A container brings its own ids. */
 function newIdsOf({ into, isNewHost }: LoadTarget, { system }: ResolvedTargets): StageRequest['new_ids'] {
-  const hasAccounts = isNewHost === true && system?.snapshot !== undefined && 'systemd' in system.snapshot;
+  const hasAccounts = isNewHost === true && modelOf(system?.snapshot)?.hasContainers === false;
   return hasAccounts && into === 'folder' ? { users: `{{${USER_MAP}}}`, groups: `{{${GROUP_MAP}}}` } : undefined;
 }
 

@@ -2,7 +2,7 @@
 import type { ScratchSpec } from '../../../contract/front-matter.ts';
 import { quoteTemplate } from '../../../contract/quoting.ts';
 import type { PinnedTarget } from '../../../contract/runbook.ts';
-import { isOnCluster, type Target, type SystemFile } from '../../../contract/system.ts';
+import type { Target, SystemFile } from '../../../contract/system.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import type { PlacedCommand } from '../../base/shell/placed-command.ts';
 import { behaviourOf, kindOf } from './targets/behaviour-of.ts';
@@ -13,6 +13,8 @@ import { THROWAWAY_LOGIN, throwawayHost } from './targets/throwaway-host.ts';
 import { TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
 import { listOutsideDatabases } from './rebuild/outside-databases.ts';
 import { databasePodName, inDatabasePod, sandboxClusterOf } from './rebuild/sandbox-cluster.ts';
+import { modelOf } from './platforms/models.ts';
+import type { PlatformModel } from './platforms/platform-model.ts';
 
 /** This target always exists. Its steps run locally in every mode. */
 export const THIS_LAPTOP = 'laptop';
@@ -42,13 +44,15 @@ export class ResolvedTargets {
   readonly scratch: Record<string, ScratchSpec> = {};
   readonly #use: TargetUse;
   readonly #isPinned: boolean;
+  readonly #sandbox: PlatformModel['sandbox'] | undefined;
 
   /** @param system Null for a runbook without a system file. */
   constructor(system: SystemFile | null, use: TargetUse, isPinned = use !== 'check') {
     this.system = system;
     this.isRehearsal = use === 'rehearsal' || use === 'hosted';
+    this.#sandbox = modelOf(system?.snapshot)?.sandbox;
     const isPossible =
-      system !== null && (!isOnCluster(system.snapshot) || typeof sandboxClusterOf(system) !== 'string');
+      system !== null && (this.#sandbox !== 'namespace' || typeof sandboxClusterOf(system) !== 'string');
     this.hosted = use === 'hosted' && isPossible ? system.snapshot?.on : undefined;
     this.#use = use;
     this.#isPinned = isPinned;
@@ -83,12 +87,13 @@ export class ResolvedTargets {
   /** To its children it is an SSH host with a root login, so they compile as they do for a live rebuild. */
   #throwaway(name: string, sandbox: Target | 'temporary' | undefined): ResolvedTarget {
     const server = typeof sandbox === 'object' ? this.#onItsParent(name, sandbox) : null;
-    if (this.system?.snapshot === undefined || (server !== null && kindOf(server.definition) !== 'ssh'))
-      throw new NoSandbox(name);
+    const runs = this.#sandbox;
+    if (this.system === null || runs === undefined || runs === 'namespace') throw new NoSandbox(name);
+    if (server !== null && kindOf(server.definition) !== 'ssh') throw new NoSandbox(name);
     this.scratch[scratchName(name)] = {
       kind: 'host',
       system: this.system.system,
-      runs: 'systemd' in this.system.snapshot ? 'systemd' : 'containers',
+      runs,
       ...(server === null ? {} : { on: toArgv(wrapForTarget(server, { argv: ['sh'], env: {} })) }),
     };
     const behaviour = throwawayHost(`{{scratch.${scratchName(name)}.path}}`, server);
@@ -98,7 +103,7 @@ export class ResolvedTargets {
   /** Only a rebuild uses the sandbox cluster, because only its steps isolate the namespace. */
   #inSandboxCluster(name: string, live: Target): ResolvedTarget | null {
     const { system, hosted } = this;
-    if (system === null || !isOnCluster(system.snapshot)) return null;
+    if (system === null || this.#sandbox !== 'namespace') return null;
     if (name === system.snapshot?.on) {
       const sandbox = sandboxClusterOf(system);
       if (typeof sandbox === 'string') throw new NoSandbox(name, sandbox);

@@ -15,6 +15,8 @@ export interface RuntimeFacts {
   definitionFiles?: readonly string[];
   /** The paths on the host that must be in place whenever a workload starts. */
   startupPaths?: readonly string[];
+  /** The arguments with which the read script finds a workload's container, apart from the workload's name. */
+  containerLookup?: readonly string[];
   /** The networks that come back with the workloads, so their addresses are not the host's. */
   subnets?: readonly string[];
   /** The software that a new host must install, because the snapshot does not store it. */
@@ -45,6 +47,8 @@ export interface PlatformModel<Settings extends SnapshotSettings = SnapshotSetti
   software: 'image' | 'program';
   /** False if workloads use the host's accounts, packages and names, which they share with other systems. */
   hasContainers: boolean;
+  /** True if a workload can have host names that a snapshot does not list. */
+  hasAliases: boolean;
   /** True if a running workload without an image is a fault. Otherwise it needs none, or the source reports a gap. */
   requiresImages: boolean;
   /** True if volumes are filled through a temporary workload, which needs a stored image with a shell. */

@@ -1,11 +1,11 @@
 /** Compiles a `rebuild` step to actions on the system's host or cluster. */
 import { type RebuildVerb, SITE_HANDOVER, SNAPSHOT_CAPTURES } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
-import { isOnCluster, type SnapshotSettings, type SystemFile } from '../../../../contract/system.ts';
+import { type SnapshotSettings, type SourceKind, sourceKindOf, type SystemFile } from '../../../../contract/system.ts';
 import { TargetError } from '../targets/target-behaviour.ts';
 import type { StepPlacer } from '../step-placer.ts';
 import { clusterActions, clusterTarget } from './cluster-target.ts';
-import { composeTarget } from './compose-target.ts';
+import { composeTarget, containerEngineOf } from './compose-target.ts';
 import { databaseActions, listDatabaseServers } from './database-actions.ts';
 import { healthActions } from './health-actions.ts';
 import { hostActions } from './host-actions.ts';
@@ -36,16 +36,12 @@ export function requireSnapshots(system: SystemFile | null): { system: SystemFil
   );
 }
 
-function targetOf(site: RebuildSite, settings: SnapshotSettings): RebuildTarget & SiteActions {
-  if (isOnCluster(settings)) return { ...clusterActions(site), ...clusterTarget(site) };
-  if ('systemd' in settings) return { ...hostActions(site), ...systemdTarget(site) };
-  return { ...hostActions(site), ...composeTarget(site, settings.engine ?? engineOfTargets(site.system)) };
-}
-
-const engineOfTargets = ({ places = {} }: SystemFile): 'docker' | 'podman' =>
-  Object.values(places).flatMap((place) =>
-    typeof place === 'object' && 'compose' in place ? (place.engine ?? []) : [],
-  )[0] ?? 'docker';
+/** These are no part of the platforms' models, because resolving the targets that they use needs the models. */
+const COMPILERS: Readonly<Record<SourceKind, (site: RebuildSite) => RebuildTarget & SiteActions>> = {
+  compose: (site) => ({ ...hostActions(site), ...composeTarget(site, containerEngineOf(site.system)) }),
+  systemd: (site) => ({ ...hostActions(site), ...systemdTarget(site) }),
+  kubernetes: (site) => ({ ...clusterActions(site), ...clusterTarget(site) }),
+};
 
 /** `verify-data` is compiled to a check instead. */
 type CommandVerb = Exclude<RebuildVerb, 'verify-data'>;
@@ -60,7 +56,7 @@ export function compileRebuild(verb: CommandVerb, placer: StepPlacer): StepActio
     databases: listDatabaseServers(placer.scene, host.name),
     there: (argv, readsInput) => placer.at(host, argv, { readsInput }),
   };
-  const actions = actionsOfVerb(verb, site, targetOf(site, settings));
+  const actions = actionsOfVerb(verb, site, COMPILERS[sourceKindOf(settings)](site));
   if (actions.length > 0) return actions;
   throw new TargetError(`This system has nothing to do for ${verb}.`, 'Remove the step.', ['do']);
 }

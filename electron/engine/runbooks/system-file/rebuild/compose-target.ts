@@ -7,6 +7,7 @@ import { installFiles, reinstallFiles } from './install-files.ts';
 import { MARK_PAUSED } from './paused-services.ts';
 import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
 
 type Engine = 'docker' | 'podman';
 
@@ -28,6 +29,12 @@ const CREATE_VOLUME = scriptFile(new URL('../platforms/compose/create-volume.sh'
 
 /** The engine's format strings must not be taken for templates of the runbook. */
 const withEngine = (engine: Engine, code: string): string[] => [`engine=${engine}`, code.replaceAll('{{', '{{{{')];
+
+export function containerEngineOf({ snapshot, places = {} }: SystemFile): Engine {
+  for (const settings of [snapshot, ...Object.values(places)])
+    if (typeof settings === 'object' && 'compose' in settings && settings.engine !== undefined) return settings.engine;
+  return 'docker';
+}
 
 export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget {
   const { there } = site;

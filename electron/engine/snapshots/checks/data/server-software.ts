@@ -8,6 +8,7 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import type { SnapshotStore } from '../../store/store.ts';
 import type { CheckNotes } from '../check-notes.ts';
+import { modelOf, runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
 
 export interface ServerHost {
   store: SnapshotStore;
@@ -22,7 +23,7 @@ const VERSION_TAG = /(?:^|\/)([\w-]+):(\d+(?:\.\d+)*)(?:[-@]|$)/u;
 const MAX_REMEMBERED = 20;
 
 const containerOf = ({ runtime, workloads }: Snapshot, { id }: DatabaseServer): Workload | undefined =>
-  runtime.kind === 'systemd' ? undefined : workloads.find(({ name }) => name === id);
+  modelOf({ runtime }).hasContainers ? workloads.find(({ name }) => name === id) : undefined;
 
 export function softwareOf(snapshot: Snapshot, server: DatabaseServer): string {
   const image = containerOf(snapshot, server)?.image?.name;
@@ -35,10 +36,10 @@ export function versionOf(
   { store }: Pick<ServerHost, 'store'>,
 ): string | undefined {
   if (server.version !== null) return server.version;
-  const { runtime } = snapshot;
+  const { packages } = runtimeFacts(snapshot);
   const { versions } = engineOfServer(server).server;
-  if (runtime.kind === 'systemd')
-    return runtime.packages.find(({ name }) => versions.packages.test(name))?.version.replace(/^\d+:/u, '');
+  if (packages !== undefined)
+    return packages.find(({ name }) => versions.packages.test(name))?.version.replace(/^\d+:/u, '');
   const image = containerOf(snapshot, server)?.image;
   const config = attempt(() => store.images.config(snapshot, image?.id ?? ''));
   const variables = ImageEnvironment.safeParse(config).data?.config.Env ?? [];

@@ -8,11 +8,13 @@ export const COMPOSE_MODEL: PlatformModel<SettingsOf<'compose'>, ComposeProject>
   sandbox: 'containers',
   software: 'image',
   hasContainers: true,
+  hasAliases: true,
   requiresImages: true,
   nameOf: ({ compose }) => compose,
-  factsOf: ({ folder, files, env_files, networks }) => ({
+  factsOf: ({ engine, project, folder, files, env_files, networks }) => ({
     definitionFiles: [...files, ...env_files],
     startupPaths: [folder, ...files, ...env_files],
+    containerLookup: [engine, project],
     subnets: networks.flatMap(({ subnets }) => subnets),
   }),
 };

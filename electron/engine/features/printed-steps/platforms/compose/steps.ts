@@ -1,0 +1,103 @@
+/** The printed steps that rebuild a Compose project on a new server. */
+import type { ComposeProject } from '../../../../../contract/snapshot.ts';
+import { composeProgram } from '../../../../runbooks/system-file/targets/compose.ts';
+import { upOptions } from '../../../../runbooks/system-file/rebuild/compose-target.ts';
+import { contains, holdsDatabaseFiles } from '../../../../runbooks/system-file/rebuild/data-of-target.ts';
+import { script } from '../../../../databases/core/load-target.ts';
+import { selectImages } from '../../../../platforms/compose/rebuild/images.ts';
+import { composeOptions, projectOf } from '../../../../platforms/compose/rebuild/project.ts';
+import { pausedServices } from '../../../../rebuild/paused-workloads.ts';
+import { blobName } from '../../../../snapshots/store/oci.ts';
+import { databasesOf } from '../../database-steps.ts';
+import type { Rebuild } from '../../recorder.ts';
+import { ARGUMENTS, FILES, quoteAll } from '../../shell-syntax.ts';
+import type { StepList } from '../../printed-step.ts';
+import { HostSteps, type HostTexts, IMAGES } from '../../host-steps.ts';
+import { composeScripts } from './scripts.ts';
+
+const COMPOSE_OUTPUT = 'Compose reports each container that it creates and starts.';
+
+function textsOf(project: ComposeProject): HostTexts {
+  const remote = project.volumes.flatMap(({ name, remote: kind }) => (kind === undefined ? [] : `${name} (${kind})`));
+  const note = `These volumes were on network storage, which may still hold the old site's data: ${remote.join(', ')}.`;
+  return {
+    software: project.engine === 'podman' ? 'Podman with podman-compose' : 'Docker with the Compose plugin',
+    notes: remote.length === 0 ? [] : [note],
+    lastInstallScript: 'creates the volumes and networks',
+    installOutput: [
+      'The folder that records the paused services, the name or ID of each new volume and network, and each replaced address.',
+    ],
+    startCommand: `${composeProgram(project).join(' ')} up`,
+    startOutput: [COMPOSE_OUTPUT],
+  };
+}
+
+export class ComposeSteps extends HostSteps {
+  readonly #project: ComposeProject;
+
+  constructor(rebuild: Rebuild) {
+    const project = projectOf(rebuild.snapshot);
+    super(rebuild, composeScripts(rebuild), textsOf(project));
+    this.#project = project;
+  }
+
+  #composeUp(services: readonly string[]): string {
+    const { procedure, snapshot } = this.rebuild;
+    const project = this.#project;
+    const line = `cd -- "$1" && shift && ${composeProgram(project).join(' ')} ${composeOptions(snapshot)} "$@"`;
+    const body = quoteAll(this.on(...script([line], project.folder, ARGUMENTS)));
+    const name = procedure.define('compose', () => [body]);
+    return procedure.line([name, 'up', '-d', ...upOptions(project.engine).split(' '), ...services]);
+  }
+
+  load(list: StepList): void {
+    const { procedure, snapshot } = this.rebuild;
+    const { images } = procedure.facts.store;
+    const wanted = selectImages({ args: {}, snapshot: () => snapshot });
+    const parts = () => images.archiveParts(snapshot, wanted);
+    for (const name of ['oci-layout', 'index.json', 'manifest.json'])
+      procedure.file(`index/${name}`, () => parts().index[name] ?? '');
+    const blobs = procedure.file('blobs.txt', () =>
+      parts()
+        .blobs.map(({ digest }) => `${blobName(digest)}\n`)
+        .join(''),
+    );
+    const archive = ['tar', '-cf', '-', '-C', `${FILES}/index`, '.', '-C', IMAGES, '-T', blobs];
+    list.run(procedure.line({ pipe: [archive, this.on(this.#project.engine, 'load')] }));
+    list.expect('“Loaded image” for each image of this system.');
+  }
+
+  /** A backup may have overwritten the configuration inside its folder. */
+  #putBack(list: StepList, isForDatabase: boolean): void {
+    const { snapshot } = this.rebuild;
+    const folders = snapshot.data.filter((item) => !isForDatabase || holdsDatabaseFiles(snapshot, item));
+    const isInData = snapshot.files.some(
+      ({ kind, path }) => kind !== 'folder' && folders.some((folder) => contains(folder, path)),
+    );
+    if (!isInData) return;
+    list.say('The configuration is installed again, because part of it is inside a restored folder.');
+    this.config(list);
+  }
+
+  startDatabase(list: StepList): void {
+    const project = this.#project;
+    const services = databasesOf(this.rebuild).flatMap(({ parent }) => parent?.behaviour.fields['container'] ?? []);
+    if (services.length === 0) return;
+    this.#putBack(list, true);
+    list.say(
+      `compose runs ${composeProgram(project).join(' ')} in ${project.folder} on the server, with files that pin the images and keep WAL archiving off. If a service fails, run: compose logs`,
+    );
+    list.run(this.#composeUp(this.rebuild.procedure.values.fillAll(services))).expect(COMPOSE_OUTPUT);
+  }
+
+  override start(list: StepList): void {
+    this.#putBack(list, false);
+    super.start(list);
+  }
+
+  protected override releaseLine(name: string, command: string): string {
+    const { snapshot, settings } = this.rebuild;
+    const isService = pausedServices(snapshot, settings).includes(name);
+    return isService ? this.#composeUp([name]) : super.releaseLine(name, command);
+  }
+}

@@ -1,0 +1,53 @@
+/** The printed steps that rebuild systemd services on a new server. */
+import type { SystemdServices } from '../../../../../contract/snapshot.ts';
+import { joinWithAnd } from '../../../../../contract/wording.ts';
+import { blobName } from '../../../../snapshots/store/oci.ts';
+import { installCommand, isPackageName } from '../../../../snapshots/store/packages.ts';
+import type { Rebuild } from '../../recorder.ts';
+import { quote, quoteAll } from '../../shell-syntax.ts';
+import type { StepList } from '../../printed-step.ts';
+import { HostSteps, type HostTexts, IMAGES, KEEPS_FILES } from '../../host-steps.ts';
+import { systemdScripts } from './scripts.ts';
+import { servicesOf } from '../../../../platforms/systemd/rebuild/units.ts';
+
+function textsOf({ packages, package_manager, other_packages }: SystemdServices): HostTexts {
+  const optional = other_packages.filter(isPackageName);
+  const install = installCommand(package_manager ?? '', packages);
+  return {
+    software: packages.length === 0 ? 'systemd' : `systemd, with the packages from “${install}”`,
+    notes: optional.length === 0 ? [] : [`The services may also call these packages: ${optional.join(', ')}.`],
+    lastInstallScript: 'sets the owners',
+    installOutput: [],
+    startCommand: 'systemctl start',
+    startOutput: [],
+  };
+}
+
+export class SystemdSteps extends HostSteps {
+  constructor(rebuild: Rebuild) {
+    super(rebuild, systemdScripts(rebuild), textsOf(servicesOf(rebuild.snapshot)));
+  }
+
+  load(list: StepList): void {
+    const { procedure, snapshot } = this.rebuild;
+    const { images } = procedure.facts.store;
+    const extract = this.on('tar', '-xpf', '-', '-C', '/', '--no-wildcards', '--no-unquote', '--');
+    const paths = snapshot.images.flatMap(({ names }) => names.slice(0, 1));
+    list.say('The script pauses the units, and creates the accounts. An account gets another id if its own is taken.');
+    list.run(this.script('accounts.sh', this.scripts.accounts));
+    if (paths.length === 0) return;
+    list.say(`install_programs extracts ${joinWithAnd(paths)} from the kit with tar.`, KEEPS_FILES);
+    const lines = (): string[] =>
+      snapshot.images.flatMap(({ id, names: [path = ''] }) =>
+        images
+          .archiveParts(snapshot, [{ id, tags: [] }])
+          .blobs.slice(-1)
+          .map(({ digest }) => `${quoteAll([...extract, `.${path}`])} < ${quote(`${IMAGES}/${blobName(digest)}`)}`),
+      );
+    list.run(this.keep('keep-programs.sh', 'systemd-keep-programs'), procedure.define('install_programs', lines));
+  }
+
+  startDatabase(list: StepList): void {
+    list.run(this.script('start-database.sh', this.scripts.startDatabase));
+  }
+}
