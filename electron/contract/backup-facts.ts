@@ -97,6 +97,8 @@ const RESTORE = {
   streamed: z.boolean(),
   /** Whether all temporary database servers were isolated from the network. Absent if none was started. */
   server_isolated: z.boolean(),
+  /** The name of production's image, if the backup was tested in it. */
+  server_image: z.string(),
   restored_bytes: Count,
   /** Disk usage of the restored files, counted in 4 KiB blocks. */
   files_bytes: Count,

@@ -18,13 +18,15 @@ export interface ScratchServerOptions {
   cwd: string;
   /** File that receives the server's stdout and stderr. */
   log: string;
-  /** Keeps the server's stdin open for the lifetime of this process. */
+  /** Keeps the server's stdin open until `close`, or the end of this process. */
   holdsInput?: boolean;
   isReady(): boolean;
   /** Startup timeout. A server normally starts in a second, but recovering a large archive takes much longer. */
   withinMs: number;
   /** Signal for an immediate shutdown. */
   stopWith: NodeJS.Signals;
+  /** Requests a clean shutdown instead of SIGTERM, which a container engine's client does not pass on. */
+  requestClose?: (() => Promise<unknown>) | undefined;
   signal?: AbortSignal;
 }
 
@@ -61,7 +63,10 @@ export async function startScratchServer(start: ScratchServerOptions): Promise<S
       await endServer(ending, start.stopWith, STOP_MS);
     },
     async close(withinMs) {
-      if (await endServer(ending, 'SIGTERM', withinMs)) return;
+      child.stdin?.destroy();
+      await start.requestClose?.();
+      const isRequested = start.holdsInput === true || start.requestClose !== undefined;
+      if (await endServer(ending, isRequested ? null : 'SIGTERM', withinMs)) return;
       throw new EngineError(
         'bad',
         `Timed out waiting for the temporary ${start.name} server to stop: ${lastServerError(start.log)}.`,
@@ -105,11 +110,11 @@ interface Ending {
 /** Returns true if the server exited on the `first` signal, or false if it had to be killed. */
 async function endServer(
   { clock, pid, hasEnded, ended }: Ending,
-  first: NodeJS.Signals,
+  first: NodeJS.Signals | null,
   withinMs: number,
 ): Promise<boolean> {
   if (pid === undefined || hasEnded()) return true;
-  signalQuietly(pid, first);
+  if (first !== null) signalQuietly(pid, first);
   const over = new AbortController();
   await Promise.race([ended, clock.sleep(withinMs, over.signal)]);
   over.abort(); // A pending timer would keep this process alive.

@@ -1,7 +1,8 @@
 /**
  * Runs a temporary server's programs either on this laptop or in a container that mounts the same temporary folders.
  */
-import { chmodSync, writeFileSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { chmodSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { ENGINE_MS, findContainerSetup } from '../servers/container-engine.ts';
@@ -11,7 +12,10 @@ import { runAsAccount, type SystemAccount } from './postgres/account.ts';
 import type { ScratchFolder } from './postgres/scratch-folder.ts';
 import { runProgram } from '../core/run-program.ts';
 import { readServerLog, startScratchServer, type ScratchHost } from './scratch-server.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { serverEnded } from '../core/laptop-faults.ts';
 
+const HOLD = scriptFile(new URL('./hold-container.sh', import.meta.url));
 const READY = 'the container is ready';
 
 export interface RuntimeCommand {
@@ -22,7 +26,7 @@ export interface RuntimeCommand {
 export interface ServerRuntime {
   /**
    * Returns the command that runs `argv` in this runtime. `isolation` is prepended only on this laptop, because a
-   * container is already isolated.
+   * container is already isolated. In a container, every program runs as the server's account.
    */
   command(
     account: SystemAccount | null,
@@ -31,6 +35,8 @@ export interface ServerRuntime {
   ): RuntimeCommand;
   /** True if the server must run as root inside the container. */
   isMappedToRoot: boolean;
+  /** Throws InconclusiveError if the container has gone, in which case a failure says nothing about the backup. */
+  requireRunning(): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -43,43 +49,45 @@ export const ON_LAPTOP: ServerRuntime = {
     env: options.env,
   }),
   isMappedToRoot: false,
+  requireRunning: async () => {},
   stop: async () => {},
 };
 
 /**
  * The container just waits for EOF on stdin, which this process holds open. It therefore exits with this process, even
  * after a kill.
- * @param readable additional folders to mount read-only
+ *
+ * The image is untrusted. It can put links into the socket folder and next to the data, so callers write their files
+ * there before it starts. It cannot write to `folder.base`, which has the logs and the settings.
  */
 export async function startContainer(
   { signal, ...host }: ScratchHost,
   { engine, id, image, variables }: AddedImage,
   { folder, account: server }: { folder: ScratchFolder; account: SystemAccount | null },
-  readable: readonly string[] = [],
 ): Promise<ServerRuntime> {
-  const name = basename(folder.base);
-  const log = join(folder.base, 'container.log');
+  const name = `${basename(folder.base)}-${randomBytes(2).toString('hex')}`;
+  const log = join(folder.base, `${name}.log`);
   const env = { ...host.env, ...variables };
   const request = { env, ...(signal === undefined ? {} : { signal }) };
-  const { user, isMappedToRoot, options: common } = await findContainerSetup({ engine, id }, request);
+  const { isMappedToRoot, options: common } = await findContainerSetup({ engine, variables }, server, request);
+  // The data folder is a mount point of its own, so that it cannot be replaced with a link.
+  const writable = [folder.socketDir, dirname(folder.dataDir), folder.dataDir];
   const options = [
     ...common,
     '--interactive',
     `--name=${name}`,
     `--workdir=${folder.base}`,
-    ...[folder.base, dirname(folder.dataDir)].map((path) => `--volume=${path}:${path}:z`),
-    `--volume=${writeAccounts(folder, server ?? user)}:/etc/passwd:ro,z`,
-    ...readable.map(readOnlyMount),
+    `--volume=${folder.base}:${folder.base}:ro,z`,
+    ...writable.map((path) => `--volume=${path}:${path}:z`),
+    `--volume=${writeAccounts(folder, server ?? statSync(folder.base))}:/etc/passwd:ro,z`,
   ];
   const remove = (): Promise<unknown> =>
     runProgram(host, { argv: [engine, 'rm', '--force', '--volumes', name], env, cwd: '/', timeoutMs: ENGINE_MS });
-  // A remote container engine cannot see the log file. This check keeps data from being sent to one.
-  const wait = `test -f "$0" || { echo the container engine cannot access files on this laptop; exit 1; }; echo ${READY}; exec cat`;
   // Startup is not cancellable, because killing the engine midway leaves a partially created container behind.
   const holder = await startScratchServer({
     clock: host.clock,
     name: `${image} (${basename(engine)})`,
-    argv: [engine, 'run', ...options, id, '-c', wait, log],
+    argv: [engine, 'run', ...options, id, '-c', HOLD, 'sh', log],
     env,
     cwd: folder.base,
     log,
@@ -91,17 +99,21 @@ export async function startContainer(
     await remove();
     if (!(thrown instanceof EngineError)) throw thrown;
     throw new EngineError('not-found', thrown.message, {
-      hint: 'If the image was removed, add it again with `blackstart kit add`.',
+      hint: `Check that \`${basename(engine)} run\` works for this account. If an added image was removed, add it again with \`blackstart kit add\`.`,
     });
   });
   return {
     isMappedToRoot,
-    command(account, argv, inside) {
-      const { uid, gid } = account ?? user;
+    command(_account, argv, inside) {
       const given = Object.entries(inside.env).flatMap(([key, value]) =>
         key === 'PATH' ? [] : `--env=${key}=${value}`,
       );
-      return { argv: [engine, 'exec', '--interactive', `--user=${uid}:${gid}`, ...given, name, ...argv], env };
+      return { argv: [engine, 'exec', '--interactive', ...given, name, ...argv], env };
+    },
+    async requireRunning() {
+      const argv = [engine, 'exec', name, 'sh', '-c', ':'];
+      const { ok } = await runProgram(host, { argv, env, cwd: '/', timeoutMs: ENGINE_MS });
+      if (!ok) throw serverEnded('its container is no longer running');
     },
     async stop() {
       await remove();
@@ -119,12 +131,4 @@ function writeAccounts({ base }: ScratchFolder, { uid, gid }: Pick<SystemAccount
   writeFileSync(path, `root:x:0:0::/:/bin/sh\nscratch:x:${uid}:${gid}::/:/bin/sh\n`);
   chmodSync(path, 0o644);
   return path;
-}
-
-/** Backup names often contain a time with colons, which --volume cannot parse. --mount fields use CSV quoting. */
-function readOnlyMount(path: string): string {
-  const fields = [`source=${path}`, `target=${path}`].map((field) =>
-    /[",\n]/u.test(field) ? `"${field.replaceAll('"', '""')}"` : field,
-  );
-  return `--mount=type=bind,${fields.join(',')},readonly`;
 }

@@ -10,6 +10,7 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { RestoredContent } from './restored.ts';
 import type { ProgressTracker } from './track-progress.ts';
+import type { ProductionImages } from '../servers/production-image.ts';
 
 /** A backup, or one nested in it. It is only valid until the callback that receives it returns. */
 export interface OpenedContent {
@@ -61,6 +62,10 @@ export interface BackupContext {
   placeholderSizes?: ReadonlyMap<string, number> | undefined;
   /** Called for the backup and for each nested backup that is opened. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
+  /** Used if this laptop has no server that matches the backup. */
+  productionImages?: ProductionImages | undefined;
+  /** The variables that locate the user's container engine. */
+  containerEnv?: Readonly<Record<string, string>> | undefined;
   /** Complete environment for external tools. PATH already starts with the kit's toolbox. */
   env: Readonly<Record<string, string>>;
   /** The engine's own environment, used to look up object store credentials (AWS_…, HOME). Defaults to `env`. */

@@ -8,7 +8,7 @@ import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import type { BackupContext } from './context.ts';
 import type { FoundFault } from './fault.ts';
 import { firstFailed, isAtLeast, levelFailed, type LevelResult, type Levels, levelsBelow } from './ladder.ts';
-import type { RestoredContent } from './restored.ts';
+import type { RestoredBackup, RestoredContent } from './restored.ts';
 import type { BackupSpec } from './spec.ts';
 import type { BackupTime } from '../names/made-at.ts';
 
@@ -69,6 +69,13 @@ export class Reading {
 
   note(facts: BackupFacts | undefined): void {
     Object.assign(this.facts, facts);
+  }
+
+  /** Records where the backup was restored, and the limits of that test. */
+  noteServer({ isIsolated, productionImage, note }: RestoredBackup): void {
+    if (isIsolated !== undefined) this.note({ server_isolated: isIsolated });
+    if (productionImage !== undefined) this.note({ server_image: productionImage });
+    if (note !== undefined) this.note({ note: [this.facts.note ?? [], note].flat().join(' ') });
   }
 
   /** Reports the current level to the progress display. */

@@ -63,6 +63,8 @@ export interface RestoredBackup extends RestoredContent {
   note?: string;
   /** True if the temporary server has no network access. Absent if there is no server. */
   isIsolated?: boolean;
+  /** The name of production's image, if the server runs in it. */
+  productionImage?: string;
 }
 
 export class RestoreFailed extends FaultError {

@@ -38,7 +38,7 @@ export interface JudgedParts extends Pick<NodeVerdict, 'tables' | 'hasRows'> {
   /** Null if no part has a problem. */
   verdict: PartsVerdict | null;
   /** Facts that also apply to the whole backup. */
-  facts: Pick<BackupFacts, 'server_isolated'>;
+  facts: Pick<BackupFacts, 'server_isolated' | 'server_image'>;
 }
 
 export function judgeParts(parts: readonly PartNode[], judgeNode: (node: BackupNode) => NodeVerdict): JudgedParts {
@@ -50,7 +50,9 @@ export function judgeParts(parts: readonly PartNode[], judgeNode: (node: BackupN
   });
   const tables = all.flatMap(tablesOf);
   const isolated = all.flatMap(({ result }) => result.evidence.server_isolated ?? []);
-  const facts = isolated.length === 0 ? {} : { server_isolated: !isolated.includes(false) };
+  const [image] = all.flatMap(({ result }) => result.evidence.server_image ?? []);
+  const facts: BackupFacts = isolated.length === 0 ? {} : { server_isolated: !isolated.includes(false) };
+  if (image !== undefined) facts.server_image = image;
   return { listed, tables, hasRows, facts, verdict: findWorst(listed, hasRows) ?? judgeLag(all) };
 }
 
@@ -101,7 +103,8 @@ function excused(part: JudgedPart, all: readonly JudgedPart[]): JudgedPart {
 
 function describePart({ name, outcome, summary }: RestoreTestNode): string {
   const state = { fail: 'failed', unknown: 'is not verified', warn: 'has a warning', pass: 'is verified' }[outcome];
-  return `The part ${name} ${state}. ${toSentence(summary)}`;
+  const subject = name === '.' ? 'The content of the backup' : `The part ${name}`;
+  return `${subject} ${state}. ${toSentence(summary)}`;
 }
 
 /** @param hasData whether any database in the backup has rows */

@@ -254,9 +254,8 @@ async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupIns
   if (restored instanceof RestoreFailed)
     return reading.fail('restored', 'restore', prefixFault('the restore failed', restored));
   try {
-    const { unproven, detail, warning, note, isIsolated } = restored;
-    if (isIsolated !== undefined) reading.note({ server_isolated: isIsolated });
-    if (note !== undefined) reading.note({ note: [reading.facts.note ?? [], note].flat().join(' ') });
+    const { unproven, detail, warning } = restored;
+    reading.noteServer(restored);
     if (unproven === undefined) {
       delete reading.facts.judged;
       reading.noteRestoreRate(start, bytes);

@@ -2,16 +2,17 @@
  * Implements `kit add --container`: pulls an image, runs it once to check that it contains the server, and registers
  * it.
  */
-import { basename, dirname } from 'node:path';
+import { basename } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-file.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { type AddedImage, imageNotePath, type PostgresImage } from './added-images.ts';
 import { serversFolder } from './added-servers.ts';
-import { engineVariablesOf, findContainerSetup } from './container-engine.ts';
+import { engineVariablesOf } from './container-engine.ts';
 import type { FetchContext } from './fetch-package.ts';
 import { runSetupProgram } from './run-setup-program.ts';
+import { describeImage, requireInImage } from './describe-image.ts';
 
 const IMAGES = {
   postgres: { official: 'postgres', programs: ['postgres', 'initdb'] },
@@ -19,12 +20,6 @@ const IMAGES = {
   mongodb: { official: 'mongo', programs: ['mongod', 'mongorestore'] },
 };
 export type ImageServer = keyof typeof IMAGES;
-
-const REQUIRE_PROGRAMS =
-  'for name; do command -v "$name" >/dev/null || { echo "The image has no $name on its PATH." >&2; exit 1; }; done';
-/** Prints the server's path, its version and its extension files. */
-const DESCRIBE_POSTGRES = `server=$(readlink -f "$(command -v postgres)"); echo "$server"; "$server" --version || exit
-ls "$("$(dirname "$server")/pg_config" --sharedir)/extension" || true`;
 
 interface ImageRequest extends FetchContext {
   dataDir: string;
@@ -60,19 +55,9 @@ export async function addImage(server: ImageServer, request: ImageRequest): Prom
   const pullHint = `Check that \`${basename(engine)} pull ${image}\` works for this account.`;
   const readId = (): Promise<string> => call(pullHint, 'image', 'inspect', '--format={{.Id}}', image);
   const id = await readId().catch(() => call(pullHint, 'pull', image).then(readId));
-  const { options, isMappedToRoot } = await findContainerSetup({ engine, id }, { env, signal });
-  if (server === 'postgres' && isMappedToRoot)
-    throw new EngineError(
-      'refused',
-      "Rootless Docker shares your files only with the container's root user, and PostgreSQL does not run as root.",
-      {
-        hint: 'Use --container podman, which also works without root.',
-      },
-    );
-  const script = server === 'postgres' ? `${REQUIRE_PROGRAMS}\n${DESCRIBE_POSTGRES}` : REQUIRE_PROGRAMS;
-  const runHint = `Check that ${image} is the image of your database server, and that \`${basename(engine)} run\` works for this account.`;
-  const printed = await call(runHint, 'run', ...options, id, '-c', script, 'sh', ...IMAGES[server].programs);
-  const postgres = server === 'postgres' ? readPostgres(printed, image, version) : null;
+  const described = await describeImage(server, { engine, image, id, variables }, { env, signal });
+  for (const program of IMAGES[server].programs) requireInImage(described, program);
+  const postgres = server === 'postgres' ? requireVersion(described, version) : null;
   const added = { engine, image, id, variables, ...postgres };
   const note = imageNotePath(dataDir, postgres === null ? server : `postgres-${postgres.major}-${repositoryOf(image)}`);
   createPrivateFolder(serversFolder(dataDir));
@@ -83,17 +68,10 @@ export async function addImage(server: ImageServer, request: ImageRequest): Prom
 /** Strips the registry and tag, for use in a file name. */
 const repositoryOf = (image: string): string => image.replace(/^[^/]*\/|[:@].*/gu, '').replaceAll('/', '-');
 
-function readPostgres(printed: string, image: string, version: string): Omit<PostgresImage, keyof AddedImage> {
-  const [program = '', stated = '', ...files] = printed.split('\n');
-  const major = Number(/\d+/u.exec(stated)?.[0]);
+function requireVersion({ image, major, folder, extensions }: PostgresImage, version: string): Omit<PostgresImage, keyof AddedImage> {
   if (major !== Number.parseInt(version, 10))
     throw new EngineError('usage', `The image ${image} contains PostgreSQL ${major}, not ${version}.`, {
       hint: `Use postgres@${major}, or specify a different image.`,
     });
-  if (major < 10)
-    throw new EngineError('refused', `PostgreSQL ${version} is too old to use as a temporary server.`, {
-      hint: 'Add an image of version 10 or later, which can also restore older dumps.',
-    });
-  const extensions = files.flatMap((file) => /^(.+)\.control$/u.exec(file)?.[1] ?? []);
-  return { major, folder: dirname(program), extensions };
+  return { major, folder, extensions };
 }

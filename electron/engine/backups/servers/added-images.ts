@@ -1,6 +1,5 @@
 /**
- * Registry of database server images. A container engine is only used after the user selects it explicitly, because it
- * may run on a remote host that would receive the restored data.
+ * Registry of the database server images that the user has added.
  *
  *     DATA/servers/mariadb-image.json
  *     DATA/servers/postgres-16-postgis-postgis-image.json      one per major version and repository

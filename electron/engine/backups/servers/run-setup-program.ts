@@ -9,7 +9,7 @@ const DOWNLOAD_MS = 30 * 60_000;
 /** Returns stdout. On failure, throws EngineError `not-found` with the last error output and `hint`. */
 export async function runSetupProgram(
   argv: readonly [string, ...string[]],
-  request: Pick<ToolRequest, 'cwd' | 'env' | 'signal' | 'timeoutMs'>,
+  request: Pick<ToolRequest, 'cwd' | 'env' | 'signal' | 'timeoutMs' | 'stdin'>,
   hint: string,
 ): Promise<string> {
   const { stdout, problem } = await runQuietly(argv, { marker: 'kit/add', timeoutMs: DOWNLOAD_MS, ...request });

@@ -5,7 +5,7 @@
  * privilege cannot be granted either: accounts in an all-databases dump are written to their table but never loaded.
  * Definer accounts are created before the dump is loaded.
  */
-import { writeFileSync } from 'node:fs';
+import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { readAddedImage } from '../../servers/added-images.ts';
@@ -22,8 +22,9 @@ import { type MariaDbPrograms, requireMariaDb } from './find-mariadb.ts';
 import { type MysqlServer, parseServerVersion } from './mysql-server.ts';
 import { parseXmlRows } from './read-rows.ts';
 import { scratchServerLimit } from '../../core/system-limits.ts';
-import { limitMySqlRoot, mySqlFlavour, type ServerFlavour } from './scratch-mysql.ts';
+import { limitMySqlRoot, mySqlFlavour, mySqlFlavourIn, type ServerFlavour } from './scratch-mysql.ts';
 import { QueryFailed } from '../../core/restored.ts';
+import { findInImage, type ServerImage } from '../../servers/describe-image.ts';
 
 const IN_IMAGE = { server: 'mariadbd', installer: 'mariadb-install-db', client: 'mariadb' };
 const START_MS = 60_000;
@@ -54,15 +55,25 @@ export interface ScratchMariaDb {
   query(sql: string, database: string): Promise<string>;
   /** Lists all databases except the system databases. */
   databases(): Promise<string[]>;
+  requireRunning: ServerRuntime['requireRunning'];
   log(): string;
   stop(): Promise<void>;
 }
 
-/**
- * Populates the data folder from a backup instead of initialising an empty server.
- * @returns the server options that these files require
- */
-export type FillDataFolder = (account: SystemAccount | null, folder: ScratchFolder) => Promise<string[]>;
+/** Populates the data folder from a backup instead of initialising an empty server. */
+export interface FillDataFolder {
+  /** Runs before a container can change the folder. Returns the server options that the files require. */
+  write(account: SystemAccount | null, folder: ScratchFolder): Promise<string[]>;
+  prepare(server: Pick<Parts, 'account' | 'folder' | 'runtime'>): Promise<void>;
+}
+
+interface ScratchOptions {
+  fill?: FillDataFolder;
+  mysql?: AddedServer | null;
+  /** Production's image, which takes precedence over every other server. */
+  image?: ServerImage | undefined;
+  sandbox?: Sandbox | undefined;
+}
 
 interface Parts {
   host: ScratchHost;
@@ -80,41 +91,37 @@ interface Parts {
 export async function startScratchMariaDb(
   host: ScratchHost & { dataDir?: string },
   dataParent: string,
-  {
-    fill,
-    mysql = null,
-    sandbox,
-  }: { fill?: FillDataFolder; mysql?: AddedServer | null; sandbox?: Sandbox | undefined } = {},
+  { fill, mysql = null, image, sandbox }: ScratchOptions = {},
 ): Promise<ScratchMariaDb> {
   const limit = scratchServerLimit('MariaDB');
   if (limit !== null) throw limit;
-  const image = host.dataDir === undefined || mysql !== null ? null : readAddedImage(host.dataDir, 'mariadb');
+  const added = host.dataDir === undefined || mysql !== null ? null : readAddedImage(host.dataDir, 'mariadb');
   const account = serverAccount('MariaDB', ['mysql', 'nobody']);
   removeLeftoverScratchFolders(dataParent);
   const folder = makeScratchFolder(account, dataParent, 'bs-my');
   let runtime = ON_LAPTOP;
   try {
-    const flavour =
-      mysql === null
-        ? mariaDbFlavour(image === null ? requireMariaDb(host.env) : IN_IMAGE)
-        : mySqlFlavour(mysql, account, folder);
-    if (image !== null) runtime = await startContainer(host, image, { folder, account });
-    const parts = { host, flavour, account, folder, runtime, sandbox };
+    const ownFlavour = (): ServerFlavour => {
+      if (mysql !== null) return mySqlFlavour(mysql, account, folder);
+      return mariaDbFlavour(added === null ? requireMariaDb(host.env) : IN_IMAGE);
+    };
+    const flavour = image === undefined ? ownFlavour() : flavourIn(image);
     for (const path of [plugins(folder), files(folder)]) makeFolderFor(account, path);
-    if (fill === undefined) await install(parts);
+    const container = image ?? added;
+    // In a container, the clients run as the server's account.
+    const options = writeClientOptions(container === null ? null : account, folder);
+    const layout = await fill?.write(account, folder);
+    if (container !== null) runtime = await startContainer(host, container, { folder, account });
+    const parts = { host, flavour, account, folder, runtime, sandbox };
+    await (fill === undefined ? install(parts) : fill.prepare(parts));
     // Skip the grant tables: the source server's passwords are unknown, and its plugins and functions must not be
     // loaded.
     const server = await startServer(
       parts,
-      fill === undefined ? [] : [...(await fill(account, folder)), '--skip-grant-tables'],
+      layout === undefined ? [] : [...layout, '--skip-grant-tables'],
     );
     const version = parseServerVersion(await ask(parts, 'SELECT version()'));
     if (fill === undefined) await limitAccounts(parts, version);
-    const options = join(folder.socketDir, 'client.cnf');
-    writeFileSync(options, `[client]\nprotocol=socket\nsocket="${socket(folder)}"\nuser=root\n`, {
-      mode: 0o600,
-      flag: 'wx',
-    });
     return {
       options,
       dumpCommand: (args) => runtime.command(null, [flavour.programs.dumper, ...args], { env: {} }),
@@ -125,6 +132,7 @@ export async function startScratchMariaDb(
       provideDefiners: (accounts) => provideDefiners(parts, accounts),
       query: (sql, database) => ask(parts, sql, database),
       databases: () => databases(parts),
+      requireRunning: () => runtime.requireRunning(),
       log: () => readServerLog(folder.log),
       async stop() {
         await runtime.stop();
@@ -133,10 +141,24 @@ export async function startScratchMariaDb(
       },
     };
   } catch (thrown) {
-    await runtime.stop();
-    folder.remove();
+    await runtime.requireRunning().finally(async () => {
+      await runtime.stop();
+      folder.remove();
+    });
     throw thrown;
   }
+}
+
+function writeClientOptions(account: SystemAccount | null, folder: ScratchFolder): string {
+  const path = join(folder.socketDir, 'client.cnf');
+  writeFileSync(path, `[client]\nprotocol=socket\nsocket="${socket(folder)}"\nuser=root\n`, { mode: 0o600, flag: 'wx' });
+  if (account !== null) chownSync(path, account.uid, account.gid);
+  return path;
+}
+
+function flavourIn(image: ServerImage): ServerFlavour {
+  const server = findInImage(image, IN_IMAGE.server);
+  return server === undefined ? mySqlFlavourIn(image) : mariaDbFlavour({ ...IN_IMAGE, server });
 }
 
 function mariaDbFlavour(programs: MariaDbPrograms): ServerFlavour {

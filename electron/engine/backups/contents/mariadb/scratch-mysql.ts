@@ -1,9 +1,10 @@
-/** Differences that apply when the temporary server is a MySQL from `kit add` rather than MariaDB. */
+/** Differences that apply when the temporary server is a MySQL rather than MariaDB. */
 import { join } from 'node:path';
 import type { AddedServer } from '../../servers/added-servers.ts';
 import { mirrorServer } from '../../servers/relocate.ts';
 import type { SystemAccount } from '../postgres/account.ts';
 import type { ScratchFolder } from '../postgres/scratch-folder.ts';
+import { requireInImage, type ServerImage } from '../../servers/describe-image.ts';
 
 export interface ServerFlavour {
   name: string;
@@ -29,15 +30,19 @@ export function mySqlFlavour(
   const folder = account === null ? added.folder : join(base, 'programs');
   if (account !== null) mirrorServer(added, folder, []);
   const program = (name: string): string => join(folder, 'bin', name);
-  const options = [`--basedir=${folder}`, '--loose-mysqlx=OFF', '--skip-log-bin', '--performance-schema=OFF'];
+  const programs = { server: program('mysqld'), client: program('mysql'), dumper: program('mysqldump') };
+  return flavourOf(programs, [`--basedir=${folder}`]);
+}
+
+export function mySqlFlavourIn(image: ServerImage): ServerFlavour {
+  return flavourOf({ server: requireInImage(image, 'mysqld'), client: requireInImage(image, 'mysql'), dumper: 'mysqldump' }, []);
+}
+
+function flavourOf(programs: Omit<ServerFlavour['programs'], 'installer'>, location: readonly string[]): ServerFlavour {
+  const options = [...location, '--loose-mysqlx=OFF', '--skip-log-bin', '--performance-schema=OFF'];
   return {
     name: 'MySQL',
-    programs: {
-      server: program('mysqld'),
-      installer: program('mysqld'),
-      client: program('mysql'),
-      dumper: program('mysqldump'),
-    },
+    programs: { ...programs, installer: programs.server },
     installOptions: [...options, '--initialize-insecure', '--innodb-flush-method=nosync', '--innodb-doublewrite=OFF'],
     serverOptions: [
       ...options,

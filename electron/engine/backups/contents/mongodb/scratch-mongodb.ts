@@ -1,23 +1,29 @@
 /** Runs a temporary MongoDB server for a restore, with an empty data folder, a private socket and no TCP. */
-import { delimiter, join, relative } from 'node:path';
+import { copyFile } from 'node:fs/promises';
+import { chmodSync, existsSync } from 'node:fs';
+import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { readAddedImage } from '../../servers/added-images.ts';
 import { mongoDbAdvice } from '../../servers/install-advice.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import type { ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
-import { serverAccount } from '../postgres/account.ts';
-import { makeScratchFolder, removeLeftoverScratchFolders, type ScratchFolder } from '../postgres/scratch-folder.ts';
+import { makeFolderFor, serverAccount, type SystemAccount } from '../postgres/account.ts';
+import { makeScratchFolder, pinSocket, removeLeftoverScratchFolders, type ScratchFolder } from '../postgres/scratch-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { runProgram } from '../../core/run-program.ts';
 import { readServerLog, startScratchServer, type ScratchServer } from '../scratch-server.ts';
 import { withoutNetwork } from '../isolation.ts';
 import { isIsolatedIn, ON_LAPTOP, startContainer } from '../server-runtime.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
+import { requireInImage, type ServerImage } from '../../servers/describe-image.ts';
+import { listFiles } from '../../../base/files/file-access.ts';
 
 const START_MS = 60_000;
 const IN_IMAGE = { server: 'mongod', restorer: 'mongorestore' };
 
 export interface ScratchMongoDb {
   socket: string;
+  /** Where mongorestore finds the dump folder, if there is one. */
+  dumpFolder: string | null;
   isIsolated: boolean;
   mongorestore(args: readonly string[], input?: { stdin: ToolInput }): Promise<ToolOutcome>;
   log(): string;
@@ -33,14 +39,16 @@ export function findMongoDb(env: Readonly<Record<string, string>>): typeof IN_IM
 }
 
 /**
- * @param readable folders that mongorestore needs to read
+ * @param dump the folder that mongorestore needs to read
  * @throws InconclusiveError `server-missing`
  */
 export async function startScratchMongoDb(
   context: BackupContext,
-  readable: readonly string[],
+  dump: string | null,
+  production?: ServerImage,
 ): Promise<ScratchMongoDb> {
-  const image = readAddedImage(context.dataDir, 'mongodb');
+  if (production !== undefined) requireInImage(production, IN_IMAGE.restorer);
+  const image = production ?? readAddedImage(context.dataDir, 'mongodb');
   const programs = image === null ? findMongoDb(context.env) : IN_IMAGE;
   if (programs === null)
     throw new InconclusiveError(
@@ -53,6 +61,8 @@ export async function startScratchMongoDb(
   const socket = join(folder.socketDir, 'm.sock');
   const env = { HOME: folder.base, LC_ALL: 'C', TZ: 'UTC' };
   const log = (): string => readServerLog(folder.log);
+  let dumpFolder = dump;
+  let clientSocket = socket;
   let runtime = ON_LAPTOP;
   let server: ScratchServer | undefined;
   const stop = async (): Promise<void> => {
@@ -61,7 +71,8 @@ export async function startScratchMongoDb(
     folder.remove();
   };
   try {
-    if (image !== null) runtime = await startContainer(context, image, { folder, account }, readable);
+    if (image !== null && dump !== null) dumpFolder = await copyDump(dump, folder, account, context.signal);
+    if (image !== null) runtime = await startContainer(context, image, { folder, account });
     server = await startScratchServer({
       ...runtime.command(account, [programs.server, ...serverOptions(folder, socket)], {
         env,
@@ -77,6 +88,7 @@ export async function startScratchMongoDb(
       withinMs: START_MS,
       stopWith: 'SIGKILL',
     });
+    if (image !== null) clientSocket = pinSocket(folder, socket);
   } catch (thrown) {
     await stop();
     throw thrown;
@@ -85,7 +97,26 @@ export async function startScratchMongoDb(
   const client = [programs.restorer, `--uri=mongodb://${encodeURIComponent(relative(folder.base, socket))}`];
   const mongorestore: ScratchMongoDb['mongorestore'] = (args, input) =>
     runProgram(context, { ...runtime.command(null, [...client, ...args], { env }), cwd: folder.base, ...input });
-  return { socket, log, stop, mongorestore, isIsolated: isIsolatedIn(runtime) };
+  return { socket: clientSocket, dumpFolder, log, stop, mongorestore, isIsolated: isIsolatedIn(runtime) };
+}
+
+/** A container sees only the temporary folder. The copy keeps its name, which may be that of the database. */
+async function copyDump(dump: string, { dataDir }: ScratchFolder, account: SystemAccount | null, signal: AbortSignal): Promise<string> {
+  const parent = makeFolderFor(account, join(dirname(dataDir), 'dump'));
+  const copy = join(parent, basename(dump));
+  const makeFolder = (path: string): void => {
+    if (existsSync(path)) return;
+    makeFolder(dirname(path));
+    makeFolderFor(account, path);
+  };
+  for (const { path } of listFiles(dump)) {
+    signal.throwIfAborted();
+    const file = join(copy, relative(dump, path));
+    makeFolder(dirname(file));
+    await copyFile(path, file);
+    chmodSync(file, 0o444); // Safe, because the parent folder is private.
+  }
+  return copy;
 }
 
 function serverOptions({ dataDir }: ScratchFolder, socket: string): string[] {

@@ -68,10 +68,7 @@ export async function checkRelations(
 ): Promise<{ checked: string; warning: string | null }> {
   context.progress('checking tables and indexes');
   const findings: Findings = { checked: 0, doubtful: [] };
-  const names = await server.query(
-    'SELECT to_json(datname) FROM pg_database WHERE NOT datistemplate AND datconnlimit <> -2 ORDER BY datname',
-  );
-  for (const name of lines(names)) await checkDatabase(server, String(JSON.parse(name)), findings);
+  for (const database of await listDatabases(server)) await checkDatabase(server, database, findings);
   const { checked, doubtful } = findings;
   const more = doubtful.length > 3 ? ` and ${doubtful.length - 3} more` : '';
   return {
@@ -82,6 +79,20 @@ export async function checkRelations(
         ? null
         : `these tables or indexes have empty files or could not be checked, and may be corrupt: ${doubtful.slice(0, 3).join(', ')}${more}. Run pg_amcheck on the source server, then take a new backup`,
   };
+}
+
+/** A server starts without the extensions of its data, but cannot check their indexes or export their values. */
+export async function hasAllExtensions(server: ScratchPostgres): Promise<boolean> {
+  const missing = 'SELECT extname FROM pg_catalog.pg_extension EXCEPT SELECT name FROM pg_catalog.pg_available_extensions';
+  for (const database of await listDatabases(server)) if ((await server.query(missing, database)) !== '') return false;
+  return true;
+}
+
+async function listDatabases(server: ScratchPostgres): Promise<string[]> {
+  const names = await server.query(
+    'SELECT to_json(datname) FROM pg_database WHERE NOT datistemplate AND datconnlimit <> -2 ORDER BY datname',
+  );
+  return lines(names).map((name) => String(JSON.parse(name)));
 }
 
 async function checkDatabase(server: ScratchPostgres, database: string, findings: Findings): Promise<void> {

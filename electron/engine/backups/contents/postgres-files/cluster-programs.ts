@@ -1,16 +1,18 @@
 /** Runs PostgreSQL tools on a temporary copy of the data files, under the server's account. */
-import { chownSync, writeFileSync } from 'node:fs';
+import { lchownSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { runProgram } from '../../core/run-program.ts';
 import { scratchServerLimit } from '../../core/system-limits.ts';
-import { runAsAccount, serverAccount } from '../postgres/account.ts';
+import { serverAccount } from '../postgres/account.ts';
 import { makeScratchFolder, removeLeftoverScratchFolders } from '../postgres/scratch-folder.ts';
 import { requirePostgres, makeProgramsAccessible } from '../postgres/scratch-postgres.ts';
 import { clientEnv, type PostgresCluster } from '../postgres/server.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
+import { requireInImage, type ServerImage } from '../../servers/describe-image.ts';
+import { ON_LAPTOP } from '../server-runtime.ts';
 
 export type ScratchWorkspace = Pick<PostgresCluster, 'account' | 'folder'>;
 
@@ -29,14 +31,19 @@ export function withPrograms(
   { account, folder }: ScratchWorkspace,
   major: number,
   { env }: BackupContext,
+  image: ServerImage | undefined,
 ): PostgresCluster {
+  if (image?.major === major) return { account, folder, image, programs: image };
+  if (image !== undefined)
+    throw new InconclusiveError('version', `The image has PostgreSQL ${image.major}, but the data files need ${major}.`);
   const limit = scratchServerLimit('PostgreSQL');
   if (limit !== null) throw limit;
   return { account, folder, programs: makeProgramsAccessible(requirePostgres(env, major), account, folder) };
 }
 
 /** @throws InconclusiveError `tool-missing` */
-export function serverProgram({ programs }: PostgresCluster, name: string): string {
+export function serverProgram({ programs, image }: PostgresCluster, name: string): string {
+  if (image !== undefined) return requireInImage(image, name);
   const path = findProgramPath(name, { PATH: programs.folder });
   if (path !== null) return path;
   throw new InconclusiveError(
@@ -47,11 +54,11 @@ export function serverProgram({ programs }: PostgresCluster, name: string): stri
 
 export function runServerProgram(
   context: BackupContext,
-  { account, folder }: PostgresCluster,
+  { account, folder, runtime = ON_LAPTOP }: PostgresCluster,
   argv: readonly string[],
 ): Promise<ToolOutcome> {
   const env = { ...clientEnv(folder), TZ: 'UTC' };
-  return runProgram(context, { argv: runAsAccount(account, argv), cwd: folder.base, env });
+  return runProgram(context, { ...runtime.command(account, argv, { env }), cwd: folder.base });
 }
 
 /** Writes a file that only the server's account can read, and returns its path. */
@@ -62,11 +69,13 @@ export function writePrivateFile(
   into = place.folder.base,
 ): string {
   const path = join(into, name);
-  writeFileSync(path, text, { mode: 0o600 });
+  // An untrusted server may have put a link there.
+  rmSync(path, { force: true });
+  writeFileSync(path, text, { mode: 0o600, flag: 'wx' });
   chownToServer(place, path);
   return path;
 }
 
 export function chownToServer({ account }: ScratchWorkspace, path: string): void {
-  if (account !== null) chownSync(path, account.uid, account.gid);
+  if (account !== null) lchownSync(path, account.uid, account.gid);
 }

@@ -44,8 +44,8 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
     return null;
   }
   try {
-    const { detail, warning, earlyEnd, lastCommitMs, isIsolated } = restored;
-    if (isIsolated !== undefined) reading.note({ server_isolated: isIsolated });
+    const { detail, warning, earlyEnd, lastCommitMs } = restored;
+    reading.noteServer(restored);
     if (earlyEnd !== null && recovery.isNewest)
       reading.fail('restored', recovery.by, faultCorrupt(`${earlyEnd}. Take a new backup now`));
     else {

@@ -9,11 +9,11 @@ import { namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
 import { postgresLaptopFault } from '../../core/laptop-faults.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine } from '../../core/run-program.ts';
-import { connectScratchPostgres, type ScratchPostgres } from '../postgres/scratch-postgres.ts';
-import { type PostgresCluster, startPostgresServer } from '../postgres/server.ts';
+import { connectScratchPostgres, type ScratchPostgres, startScratchPostgres } from '../postgres/scratch-postgres.ts';
+import { type PostgresCluster, startPostgresServer, withPinnedSocket } from '../postgres/server.ts';
 import { readServerLog } from '../scratch-server.ts';
-import { checkPageChecksums, checkRelations } from './check-data-files.ts';
-import { runServerProgram, serverProgram, writePrivateFile } from './cluster-programs.ts';
+import { checkPageChecksums, checkRelations, hasAllExtensions } from './check-data-files.ts';
+import { makeScratchWorkspace, runServerProgram, serverProgram, withPrograms, writePrivateFile } from './cluster-programs.ts';
 import { CREATES_TABLESPACE, findEarlyEnd, type WalArchive } from './wal-archive.ts';
 import { segmentOf } from './wal-names.ts';
 import { exportPostgres } from '../postgres/export-postgres.ts';
@@ -23,6 +23,10 @@ import { listRestoredDatabases } from '../postgres/list-restored-databases.ts';
 import { copyDataFolder } from './copy-data-folder.ts';
 import { requireStateAtTarget } from './require-state-at-target.ts';
 import { RESTART_MS, runRecovery } from './run-recovery.ts';
+import { restoreOnMatchingServer } from '../matching-server.ts';
+import { requireMatch, type ServerChoice } from '../server-choice.ts';
+import { startContainer } from '../server-runtime.ts';
+import { preloadSettings } from '../postgres/preloaded-extensions.ts';
 
 /** Configuration files, and state that belongs to the source server's processes and standbys. */
 const NOT_TAKEN_OVER = [
@@ -53,8 +57,14 @@ export const RECOVERED_FOLDER = {
     'This is a PostgreSQL data folder with its WAL already replayed. Change its owner to the PostgreSQL user, review postgresql.conf and pg_hba.conf, and start it with pg_ctl. ALTER SYSTEM settings were not restored. WAL archiving is off in postgresql.auto.conf, so that the server cannot write to the old archive.',
 };
 
-interface StartOptions {
-  /** If omitted, only the WAL included with the data files is replayed. */
+interface DataFiles {
+  major: number;
+  database: string | undefined;
+  /** Fills an empty data folder. Without an archive, only the WAL included with the data files is replayed. */
+  write(cluster: PostgresCluster): Promise<{ archive?: WalArchive | undefined; warning?: string | undefined }>;
+}
+
+interface StartOptions extends ServerChoice {
   archive?: WalArchive | undefined;
   database: string | undefined;
 }
@@ -69,51 +79,99 @@ export interface StartedDataFiles extends RestoredBackup {
 }
 
 /**
- * Runs recovery on `cluster.folder.dataDir` and checks the result. `stop` removes the folder.
+ * Runs recovery on a temporary copy and checks the result. `stop` removes the copy.
  * @throws RestoreFailed if the backup is at fault, or InconclusiveError if this laptop is
  */
-export async function startDataFiles(
+export function startDataFiles(context: BackupContext, files: DataFiles): Promise<StartedDataFiles> {
+  const { major, database } = files;
+  return restoreOnMatchingServer(context, { family: 'postgres', series: String(major) }, async (choice) => {
+    const workspace = makeScratchWorkspace(context);
+    try {
+      const cluster = withPrograms(workspace, major, context, choice.image);
+      const { archive, warning } = await files.write(cluster);
+      const started = await startCluster(context, cluster, { ...choice, archive, database });
+      return warning === undefined ? started : { warning, ...started };
+    } catch (thrown) {
+      workspace.folder.remove();
+      throw thrown;
+    }
+  });
+}
+
+async function startCluster(
   context: BackupContext,
   cluster: PostgresCluster,
   options: StartOptions,
 ): Promise<StartedDataFiles> {
+  removeSourceState(cluster);
+  // It is read before the image can replace it.
+  const label = tryReadText(join(cluster.folder.dataDir, 'backup_label')) ?? '';
+  await enterImage(context, cluster);
   try {
-    return await recoverAndCheck(context, cluster, options);
+    return await recoverAndCheck(context, cluster, label, options);
   } catch (thrown) {
-    const isRefused = thrown instanceof QueryFailed || (thrown instanceof EngineError && thrown.code === 'bad');
-    if (!isRefused) throw thrown;
-    const log = readServerLog(cluster.folder.log);
-    if (log.includes(CREATES_TABLESPACE)) throw tablespaceInWal();
-    throw postgresLaptopFault(log) ?? otherBuild(log) ?? new RestoreFailed(thrown.message.replace(/\.$/u, ''));
+    const failure = explainFailure(thrown, readServerLog(cluster.folder.log));
+    try {
+      if (failure instanceof RestoreFailed) await requireWorkingImage(context, cluster);
+    } finally {
+      await cluster.runtime?.stop();
+    }
+    throw failure;
   }
+}
+
+async function enterImage(context: BackupContext, cluster: PostgresCluster): Promise<void> {
+  if (cluster.image !== undefined) cluster.runtime = await startContainer(context, cluster.image, cluster);
+}
+
+function explainFailure(thrown: unknown, log: string): unknown {
+  const isRefused = thrown instanceof QueryFailed || (thrown instanceof EngineError && thrown.code === 'bad');
+  if (!isRefused) return thrown;
+  if (log.includes(CREATES_TABLESPACE)) return tablespaceInWal();
+  return postgresLaptopFault(log) ?? otherBuild(log) ?? new RestoreFailed(thrown.message.replace(/\.$/u, ''));
+}
+
+/** The backup is only at fault if the image can run an empty server under the same restrictions. */
+async function requireWorkingImage(context: BackupContext, { image, runtime }: PostgresCluster): Promise<void> {
+  if (image === undefined) return;
+  await runtime?.requireRunning();
+  const empty = await startScratchPostgres(context, { image, dataParent: context.scratchDir });
+  await empty.stop();
 }
 
 async function recoverAndCheck(
   context: BackupContext,
   cluster: PostgresCluster,
-  { archive, database }: StartOptions,
+  backupLabel: string,
+  { archive, database, ...choice }: StartOptions,
 ): Promise<StartedDataFiles> {
   const control = await readControlFile(context, cluster);
   const settings = replaceSettings(cluster, control);
-  await refuseTablespaceInOwnWal(context, cluster, control);
+  await refuseTablespaceInOwnWal(context, cluster, control, backupLabel);
   context.progress('replaying the WAL');
   const stoppedAtLsn = await runRecovery(context, cluster, settings, archive);
   const log = readServerLog(cluster.folder.log);
   const hasChecksums = await checkPageChecksums(context, cluster, control('Data page checksum version') !== '0');
-  if (context.dataFolderTo !== undefined)
+  if (context.dataFolderTo !== undefined) {
+    // No program of the image may change the files while they are copied.
+    await cluster.runtime?.stop();
     await copyDataFolder(cluster.folder.dataDir, context.dataFolderTo, context.signal);
+    await enterImage(context, cluster);
+  }
   await takeOver(context, cluster, settings);
   const server = await startPostgresServer(context, cluster, {
     withinMs: RESTART_MS,
     settings: { ...settings, ...(cluster.programs.major >= 17 ? { event_triggers: 'off' } : {}) },
     alone: true,
   });
+  const folder = cluster.image === undefined ? cluster.folder : withPinnedSocket(cluster.folder);
   const connect = (name: string): ScratchPostgres =>
-    connectScratchPostgres(context, { ...cluster, server, database: name });
+    connectScratchPostgres(context, { ...cluster, folder, server, database: name });
   try {
     const committed = [...log.matchAll(/last completed transaction was at log time (\S+) ([\d:.]+)\+00/gu)].at(-1);
     const lastCommitMs = committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`);
     if (archive?.target !== undefined) await requireStateAtTarget(connect('postgres'), archive.target, lastCommitMs);
+    if (choice.mustMatch === true) requireMatch(choice, await hasAllExtensions(connect('postgres')));
     const { checked, warning } = await checkRelations(context, connect('postgres'));
     const listed = await listRestoredDatabases(connect('postgres'), database);
     const restored = connect(listed.database);
@@ -154,13 +212,17 @@ async function readControlFile(context: BackupContext, cluster: PostgresCluster)
       .trim() ?? '';
 }
 
-function replaceSettings(cluster: PostgresCluster, control: ControlFile): Record<string, string> {
+function removeSourceState(cluster: PostgresCluster): void {
   const { dataDir } = cluster.folder;
   const slots = namesInFolder(join(dataDir, 'pg_replslot')).map((slot) => join('pg_replslot', slot));
   for (const name of [...NOT_TAKEN_OVER, ...slots]) rmSync(join(dataDir, name), { recursive: true, force: true });
+}
+
+function replaceSettings(cluster: PostgresCluster, control: ControlFile): Record<string, string> {
   // The WAL may raise a limit after pg_control was copied.
   const atLeast = (name: string, least: number): string => String(Math.max(least, Number(control(name)) || 0));
   return {
+    ...preloadSettings(cluster.image),
     config_file: writePrivateFile(cluster, 'server.conf', ''),
     hba_file: writePrivateFile(cluster, 'hba.conf', 'local all all trust\n'),
     ident_file: writePrivateFile(cluster, 'ident.conf', ''),
@@ -180,9 +242,10 @@ async function refuseTablespaceInOwnWal(
   context: BackupContext,
   cluster: PostgresCluster,
   control: ControlFile,
+  backupLabel: string,
 ): Promise<void> {
   const { dataDir } = cluster.folder;
-  const label = /^START WAL LOCATION: (\S+) \(file (\w+)\)/u.exec(tryReadText(join(dataDir, 'backup_label')) ?? '');
+  const label = /^START WAL LOCATION: (\S+) \(file (\w+)\)/u.exec(backupLabel);
   const start = label?.[1] ?? control("Latest checkpoint's REDO location");
   const first = label?.[2] ?? control("Latest checkpoint's REDO WAL file");
   for (const name of namesInFolder(join(dataDir, 'pg_wal'))) {

@@ -5,6 +5,7 @@ import { makeFolderFor } from '../postgres/account.ts';
 import type { PostgresCluster } from '../postgres/server.ts';
 import { serverProgram, writePrivateFile } from './cluster-programs.ts';
 import type { RecoveryTarget } from './recovery-target.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 
 export interface WalArchive {
   /** Command that takes a file name and a destination path. It exits with 1 if the file does not exist. */
@@ -18,28 +19,21 @@ export interface WalArchive {
   needsNetwork?: boolean;
 }
 
+const RESTORE_WAL = scriptFile(new URL('./restore-wal.sh', import.meta.url));
 /** Markers that the restore command writes to the server log. */
 const ASKED = 'recovery asks for';
 export const CREATES_TABLESPACE = 'the WAL creates a tablespace';
 
 /**
  * Replaying CREATE TABLESPACE would write to the original path from the source server, so a segment that contains one
- * aborts recovery. PostgreSQL treats an exit code above 125 as fatal.
+ * aborts recovery.
  * @returns the value for `restore_command`
  */
 export function writeRestoreCommand(cluster: PostgresCluster, { fetch }: WalArchive): string {
   const fetched = makeFolderFor(cluster.account, join(dirname(cluster.folder.dataDir), 'fetched-wal'));
-  const script = [
-    'PATH=$PATH:/usr/bin:/bin',
-    `echo "${ASKED} $1" >&2`,
-    `file=${shellText(fetched)}/$1`,
-    `${fetch.map(shellText).join(' ')} "$1" "$file" || exit 1`,
-    `if ${shellText(serverProgram(cluster, 'pg_waldump'))} -r Tablespace "$file" 2>/dev/null | grep -q 'desc: CREATE'; then`,
-    `  echo "${CREATES_TABLESPACE}" >&2; exit 126`,
-    'fi',
-    'exec mv "$file" "$2"',
-  ];
-  const path = writePrivateFile(cluster, 'restore-wal.sh', `${script.join('\n')}\n`);
+  const args = [fetched, serverProgram(cluster, 'pg_waldump'), ...fetch].map(shellText).join(' ');
+  // The arguments are in the file, because older servers truncate a long restore_command.
+  const path = writePrivateFile(cluster, 'restore-wal.sh', `set -- "$@" ${args}\n${RESTORE_WAL}\n`);
   return `/bin/sh ${shellText(path).replaceAll('%', '%%')} %f %p`;
 }
 

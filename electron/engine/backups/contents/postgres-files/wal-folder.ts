@@ -69,8 +69,10 @@ export async function unpackWal(
       rmSync(join(folder, name), { force: true });
     }
   }
-  return ['/bin/sh', '-c', 'cp "$0/$1" "$2" 2>/dev/null', folder];
+  return fetchFromFolder(folder);
 }
+
+export const fetchFromFolder = (folder: string): string[] => ['/bin/sh', '-c', 'cp "$0/$1" "$2" 2>/dev/null', folder];
 
 async function readWalFile(name: string, path: string, unpackTo: string | null, context: BackupContext): Promise<void> {
   const head: Buffer[] = [];

@@ -1,6 +1,6 @@
 /** Exports a database or table from a temporary server as SQL that does not create or drop any other objects. */
-import { appendFileSync, createReadStream, createWriteStream, mkdtempSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { appendFileSync, chmodSync, createReadStream, createWriteStream, mkdtempSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { removeAfter } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
@@ -15,6 +15,15 @@ const LEADS_ELSEWHERE = /^\d+; \d+ \d+ (?:FK CONSTRAINT|(?:COMMENT \S+ )?TRIGGER
 
 /** @param into file that receives stdout, because a containerised program cannot open it directly */
 type Runner = (argv: string[], into?: string) => Promise<string>;
+
+interface TableExport {
+  /** A temporary folder that the server cannot access. */
+  folder: string;
+  scratch: ScratchPostgres;
+  database: string;
+  dump: string[];
+  run: Runner;
+}
 
 export function exportPostgres(
   scratch: ScratchPostgres,
@@ -39,8 +48,8 @@ export function exportPostgres(
       const dump = POSTGRES_CLIENT.dump(database, null).slice(0, -1);
       if (table === null) await run(dump, file);
       else
-        await removeAfter(mkdtempSync(join(scratch.clientFolder, 'export-')), (folder) =>
-          writeTable(table, file, { folder, dump, run, ask: (sql) => scratch.query(sql, database) }),
+        await removeAfter(mkdtempSync(join(dirname(file), 'export-')), (folder) =>
+          writeTable(table, file, { folder, scratch, database, dump, run }),
         );
     },
   };
@@ -49,10 +58,10 @@ export function exportPostgres(
 async function writeTable(
   table: string,
   file: string,
-  { folder, dump, run, ask }: { folder: string; dump: string[]; run: Runner; ask: (sql: string) => Promise<string> },
+  { folder, scratch, database, dump, run }: TableExport,
 ): Promise<void> {
   const rows = async (select: string): Promise<string[]> =>
-    (await ask(`${withPartitions(table)} ${select}`)).split('\n').filter((row) => row !== '');
+    (await scratch.query(`${withPartitions(table)} ${select}`, database)).split('\n').filter((row) => row !== '');
   const tables = await rows(
     "SELECT format('--table=%I.%I', nspname, relname) FROM tree JOIN pg_class c USING (oid) JOIN pg_namespace n ON n.oid = relnamespace",
   );
@@ -62,13 +71,14 @@ async function writeTable(
       'not-exported',
       `${table} is a TimescaleDB hypertable, which pg_dump cannot export on its own. Restore the whole database.`,
     );
-  const archive = join(folder, 'dump');
-  const list = join(folder, 'list');
+  const archive = join(scratch.makeFolder(basename(folder)), 'dump');
+  const list = join(scratch.clientFolder, basename(folder));
   const text = join(folder, 'text');
   await run([...dump, ...tables, '--format=custom', '--compress=0', `--file=${archive}`]);
   const entries = (await run(['pg_restore', '--list', archive])).split('\n');
   writeFileSync(list, entries.filter((entry) => !LEADS_ELSEWHERE.test(entry)).join('\n'));
-  await run(['pg_restore', ...dump.slice(1), `--use-list=${list}`, `--file=${text}`, archive]);
+  chmodSync(list, 0o644); // In a container, the client runs as the server's account.
+  await run(['pg_restore', ...dump.slice(1), `--use-list=${list}`, '--file=-', archive], text);
   writeFileSync(file, "SET client_encoding = 'UTF8';\n", { mode: 0o600 });
   for (const statement of [...(await rows(SCHEMAS)), ...(await rows(ENUMS))]) appendFileSync(file, `${statement}\n`);
   await pipeline(createReadStream(text), createWriteStream(file, { flags: 'a' }));

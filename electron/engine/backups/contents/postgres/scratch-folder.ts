@@ -2,9 +2,9 @@
  * A temporary server has two folders: one for its data, and one with a short path for its socket (socket paths are
  * limited to 107 bytes).
  */
-import { chmodSync, chownSync, mkdirSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, chownSync, linkSync, lstatSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { makeOwnedFolder } from '../../../base/tool/owned-folder.ts';
 import { removeLeftoverFolders } from '../../../base/tool/temporary-folder.ts';
@@ -57,6 +57,24 @@ export function removeLeftoverScratchFolders(dataParent?: string): number {
   return parents
     .flatMap((parent) => PREFIXES.map((prefix) => removeLeftoverFolders(parent, prefix)))
     .reduce((sum, count) => sum + count, 0);
+}
+
+/**
+ * A confined server could replace its socket with a link to a real server, so clients use a hard link that it cannot
+ * change.
+ * @returns the path of that link, which has the socket's file name
+ */
+export function pinSocket({ base }: ScratchFolder, socket: string): string {
+  const pinned = join(base, 'c', basename(socket));
+  mkdirSync(dirname(pinned), { mode: 0o700 });
+  // Clients inside a container run as the server's account.
+  const { uid, gid } = statSync(dirname(socket));
+  chownSync(dirname(pinned), uid, gid);
+  linkSync(socket, pinned);
+  if (lstatSync(pinned).isSocket()) return pinned;
+  throw new EngineError('refused', 'The temporary server replaced its socket with another file.', {
+    hint: 'Check the backup and the database image for tampering.',
+  });
 }
 
 function shortTemp(): string {

@@ -2,7 +2,6 @@
  * Runs a temporary PostgreSQL server for a restore: an empty cluster on a private socket, removed afterwards. The run
  * engine uses it for `scratch: {pg: {kind: postgres}}`, and backup checks use it at level `restored` and above.
  */
-import { linkSync, mkdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { sqlName } from '../../../../contract/quoting.ts';
@@ -19,10 +18,11 @@ import { isIsolatedIn, ON_LAPTOP, type RuntimeCommand, startContainer } from '..
 import { type SystemAccount, serverAccount, makeFolderFor } from './account.ts';
 import { type PostgresPrograms, findPostgres, findPostgresForDump } from './find-postgres.ts';
 import { makeScratchFolder, removeLeftoverScratchFolders, type ScratchFolder } from './scratch-folder.ts';
-import { startPostgresServer, type PostgresCluster, SOCKET_PORT, clientEnv } from './server.ts';
+import { startPostgresServer, type PostgresCluster, SOCKET_PORT, clientEnv, withPinnedSocket } from './server.ts';
 import { ConnectionLost, isDatabaseError, SqlSession, type SqlSessionOptions } from './sql-session.ts';
 import { scratchServerLimit } from '../../core/system-limits.ts';
 import { QueryFailed } from '../../core/restored.ts';
+import { preloadSettings } from './preloaded-extensions.ts';
 
 const USER = 'postgres';
 const START_MS = 60_000;
@@ -30,11 +30,6 @@ const BULK_LOAD_SETTINGS = {
   wal_skip_threshold: '0', // Without fsync, skipping WAL is faster even for small indexes.
   wal_init_zero: 'off',
   min_parallel_table_scan_size: '64MB', // Indexes already build in parallel sessions; workers cost a fork.
-};
-const TIMESCALE_SETTINGS = {
-  shared_preload_libraries: 'timescaledb',
-  'timescaledb.max_background_workers': '0', // Retention policies would delete rows from an old dump.
-  max_locks_per_transaction: '1024', // A query locks every chunk.
 };
 
 export interface ScratchPostgres {
@@ -59,7 +54,7 @@ export interface ScratchPostgres {
   makeFolder(name: string): string;
   /** Returns the command that runs one of this server's own client programs. */
   clientCommand(argv: readonly string[], env: Record<string, string>): RuntimeCommand;
-  /** A folder that the client programs can access. It is removed with the server. */
+  /** A folder that the client programs can read, and the server cannot change. It is removed with the server. */
   clientFolder: string;
   /** Stops the server and removes its folders. Idempotent. */
   stop(): Promise<void>;
@@ -106,31 +101,19 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
       maintenance_work_mem: '256MB',
       log_min_error_statement: 'panic', // A logged statement can contain a gigabyte of rows.
       ...(programs.major >= 13 ? BULK_LOAD_SETTINGS : {}),
-      ...(image?.extensions.includes('timescaledb') === true ? TIMESCALE_SETTINGS : {}),
+      ...preloadSettings(image),
       ...options.settings,
     };
     const server = await startPostgresServer(host, cluster, { withinMs: START_MS, alone, sandbox, settings });
     const database = options.database ?? 'scratch';
-    const socketDir = sandbox === undefined ? folder.socketDir : linkSocketOutsideSandbox(folder);
-    const parts = { ...cluster, folder: { ...folder, socketDir }, server, user, database, own: true };
+    const isConfined = sandbox !== undefined || image !== undefined;
+    const parts = { ...cluster, folder: isConfined ? withPinnedSocket(folder) : folder, server, user, database, own: true };
     return await openDatabase(connectScratchPostgres(host, parts));
   } catch (thrown) {
     await runtime.stop();
     folder.remove();
     throw thrown;
   }
-}
-
-/**
- * A malicious dump could replace the socket with a link to a real server, so clients use a hard link outside the
- * sandbox.
- */
-function linkSocketOutsideSandbox({ base, socketDir }: ScratchFolder): string {
-  const outside = join(base, 'c');
-  const name = `.s.PGSQL.${SOCKET_PORT}`;
-  mkdirSync(outside, { mode: 0o700 });
-  linkSync(join(socketDir, name), join(outside, name));
-  return outside;
 }
 
 /** Returns the latest matching PostgreSQL installation, or throws EngineError `not-found` with the required version. */
@@ -184,7 +167,7 @@ export function connectScratchPostgres(
     stop: () => (stopped ??= stop()),
     clientCommand: ([program = '', ...args], env) =>
       runtime.command(null, [join(programs.folder, program), ...args], { env }),
-    clientFolder: dirname(folder.dataDir),
+    clientFolder: folder.base,
     ownDatabase: parts.own === true ? parts.database : null,
     query: (sql, database = place.database, user = place.user) => ask({ ...place, database, user }, sql, host.signal),
     log: () => readServerLog(folder.log),

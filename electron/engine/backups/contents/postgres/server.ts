@@ -1,12 +1,17 @@
 /** Starts a PostgreSQL server process that listens on a private socket and never on TCP. */
-import { join } from 'node:path';
-import { tryReadText } from '../../../base/files/file-access.ts';
+import { constants, openSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { readAt, withFile } from '../../../base/files/file-access.ts';
 import { inSandbox, type Sandbox, withoutNetwork } from '../isolation.ts';
 import { type ScratchServer, startScratchServer, type ScratchHost } from '../scratch-server.ts';
 import { ON_LAPTOP, type ServerRuntime } from '../server-runtime.ts';
 import type { SystemAccount } from './account.ts';
 import type { PostgresPrograms } from './find-postgres.ts';
-import type { ScratchFolder } from './scratch-folder.ts';
+import { pinSocket, type ScratchFolder } from './scratch-folder.ts';
+import type { ServerImage } from '../../servers/describe-image.ts';
+import { runProgram } from '../../core/run-program.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import { ENGINE_MS } from '../../servers/container-engine.ts';
 
 /** Only used in the socket file name. */
 export const SOCKET_PORT = 5432;
@@ -21,6 +26,8 @@ export interface PostgresCluster {
   folder: ScratchFolder;
   /** Defaults to this laptop. */
   runtime?: ServerRuntime;
+  /** Production's image, if the binaries are in it. */
+  image?: ServerImage;
 }
 
 interface PostgresServerOptions {
@@ -36,16 +43,18 @@ interface PostgresServerOptions {
  * start.
  */
 export function startPostgresServer(
-  { clock, env, signal }: ScratchHost,
+  host: ScratchHost,
   cluster: PostgresCluster,
   start: PostgresServerOptions,
 ): Promise<ScratchServer> {
+  const { clock, env, signal } = host;
   const { account, folder, runtime = ON_LAPTOP } = cluster;
   const command = runtime.command(account, serverArgv(cluster, start), {
     env: { PATH: env['PATH'] ?? '', TZ: 'UTC', GLIBC_TUNABLES: MALLOC_TUNABLES, ...clientEnv(folder) },
     dieWithParent: true,
     isolation: isolationOf(cluster, start),
   });
+  const terminate = runtime.command(account, ['sh', '-c', 'read -r pid <"$0" && kill "$pid"', pidFile(folder)], { env: {} });
   return startScratchServer({
     clock,
     env: command.env,
@@ -54,7 +63,8 @@ export function startPostgresServer(
     cwd: folder.base,
     log: folder.log,
     argv: command.argv,
-    isReady: () => isReady(folder.dataDir),
+    isReady: () => isReady(folder),
+    requestClose: runtime === ON_LAPTOP ? undefined : () => runProgram(host, { ...terminate, cwd: folder.base, timeoutMs: ENGINE_MS }),
     // SIGQUIT is PostgreSQL's immediate shutdown. Killing a sandbox kills all its processes.
     stopWith: start.sandbox === undefined ? 'SIGQUIT' : 'SIGKILL',
     ...(signal === undefined ? {} : { signal }),
@@ -90,9 +100,20 @@ function serverArgv({ programs, folder }: PostgresCluster, start: PostgresServer
   return [join(programs.folder, 'postgres'), '-D', folder.dataDir, ...options];
 }
 
+/** Returns the folder with the socket that clients must use for a running server in a sandbox or container. */
+export function withPinnedSocket(folder: ScratchFolder): ScratchFolder {
+  const socket = pinSocket(folder, join(folder.socketDir, `.s.PGSQL.${SOCKET_PORT}`));
+  return { ...folder, socketDir: dirname(socket) };
+}
+
+const pidFile = ({ dataDir }: ScratchFolder): string => join(dataDir, 'postmaster.pid');
+
 /** Line 8 of postmaster.pid is "ready" once the server accepts connections, and "standby" during recovery. */
-function isReady(dataDir: string): boolean {
-  return tryReadText(join(dataDir, 'postmaster.pid'))?.split('\n')[7]?.trim() === 'ready';
+function isReady(folder: ScratchFolder): boolean {
+  // An untrusted server could make the file a pipe, or a link to a device.
+  const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+  const head = attempt(() => withFile(openSync(pidFile(folder), flags), (file) => readAt(file, 0, 8192)));
+  return head?.toString().split('\n')[7]?.trim() === 'ready';
 }
 
 /**

@@ -23,9 +23,8 @@ import {
 } from '../../contents/mariadb/scratch-mariadb.ts';
 import { findStoredTables } from '../../contents/mariadb/table-files.ts';
 import { listSome } from '../../contents/list-some.ts';
-import { runAsAccount } from '../../contents/postgres/account.ts';
 import { FaultError } from '../../core/fault.ts';
-import { type FileFormat, notListed } from '../format.ts';
+import { type FileFormat, notListed, type RestoreOptions } from '../format.ts';
 import { levelVerified, levelUnverified } from '../../core/ladder.ts';
 import { listDatabases } from '../mysqldump/restore-text.ts';
 import { readFacts, writeFiles } from './backup-files.ts';
@@ -34,6 +33,8 @@ import { copyFolder, feed } from '../../commands/stock-command.ts';
 import { exportMariaDb } from '../../contents/mariadb/export-mariadb.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
+import { restoreOnMatchingServer } from '../../contents/matching-server.ts';
+import { requireInImage, type ServerImage } from '../../servers/describe-image.ts';
 
 /** Only InnoDB layout settings are taken from the backup's config. Paths are never used. */
 const LAYOUT = /^innodb_(?:page_size=\d+|undo_tablespaces=\d+|data_file_path=[\w:;]+)$/u;
@@ -82,19 +83,28 @@ export const mariabackup: FileFormat = {
     }
   },
 
-  async restore(path, context, { database, dumpedFrom }) {
-    const program = await requireMariabackup(`MariaDB ${dumpedFrom?.series ?? ''}`, context);
+  restore: (path, context, options) =>
+    restoreOnMatchingServer(context, { family: 'mariadb', series: options.dumpedFrom?.series }, ({ image }) =>
+      restoreIn(image, path, context, options),
+    ),
+};
+
+async function restoreIn(image: ServerImage | undefined, path: string, context: BackupContext, { database, dumpedFrom }: RestoreOptions): Promise<RestoredBackup> {
+    const series = `MariaDB ${dumpedFrom?.series ?? ''}`;
+    const program = image === undefined ? await requireMariabackup(series, context) : await requireWorkingImage(image, series, context);
     let scratch: ScratchMariaDb | undefined;
     try {
       // Ignore any added container image, because the server must match the installed mariabackup.
       const { dataDir: _, ...host } = context;
       let lost: Pick<RestoredBackup, 'warning'> = {};
-      const fill: FillDataFolder = async (account, folders) => {
-        const options = await prepareCopy(path, program, context)(account, folders);
-        lost = describeLostTables(folders.dataDir);
-        return options;
+      const fill: FillDataFolder = {
+        write: (account, { dataDir }) => writeCopy(path, { account, dataDir }, context),
+        async prepare(server) {
+          await prepareCopy(program, server, context);
+          lost = describeLostTables(server.folder.dataDir);
+        },
       };
-      const server = await startScratchMariaDb(host, context.scratchDir, { fill });
+      const server = await startScratchMariaDb(host, context.scratchDir, { fill, image });
       scratch = server;
       const checked = await checkTables(server, context);
       const { database: inside, databases } = await listDatabases(server, database);
@@ -109,7 +119,7 @@ export const mariabackup: FileFormat = {
       };
     } catch (thrown) {
       const log = scratch?.log() ?? '';
-      await scratch?.stop();
+      await scratch?.requireRunning().finally(() => scratch?.stop());
       const isRefused =
         thrown instanceof FaultError ||
         thrown instanceof QueryFailed ||
@@ -120,8 +130,17 @@ export const mariabackup: FileFormat = {
         (thrown instanceof RestoreFailed ? thrown : new RestoreFailed(thrown.message.replace(/\.$/u, '')))
       );
     }
-  },
-};
+}
+
+/** Starts an empty server first, so that an image that cannot run here is not taken for a corrupt backup. */
+async function requireWorkingImage(image: ServerImage, series: string, context: BackupContext): Promise<string> {
+  const program = requireInImage(image, 'mariadb-backup', 'mariabackup');
+  const empty = await startScratchMariaDb(context, context.scratchDir, { image });
+  await empty.stop();
+  const own = serverSeries(empty.server);
+  if (own !== series) throw new InconclusiveError('version', `The backup is from ${series}, but the image has ${own}.`);
+  return program;
+}
 
 /** mariabackup must be from the backup's release series, because the redo log format differs between series. */
 async function requireMariabackup(series: string, context: BackupContext): Promise<string> {
@@ -141,28 +160,32 @@ async function requireMariabackup(series: string, context: BackupContext): Promi
   return program;
 }
 
-const prepareCopy =
-  (path: string, program: string, context: BackupContext): FillDataFolder =>
-  async (account, { dataDir, base }) => {
-    await writeFiles(path, { dataDir, account }, context);
-    const settings = join(dataDir, 'backup-my.cnf');
+const settingsIn = (dataDir: string): string => join(dataDir, 'backup-my.cnf');
+
+/** Returns the server options that the files require. */
+async function writeCopy(path: string, target: Parameters<typeof writeFiles>[1], context: BackupContext): Promise<string[]> {
+    await writeFiles(path, target, context);
+    const settings = settingsIn(target.dataDir);
     const lines = (tryReadText(settings) ?? '').split(/\r?\n/u);
     if (lines.some((line) => /^plugin_load=.*key_management/u.test(line))) throw needsPlugin();
     const layout = lines.filter((line) => LAYOUT.test(line));
     writeFileSync(settings, ['[mysqld]', ...layout, ''].join('\n'));
+    return layout.map((line) => `--${line}`);
+}
+
+async function prepareCopy(program: string, { account, folder, runtime }: Parameters<FillDataFolder['prepare']>[0], context: BackupContext): Promise<void> {
+    const { dataDir, base } = folder;
     context.progress('preparing the backup');
-    const argv = [program, `--defaults-file=${settings}`, '--prepare', `--target-dir=${dataDir}`];
+    const argv = [program, `--defaults-file=${settingsIn(dataDir)}`, '--prepare', `--target-dir=${dataDir}`];
     const outcome = await runProgram(context, {
-      argv: runAsAccount(account, argv),
+      ...runtime.command(account, argv, { env: { LC_ALL: 'C', HOME: base, TMPDIR: dataDir } }),
       cwd: base,
-      env: { LC_ALL: 'C', HOME: base, TMPDIR: dataDir },
     });
     if (!outcome.ok)
       throw (
         laptopFault(outcome.stderr.text) ?? new RestoreFailed(`mariabackup --prepare failed: ${lastErrorLine(outcome)}`)
       );
-    return layout.map((line) => `--${line}`);
-  };
+}
 
 /** The server discovers tables by their .frm files and silently ignores data files that have none. */
 function describeLostTables(dataDir: string): Pick<RestoredBackup, 'warning'> {

@@ -12,25 +12,35 @@ import { queryMongo } from '../../contents/mongodb/mongo-query.ts';
 import { startScratchMongoDb } from '../../contents/mongodb/scratch-mongodb.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed, type RestoredBackup } from '../../core/restored.ts';
+import { restoreOnMatchingServer } from '../../contents/matching-server.ts';
+import { requireMatch, type ServerChoice } from '../../contents/server-choice.ts';
 
 /** Returns the release series, such as "7.0" for "7.0.14". */
 export const mongoSeries = (version: string | null): string | null => /^\d+\.\d+/u.exec(version ?? '')?.[0] ?? null;
 
-export async function restoreMongodump(
+export function restoreMongodump(path: string, context: BackupContext, options: RestoreOptions): Promise<RestoredBackup> {
+  return restoreOnMatchingServer(context, { family: 'mongodb', series: options.dumpedFrom?.series }, (choice) =>
+    restoreOn(choice, path, context, options),
+  );
+}
+
+async function restoreOn(
+  choice: ServerChoice,
   path: string,
   context: BackupContext,
   { dumpedFrom }: RestoreOptions,
 ): Promise<RestoredBackup> {
   context.progress('starting a temporary server');
-  const scratch = await startScratchMongoDb(context, isFolder(path) ? [path] : []);
+  const scratch = await startScratchMongoDb(context, isFolder(path) ? path : null, choice.image);
   try {
     const command = mongoCommands(scratch.socket, context.signal);
     const series = mongoSeries(
       z.object({ version: z.string() }).parse(await command('admin', { buildInfo: 1 })).version,
     );
+    requireMatch(choice, (dumpedFrom?.series ?? series) === series);
     context.progress('restoring into a temporary server');
-    const { ok, stderr } = await (isFolder(path)
-      ? scratch.mongorestore(folderOptions(path))
+    const { ok, stderr } = await (scratch.dumpFolder !== null
+      ? scratch.mongorestore(folderOptions(scratch.dumpFolder))
       : withUnpackedFile(path, context, (plain) =>
           scratch.mongorestore([...OPTIONS, '--archive'], { stdin: { file: plain.path } }),
         ));

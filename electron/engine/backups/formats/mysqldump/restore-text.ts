@@ -26,6 +26,8 @@ import { findMySqlFor } from '../../contents/mariadb/find-mariadb.ts';
 import { mySqlAdvice } from '../../servers/install-advice.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, RestoreFailed, type RestoredDatabase } from '../../core/restored.ts';
+import { restoreOnMatchingServer } from '../../contents/matching-server.ts';
+import { requireMatch, type ServerChoice } from '../../contents/server-choice.ts';
 
 /** Default database for statements that do not specify one. */
 const OWN_DATABASE = 'blackstart_scratch';
@@ -36,7 +38,14 @@ const GENERATED_VALUE = /^Warning \(Code 1906\): .* in table '(.*)' /gmu;
 type TextWriter = (file: string, change: Transform) => Promise<MysqlText>;
 
 /** Throws RestoreFailed if the backup is at fault, or InconclusiveError for a local problem. */
-export async function restoreMysqlText(
+export function restoreMysqlText(write: TextWriter, context: BackupContext, options: RestoreOptions): Promise<RestoredBackup> {
+  return restoreOnMatchingServer(context, { family: 'mariadb', series: options.dumpedFrom?.series }, (choice) =>
+    restoreOn(choice, write, context, options),
+  );
+}
+
+async function restoreOn(
+  choice: ServerChoice,
   write: TextWriter,
   context: BackupContext,
   { database, dumpedFrom }: RestoreOptions,
@@ -46,6 +55,7 @@ export async function restoreMysqlText(
   try {
     context.progress('starting a temporary server');
     const scratch = await startScratchMariaDb(context, context.scratchDir, {
+      image: choice.image,
       mysql: dumpedFrom?.name === 'MySQL' ? findMySqlFor(dumpedFrom.series, context) : null,
     });
     const removeFolder = stop;
@@ -53,6 +63,8 @@ export async function restoreMysqlText(
       await scratch.stop();
       await removeFolder();
     };
+    const server = serverSeries(scratch.server);
+    requireMatch(choice, dumpedFrom?.series == null || server === `${dumpedFrom.name} ${dumpedFrom.series}`);
     const file = join(folder, 'dump.sql');
     const text = await write(file, adaptDump(scratch.server));
     const printed = await feed(file, text, scratch, context);
@@ -63,7 +75,6 @@ export async function restoreMysqlText(
       ...text.encoding.warnings(),
       ...(await findMariaDbGaps(scratch, text.charset)),
     ];
-    const server = serverSeries(scratch.server);
     return {
       query: (sql) => scratch.query(sql, inside),
       databases,

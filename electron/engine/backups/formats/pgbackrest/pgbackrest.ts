@@ -7,14 +7,14 @@ import { ageSeconds } from '../../core/age.ts';
 import { postgresLaptopFault } from '../../core/laptop-faults.ts';
 import { runAsAccount, makeFolderFor } from '../../contents/postgres/account.ts';
 import { restoreJobs } from '../../contents/postgres/scratch-postgres.ts';
-import { clientEnv } from '../../contents/postgres/server.ts';
+import { clientEnv, type PostgresCluster } from '../../contents/postgres/server.ts';
 import {
   makeScratchWorkspace,
   type ScratchWorkspace,
-  withPrograms,
+ 
   writePrivateFile,
 } from '../../contents/postgres-files/cluster-programs.ts';
-import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-files/start-data-files.ts';
+import { startDataFiles } from '../../contents/postgres-files/start-data-files.ts';
 import { readCoverage } from '../../contents/postgres-files/read-coverage.ts';
 import { withStopBeforeDrop } from '../../contents/postgres-files/stop-before-drop.ts';
 import {
@@ -24,7 +24,7 @@ import {
   requireTarget,
   targetTimeOf,
 } from '../../contents/postgres-files/recovery-target.ts';
-import { listWalFolder, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
+import { fetchFromFolder, listWalFolder, neededWal, type WalPaths } from '../../contents/postgres-files/wal-folder.ts';
 import { WalReader } from '../../contents/postgres-files/wal-reader.ts';
 import { findWalGap, segmentOf } from '../../contents/postgres-files/wal-names.ts';
 import { type BackupContext, requireSecret } from '../../core/context.ts';
@@ -42,6 +42,7 @@ import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { type Replay, replayArchive, noteRecoverableTime } from '../../contents/postgres-files/replay-archive.ts';
 import type { ReadTask } from '../../core/reading.ts';
+import type { WalArchive } from '../../contents/postgres-files/wal-archive.ts';
 
 /** The repository under test, with its pgBackRest command line and working directory. */
 interface Repository extends ScratchWorkspace {
@@ -114,7 +115,7 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
         size: info.size,
         isNewest: info.isNewest,
         target,
-        start: () => restore(inner, info, target),
+        start: () => startDataFiles(guarded, { major: info.major, database: repository.spec.database, write: (cluster) => restore(inner, cluster, info, target) }),
       });
     });
   }
@@ -134,7 +135,7 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
 const listWal = ({ path }: Repository, stanza: string, archiveId: string): WalPaths =>
   listWalFolder(join(path, 'archive', stanza, archiveId));
 
-/** Uses a new temporary directory, because a restore removes the repository's. */
+/** Uses its own temporary directory for the decrypted segments. */
 async function withWalReader<T>(
   repository: Repository,
   { stanza, archiveId }: Pick<RepositoryInfo, 'stanza' | 'archiveId'>,
@@ -237,11 +238,12 @@ async function verify(repository: Repository, info: RepositoryInfo, isToTheEnd: 
 
 async function restore(
   repository: Repository,
+  cluster: PostgresCluster,
   info: RepositoryInfo,
   target?: RecoveryTarget,
-): Promise<StartedDataFiles> {
-  const { spec, context, account, folder, program, call } = repository;
-  const cluster = withPrograms(repository, info.major, context);
+): Promise<{ archive?: WalArchive }> {
+  const { spec, context, program, call } = repository;
+  const { account, folder } = cluster;
   context.progress('restoring into a temporary server');
   const outcome = await call(
     'restore',
@@ -262,17 +264,36 @@ async function restore(
     throw notCovered(
       `${cannotReach(target)}: the backup ${info.label} was taken offline and has no WAL. Omit the time.`,
     );
+  if (info.wal === null) return {};
   const archive = {
-    fetch: [...program, `--stanza=${info.stanza}`, `--pg1-path=${folder.dataDir}`, '--no-archive-async', 'archive-get'],
+    fetch: cluster.image === undefined ? [...program, `--stanza=${info.stanza}`, ...fetchOptions(cluster), 'archive-get'] : await copyWal(repository, cluster, info, info.wal.first),
     names: [...listWal(repository, info.stanza, info.archiveId).keys()],
     newest: info.walMax,
     target,
     needsNetwork: spec.restore?.config !== undefined,
   };
-  return startDataFiles(context, cluster, {
-    archive: info.wal === null ? undefined : archive,
-    database: spec.database,
-  });
+  return { archive };
+}
+
+const fetchOptions = ({ folder }: PostgresCluster): string[] => [`--pg1-path=${folder.dataDir}`, '--no-archive-async'];
+
+/**
+ * A container gets neither the repository nor its passphrase, so the WAL is extracted first.
+ * @returns the command that fetches one file
+ */
+async function copyWal(repository: Repository, cluster: PostgresCluster, info: RepositoryInfo, first: string): Promise<string[]> {
+  if (isElsewhere(repository, info))
+    throw new InconclusiveError('unsupported', 'A container cannot fetch WAL from a remote repository. Test a local copy.');
+  const folder = makeFolderFor(cluster.account, join(dirname(cluster.folder.dataDir), 'archive'));
+  const names = [...neededWal(listWal(repository, info.stanza, info.archiveId), first).keys()];
+  for (const [index, name] of names.entries()) {
+    repository.context.progress('reading the WAL', index, names.length, 'items');
+    const outcome = await repository.call('archive-get', fetchOptions(cluster), info.stanza, [name, join(folder, name)]);
+    // Recovery reports a corrupt segment if it needs it.
+    const fault = postgresLaptopFault(outcome.stderr.text);
+    if (fault !== null) throw fault;
+  }
+  return fetchFromFolder(folder);
 }
 
 /** The repository path always overrides the config file, so the local copy is the one that is tested. */

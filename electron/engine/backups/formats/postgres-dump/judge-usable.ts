@@ -26,7 +26,7 @@ export async function collectRestoreWarnings(
   const notes = [...found.notes, ...(hasTimescale ? [TIMESCALE_NOTE] : [])];
   if (missingLocale !== null)
     notes.push(
-      `The locale ${toDisplayName(missingLocale)} is not installed on this laptop, so text was sorted in byte order. A restore with psql requires a server with this locale.`,
+      `The locale ${toDisplayName(missingLocale)} is not installed ${image === undefined ? 'on this laptop' : 'in the image'}, so text was sorted in byte order. A restore with psql requires a server with this locale.`,
     );
   return {
     ...unproven,

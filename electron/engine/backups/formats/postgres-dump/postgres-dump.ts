@@ -5,7 +5,7 @@
 import { createReadStream, openSync, statSync } from 'node:fs';
 import { readAt, withFile } from '../../../base/files/file-access.ts';
 import { postgresLaptopFault, serverEnded } from '../../core/laptop-faults.ts';
-import { findImagesForDump } from '../../contents/postgres/find-postgres.ts';
+import { findImagesForDump, findPostgresForDump } from '../../contents/postgres/find-postgres.ts';
 import { chooseImage } from './choose-image.ts';
 import { collectRestoreWarnings } from './judge-usable.ts';
 import { DUMP_ROLE } from './scratch-cluster.ts';
@@ -44,6 +44,8 @@ import { ARCHIVE_COMMANDS, SERVER_COMMANDS, SQL_COMMANDS } from './postgres-dump
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 import { listRestoredDatabases } from '../../contents/postgres/list-restored-databases.ts';
+import { restoreOnMatchingServer } from '../../contents/matching-server.ts';
+import { requireMatch, type ServerChoice } from '../../contents/server-choice.ts';
 
 /** A single database, or a whole cluster including its roles. */
 export type DumpScope = 'database' | 'cluster';
@@ -244,7 +246,8 @@ export async function restoreAnyDump(
   options: RestoreOptions,
 ): Promise<RestoredBackup> {
   try {
-    return await withDump(path, context, (open) => restoreOpened({ open, jobs: jobsFor(path) }, of, context, options));
+    return await restoreOnMatchingServer(context, { family: 'postgres', series: options.dumpedFrom?.series }, (choice) =>
+ withDump(path, context, (open) => restoreOpened({ open, choice, jobs: jobsFor(path) }, of, context, options)));
   } catch (thrown) {
     if (!(thrown instanceof ContentFault || thrown instanceof CorruptDump)) throw thrown;
     const { detail, fault } = thrown instanceof ContentFault ? describeContentFault(thrown, 'dump') : thrown;
@@ -253,7 +256,7 @@ export async function restoreAnyDump(
 }
 
 async function restoreOpened(
-  { open, jobs }: { open: DumpOpener; jobs: number },
+  { open, choice, jobs }: { open: DumpOpener; choice: ServerChoice; jobs: number },
   of: DumpScope,
   context: BackupContext,
   { database, dumpedFrom }: RestoreOptions,
@@ -262,10 +265,12 @@ async function restoreOpened(
   context.progress('starting a temporary server');
   const major = dumpedFrom?.series == null ? undefined : Number(dumpedFrom.series);
   const image = await chooseImage(
-    findImagesForDump(context, major),
+    choice.image === undefined ? findImagesForDump(context, major) : [choice.image],
     async () => (await openOrFail(open)).items,
     of === 'database',
   );
+  const available = image ?? findPostgresForDump(context.env, major);
+  requireMatch(choice, major === undefined || choice.image !== undefined || available?.major === major);
   const opened = await openOrFail(open);
   const starting = startScratchPostgres(context, {
     user: SUPERUSER,
@@ -283,8 +288,7 @@ async function restoreOpened(
       reportTables(items, context.tracker),
       scratch,
       context.signal,
-      jobs,
-      'notes' in opened,
+      { ...choice, jobs, isText: 'notes' in opened },
     );
     const fault = 'notes' in opened ? faultOf(opened.notes, of) : null;
     if (fault !== null) throw new RestoreFailed(fault.detail, fault.fault);

@@ -10,6 +10,7 @@ import type { MissingExtensions } from './missing-extensions.ts';
 import { isInsert } from './statement.ts';
 import { StatementRunner } from './run-statement.ts';
 import { RestoreFailed } from '../../core/restored.ts';
+import { requireMatch, type ServerChoice } from '../../contents/server-choice.ts';
 
 export interface RestoredDump {
   /** Databases in which the dump created objects. */
@@ -32,16 +33,18 @@ type Statement = Extract<DumpItem, { type: 'statement' }>;
 /** Statements of the same kind are sent in batches of this size, because a dump created with --inserts has millions. */
 const BATCH_BYTES = 128 * 1024;
 
-/**
- * Throws RestoreFailed if the dump is at fault, or InconclusiveError for a local problem.
- * @param isText True if the dump has only one reader, so tables are loaded in parallel through a spool.
- */
+interface LoadOptions extends ServerChoice {
+  jobs?: number;
+  /** True if the dump has only one reader, so tables are loaded in parallel through a spool. */
+  isText?: boolean;
+}
+
+/** Throws RestoreFailed if the dump is at fault, or InconclusiveError for a local problem. */
 export async function restoreDump(
   items: DumpItems,
   server: ScratchPostgres,
   signal: AbortSignal,
-  jobs = 1,
-  isText = false,
+  { jobs = 1, isText = false, ...choice }: LoadOptions = {},
 ): Promise<RestoredDump> {
   const cluster = await ScratchCluster.open(server, signal);
   let restore: DumpRestore | undefined;
@@ -50,11 +53,14 @@ export async function restoreDump(
     for await (const group of items) {
       for (const item of group) {
         const waiting = restore.take(item);
-        if (waiting !== null) await waiting;
+        if (waiting === null) continue;
+        await waiting;
+        requireMatch(choice, restore.lacksNothing);
       }
       signal.throwIfAborted();
     }
     const restored = await restore.end();
+    requireMatch(choice, restore.lacksNothing);
     await cluster.openForQueries();
     return restored;
   } finally {
@@ -86,6 +92,10 @@ class DumpRestore {
     this.#cluster = cluster;
     this.#runner = new StatementRunner(cluster);
     this.#spooled = isText && jobs > 1 ? new SpooledTables(cluster, this.#runner, jobs) : null;
+  }
+
+  get lacksNothing(): boolean {
+    return this.#runner.missingExtensions.isEmpty && this.#cluster.missingLocale === null;
   }
 
   close(): void {

@@ -3,7 +3,6 @@
  * WAL, unless `wal` names an archive.
  */
 import { POSTGRES_TABLES } from '../../contents/content.ts';
-import { makeScratchWorkspace, withPrograms } from '../../contents/postgres-files/cluster-programs.ts';
 import { startDataFiles, RECOVERED_FOLDER } from '../../contents/postgres-files/start-data-files.ts';
 import { FaultError, faultCorrupt } from '../../core/fault.ts';
 import { type BackupInspection, type FileFormat, notListed } from '../format.ts';
@@ -53,16 +52,13 @@ export const postgresFiles: FileFormat = {
     }
   },
 
-  async restore(path, context, { database, dumpedFrom }) {
-    const place = makeScratchWorkspace(context);
-    try {
-      const cluster = withPrograms(place, Number(dumpedFrom?.series), context);
-      const { isUnannounced } = await restoreDataFiles(await findPieces(path, context), place, context);
-      const started = await startDataFiles(context, cluster, { database });
-      return isUnannounced ? { ...started, warning: started.warning ?? LIVE_COPY_WARNING } : started;
-    } catch (thrown) {
-      place.folder.remove();
-      throw thrown;
-    }
-  },
+  restore: (path, context, { database, dumpedFrom }) =>
+    startDataFiles(context, {
+      major: Number(dumpedFrom?.series),
+      database,
+      async write(cluster) {
+        const { isUnannounced } = await restoreDataFiles(await findPieces(path, context), cluster, context);
+        return { warning: isUnannounced ? LIVE_COPY_WARNING : undefined };
+      },
+    }),
 };

@@ -1,5 +1,4 @@
 /** Recovers a base backup with the WAL in a folder. Used for Barman and pg_basebackup. */
-import { makeScratchWorkspace, withPrograms } from '../../contents/postgres-files/cluster-programs.ts';
 import type { RecoveryTarget } from '../../contents/postgres-files/recovery-target.ts';
 import { type Replay, replayArchive } from '../../contents/postgres-files/replay-archive.ts';
 import { startDataFiles, type StartedDataFiles } from '../../contents/postgres-files/start-data-files.ts';
@@ -27,17 +26,15 @@ export function recoverWithWal(task: ReadTask, backup: BackupWithWal): Promise<R
   });
 }
 
-async function recover({ spec, context }: ReadTask, backup: BackupWithWal): Promise<StartedDataFiles> {
+function recover({ spec, context }: ReadTask, backup: BackupWithWal): Promise<StartedDataFiles> {
   const { major, pieces, wal, newest, target } = backup;
-  const place = makeScratchWorkspace(context);
-  try {
-    const cluster = withPrograms(place, major, context);
-    await restoreDataFiles(pieces, place, context);
-    const fetch = await unpackWal(wal, place, context, target !== undefined);
-    const archive = { fetch, names: [...wal.keys()], newest, target };
-    return await startDataFiles(context, cluster, { archive, database: spec.database });
-  } catch (thrown) {
-    place.folder.remove();
-    throw thrown;
-  }
+  return startDataFiles(context, {
+    major,
+    database: spec.database,
+    async write(cluster) {
+      await restoreDataFiles(pieces, cluster, context);
+      const fetch = await unpackWal(wal, cluster, context, target !== undefined);
+      return { archive: { fetch, names: [...wal.keys()], newest, target } };
+    },
+  });
 }

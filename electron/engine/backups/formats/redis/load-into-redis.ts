@@ -12,11 +12,13 @@ import { findProgramPath } from '../../../base/tool/find-program.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { withoutNetwork } from '../../contents/isolation.ts';
 import type { KeyCounts } from '../../contents/keys.ts';
-import { runAsAccount, serverAccount } from '../../contents/postgres/account.ts';
-import { makeScratchFolder, removeLeftoverScratchFolders } from '../../contents/postgres/scratch-folder.ts';
+import { serverAccount } from '../../contents/postgres/account.ts';
+import { makeScratchFolder, pinSocket, removeLeftoverScratchFolders } from '../../contents/postgres/scratch-folder.ts';
 import { readServerLog, startScratchServer } from '../../contents/scratch-server.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
+import { requireInImage, type ServerImage } from '../../servers/describe-image.ts';
+import { ON_LAPTOP, startContainer } from '../../contents/server-runtime.ts';
 
 const LOAD_MS = 30 * 60_000;
 const ANSWER_MS = 60_000;
@@ -27,9 +29,11 @@ export async function loadIntoRedis(
   path: string,
   isOfValkey: boolean,
   context: BackupContext,
+  image: ServerImage | undefined,
 ): Promise<{ counts: KeyCounts; expired: number }> {
   const names = isOfValkey ? ['valkey-server', 'redis-server'] : ['redis-server', 'valkey-server'];
-  const [program] = names.flatMap((name) => findProgramPath(name, context.env) ?? []);
+  const [installed] = names.flatMap((name) => findProgramPath(name, context.env) ?? []);
+  const program = image === undefined ? installed : requireInImage(image, 'redis-server', 'valkey-server');
   if (program === undefined || process.platform === 'win32')
     throw new InconclusiveError(
       'server-missing',
@@ -42,16 +46,17 @@ export async function loadIntoRedis(
   const copy = join(folder.dataDir, 'dump.rdb');
   const options = { port: '0', unixsocket: socket, dir: folder.dataDir, save: '', databases: String(DATABASES) };
   const argv = [program, ...Object.entries(options).flatMap(([name, value]) => [`--${name}`, value])];
+  let runtime = ON_LAPTOP;
   try {
     await copyFile(path, copy);
     chmodSync(copy, 0o444); // Safe, because the parent directory is private.
+    if (image !== undefined) runtime = await startContainer(context, image, { folder, account });
     context.progress('loading the snapshot into a temporary server');
     const server = await startScratchServer({
       clock: context.clock,
       signal: context.signal,
       name: 'Redis',
-      argv: [...withoutNetwork(), ...runAsAccount(account, argv, { dieWithParent: true })],
-      env: { LC_ALL: 'C' },
+      ...runtime.command(account, argv, { env: { LC_ALL: 'C' }, dieWithParent: true, isolation: withoutNetwork() }),
       cwd: folder.base,
       log: folder.log,
       isReady: () => /ready to accept connections/iu.test(readServerLog(folder.log)),
@@ -60,13 +65,15 @@ export async function loadIntoRedis(
     }).catch((thrown: unknown) => {
       throw thrown instanceof EngineError ? explainRefusal(readServerLog(folder.log), program) : thrown;
     });
-    const info = await askInfo(socket, context.signal).finally(() => server.stop());
+    const clientSocket = image === undefined ? socket : pinSocket(folder, socket);
+    const info = await askInfo(clientSocket, context.signal).finally(() => server.stop());
     const databases = [...info.matchAll(/^(db\d+):keys=(\d+)/gmu)];
     return {
       counts: new Map(databases.map(([, name = '', keys]) => [name, Number(keys)])),
       expired: Number(/^rdb_last_load_keys_expired:(\d+)/mu.exec(info)?.[1] ?? 0),
     };
   } finally {
+    await runtime.stop();
     folder.remove();
   }
 }

@@ -14,6 +14,7 @@ import { Crc64 } from '../../core/crc.ts';
 import { loadIntoRedis } from './load-into-redis.ts';
 import { writePlain } from '../../commands/stock-command.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
+import { restoreOnMatchingServer } from '../../contents/matching-server.ts';
 
 const MARK = /^(?:REDIS\d{4}|VALKEY\d{3})/u;
 const HEAD_BYTES = 512;
@@ -87,14 +88,16 @@ export const redis: FileFormat = {
         'no-memory',
         `Redis requires ${formatBytes(needed)} of memory to load this snapshot, but this laptop has only ${formatBytes(freemem())} free. Test it on a machine with more memory.`,
       );
-    const { counts, expired } = await loadIntoRedis(path, head.includes('valkey-ver'), context);
+    return restoreOnMatchingServer(context, { family: 'redis', series: null }, async ({ image }) => {
+    const { counts, expired } = await loadIntoRedis(path, head.includes('valkey-ver'), context, image);
     const query = queryKeyCounts(counts);
     return {
-      query: async (question) => (question === 'expired' ? String(expired) : query(question)),
+      query: async (question: string) => (question === 'expired' ? String(expired) : query(question)),
       stop: async () => {},
       detail: 'into a temporary server',
-      isIsolated: withoutNetwork().length > 0,
+      isIsolated: image !== undefined || withoutNetwork().length > 0,
     };
+});
   },
 };
 

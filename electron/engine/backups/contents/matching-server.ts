@@ -1,0 +1,123 @@
+/**
+ * Selects the temporary server for every database format: one on this laptop if it matches the backup, otherwise
+ * production's own image, and otherwise the closest one on this laptop.
+ */
+import { describeError, EngineError } from '../../../contract/errors.ts';
+import type { BackupContext } from '../core/context.ts';
+import { verdictFromError } from '../core/finding-of.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+import { QueryFailed, type RestoredBackup } from '../core/restored.ts';
+import { findLocalEngine, listLocalEngines, requireOwnProcessor } from '../servers/container-engine.ts';
+import type { ServerFamily } from '../servers/describe-image.ts';
+import type { ProductionImage } from '../servers/production-image.ts';
+import { toDisplayName } from './count-tables.ts';
+import { loadImage } from './load-image.ts';
+import { type ServerChoice, ServerMismatch } from './server-choice.ts';
+
+const ENGINES: Record<ServerFamily, readonly string[]> = {
+  postgres: ['postgres'],
+  mariadb: ['mariadb', 'mysql'],
+  mongodb: ['mongodb'],
+  redis: ['redis', 'valkey'],
+};
+/** The reasons that another server may not have. */
+const SERVER_REASON = /^(?:(?:extension|locale|plugin|tool)-missing|server-\w+|version|unsupported)$/u;
+
+interface ServerNeed {
+  family: ServerFamily;
+  /** The release series that the backup states, such as "16" or "10.11". */
+  series: string | null | undefined;
+}
+
+/** It may be called several times, and must clean up before it throws. */
+type Restore<Restored> = (choice: ServerChoice) => Promise<Restored>;
+
+export async function restoreOnMatchingServer<Restored extends RestoredBackup>(
+  context: BackupContext,
+  need: ServerNeed,
+  restore: Restore<Restored>,
+): Promise<Restored> {
+  const images = selectImages(context.productionImages?.() ?? [], need);
+  const [likeliest] = images;
+  if (likeliest === undefined) return restore({});
+  const hasEngine = listLocalEngines(context).length > 0;
+  const first = hasEngine ? await orServerProblem(context, restore({ mustMatch: true })) : new ServerMismatch();
+  if (!(first instanceof Error)) return first;
+
+  const tryImage = (image: ProductionImage, mustMatch: boolean): Promise<Restored | Error> =>
+    orServerProblem(context, restoreInImage(context, { ...need, image, mustMatch }, restore));
+  for (const image of images.length > 1 ? images : []) {
+    const matching = await tryImage(image, true);
+    if (!(matching instanceof Error)) return matching;
+  }
+  const inImage = await tryImage(likeliest, false);
+  if (!(inImage instanceof Error)) return inImage;
+
+  const last = first instanceof ServerMismatch ? await orServerProblem(context, restore({})) : first;
+  const cause = `Production's image ${toDisplayName(likeliest.name)} could not be used instead. ${describeError(inImage)}`;
+  return withCause(context, last, cause);
+}
+
+/** A system can have several servers of one kind, and an older backup can be from an earlier version. */
+function selectImages(all: readonly ProductionImage[], { family, series }: ServerNeed): ProductionImage[] {
+  const ofFamily = all.filter(({ engine }) => ENGINES[family].includes(engine));
+  const ofSeries = ofFamily.filter(({ version }) => series != null && `${version ?? ''}.`.startsWith(`${series}.`));
+  return ofSeries.length > 0 ? ofSeries : ofFamily;
+}
+
+/** Returns the error if it is caused by the server. A fault of the backup is thrown, because no server would accept it. */
+async function orServerProblem<Restored>(
+  { signal }: BackupContext,
+  restoring: Promise<Restored>,
+): Promise<Restored | Error> {
+  try {
+    return await restoring;
+  } catch (thrown) {
+    signal.throwIfAborted();
+    if (thrown instanceof EngineError || thrown instanceof QueryFailed) return thrown;
+    if (thrown instanceof InconclusiveError && SERVER_REASON.test(thrown.reason)) return thrown;
+    throw thrown;
+  }
+}
+
+async function restoreInImage<Restored extends RestoredBackup>(
+  context: BackupContext,
+  { family, image, mustMatch }: ServerNeed & { image: ProductionImage; mustMatch: boolean },
+  restore: Restore<Restored>,
+): Promise<Restored> {
+  requireOwnProcessor(image.platform);
+  const engine = await findLocalEngine(context);
+  const loaded = await loadImage(context, engine, family, image);
+  try {
+    const restored = await restore({ image: loaded.image, mustMatch });
+    if (restored.unproven !== undefined) {
+      await restored.stop();
+      throw new InconclusiveError(restored.unproven.reason, restored.unproven.message);
+    }
+    const name = loaded.image.image;
+    return {
+      ...restored,
+      productionImage: name,
+      note: [`Tested in production's image ${name}.`, restored.note ?? []].flat().join(' '),
+      stop: () => restored.stop().finally(() => loaded.remove()),
+    };
+  } catch (thrown) {
+    await loaded.remove();
+    throw thrown;
+  }
+}
+
+/** The cause only matters if this laptop's own server could not verify the backup either. */
+function withCause<Restored extends RestoredBackup>(
+  { signal }: BackupContext,
+  result: Restored | Error,
+  cause: string,
+): Restored {
+  if (result instanceof Error) {
+    const { summary, evidence } = verdictFromError(result, signal);
+    throw new InconclusiveError(evidence.reason ?? 'server-missing', `${summary} ${cause}`, evidence);
+  }
+  const { unproven } = result;
+  if (unproven === undefined) return result;
+  return { ...result, unproven: { ...unproven, message: `${unproven.message} ${cause}` } };
+}

@@ -1,0 +1,20 @@
+/** The image of one of production's database servers. Callers that know the system pass it down to a restore. */
+
+export interface ProductionImage {
+  /** The name in production's configuration. It is untrusted, and only displayed. */
+  name: string;
+  /** As in the snapshot, such as `postgres` or `mysql`. */
+  engine: string;
+  /** Null if the server could not be asked. */
+  version: string | null;
+  /** For example linux/amd64. */
+  platform: string;
+  /**
+   * Returns an archive for `docker load`. Its image has only this tag, and an id that no other image has.
+   * @throws EngineError if the image is not available
+   */
+  archive(tag: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
+}
+
+/** Lists the most likely image first. It is only called when a restore needs a server. */
+export type ProductionImages = () => readonly ProductionImage[];
