@@ -20,6 +20,10 @@ export class WantedPaths {
     this.#left = this.#left.filter((path) => !files.some(({ name }) => matchesPath(path, `${above}${name}`)));
   }
 
+  get missing(): readonly string[] {
+    return this.#left;
+  }
+
   /** Returns a sentence that lists the missing paths, or null if all were found. */
   describeMissing(): string | null {
     return this.#left.length === 0 ? null : `Not found in the backup: ${listSome(this.#left)}.`;

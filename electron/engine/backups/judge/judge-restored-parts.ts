@@ -6,18 +6,22 @@ import { FILES } from '../contents/content.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { ageSeconds } from '../core/age.ts';
 import { backupFailed } from '../core/fault.ts';
-import { type Verdict, warn } from '../core/outcome.ts';
+import { unknown, type Verdict, warn } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { FORMATS } from '../formats/formats.ts';
-import { leadsInto } from '../names/selection.ts';
+import { leadsInto, matchesPath } from '../names/selection.ts';
 import { type PartTime, timeOfPart } from '../parts/date-parts.ts';
 import { preferApplication, preferDatabase, selectNamed } from '../parts/select-parts.ts';
 import type { BackupNode, OpenedNode, PartNode } from '../tree/node.ts';
 import { databaseContentOf } from '../formats/database-contents.ts';
 import { type AgeDemands, findTooOld } from './judge-age.ts';
 import { judgeNode } from './judge-node.ts';
+import { isEssential } from '../parts/find-parts.ts';
 
-export type PartDemands = AgeDemands & Pick<BackupSpec, 'restores' | 'database'>;
+export interface PartDemands extends AgeDemands, Pick<BackupSpec, 'restores' | 'database'> {
+  /** The values of `only` in `restores` that match no file or folder at any depth. */
+  unmatchedPaths?: readonly string[];
+}
 
 interface RestoredPart {
   /** Empty for the backup itself. */
@@ -35,6 +39,8 @@ export function withRestoredParts(verdict: Verdict, tree: BackupNode, demands: P
   if (tree.state !== 'opened' || tree.timing === null) return verdict;
   const whole = { path: '', node: tree, time: tree.timing, successor: undefined };
   const parts = (demands.restores ?? []).flatMap((restore) => findRestored(whole, restore, demands.database));
+  const unmatched = isVerified(verdict.outcome) ? findUnmatched(verdict, whole, demands) : null;
+  if (unmatched !== null) return unmatched;
   if (parts.length === 0) return verdict;
   const facts = parts.map(({ path, time }) => ({
     path,
@@ -52,6 +58,37 @@ export function withRestoredParts(verdict: Verdict, tree: BackupNode, demands: P
 
 export function describeSuccessor(path: string): string {
   return `The backup also contains the later ${toDisplayName(path)}, which is not restored. If the fields only and holds name a version or date, replace it with *.`;
+}
+
+/** A step whose `only` selects nothing would stop the recovery. */
+function findUnmatched(verdict: Verdict, whole: RestoredPart, demands: PartDemands): Verdict | null {
+  const { restores = [], unmatchedPaths = [], database } = demands;
+  if (whole.node.content === null) return null;
+  const verdicts = restores.flatMap((restore) => {
+    const { into, only = '' } = restore;
+    if (['', '.'].includes(only)) return [];
+    const exists = !unmatchedPaths.includes(only);
+    if (into === 'folder' ? exists : findRestored(whole, restore, database).length > 0) return [];
+    const selects = `${verdict.summary} However, a restore step selects ${toDisplayName(only)}`;
+    const closed = listUnopened(whole.node, '').find(
+      ({ path, isArchive }) => isArchive || matchesPath(only, path) || leadsInto(only, path),
+    );
+    if (closed !== undefined)
+      return unknown('part-not-opened', `${selects}, and ${toDisplayName(closed.path)} was not opened to look for it.`, verdict.evidence);
+    const problem = exists ? 'has no backup of that kind of database' : 'is not in the backup';
+    const summary = `${selects}, which ${problem}. Check the backup job, or correct the step's field only.`;
+    return backupFailed('wrong-content', summary, verdict.evidence);
+  });
+  return verdicts.find(({ outcome }) => outcome === 'fail') ?? verdicts[0] ?? null;
+}
+
+/** `isArchive` is true if the part may contain any path. */
+function listUnopened({ content }: OpenedNode, above: string): { path: string; isArchive: boolean }[] {
+  return (content?.parts ?? []).flatMap(({ found, node, looksLikeDatabase }) => {
+    const path = `${above}${found.name}`;
+    if (node.state === 'opened' && node.content !== null) return listUnopened(node, `${path}/`);
+    return node.state === 'broken' ? [] : { path, isArchive: isEssential(found) && !looksLikeDatabase };
+  });
 }
 
 function findProblem(verdict: Verdict, { path, node, time }: RestoredPart, demands: PartDemands): Verdict | null {

@@ -61,6 +61,8 @@ export interface OpenRequest extends RestoredQuestions {
   tally?: Tally | undefined;
   /** Receives every file path at every nesting depth. */
   wantedPaths?: WantedPaths | undefined;
+  /** The paths that `restore` steps select. Unlike `wantedPaths`, they may be empty folders. */
+  restoredPaths?: WantedPaths | undefined;
 }
 
 export interface OpenedBackup {
@@ -169,14 +171,17 @@ async function askQueries(
 
 async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNode[]> {
   const { context, request, taker, depth, opened, above, madeMs } = opening;
-  const { tally, wantedPaths } = request;
+  const { tally, wantedPaths, restoredPaths } = request;
   wantedPaths?.see(files.list, above);
+  restoredPaths?.see(files.list, above);
+  if (restoredPaths !== undefined && restoredPaths.missing.length > 0)
+    restoredPaths.see([...files.folders()].map((name) => ({ name })), above);
   const list = async () => [...files.list, ...((await context.lfsStore?.list()) ?? [])];
   const open: PartOpener['open'] = async (spec, { name, mtimeMs }) => {
     const { tree, inventory } = await openBackup(
       spec,
       { ...context, hidesData: true, streamsFiles: true, lfsStore: { isPart: true, list } },
-      { name, isOneOfSeveral: true, tally: tally?.part(context.redactor.text(toDisplayName(name))), wantedPaths },
+      { name, isOneOfSeveral: true, tally: tally?.part(context.redactor.text(toDisplayName(name))), wantedPaths, restoredPaths },
       { depth: depth + 1, opened, above: `${above}${name}/`, madeMs },
     );
     taker.inventory.addPart(inventory, name, mtimeMs);

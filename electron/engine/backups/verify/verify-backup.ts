@@ -82,8 +82,9 @@ async function openAndJudge(
 ): Promise<{ tree: BackupNode; verdict: NodeVerdict }> {
   const { isCheck, onInventory } = request;
   const wantedPaths = new WantedPaths([...(spec.holds ?? []), spec.only]);
+  const restoredPaths = new WantedPaths(spec.restores?.map(({ only }) => only));
   const isOneOfSeveral = onInventory !== undefined;
-  const { tree, inventory } = await openBackup(spec, context, { ...request, isOneOfSeveral, tally, wantedPaths });
+  const { tree, inventory } = await openBackup(spec, context, { ...request, isOneOfSeveral, tally, wantedPaths, restoredPaths });
   onInventory?.(inventory);
   const together = context.signal.aborted
     ? []
@@ -92,5 +93,5 @@ async function openAndJudge(
       : await judgeTogether(inventory, [], context);
   const moment = { now: context.clock.now(), outageMs: context.outageMs };
   const missingPaths = wantedPaths.describeMissing();
-  return { tree, verdict: judge(tree, { ...spec, ...moment, isCheck, missingPaths, together }) };
+  return { tree, verdict: judge(tree, { ...spec, ...moment, isCheck, missingPaths, unmatchedPaths: restoredPaths.missing, together }) };
 }
