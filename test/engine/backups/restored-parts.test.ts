@@ -8,7 +8,8 @@ import type { PartRestore } from '../../../electron/contract/check.ts';
 import { type Bench, makeBench } from '../../support/probe.ts';
 
 let bench: Bench;
-const check = (...restores: PartRestore[]) => bench.probe({ kind: 'backup', at: 'site.tar', level: 'restored', restores });
+const check = (...restores: PartRestore[]) =>
+  bench.probe({ kind: 'backup', at: 'site.tar', level: 'restored', restores });
 
 beforeAll(() => {
   bench = makeBench();
@@ -35,7 +36,11 @@ it.each<PartRestore>([
   { into: 'postgres', only: 'dumps' },
   { into: 'folder', only: 'media' },
 ])('fails if $only has nothing for a $into target, also beside a step that finds its part', async (restore) => {
-  const failed = { outcome: 'fail', summary: expect.stringContaining(restore.only ?? ''), evidence: { fault: 'wrong-content' } };
+  const failed = {
+    outcome: 'fail',
+    summary: expect.stringContaining(restore.only ?? ''),
+    evidence: { fault: 'wrong-content' },
+  };
   expect(await check(restore)).toMatchObject(failed);
   expect(await check({ into: 'sqlite', only: 'dumps' }, restore)).toMatchObject(failed);
 });

@@ -50,7 +50,16 @@ export interface PodmanLaptop extends CommandFolder {
 }
 
 export async function startPodmanLaptop(uid: number): Promise<PodmanLaptop> {
-  ensureSystemPackages(['podman', 'runc', 'uidmap', 'busybox', 'iproute2', 'postgresql', 'mariadb-server']);
+  ensureSystemPackages([
+    'podman',
+    'runc',
+    'uidmap',
+    'busybox',
+    'iproute2',
+    'postgresql',
+    'mariadb-server',
+    'mariadb-backup',
+  ]);
   const cli = commandFolder();
   const { folder } = cli;
   chmodSync(folder, 0o755);

@@ -53,15 +53,17 @@ cp -a conda/share root/usr/local
 mkdir -p "root$PWD"
 ln -s /usr/local "root$PWD/conda"`,
   mariadb: `
-programs=$(echo /usr/sbin/mariadbd /usr/bin/{mariadb,mariadb-dump,my_print_defaults,resolveip})
+programs=$(echo /usr/sbin/mariadbd /usr/bin/{mariadb,mariadb-dump,my_print_defaults,resolveip,mariadb-backup})
 cp -rL --parents $programs /usr/bin/mariadb-install-db $(ls -d /usr/share/{mysql,mariadb} || true) root
 libraries $programs`,
+  mysql: fromConda('mysql-server=9.6 mysql-client=9.6', 'mysqld,mysql,mysqldump'),
+  redis: 'cp -L /usr/bin/redis-server root/usr/local/bin; libraries /usr/bin/redis-server',
   mongo: fromConda('mongodb mongo-tools', 'mongod,mongorestore'),
 };
 export type ServerImage = keyof typeof RECIPES;
 
-/** Returns the arguments for `podman import`, without the image name. The archive is cached for later runs. */
-export function importArguments(image: ServerImage): string[] {
+/** Returns the path of a tar archive with the image's files. It is cached for later runs. */
+export function rootArchive(image: ServerImage): string {
   const script = `${BEGIN}${RECIPES[image]}\ntar -C root -cf root.tar .`;
   // Avoid the "blackstart-" prefix. It belongs to the product, and another test scans all such folders for secrets.
   const kept = join(tmpdir(), 'bs-test-images');
@@ -81,12 +83,17 @@ export function importArguments(image: ServerImage): string[] {
       rmSync(cwd, { recursive: true });
     }
   }
+  return archive;
+}
+
+/** Returns the arguments for `podman import`, without the image name. */
+export function importArguments(image: ServerImage): string[] {
   const settings = [
-    `ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin:/bin:/usr/lib/postgresql/${major}/bin`,
+    `ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin:/bin:/usr/lib/postgresql/${postgresMajor()}/bin`,
     'ENV LANG=en_US.utf8',
     'ENV PGDATA=/data',
     'VOLUME /data',
     'ENTRYPOINT ["docker-entrypoint.sh"]',
   ];
-  return [...settings.map((setting) => `--change=${setting}`), archive];
+  return [...settings.map((setting) => `--change=${setting}`), rootArchive(image)];
 }

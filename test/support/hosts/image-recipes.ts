@@ -41,6 +41,12 @@ export const IMAGES = {
     layers: small('base', 'postgres-client', 'postgres', 'postgres-contrib'),
     config: POSTGRES,
   },
+  /** Also has the extension `embedding` and the locale xx_XX.utf8. */
+  'postgres-custom': {
+    tag: 'docker.io/library/postgres:15',
+    layers: small('base', 'postgres-client', 'postgres', 'postgres-contrib', 'postgres-custom'),
+    config: POSTGRES,
+  },
   /** Has no extension other than plpgsql. */
   'postgres-without-contrib': {
     tag: 'docker.io/library/postgres:15-slim',

@@ -9,17 +9,11 @@ import { InconclusiveError } from '../core/outcome.ts';
 import { QueryFailed, type RestoredBackup } from '../core/restored.ts';
 import { findLocalEngine, listLocalEngines, requireOwnProcessor } from '../servers/container-engine.ts';
 import type { ServerFamily } from '../servers/describe-image.ts';
-import type { ProductionImage } from '../servers/production-image.ts';
+import { describeImageUse, type ProductionImage } from '../servers/production-image.ts';
 import { toDisplayName } from './count-tables.ts';
 import { loadImage } from './load-image.ts';
 import { type ServerChoice, ServerMismatch } from './server-choice.ts';
 
-const ENGINES: Record<ServerFamily, readonly string[]> = {
-  postgres: ['postgres'],
-  mariadb: ['mariadb', 'mysql'],
-  mongodb: ['mongodb'],
-  redis: ['redis', 'valkey'],
-};
 /** The reasons that another server may not have. */
 const SERVER_REASON = /^(?:(?:extension|locale|plugin|tool)-missing|server-\w+|version|unsupported)$/u;
 
@@ -60,7 +54,7 @@ export async function restoreOnMatchingServer<Restored extends RestoredBackup>(
 
 /** A system can have several servers of one kind, and an older backup can be from an earlier version. */
 function selectImages(all: readonly ProductionImage[], { family, series }: ServerNeed): ProductionImage[] {
-  const ofFamily = all.filter(({ engine }) => ENGINES[family].includes(engine));
+  const ofFamily = all.filter(({ engine }) => engine === family);
   const ofSeries = ofFamily.filter(({ version }) => series != null && `${version ?? ''}.`.startsWith(`${series}.`));
   return ofSeries.length > 0 ? ofSeries : ofFamily;
 }
@@ -98,7 +92,7 @@ async function restoreInImage<Restored extends RestoredBackup>(
     return {
       ...restored,
       productionImage: name,
-      note: [`Tested in production's image ${name}.`, restored.note ?? []].flat().join(' '),
+      note: [describeImageUse(name), restored.note ?? []].flat().join(' '),
       stop: () => restored.stop().finally(() => loaded.remove()),
     };
   } catch (thrown) {

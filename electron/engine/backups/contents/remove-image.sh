@@ -2,6 +2,7 @@
 # Waits for the end of stdin, which also comes if Blackstart is killed. Then removes the image $2 from the engine $1.
 engine=$1
 image=$2
+PATH=$PATH:/usr/bin:/bin
 cat >/dev/null
 
 # A container that is just being removed still holds the image for a moment.

@@ -13,6 +13,7 @@ import { factsWithLevels, judgeLevels, type Wording } from './judge-levels.ts';
 import { judgeMainFiles } from './judge-main-files.ts';
 import { type JudgedParts, judgeParts } from './judge-parts.ts';
 import { type NodeVerdict, withoutContent } from './node-verdict.ts';
+import { describeImageUse } from '../servers/production-image.ts';
 
 const NOT_COUNTED = { tables: [], amount: '', isEmpty: false, databases: [], roots: [], isOnlyRoles: false };
 
@@ -84,7 +85,7 @@ function judgeRestored(
     setRestored(levelFailed('main files', ofFiles.fault));
     return judgeLevels(climb, wording);
   }
-  if (ofFiles.note !== undefined) climb.facts.note = [climb.facts.note ?? [], ofFiles.note].flat().join(' ');
+  addNotes(climb.facts, ofFiles.note, parts.facts.server_image);
   if (ofParts?.outcome === 'unknown') {
     setRestored(levelUnverified('parts', ofParts.text));
     const message = `The files are readable, but the data in them was not restored. ${ofParts.text}`;
@@ -124,4 +125,11 @@ function withSeries(verdict: Verdict, node: OpenedNode, age: AgeDemands | undefi
   const warnings = isVerified(aged.outcome) ? node.seriesWarnings : [];
   const summary = [aged.summary, ...node.remarks, ...warnings].join(' ');
   return { ...aged, summary, outcome: warnings.length > 0 ? 'warn' : aged.outcome };
+}
+
+/** @param image Production's image, if a part was tested in it. */
+function addNotes(facts: OpenedNode['facts'], ofFiles: string | undefined, image: string | undefined): void {
+  const ofImage = image === undefined ? undefined : describeImageUse(image);
+  const notes = [facts.note, ofFiles, ofImage].filter((note) => note !== undefined);
+  if (notes.length > 0) facts.note = notes.join(' ');
 }

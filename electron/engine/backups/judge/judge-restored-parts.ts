@@ -74,7 +74,11 @@ function findUnmatched(verdict: Verdict, whole: RestoredPart, demands: PartDeman
       ({ path, isArchive }) => isArchive || matchesPath(only, path) || leadsInto(only, path),
     );
     if (closed !== undefined)
-      return unknown('part-not-opened', `${selects}, and ${toDisplayName(closed.path)} was not opened to look for it.`, verdict.evidence);
+      return unknown(
+        'part-not-opened',
+        `${selects}, and ${toDisplayName(closed.path)} was not opened to look for it.`,
+        verdict.evidence,
+      );
     const problem = exists ? 'has no backup of that kind of database' : 'is not in the backup';
     const summary = `${selects}, which ${problem}. Check the backup job, or correct the step's field only.`;
     return backupFailed('wrong-content', summary, verdict.evidence);

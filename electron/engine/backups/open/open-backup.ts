@@ -175,13 +175,22 @@ async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNo
   wantedPaths?.see(files.list, above);
   restoredPaths?.see(files.list, above);
   if (restoredPaths !== undefined && restoredPaths.missing.length > 0)
-    restoredPaths.see([...files.folders()].map((name) => ({ name })), above);
+    restoredPaths.see(
+      [...files.folders()].map((name) => ({ name })),
+      above,
+    );
   const list = async () => [...files.list, ...((await context.lfsStore?.list()) ?? [])];
   const open: PartOpener['open'] = async (spec, { name, mtimeMs }) => {
     const { tree, inventory } = await openBackup(
       spec,
       { ...context, hidesData: true, streamsFiles: true, lfsStore: { isPart: true, list } },
-      { name, isOneOfSeveral: true, tally: tally?.part(context.redactor.text(toDisplayName(name))), wantedPaths, restoredPaths },
+      {
+        name,
+        isOneOfSeveral: true,
+        tally: tally?.part(context.redactor.text(toDisplayName(name))),
+        wantedPaths,
+        restoredPaths,
+      },
       { depth: depth + 1, opened, above: `${above}${name}/`, madeMs },
     );
     taker.inventory.addPart(inventory, name, mtimeMs);

@@ -36,7 +36,8 @@ export function sourcesOf({ or_at: other, ...backup }: NamedBackup): NamedBackup
       only: given(one.only),
       rows: one.rows?.filter(({ table }) => table !== ''),
       // The path in the fallback location replaces that of each step.
-      restores: one.only === backup.only ? one.restores : one.restores?.map((restore) => ({ ...restore, only: one.only })),
+      restores:
+        one.only === backup.only ? one.restores : one.restores?.map((restore) => ({ ...restore, only: one.only })),
       holds: one.holds?.filter((path) => path !== ''),
     }));
 }

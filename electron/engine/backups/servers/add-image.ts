@@ -55,7 +55,11 @@ export async function addImage(server: ImageServer, request: ImageRequest): Prom
   const pullHint = `Check that \`${basename(engine)} pull ${image}\` works for this account.`;
   const readId = (): Promise<string> => call(pullHint, 'image', 'inspect', '--format={{.Id}}', image);
   const id = await readId().catch(() => call(pullHint, 'pull', image).then(readId));
-  const described = await describeImage(server, { engine, image, id, variables }, { env, signal });
+  const described = await describeImage(
+    server === 'mariadb' ? 'mysql' : server,
+    { engine, image, id, variables },
+    { env, signal },
+  );
   for (const program of IMAGES[server].programs) requireInImage(described, program);
   const postgres = server === 'postgres' ? requireVersion(described, version) : null;
   const added = { engine, image, id, variables, ...postgres };
@@ -68,7 +72,10 @@ export async function addImage(server: ImageServer, request: ImageRequest): Prom
 /** Strips the registry and tag, for use in a file name. */
 const repositoryOf = (image: string): string => image.replace(/^[^/]*\/|[:@].*/gu, '').replaceAll('/', '-');
 
-function requireVersion({ image, major, folder, extensions }: PostgresImage, version: string): Omit<PostgresImage, keyof AddedImage> {
+function requireVersion(
+  { image, major, folder, extensions }: PostgresImage,
+  version: string,
+): Omit<PostgresImage, keyof AddedImage> {
   if (major !== Number.parseInt(version, 10))
     throw new EngineError('usage', `The image ${image} contains PostgreSQL ${major}, not ${version}.`, {
       hint: `Use postgres@${major}, or specify a different image.`,

@@ -120,7 +120,8 @@ export async function findContainerSetup(
   // Many systems install Podman as `docker`, and it then reports that name. Only its help text mentions pods.
   const isPodman = /\bpods\b/u.test(await ask('--help'));
   // Only the engine is asked, because an image that lied about its user mapping would then run as root.
-  const security = isPodman || own.uid === 0 ? '' : await ask('info', '--format={{.SecurityOptions}} {{.DockerRootDir}}');
+  const security =
+    isPodman || own.uid === 0 ? '' : await ask('info', '--format={{.SecurityOptions}} {{.DockerRootDir}}');
   const isMappedToRoot = isRootless(security, own.uid);
   const user = isMappedToRoot ? { uid: 0, gid: 0 } : (account ?? own);
   const options = [

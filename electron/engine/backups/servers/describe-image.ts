@@ -11,14 +11,14 @@ const NOBODY = { uid: 65534, gid: 65534 };
 
 const PROGRAMS = {
   postgres: { servers: ['postgres'], tools: ['initdb', 'pg_controldata', 'pg_waldump', 'pg_checksums'] },
-  mariadb: {
+  mysql: {
     servers: ['mariadbd', 'mysqld'],
     tools: ['mariadb-install-db', 'mariadb', 'mysql', 'mariadb-backup', 'mariabackup'],
   },
   mongodb: { servers: ['mongod'], tools: ['mongorestore'] },
   redis: { servers: ['valkey-server', 'redis-server'], tools: [] },
 };
-/** MySQL counts as `mariadb`, and Valkey as `redis`. */
+/** The id of a database engine whose restore test needs a server. */
 export type ServerFamily = keyof typeof PROGRAMS;
 
 /** Everything in it is reported by the image, and so is untrusted. */

@@ -3,7 +3,7 @@
 export interface ProductionImage {
   /** The name in production's configuration. It is untrusted, and only displayed. */
   name: string;
-  /** As in the snapshot, such as `postgres` or `mysql`. */
+  /** The id of the database engine, so `mysql` also for MariaDB. */
   engine: string;
   /** Null if the server could not be asked. */
   version: string | null;
@@ -18,3 +18,5 @@ export interface ProductionImage {
 
 /** Lists the most likely image first. It is only called when a restore needs a server. */
 export type ProductionImages = () => readonly ProductionImage[];
+
+export const describeImageUse = (name: string): string => `Tested in production's image ${name}.`;

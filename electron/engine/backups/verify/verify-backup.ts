@@ -84,7 +84,13 @@ async function openAndJudge(
   const wantedPaths = new WantedPaths([...(spec.holds ?? []), spec.only]);
   const restoredPaths = new WantedPaths(spec.restores?.map(({ only }) => only));
   const isOneOfSeveral = onInventory !== undefined;
-  const { tree, inventory } = await openBackup(spec, context, { ...request, isOneOfSeveral, tally, wantedPaths, restoredPaths });
+  const { tree, inventory } = await openBackup(spec, context, {
+    ...request,
+    isOneOfSeveral,
+    tally,
+    wantedPaths,
+    restoredPaths,
+  });
   onInventory?.(inventory);
   const together = context.signal.aborted
     ? []
@@ -93,5 +99,15 @@ async function openAndJudge(
       : await judgeTogether(inventory, [], context);
   const moment = { now: context.clock.now(), outageMs: context.outageMs };
   const missingPaths = wantedPaths.describeMissing();
-  return { tree, verdict: judge(tree, { ...spec, ...moment, isCheck, missingPaths, unmatchedPaths: restoredPaths.missing, together }) };
+  return {
+    tree,
+    verdict: judge(tree, {
+      ...spec,
+      ...moment,
+      isCheck,
+      missingPaths,
+      unmatchedPaths: restoredPaths.missing,
+      together,
+    }),
+  };
 }

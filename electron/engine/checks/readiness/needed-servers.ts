@@ -45,6 +45,7 @@ export function listNeededServers(backups: readonly KnownBackup[], laptop: Lapto
     const [name = '', series] = what.split(' ');
     const { state, found } =
       judgeSystem(name) ??
+      judgeProductionImages(users) ??
       (name === 'PostgreSQL' ? judgePostgres(series, users, laptop) : judgeOther(name, series, laptop));
     const names = [...new Set(users.map((one) => one.name))].join(', ');
     const need = names === '' ? 'Not required by any known backup.' : `Required for ${names}.`;
@@ -57,6 +58,13 @@ function judgeSystem(name: string): Availability | null {
   return limit === null ? null : { state: 'unknown', found: describeError(limit) };
 }
 
+function judgeProductionImages(users: readonly KnownBackup[]): Availability | null {
+  const images = users.flatMap(({ evidence }) => factsOf(evidence).server_image ?? []);
+  if (images.length === 0 || images.length < users.length) return null;
+  const names = [...new Set(images)].join(', ');
+  return { state: 'measured', found: `Uses production's image ${names}, which requires Docker or Podman.` };
+}
+
 function judgeImages(images: readonly AddedImage[]): Availability {
   return {
     state: 'said',
@@ -66,7 +74,7 @@ function judgeImages(images: readonly AddedImage[]): Availability {
 
 function judgePostgres(series: string | undefined, users: readonly KnownBackup[], laptop: Laptop): Availability {
   const major = series === undefined ? undefined : Number(series);
-  // A physical backup requires the same major version and cannot be started in a container image.
+  // A physical backup requires the same major version and cannot be started in an added image.
   const hasFiles = users.some(({ evidence }) => ['stanza', 'wal_max', 'data_files'].some((key) => key in evidence));
   const isExact = hasFiles || users.some(({ evidence }) => factsOf(evidence).reason === 'version');
   const images = findImagesForDump(laptop, major).filter((image) =>

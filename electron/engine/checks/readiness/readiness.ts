@@ -41,6 +41,7 @@ import { unknown } from '../../backups/core/outcome.ts';
 import type { LastClockReading, ProbeContext, SnapshotProber } from './probe.ts';
 import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
 import { blameClock } from './blame-clock.ts';
+import { engineVariablesOf } from '../../backups/servers/container-engine.ts';
 
 /** Events are limited to 16 KiB, so larger evidence is stored as a blob. */
 const EVIDENCE_BYTES = 8 * 1024;
@@ -334,6 +335,7 @@ export class ReadinessChecks {
       signal: run.signal,
       env: withToolbox(env, dataDir),
       ...(processEnv === undefined ? {} : { credentialsEnv: { ...pickStoreVariables(processEnv), ...env } }),
+      containerEnv: engineVariablesOf(processEnv ?? env),
       keychain,
       nodePath: nodePath ?? process.execPath,
       marker: `ready/${asked}/${id}/${process.pid}`,

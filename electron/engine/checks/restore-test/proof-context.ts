@@ -18,6 +18,7 @@ import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
 import { BACKUP_SECRET } from '../../backups/core/spec.ts';
+import { engineVariablesOf } from '../../backups/servers/container-engine.ts';
 
 export interface RestoreTestDeps {
   clock: Clock;
@@ -62,6 +63,7 @@ export async function withProofContext<T>(
       redactor,
       env: withToolbox(env, dataDir),
       credentialsEnv: { ...pickStoreVariables(deps.env), ...env },
+      containerEnv: engineVariablesOf(deps.env),
       marker: `prove/${process.pid}`,
       resolve: (path) => resolve(path),
       progress: () => {},

@@ -34,6 +34,7 @@ export interface RestoreTestRequest
   warnOf?: ((copy: DatedRestorePoint) => string[]) | undefined;
   onProgress?: ((progress: RestoreTestProgress) => void) | undefined;
   onOpened?: BackupContext['onOpened'];
+  productionImages?: BackupContext['productionImages'];
 }
 
 type RestoreResult = Omit<BackupResult, 'amount' | 'parts' | 'hasRows'> & Pick<BackupProof, 'tree' | 'comparison'>;
@@ -49,6 +50,7 @@ export async function restoreCopy(
     ...given,
     hidesData: true,
     onOpened: request.onOpened,
+    productionImages: request.productionImages,
     streamsFiles: request.isTimed !== true,
     progress: progress.report,
     tracker: progress,

@@ -29,6 +29,9 @@ import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open
 import { otherSources, proveBackup } from '../tasks/prove.ts';
 import { listSessionCredentials, withShellSettings } from './nightly-access.ts';
 import { report, type Scan, type Work } from './scan-production.ts';
+import { EarlyImages } from '../../snapshots/store/early-images.ts';
+import { openSource } from '../../platforms/open-source.ts';
+import type { ProductionImages } from '../../backups/servers/production-image.ts';
 
 /** Recognises a backup, and may prompt for its key. It receives a passphrase that is worth trying first. */
 export type Unlock = (
@@ -54,6 +57,8 @@ const namesKey = ({ key_file, passphrase_file, passphrase_env }: BackupSource): 
   (key_file ?? passphrase_file ?? passphrase_env) !== undefined;
 
 export class FoundBackups {
+  readonly images: EarlyImages;
+  #productionImages: ProductionImages | undefined;
   readonly #folder: DataFolder;
   readonly #found = new Map<string, Omit<FoundBackup, 'credentials'> & { tested?: TestedBackup }>();
   readonly #passphrases: Uint8Array[] = [];
@@ -62,6 +67,12 @@ export class FoundBackups {
 
   constructor(folder: DataFolder) {
     this.#folder = folder;
+    this.images = new EarlyImages(folder.dataDir);
+  }
+
+  /** A backup that no server on this laptop matches is then tested in the scanned system's database image. */
+  useImagesOf({ reading, source }: Scan): void {
+    this.#productionImages = this.images.offer(reading.deployment, () => openSource(this.#folder, source));
   }
 
   list(): FoundBackup[] {
@@ -162,6 +173,7 @@ export class FoundBackups {
     const { proof } = await proveBackup(this.#folder, {
       backup,
       passphrase,
+      productionImages: this.#productionImages,
       by: search.by,
       signal: search.signal,
       onProgress: (progress) => search.onProgress({ ...progress, doing: `Testing ${name}: ${progress.doing}` }),
@@ -199,7 +211,16 @@ export class FoundBackups {
         { ...proof.backup.source, at: proof.backup.pattern },
         { passphrase, signal },
       );
-      await proofs.prove({ backup, passphrase, by, signal, onProgress, onOpened, against: 'nothing' });
+      await proofs.prove({
+        backup,
+        passphrase,
+        by,
+        signal,
+        onProgress,
+        onOpened,
+        productionImages: this.#productionImages,
+        against: 'nothing',
+      });
       signal.throwIfAborted();
       if (results.includes(true)) return true;
     }
@@ -209,6 +230,7 @@ export class FoundBackups {
   forget(): void {
     for (const passphrase of this.#passphrases) passphrase.fill(0);
     this.#found.clear();
+    this.images.remove();
   }
 }
 

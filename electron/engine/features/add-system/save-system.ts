@@ -24,15 +24,17 @@ import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.
 import type { BackupSearch } from './found-backups.ts';
 import { saveSessionCredentials } from './nightly-access.ts';
 import { findExisting, placeAddedSystem, report, type Scan } from './scan-production.ts';
+import type { EarlyImages } from '../../snapshots/store/early-images.ts';
 
 interface Confirmed extends Pick<AddedSystemRequest, 'covers' | 'sandbox'> {
   scan: Scan;
+  earlyImages: EarlyImages;
   settings: AddSettings;
 }
 
 /** @returns `typed` has the passphrases that the user entered, keyed by their names in the system file. */
 export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work: BackupSearch) {
-  const { scan, settings, covers, sandbox } = confirmed;
+  const { scan, settings, covers, sandbox, earlyImages } = confirmed;
   const { by, signal } = work;
   const system = scan.existing?.definition.system ?? systemIdOf(settings.name);
   const source = openSource(folder, {
@@ -58,7 +60,15 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
   report(work, 'Storing the snapshot');
   const onProgress = (bytes: { done: number; total: number }): void =>
     report(work, `Copying the ${softwareOf(reading.deployment)}s`, bytes);
-  const { outcome, snapshot } = await takeSnapshot(folder, { system, source, reading, by, signal, onProgress });
+  const { outcome, snapshot } = await takeSnapshot(folder, {
+    system,
+    source,
+    reading,
+    earlyImages,
+    by,
+    signal,
+    onProgress,
+  });
   const id = snapshot?.id ?? '';
   const { backups, ...saved } = await folder.exclusively(async () => {
     const isFirst = scan.existing?.definition.snapshot === undefined;

@@ -68,6 +68,7 @@ export class SystemAddition {
     this.#folder = folder;
     this.#scan = scan;
     this.#backups = earlier === undefined ? new FoundBackups(folder) : earlier.#backups;
+    this.#backups.useImagesOf(scan);
     this.#known = listLikelyBackups(folder, scan);
     this.#proposed = earlier === undefined ? proposeSettings(scan, this.#offers, this.#health) : earlier.#proposed;
     this.settings = earlier?.settings ?? this.#proposed;
@@ -252,7 +253,7 @@ export class SystemAddition {
     const saved = { ...settings, depends_on, accepts_unverified_text: doubt !== null };
     const { added, typed, gaps } = await saveSystem(
       this.#folder,
-      { scan: this.#scan, settings: saved, covers, sandbox },
+      { scan: this.#scan, earlyImages: this.#backups.images, settings: saved, covers, sandbox },
       search,
     );
     this.#typed = typed;

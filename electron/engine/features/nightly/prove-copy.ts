@@ -15,6 +15,7 @@ import { FORMATS } from '../../backups/formats/formats.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
+import { imagesOfSystem } from '../../snapshots/store/database-images.ts';
 
 /** Kept short, because the test report truncates long check titles. */
 const LOWERED = ' (only 1 for older backups)';
@@ -36,6 +37,7 @@ export type RestorePointsRequest = Pick<
   | 'onCounted'
   | 'onInventory'
   | 'onOpened'
+  | 'productionImages'
   | 'isBesideData'
   | 'warnOf'
 > & {
@@ -114,6 +116,7 @@ export function proveCopy(
       source: { ...backup.source, database: backup.source.database ?? database },
     },
     runbook: own.runbook.front.id,
+    productionImages: request.productionImages ?? imagesOfSystem(folder.dataDir, own.runbook.system?.definition.system),
     assert: asked,
     laterChecks: isLowered ? findLaterChecks(asked, dated, own, copy, folder.proofs.list()) : [],
     key,

@@ -14,6 +14,7 @@ import type { Reading, SnapshotSource } from '../../snapshots/store/source.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { type CopyProgress, stageSnapshot } from '../../snapshots/store/write-snapshot.ts';
 import type { StartTimes } from '../../snapshots/store/upgrades.ts';
+import type { EarlyImages } from '../../snapshots/store/early-images.ts';
 
 export type SnapshotFolder = Pick<DataFolder, 'dataDir' | 'journal' | 'exclusively'> & {
   options: Pick<DataFolder['options'], 'clock'>;
@@ -33,6 +34,8 @@ interface TakeOptions extends RefreshOptions {
   source: SnapshotSource;
   /** Used instead of reading production again. */
   reading?: Reading | undefined;
+  /** These are not copied from production again. */
+  earlyImages?: EarlyImages | undefined;
 }
 
 export const actorOf = (by: string | null): string => (by === null ? 'unattended' : `person/${by}`);

@@ -1,4 +1,5 @@
 /** Offers the images of a system's database servers to its restore tests. */
+import { SERVER_PRODUCTS } from '../../../contract/databases.ts';
 import type { Deployment, Snapshot, SnapshotImage } from '../../../contract/snapshot.ts';
 import type { ProductionImage, ProductionImages } from '../../backups/servers/production-image.ts';
 import type { ImageBlobs } from './images.ts';
@@ -8,7 +9,8 @@ type OpenImage = (image: SnapshotImage, signal: AbortSignal) => ImageBlobs | Pro
 
 /** `server` is the id of the database server. */
 export function databaseImagesOf(deployment: Deployment, open: OpenImage): (ProductionImage & { server: string })[] {
-  return deployment.database_servers.flatMap(({ id: server, engine, version }) => {
+  return deployment.database_servers.flatMap(({ id: server, engine: product, version }) => {
+    const { engine } = SERVER_PRODUCTS[product];
     const used = deployment.workloads.find(({ name }) => name === server)?.image;
     const image = deployment.images.find(({ id, kind }) => id === used?.id && kind === 'image');
     if (used == null || image === undefined) return [];

@@ -35,6 +35,10 @@ export class EarlyImages {
     return () => databaseImagesOf(deployment, (image, signal) => this.#open(image, openSource, signal));
   }
 
+  has(id: string): boolean {
+    return this.#fetched.has(id);
+  }
+
   /** Links an image into an unfinished snapshot, and keeps it for another attempt. Returns null if it was not fetched. */
   linkInto(target: IncomingBlobs, id: string): StoredImage | null {
     const fetched = this.#fetched.get(id);

@@ -26,6 +26,12 @@ export interface TaggedImage {
   tags: readonly string[];
 }
 
+/** An image's manifest, and where its blobs are stored. */
+export interface ImageBlobs {
+  content: OciManifest;
+  pathOf: (digest: string) => string;
+}
+
 interface VerifyOptions {
   /**
    * `digests`, the default, hashes every blob. `changed` skips the blobs that were hashed in the last 24 hours and have
@@ -142,6 +148,11 @@ export class ImageStore {
   /** Returns the parsed image config, which is untrusted. */
   config(snapshot: HasImages, id: string): unknown {
     return parseJson(readFileSync(this.blobPath(this.#require(snapshot, id).content.config.digest), 'utf8'));
+  }
+
+  /** @throws EngineError `bad` if the image is missing or incomplete */
+  blobsOf(snapshot: HasImages, id: string): ImageBlobs {
+    return { content: this.#require(snapshot, id).content, pathOf: (digest) => this.blobPath(digest) };
   }
 
   /** Lowest layer first. A layer is a tar archive, and may be compressed. */

@@ -1,6 +1,6 @@
 /** Holds the blobs of an unfinished snapshot in a temporary folder, named by their digest. */
 import { createHash } from 'node:crypto';
-import { closeSync, openSync, readFileSync, renameSync } from 'node:fs';
+import { closeSync, copyFileSync, linkSync, openSync, readFileSync, renameSync } from 'node:fs';
 import { open as openFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -94,6 +94,20 @@ export class IncomingBlobs {
   addJson(value: object): Blob {
     this.write(Buffer.from(JSON.stringify(value)));
     return this.finish();
+  }
+
+  /** Adds the blobs of another folder, which keeps them. */
+  adopt(other: IncomingBlobs): void {
+    for (const [digest, size] of other.#sizes) {
+      if (this.has(digest)) continue;
+      try {
+        linkSync(other.pathOf(digest), this.pathOf(digest));
+      } catch {
+        // The file system of a USB drive may have no hard links.
+        copyFileSync(other.pathOf(digest), this.pathOf(digest));
+      }
+      this.#sizes.set(digest, size);
+    }
   }
 
   has(digest: string): boolean {

@@ -13,7 +13,8 @@ import { ImageConfig } from '../../checks/readiness/image/image.ts';
 import type { ImageBlobs } from './images.ts';
 import { blobName, type BlobRef, indexFiles, MEDIA_TYPES } from './oci.ts';
 
-const KEPT_VARIABLE = /^(?:PATH|LD_LIBRARY_PATH|LANG|(?:MUSL_)?LOCPATH|LOCALE_ARCHIVE|(?:ICU|GDAL|PROJ)_DATA|PROJ_LIB)=/u;
+const KEPT_VARIABLE =
+  /^(?:PATH|LD_LIBRARY_PATH|LANG|(?:MUSL_)?LOCPATH|LOCALE_ARCHIVE|(?:ICU|GDAL|PROJ)_DATA|PROJ_LIB)=/u;
 const Config = ImageConfig.extend({ config: z.object({ Env: z.array(z.string()).nullish() }).nullish() });
 
 /**

@@ -29,6 +29,7 @@ import { writeImageIndex } from './retention.ts';
 import type { Reading, SnapshotSource } from './source.ts';
 import type { SnapshotStore } from './store.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import type { EarlyImages } from './early-images.ts';
 
 export interface CopyProgress {
   software: 'image' | 'program';
@@ -40,6 +41,7 @@ export interface CopyProgress {
 export interface SnapshotRequest {
   system: string;
   source: Pick<SnapshotSource, 'fetchImages'>;
+  earlyImages?: EarlyImages | undefined;
   reading: Reading;
   state: ProductionState;
   recipient: string;
@@ -118,17 +120,18 @@ interface FetchedBlob {
 
 async function fetchMissingImages(
   store: SnapshotStore,
-  { state, source, staging, signal, onProgress }: SnapshotRequest,
+  { state, source, earlyImages, staging, signal, onProgress }: SnapshotRequest,
 ): Promise<{ stored: StoredImage[]; fetched: FetchedBlob[] }> {
   const present = findStoredImages(store, state.images);
-  const missing = state.images.filter(({ id }) => !present.some((one) => one.id === id));
+  const absent = state.images.filter(({ id }) => !present.some((one) => one.id === id));
+  const missing = absent.filter(({ id }) => earlyImages?.has(id) !== true);
   const total = missing.reduce((sum, { size }) => sum + size, 0);
   requireWithinImageLimit(total);
   requireFreeSpace(staging, total);
   const blobs = new IncomingBlobs(staging, (done) =>
     onProgress?.({ software: modelOf(state).software, done, total: Math.max(done, total) }),
   );
-  const imported: StoredImage[] = [];
+  const imported = absent.flatMap(({ id }) => earlyImages?.linkInto(blobs, id) ?? []);
   try {
     const { image: images = [], program: programs = [] } = Object.groupBy(missing, ({ kind }) => kind);
     if (images.length > 0)

@@ -1,6 +1,7 @@
 /** A small Compose project in /srv/shop that starts in seconds: PostgreSQL, a web application, a worker and nginx. */
 import type { HostLab } from '../host-lab.ts';
 import type { Host } from '../host.ts';
+import type { ImageName } from '../image-recipes.ts';
 import { loadImage } from '../images.ts';
 import { MAIL_PORT } from '../mail-sink.ts';
 import { retried } from '../shell.ts';
@@ -31,10 +32,10 @@ export const SHOP = {
   workerLog: '/var/backups/shop/worker.log',
 };
 
-export async function installShop(lab: HostLab, host: Host): Promise<Project> {
+export async function installShop(lab: HostLab, host: Host, database: ImageName = 'postgres'): Promise<Project> {
   const { folder, hostName } = SHOP;
   const compose = `cd ${folder}; ${composeCommand(host)}`;
-  for (const image of ['postgres', 'nginx', 'shop'] as const) await loadImage(host, image);
+  for (const image of [database, 'nginx', 'shop'] as const) await loadImage(host, image);
   await copyProject(host, 'shop', folder);
   await installCertificate(lab, host, { hostName, folder: `${folder}/certs` });
   const secrets = { DB_PASSWORD: SHOP.databasePassword, APP_KEY: SHOP.appKey };

@@ -116,10 +116,7 @@ export async function startScratchMariaDb(
     await (fill === undefined ? install(parts) : fill.prepare(parts));
     // Skip the grant tables: the source server's passwords are unknown, and its plugins and functions must not be
     // loaded.
-    const server = await startServer(
-      parts,
-      layout === undefined ? [] : [...layout, '--skip-grant-tables'],
-    );
+    const server = await startServer(parts, layout === undefined ? [] : [...layout, '--skip-grant-tables']);
     const version = parseServerVersion(await ask(parts, 'SELECT version()'));
     if (fill === undefined) await limitAccounts(parts, version);
     return {
@@ -151,7 +148,10 @@ export async function startScratchMariaDb(
 
 function writeClientOptions(account: SystemAccount | null, folder: ScratchFolder): string {
   const path = join(folder.socketDir, 'client.cnf');
-  writeFileSync(path, `[client]\nprotocol=socket\nsocket="${socket(folder)}"\nuser=root\n`, { mode: 0o600, flag: 'wx' });
+  writeFileSync(path, `[client]\nprotocol=socket\nsocket="${socket(folder)}"\nuser=root\n`, {
+    mode: 0o600,
+    flag: 'wx',
+  });
   if (account !== null) chownSync(path, account.uid, account.gid);
   return path;
 }

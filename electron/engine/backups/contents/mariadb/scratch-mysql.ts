@@ -35,7 +35,10 @@ export function mySqlFlavour(
 }
 
 export function mySqlFlavourIn(image: ServerImage): ServerFlavour {
-  return flavourOf({ server: requireInImage(image, 'mysqld'), client: requireInImage(image, 'mysql'), dumper: 'mysqldump' }, []);
+  return flavourOf(
+    { server: requireInImage(image, 'mysqld'), client: requireInImage(image, 'mysql'), dumper: 'mysqldump' },
+    [],
+  );
 }
 
 function flavourOf(programs: Omit<ServerFlavour['programs'], 'installer'>, location: readonly string[]): ServerFlavour {

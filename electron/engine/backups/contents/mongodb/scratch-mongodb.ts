@@ -7,7 +7,12 @@ import { mongoDbAdvice } from '../../servers/install-advice.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import type { ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
 import { makeFolderFor, serverAccount, type SystemAccount } from '../postgres/account.ts';
-import { makeScratchFolder, pinSocket, removeLeftoverScratchFolders, type ScratchFolder } from '../postgres/scratch-folder.ts';
+import {
+  makeScratchFolder,
+  pinSocket,
+  removeLeftoverScratchFolders,
+  type ScratchFolder,
+} from '../postgres/scratch-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { runProgram } from '../../core/run-program.ts';
 import { readServerLog, startScratchServer, type ScratchServer } from '../scratch-server.ts';
@@ -101,7 +106,12 @@ export async function startScratchMongoDb(
 }
 
 /** A container sees only the temporary folder. The copy keeps its name, which may be that of the database. */
-async function copyDump(dump: string, { dataDir }: ScratchFolder, account: SystemAccount | null, signal: AbortSignal): Promise<string> {
+async function copyDump(
+  dump: string,
+  { dataDir }: ScratchFolder,
+  account: SystemAccount | null,
+  signal: AbortSignal,
+): Promise<string> {
   const parent = makeFolderFor(account, join(dirname(dataDir), 'dump'));
   const copy = join(parent, basename(dump));
   const makeFolder = (path: string): void => {

@@ -83,7 +83,8 @@ export async function checkRelations(
 
 /** A server starts without the extensions of its data, but cannot check their indexes or export their values. */
 export async function hasAllExtensions(server: ScratchPostgres): Promise<boolean> {
-  const missing = 'SELECT extname FROM pg_catalog.pg_extension EXCEPT SELECT name FROM pg_catalog.pg_available_extensions';
+  const missing =
+    'SELECT extname FROM pg_catalog.pg_extension EXCEPT SELECT name FROM pg_catalog.pg_available_extensions';
   for (const database of await listDatabases(server)) if ((await server.query(missing, database)) !== '') return false;
   return true;
 }

@@ -35,7 +35,10 @@ export function withPrograms(
 ): PostgresCluster {
   if (image?.major === major) return { account, folder, image, programs: image };
   if (image !== undefined)
-    throw new InconclusiveError('version', `The image has PostgreSQL ${image.major}, but the data files need ${major}.`);
+    throw new InconclusiveError(
+      'version',
+      `The image has PostgreSQL ${image.major}, but the data files need ${major}.`,
+    );
   const limit = scratchServerLimit('PostgreSQL');
   if (limit !== null) throw limit;
   return { account, folder, programs: makeProgramsAccessible(requirePostgres(env, major), account, folder) };

@@ -40,8 +40,7 @@ function requireOwnTablespaces(dataDir: string): void {
   const isLink = (name: string): boolean =>
     lstatSync(join(dataDir, name), { throwIfNoEntry: false })?.isSymbolicLink() === true;
   const leadsOutside = (oid: string): boolean =>
-    isLink('tablespaces') ||
-    pathBelow(scratch, realpathSync(join(dataDir, 'pg_tblspc', oid))) === null;
+    isLink('tablespaces') || pathBelow(scratch, realpathSync(join(dataDir, 'pg_tblspc', oid))) === null;
   if (isLink('pg_tblspc') || namesInFolder(join(dataDir, 'pg_tblspc')).some(leadsOutside))
     throw new InconclusiveError(
       'refused',

@@ -13,7 +13,13 @@ import { connectScratchPostgres, type ScratchPostgres, startScratchPostgres } fr
 import { type PostgresCluster, startPostgresServer, withPinnedSocket } from '../postgres/server.ts';
 import { readServerLog } from '../scratch-server.ts';
 import { checkPageChecksums, checkRelations, hasAllExtensions } from './check-data-files.ts';
-import { makeScratchWorkspace, runServerProgram, serverProgram, withPrograms, writePrivateFile } from './cluster-programs.ts';
+import {
+  makeScratchWorkspace,
+  runServerProgram,
+  serverProgram,
+  withPrograms,
+  writePrivateFile,
+} from './cluster-programs.ts';
 import { CREATES_TABLESPACE, findEarlyEnd, type WalArchive } from './wal-archive.ts';
 import { segmentOf } from './wal-names.ts';
 import { exportPostgres } from '../postgres/export-postgres.ts';

@@ -107,7 +107,14 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
     const server = await startPostgresServer(host, cluster, { withinMs: START_MS, alone, sandbox, settings });
     const database = options.database ?? 'scratch';
     const isConfined = sandbox !== undefined || image !== undefined;
-    const parts = { ...cluster, folder: isConfined ? withPinnedSocket(folder) : folder, server, user, database, own: true };
+    const parts = {
+      ...cluster,
+      folder: isConfined ? withPinnedSocket(folder) : folder,
+      server,
+      user,
+      database,
+      own: true,
+    };
     return await openDatabase(connectScratchPostgres(host, parts));
   } catch (thrown) {
     await runtime.stop();

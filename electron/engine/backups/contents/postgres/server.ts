@@ -54,7 +54,9 @@ export function startPostgresServer(
     dieWithParent: true,
     isolation: isolationOf(cluster, start),
   });
-  const terminate = runtime.command(account, ['sh', '-c', 'read -r pid <"$0" && kill "$pid"', pidFile(folder)], { env: {} });
+  const terminate = runtime.command(account, ['sh', '-c', 'read -r pid <"$0" && kill "$pid"', pidFile(folder)], {
+    env: {},
+  });
   return startScratchServer({
     clock,
     env: command.env,
@@ -64,7 +66,10 @@ export function startPostgresServer(
     log: folder.log,
     argv: command.argv,
     isReady: () => isReady(folder),
-    requestClose: runtime === ON_LAPTOP ? undefined : () => runProgram(host, { ...terminate, cwd: folder.base, timeoutMs: ENGINE_MS }),
+    requestClose:
+      runtime === ON_LAPTOP
+        ? undefined
+        : () => runProgram(host, { ...terminate, cwd: folder.base, timeoutMs: ENGINE_MS }),
     // SIGQUIT is PostgreSQL's immediate shutdown. Killing a sandbox kills all its processes.
     stopWith: start.sandbox === undefined ? 'SIGQUIT' : 'SIGKILL',
     ...(signal === undefined ? {} : { signal }),

@@ -84,52 +84,58 @@ export const mariabackup: FileFormat = {
   },
 
   restore: (path, context, options) =>
-    restoreOnMatchingServer(context, { family: 'mariadb', series: options.dumpedFrom?.series }, ({ image }) =>
+    restoreOnMatchingServer(context, { family: 'mysql', series: options.dumpedFrom?.series }, ({ image }) =>
       restoreIn(image, path, context, options),
     ),
 };
 
-async function restoreIn(image: ServerImage | undefined, path: string, context: BackupContext, { database, dumpedFrom }: RestoreOptions): Promise<RestoredBackup> {
-    const series = `MariaDB ${dumpedFrom?.series ?? ''}`;
-    const program = image === undefined ? await requireMariabackup(series, context) : await requireWorkingImage(image, series, context);
-    let scratch: ScratchMariaDb | undefined;
-    try {
-      // Ignore any added container image, because the server must match the installed mariabackup.
-      const { dataDir: _, ...host } = context;
-      let lost: Pick<RestoredBackup, 'warning'> = {};
-      const fill: FillDataFolder = {
-        write: (account, { dataDir }) => writeCopy(path, { account, dataDir }, context),
-        async prepare(server) {
-          await prepareCopy(program, server, context);
-          lost = describeLostTables(server.folder.dataDir);
-        },
-      };
-      const server = await startScratchMariaDb(host, context.scratchDir, { fill, image });
-      scratch = server;
-      const checked = await checkTables(server, context);
-      const { database: inside, databases } = await listDatabases(server, database);
-      return {
-        ...lost,
-        query: (sql) => server.query(sql, inside),
-        databases,
-        stop: () => server.stop(),
-        isIsolated: server.isIsolated,
-        exported: exportMariaDb(server, context, { database: inside, isNamed: true }),
-        detail: `prepared and started on a temporary ${serverSeries(server.server)} server; CHECK TABLE read ${countOf(checked, 'table', 'tables')}`,
-      };
-    } catch (thrown) {
-      const log = scratch?.log() ?? '';
-      await scratch?.requireRunning().finally(() => scratch?.stop());
-      const isRefused =
-        thrown instanceof FaultError ||
-        thrown instanceof QueryFailed ||
-        (thrown instanceof EngineError && thrown.code === 'bad');
-      if (!isRefused) throw thrown;
-      throw (
-        laptopFault(`${thrown.message}\n${log}`) ??
-        (thrown instanceof RestoreFailed ? thrown : new RestoreFailed(thrown.message.replace(/\.$/u, '')))
-      );
-    }
+async function restoreIn(
+  image: ServerImage | undefined,
+  path: string,
+  context: BackupContext,
+  { database, dumpedFrom }: RestoreOptions,
+): Promise<RestoredBackup> {
+  const series = `MariaDB ${dumpedFrom?.series ?? ''}`;
+  const program =
+    image === undefined ? await requireMariabackup(series, context) : await requireWorkingImage(image, series, context);
+  let scratch: ScratchMariaDb | undefined;
+  try {
+    // Ignore any added container image, because the server must match the installed mariabackup.
+    const { dataDir: _, ...host } = context;
+    let lost: Pick<RestoredBackup, 'warning'> = {};
+    const fill: FillDataFolder = {
+      write: (account, { dataDir }) => writeCopy(path, { account, dataDir }, context),
+      async prepare(server) {
+        await prepareCopy(program, server, context);
+        lost = describeLostTables(server.folder.dataDir);
+      },
+    };
+    const server = await startScratchMariaDb(host, context.scratchDir, { fill, image });
+    scratch = server;
+    const checked = await checkTables(server, context);
+    const { database: inside, databases } = await listDatabases(server, database);
+    return {
+      ...lost,
+      query: (sql) => server.query(sql, inside),
+      databases,
+      stop: () => server.stop(),
+      isIsolated: server.isIsolated,
+      exported: exportMariaDb(server, context, { database: inside, isNamed: true }),
+      detail: `prepared and started on a temporary ${serverSeries(server.server)} server; CHECK TABLE read ${countOf(checked, 'table', 'tables')}`,
+    };
+  } catch (thrown) {
+    const log = scratch?.log() ?? '';
+    await scratch?.requireRunning().finally(() => scratch?.stop());
+    const isRefused =
+      thrown instanceof FaultError ||
+      thrown instanceof QueryFailed ||
+      (thrown instanceof EngineError && thrown.code === 'bad');
+    if (!isRefused) throw thrown;
+    throw (
+      laptopFault(`${thrown.message}\n${log}`) ??
+      (thrown instanceof RestoreFailed ? thrown : new RestoreFailed(thrown.message.replace(/\.$/u, '')))
+    );
+  }
 }
 
 /** Starts an empty server first, so that an image that cannot run here is not taken for a corrupt backup. */
@@ -163,28 +169,36 @@ async function requireMariabackup(series: string, context: BackupContext): Promi
 const settingsIn = (dataDir: string): string => join(dataDir, 'backup-my.cnf');
 
 /** Returns the server options that the files require. */
-async function writeCopy(path: string, target: Parameters<typeof writeFiles>[1], context: BackupContext): Promise<string[]> {
-    await writeFiles(path, target, context);
-    const settings = settingsIn(target.dataDir);
-    const lines = (tryReadText(settings) ?? '').split(/\r?\n/u);
-    if (lines.some((line) => /^plugin_load=.*key_management/u.test(line))) throw needsPlugin();
-    const layout = lines.filter((line) => LAYOUT.test(line));
-    writeFileSync(settings, ['[mysqld]', ...layout, ''].join('\n'));
-    return layout.map((line) => `--${line}`);
+async function writeCopy(
+  path: string,
+  target: Parameters<typeof writeFiles>[1],
+  context: BackupContext,
+): Promise<string[]> {
+  await writeFiles(path, target, context);
+  const settings = settingsIn(target.dataDir);
+  const lines = (tryReadText(settings) ?? '').split(/\r?\n/u);
+  if (lines.some((line) => /^plugin_load=.*key_management/u.test(line))) throw needsPlugin();
+  const layout = lines.filter((line) => LAYOUT.test(line));
+  writeFileSync(settings, ['[mysqld]', ...layout, ''].join('\n'));
+  return layout.map((line) => `--${line}`);
 }
 
-async function prepareCopy(program: string, { account, folder, runtime }: Parameters<FillDataFolder['prepare']>[0], context: BackupContext): Promise<void> {
-    const { dataDir, base } = folder;
-    context.progress('preparing the backup');
-    const argv = [program, `--defaults-file=${settingsIn(dataDir)}`, '--prepare', `--target-dir=${dataDir}`];
-    const outcome = await runProgram(context, {
-      ...runtime.command(account, argv, { env: { LC_ALL: 'C', HOME: base, TMPDIR: dataDir } }),
-      cwd: base,
-    });
-    if (!outcome.ok)
-      throw (
-        laptopFault(outcome.stderr.text) ?? new RestoreFailed(`mariabackup --prepare failed: ${lastErrorLine(outcome)}`)
-      );
+async function prepareCopy(
+  program: string,
+  { account, folder, runtime }: Parameters<FillDataFolder['prepare']>[0],
+  context: BackupContext,
+): Promise<void> {
+  const { dataDir, base } = folder;
+  context.progress('preparing the backup');
+  const argv = [program, `--defaults-file=${settingsIn(dataDir)}`, '--prepare', `--target-dir=${dataDir}`];
+  const outcome = await runProgram(context, {
+    ...runtime.command(account, argv, { env: { LC_ALL: 'C', HOME: base, TMPDIR: dataDir } }),
+    cwd: base,
+  });
+  if (!outcome.ok)
+    throw (
+      laptopFault(outcome.stderr.text) ?? new RestoreFailed(`mariabackup --prepare failed: ${lastErrorLine(outcome)}`)
+    );
 }
 
 /** The server discovers tables by their .frm files and silently ignores data files that have none. */

@@ -18,7 +18,11 @@ import { requireMatch, type ServerChoice } from '../../contents/server-choice.ts
 /** Returns the release series, such as "7.0" for "7.0.14". */
 export const mongoSeries = (version: string | null): string | null => /^\d+\.\d+/u.exec(version ?? '')?.[0] ?? null;
 
-export function restoreMongodump(path: string, context: BackupContext, options: RestoreOptions): Promise<RestoredBackup> {
+export function restoreMongodump(
+  path: string,
+  context: BackupContext,
+  options: RestoreOptions,
+): Promise<RestoredBackup> {
   return restoreOnMatchingServer(context, { family: 'mongodb', series: options.dumpedFrom?.series }, (choice) =>
     restoreOn(choice, path, context, options),
   );

@@ -38,8 +38,12 @@ const GENERATED_VALUE = /^Warning \(Code 1906\): .* in table '(.*)' /gmu;
 type TextWriter = (file: string, change: Transform) => Promise<MysqlText>;
 
 /** Throws RestoreFailed if the backup is at fault, or InconclusiveError for a local problem. */
-export function restoreMysqlText(write: TextWriter, context: BackupContext, options: RestoreOptions): Promise<RestoredBackup> {
-  return restoreOnMatchingServer(context, { family: 'mariadb', series: options.dumpedFrom?.series }, (choice) =>
+export function restoreMysqlText(
+  write: TextWriter,
+  context: BackupContext,
+  options: RestoreOptions,
+): Promise<RestoredBackup> {
+  return restoreOnMatchingServer(context, { family: 'mysql', series: options.dumpedFrom?.series }, (choice) =>
     restoreOn(choice, write, context, options),
   );
 }

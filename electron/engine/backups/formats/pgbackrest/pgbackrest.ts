@@ -11,7 +11,6 @@ import { clientEnv, type PostgresCluster } from '../../contents/postgres/server.
 import {
   makeScratchWorkspace,
   type ScratchWorkspace,
- 
   writePrivateFile,
 } from '../../contents/postgres-files/cluster-programs.ts';
 import { startDataFiles } from '../../contents/postgres-files/start-data-files.ts';
@@ -115,7 +114,12 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
         size: info.size,
         isNewest: info.isNewest,
         target,
-        start: () => startDataFiles(guarded, { major: info.major, database: repository.spec.database, write: (cluster) => restore(inner, cluster, info, target) }),
+        start: () =>
+          startDataFiles(guarded, {
+            major: info.major,
+            database: repository.spec.database,
+            write: (cluster) => restore(inner, cluster, info, target),
+          }),
       });
     });
   }
@@ -266,7 +270,10 @@ async function restore(
     );
   if (info.wal === null) return {};
   const archive = {
-    fetch: cluster.image === undefined ? [...program, `--stanza=${info.stanza}`, ...fetchOptions(cluster), 'archive-get'] : await copyWal(repository, cluster, info, info.wal.first),
+    fetch:
+      cluster.image === undefined
+        ? [...program, `--stanza=${info.stanza}`, ...fetchOptions(cluster), 'archive-get']
+        : await copyWal(repository, cluster, info, info.wal.first),
     names: [...listWal(repository, info.stanza, info.archiveId).keys()],
     newest: info.walMax,
     target,
@@ -281,14 +288,25 @@ const fetchOptions = ({ folder }: PostgresCluster): string[] => [`--pg1-path=${f
  * A container gets neither the repository nor its passphrase, so the WAL is extracted first.
  * @returns the command that fetches one file
  */
-async function copyWal(repository: Repository, cluster: PostgresCluster, info: RepositoryInfo, first: string): Promise<string[]> {
+async function copyWal(
+  repository: Repository,
+  cluster: PostgresCluster,
+  info: RepositoryInfo,
+  first: string,
+): Promise<string[]> {
   if (isElsewhere(repository, info))
-    throw new InconclusiveError('unsupported', 'A container cannot fetch WAL from a remote repository. Test a local copy.');
+    throw new InconclusiveError(
+      'unsupported',
+      'A container cannot fetch WAL from a remote repository. Test a local copy.',
+    );
   const folder = makeFolderFor(cluster.account, join(dirname(cluster.folder.dataDir), 'archive'));
   const names = [...neededWal(listWal(repository, info.stanza, info.archiveId), first).keys()];
   for (const [index, name] of names.entries()) {
     repository.context.progress('reading the WAL', index, names.length, 'items');
-    const outcome = await repository.call('archive-get', fetchOptions(cluster), info.stanza, [name, join(folder, name)]);
+    const outcome = await repository.call('archive-get', fetchOptions(cluster), info.stanza, [
+      name,
+      join(folder, name),
+    ]);
     // Recovery reports a corrupt segment if it needs it.
     const fault = postgresLaptopFault(outcome.stderr.text);
     if (fault !== null) throw fault;

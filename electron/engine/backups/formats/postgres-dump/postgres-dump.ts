@@ -246,8 +246,12 @@ export async function restoreAnyDump(
   options: RestoreOptions,
 ): Promise<RestoredBackup> {
   try {
-    return await restoreOnMatchingServer(context, { family: 'postgres', series: options.dumpedFrom?.series }, (choice) =>
- withDump(path, context, (open) => restoreOpened({ open, choice, jobs: jobsFor(path) }, of, context, options)));
+    return await restoreOnMatchingServer(
+      context,
+      { family: 'postgres', series: options.dumpedFrom?.series },
+      (choice) =>
+        withDump(path, context, (open) => restoreOpened({ open, choice, jobs: jobsFor(path) }, of, context, options)),
+    );
   } catch (thrown) {
     if (!(thrown instanceof ContentFault || thrown instanceof CorruptDump)) throw thrown;
     const { detail, fault } = thrown instanceof ContentFault ? describeContentFault(thrown, 'dump') : thrown;
@@ -284,12 +288,11 @@ async function restoreOpened(
   const scratch = await starting;
   try {
     context.progress('restoring into a temporary server');
-    const restored = await restoreDump(
-      reportTables(items, context.tracker),
-      scratch,
-      context.signal,
-      { ...choice, jobs, isText: 'notes' in opened },
-    );
+    const restored = await restoreDump(reportTables(items, context.tracker), scratch, context.signal, {
+      ...choice,
+      jobs,
+      isText: 'notes' in opened,
+    });
     const fault = 'notes' in opened ? faultOf(opened.notes, of) : null;
     if (fault !== null) throw new RestoreFailed(fault.detail, fault.fault);
     const { database: inside, databases } = await listRestored(scratch, restored, of, database);

@@ -89,15 +89,15 @@ export const redis: FileFormat = {
         `Redis requires ${formatBytes(needed)} of memory to load this snapshot, but this laptop has only ${formatBytes(freemem())} free. Test it on a machine with more memory.`,
       );
     return restoreOnMatchingServer(context, { family: 'redis', series: null }, async ({ image }) => {
-    const { counts, expired } = await loadIntoRedis(path, head.includes('valkey-ver'), context, image);
-    const query = queryKeyCounts(counts);
-    return {
-      query: async (question: string) => (question === 'expired' ? String(expired) : query(question)),
-      stop: async () => {},
-      detail: 'into a temporary server',
-      isIsolated: image !== undefined || withoutNetwork().length > 0,
-    };
-});
+      const { counts, expired } = await loadIntoRedis(path, head.includes('valkey-ver'), context, image);
+      const query = queryKeyCounts(counts);
+      return {
+        query: async (question: string) => (question === 'expired' ? String(expired) : query(question)),
+        stop: async () => {},
+        detail: 'into a temporary server',
+        isIsolated: image !== undefined || withoutNetwork().length > 0,
+      };
+    });
   },
 };
 

@@ -29,6 +29,7 @@ import { describeRecovery } from '../../contents/postgres-files/recovery-target.
 import { describeSuccessor } from '../../judge/judge-restored-parts.ts';
 import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
 import { toDisplayName } from '../../contents/count-tables.ts';
+import { describeImageUse } from '../../servers/production-image.ts';
 
 interface Choice {
   order: StageRequest;
@@ -168,7 +169,7 @@ function describeInput(
       ...findings.filter(({ outcome }) => outcome !== 'pass').map(describeCaveat),
       ...(staged.kind === 'files' || (staged.kind === 'database' && staged.owned === undefined)
         ? [staged.way.at(-1)?.evidence.note ?? []].flat()
-        : []),
+        : [inner.server_image ?? []].flat().map(describeImageUse)),
       ...describePart(staged, dataAt),
       ...input.notes,
       ...(staged.kind === 'plain' ? [noteOnFolder].flat() : []),

@@ -31,6 +31,8 @@ import { factsOf } from '../../../../contract/backup-facts.ts';
 import { blameClock } from '../../../checks/readiness/blame-clock.ts';
 import { isBlamedOnClock } from '../../../checks/readiness/with-clock-status.ts';
 import { judgeClock } from '../../../audit-log/journal/judge-clock.ts';
+import { engineVariablesOf } from '../../../backups/servers/container-engine.ts';
+import { imagesOfSystem } from '../../../snapshots/store/database-images.ts';
 
 export async function executeCheckStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;
@@ -44,7 +46,9 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
   const attempt = step.attempts + 1;
   await recordIntent(context, execution, { attempt, purpose: 'work', shown: [], what: `runs the ${probe.kind} check` });
   const begun = context.clock.uptime();
-  const probing = probeContextOf(context, step, attempt, signal);
+  const { system } = runbookOf(context.runState.plan, step.plan.scope);
+  const productionImages = imagesOfSystem(context.dataDir, system?.definition.system);
+  const probing = { ...probeContextOf(context, step, attempt, signal), productionImages };
   const { wrong } = judgeClock(context.journal, context.clock);
   const probed = await blameClock(await runProbe(probe, probing), probe, probing, wrong);
   const hostKey = HostKey.safeParse(probed.evidence['host_key']);
@@ -175,6 +179,7 @@ export function probeContextOf(
     snapshot: (probe, probing) =>
       new SnapshotChecks(context.dataDir).probe(probe, probing, runbookOf(context.runState.plan, step.plan.scope)),
     credentialsEnv: { ...pickStoreVariables(context.processEnv), ...env },
+    containerEnv: engineVariablesOf(context.processEnv),
     keychain: context.keychain,
   };
 }

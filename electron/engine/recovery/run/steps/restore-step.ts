@@ -31,6 +31,7 @@ import { fillWithVariables } from '../rules/template-variables.ts';
 import { faultOf, probeContextOf } from './check-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { measureLoss, namesOwnRpo } from './step-result.ts';
+import { imagesOfSnapshot } from '../../../snapshots/store/database-images.ts';
 
 /**
  * Plaintext data is removed after each attempt, regardless of the outcome.
@@ -77,7 +78,9 @@ export async function executeStageAction(
   const mismatches: string[] = [];
   const onOpened = async (content: OpenedContent): Promise<void> =>
     void mismatches.push(...(await findMismatches(context, step, content, probing)));
-  const staged = await stageForStep(order, isFirstDown, { ...probing, onOpened });
+  const snapshot = snapshotOfRebuild(context, step);
+  const productionImages = snapshot === null ? undefined : imagesOfSnapshot(context.dataDir, snapshot);
+  const staged = await stageForStep(order, isFirstDown, { ...probing, onOpened, productionImages });
   const input = 'outcome' in staged || mismatches.length === 0 ? staged : fail(mismatches.join(' '));
   const result = emptyResult(step, attempt, 'work');
   if ('outcome' in input) {
@@ -99,21 +102,29 @@ export async function executeStageAction(
   return { ...result, ok: true, how: 'judged', reason: null, captures: Object.fromEntries(captures) };
 }
 
+/** Returns null unless the step is part of a rebuild that has selected its snapshot. */
+function snapshotOfRebuild(context: RunContext, { plan }: StepState): { system: string; id: string } | null {
+  const { system, steps } = runbookOf(context.runState.plan, plan.scope);
+  if (system?.definition.snapshot === undefined || !steps.some(({ block }) => block.at?.does === 'rebuild'))
+    return null;
+  const id = nullIfRefused(() => fillWithVariables('{{snapshot_id}}', context.templateVariables(plan.scope), 'text'));
+  return id === null ? null : { system: system.definition.system, id };
+}
+
 /** In a rebuild, returns why the database server of its snapshot could not load this dump. */
 async function findMismatches(
   context: RunContext,
-  { plan }: StepState,
+  step: StepState,
   content: OpenedContent,
   probing: ProbeContext,
 ): Promise<string[]> {
-  const { system, steps } = runbookOf(context.runState.plan, plan.scope);
-  if (system?.definition.snapshot === undefined || !steps.some(({ block }) => block.at?.does === 'rebuild')) return [];
+  const { plan } = step;
+  const { system } = runbookOf(context.runState.plan, plan.scope);
+  const snapshot = snapshotOfRebuild(context, step);
+  if (system == null || snapshot === null) return [];
   const into = restoredTargetOf(system.definition, plan.block.at?.name ?? '');
-  const id = nullIfRefused(() => fillWithVariables('{{snapshot_id}}', context.templateVariables(plan.scope), 'text'));
-  if (id === null || into === null || engineOfKind(into.kind)?.server === undefined) return [];
-  return (await judgeBeforeLoading({ system: system.definition.system, id }, into, content, probing)).map(
-    ({ text }) => text,
-  );
+  if (into === null || engineOfKind(into.kind)?.server === undefined) return [];
+  return (await judgeBeforeLoading(snapshot, into, content, probing)).map(({ text }) => text);
 }
 
 /**

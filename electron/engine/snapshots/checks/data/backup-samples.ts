@@ -12,6 +12,7 @@ import { runBackupProbe } from '../../../checks/readiness/run-probe.ts';
 import { type Finding, notChecked } from '../finding.ts';
 import { type DatabaseSample, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
 import { factsOf } from '../../../../contract/backup-facts.ts';
+import { imagesOfSystem } from '../../store/database-images.ts';
 
 /** A rebuild selects the snapshot before it opens the backup, so it only knows the time in the listing. */
 export interface BackupTime {
@@ -58,7 +59,8 @@ export class BackupSamples {
     masterKey: MasterKey | undefined,
     context: ProbeContext,
   ): Promise<Sampled> {
-    const taking = restoreAndSample(backup, masterKey, context);
+    const productionImages = imagesOfSystem(context.dataDir, system);
+    const taking = restoreAndSample(backup, masterKey, { ...context, productionImages });
     this.#taken.set(`${system}/${check}`, taking);
     return taking;
   }
