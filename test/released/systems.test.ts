@@ -1,3 +1,4 @@
+// @needs shellcheck
 // @integration
 /**
  * Tests that a release's systems, snapshots, kit, recovery plan and audit pack still work. They were recorded by
@@ -8,6 +9,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } 
 import { z } from 'zod';
 import { takeLock } from '../../scripts/lock.mjs';
 import { flipped } from '../support/damage.ts';
+import { flatSteps, shellCheck, stepsIn, writeStepFiles } from '../support/printed-steps.ts';
 import { readRecorded, releasesWith, unpackHome } from './archives.ts';
 import { missingIn, readFormerChecks, readShown } from './shipped.ts';
 import { readSnapshotContents } from './snapshot-contents.ts';
@@ -97,6 +99,14 @@ describe.each(RELEASES)('the systems of release %s', (release) => {
     expect(JSON.parse(shown)).toMatchObject({ signature: { state: 'signed' } });
     expect(missingIn(then, { ...now, checks: [...now.checks, ...readFormerChecks(shown)] })).toEqual([]);
     expect(now.steps).toMatchObject(then.steps);
+  });
+
+  it.each(SYSTEMS)('the printed steps of %s have no gap, and their scripts pass ShellCheck', async (system) => {
+    const steps = stepsIn(inSystems('systems', system), inSystems('data'));
+    expect(steps.procedures.flatMap(flatSteps).filter(({ isGap }) => isGap)).toEqual([]);
+    const kit = inSystems('scripts', system);
+    await writeStepFiles(kit, system, steps, readFileSync(inSystems('key.txt'), 'utf8'));
+    expect(shellCheck(kit)).toBe('');
   });
 
   it('its systems pass the linter', async () => {

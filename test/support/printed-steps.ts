@@ -30,8 +30,8 @@ export const flatSteps = (procedure: PrintedProcedure | undefined): PrintedStep[
   procedure?.stages.flatMap(({ steps }) => steps) ?? [];
 
 /** Writes the files of a system, without encrypting those that end in `.age`. */
-export async function writeStepFiles(kit: string, system: string, steps: SystemSteps): Promise<void> {
-  for (const { name, bytes } of await steps.files(SAMPLE_KEY)) {
+export async function writeStepFiles(kit: string, system: string, steps: SystemSteps, key = SAMPLE_KEY): Promise<void> {
+  for (const { name, bytes } of await steps.files(key)) {
     const path = join(kit, rebuildPath(system, name));
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, bytes);
