@@ -134,7 +134,7 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     expect(state, steps.map((step) => `${step.id} ${step.state} ${step.reason ?? ''}`).join('\n')).toBe('succeeded');
   const inShop = (...args: string[]): Promise<string> => dr.kubectl(['--namespace=shop', ...args]);
   const inShell = (line: string): Promise<string> =>
-    runProgram(['env', '-i', ...Object.entries(env).map((pair) => pair.join('=')), 'bash', '-ec', line]);
+    runProgram(['env', '-i', ...Object.entries(env).map((pair) => pair.join('=')), 'bash', '--norc', '-ec', line]);
 
   async function limit(namespace: string, hard: Record<string, string>, ...others: object[]): Promise<void> {
     const file = cli.write(

@@ -14,7 +14,7 @@ list_archive() {
     field == "\010EOF" && line == 12 && $0 == "\001\022CRC" { ended[name] = 1 }
     field == "\002metadata" && !has_data {
       if (line == 11) announced[name] = 1
-      if (/"viewOn"/ && !/"timeseries"/) delete announced[name]
+      if (/"viewOn"|"type":"view"/ && !/"timeseries"/) delete announced[name]
     }
     END {
       for (name in announced) {
@@ -38,7 +38,7 @@ list_folder() {
         metadata=$(gzip -dcf < "$file")
         documents=${plain%.metadata.json}.bson
         [[ $metadata == *'}' ]] || fail "$file is truncated."
-        [[ -e $documents || -e $documents.gz || $metadata =~ \"(viewOn|timeseries)\" ]] || fail "$documents is missing."
+        [[ -e $documents || -e $documents.gz || $metadata =~ \"(view|viewOn|timeseries)\" ]] || fail "$documents is missing."
         ;;
     esac
   done

@@ -123,7 +123,7 @@ function replaceAddresses(own: readonly string[], files: readonly ConfigFile[]):
     const replace = String.raw`s/(^|[^0-9.])${old.replaceAll('.', '[.]')}($|[^0-9.]|[.]$|[.][^0-9])/\1`;
     return [
       `case $1 in '' | *[!0-9.]*) ${failWith('Set ADDRESS to the IPv4 address of the new server.')} ;; esac`,
-      `for pass in 1 2; do LC_ALL=C sed -Ei ${quote(replace)}"$1"'\\2/g' -- ${quoteAll(paths)}; done`,
+      `for _ in 1 2; do LC_ALL=C sed -Ei ${quote(replace)}"$1"'\\2/g' -- ${quoteAll(paths)}; done`,
       `printf 'Replaced %s with %s in %s.\\n' ${quote(old)} "$1" ${quote(where)}`,
     ];
   });

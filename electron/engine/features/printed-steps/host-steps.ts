@@ -105,9 +105,9 @@ export abstract class HostSteps implements SiteSteps {
     list.expect(`“${OLD_SITE_IS_SILENT}”`);
   }
 
-  protected config(list: StepList): void {
+  protected config(list: StepList, ...tarOptions: string[]): void {
     const { procedure } = this.rebuild;
-    const extract = this.on('tar', '-xpf', '-', '--numeric-owner', '-C', '/');
+    const extract = this.on('tar', '-xpf', '-', '--numeric-owner', ...tarOptions, '-C', '/');
     list.run(
       this.keep('keep-config.sh', 'keep-files'),
       procedure.line({ pipe: [procedure.secretFile('config.tar', this.scripts.config), extract] }),

@@ -225,8 +225,37 @@ describe('a rebuild', () => {
   });
 
   it('generates scripts that pass ShellCheck', async () => {
-    await writeStepFiles(at('kit'), 'shop', (await store('1.0', Date.now())).steps);
+    await writeStepFiles(
+      at('kit'),
+      'shop',
+      (await store('1.0', Date.now(), [sampleFile('/srv/shop/proxy.conf', 'listen 192.0.2.10')])).steps,
+    );
     expect(shellCheck(at('kit'))).toBe('');
+  });
+
+  it('puts back the program and settings of a systemd service after their folder is restored', async () => {
+    const lists = { units: [], accounts: [], groups: [], packages: [], other_packages: [] };
+    const folder = { id: 'folder:/srv/shop', name: '/srv/shop', path: '/srv/shop', workloads: [] };
+    const reading = await sampleReading({
+      deployment: {
+        runtime: { kind: 'systemd', version: '252', package_manager: null, ...lists },
+        data: [{ ...folder, kind: 'folder', owner: null, size: null, files_of: null }],
+      },
+    });
+    for (const image of reading.deployment.images) image.names = ['/srv/shop/bin'];
+    const snapshot = await storeSnapshot(cli.data, reading, { now: Date.now() });
+    const fields = {
+      system: 'shop',
+      places: { server: { ssh: 'root@old' } },
+      backups: { files: { at: '/mnt/nas/files.tar', only: '.' } },
+      snapshot: { systemd: ['web.service'], on: 'server' },
+    };
+    const files = rebuildFiles(snapshot, fields, [{ backup: 'files', item: folder.id }]);
+    for (const name of ['system.yaml', 'shop-rebuild.runbook.md']) cli.write(name, files[name] ?? '');
+    const lines = flatSteps(stepsIn(cli.folder, cli.data).procedures[0]).flatMap(({ commands }) => commands);
+    expect(lines.join('\n')).toMatch(
+      /^restore_[^]*^install_programs --skip-old-files[^]*config\.tar.* --skip-old-files[^]*start\.sh/mu,
+    );
   });
 
   it('keeps a file that the configuration replaces', async () => {

@@ -1,10 +1,12 @@
 /** The printed steps that rebuild systemd services on a new server. */
 import type { SystemdServices } from '../../../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../../../contract/wording.ts';
+import { dataFolders } from '../../../../rebuild/host-facts.ts';
+import { contains } from '../../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { blobName } from '../../../../snapshots/store/oci.ts';
 import { installCommand, isPackageName } from '../../../../snapshots/store/packages.ts';
 import type { Rebuild } from '../../recorder.ts';
-import { quote, quoteAll } from '../../shell-syntax.ts';
+import { ARGUMENTS, quote, quoteAll } from '../../shell-syntax.ts';
 import type { StepList } from '../../printed-step.ts';
 import { HostSteps, type HostTexts, IMAGES, KEEPS_FILES } from '../../host-steps.ts';
 import { systemdScripts } from './scripts.ts';
@@ -31,7 +33,7 @@ export class SystemdSteps extends HostSteps {
   load(list: StepList): void {
     const { procedure, snapshot } = this.rebuild;
     const { images } = procedure.facts.store;
-    const extract = this.on('tar', '-xpf', '-', '-C', '/', '--no-wildcards', '--no-unquote', '--');
+    const extract = this.on('tar', '-xpf', '-', '-C', '/', '--no-wildcards', '--no-unquote', ARGUMENTS, '--');
     const paths = snapshot.images.flatMap(({ names }) => names.slice(0, 1));
     list.say('The script pauses the units, and creates the accounts. An account gets another id if its own is taken.');
     list.run(this.script('accounts.sh', this.scripts.accounts));
@@ -45,6 +47,19 @@ export class SystemdSteps extends HostSteps {
           .map(({ digest }) => `${quoteAll([...extract, `.${path}`])} < ${quote(`${IMAGES}/${blobName(digest)}`)}`),
       );
     list.run(this.keep('keep-programs.sh', 'systemd-keep-programs'), procedure.define('install_programs', lines));
+  }
+
+  /** A restore replaces a folder entirely, including what was installed in it. The backup's version of a file stays. */
+  override start(list: StepList): void {
+    const { snapshot } = this.rebuild;
+    const isInData = (path = ''): boolean => dataFolders(snapshot).some(({ name }) => contains({ path: name }, path));
+    const hasPrograms = snapshot.images.some(({ names }) => isInData(names[0]));
+    const hasSettings = snapshot.files.some(({ kind, path }) => kind !== 'folder' && isInData(path));
+    if (hasPrograms || hasSettings)
+      list.say('Programs and settings that the backup of their folder lacks are put back first.');
+    if (hasPrograms) list.run('install_programs --skip-old-files');
+    if (hasSettings) this.config(list, '--skip-old-files');
+    super.start(list);
   }
 
   startDatabase(list: StepList): void {
