@@ -154,7 +154,7 @@ export const DatabaseServer = z.object({
   engine: ServerProduct,
   /** Null if the server could not be asked. */
   version: Text.nullable(),
-  /** The superuser that the server's own client logs in as. */
+  /** The account that could log in when the server was read. It is the superuser, if that was possible. */
   administrator: Text,
   port: Count,
   /** Null if the server could not be asked. */
@@ -166,11 +166,24 @@ export const DatabaseServer = z.object({
       encoding: Text,
       collation: Text,
       extensions: many(z.object({ name: Text, version: Text })),
+      /** PostgreSQL has providers since version 15. `name` and `rules` are the provider's. */
+      locale: z
+        .object({
+          ctype: Text,
+          provider: z.enum(['libc', 'icu', 'builtin']).optional(),
+          name: Text.optional(),
+          rules: z.string().max(65_536).optional(),
+        })
+        .optional(),
+      /** A rebuild creates an empty database without a backup. Earlier releases read neither this nor the locale. */
+      is_empty: z.boolean().optional(),
     }),
   ),
   accounts: many(Text),
   /** Whether PostgreSQL archives WAL. Missing if the server could not be asked. */
   is_archiving: z.boolean().optional(),
+  /** Set if the server's own scheduler runs jobs, and a rebuild can pause them. */
+  has_jobs: z.boolean().optional(),
 });
 export type DatabaseServer = z.infer<typeof DatabaseServer>;
 
@@ -324,7 +337,9 @@ export const SnapshotManifest = Deployment.extend({
   files: many(SnapshotFile.extend({ hint: Hint }), SNAPSHOT_LIMITS.files),
   secrets: many(z.object({ name: Text, found_in: Text, hint: Hint }), SNAPSHOT_LIMITS.secrets),
   commands: many(z.object({ workload: Text, hint: Hint })),
-  /** A slow digest of everything that is encrypted. */
+  /** Slow digests of the settings in each data directory, as far as they were read. */
+  database_settings: many(z.object({ server: Text, digest: Digest })).optional(),
+  /** A slow digest of everything else that is encrypted. */
   private_digest: Digest,
   /** The same without certificates and database accounts, which change routinely. */
   settings_digest: Digest,

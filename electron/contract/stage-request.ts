@@ -57,6 +57,8 @@ export const STAGE_FACTS = [
   'owners', // source of ownership: the `backup`, the target (`place`) or the existing data (`present`)
   'main_owner', // the most common owner in the backup
   'encoding',
+  'timescale', // `true` if the dump creates the extension timescaledb
+  'cron', // the same for pg_cron
   'databases', // names of the databases that the dump creates
   'files',
   'mode', // permissions of the folder, if the backup stores them

@@ -45,11 +45,15 @@ export interface ServerEngine<T = DatabaseTarget> {
   prepareCommand(target: T): string[];
 
   /**
-   * Returns the statements that give a new server production's accounts and settings, or an empty string. They run before
+   * Returns the statements that give a new server production's accounts and access rules, or an empty string. They run before
    * the restores and again after them, so they must be repeatable.
    * @param accounts `DatabaseReading.accounts.sql`, or empty if the snapshot has none.
+   * @param settings `DatabaseReading.accounts.settings`.
    */
-  prepare(server: DatabaseServer, accounts: string): string;
+  prepare(server: DatabaseServer, accounts: string, settings?: string): string;
+
+  /** Missing if the data directory holds no settings. */
+  configuration?: Configuration<T>;
 
   versions: Versions;
   /** Missing if an application's password is not compared with the server's accounts. */
@@ -60,6 +64,21 @@ export interface ServerEngine<T = DatabaseTarget> {
   remote?: RemoteServer<T>;
   /** Set if a rebuilt server could write into production's backups. */
   archiving?: Archiving;
+}
+
+/** Puts back the settings that a dump lacks. This follows `prepare`, and precedes the restores. */
+export interface Configuration<T> {
+  /** Returns a client that runs the result of `configure` from stdin. It continues after a statement that fails. */
+  command(target: T): string[];
+  /**
+   * Returns repeatable statements, or an empty string. They run again after a restart. They must leave a server that
+   * starts and admits the rebuild, and print a line that starts with `WARNING` for whatever they do not put back.
+   */
+  configure(server: DatabaseServer, settings: string | undefined): string;
+  /** Returns a command that prints `t` if a setting only takes effect after a restart, and otherwise `f`. */
+  needsRestartCommand(target: T): string[];
+  /** Returns the action item that releases the server's own scheduled jobs, if `configure` pauses any. */
+  describePausedJobs?(server: DatabaseServer): string | undefined;
 }
 
 /** `off` are the arguments of the server's `program` that prevent it. The last setting wins. */

@@ -1,5 +1,6 @@
 /** Lists what remains to be done when the new site has passed its health check. */
 import { type KeptItem, SITE_HANDOVER, type SiteHandover } from '../../contract/rebuild.ts';
+import { listPausedJobs } from '../rebuild/database-tasks.ts';
 import { listRenewals } from '../rebuild/expired-certificates.ts';
 import { platformOf } from './registry.ts';
 import type { RebuildTask } from '../rebuild/task.ts';
@@ -33,7 +34,12 @@ export const handOver: RebuildTask = async (context) => {
   const keptData = context.records?.listKeptData() ?? [];
   const all = { ...ofSite, kept: [...keptData, ...(ofSite.kept ?? [])] };
   const renewals = await listRenewals(context);
-  const handover = shorten(all, [...renewals, 'Backups of the new site are not running yet', ...all.action_items]);
+  const handover = shorten(all, [
+    ...renewals,
+    ...listPausedJobs(context),
+    'Backups of the new site are not running yet',
+    ...all.action_items,
+  ]);
   for (const line of describeHandover({ ...all, action_items: handover.action_items })) context.print(line);
   context.records?.raiseActionItems(handover.action_items);
   return { captures: { [SITE_HANDOVER]: JSON.stringify(handover) } };

@@ -2,7 +2,7 @@
 import { EngineError } from '../../contract/errors.ts';
 import { createTurns } from '../base/platform/turns.ts';
 import { checkOldSite, checkTarget, chooseSnapshot } from './check-tasks.ts';
-import { createAccounts, waitForDatabase } from '../rebuild/database-tasks.ts';
+import { configureServer, createAccounts, restartServer, waitForDatabase } from '../rebuild/database-tasks.ts';
 import { handOver, moveSite } from './hand-over.ts';
 import { dryRunClaimPod, mountClaim } from './kubernetes/rebuild/claim-pod.ts';
 import { platformOf } from './registry.ts';
@@ -14,6 +14,8 @@ export const COMMON_TASKS: Readonly<Record<string, RebuildTask>> = {
   'old-site': checkOldSite,
   'database-up': waitForDatabase,
   'database-accounts': createAccounts,
+  'database-settings': configureServer,
+  'database-restart': restartServer,
   'hand-over': handOver,
   'move-site': moveSite,
   // A restore in place needs these too, and selects no snapshot.

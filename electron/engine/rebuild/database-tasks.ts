@@ -3,8 +3,9 @@ import type { DatabaseServer } from '../../contract/snapshot.ts';
 import { isOnCluster } from '../../contract/system.ts';
 import { findServer } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../runbooks/system-file/rebuild/database-actions.ts';
+import { WARNING } from '../databases/core/warning.ts';
 import { engineOfServer } from '../databases/registry.ts';
-import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
+import { type CommandResult, nulSeparated, type RebuildTask, resultOf, type TaskContext, waitUntil } from './task.ts';
 
 const START_SECONDS = 300;
 
@@ -43,6 +44,10 @@ export function describeAccountsError({ stderr, error }: Pick<CommandResult, 'st
   return (/^ERROR \d+.*/mu.exec(stderr)?.[0] ?? error).replace(/(?:IDENTIFIED|near ['"]).*/su, '…');
 }
 
+function printWarnings({ print }: TaskContext, output: string): void {
+  for (const line of output.split('\n')) if (line.startsWith(WARNING)) print(line);
+}
+
 export const createAccounts: RebuildTask = async (context) => {
   const server = serverOfTask(context);
   if (server === undefined)
@@ -50,11 +55,52 @@ export const createAccounts: RebuildTask = async (context) => {
   // An operator creates the accounts from its own Secrets.
   if (server.placement === 'operator') return {};
   const accounts = (await context.open()).values.database_accounts[server.id];
-  const statements = engineOfServer(server).server.prepare(server, accounts?.sql ?? '');
+  const statements = engineOfServer(server).server.prepare(server, accounts?.sql ?? '', accounts?.settings);
   if (statements === '') return {};
-  const { ok, stderr, error } = await context.run({ bytes: Buffer.from(`${statements}\n`) });
+  const { ok, stdout, stderr, error } = await context.run({ bytes: Buffer.from(`${statements}\n`) });
   if (!ok) return { problem: describeAccountsError({ stderr, error }) };
   for (const line of stderr.split('\n').filter((one) => one.includes('ERROR'))) context.print(`Warning: ${line}`);
+  printWarnings(context, stdout);
   context.print(accounts === undefined ? 'The snapshot has no accounts.' : `Accounts: ${server.accounts.join(', ')}.`);
   return {};
 };
+
+/** Returns a warning if the snapshot lacks the settings of a server that the rebuild creates. */
+export function describeUnreadSettings(context: TaskContext): string | null {
+  const server = serverOfTask(context);
+  if (server === undefined || server.placement !== undefined) return null;
+  if (context.snapshot().database_settings?.some((read) => read.server === server.id) === true) return null;
+  return `${WARNING}The snapshot has no settings from the data directory of ${server.id}. If production changed any there, such as the time zone or access rules, set them again.`;
+}
+
+export const configureServer: RebuildTask = async (context) => {
+  const server = serverOfTask(context);
+  if (server === undefined || server.placement === 'operator') return {};
+  const unread = describeUnreadSettings(context);
+  if (unread !== null) context.print(unread);
+  const settings = (await context.open()).values.database_accounts[server.id]?.settings;
+  const statements = engineOfServer(server).server.configuration?.configure(server, settings) ?? '';
+  if (statements === '') return {};
+  const result = await context.run({ bytes: Buffer.from(`${statements}\n`) });
+  printWarnings(context, result.stdout);
+  // An error can quote a setting's value, so the statements report their own failures.
+  return result.ok
+    ? {}
+    : {
+        problem:
+          "The settings were not applied, because the database client failed. Check the server's log, then retry.",
+      };
+};
+
+export const restartServer: RebuildTask = async (context) =>
+  resultOf(await context.run(nulSeparated([serverOfTask(context)?.id ?? ''])));
+
+/** Returns an action item for each rebuilt server whose own scheduler is paused. */
+export function listPausedJobs({ snapshot, system }: TaskContext): string[] {
+  const servers = new Set(
+    Object.keys(system.places ?? {}).flatMap((name) => findServer(snapshot(), system, name) ?? []),
+  );
+  return [...servers].flatMap(
+    (server) => engineOfServer(server).server.configuration?.describePausedJobs?.(server) ?? [],
+  );
+}

@@ -94,6 +94,7 @@ export interface OwnedDump {
   mainOwner: string | null;
   /** Roles that own at least one object. */
   owners: readonly string[];
+  extensions?: ReadonlySet<string>;
   /** For a full-server dump, the databases that it creates and, for MongoDB, each DATABASE.COLLECTION. */
   databases?: readonly string[];
   collections?: readonly string[];

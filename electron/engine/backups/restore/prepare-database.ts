@@ -71,17 +71,21 @@ export async function prepareDatabase(
   const owner = Buffer.from(demands.owner).toString('latin1');
   write(STAGED.roles, roleScript(owned, owner), 'latin1');
   const keepsOwners = owned.mainOwner !== null && (owner === '' || owned.roles.has(owner));
+  const hasCron = owned.extensions?.has('pg_cron') === true;
+  const notes: string[] = [];
+  if (owned.mainOwner === null)
+    notes.push('The backup does not record owners, so all objects are assigned to the database owner.');
+  if (hasCron) notes.push('The dump uses pg_cron. If its jobs do not resume after the restore, restart the server.');
   return {
     facts: {
       ...facts,
       encoding: owned.encoding ?? '',
+      timescale: String(owned.extensions?.has('timescaledb') === true),
+      cron: String(hasCron),
       main_owner: Buffer.from(owned.mainOwner ?? '', 'latin1').toString(),
       owners: keepsOwners ? 'backup' : 'place',
     },
-    notes:
-      owned.mainOwner === null
-        ? ['The backup does not record owners, so all objects are assigned to the database owner.']
-        : [],
+    notes,
   };
 }
 

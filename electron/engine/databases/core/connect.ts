@@ -9,17 +9,11 @@ export function databaseTitle(database: string, { host = '', port = '' }: Databa
 }
 
 /**
- * Loads the client's password from the first of the container's own variables that is set, or from the file that its
- * `_FILE` variant names. The password never leaves the container.
+ * Runs a client after a script that finds its password in the container's variables, so the password never leaves it.
+ * @param values Become the script's first arguments. The script shifts them, and then executes the others.
  */
-export function withPasswordFromEnv(
-  command: PlacedCommand,
-  variable: string,
-  sources: readonly string[],
-): PlacedCommand {
-  const either = (suffix: string): string => sources.reduceRight((rest, name) => `\${${name}${suffix}:-${rest}}`, '');
-  const line = `p=${either('')}; f=${either('_FILE')}; [ -n "$p" ] || [ -z "$f" ] || p=$(cat "$f"); export ${variable}="$p"; exec "$@"`;
-  return { ...command, argv: ['sh', '-c', line, 'sh', ...command.argv] };
+export function withLoginScript(command: PlacedCommand, script: string, values: readonly string[]): PlacedCommand {
+  return { ...command, argv: ['sh', '-c', script, 'sh', ...values, ...command.argv] };
 }
 
 export const STANDARD_QUOTES = { "'": 'sql', '"': 'sqlname' } as const;

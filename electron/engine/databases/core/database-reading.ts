@@ -11,8 +11,11 @@ export interface ExpectedServer {
 /** Everything that a snapshot holds about one database server. */
 export interface DatabaseReading {
   server: DatabaseServer;
-  /** The hashes are keyed as in `server.accounts`: by role for PostgreSQL, and by USER@HOST for MySQL and MariaDB. */
-  accounts: { sql: string; hashes: Record<string, string> };
+  /**
+   * The encrypted part. The hashes are keyed as in `server.accounts`: by role for PostgreSQL, and by USER@HOST for MySQL
+   * and MariaDB. Only the engine understands `settings`. They are missing if they could not be read.
+   */
+  accounts: { sql: string; hashes: Record<string, string>; settings?: string | undefined };
   /** One item for each database that needs a backup. */
   data: DataItem[];
 }

@@ -2,7 +2,12 @@
 import type { DatabaseTarget } from '../../../contract/databases.ts';
 import { programOf, withOptions, withQuotedValues } from '../../base/shell/placed-command.ts';
 import type { TargetBehaviour } from '../../base/shell/target-behaviour.ts';
-import { ANSWERS_ONE, databaseTitle, withPasswordFromEnv } from '../core/connect.ts';
+import { ANSWERS_ONE, databaseTitle, withLoginScript } from '../core/connect.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { withSetting } from '../core/with-setting.ts';
+
+export const LOG_IN = withSetting(scriptFile(new URL('./log-in.sh', import.meta.url)));
+const RUN_CLIENT = [LOG_IN, 'log_in "$1" "$2" ${3:+"--host=$3"} ${4:+"--port=$4"}', 'shift 4', 'exec "$@"'].join('\n');
 
 export const MYSQL_QUOTES = { "'": 'mysql', '`': 'mysqlname' } as const;
 
@@ -31,8 +36,8 @@ export function connectMysql(place: DatabaseTarget<'mysql'>): TargetBehaviour {
         ['--database -D', /^(?:mariadb|mysql)$/u.test(programOf(command.argv)) ? database : undefined],
       ]);
       if (place.password_from_env !== true) return { ...command, argv, env };
-      const name = (user ?? 'root') === 'root' ? 'ROOT_PASSWORD' : 'PASSWORD';
-      return withPasswordFromEnv({ ...command, argv, env }, 'MYSQL_PWD', [`MARIADB_${name}`, `MYSQL_${name}`]);
+      const login = [user ?? 'root', client, host ?? '', String(port ?? '')];
+      return withLoginScript({ ...command, argv, env }, RUN_CLIENT, login);
     },
     test: { run: [...run(['SELECT 1']), '--database=information_schema'], verify: ANSWERS_ONE },
     ask: run,

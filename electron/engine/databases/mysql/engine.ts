@@ -4,14 +4,14 @@ import { scriptFile } from '../../base/shell/script-file.ts';
 import type { DatabaseEngine } from '../engine.ts';
 import type { ServerEngine } from '../server-engine.ts';
 import { ROLES_BY_HAND, COUNTS_BY_HAND } from '../core/load-target.ts';
-import { withSetting } from '../core/with-setting.ts';
 import { mysqlProgram, MYSQL_CATALOG } from './catalog.ts';
 import { MYSQL_LOGINS } from './logins.ts';
 import { parseMysql } from './parse.ts';
 import { PACKAGED_MYSQL } from './packaged.ts';
 import { mysqlStateQuery } from './prepare.ts';
+import { configureMysql, NEEDS_RESTART } from './configure.ts';
 import { intoMysql } from './load.ts';
-import { MYSQL_QUOTES, connectMysql } from './connect.ts';
+import { MYSQL_QUOTES, connectMysql, LOG_IN } from './connect.ts';
 import { MYSQL_STAGING } from './staging.ts';
 
 const clientOf = (target: DatabaseTarget<'mysql'>): string[] => [
@@ -25,6 +25,8 @@ const server: ServerEngine<DatabaseTarget<'mysql'>> = {
   detect: {
     images: /^(?:mysql|mariadb|percona)(?:-server|-galera|[-_]xtradb[-_]cluster[\d_]*)?$/u,
     dataPaths: /^\/(?:var\/lib|bitnami)\/(?:mysql|mariadb)\/?$/u,
+    // The image of LinuxServer.io sets it to /config/databases.
+    dataVariable: 'DATADIR',
     serverPrograms: /^(?:mysqld(?:_safe)?|mariadbd(?:-safe)?)$/u,
     clientPrograms: /^(?:mysqldump|mysqladmin|mariadb-(?:dump|admin))$/u,
     units: /^(?:mariadb|mysqld?)$/u,
@@ -37,7 +39,7 @@ const server: ServerEngine<DatabaseTarget<'mysql'>> = {
     const database = environment.get('MARIADB_DATABASE') ?? environment.get('MYSQL_DATABASE');
     return { databases: database === undefined ? [] : [database] };
   },
-  readScript: withSetting(scriptFile(new URL('./read.sh', import.meta.url))),
+  readScript: [LOG_IN, scriptFile(new URL('./read.sh', import.meta.url))].join('\n'),
   parse: parseMysql,
   targetFor({ engine, version }, { name }, login) {
     // The program named mariadb first appeared in 10.4.
@@ -47,6 +49,11 @@ const server: ServerEngine<DatabaseTarget<'mysql'>> = {
   stateCommand: (target, isInContainer) => [...clientOf(target), `--execute=${mysqlStateQuery(isInContainer)}`],
   prepareCommand: clientOf,
   prepare: (_, accounts) => accounts,
+  configuration: {
+    command: (target) => [...clientOf(target), '--force', '--binary-mode', '--default-character-set=utf8mb4'],
+    configure: configureMysql,
+    needsRestartCommand: (target) => [...clientOf(target), `--execute=${NEEDS_RESTART}`],
+  },
   versions: {
     variables: ['MARIADB_VERSION', 'MYSQL_VERSION'],
     taggedImages: /^(?:mariadb|mysql)$/u,

@@ -2,6 +2,7 @@
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { mysqlName } from '../../../contract/quoting.ts';
 import { databaseItem, type DatabaseReading } from '../core/database-reading.ts';
+import { StoredSetting } from './configure.ts';
 
 const SYSTEM_DATABASES = ['information_schema', 'mysql', 'performance_schema', 'sys'];
 /** A new server creates these accounts itself, with passwords that its own scripts depend on. */
@@ -29,9 +30,12 @@ export function parseMysql(id: string, output: string): DatabaseReading | null {
   const hidden = rows
     .flatMap(([type, folder = '']) => (type === 'folder' && DATABASE_FOLDER.test(folder) ? nameOfFolder(folder) : []))
     .filter((name) => !visible.some(([other]) => other === name));
+  const hasSettings = rows.some(([type]) => type === 'settings');
+  const used = new Set(rows.filter(([type]) => type === 'used').map(([, name]) => name));
   const databases = [...visible, ...hidden.map((name) => [name])]
     .filter(([name = '']) => !SYSTEM_DATABASES.includes(name))
     .map(([name = '', encoding = '', collation = '']) => ({ name, owner: '', encoding, collation, extensions: [] }))
+    .map((database) => (hasSettings ? { ...database, is_empty: !used.has(database.name) } : database))
     .sort((a, b) => compareCodeUnits(a.name, b.name));
   const all = accountsIn(rows);
   const own = all.filter(({ name }) => !SYSTEM_ACCOUNT.test(name));
@@ -51,9 +55,15 @@ export function parseMysql(id: string, output: string): DatabaseReading | null {
     accounts: {
       sql: statements.map((statement) => `${statement};\n`).join(''),
       hashes: Object.fromEntries(listed.flatMap(hashOf)),
+      settings: hasSettings ? settingsIn(rows) : undefined,
     },
     data: databases.map(({ name }) => databaseItem(id, name, null)),
   };
+}
+
+function settingsIn(rows: readonly string[][]): string {
+  const settings = rows.flatMap(([source, name, value]) => StoredSetting.safeParse({ source, name, value }).data ?? []);
+  return JSON.stringify(settings.toSorted((a, b) => compareCodeUnits(a.name, b.name)));
 }
 
 const nameOfFolder = (folder: string): string =>

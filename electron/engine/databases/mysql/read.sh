@@ -3,19 +3,27 @@
 # cannot see other databases, so the folders of the data directory are listed too.
 client=$(command -v mariadb || command -v mysql) || { echo "no database client was found" >&2; exit 1; }
 run() { "$client" --user="$user" --connect-timeout=10 --default-character-set=utf8mb4 -BN "$@"; }
-database=$1
-login() {
-  user=$1
-  export MYSQL_PWD="$2"
-  if [ "$0" = tables ]; then
-    run --database="$database" -r -e "select table_name from information_schema.tables
-      where table_schema = database() and table_type not in ('VIEW', 'SEQUENCE')" && exit
-    return
-  fi
-  [ -n "$user" ] && run -e "select 'server', version(), @@port, substring_index(current_user(), '@', 1);
-    select 'database', schema_name, default_character_set_name, default_collation_name from information_schema.schemata"
-}
-if login root "$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD)" || login root ""; then
+user=root
+if ! log_in root "$client"; then
+  account=$(setting MARIADB_USER MYSQL_USER)
+  [ -z "$account" ] || log_in "$account" "$client"
+fi
+if [ "$0" = tables ]; then
+  run --database="$1" -r -e "select table_name from information_schema.tables
+    where table_schema = database() and table_type not in ('VIEW', 'SEQUENCE')"
+  exit
+fi
+run -e "select 'server', version(), @@port, substring_index(current_user(), '@', 1);
+  select 'database', schema_name, default_character_set_name, default_collation_name from information_schema.schemata" || exit
+if [ "$user" = root ]; then
+  # The row "settings" says that the rows before it are complete.
+  run -e "select distinct 'used', table_schema from information_schema.tables;
+    select distinct 'used', routine_schema from information_schema.routines;
+    select distinct 'used', event_schema from information_schema.events;
+    /*!80011 select 'persisted', variable_name, variable_value from performance_schema.persisted_variables */;
+    /*M!100500 select 'custom', lower(variable_name), global_value from information_schema.system_variables
+      where global_value_path like '%/custom.cnf' and @@datadir like '/config/%' */;
+    select 'settings'"
   {
     echo "/*!80017 set print_identified_with_as_hex = on */;"
     run -r -e "select concat('select ''role'', ', quote(user), '; show grants for ', quote(user), ';')
@@ -25,7 +33,6 @@ if login root "$(setting MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD)" || login ro
         from mysql.user where 1 /*M! and is_role = 'N' */" || echo "the accounts could not be listed;"
   } | run --binary-mode
 else
-  login "$(setting MARIADB_USER MYSQL_USER)" "$(setting MARIADB_PASSWORD MYSQL_PASSWORD)" || exit
   folder=$(run -r -e "select @@datadir") || exit
   cd "$folder" || exit
   for name in */; do [ ! -d "$name" ] || printf 'folder\t%s\n' "${name%/}"; done

@@ -4,3 +4,5 @@
 export const PSQL = ['psql', '-Xq', '--set=ON_ERROR_STOP=1', '--set=VERBOSITY=terse'];
 
 export const PG_RESTORE = ['pg_restore', '--exit-on-error'];
+
+export const MAINTENANCE_CLIENT = [...PSQL, '-At', '--dbname=postgres'];

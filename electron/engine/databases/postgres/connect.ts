@@ -3,7 +3,18 @@ import type { DatabaseTarget } from '../../../contract/databases.ts';
 import { programOf, withOptions, asAccount, withQuotedValues } from '../../base/shell/placed-command.ts';
 import type { TargetBehaviour } from '../../base/shell/target-behaviour.ts';
 import type { ClientSetting } from '../engine.ts';
-import { ANSWERS_ONE, databaseTitle, withPasswordFromEnv, STANDARD_QUOTES } from '../core/connect.ts';
+import { ANSWERS_ONE, databaseTitle, withLoginScript, STANDARD_QUOTES } from '../core/connect.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { withSetting } from '../core/with-setting.ts';
+
+export const LOG_IN = withSetting(scriptFile(new URL('./log-in.sh', import.meta.url)));
+const RUN_CLIENT = [
+  LOG_IN,
+  'export PGHOST="${2:-$PGHOST}" PGPORT="${3:-$PGPORT}"',
+  'log_in "${1:-${PGUSER:-$(id -un)}}"',
+  'shift 3',
+  'exec $runner "$@"',
+].join('\n');
 
 /** `pg_restore` is not given a database, because that would turn a command that only lists into a restore. */
 const POSTGRES_CLIENTS: Readonly<Record<string, boolean>> = {
@@ -24,9 +35,6 @@ export function connectPostgres(place: DatabaseTarget<'postgres'>, { parent }: C
   // By default, a server installed from a package only accepts its own OS user.
   const isOwnAccount = (machine !== null || parent === 'laptop') && (host ?? user) === undefined;
   const account = place.as ?? (isOwnAccount ? 'postgres' : undefined);
-  // In Bitnami's chart, POSTGRES_PASSWORD belongs to the application's account if there is one.
-  const isInPod = typeof parent === 'object' && 'pod' in parent;
-  const ofSuperuser = isInPod && user === 'postgres' ? ['POSTGRES_POSTGRES_PASSWORD'] : [];
   const ask = (statements: readonly string[]): string[] => [
     'psql',
     '--no-psqlrc',
@@ -55,7 +63,7 @@ export function connectPostgres(place: DatabaseTarget<'postgres'>, { parent }: C
       ]);
       const inner = { ...command, argv, env: { ...secret, ...command.env } };
       if (place.password_from_env === true)
-        return withPasswordFromEnv(inner, 'PGPASSWORD', [...ofSuperuser, 'POSTGRES_PASSWORD', 'POSTGRESQL_PASSWORD']);
+        return withLoginScript(inner, RUN_CLIENT, [user ?? '', host ?? '', String(port ?? '')]);
       if (account === undefined) return inner;
       return asAccount(inner, account, machine?.sudo === true || machine?.ssh.startsWith('root@') === true);
     },

@@ -4,19 +4,17 @@ import { scriptFile } from '../../base/shell/script-file.ts';
 import type { DatabaseEngine } from '../engine.ts';
 import type { ServerEngine } from '../server-engine.ts';
 import { ROLES_BY_HAND, COUNTS_BY_HAND } from '../core/load-target.ts';
-import { withSetting } from '../core/with-setting.ts';
 import { STANDARD_QUOTES } from '../core/connect.ts';
 import { POSTGRES_CATALOG } from './catalog.ts';
 import { POSTGRES_LOGINS } from './logins.ts';
 import { parsePostgres } from './parse.ts';
-import { PSQL } from './clients.ts';
+import { MAINTENANCE_CLIENT } from './clients.ts';
+import { POSTGRES_CONFIGURATION } from './configure.ts';
 import { PACKAGED_POSTGRES } from './packaged.ts';
 import { postgresStateQuery, preparePostgres } from './prepare.ts';
 import { intoPostgres } from './load.ts';
-import { connectPostgres } from './connect.ts';
+import { connectPostgres, LOG_IN } from './connect.ts';
 import { POSTGRES_STAGING } from './staging.ts';
-
-const CLIENT = [...PSQL, '-At', '--dbname=postgres'];
 
 const server: ServerEngine<DatabaseTarget<'postgres'>> = {
   detect: {
@@ -38,15 +36,16 @@ const server: ServerEngine<DatabaseTarget<'postgres'>> = {
     const administrator = environment.has('BITNAMI_DEBUG') ? undefined : user;
     return { administrator, databases: [environment.get('POSTGRES_DB') ?? user ?? 'postgres'] };
   },
-  readScript: withSetting(scriptFile(new URL('./read.sh', import.meta.url))),
+  readScript: [LOG_IN, scriptFile(new URL('./read.sh', import.meta.url))].join('\n'),
   parse: parsePostgres,
   targetFor({ databases, port }, { name }, login) {
-    const owner = databases.find((database) => database.name === name)?.owner;
+    const owner = databases.find((database) => database.name === name)?.owner || undefined;
     return { postgres: name, ...login, owner, port: [0, ADDRESSING.postgres.port].includes(port) ? undefined : port };
   },
-  stateCommand: (_, isInContainer) => [...CLIENT, `--command=${postgresStateQuery(isInContainer)}`],
-  prepareCommand: () => [...CLIENT, '--file=-'],
+  stateCommand: (_, isInContainer) => [...MAINTENANCE_CLIENT, `--command=${postgresStateQuery(isInContainer)}`],
+  prepareCommand: () => [...MAINTENANCE_CLIENT, '--file=-'],
   prepare: preparePostgres,
+  configuration: POSTGRES_CONFIGURATION,
   versions: {
     variables: ['PG_MAJOR', 'PG_VERSION'],
     taggedImages: /^postgres(?:ql)?$/u,

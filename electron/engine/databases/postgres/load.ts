@@ -1,6 +1,7 @@
 /**
  * Loads a dump into PostgreSQL. To replace a database, the dump is loaded into a new one and the names are swapped in a
- * single transaction.
+ * single transaction. pg_cron can only be installed under the final name, so for its dump the swap comes before the load,
+ * and is undone if that fails.
  */
 import { quoteTemplate } from '../../../contract/quoting.ts';
 import type { StepAction } from '../../../contract/step.ts';
@@ -18,6 +19,8 @@ import {
 import { requireEmpty } from '../core/require-empty.ts';
 import { PG_RESTORE, PSQL } from './clients.ts';
 import { POSTGRES_CATALOG } from './catalog.ts';
+import { ENCODING_OPTIONS, PROVIDER_OPTIONS, WANTED_LOCALE } from './create-databases.ts';
+import { timescaleActions } from './timescale.ts';
 
 const inOneLine = (sql: string): string => sql.replace(/\n\s*/gu, ' ');
 const text = (template: string): string => `'${quoteTemplate(template, '|sql')}'`;
@@ -36,7 +39,7 @@ export const COPY_SETTINGS = inOneLine(`DO $$ DECLARE r record; old pg_database;
     EXECUTE format('GRANT %s ON DATABASE %I TO %s', r.privilege_type, ${NEW}, CASE r.grantee WHEN 0 THEN 'PUBLIC' ELSE r.grantee::regrole::text END);
   END LOOP;
   FOR r IN SELECT setrole, split_part(s, '=', 1) AS name, substr(s, strpos(s, '=') + 1) AS value
-    FROM pg_db_role_setting, unnest(setconfig) s WHERE setdatabase = (SELECT oid FROM pg_database WHERE datname = ${LIVE}) LOOP
+    FROM pg_db_role_setting, unnest(setconfig) s WHERE s !~ '^(restore[.]|timescaledb[.]restoring=)' AND setdatabase = (SELECT oid FROM pg_database WHERE datname = ${LIVE}) LOOP
     EXECUTE format('ALTER %s DATABASE %I SET %s TO %s', CASE WHEN r.setrole <> 0 THEN 'ROLE ' || r.setrole::regrole || ' IN' END, ${NEW}, r.name,
       CASE WHEN r.name ~ '^search_path$|_tablespaces$|_libraries$' AND r.value <> '""' THEN r.value ELSE quote_literal(r.value) END);
   END LOOP; END $$`);
@@ -53,7 +56,8 @@ export const GIVE_TO_OWNER = inOneLine(`DO $$ DECLARE r record; BEGIN
   END LOOP; END $$`);
 
 /** A client that reconnects immediately makes the rename fail, so it is attempted up to five times. */
-export const SWAP = inOneLine(`DO $$ BEGIN FOR try IN 1..5 LOOP BEGIN
+const swapIf = (condition: string): string =>
+  inOneLine(`DO $$ BEGIN IF NOT (${condition}) THEN RETURN; END IF; FOR try IN 1..5 LOOP BEGIN
   PERFORM pg_stat_clear_snapshot();
   PERFORM pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname IN (${LIVE}, ${NEW}) AND usename IS NOT NULL;
   IF EXISTS (SELECT FROM pg_database WHERE datname = ${LIVE}) THEN EXECUTE format('ALTER DATABASE %I RENAME TO %I', ${LIVE}, ${KEPT}); END IF;
@@ -66,9 +70,9 @@ export function askOptions({ name, owner = '', fact }: LoadTarget): string {
   const encoding = `nullif(${text(fact('encoding'))}, '')`;
   return inOneLine(`SELECT format('OWNER %I ', coalesce(nullif(${text(owner)}, ''), CASE WHEN datname = ${live} THEN pg_get_userbyid(datdba) END,
       nullif(${text(fact('main_owner'))}, ''), current_user))
-    || CASE WHEN datname <> ${live} AND pg_char_to_encoding(${encoding}) <> encoding THEN format('ENCODING %L LC_COLLATE %2$L LC_CTYPE %2$L', ${encoding}, 'C')
-      ELSE format('ENCODING %L LC_COLLATE %L LC_CTYPE %L', pg_encoding_to_char(encoding), datcollate, datctype) END
-    || CASE WHEN j ->> 'datlocprovider' = 'i' THEN format(' LOCALE_PROVIDER icu ICU_LOCALE %L', coalesce(j ->> 'datlocale', j ->> 'daticulocale')) ELSE '' END
+    || coalesce((SELECT substring(s FROM '=(.*)') FROM pg_db_role_setting, unnest(setconfig) s WHERE setdatabase = d.oid AND setrole = 0 AND s LIKE '${WANTED_LOCALE}=%'),
+      CASE WHEN datname <> ${live} AND pg_char_to_encoding(${encoding}) <> encoding THEN format('ENCODING %L LC_COLLATE %2$L LC_CTYPE %2$L', ${encoding}, 'C')
+      ELSE ${ENCODING_OPTIONS} END || ${PROVIDER_OPTIONS})
     FROM pg_database d, to_jsonb(d) j WHERE datname IN (${live}, 'template0') ORDER BY datname = 'template0' LIMIT 1`);
 }
 
@@ -83,8 +87,10 @@ function commandsOf(target: LoadTarget) {
   // A user who only adds tables may not have access to other databases.
   const server = mode === 'add' ? name : name === 'postgres' && mode !== 'all-databases' ? 'template1' : 'postgres';
   const identifier = (database: string): string => `"${quoteTemplate(database, '|sqlname')}"`;
+  const timescale = timescaleActions(target, psql);
   return {
     psql,
+    timescale,
     reading,
     server,
     roles: {
@@ -119,7 +125,7 @@ function commandsOf(target: LoadTarget) {
     ],
     count: (database: string): StepAction => ({
       title: 'Count the rows',
-      ...reading('counts', ...PSQL, '-At', `--dbname=${database}`, '--file=-'),
+      ...reading('counts', ...PSQL, '-At', `--dbname=${database}`, '--command=SET statement_timeout = 0', '--file=-'),
       verify: HAS_ALL_ROWS,
     }),
   };
@@ -127,7 +133,7 @@ function commandsOf(target: LoadTarget) {
 
 export function intoPostgres(target: LoadTarget): StepAction[] {
   const { name, mode } = target;
-  const { psql, reading, server, roles, readOptions, create, drop, load, count } = commandsOf(target);
+  const { psql, timescale, reading, server, roles, readOptions, create, drop, load, count } = commandsOf(target);
   switch (mode) {
     case 'replace':
       return loadAndSwap(target);
@@ -140,8 +146,13 @@ export function intoPostgres(target: LoadTarget): StepAction[] {
         roles,
         readOptions,
         { title: 'Create the database', run: psql(server, create(name)) },
-        ...onFailure(incompleteDatabase(name, psql(server, ...drop(name))), load(name)),
+        ...onFailure(incompleteDatabase(name, psql(server, ...drop(name))), [
+          timescale.begin(name),
+          ...load(name),
+          timescale.end(name),
+        ]),
         count(name),
+        timescale.startWorkers(name),
       ];
     case 'add':
       // The load runs in a single transaction, so a failure needs no cleanup.
@@ -160,47 +171,88 @@ export function intoPostgres(target: LoadTarget): StepAction[] {
   }
 }
 
+/** Captures the name that the dump is loaded under, the name of the existing data meanwhile, and a database that exists. */
+function chooseNames(target: LoadTarget, isEarly: string): StepAction {
+  const { name, named, fact } = target;
+  const { psql, server } = commandsOf(target);
+  const queries = {
+    loaded: `CASE WHEN ${isEarly} THEN ${text(name)} ELSE '${fact('new')}' END`,
+    replaced: `CASE WHEN ${isEarly} THEN '${fact('kept')}' ELSE ${text(name)} END`,
+    existing: `coalesce((SELECT datname FROM pg_database WHERE datname = ${text(name)}), current_database())`,
+  };
+  return {
+    title: 'Choose the name to load under, which is the final one for pg_cron',
+    run: psql(server, ...Object.entries(queries).map(([word, query]) => `SELECT '${word}: ' || ${query}`)),
+    capture: Object.fromEntries(
+      Object.keys(queries).map((word) => [named(word), { regex: `^${word}: (.+)$`, type: 'string' }]),
+    ),
+  };
+}
+
 function loadAndSwap(target: LoadTarget): StepAction[] {
   const { name, named, fact } = target;
-  const { psql, server, roles, readOptions, create, drop, load, count } = commandsOf(target);
+  const { psql, timescale, server, roles, readOptions, create, drop, load, count } = commandsOf(target);
   const fresh = fact('new');
-  const names = `SET restore.live = ${text(name)}; SET restore.new = '${fresh}'; SET restore.kept = '${fact('kept')}'`;
+  const kept = fact('kept');
+  const loaded = `{{${named('loaded')}}}`;
+  const replaced = `{{${named('replaced')}}}`;
+  const isEarly = `'${fact('cron')}' = 'true'`;
+  const setNames = (incoming: string, outgoing: string): string =>
+    `SET restore.live = ${text(name)}; SET restore.new = '${incoming}'; SET restore.kept = '${outgoing}'`;
+  const names = setNames(fresh, kept);
+  const swapBack = [setNames(kept, fresh), swapIf(`EXISTS (SELECT FROM pg_database WHERE datname = ${NEW})`)];
+  const undo = {
+    run: psql(server, ...swapBack, ...drop(fresh)),
+    left: `The incomplete database ${fresh} may still be on the server. Drop it. If ${kept} exists, it has the previous data of ${name}.`,
+  };
+  const dropInitial: StepAction = {
+    title: 'Drop the initial database (if the host was empty)',
+    only_if: ifOccupied(false),
+    run: psql(server, ...drop(replaced)),
+  };
   return [
     roles,
     readOptions,
-    ...onFailure(incompleteDatabase(fresh, psql(server, ...drop(fresh))), [
+    chooseNames(target, isEarly),
+    timescale.readVersion(`{{${named('existing')}}}`),
+    ...onFailure(undo, [
       {
         title: 'Create an empty staging database, replacing any earlier attempt',
         run: psql(server, ...drop(fresh), create(fresh)),
       },
-      ...load(fresh),
+      timescale.begin(fresh),
+      timescale.pinVersion(fresh),
+      {
+        title: 'Rename the existing database and give its name to the staging database (if the dump uses pg_cron)',
+        only_if: { name: named('cron'), is: 'true' },
+        // After a crash, a retry takes the staging database for the existing one, so it needs the settings now.
+        run: psql(server, names, COPY_SETTINGS, swapIf('true')),
+      },
+      ...load(loaded),
       {
         title: 'Assign all objects to the database owner (if the dump assigns it none)',
         only_if: { name: named('owners'), is: 'place' },
-        run: psql(fresh, GIVE_TO_OWNER),
+        run: psql(loaded, GIVE_TO_OWNER),
       },
-      count(fresh),
-      { title: 'Copy the database privileges and settings', run: psql(server, names, COPY_SETTINGS) },
+      timescale.end(loaded),
+      count(loaded),
+      {
+        title: 'Copy the database privileges and settings',
+        run: psql(server, `SET restore.live = ${text(replaced)}; SET restore.new = ${text(loaded)}`, COPY_SETTINGS),
+      },
     ]),
-    ...(target.isNewHost === true
-      ? [
-          {
-            title: 'Drop the initial database (if the host was empty)',
-            only_if: ifOccupied(false),
-            run: psql(server, ...drop(name)),
-          },
-        ]
-      : []),
+    ...(target.isNewHost === true ? [dropInitial] : []),
     {
       title: 'Terminate all sessions, rename the existing database and swap in the restored one',
       run: psql(
         server,
         names,
-        SWAP,
+        swapIf(`NOT ${isEarly}`),
         `SELECT 'Kept: ' || coalesce((SELECT datname::text FROM pg_database WHERE datname = ${KEPT}), 'nothing')`,
       ),
       capture: keptName(target),
-      on_failure: { left: `If the names were not swapped, the restored data is in the database ${fresh}.` },
+      on_failure: { left: `If the names were not swapped, the restored data is in the database ${loaded}.` },
     },
+    timescale.startWorkers(name),
   ];
 }

@@ -5,6 +5,9 @@ import { sqlName } from '../../../contract/quoting.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { databaseItem, type DatabaseReading } from '../core/database-reading.ts';
+import type { DatabaseServer } from '../../../contract/snapshot.ts';
+import { databaseExists, literal } from './sql.ts';
+import { ServerFiles, type StoredSettings } from './stored-settings.ts';
 
 /** An aggregate over no rows is null, and its order is not defined. */
 const rows = <T extends z.ZodType>(item: T) =>
@@ -31,6 +34,9 @@ const Server = z.object({
   user: z.string(),
   port: z.int().min(0),
   archiving: z.boolean().optional(),
+  /** Missing if the script is from an earlier release. Null if the account is no superuser. */
+  files: ServerFiles.nullish(),
+  runs_jobs: z.boolean().nullish(),
   available: rows(z.string()),
   roles: rows(Role),
   members: rows(z.object({ role: z.string(), member: z.string(), admin: z.boolean() })),
@@ -41,7 +47,11 @@ const Server = z.object({
       owner: z.string(),
       encoding: z.string(),
       collation: z.string(),
-      size: z.int().min(0),
+      ctype: z.string().optional(),
+      provider: z.enum(['c', 'i', 'b']).nullish(),
+      locale: z.string().nullish(),
+      rules: z.string().nullish(),
+      size: z.int().min(0).nullable(),
       grants: rows(z.object({ to: z.string().nullable(), privilege: z.enum(['CREATE', 'CONNECT', 'TEMPORARY']) })),
     }),
   ),
@@ -50,15 +60,23 @@ type Server = z.infer<typeof Server>;
 const Database = z.object({
   database: z.string(),
   tables: z.int(),
-  extensions: rows(z.object({ name: z.string(), version: z.string() })),
+  is_empty: z.boolean().optional(),
+  extensions: rows(z.object({ name: z.string(), version: z.string(), schema: z.string().default('public') })),
 });
+type Database = z.infer<typeof Database>;
+const Jobs = z.object({ jobs_of: z.string(), jobs: rows(z.unknown()) });
+type Jobs = z.infer<typeof Jobs>;
+
+const PROVIDERS = { c: 'libc', i: 'icu', b: 'builtin' } as const;
 
 /** Returns null if the output is not valid. */
 export function parsePostgres(id: string, output: string): DatabaseReading | null {
   const lines = attempt(() => nonEmptyLines(output).map((line): unknown => JSON.parse(line)));
-  const parsed = z.tuple([Server], Database).safeParse(lines).data;
+  const parsed = z.tuple([Server], z.union([Database, Jobs])).safeParse(lines).data;
   if (parsed === undefined) return null;
-  const [server, ...contents] = parsed;
+  const [server, ...others] = parsed;
+  const contents = others.filter((line) => 'database' in line);
+  const cron = others.find((line) => 'jobs' in line);
   const contentOf = (name: string) => contents.find(({ database }) => database === name);
   // Every server has a database named postgres. It holds data only if the application uses it.
   const used = server.databases.filter(({ name }) => name !== 'postgres' || contentOf(name)?.tables !== 0);
@@ -70,24 +88,57 @@ export function parsePostgres(id: string, output: string): DatabaseReading | nul
       administrator: server.user,
       port: server.port,
       available_extensions: server.available,
-      databases: used.map(({ name, owner, encoding, collation }) => {
-        return { name, owner, encoding, collation, extensions: contentOf(name)?.extensions ?? [] };
-      }),
+      databases: used.map((database) => describeDatabase(database, contentOf(database.name))),
       accounts: server.roles.map(({ rolname }) => rolname),
       ...(server.archiving === undefined ? {} : { is_archiving: server.archiving }),
+      has_jobs: cron !== undefined && server.runs_jobs === true ? true : undefined,
     },
-    accounts: {
-      sql: `${[...server.roles.flatMap(createRole), ...grants(server), ...settings(server)].join(';\n')};\n`,
-      hashes: Object.fromEntries(
-        server.roles.flatMap(({ rolname, rolpassword }) => (rolpassword === null ? [] : [[rolname, rolpassword]])),
-      ),
-    },
+    accounts: accountsOf(server, listTableless(contents, cron)),
     data: used.map(({ name, size }) => databaseItem(id, name, size)),
   };
 }
 
-/** The result means the same whatever `standard_conforming_strings` is. */
-const literal = (text: string): string => `${text.includes('\\') ? 'E' : ''}'${text.replace(/['\\]/gu, '$&$&')}'`;
+function describeDatabase(
+  database: Server['databases'][number],
+  content?: Database,
+): DatabaseServer['databases'][number] {
+  const { name, owner, encoding, collation, ctype, provider } = database;
+  const extensions = (content?.extensions ?? []).map(({ schema: _, ...extension }) => extension);
+  const described = { name, owner, encoding, collation, extensions };
+  if (ctype === undefined) return described;
+  const locale = {
+    ctype,
+    provider: provider == null ? undefined : PROVIDERS[provider],
+    name: database.locale ?? undefined,
+    rules: database.rules ?? undefined,
+  };
+  return { ...described, locale, is_empty: content?.is_empty === true };
+}
+
+function listTableless(contents: readonly Database[], cron: Jobs | undefined): StoredSettings['tableless'] {
+  return contents
+    .filter(({ tables }) => tables === 0)
+    .map(({ database, extensions }) => ({
+      database,
+      extensions: extensions.filter(({ name }) => name !== 'plpgsql').map(({ name, schema }) => ({ name, schema })),
+      jobs: cron?.jobs_of === database ? cron.jobs : [],
+    }))
+    .filter(({ extensions }) => extensions.length > 0)
+    .toSorted((a, b) => compareCodeUnits(a.database, b.database));
+}
+
+function accountsOf(server: Server, tableless: StoredSettings['tableless']): DatabaseReading['accounts'] {
+  const { roles, files } = server;
+  // An ordinary account cannot read passwords, and could not create accounts on the new server either.
+  if (files === null) return { sql: '', hashes: {} };
+  return {
+    sql: `${[...roles.flatMap(createRole), ...grants(server), ...settings(server)].join(';\n')};\n`,
+    hashes: Object.fromEntries(
+      roles.flatMap(({ rolname, rolpassword }) => (rolpassword === null ? [] : [[rolname, rolpassword]])),
+    ),
+    settings: files && JSON.stringify({ ...files, tableless }),
+  };
+}
 
 function onlyIf(condition: string, statements: readonly string[]): string {
   const body = `BEGIN IF ${condition} THEN ${statements.join('; ')}; END IF; END`;
@@ -97,8 +148,7 @@ function onlyIf(condition: string, statements: readonly string[]): string {
 }
 
 /** The statements run before the restore creates the database, and can run again afterwards. */
-const exists = (database: string | null): string =>
-  database === null ? 'true' : `EXISTS (SELECT FROM pg_database WHERE datname = ${literal(database)})`;
+const exists = (database: string | null): string => (database === null ? 'true' : databaseExists(database));
 
 export const createRoleIfMissing = (name: string): string =>
   onlyIf(`NOT EXISTS (SELECT FROM pg_roles WHERE rolname = ${literal(name)})`, [`CREATE ROLE ${sqlName(name)}`]);

@@ -49,12 +49,12 @@ case $(head -c 7 "${BACKUP:?}" | tr -d '\0') in
 esac
 fact form "$form"
 
-# Each header must have its footer. The outline keeps the statements that name roles.
+# Each header must have its footer. The outline keeps the statements that name roles or extensions.
 print_sql | read_sql '
   statement ~ /^-- (PostgreSQL database (cluster )?dump|Adminer.* dump)$/ { unfinished++; has_marker = 1 }
   statement ~ /^-- (PostgreSQL database (cluster )?dump complete$|[0-9-]+ [0-9]+:[0-9]+:[0-9])/ && unfinished { unfinished-- }
   statement ~ /^CREATE (UNLOGGED )?TABLE / && !seen[database]++ { print database }
-  statement ~ /^(\\connect|SET|ALTER|GRANT|REVOKE|CREATE (ROLE|POLICY|USER)) / { print statement > "outline" }
+  statement ~ /^(\\connect|SET|ALTER|GRANT|REVOKE|CREATE (ROLE|POLICY|USER|EXTENSION)) / { print statement > "outline" }
   END {
     printf "" > "outline"
     if (!has_marker) printf "" > "unmarked"
@@ -77,7 +77,8 @@ if [ "${ALL_DATABASES:?}" = true ]; then
     statement ~ /^(DROP (DATABASE|ROLE)|CREATE ROLE|CREATE DATABASE "?(postgres|template1)"?) / { next }
     statement ~ /^ALTER ROLE .* WITH / { sub(/ PASSWORD [^ ;]+/, "") }
     statement ~ /^CREATE DATABASE / { sub(/ TABLESPACE = [^ ;]+/, "") }
-    { print }' < "$BACKUP" > data
+    { print }
+    statement ~ /^CREATE EXTENSION (IF NOT EXISTS )?"?timescaledb"?[ ;]/ { print "SET timescaledb.restoring = on;" }' < "$BACKUP" > data
 elif [ "$form" = archive ]; then
   ln -s "$BACKUP" data
 else
@@ -114,6 +115,8 @@ read_sql '
     if (match($0, / PASSWORD [^ ;]+/)) login[role] = login[role] substr($0, RSTART, RLENGTH)
   }
   !is_wanted { next }
+  /^CREATE EXTENSION (IF NOT EXISTS )?"?timescaledb"?[ ;]/ { timescale = "true" }
+  /^CREATE EXTENSION (IF NOT EXISTS )?"?pg_cron"?[ ;]/ { cron = "true" }
   /^SET client_encoding / && encoding == "" { encoding = $4; gsub(/[^A-Za-z0-9_]/, "", encoding) }
   /^(GRANT|ALTER DEFAULT|CREATE POLICY) / { roles_after(" TO ") }
   /^(REVOKE|ALTER DEFAULT) / { roles_after(" FROM ") }
@@ -123,7 +126,7 @@ read_sql '
   END {
     application = ENVIRON["OWNER"] == "" ? main : ENVIRON["OWNER"]
     owners = main != "" && (application in needed) ? "backup" : "place"
-    print encoding "\n" main "\n" owners > "about"
+    print encoding "\n" main "\n" owners "\n" timescale "\n" cron > "about"
     if (application != "") needed[application] = 1
     if (encoding != "") print "SET client_encoding = " literal(encoding) ";"
     for (role in needed) {
@@ -142,5 +145,7 @@ read_sql '
 fact encoding "$(sed -n 1p about)"
 fact main_owner "$(sed -n 2p about)"
 fact owners "$(sed -n 3p about)"
+fact timescale "$(sed -n 4p about)"
+fact cron "$(sed -n 5p about)"
 
 echo "SELECT 'All tables are counted.';" > counts.sql

@@ -3,7 +3,7 @@ import { type ManualStaging, SELECT_DATABASE } from '../core/manual-staging.ts';
 
 export const POSTGRES_STAGING: ManualStaging = {
   script: [SELECT_DATABASE, scriptFile(new URL('./stage.sh', import.meta.url))].join('\n\n'),
-  facts: ['form', 'encoding', 'main_owner', 'owners', 'databases'],
+  facts: ['form', 'encoding', 'main_owner', 'owners', 'databases', 'timescale', 'cron'],
   formats: { 'postgres-plain': ['sql'], 'postgres-custom': ['dump', 'pgdump'], 'postgres-dumpall': [] },
   clients: ['pg_restore'],
   programs: [],

@@ -1,7 +1,8 @@
 /** Prints the actions that prepare the database servers of a rebuild. */
 import type { StepAction } from '../../../contract/step.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
-import { isManagedServer } from '../../rebuild/database-tasks.ts';
+import { describeUnreadSettings, isManagedServer, serverOfTask } from '../../rebuild/database-tasks.ts';
+import { WARNING } from '../../databases/core/warning.ts';
 import { databaseActions, listDatabaseServers } from '../../runbooks/system-file/rebuild/database-actions.ts';
 import type { RebuildSite } from '../../runbooks/system-file/rebuild/rebuild-target.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
@@ -41,14 +42,25 @@ function substitutesOf(rebuild: Rebuild, list: StepList, place: ResolvedTarget):
     procedure.include(WAIT_FOR_SERVER);
     return [`_wait_for_server ${isManaged} ${command}`];
   };
-  const accounts = (command: string): string[] => {
-    const decrypt = procedure.secretFile(`${place.name}-accounts.sql`, async (open) => {
-      const inputs = await new Recorder(rebuild, open).inputsOf({ name: 'database-accounts', args });
+  const apply = (what: 'accounts' | 'settings', command: string): string => {
+    const decrypt = procedure.secretFile(`${place.name}-${what}.sql`, async (open) => {
+      const inputs = await new Recorder(rebuild, open).inputsOf({ name: `database-${what}`, args });
       return Buffer.concat(inputs.filter((input) => input !== null));
     });
-    return [`${procedure.line(decrypt)} | ${command} > /dev/null`];
+    return `${procedure.line(decrypt)} | ${command} | sed -n '/^${WARNING}/p'`;
   };
-  return { tasks: { 'database-up': wait, 'database-accounts': accounts } };
+  const context = offlineContext(rebuild, { args });
+  const unread = describeUnreadSettings(context);
+  const warnings = unread === null ? [] : [`echo ${quote(unread)}`];
+  const workload = quote(serverOfTask(context)?.id ?? '');
+  return {
+    tasks: {
+      'database-up': wait,
+      'database-accounts': (command) => [apply('accounts', command)],
+      'database-settings': (command) => [...warnings, apply('settings', command)],
+      'database-restart': (command) => [String.raw`printf '%s\0' ${workload} | ${command} > /dev/null`],
+    },
+  };
 }
 
 function addFunctions(
@@ -71,7 +83,7 @@ function addFunctions(
 
 /** @throws NoPrintedCommand */
 export function addPreparation(rebuild: Rebuild, list: StepList): void {
-  addFunctions(rebuild, list, 'prepare', (actions) => Object.values(actions).flat());
+  addFunctions(rebuild, list, 'prepare', (actions) => [actions.wait, actions.accounts, ...actions.settings]);
 }
 
 /** @throws NoPrintedCommand */

@@ -6,7 +6,7 @@ import { toDiskError } from '../../base/files/durable-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeAfter, removeLeftoverFolders } from '../../base/tool/temporary-folder.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { compareSnapshots } from '../../snapshots/store/changes.ts';
+import { compareSnapshots, supersedes } from '../../snapshots/store/changes.ts';
 import { describeReading, type ProductionState } from '../../snapshots/store/describe-reading.ts';
 import { snapshotRecipient } from '../../snapshots/store/key.ts';
 import { incomingFolder } from '../../snapshots/store/paths.ts';
@@ -87,7 +87,8 @@ export async function trySnapshot(
     const reading = options.reading ?? (await source.read(signal));
     const state = await describeReading(folder.dataDir, reading, latest);
     changes = latest === null ? [] : compareSnapshots(latest, state).slice(0, SNAPSHOT_LIMITS.items);
-    if (latest !== null && changes.length === 0 && (options.checkOnly === true || isIntact(store, latest)))
+    const isSufficient = (snapshot: Snapshot): boolean => isIntact(store, snapshot) && !supersedes(state, snapshot);
+    if (latest !== null && changes.length === 0 && (options.checkOnly === true || isSufficient(latest)))
       return record(resultOf('unchanged', latest), reading.started);
     if (options.checkOnly === true) return record(resultOf('drifted', latest));
     const { snapshot, newBytes } = await storeReading(folder, store, { ...options, source, reading, state, now });

@@ -47,6 +47,21 @@ function lacksOwnTarget(
   );
 }
 
+/** A rebuild creates an empty database when it prepares the server for the restore of another. */
+function isCreatedEmpty(
+  { data, database_servers: servers }: Data,
+  excluded: readonly string[],
+  item: DataItem,
+): boolean {
+  const server = servers.find(({ id }) => isOn(item, id));
+  if (server === undefined) return false;
+  const isEmpty = ({ name }: DataItem): boolean =>
+    server.databases.some((database) => database.name === name && database.is_empty === true);
+  return (
+    isEmpty(item) && data.some((other) => isOn(other, server.id) && !isEmpty(other) && !excluded.includes(other.id))
+  );
+}
+
 /** The files of a server are not listed if its databases are, because their dumps replace the files. */
 export function findUncovered(
   deployment: Data,
@@ -57,6 +72,7 @@ export function findUncovered(
   const { data } = deployment;
   const isKept = (item: DataItem): boolean =>
     excluded.includes(item.id) ||
+    isCreatedEmpty(deployment, excluded, item) ||
     (isRestored(deployment, targets, item, holds) && !lacksOwnTarget(deployment, targets, excluded, item));
   const hasKeptFiles = (item: DataItem): boolean =>
     data.some(
@@ -88,8 +104,13 @@ export function judgeCoverage(
       'The snapshot lists no volumes, folders or databases, so the backups were not compared with production.',
     );
   const left = data.filter(({ id }) => excluded.includes(id));
+  const backedUp = data.filter(
+    (item) => isRestored(snapshot, targets, item) || !isCreatedEmpty(snapshot, excluded, item),
+  );
   const counts = (['database', 'volume', 'folder'] as const).flatMap((kind) => {
-    const count = data.filter((item) => item.kind === kind && item.files_of === null && !left.includes(item)).length;
+    const count = backedUp.filter(
+      (item) => item.kind === kind && item.files_of === null && !left.includes(item),
+    ).length;
     return count === 0 ? [] : [pluralize(count, kind, `${kind}s`)];
   });
   const covered =

@@ -1,6 +1,6 @@
 /** Compares two states of production. No side effects. */
 import type { Prerequisite } from '../../../contract/prerequisites.ts';
-import { imagesOf, NO_HINT, type SnapshotChange } from '../../../contract/snapshot.ts';
+import { type DatabaseServer, imagesOf, NO_HINT, type SnapshotChange } from '../../../contract/snapshot.ts';
 import type { ProductionState } from './describe-reading.ts';
 import { releasePaths } from './kubernetes-files.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
@@ -18,6 +18,26 @@ const ofWorkloads =
   (show: (workload: ProductionState['workloads'][number]) => Omit<Fact, 'name'>): Aspect['factsOf'] =>
   ({ workloads }) =>
     workloads.map((workload) => ({ name: workload.name, ...show(workload) }));
+
+const hasSettingsOf = ({ database_settings: all = [] }: ProductionState, id: string): boolean =>
+  all.some(({ server }) => server === id);
+
+/** An earlier release, or its installed script, reads less. That is no change in production. */
+function comparablePart(server: DatabaseServer, other: ProductionState): DatabaseServer {
+  const counterpart = other.database_servers.find(({ id }) => id === server.id);
+  if (counterpart?.databases[0]?.is_empty !== undefined) return server;
+  const databases = server.databases.map((database) => ({ ...database, locale: undefined, is_empty: undefined }));
+  return { ...server, databases, has_jobs: undefined };
+}
+
+const countEmpty = ({ database_servers: servers }: ProductionState): number =>
+  servers.flatMap(({ databases }) => databases).filter((database) => database.is_empty === true).length;
+
+/** Without a change, a reading still replaces a snapshot if it adds settings, or cannot confirm an empty database. */
+export function supersedes(reading: ProductionState, snapshot: ProductionState): boolean {
+  const addsSettings = reading.database_settings?.some(({ server }) => !hasSettingsOf(snapshot, server)) === true;
+  return addsSettings || countEmpty(reading) < countEmpty(snapshot);
+}
 
 /** Most important first. */
 const ASPECTS: readonly Aspect[] = [
@@ -103,12 +123,26 @@ const ASPECTS: readonly Aspect[] = [
   {
     what: 'database',
     prerequisite: 'images',
-    factsOf: ({ database_servers: servers }) =>
-      servers.map(({ id, ...hidden }) => ({
-        name: id,
-        shown: `${hidden.engine} ${hidden.version ?? ''}`.trim(),
-        hidden,
-      })),
+    factsOf: ({ database_servers: servers }, other) =>
+      servers
+        .map((server) => comparablePart(server, other))
+        .map(({ id, ...hidden }) => ({
+          name: id,
+          shown: `${hidden.engine} ${hidden.version ?? ''}`.trim(),
+          hidden,
+        })),
+  },
+  {
+    what: 'settings',
+    prerequisite: 'config',
+    factsOf: ({ database_settings: all = [] }, other) =>
+      all
+        .filter(({ server }) => hasSettingsOf(other, server))
+        .map(({ server, digest }) => ({
+          name: `The configuration of the database server ${server}`,
+          shown: '',
+          hidden: digest,
+        })),
   },
   {
     what: 'file',

@@ -8,7 +8,10 @@ import { NO_HINT, type SnapshotManifest } from '../../../contract/snapshot.ts';
 import { scryptKey } from '../../base/secrets/seal.ts';
 import type { ConfigFile, Reading } from './source.ts';
 
-type Digests = Pick<SnapshotManifest, 'files' | 'secrets' | 'commands' | 'private_digest' | 'settings_digest'>;
+type Digests = Pick<
+  SnapshotManifest,
+  'files' | 'secrets' | 'commands' | 'database_settings' | 'private_digest' | 'settings_digest'
+>;
 
 /** A value this short may be a password that a person chose. Even a hint would help to guess it. */
 const SHORTEST_HINTED = 20;
@@ -30,7 +33,7 @@ function hashOf(values: unknown, files: readonly ConfigFile[]): Buffer {
   return all.digest();
 }
 
-/** @param latest If nothing has changed since then, only one slow digest is computed. */
+/** @param latest If nothing has changed since then, its hints are not computed again. */
 export async function digestReading(reading: Reading, salt: Buffer, latest: Digests | null): Promise<Digests> {
   const { deployment, values } = reading;
   const files = sortedByPath(reading.files);
@@ -80,10 +83,14 @@ export async function digestReading(reading: Reading, salt: Buffer, latest: Dige
     ),
     known === null ? slowly(settings).then((hex) => `sha256:${hex}`) : Promise.resolve(known.settings_digest),
   ]);
+  const ofServers: Digests['database_settings'] = [];
+  for (const [server, { settings: text }] of sortedEntries(values.database_accounts))
+    if (text !== undefined) ofServers.push({ server, digest: `sha256:${await slowly(hashOf(text, []))}` });
   return {
     files: ofFiles,
     secrets: ofSecrets,
     commands,
+    database_settings: ofServers.length === 0 ? undefined : ofServers,
     private_digest: privateDigest,
     settings_digest: settingsDigest,
   };

@@ -19,6 +19,8 @@ export const PrivateValues = z.object({
       /** Repeatable statements that create the accounts with their password hashes and grants. */
       sql: z.string(),
       hashes: z.record(z.string(), z.string()),
+      /** The settings and access rules in the data directory, in the engine's own form. */
+      settings: z.string().optional(),
     }),
   ),
 });

@@ -7,6 +7,14 @@ import { postgresAdvice } from '../../servers/install-advice.ts';
 import type { ServerClient } from '../server-client.ts';
 import { findPostgres } from './find-postgres.ts';
 
+/** pg_restore prints no SQLSTATE, so the errors that quote no row are known by their form. */
+const NAMES_ONLY = [
+  /^(?:permission denied|must be |unrecognized configuration)/u,
+  /^(?:\w+ ){1,3}\S+ (?:does not exist|already exists|is not available)/u,
+  // Each quoted text follows the kind of object that it names, and nothing else is quoted or numeric.
+  /^(?:[a-z_ ,-]|\b(?:(?:hyper)?table|relation|column|constraint|index|schema|extension|version|library|database) "[\w.$-]+")+$/u,
+];
+
 export const POSTGRES_CLIENT: ServerClient = {
   kind: 'postgres',
   title: 'PostgreSQL',
@@ -49,8 +57,6 @@ export const POSTGRES_CLIENT: ServerClient = {
   complaint(printed) {
     const error = /\bERROR: +(.*)/u.exec(printed)?.[1];
     if (error === undefined) return findErrorLine(printed) ?? 'no error message';
-    const namesOnly =
-      /^(?:permission denied|must be |(?:\w+ ){1,3}\S+ (?:does not exist|already exists|is not available)|unrecognized configuration)/u;
-    return namesOnly.test(error) ? error : postgresMessageWithoutValues({ message: error });
+    return NAMES_ONLY.some((pattern) => pattern.test(error)) ? error : postgresMessageWithoutValues({ message: error });
   },
 };

@@ -1,4 +1,4 @@
-/** Collects the roles and the encoding from the statements of one database in a dump. */
+/** Collects the roles, the extensions and the encoding from the statements of one database in a dump. */
 import type { OwnedDump } from '../format.ts';
 import { isOwnerChange, rolesNamedBy } from './named-objects.ts';
 import type { Statement } from './statement.ts';
@@ -6,10 +6,16 @@ import type { Statement } from './statement.ts';
 const unquoted = (role: string): string =>
   role.startsWith('"') ? role.slice(1, -1).replaceAll('""', '"') : role.replace(/[A-Z]/gu, (one) => one.toLowerCase());
 
+export function createdExtension({ head, words }: Pick<Statement, 'head' | 'words'>): string | undefined {
+  if (!head.startsWith('create extension ')) return undefined;
+  return words[head.startsWith('create extension if not exists ') ? 5 : 2]?.value;
+}
+
 export class DumpRoles {
   hasTables = false;
   #encoding: string | null = null;
   readonly #named = new Set<string>();
+  readonly #extensions = new Set<string>();
   readonly #owners = new Set<string>();
   readonly #tablesOf = new Map<string, number>();
   /** Only populated for a cluster dump. */
@@ -30,6 +36,8 @@ export class DumpRoles {
       (head.startsWith('alter table ') && isOwnerChange(words)) || head.startsWith('set session authorization ');
     const givesAny = isOwnerChange(words) || head.startsWith('alter default privileges for ');
     if (owner !== undefined && (givesTable || givesAny)) this.own(owner, givesTable);
+    const extension = createdExtension({ head, words });
+    if (extension !== undefined) this.#extensions.add(extension);
     if (head.startsWith('set client_encoding ')) this.#encoding ??= words.at(-1)?.value ?? null;
     if (/^create (?:unlogged )?table /u.test(head)) this.hasTables = true;
     if (owner !== undefined && /^(?:alter|create) role /u.test(head)) this.#takeLogin(owner, words);
@@ -53,11 +61,14 @@ export class DumpRoles {
     this.logins.set(role, ['LOGIN', ...options.flat()].join(' '));
   }
 
-  describe(logins: ReadonlyMap<string, string>): Pick<OwnedDump, 'encoding' | 'roles' | 'mainOwner' | 'owners'> {
+  describe(
+    logins: ReadonlyMap<string, string>,
+  ): Pick<OwnedDump, 'encoding' | 'roles' | 'mainOwner' | 'owners' | 'extensions'> {
     const [most] = [...this.#tablesOf].toSorted(([, a], [, b]) => b - a);
     return {
       encoding: this.#encoding,
       roles: new Map([...this.#named].map((role) => [role, logins.get(role) ?? ''])),
+      extensions: this.#extensions,
       owners: [...this.#owners],
       mainOwner: most?.[0] ?? null,
     };

@@ -12,7 +12,7 @@ import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
 import type { OwnedDump } from '../format.ts';
 import { readCompressed } from '../../layers/read-compressed.ts';
 import { type DumpItem, type DumpItems, readToEnd } from './dump-item.ts';
-import { DumpRoles } from './dump-roles.ts';
+import { createdExtension, DumpRoles } from './dump-roles.ts';
 import { type DumpOpener, openOrFail } from './open-dump.ts';
 import type { Archive } from './read-archive.ts';
 import { SqlSplitter } from './split-sql.ts';
@@ -184,6 +184,9 @@ class ServerText extends SectionText {
     const name = words[2]?.value ?? '';
     this.roles.take(statement);
     if (head.startsWith('create role ')) this.created.add(name);
+    // The mode ends with the session, at the next database.
+    if (createdExtension(statement) === 'timescaledb')
+      return [sql, END_OF_STATEMENT, Buffer.from('SET timescaledb.restoring = on;\n')];
     const createsDatabase = head.startsWith('create database ');
     if (NOT_FOR_NEW_SERVER.test(head) || (createsDatabase && OF_EVERY_SERVER.includes(name))) return [];
     const clause = createsDatabase ? 'tablespace' : head.startsWith('alter role ') ? 'password' : null;

@@ -6,6 +6,7 @@ import { describeError } from '../../../../contract/errors.ts';
 import { engineOfKind } from '../../../databases/registry.ts';
 import type { StepState } from '../state/state.ts';
 import { actionsOf, stageRequestOf } from '../../../../contract/step.ts';
+import { PREVIOUS } from '../../../../contract/stage-request.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { HAS_PROCESS_TABLE } from '../../../base/tool/process-table.ts';
 import { hasSshTarget } from '../../../base/tool/ssh/ssh-stage.ts';
@@ -62,7 +63,7 @@ async function look(context: RunContext, { step, signal }: StepExecution): Promi
   };
 }
 
-/** The last action of a restore swaps in the restored data, so live data is unchanged until then. */
+/** Live data is unchanged until the action that swaps in the restored data. For pg_cron, that precedes the load. */
 function inspectProgress(context: RunContext, step: StepState): Inspection {
   const names = context.templateVariables(step.plan.scope);
   const [next, ...later] = rowStepsOf(step, names).filter((row) => !row.isDone && !isLeftOut(row, names));
@@ -70,7 +71,9 @@ function inspectProgress(context: RunContext, step: StepState): Inspection {
     return { holds: null, words: 'All parts of the step completed, but its result was not recorded.' };
   const order = stageRequestOf(step.plan.block);
   const isAtomic = engineOfKind(order?.into)?.loading.isAtomic ?? true;
-  const isUntouched = order !== undefined && isAtomic && order.all_databases !== true && later.length > 0;
+  const isSwapping = next.action?.capture?.[`${order?.prefix}_${PREVIOUS}`] !== undefined;
+  const isBeforeSwap = later.length > 0 && !isSwapping && names.values[`${order?.prefix}_cron`] !== 'true';
+  const isUntouched = order !== undefined && isAtomic && order.all_databases !== true && isBeforeSwap;
   const advice = isUntouched ? ' Live data was not modified, so it is safe to retry.' : '';
   const left = next.action?.on_failure?.left;
   return {

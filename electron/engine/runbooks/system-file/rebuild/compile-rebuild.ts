@@ -81,7 +81,10 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
     case 'install':
       return target.install();
     case 'start-database':
-      return [...target.startDatabase(), ...databases.flatMap(({ wait, accounts }) => [wait, accounts])];
+      return [
+        ...target.startDatabase(),
+        ...databases.flatMap(({ wait, accounts, settings }) => [wait, accounts, ...settings]),
+      ];
     case 'start':
       // A grant on a table only takes effect once the table has been restored.
       return [...databases.map(({ accounts }) => accounts), ...target.start()];

@@ -5,6 +5,7 @@ import { kindOf } from '../targets/behaviour-of.ts';
 import type { ResolvedTarget } from '../targets/target-behaviour.ts';
 import { parentNameOf } from '../targets/parent-name.ts';
 import type { ResolvedTargets } from '../resolved-targets.ts';
+import { settingsActions } from './database-settings.ts';
 import { listOutsideDatabases } from './outside-databases.ts';
 import { decryptCommand, type RebuildSite, task } from './rebuild-target.ts';
 
@@ -34,25 +35,34 @@ export function listDatabaseServers(scene: ResolvedTargets, host: string): Resol
 /** Captured as `true` if production archives WAL, which stays off on the new host. */
 export const archivingCapture = (place: string): string => `${place.replaceAll('-', '_').slice(0, 50)}_archiving`;
 
-export function databaseActions(site: RebuildSite, place: ResolvedTarget): Record<'wait' | 'accounts', StepAction> {
+/** In the order in which they run. */
+interface DatabaseActions {
+  wait: StepAction;
+  accounts: StepAction;
+  settings: StepAction[];
+}
+
+export function databaseActions(site: RebuildSite, place: ResolvedTarget): DatabaseActions {
   const { definition, name } = place;
   const database = databaseOf(definition);
   const server = database?.engine.server;
   if (database === undefined || server === undefined) throw new Error(`${name} is not on a database server`);
   const args = { place: name };
   const isInContainer = place.parent !== null && ['pod', 'container'].includes(kindOf(place.parent.definition));
+  const wait = {
+    title: `Wait for the server of ${name}`,
+    run: site.placer.at(place, server.stateCommand(database.target, isInContainer)),
+    by_hand: `Repeat until the first value is t.${server.archiving === undefined ? '' : ' The second must be off.'}`,
+    ...task('database-up', args),
+  };
   return {
-    wait: {
-      title: `Wait for the server of ${name}`,
-      run: site.placer.at(place, server.stateCommand(database.target, isInContainer)),
-      by_hand: `Repeat until the first value is t.${server.archiving === undefined ? '' : ' The second must be off.'}`,
-      ...task('database-up', args),
-    },
+    wait,
     accounts: {
       title: `Apply the accounts and grants on the server of ${name}`,
       run: site.placer.at(place, server.prepareCommand(database.target), { readsInput: true }),
       by_hand: `The input is the SQL under database_accounts in: ${decryptCommand(site, 'values.json.age')}`,
       ...task('database-accounts', args),
     },
+    settings: settingsActions(site, place, wait),
   };
 }

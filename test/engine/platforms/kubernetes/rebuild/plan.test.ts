@@ -155,8 +155,9 @@ describe('a live rebuild on a cluster', () => {
     const words = actionsOf(block).flatMap(({ run }) => run ?? []);
     const line = words.find((word) => word.includes('export PGPASSWORD')) ?? expect.fail('no login');
     const passwordWith = (env: Record<string, string>): string =>
-      execFileSync('/bin/sh', ['-c', line, 'sh', '/bin/sh', '-c', 'printf %s "$PGPASSWORD"'], {
-        env,
+      execFileSync('/bin/sh', ['-c', line, 'sh', 'postgres', '', '', '/bin/sh', '-c', 'printf %s "$PGPASSWORD"'], {
+        // Without a client, no login is tried, and the likeliest password remains.
+        env: { ...env, PATH: '/nonexistent' },
         encoding: 'utf8',
       });
     expect(passwordWith({ POSTGRES_PASSWORD: 'app', POSTGRES_POSTGRES_PASSWORD: 'admin' })).toBe('admin');

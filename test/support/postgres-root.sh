@@ -1,0 +1,15 @@
+#!/bin/bash
+# Mounts the layers $2 below the folder $1, prints its own pid outside the new namespaces, and lives until stdin closes.
+set -e
+read -r pid _ </proc/self/stat
+mount -t tmpfs tmpfs "$1"
+cd "$1"
+mkdir upper work root
+mount -t overlay overlay -o "lowerdir=$2,upperdir=upper,workdir=work" root
+mount --rbind /dev root/dev
+mount -t tmpfs tmpfs root/dev/shm
+mount -t proc proc root/proc
+chmod 755 root
+chmod 1777 root/tmp
+ip link set lo up
+exec chroot root bash -c "echo $pid; cat; exit"
