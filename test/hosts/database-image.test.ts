@@ -10,6 +10,8 @@ import type { Host } from '../support/hosts/host.ts';
 import { type Laptop, laptopFor, troubleOf } from '../support/hosts/laptop.ts';
 import { inService } from '../support/hosts/projects/project.ts';
 import { installShop } from '../support/hosts/projects/shop.ts';
+import { pathWithCompose } from '../support/hosts/roots.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const EMBEDDINGS = `CREATE EXTENSION embedding; CREATE TABLE photos (id int, meaning embedding);
   INSERT INTO photos VALUES (1, '{1,2}'), (2, '{3,4}')`;
@@ -24,7 +26,7 @@ describe("a dump that needs production's image", { timeout: 600_000 }, () => {
 
   beforeAll(async () => {
     [lab, engine] = await Promise.all([startHostLab(), startLaptopEngine()]);
-    laptop = laptopFor(lab, 'shop', { ...engine.env, PATH: `${engine.bin}:${process.env['PATH'] ?? ''}` });
+    laptop = laptopFor(lab, 'shop', { ...engine.env, PATH: `${engine.bin}:${await pathWithCompose()}` });
     old = await lab.startHost({ engine: 'docker' });
     const shop = await installShop(lab, old, 'postgres-custom');
     await old.run(`${inService(old, 'shop', 'db')} psql -U shop -c "${EMBEDDINGS}"`);
@@ -50,6 +52,11 @@ describe("a dump that needs production's image", { timeout: 600_000 }, () => {
     expect(readdirSync(join(laptop.data, 'snapshots', 'incoming'))).toEqual([]);
   });
 
+  it.runIf(isLongRun)('is verified and rehearsed by the nightly run', async () => {
+    const { stdout, stderr } = await laptop.run('prove', '--all');
+    expect(await laptop.status(), stdout + stderr).toMatchObject({ verdict: 'ready' });
+  });
+
   it('is verified from the snapshot after production is lost', async () => {
     await old.destroy();
     const { status, stdout } = await laptop.run('prove', dump);
@@ -57,7 +64,7 @@ describe("a dump that needs production's image", { timeout: 600_000 }, () => {
     expect(status).toBe(0);
   });
 
-  it('is staged in the image by a rebuild', async () => {
+  it.runIf(isLongRun)('is staged in the image by a rebuild', async () => {
     const target = await lab.startHost({ engine: 'docker' });
     const run = await laptop.rebuildOn(target);
     expect(run.state, troubleOf(run)).toBe('succeeded');

@@ -14,5 +14,5 @@ export async function runSetupProgram(
 ): Promise<string> {
   const { stdout, problem } = await runQuietly(argv, { marker: 'kit/add', timeoutMs: DOWNLOAD_MS, ...request });
   if (problem === null) return stdout;
-  throw new EngineError('not-found', `${basename(argv[0])} failed: ${problem}`, { hint });
+  throw new EngineError('not-found', `${basename(argv[0])} failed: ${problem.replace(/\.$/u, '')}.`, { hint });
 }
