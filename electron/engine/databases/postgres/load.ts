@@ -32,7 +32,7 @@ const text = (template: string): string => `'${quoteTemplate(template, '|sql')}'
 const [LIVE, NEW, KEPT] = ['live', 'new', 'kept'].map((name) => `current_setting('restore.${name}')`);
 
 /** Copies privileges and `ALTER DATABASE … SET` settings, which would otherwise stay with the renamed old database. */
-export const COPY_SETTINGS = inOneLine(`DO $$ DECLARE r record; old pg_database; BEGIN
+const COPY_SETTINGS = inOneLine(`DO $$ DECLARE r record; old pg_database; BEGIN
   SELECT * INTO old FROM pg_database WHERE datname = ${LIVE};
   IF old.datacl IS NOT NULL THEN EXECUTE format('REVOKE ALL ON DATABASE %I FROM PUBLIC', ${NEW}); END IF;
   FOR r IN SELECT * FROM aclexplode(old.datacl) LOOP
@@ -45,7 +45,7 @@ export const COPY_SETTINGS = inOneLine(`DO $$ DECLARE r record; old pg_database;
   END LOOP; END $$`);
 
 /** Skips objects that belong to an extension or another object. They keep their owner or follow their parent. */
-export const GIVE_TO_OWNER = inOneLine(`DO $$ DECLARE r record; BEGIN
+const GIVE_TO_OWNER = inOneLine(`DO $$ DECLARE r record; BEGIN
   FOR r IN SELECT (pg_identify_object(class, o.oid, 0)).* FROM (
     SELECT tableoid AS class, oid FROM pg_namespace WHERE nspname !~ '^pg_' UNION ALL SELECT tableoid, oid FROM pg_proc
     UNION ALL SELECT tableoid, oid FROM pg_type UNION ALL SELECT tableoid, oid FROM pg_class WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S')
@@ -65,7 +65,7 @@ const swapIf = (condition: string): string =>
   RETURN; EXCEPTION WHEN object_in_use THEN IF try = 5 THEN RAISE; END IF; END; END LOOP; END $$`);
 
 /** Uses the options of the existing database. If it was lost, only the encoding is available from the dump. */
-export function askOptions({ name, owner = '', fact }: LoadTarget): string {
+function askOptions({ name, owner = '', fact }: LoadTarget): string {
   const live = text(name);
   const encoding = `nullif(${text(fact('encoding'))}, '')`;
   return inOneLine(`SELECT format('OWNER %I ', coalesce(nullif(${text(owner)}, ''), CASE WHEN datname = ${live} THEN pg_get_userbyid(datdba) END,
@@ -197,10 +197,10 @@ function loadAndSwap(target: LoadTarget): StepAction[] {
   const loaded = `{{${named('loaded')}}}`;
   const replaced = `{{${named('replaced')}}}`;
   const isEarly = `'${fact('cron')}' = 'true'`;
-  const setNames = (incoming: string, outgoing: string): string =>
-    `SET restore.live = ${text(name)}; SET restore.new = '${incoming}'; SET restore.kept = '${outgoing}'`;
-  const names = setNames(fresh, kept);
-  const swapBack = [setNames(kept, fresh), swapIf(`EXISTS (SELECT FROM pg_database WHERE datname = ${NEW})`)];
+  const setNames = (live: string, incoming: string, outgoing: string): string =>
+    `SET restore.live = ${text(live)}; SET restore.new = '${incoming}'; SET restore.kept = '${outgoing}'`;
+  const names = setNames(name, fresh, kept);
+  const swapBack = [setNames(loaded, kept, fresh), swapIf(`EXISTS (SELECT FROM pg_database WHERE datname = ${NEW})`)];
   const undo = {
     run: psql(server, ...swapBack, ...drop(fresh)),
     left: `The incomplete database ${fresh} may still be on the server. Drop it. If ${kept} exists, it has the previous data of ${name}.`,

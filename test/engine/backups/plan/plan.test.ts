@@ -81,7 +81,7 @@ describe('planLoad', () => {
     const loads = (mode: LoadTarget['mode']): string[] =>
       actionsFor(into, mode)
         .filter(({ title }) => title.startsWith('Load'))
-        .map((action) => textOf(action).replace('{{new}}', 'shop'));
+        .map((action) => textOf(action).replace(/\{\{(?:new|loaded)\}\}/u, 'shop'));
     expect(new Set(loads('create'))).toEqual(new Set(loads('replace')));
     expect(loads('add')).toEqual(loads('create'));
   });
