@@ -8,6 +8,7 @@ import { openSource } from '../../platforms/open-source.ts';
 import { ensureSnapshotKey } from './snapshot-key.ts';
 import { type RefreshOptions, trySnapshot } from './take-snapshot.ts';
 import { createTimeRecorder } from './compare-clock.ts';
+import type { SourceRequest } from '../../snapshots/sources/source-request.ts';
 
 /**
  * If production cannot be read or copied, or the refresh is stopped, the result has an `error`.
@@ -16,7 +17,7 @@ import { createTimeRecorder } from './compare-clock.ts';
 export async function refreshSystem(
   folder: DataFolder,
   { path, definition }: Pick<OwnSystemFile, 'path' | 'definition'>,
-  options: RefreshOptions,
+  { onOutdatedScript, ...options }: RefreshOptions & Pick<SourceRequest, 'onOutdatedScript'>,
 ): Promise<RefreshResult> {
   const { system, snapshot: settings } = definition;
   if (settings === undefined)
@@ -25,7 +26,13 @@ export async function refreshSystem(
     });
   const { result } = await trySnapshot(folder, { ...options, system }, async () => {
     if (options.by !== null && options.checkOnly !== true) await ensureSnapshotKey(folder, options.by);
-    return openSource(folder, { settings, definition, baseDir: dirname(path), onTime: createTimeRecorder(folder) });
+    return openSource(folder, {
+      settings,
+      definition,
+      baseDir: dirname(path),
+      onTime: createTimeRecorder(folder),
+      onOutdatedScript,
+    });
   });
   return result;
 }

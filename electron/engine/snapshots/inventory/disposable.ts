@@ -3,6 +3,7 @@ import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import type { Application, DisposableKind } from '../../applications/application.ts';
 import { baseNameOf, detectApplications } from '../../applications/detect.ts';
 import { isOn } from '../../runbooks/system-file/rebuild/data-of-target.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface Storage {
   /** The name of the volume, or the path of the folder. */
@@ -99,8 +100,9 @@ export function usersOf({ workloads }: Pick<Deployment, 'workloads'>, item: Data
 
 /** Returns the reason for each data item that needs no backup, keyed by its id. */
 export function proposeExclusions(deployment: Deployment): Record<string, string> {
-  const { data, workloads, runtime } = deployment;
-  if (runtime.kind === 'systemd') return {};
+  const { data, workloads } = deployment;
+  // The rules judge by images and mount points.
+  if (!modelOf(deployment).hasContainers) return {};
   const applications = detectApplications(workloads.flatMap(({ image }) => image?.name ?? []));
   const reasons: Record<string, string> = {};
   for (const item of data.filter(({ kind }) => kind !== 'database')) {

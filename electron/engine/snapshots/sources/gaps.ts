@@ -28,12 +28,6 @@ export function unreadableGap(
   return gap(prerequisite, severity, texts[fault]);
 }
 
-/** Reports a reading that the installed script is too old for. It only warns, because production has not changed. */
-export function outdatedScriptGap(prerequisite: SnapshotGap['prerequisite'], what: string): SnapshotGap {
-  const advice = 'To print the current script, run: blackstart system access NAME';
-  return gap(prerequisite, 'warn', `${what} was not read, because the read-only key's script is outdated. ${advice}`);
-}
-
 /** Removes duplicates and puts the worst first. Each prerequisite keeps its worst gaps if there are too many. */
 export function sortGaps(gaps: readonly SnapshotGap[]): SnapshotGap[] {
   const sorted = [...new Map(gaps.map((one) => [`${one.prerequisite} ${one.text}`, one])).values()].sort(

@@ -37,6 +37,7 @@ export class ProductionHost {
   readonly #login: Login;
   readonly #onRequest: HostAccess['onRequest'];
   readonly #onTime: HostAccess['onTime'];
+  readonly #onOutdatedScript: HostAccess['onOutdatedScript'];
   readonly #signal: AbortSignal;
   readonly #mark = randomBytes(16).toString('hex');
   #unread: Buffer = Buffer.alloc(0);
@@ -52,6 +53,8 @@ export class ProductionHost {
     this.#signal = signal;
     this.#onRequest = access.onRequest;
     this.#onTime = access.onTime;
+    // Any other login is sent today's script.
+    this.#onOutdatedScript = access.identity === undefined ? undefined : access.onOutdatedScript;
     this.#login = logIn(access);
     signal.addEventListener('abort', this.#stop);
   }
@@ -108,10 +111,12 @@ export class ProductionHost {
 
   /**
    * Whether the host's script has a verb or a capability, such as `database:postgres`. An earlier release may have
-   * installed it. The reader then leaves that reading out, and reports `outdatedScriptGap`.
+   * installed it. The reader then leaves that reading out, and a refresh advises installing the script again.
    */
   knows(capability: string): boolean {
-    return this.#capabilities.has(capability);
+    const isKnown = this.#capabilities.has(capability);
+    if (!isKnown) this.#onOutdatedScript?.();
+    return isKnown;
   }
 
   /** Requests are sent at once and answered in order, so all that are awaited together cost one round trip. */

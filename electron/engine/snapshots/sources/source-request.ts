@@ -12,6 +12,7 @@ export interface SourceRequest<Settings extends SnapshotSettings = SnapshotSetti
   /** Measures the size of volumes and folders, which can take minutes. Otherwise their size is null. */
   measures?: boolean;
   onTime?: HostAccess['onTime'];
+  onOutdatedScript?: HostAccess['onOutdatedScript'];
 }
 
 /** Returns a function that substitutes the defaults of the system's parameters. */
@@ -25,7 +26,7 @@ export const fillerOf =
 
 /** @throws EngineError `refused` if `settings.on` is not a host. */
 export function accessTo(folder: SourceFolder, request: SourceRequest): HostAccess {
-  const { settings, definition, baseDir, onTime } = request;
+  const { settings, definition, baseDir, onTime, onOutdatedScript } = request;
   const place = definition.places?.[settings.on];
   if (place === 'laptop') return { folder, place };
   if (place === undefined || !('ssh' in place))
@@ -39,5 +40,12 @@ export function accessTo(folder: SourceFolder, request: SourceRequest): HostAcce
     port: fill(place.port),
     identity: fill(place.identity),
   };
-  return { folder, place: { ...place, ...login }, identity: fill(settings.identity), baseDir, onTime };
+  return {
+    folder,
+    place: { ...place, ...login },
+    identity: fill(settings.identity),
+    baseDir,
+    onTime,
+    onOutdatedScript,
+  };
 }

@@ -102,7 +102,8 @@ it('finds the same in manifests as in the namespace that runs them', async () =>
     volumes: { orders: 'database:orders', dumps: 'disposable', cache: 'disposable', scans: 'data' },
   };
   expect(coverOf('all.json', manifestOf(items))).toEqual(expected);
-  expect(proposalOf(await readCaptured({ items }))).toEqual(expected);
+  const { reading } = await readCaptured({ items });
+  expect(proposalOf(reading.deployment)).toEqual(expected);
 });
 
 it('follows a Secret to a database outside the cluster, but not to a placeholder', () => {

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { ConfigFiles } from '../../../../electron/engine/snapshots/sources/config-files.ts';
 import { parseFrom } from '../../../../electron/engine/platforms/discover.ts';
@@ -173,9 +173,13 @@ describe.runIf(process.platform === 'linux').each(['released', 'current'])('an i
 
   it.each(['board', 'ledger'] as const)('of %s keeps answering after a verb that it does not know', async (system) => {
     const later = { ...subjects[system], verbs: `${subjects[system].verbs}\ndo_later() { :; }` };
-    await ProductionHost.use(withSshStandIn(system), later, signal, async (host) => {
+    const onOutdatedScript = vi.fn();
+    const access = { ...withSshStandIn(system), identity: join(root, 'key'), onOutdatedScript };
+    await ProductionHost.use(access, later, signal, async (host) => {
       expect(host.knows('database:postgres')).toBe(true);
+      expect(onOutdatedScript).not.toHaveBeenCalled();
       expect(host.knows('later')).toBe(false);
+      expect(onOutdatedScript).toHaveBeenCalled();
       expect(await host.ask('later')).toMatchObject({ isRefused: true });
       expect(await host.ask('facts')).toMatchObject({ status: 0 });
     });

@@ -6,6 +6,7 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import type { Reading } from '../../../snapshots/store/source.ts';
 import { listHostNames, statedAddresses } from './host-names.ts';
 import { isTls, rankWebPorts } from './web-ports.ts';
+import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
 
 export function describeCertificates({ certificates }: Deployment): SystemProposal['certificates'] {
   return certificates.flatMap(({ chain, key_matches }) => {
@@ -24,7 +25,7 @@ export function configText({ files, values }: Reading): string {
   return [...settings, ...files.map(({ content }) => Buffer.from(content).toString('utf8'))].join('\n');
 }
 
-function originsOfRoutes({ hosts }: KubernetesNamespace): string[] {
+function originsOfRoutes(hosts: KubernetesNamespace['hosts']): string[] {
   const origins = hosts
     .filter(({ name }) => /^[a-z\d][a-z\d.-]*$/iu.test(name))
     .toSorted((a, b) => Number(b.has_tls) - Number(a.has_tls))
@@ -35,7 +36,8 @@ function originsOfRoutes({ hosts }: KubernetesNamespace): string[] {
 /** Returns origins such as https://shop.example.com, the likeliest first. */
 export function proposeOrigins(reading: Reading): string[] {
   const { deployment } = reading;
-  if (deployment.runtime.kind === 'kubernetes') return originsOfRoutes(deployment.runtime);
+  const { routes } = runtimeFacts(deployment);
+  if (routes !== undefined) return originsOfRoutes(routes);
   const certified = describeCertificates(deployment).flatMap(({ names }) => names);
   const stated = statedAddresses(reading);
   const configured = listHostNames(stated, configText(reading));

@@ -106,7 +106,10 @@ class ProjectAssets {
     this.#addSecretVariables(service, user);
     this.#addDatabase(service);
     for (const { source, target, isNamed, isReadOnly } of definition.mounts) {
-      const server = isDatabaseMount(service, target) ? name : serverOfSource.get(source);
+      // An application may keep its own files beside those of a server, and a dump would not cover them.
+      const isHelper = isReadOnly || role === 'job' || service.relations.isInitialiser;
+      const helped = isHelper ? serverOfSource.get(source) : undefined;
+      const server = isDatabaseMount(service, target) ? name : helped;
       const use = {
         dataOf: server && `database:${this.#prefix}${server}`,
         mounts: [{ service: name, image, target: posix.resolve('/', target), isReadOnly, isJob: role === 'job' }],
