@@ -22,7 +22,10 @@ if [ "$stage" = start ]; then
     exec unshare --map-root-user --mount sh "$0" 0 "$@"
   fi
   : >subordinate
-  [ "$(id -u)" = 0 ] && first=$(first_id /etc/subuid) || first=1
+  first=1
+  if [ "$(id -u)" = 0 ]; then
+    first=$(first_id /etc/subuid)
+  fi
   # The range for root is one that neither useradd nor systemd assigns.
   as_owner sh "$0" "${first:-1879048192}" "$@"
 fi
