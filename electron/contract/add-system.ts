@@ -72,6 +72,8 @@ export const ProposedData = z.object({
   type: z.string(),
   size: Size,
   services: z.array(z.string()),
+  /** The volumes and folders that hold a database's files. Excluding them excludes the database too. */
+  stored_in: z.array(z.object({ id: z.string(), name: z.string() })).optional(),
   /** The name of the backup that the system's runbook already restores it from. */
   restored_from: z.string().nullable(),
   /** Best first. */
@@ -179,8 +181,13 @@ export const nightlyAccessOf = ({ source }: Pick<SystemProposal, 'source'>): str
   source === 'kubernetes' ? 'a read-only role' : 'a read-only SSH key';
 
 /** Data that only excluded services use is not part of the system. */
-export function neededData({ data }: SystemProposal, { exclude }: AddSettings): ProposedData[] {
-  return data.filter(({ services }) => services.length === 0 || services.some((name) => !Object.hasOwn(exclude, name)));
+export function neededData({ data }: SystemProposal, { exclude, covers }: AddSettings): ProposedData[] {
+  const areExcluded = (keys: readonly string[]): boolean =>
+    keys.length > 0 && keys.every((key) => Object.hasOwn(exclude, key));
+  return data.filter(({ id, services, stored_in: holders = [] }) => {
+    const isDecided = Object.hasOwn(covers, id) || Object.hasOwn(exclude, id);
+    return !areExcluded(services) && (isDecided || !areExcluded(holders.map((holder) => holder.id)));
+  });
 }
 
 export function choiceOf({ id, choices }: ProposedData, { covers }: AddSettings): BackupChoice | undefined {

@@ -167,6 +167,8 @@ export const RestoredTarget = z.strictObject({
   name: z.string(),
   /** The container that runs the database server. */
   server: z.string().optional(),
+  /** Tells apart the servers of one host. */
+  port: z.int().optional(),
   all_databases: z.literal(true).optional(),
 });
 export type RestoredTarget = z.infer<typeof RestoredTarget>;

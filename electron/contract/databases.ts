@@ -46,13 +46,26 @@ export const DATABASE_TARGETS = {
     ...on,
   }),
   sqlite: z.strictObject({ sqlite: Text, owner: Text.optional(), ...on }),
+  redis: z.strictObject({
+    /** The port of a Redis or Valkey server on the machine that hosts the target. */
+    redis: Port,
+    /** Only needed if the server's own command, configuration and variables do not have it. */
+    password: login.password,
+    ...on,
+  }),
 } as const;
+
+/** In the field `database` of a target, this stands for all databases of the server. */
+export const EVERY_DATABASE = '*';
 
 export const DatabaseId = z.object(DATABASE_TARGETS).keyof();
 export type DatabaseId = z.infer<typeof DatabaseId>;
 export type DatabaseTarget<K extends DatabaseId = DatabaseId> = z.infer<(typeof DATABASE_TARGETS)[K]>;
 /** The fields that mean the same in every target that has them. */
-export type DatabaseLogin = z.infer<z.ZodObject<typeof login & typeof on>> & { options?: string | undefined };
+export type DatabaseLogin = z.infer<z.ZodObject<typeof login & typeof on>> & {
+  options?: string | undefined;
+  database?: string | undefined;
+};
 
 /** What a `restore` step can load into. */
 export const RestoreKind = z.enum([...DatabaseId.options, 'folder']);
@@ -63,7 +76,7 @@ export const isDatabaseId = (word: string | undefined): word is DatabaseId =>
 
 interface Addressing {
   /** What the identifying field of a target contains. */
-  by: 'name' | 'url' | 'path';
+  by: 'name' | 'url' | 'port' | 'path';
   port?: number;
   /** The OS account from which a packaged server accepts its administrator without a password. */
   account?: string;
@@ -74,6 +87,7 @@ export const ADDRESSING: Readonly<Record<RestoreKind, Addressing>> = {
   mysql: { by: 'name', port: 3306 },
   mongodb: { by: 'url', port: 27_017 },
   sqlite: { by: 'path' },
+  redis: { by: 'port', port: 6379 },
   folder: { by: 'path' },
 };
 
@@ -82,6 +96,8 @@ export const SERVER_PRODUCTS = {
   postgres: { engine: 'postgres', title: 'PostgreSQL' },
   mariadb: { engine: 'mysql', title: 'MariaDB' },
   mysql: { engine: 'mysql', title: 'MySQL' },
+  redis: { engine: 'redis', title: 'Redis' },
+  valkey: { engine: 'redis', title: 'Valkey' },
 } as const satisfies Record<string, { engine: DatabaseId; title: string }>;
 
 export type ServerProduct = keyof typeof SERVER_PRODUCTS;

@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { Prerequisite } from './prerequisites.ts';
 import { Id } from './scalars.ts';
-import { ServerProduct } from './databases.ts';
+import { ServerProduct, DatabaseId } from './databases.ts';
 
 /** The secret that decrypts snapshots. Every system with snapshots has it without declaring it. */
 export const SNAPSHOT_KEY = 'snapshot_key';
@@ -141,6 +141,10 @@ export const DataItem = z.object({
   size: Count.nullable(),
   /** The id of the database server whose files these are. Dumps of its databases then cover them. */
   files_of: Text.nullable(),
+  /** Set for a database that is a file. `holder` is the id of its volume or folder, and `path` is relative to that. */
+  file: z.object({ engine: DatabaseId, holder: Text, path: Text }).optional(),
+  /** The item stands for everything on its server, whose databases have no names or could not be listed. */
+  is_whole_server: z.literal(true).optional(),
 });
 export type DataItem = z.infer<typeof DataItem>;
 
@@ -184,6 +188,12 @@ export const DatabaseServer = z.object({
   is_archiving: z.boolean().optional(),
   /** Set if the server's own scheduler runs jobs, and a rebuild can pause them. */
   has_jobs: z.boolean().optional(),
+  /** How an in-memory server keeps its data across a restart. With `none`, it needs no backup. */
+  persistence: z.enum(['none', 'snapshots', 'log']).optional(),
+  /** It should have answered, but did not. */
+  is_unread: z.literal(true).optional(),
+  /** As the server sees it. */
+  data_directory: Text.optional(),
 });
 export type DatabaseServer = z.infer<typeof DatabaseServer>;
 
@@ -334,6 +344,8 @@ export const SnapshotManifest = Deployment.extend({
   format: z.literal(1),
   system: Id,
   taken_at: Time,
+  /** The engines that were looked for. Earlier releases only looked for SQL servers. */
+  engines: many(Text).optional(),
   files: many(SnapshotFile.extend({ hint: Hint }), SNAPSHOT_LIMITS.files),
   secrets: many(z.object({ name: Text, found_in: Text, hint: Hint }), SNAPSHOT_LIMITS.secrets),
   commands: many(z.object({ workload: Text, hint: Hint })),

@@ -87,7 +87,9 @@ function unknownName(name: string, what: string, known: readonly string[]): Engi
 
 /** Accepts an id such as volume:uploads, or the name alone if it is unique. */
 export function findData({ data }: SystemProposal, name: string, others: readonly string[] = []): string {
-  const [item, second] = data.filter((one) => one.id === name || one.name === name);
+  const isNamed = (one: { id: string; name: string }): boolean => one.id === name || one.name === name;
+  // The volume of a database server is not listed itself, and stands for its database.
+  const [item, second] = data.filter(data.some(isNamed) ? isNamed : ({ stored_in = [] }) => stored_in.some(isNamed));
   if (item !== undefined && second === undefined) return item.id;
   throw unknownName(name, others.length > 0 ? 'service or data' : 'database, volume or folder', [
     ...others,

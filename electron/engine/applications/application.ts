@@ -62,6 +62,8 @@ export const Application = z.strictObject({
   disposable: z.record(ContainerPath, DisposableKind).default({}),
   /** The database that the application uses if no setting names one. */
   default_database: Text.optional(),
+  /** The database file that the application uses if it has no database server. */
+  database_file: ContainerPath.optional(),
   master_key: MasterKey.optional(),
   /**
    * SQL that selects pages which show stored data without a login: two expressions, and what follows FROM. A `%` before

@@ -41,6 +41,23 @@ export interface DatabaseEngine<T = DatabaseTarget> {
   sql?: SqlEngine<T>;
   /** Missing if a database is only a file. */
   server?: ServerEngine<T>;
+  /** Set if a database is a file among an application's other files. */
+  file?: FileEngine<T>;
+  /** Returns the database and the table in a name that a restore test counts. Missing if the name is only the table's. */
+  splitTableName?(counted: string): { database: string; table: string };
+}
+
+export interface FileEngine<T> {
+  /** The endings of such a file's name. The file must also start with `header`. */
+  endings: readonly string[];
+  header: string;
+  /** The suffixes of the files that belong to an open database. */
+  companions: readonly string[];
+  /** Returns the absolute path of the database that an application's variable names, or null. */
+  namedBy(variable: string, value: string): string | null;
+  /** A POSIX shell script that lists the tables of the file `$1` without a client. It may also list dropped ones. */
+  tablesScript: string;
+  targetFor(path: string, owner: string | undefined): T;
 }
 
 export interface ClientSetting {
@@ -63,6 +80,9 @@ export interface Loading<T> {
   summarize?(stderr: string): { result: string; error: string };
   /** The consequence of restoring to a new host without an `owner`. Missing if the backup brings its own. */
   withoutOwner?: string;
+  /** The file in the home folder from which the client takes its whole login, or else only its password. */
+  optionFile?: string;
+  passwordFile?: string;
 }
 
 export interface SqlEngine<T> {

@@ -7,16 +7,18 @@ import {
   type DatabaseLogin,
   ADDRESSING,
   SERVER_PRODUCTS,
+  EVERY_DATABASE,
 } from '../../contract/databases.ts';
 import type { DatabaseServer } from '../../contract/snapshot.ts';
 import { mongodb } from './mongodb/engine.ts';
 import { mysql } from './mysql/engine.ts';
 import { postgres } from './postgres/engine.ts';
+import { redis } from './redis/engine.ts';
 import { sqlite } from './sqlite/engine.ts';
 import type { DatabaseEngine } from './engine.ts';
 import type { ServerEngine } from './server-engine.ts';
 
-const REGISTRY = { postgres, mysql, mongodb, sqlite } satisfies {
+const REGISTRY = { postgres, mysql, mongodb, sqlite, redis } satisfies {
   [K in DatabaseId]: DatabaseEngine<DatabaseTarget<K>> & { id: K };
 };
 
@@ -70,3 +72,20 @@ export function databasePathOf(target: Target | undefined): string | undefined {
   const database = databaseOf(target);
   return database?.by === 'path' ? database.address : undefined;
 }
+
+/** Returns the database that a restore replaces on a server, or `EVERY_DATABASE`. Returns undefined for any other target. */
+export function replacedDatabaseOf(place: Target | undefined): string | undefined {
+  const database = databaseOf(place);
+  if (database?.engine.server === undefined || database.engine.loading.onlyAdds?.(database.target) === true)
+    return undefined;
+  return database.by === 'name' ? database.address : (database.target.database ?? EVERY_DATABASE);
+}
+
+/** Returns true if only dumps can back up a server of this family. `withDataDirectories` marks the files of the others. */
+export function needsDumps(family: string | null): boolean {
+  const server = engineOfFamily(family)?.server;
+  return server !== undefined && server.directory === undefined;
+}
+
+export const isAuxiliary = (family: string | null): boolean =>
+  engineOfFamily(family)?.server.detect.isAuxiliary === true;

@@ -15,7 +15,7 @@ export interface ServerEngine<T = DatabaseTarget> {
   productOf(text: string): ServerProduct;
 
   /** Returns what a container's settings say about its server. It stands in when the server cannot be asked. */
-  expect(container: ContainerSettings): Pick<ExpectedServer, 'administrator' | 'databases'>;
+  expect(container: ContainerSettings): Pick<ExpectedServer, 'administrator' | 'databases' | 'facts'>;
 
   /**
    * A POSIX shell script that runs next to the server with `sh -c`, and describes it without changing it. It finds the
@@ -23,6 +23,8 @@ export interface ServerEngine<T = DatabaseTarget> {
    * it lists the tables of the database `$1` instead.
    */
   readScript: string;
+  /** True if the script needs the container's arguments, one a line, in `$BLACKSTART_COMMAND`. */
+  needsCommand?: true;
 
   /**
    * Parses the output of `readScript`, also that of released versions, which remain installed. An unchanged server must
@@ -56,6 +58,8 @@ export interface ServerEngine<T = DatabaseTarget> {
   configuration?: Configuration<T>;
 
   versions: Versions;
+  /** Set if a copy of the data directory is a usual backup too. Restoring or excluding it then covers the databases. */
+  directory?: DataDirectory;
   /** Missing if an application's password is not compared with the server's accounts. */
   logins?: Logins;
   /** Missing if its systemd unit is stored and rebuilt like any other service. */
@@ -94,6 +98,8 @@ export interface Detection {
   dataPaths: RegExp;
   /** True if other software uses that path too, so that it does not identify a custom image. */
   hasCommonPath?: true;
+  /** True if it usually runs beside an application's main database, as a cache or a queue. */
+  isAuxiliary?: true;
   /** The variable that moves the data directory. */
   dataVariable?: string;
   /** Each matches the whole name of a program. */
@@ -105,6 +111,16 @@ export interface Detection {
   clientSettings: RegExp;
   /** The prefixes of the images' variables, such as PREFIX_USER and PREFIX_PASSWORD. */
   variablePrefixes: readonly string[];
+}
+
+export interface DataDirectory {
+  /** Matches its usual paths, in a container or on a host. */
+  paths: RegExp;
+  /**
+   * Rates a copy with these file names against a dump in the same backup.
+   * @returns null if the server would start from it without its data.
+   */
+  rate(server: DatabaseServer, files: readonly string[]): 'better' | 'worse' | null;
 }
 
 export interface ContainerSettings {

@@ -5,6 +5,7 @@ import { findServer } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../runbooks/system-file/rebuild/database-actions.ts';
 import { WARNING } from '../databases/core/warning.ts';
 import { engineOfServer } from '../databases/registry.ts';
+import type { ConfigFile } from '../snapshots/store/source.ts';
 import { type CommandResult, nulSeparated, type RebuildTask, resultOf, type TaskContext, waitUntil } from './task.ts';
 
 const START_SECONDS = 300;
@@ -102,5 +103,24 @@ export function listPausedJobs({ snapshot, system }: TaskContext): string[] {
   );
   return [...servers].flatMap(
     (server) => engineOfServer(server).server.configuration?.describePausedJobs?.(server) ?? [],
+  );
+}
+
+/** Returns the ids of the servers that dumps are loaded into. */
+export function loadedServers({ snapshot, system }: TaskContext): string[] {
+  return Object.keys(system.places ?? {}).flatMap((name) => findServer(snapshot(), system, name)?.id ?? []);
+}
+
+/** A server that does not start as root cannot create its own data directory. */
+export function dataDirectories(context: TaskContext): ConfigFile[] {
+  const snapshot = context.snapshot();
+  const own = snapshot.database_servers.filter((server) => engineOfServer(server).server.directory !== undefined);
+  return snapshot.data.flatMap(({ kind, name: path, owner, files_of }) =>
+    kind === 'folder' &&
+    owner !== null &&
+    own.some(({ id }) => id === files_of) &&
+    !snapshot.files.some((file) => file.path === path)
+      ? { path, kind, ...owner, content: Buffer.alloc(0) }
+      : [],
   );
 }

@@ -3,6 +3,7 @@ documentation: https://docs.n8n.io/hosting/
 detect:
   images: [n8n]
   settings: N8N_ENCRYPTION_KEY$
+database_file: /home/node/.n8n/database.sqlite
 port: 5678
 host_settings: [N8N_HOST]
 runs_jobs_inside: true

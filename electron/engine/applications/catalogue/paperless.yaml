@@ -2,6 +2,7 @@ name: Paperless
 documentation: https://docs.paperless-ngx.com/administration/
 detect:
   images: [paperless-ngx]
+database_file: /usr/src/paperless/data/db.sqlite3
 port: 8000
 host_settings: [PAPERLESS_URL]
 runs_jobs_inside: true

@@ -2,6 +2,7 @@ name: Vaultwarden
 documentation: https://github.com/dani-garcia/vaultwarden/wiki
 detect:
   images: [vaultwarden/server, dani-garcia/vaultwarden]
+database_file: /data/db.sqlite3
 port: 80
 host_settings: [DOMAIN]
 runs_jobs_inside: true

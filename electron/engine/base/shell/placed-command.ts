@@ -9,6 +9,8 @@ export interface PlacedCommand {
   readsInput?: boolean | undefined;
   /** Whether the command is interactive. */
   hasTerminal?: boolean | undefined;
+  /** A container then passes its own arguments, one a line, in `$BLACKSTART_COMMAND`. They can contain a password. */
+  needsContainerCommand?: boolean | undefined;
 }
 
 export function programBaseName(word: string): string {

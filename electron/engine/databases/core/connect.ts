@@ -1,6 +1,7 @@
 /** What the clients of several engines share. */
 import type { DatabaseLogin } from '../../../contract/databases.ts';
 import type { PlacedCommand } from '../../base/shell/placed-command.ts';
+import type { ClientSetting } from '../engine.ts';
 
 export const ANSWERS_ONE = [{ number: { equals: 1 } }];
 
@@ -17,3 +18,6 @@ export function withLoginScript(command: PlacedCommand, script: string, values: 
 }
 
 export const STANDARD_QUOTES = { "'": 'sql', '"': 'sqlname' } as const;
+
+export const runsInContainer = ({ parent }: ClientSetting): boolean =>
+  typeof parent === 'object' && ('pod' in parent || 'container' in parent);

@@ -86,6 +86,7 @@ export const mysql = {
   staging: MYSQL_STAGING,
   loading: {
     isAtomic: false,
+    optionFile: '.my.cnf',
     programOf: mysqlProgram,
     describeInput: (isAll) =>
       isAll

@@ -76,6 +76,7 @@ export const postgres = {
   staging: POSTGRES_STAGING,
   loading: {
     isAtomic: true,
+    passwordFile: '.pgpass',
     describeInput: (isAll) => ({
       data: isAll ? 'the whole dump' : 'the dump',
       others: [ROLES_BY_HAND, COUNTS_BY_HAND],

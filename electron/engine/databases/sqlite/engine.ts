@@ -1,5 +1,6 @@
 /** SQLite. A database is a file, so there is no server. */
 import type { DatabaseTarget } from '../../../contract/databases.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
 import type { DatabaseEngine } from '../engine.ts';
 import { STANDARD_QUOTES } from '../core/connect.ts';
 import { intoSqlite } from './load.ts';
@@ -21,4 +22,16 @@ export const sqlite = {
       'The file will belong to the owner of its folder, or to the login if the folder is new, with mode 600.',
   },
   sql: { quotes: STANDARD_QUOTES },
+  file: {
+    endings: ['.db', '.db3', '.sqlite', '.sqlite3'],
+    header: 'SQLite format 3',
+    companions: ['-wal', '-shm', '-journal'],
+    namedBy(variable, value) {
+      const path = /^(?:(?:jdbc:)?sqlite[\w+]*:|file:)?\/*(\/[\w./-]+\.(?:db3?|sqlite3?))(?:\?.*)?$/u.exec(value)?.[1];
+      // Other embedded stores also name their files *.db.
+      return path !== undefined && /sqlite|^DATABASE_URL /iu.test(`${variable} ${value}`) ? path : null;
+    },
+    tablesScript: scriptFile(new URL('./tables.sh', import.meta.url)),
+    targetFor: (path, owner) => ({ sqlite: path, owner }),
+  },
 } satisfies DatabaseEngine<DatabaseTarget<'sqlite'>>;

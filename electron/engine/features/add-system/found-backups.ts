@@ -27,6 +27,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { otherSources, proveBackup } from '../tasks/prove.ts';
+import { isInDump } from '../system-plan/health-check/search-dump.ts';
 import { listSessionCredentials, withShellSettings } from './nightly-access.ts';
 import { report, type Scan, type Work } from './scan-production.ts';
 import { EarlyImages } from '../../snapshots/store/early-images.ts';
@@ -200,6 +201,8 @@ export class FoundBackups {
         const at = partOf(opened);
         const isUsed = (offer: OfferedBackup): boolean => at === offer.part || isInside(at, offer);
         for (const offer of own.filter(isUsed)) {
+          if (files === undefined && dialect === undefined && opened.path !== null)
+            results.push(await isInDump(text, opened.path, signal));
           if (files !== undefined) results.push(await isInFiles(text, files, at === offer.part ? offer.folder : ''));
           for (const { name, query } of dialect === undefined ? [] : databasesIn(opened))
             if (dialect !== undefined && (offer.database ?? name) === name)

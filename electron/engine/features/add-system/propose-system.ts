@@ -15,13 +15,14 @@ import { capitalize } from '../../../contract/wording.ts';
 import { SERVER_PRODUCTS } from '../../../contract/databases.ts';
 import { findUncovered } from '../../snapshots/checks/judge-coverage.ts';
 import { proposeMasterKey } from '../../snapshots/checks/master-key/propose-master-key.ts';
-import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
+import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { seriesOf } from '../../snapshots/checks/data/judge-servers.ts';
+import { engineOf } from '../../databases/registry.ts';
 import type { ProposedHealthCheck } from '../system-plan/health-check/propose-health-check.ts';
 import { describeCertificates } from '../system-plan/health-check/site-address.ts';
 import type { TestedBackup } from '../system-plan/backup-contents.ts';
 import { offerBackups, type OfferedBackup, proposeCovers, titleOfBackup } from '../system-plan/offer-backups.ts';
-import { listRestores, optionalJobs } from '../system-plan/plan-added.ts';
+import { listRestores, optionalJobs, restoredFrom } from '../system-plan/plan-added.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import { isInside } from '../../snapshots/sources/host-files.ts';
@@ -46,6 +47,7 @@ export function chosenOffers(offers: Offers, covers: AddSettings['covers']): { i
 
 function typeOf(deployment: Deployment, item: DataItem): string {
   const server = serverOf(deployment, item);
+  if (item.file !== undefined) return `${engineOf(item.file.engine).family} database`;
   if (server === undefined) return capitalize(item.kind);
   const series = server.version === null ? [] : [seriesOf(server.version, server.engine).join('.')];
   const placement = server.placement === undefined ? [] : [PLACEMENTS[server.placement]];
@@ -180,7 +182,8 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
       type: typeOf(deployment, item),
       size: item.size,
       services: item.workloads,
-      restored_from: restores.find((one) => one.item === item.id)?.backup ?? null,
+      stored_in: holdersOf(deployment, item).map(({ id, name }) => ({ id, name })),
+      restored_from: restoredFrom(restores, deployment, item) ?? null,
       choices: (offers.get(item.id) ?? []).map(({ id, backup, title, made_at, evidence, is_match }) => ({
         id,
         backup,

@@ -27,7 +27,7 @@ import {
 import { configText, proposeOrigins } from '../system-plan/health-check/site-address.ts';
 import { isInside, offerBackups, type OfferedBackup, proposeCovers } from '../system-plan/offer-backups.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
-import { healthSettingsOf, listRestores } from '../system-plan/plan-added.ts';
+import { healthSettingsOf, listRestores, restoredFrom } from '../system-plan/plan-added.ts';
 import { rehearseSaved } from '../system-plan/rehearse-saved.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import { type LiveSite, type ReadPage, withLiveSite } from '../../snapshots/sources/live-site.ts';
@@ -126,7 +126,9 @@ export class SystemAddition {
   /** @throws EngineError `refused` if no verified backup at the location can hold the item, or another backup covers it. */
   async cover(id: string, source: BackupSource, search: BackupSearch): Promise<void> {
     const { existing, reading } = this.#scan;
-    const covering = listRestores(existing, reading.deployment).find(({ item }) => item === id)?.backup;
+    const { deployment } = reading;
+    const item = deployment.data.find((one) => one.id === id);
+    const covering = item && restoredFrom(listRestores(existing, deployment), deployment, item);
     if (covering !== undefined)
       return requireSameBackup(id, covering, existing?.definition.backups?.[covering]?.at ?? '', source);
     const found = await this.addBackups([source], search);
@@ -143,8 +145,8 @@ export class SystemAddition {
       existing,
       reading: { deployment },
     } = this.#scan;
-    const restored = listRestores(existing, deployment).map(({ item }) => item);
-    return listData(deployment).filter(({ id }) => !restored.includes(id));
+    const restores = listRestores(existing, deployment);
+    return listData(deployment).filter((item) => restoredFrom(restores, deployment, item) === undefined);
   }
 
   async #update(search: BackupSearch): Promise<void> {

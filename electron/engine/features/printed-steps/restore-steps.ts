@@ -178,7 +178,9 @@ function openFiles(restore: Restore, only: string): OpenedBackup {
   const isArchive = FORMATS[engine].content === FILES;
   const isAll = !isArchive || inner === '.' || (inner === '' && only !== '');
   const { content, writeAllDatabases, isRestoredFirst = false } = FORMATS[engine];
-  const isDump = (content.dialect ?? writeAllDatabases) !== undefined && !isRestoredFirst;
+  // A snapshot of a key-value store is also the file that its server starts from.
+  const isOwnFile = content.isLoose === true;
+  const isDump = (content.dialect ?? writeAllDatabases) !== undefined && !isRestoredFirst && !isOwnFile;
   if (!isArchive && isDump)
     throw new NoPrintedCommand(
       `Decrypt and decompress the dump in ${showWord(opener.shape.pattern)} into this folder.`,

@@ -15,6 +15,7 @@ import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { type CopyProgress, stageSnapshot } from '../../snapshots/store/write-snapshot.ts';
 import type { StartTimes } from '../../snapshots/store/upgrades.ts';
 import type { EarlyImages } from '../../snapshots/store/early-images.ts';
+import { withEnginesOf } from '../../snapshots/store/earlier-engines.ts';
 
 export type SnapshotFolder = Pick<DataFolder, 'dataDir' | 'journal' | 'exclusively'> & {
   options: Pick<DataFolder['options'], 'clock'>;
@@ -85,7 +86,8 @@ export async function trySnapshot(
     latest = store.latest(system);
     const source = await openSource();
     const reading = options.reading ?? (await source.read(signal));
-    const state = await describeReading(folder.dataDir, reading, latest);
+    const compared = options.checkOnly === true && latest !== null ? withEnginesOf(latest, reading) : reading;
+    const state = await describeReading(folder.dataDir, compared, latest);
     changes = latest === null ? [] : compareSnapshots(latest, state).slice(0, SNAPSHOT_LIMITS.items);
     const isSufficient = (snapshot: Snapshot): boolean => isIntact(store, snapshot) && !supersedes(state, snapshot);
     if (latest !== null && changes.length === 0 && (options.checkOnly === true || isSufficient(latest)))

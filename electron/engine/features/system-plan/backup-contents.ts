@@ -1,13 +1,15 @@
 /** What a backup contains, collected during its restore test. It includes production data, so it is never stored. */
 import { Readable } from 'node:stream';
 import type { BackupProof } from '../../../contract/prove.ts';
+import type { DatabaseId } from '../../../contract/databases.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
 import { readHead, type RestoredFile } from '../../backups/core/restored-files.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { ArchiveBytes } from '../../backups/formats/postgres-dump/archive-bytes.ts';
 import { readArchiveHead } from '../../backups/formats/postgres-dump/archive-head.ts';
+import { engineOfFormat } from '../../databases/registry.ts';
+import { listWithoutSql } from '../../backups/formats/database-contents.ts';
 import { type KnownPage, sampleDatabase, sampleFileNames } from './health-check/backup-texts.ts';
-import { databaseKindOf } from './offer-parts.ts';
 import { type ColumnValues, sampleEncryptedValues } from '../../snapshots/checks/master-key/find-values.ts';
 
 export interface BackupContents {
@@ -15,7 +17,7 @@ export interface BackupContents {
   folders: { part: string; files: readonly RestoredFile[]; texts: string[] }[];
   databases: {
     part: string;
-    kind: ReturnType<typeof databaseKindOf>;
+    kind: DatabaseId | null;
     /** Set if the dump records it. */
     name: string | null;
     isOneOfSeveral: boolean;
@@ -55,11 +57,24 @@ export async function collectContents(into: BackupContents, opened: OpenedConten
   const { dialect } = FORMATS[engine].content;
   if (restored?.files !== undefined)
     into.folders.push({ part, files: restored.files.list, texts: sampleFileNames(restored.files) });
+  const kind = engineOfFormat(engine)?.id ?? null;
+  // The target selects among the databases of such a dump, so the backup's entry does not have to.
+  for (const [name, tables] of await listWithoutSql(opened))
+    into.databases.push({
+      part,
+      kind,
+      name,
+      tables,
+      isOneOfSeveral: false,
+      texts: [],
+      pages: [],
+      encrypted: [],
+    });
   if (dialect === undefined) return;
   const databases = databasesIn(opened);
   const archived = await readArchivedName(opened);
   for (const { name, query } of databases) {
-    const about = { part, name: archived ?? name, kind: databaseKindOf(engine), isOneOfSeveral: databases.length > 1 };
+    const about = { part, name: archived ?? name, kind, isOneOfSeveral: databases.length > 1 };
     const { columns: encrypted } = await sampleEncryptedValues(dialect, query);
     into.databases.push({ ...about, encrypted, ...(await sampleDatabase(dialect, query)) });
   }

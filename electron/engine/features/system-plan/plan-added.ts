@@ -6,12 +6,13 @@ import type { HealthCheck } from '../../../contract/application.ts';
 import { unitsOf } from '../../../contract/prove.ts';
 import type { Site } from '../../../contract/rebuild.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { Deployment } from '../../../contract/snapshot.ts';
+import type { Deployment, DataItem } from '../../../contract/snapshot.ts';
 import type { Target, TargetOf, SnapshotSettings, SystemFile } from '../../../contract/system.ts';
 import { type Author, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { expandListed } from '../../runbooks/system-file/rebuild/listed-steps.ts';
+import { holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { formatStages } from './format-stages.ts';
 import type { OfferedBackup } from './offer-backups.ts';
 import { openPlan, systemTitleOf } from './own-systems.ts';
@@ -81,7 +82,7 @@ export function planAddedSystem(request: AddedSystemRequest): {
   const { system, systemPath, existing, deployment, settings } = request;
   const plan = openRunbook(request, `${system}-rebuild`, rebuildPathOf(systemPath, system), findRebuild(existing));
   const host = existing?.definition.snapshot?.on ?? shareHost(plan, request.host, request.snapshot.on);
-  const { backups, restores: added } = addBackups(plan, request.covers);
+  const { backups, restores: added } = addBackups(plan, restoredCovers(request));
   setFields(plan, request, host);
   const earlier = listRestores(existing, deployment);
   const planWith = (restores: Restores, { works }: Partial<SystemFile>): RebuildPlan =>
@@ -118,6 +119,21 @@ function openRunbook(
 ) {
   const files = { system, systemPath, id: runbook?.front.id ?? id, path: runbook?.path ?? path };
   return openPlan({ ...files, existing: existing && { definition: existing.definition, runbook } }, author);
+}
+
+/** A database that comes back as files has no step of its own. */
+function restoredCovers({ covers, existing, deployment, settings }: AddedSystemRequest): AddedSystemRequest['covers'] {
+  const own = covers.filter(({ offer }) => offer.holder === undefined);
+  const taken = [...own, ...listRestores(existing, deployment)].map(({ item }) => item);
+  const ofHolders = new Map(covers.flatMap(({ offer }) => (offer.holder === undefined ? [] : [[offer.holder, offer]])));
+  const open = [...ofHolders].filter(([item]) => !taken.includes(item) && !Object.hasOwn(settings.exclude, item));
+  return [...own, ...open.map(([item, offer]) => ({ item, offer }))];
+}
+
+/** Returns the name of the backup from which the system already restores the item, or its server's files. */
+export function restoredFrom(restores: Restores, deployment: Deployment, item: DataItem): string | undefined {
+  const ids = [item, ...(item.file === undefined ? holdersOf(deployment, item) : [])].map(({ id }) => id);
+  return restores.find((restore) => ids.includes(restore.item))?.backup;
 }
 
 function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers']) {

@@ -3,14 +3,24 @@ import { homedir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
-import { isOnServer, type PartAnswer, parseDatabase, type SystemPart } from '../../../contract/system-answers.ts';
+import {
+  isOnServer,
+  type PartAnswer,
+  parseDatabase,
+  type SystemPart,
+  isAtUrl,
+  isDatabaseFile,
+} from '../../../contract/system-answers.ts';
 import { Target } from '../../../contract/system.ts';
+import { ADDRESSING } from '../../../contract/databases.ts';
+import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import { backupName } from '../../backups/names/series.ts';
 import { FORMATS, repositoryOf } from '../../backups/formats/formats.ts';
 import { asProse, asTitle, escapeTemplate, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
+import { engineOf, engineOfKind } from '../../databases/registry.ts';
 import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
 import { backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
 import type { SystemPlan } from './system-plan.ts';
@@ -19,22 +29,20 @@ import { describePointInTime } from './describe-point-in-time.ts';
 export type ChosenPart = SystemPart & PartAnswer;
 
 /** Parameters of a generated runbook. Do not rename them, because users' scripts depend on the names. */
-const POSTGRES_SERVER = {
+const SERVER_LOGIN = {
   host: { type: 'host', default: 'localhost', confirm: true, prompt: 'Target server' },
-  port: { type: 'int', default: 5432, prompt: 'Port' },
+  port: { type: 'int', prompt: 'Port' },
   user: {
     type: 'string',
-    default: 'postgres',
     pattern: '^[\\w.@-]+$',
-    prompt: 'Superuser (password from ~/.pgpass)',
   },
 } as const;
-const MYSQL_LOGIN = {
+const OPTION_FILE = {
   type: 'string',
   confirm: true,
   prompt: 'Option file with host, user and password under [client]',
 } as const;
-const MONGODB_SERVER = { type: 'url', confirm: true, prompt: 'Target server' } as const;
+const SERVER_URL = { type: 'url', confirm: true, prompt: 'Target server' } as const;
 const NEW_FOLDER = {
   type: 'string',
   pattern: '^(/|[A-Za-z]:)',
@@ -79,9 +87,8 @@ const LOAD_MANUALLY = {
  */
 function addFollowUp(plan: SystemPlan, { proof }: PlannedBackup, { kind }: SystemPart, place: string): void {
   const { engine } = proof.backup;
-  if (kind === 'mongodb')
-    plan.cannotRehearse ??=
-      'Rehearsals do not provide a temporary MongoDB server. Specify a test server under "rehearsal.places".';
+  if (kind !== 'folder' && engineOf(kind).sql === undefined)
+    plan.cannotRehearse ??= `Rehearsals do not provide a temporary ${engineOf(kind).family} server. Specify a test server under "rehearsal.places".`;
   if (kind !== 'folder' || engine === null || FORMATS[engine].content === FILES) return;
   const step = isDataFolder(engine)
     ? { ...START_SERVER, confirm: `I started PostgreSQL on target ${place}, and it accepts connections.` }
@@ -89,29 +96,26 @@ function addFollowUp(plan: SystemPlan, { proof }: PlannedBackup, { kind }: Syste
   plan.addStep({ ...step, kind: 'manual', budget: '15m', modes: { rehearsal: 'simulate' } }, place);
 }
 
-function placeOf({ kind, to, owner: typed }: ChosenPart, on: string | undefined): Target {
+function placeOf({ kind, to, owner: typed }: ChosenPart, on: string | undefined): object {
   const owner = typed === '' ? undefined : typed;
-  const path = to.replace(/(?<=.)\/+$/u, '');
-  if (kind === 'folder') return { folder: path, owner, on };
-  if (kind === 'mongodb') return { mongodb: to, on };
-  if (kind === 'sqlite') return { sqlite: path, owner, on };
+  const { by, account } = ADDRESSING[kind];
+  if (by === 'path') return { [kind]: to.replace(/(?<=.)\/+$/u, ''), owner, on };
+  if (by !== 'name') return { [kind]: to, on };
   const { name, ...login } = parseDatabase(to) ?? { name: '' };
-  if (kind === 'mysql') return { mysql: name, ...login, owner, on };
   // Peer authentication only admits this user from the OS account of the same name. A target without a user runs as
   // that account.
-  const isOwnAccount = on !== undefined && login.host === undefined && login.user === 'postgres';
-  return { postgres: name, ...login, ...(isOwnAccount ? { user: undefined } : {}), owner, on };
+  const isOwnAccount = on !== undefined && login.host === undefined && login.user === account;
+  return { [kind]: name, ...login, ...(isOwnAccount ? { user: undefined } : {}), owner, on };
 }
 
 function neverReplaces({ kind }: SystemPart, isWholeServer = false): string {
   const obstacles = {
-    postgres: 'the database already exists',
-    mysql: 'the database already exists',
-    mongodb: 'the collections already contain documents',
-    sqlite: 'the file already exists',
-    folder: 'the folder is not empty',
+    name: 'the database already exists',
+    url: 'the collections already contain documents',
+    port: 'the server already contains data',
+    path: kind === 'folder' ? 'the folder is not empty' : 'the file already exists',
   };
-  return `To avoid overwriting data, this step fails if ${isWholeServer ? 'the server already contains data' : obstacles[kind]}.`;
+  return `To avoid overwriting data, this step fails if ${isWholeServer ? 'the server already contains data' : obstacles[ADDRESSING[kind].by]}.`;
 }
 
 /**
@@ -123,7 +127,7 @@ export function addChosenPart(plan: SystemPlan, backup: PlannedBackup, part: Cho
   const wanted = nameOfPart(part, backup.name);
   const place = plan.share('places', wanted, Target.parse(fillNestedTemplates(typed, escapeTemplate)));
   const kept = part.keeps_others === true ? 'Any file with the same name' : 'Existing data';
-  const replaces = part.kind !== 'mongodb';
+  const replaces = !isAtUrl(part);
   plan.addStep({
     title: `Restore ${titleOfPart(part, backup.name)}`,
     prose: `${asProse(part.title)}. ${replaces ? `${kept} is replaced, and the original is kept under a different name.` : neverReplaces(part)}${describePointInTime(backup.proof)}`,
@@ -155,16 +159,17 @@ function isWholeServer(proof: BackupProof): boolean {
   return format.isWholeServer === true || listIn(proof, 'databases').length > 0;
 }
 
-function newPlace(plan: SystemPlan, backup: PlannedBackup, part: SystemPart, name: string): Target {
+function newPlace(plan: SystemPlan, backup: PlannedBackup, part: SystemPart, name: string): object {
+  const { kind } = part;
   const { system } = plan;
   const isFirst = plan.steps.length === 0;
   const shared = (wanted: string, param: Param): string => `{{${plan.share('values', wanted, param, name)}}}`;
   const own = (wanted: string, param: Param): string => `{{${plan.add('values', wanted, param, name)}}}`;
-  if (part.kind === 'mongodb') return { mongodb: shared('server', { ...MONGODB_SERVER, default: part.usual_place }) };
+  if (isAtUrl(part)) return { [kind]: shared('server', { ...SERVER_URL, default: part.usual_place }) };
   if (!isOnServer(part)) {
     const path = escapeTemplate(join(dirname(plan.path), `${system}${isFirst ? '' : `-${name}`}-restored`));
     const folder = own('folder', { ...NEW_FOLDER, default: path });
-    if (part.kind === 'sqlite') return { sqlite: `${folder}/${system}.db` };
+    if (isDatabaseFile(part)) return { [kind]: `${folder}/${system}.db` };
     return { folder: isDataFolder(backup.proof.backup.engine) ? `${folder}/data` : folder };
   }
   const usual = `${system}${'database' in plan.entries.values ? `-${name}` : ''}`.replaceAll('-', '_');
@@ -172,12 +177,22 @@ function newPlace(plan: SystemPlan, backup: PlannedBackup, part: SystemPart, nam
   const database = isWholeServer(backup.proof)
     ? known
     : own('database', { type: 'string', default: known, confirm: true, prompt: 'New database name' });
-  if (part.kind === 'mysql') {
-    const login = { ...MYSQL_LOGIN, default: escapeTemplate(join(homedir(), '.my.cnf')) };
-    return { mysql: database, options: shared('login', login) };
+  const { optionFile, passwordFile = '' } = engineOfKind(kind)?.loading ?? {};
+  if (optionFile !== undefined) {
+    const login = { ...OPTION_FILE, default: escapeTemplate(join(homedir(), optionFile)) };
+    return { [kind]: database, options: shared('login', login) };
   }
-  const { host, port, user } = POSTGRES_SERVER;
-  return { postgres: database, host: shared('host', host), port: shared('port', port), user: shared('user', user) };
+  const { host, port, user } = SERVER_LOGIN;
+  return {
+    [kind]: database,
+    host: shared('host', host),
+    port: shared('port', { ...port, default: ADDRESSING[kind].port }),
+    user: shared('user', {
+      ...user,
+      default: ADDRESSING[kind].account,
+      prompt: `Superuser (password from ~/${passwordFile})`,
+    }),
+  };
 }
 
 /** Without answers from the user, restores the entire backup to a new target, which each run can override. */
@@ -188,7 +203,7 @@ export function addWholeBackup(plan: SystemPlan, backup: PlannedBackup): void {
   const copy = addCopyValue(plan, backup);
   for (const part of isAll || isDataFolder(proof.backup.engine) ? offered.slice(0, 1) : offered) {
     const wanted = isAll ? backup.name : nameOfPart(part, backup.name);
-    const place = plan.add('places', wanted, newPlace(plan, backup, part, wanted));
+    const place = plan.add('places', wanted, Target.parse(newPlace(plan, backup, part, wanted)));
     const step = {
       title: `Restore ${isAll ? 'all databases' : titleOfPart(part, backup.name)}`,
       prose: `${neverReplaces(part, isAll)}${describePointInTime(proof)}`,

@@ -61,15 +61,22 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   });
   // An operator's database needs a target even without a restore, because the rebuild verifies that it has data.
   for (const item of deployment.data) if (serverOf(deployment, item)?.placement === 'operator') places.ofItem(item);
-  // A restore replaces the folders inside its own, so those are restored after it.
-  const depthOf = ({ path }: DataItem): number =>
-    planned.filter(({ item }) => item.path !== path && contains(item, path)).length;
+  // A restore replaces the folders and database files inside its own, so those are restored after it.
+  const depthOf = ({ path, file }: DataItem): number =>
+    file !== undefined
+      ? planned.length
+      : planned.filter(({ item }) => item.path !== path && contains(item, path)).length;
   const restores = planned.toSorted((a, b) => depthOf(a.item) - depthOf(b.item));
   const stepsOf = (isDatabase: boolean): Restore[] =>
-    restores.filter(({ item }) => (item.kind === 'database') === isDatabase).map(({ step }) => step);
+    restores
+      .filter(({ item }) => (item.kind === 'database' && item.file === undefined) === isDatabase)
+      .map(({ step }) => step);
   const databases = stepsOf(true);
   const files = stepsOf(false);
-  const isFilesFirst = databases.length > 0 && restores.some(({ item }) => holdsDatabaseFiles(deployment, item));
+  // Any other server starts with the application, from its restored files.
+  const servers = deployment.database_servers.filter(({ id }) => restores.some(({ item }) => isOn(item, id)));
+  const loaded = { ...deployment, database_servers: servers };
+  const isFilesFirst = databases.length > 0 && restores.some(({ item }) => holdsDatabaseFiles(loaded, item));
   const order = { databases, files, isFilesFirst };
   const inPlace = planInPlace(request, places.application, restores, order);
   return {
@@ -78,7 +85,7 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
     placeOfItem: Object.fromEntries(restores.map(({ item, step }) => [item.id, step.on])),
     stages: [
       { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
-      ...buildStages(deployment, order),
+      ...buildStages(loaded, order),
       { title: 'Start and health check', steps: ['start', request.hasHealthCheck ? 'health-check' : 'confirm-data'] },
       { title: 'Hand over', steps: ['hand-over', 'cutover', 'update-system-file'] },
     ],

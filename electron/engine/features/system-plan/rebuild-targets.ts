@@ -6,10 +6,10 @@ import type { ComposeProject, DatabaseServer, DataItem, Deployment } from '../..
 import type { Target } from '../../../contract/system.ts';
 import { type DatabaseLogin, SERVER_PRODUCTS } from '../../../contract/databases.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
-import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
+import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { listOutsideDatabases } from '../../runbooks/system-file/rebuild/outside-databases.ts';
 import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
-import { engineOfServer } from '../../databases/registry.ts';
+import { engineOfServer, engineOf } from '../../databases/registry.ts';
 
 /** Compose finds these files without being told. */
 const DEFAULT_FILES = /^(?:docker-)?compose\.ya?ml(?: (?:docker-)?compose\.override\.ya?ml)?$/u;
@@ -40,6 +40,7 @@ export class RebuildTargets {
   ofItem(item: DataItem): string {
     const { runtime } = this.#deployment;
     const name = escapeTemplate(item.name);
+    if (item.file !== undefined) return this.#databaseFile(item, item.file);
     if (item.kind === 'database') return this.#database(item);
     if (runtime.kind === 'kubernetes')
       return this.#add(item.name, { volume: name, owner: userOf(item, this.#deployment), on: this.#host });
@@ -50,16 +51,31 @@ export class RebuildTargets {
     return this.#add(item.name, { volume: name, name: other, on: this.application });
   }
 
+  #databaseFile(item: DataItem, { engine, path }: NonNullable<DataItem['file']>): string {
+    const [holder] = holdersOf(this.#deployment, item);
+    const { file } = engineOf(engine);
+    if (holder === undefined || file === undefined) throw new Error(`the snapshot has no folder for ${item.id}`);
+    const on = this.ofItem(holder);
+    // Without an owner, the file belongs to that of its folder.
+    const { owner } = item;
+    const other =
+      owner === null || owner.uid === holder.owner?.uid
+        ? undefined
+        : (ownerOf(item, this.#deployment.runtime) ?? `${owner.uid}:${owner.gid}`);
+    return this.#add(`${on}-db`, { ...file.targetFor(escapeTemplate(path), other), on });
+  }
+
   #database(item: DataItem): string {
     const server = serverOf(this.#deployment, item);
     if (server === undefined) throw new Error(`the snapshot has no server for ${item.id}`);
     const known = server.placement === 'outside' ? this.#findOutside(item, server) : undefined;
     if (known !== undefined) return known;
     const { on, ...login } = this.#accessTo(server);
-    const literal = engineOfServer(server).server.targetFor(server, item, login);
+    const { id, sql, server: engine } = engineOfServer(server);
+    const literal = engine.targetFor(server, item, login);
     const texts = Object.entries(literal).filter((entry): entry is [string, string] => typeof entry[1] === 'string');
     const escaped = Object.fromEntries(texts.map(([field, text]) => [field, escapeTemplate(text)]));
-    return this.#add('db', { ...literal, ...escaped, on });
+    return this.#add(sql === undefined ? id : 'db', { ...literal, ...escaped, on });
   }
 
   #accessTo(server: DatabaseServer): DatabaseLogin {

@@ -64,7 +64,7 @@ function restoresOf(steps: readonly Step[], system: SystemFile): NonNullable<Pro
     const backup = system.backups?.[stage?.name ?? ''];
     const target = restoredTargetOf(system, block.at?.name ?? '');
     if (stage === undefined || backup === undefined || target === null) return [];
-    const into = { ...target, all_databases: stage.all_databases };
+    const into = { ...target, all_databases: stage.all_databases ?? target.all_databases };
     return [{ into, check: checkIdOfBackup(stage.name, backup), backup: stage.backup }];
   });
 }

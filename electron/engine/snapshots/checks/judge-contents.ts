@@ -5,7 +5,7 @@ import type { DataItem, Snapshot } from '../../../contract/snapshot.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { matchesPath } from '../../backups/names/selection.ts';
 import type { BackupListing } from './data/backup-samples.ts';
-import { type Finding, notChecked, warned } from './finding.ts';
+import { failed, type Finding, notChecked, warned } from './finding.ts';
 import { findUncovered, type Holds, isRestored } from './judge-coverage.ts';
 
 export type Restore = NonNullable<ProbeOf<'snapshot'>['restores']>[number];
@@ -14,14 +14,16 @@ const named = (items: readonly DataItem[]): string => listSome(items.map(({ kind
 
 /** @returns null if the backup could not be listed. */
 function contains({ into, backup }: Restore, { databases, trees }: BackupListing, item: DataItem): boolean | null {
-  if (item.kind === 'database') return databases.length === 0 ? null : databases.includes(item.name);
+  if (item.kind === 'database' && item.file === undefined)
+    return databases.length === 0 ? null : databases.includes(item.name);
   if (trees.length === 0) return null;
-  const inside = `/${posix.relative(into.name, item.path ?? '')}/`;
+  const inside = `/${posix.relative(`/${into.name}`, `/${item.path ?? item.name}`)}/`;
   const only = backup.only?.replace(/\/[.*]$/u, '');
   return trees.some(({ top, paths }) => {
     // A folder of the same name elsewhere in the backup is no evidence.
     const isTarget = (root: string): boolean =>
       `/${top}`.startsWith(`${root}/`) ||
+      `/${only ?? ''}`.endsWith(root) ||
       posix.basename(root) === posix.basename(into.name) ||
       (only !== undefined && matchesPath(only, root) && !matchesPath(only, posix.dirname(root)));
     return paths.some((path) => {
@@ -54,8 +56,16 @@ export async function judgeContents(
     const listing = await list(restore);
     answers.set(restore.into, new Map(inside.map((item) => [item, contains(restore, listing, item)])));
   }
-  // An item may be newer than the backup, so its absence is only a warning.
   const absent = lostUnless((target, item) => answers.get(target)?.get(item) !== false);
+  const files = absent.filter(({ file }) => file !== undefined);
+  if (files[0] !== undefined)
+    return [
+      failed(
+        `The latest backup of its folder does not contain ${named(files)}. Add a backup of the database, or list ${files[0].id} with a reason under snapshot.exclude in the system file.`,
+        { uncovered: files.map(({ id }) => id) },
+      ),
+    ];
+  // Any other item may be newer than the backup, so its absence is only a warning.
   if (absent.length > 0)
     return [
       warned(

@@ -4,7 +4,7 @@ import type { RestoredTarget } from '../../../contract/check.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
-import { isOn, serversOf, standsFor } from '../../runbooks/system-file/rebuild/data-of-target.ts';
+import { isOn, serversOf, standsFor, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { failed, type Finding, notChecked, passed } from './finding.ts';
 
 type Data = Pick<Deployment, 'data' | 'database_servers'>;
@@ -14,11 +14,15 @@ export type Holds = (target: RestoredTarget, item: DataItem) => boolean;
 
 /** A target can also restore what is inside it: the folders below a folder, or all databases of a server. */
 function restores(deployment: Data, target: RestoredTarget, item: DataItem, holds: Holds): boolean {
-  if (item.kind === 'database')
-    return (
-      serversOf(deployment, target).some(({ id }) => isOn(item, id)) &&
-      (target.all_databases === true ? holds(target, item) : standsFor(target, item))
-    );
+  if (item.file !== undefined) {
+    const isInFolder = holdersOf(deployment, item).some((holder) => restores(deployment, target, holder, () => true));
+    return standsFor(target, item) || (isInFolder && holds(target, item));
+  }
+  if (item.kind === 'database') {
+    if (!serversOf(deployment, target).some(({ id }) => isOn(item, id))) return false;
+    if (item.is_whole_server === true) return true;
+    return target.all_databases === true ? holds(target, item) : standsFor(target, item);
+  }
   const isBelow = target.kind === 'folder' && item.path?.startsWith(posix.join(target.name, '/')) === true;
   return standsFor(target, item) || (isBelow && holds(target, item));
 }
@@ -62,6 +66,11 @@ function isCreatedEmpty(
   );
 }
 
+function isExcluded(deployment: Data, excluded: readonly string[], item: DataItem): boolean {
+  const holders = holdersOf(deployment, item);
+  return excluded.includes(item.id) || (holders.length > 0 && holders.every(({ id }) => excluded.includes(id)));
+}
+
 /** The files of a server are not listed if its databases are, because their dumps replace the files. */
 export function findUncovered(
   deployment: Data,
@@ -71,7 +80,7 @@ export function findUncovered(
 ): DataItem[] {
   const { data } = deployment;
   const isKept = (item: DataItem): boolean =>
-    excluded.includes(item.id) ||
+    isExcluded(deployment, excluded, item) ||
     isCreatedEmpty(deployment, excluded, item) ||
     (isRestored(deployment, targets, item, holds) && !lacksOwnTarget(deployment, targets, excluded, item));
   const hasKeptFiles = (item: DataItem): boolean =>
@@ -81,6 +90,7 @@ export function findUncovered(
   const hasDumps = ({ files_of: server }: DataItem): boolean =>
     server !== null &&
     (data.some((one) => isOn(one, server)) ||
+      deployment.database_servers.some(({ id, persistence }) => id === server && persistence === 'none') ||
       targets.some((target) => serversOf(deployment, target).some(({ id }) => id === server)));
   return data.filter((item) => !isKept(item) && !hasKeptFiles(item) && !hasDumps(item));
 }
@@ -103,7 +113,10 @@ export function judgeCoverage(
       'no-proof',
       'The snapshot lists no volumes, folders or databases, so the backups were not compared with production.',
     );
-  const left = data.filter(({ id }) => excluded.includes(id));
+  const left = data.filter(
+    (item) =>
+      excluded.includes(item.id) || (isExcluded(snapshot, excluded, item) && !isRestored(snapshot, targets, item)),
+  );
   const backedUp = data.filter(
     (item) => isRestored(snapshot, targets, item) || !isCreatedEmpty(snapshot, excluded, item),
   );
@@ -116,4 +129,17 @@ export function judgeCoverage(
   const covered =
     counts.length === 0 ? 'Production has no data that needs a backup.' : `Backups cover ${joinWithAnd(counts)}.`;
   return passed(left.length === 0 ? covered : `${covered} Excluded: ${listSome(left.map(({ name }) => name))}.`);
+}
+
+/** A dump only brings back a server that could be read. The snapshot itself reports this for a server that has no other backup. */
+export function judgeUnread(snapshot: Data, targets: readonly RestoredTarget[]): Finding[] {
+  const servers = new Set(targets.flatMap((target) => serversOf(snapshot, target)));
+  return [...servers].flatMap(({ id, is_unread }) =>
+    is_unread === true
+      ? notChecked(
+          'not-read',
+          `The database server ${id} could not be queried. Start it, allow its administrator to log in locally, then refresh the snapshot.`,
+        )
+      : [],
+  );
 }

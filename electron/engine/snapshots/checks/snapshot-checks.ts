@@ -4,10 +4,11 @@ import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY, type Snapshot } from '../../../contract/snapshot.ts';
 import type { MasterKey } from '../../../contract/system.ts';
+import { isDatabaseId } from '../../../contract/databases.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import type { ProbeContext, SnapshotProber } from '../../checks/readiness/probe.ts';
 import { runBackupProbe } from '../../checks/readiness/run-probe.ts';
-import { engineOfKind } from '../../databases/registry.ts';
+import { engineOfKind, engineOf } from '../../databases/registry.ts';
 import { SnapshotStore } from '../store/store.ts';
 import { CheckNotes } from './check-notes.ts';
 import { stateOfSnapshots } from './current-results.ts';
@@ -17,7 +18,7 @@ import { verifyRestoredData } from './data/verify-restored.ts';
 import { failed, type Finding, needsRefresh, notChecked, passed, summarize } from './finding.ts';
 import { judgeConfig } from './judge-config.ts';
 import { judgeContents } from './judge-contents.ts';
-import { judgeCoverage } from './judge-coverage.ts';
+import { judgeCoverage, judgeUnread } from './judge-coverage.ts';
 import { judgeFreshness } from './judge-freshness.ts';
 import { judgeImages, judgeToolImage } from './judge-images.ts';
 import { judgeTls } from './judge-tls.ts';
@@ -84,6 +85,7 @@ export class SnapshotChecks implements SnapshotProber {
       case 'backups':
         return [
           judgeCoverage(snapshot, targets, probe.excluded ?? []),
+          ...judgeUnread(snapshot, targets),
           ...(await judgeContents(snapshot, probe, ({ check, backup }) =>
             this.#samples.list(
               {
@@ -122,7 +124,11 @@ export class SnapshotChecks implements SnapshotProber {
   }
 
   async #judgeSecrets(probe: SnapshotProbe, latest: Snapshot, host: DataHost): Promise<Finding[]> {
-    const data = await this.#samples.collect(probe, host.masterKey, host.context);
+    // Only SQL can search a database for encrypted values.
+    const restores = probe.restores?.filter(
+      ({ into: { kind } }) => !isDatabaseId(kind) || engineOf(kind).sql !== undefined,
+    );
+    const data = await this.#samples.collect({ ...probe, restores }, host.masterKey, host.context);
     const { snapshot, keys } = await findFittingSnapshot(latest, data, host);
     const earlier = passed(`The latest backup belongs to snapshot ${snapshot.id}.`, { fits: snapshot.id });
     return [...data.problems, ...keys, ...(snapshot.id === latest.id ? [] : [earlier])];

@@ -5,7 +5,7 @@ import type { RestoredFile } from '../../backups/core/restored-files.ts';
 
 /** Files of a volume or folder in production. Their names are relative to it. */
 export interface FolderSample {
-  files: readonly RestoredFile[];
+  files: readonly (RestoredFile & { createdMs?: number })[];
   isComplete: boolean;
 }
 
@@ -25,6 +25,9 @@ export interface FolderMatch extends DataMatch {
 const WHOLE = 0.9;
 /** A migration since the backup adds or drops a few tables. */
 const SAME_SCHEMA = 0.8;
+
+/** Backup jobs skip these on purpose. */
+const TRANSIENT = /\.(?:log|pid|lock)$|-(?:wal|shm|journal)$/u;
 
 const count = ({ length }: readonly unknown[]): string => length.toLocaleString('en-US');
 const below = (folder: string, name: string): string => (folder === '' ? name : `${folder}/${name}`);
@@ -49,7 +52,10 @@ export function matchFolder(
   if (folder === null) return null;
   const held = new Map(backup.files.map((file) => [file.name, file]));
   const found = sample.files.filter(({ name }) => held.has(below(folder, name)));
-  const old = sample.files.filter(({ mtimeMs }) => mtimeMs <= backup.madeMs);
+  // A file that has only been modified since the backup must be in it. Such files hold the live data.
+  const isLeftOut = ({ name, createdMs = Infinity }: FolderSample['files'][number]): boolean =>
+    createdMs + 1000 <= backup.madeMs && !held.has(below(folder, name)) && !TRANSIENT.test(name);
+  const old = sample.files.filter((file) => file.mtimeMs <= backup.madeMs || isLeftOut(file));
   const same = old.filter(({ name, size }) => held.get(below(folder, name))?.size === size);
   const inside = backup.files.filter(({ name }) => folder === '' || name.startsWith(`${folder}/`)).length;
   // Unrelated folders can share a boilerplate file, so most files of each side must be on the other.
@@ -60,7 +66,9 @@ export function matchFolder(
   const isMatch = isIdentified && same.length >= old.length * WHOLE;
   const files = `${countOf(sample.files.length, 'file', 'files')}${sample.isComplete ? '' : ' sampled'}`;
   if (!isMatch) return { folder, isMatch, evidence: `has only ${count(same)} of ${files} unchanged, among ${inside}` };
-  const rest = found.length < sample.files.length && same.length === old.length ? '; the rest are newer' : '';
+  const absent = sample.files.filter(({ name }) => !held.has(below(folder, name)));
+  const since = absent.every(({ createdMs = 0 }) => createdMs > backup.madeMs) ? 'are newer' : 'were written since';
+  const rest = absent.length > 0 && same.length === old.length ? `; the rest ${since}` : '';
   return { folder, isMatch, evidence: `has ${count(found)} of ${files}${rest}` };
 }
 
@@ -105,18 +113,19 @@ export function matchDatabase(
   dump: { name: string | null; tables: readonly string[] },
   name: string,
   tables: readonly string[] | null,
+  { unit = 'table', mayListDropped = false } = {},
 ): DataMatch | null {
   const other = dump.name === null || dump.name === name ? '' : `is a dump of the database ${dump.name}`;
   if (tables === null || tables.length === 0) {
-    const why = tables === null ? 'production was not asked for its tables' : 'it has no tables in production';
+    const why = tables === null ? `production was not asked for its ${unit}s` : `it has no ${unit}s in production`;
     if (dump.name === name) return { isMatch: true, evidence: `contains the database ${name} (${why})` };
     return { isMatch: false, evidence: other || `was not compared, because ${why}` };
   }
   const held = new Set(dump.tables);
   const shared = tables.filter((table) => held.has(table)).length;
   if (shared * 2 < tables.length) return null;
-  const evidence = `has ${shared} of ${countOf(tables.length, 'table', 'tables')}`;
+  const evidence = `has ${shared} of ${countOf(tables.length, unit, `${unit}s`)}`;
   // A staging database has the same tables as production.
   if (other !== '') return { isMatch: false, evidence: `${evidence}, but ${other}` };
-  return { isMatch: shared >= Math.max(tables.length, held.size) * SAME_SCHEMA, evidence };
+  return { isMatch: shared >= Math.max(mayListDropped ? 0 : tables.length, held.size) * SAME_SCHEMA, evidence };
 }

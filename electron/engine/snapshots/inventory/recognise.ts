@@ -13,14 +13,6 @@ const DATABASES = [
     serverPrograms: /^mongod$/u,
     clientPrograms: /^mongo(?:dump|restore|sh)$/u,
   },
-  {
-    family: 'Redis',
-    images: /^(?:redis(?:mod|-stack(?:-server)?)?|valkey|keydb)$/u,
-    dataPaths: /^\/data\/?$/u,
-    hasCommonPath: true,
-    serverPrograms: /^(?:redis|valkey|keydb)(?:-stack)?-server$/u,
-    clientPrograms: /^(?:redis|valkey)-cli$/u,
-  },
 ];
 const OTHER_DATABASE =
   /(?:^|\/)(elasticsearch|opensearch|cassandra|couchdb|influxdb|clickhouse|cockroach|neo4j|etcd|rethinkdb|mssql|azure-sql-edge)(?:[-/]server)?$/u;
@@ -77,6 +69,10 @@ export function servedDatabase(
   const own = written.filter(({ isShared }) => !isShared).map(({ target }) => target);
   const family = databaseFamily(image, own);
   const hasData = written.some(({ target }) => isDataFolder(family, target));
+  // A container that shares the data and only changes its owner prepares it for the real server.
+  const line = command.join(' ');
+  if (own.length < written.length && /\bch(?:own|mod)\b/u.test(line) && !/\bexec\b/u.test(line) && !namesServer(line))
+    return null;
   return family === null || isDatabaseHelper(family, command, hasData) ? null : family;
 }
 

@@ -4,7 +4,12 @@ import { ADDRESSING } from '../../../contract/databases.ts';
 import { lastWords } from '../../base/tool/last-words.ts';
 import { engineOfServer } from '../../databases/registry.ts';
 import { gap } from './gaps.ts';
-import { databaseItem, type DatabaseReading, type ExpectedServer } from '../../databases/core/database-reading.ts';
+import {
+  databaseItem,
+  type DatabaseReading,
+  type ExpectedServer,
+  wholeServerItem,
+} from '../../databases/core/database-reading.ts';
 import type { HostAnswer } from './script/read-script.ts';
 
 /** @param answer Null if the server is not running. */
@@ -15,6 +20,9 @@ export function readDatabase(
   const { server } = engineOfServer(expected);
   const read = answer?.status === 0 ? server.parse(expected.id, answer.stdout.toString()) : null;
   if (read !== null) return { ...read, gaps: [] };
+  // Its files may be what is backed up, so only a restore from a dump makes this a gap. See `judgeUnread`.
+  if (server.directory !== undefined)
+    return { ...assumedDatabase({ ...expected, facts: { ...expected.facts, is_unread: true } }), gaps: [] };
   const text =
     answer === null
       ? `The database server ${expected.id} is not running, so its databases and accounts are unknown. Start it, then refresh the snapshot.`
@@ -22,7 +30,7 @@ export function readDatabase(
   return { ...assumedDatabase(expected), gaps: [gap('config', 'unknown', text), gap('backups', 'unknown', text)] };
 }
 
-export function assumedDatabase({ id, engine, administrator, databases }: ExpectedServer): DatabaseReading {
+export function assumedDatabase({ id, engine, administrator, databases, facts }: ExpectedServer): DatabaseReading {
   const { id: kind, server } = engineOfServer({ engine });
   const user = administrator ?? server.administrator;
   return {
@@ -41,8 +49,10 @@ export function assumedDatabase({ id, engine, administrator, databases }: Expect
         extensions: [],
       })),
       accounts: [],
+      ...facts,
     },
     accounts: { sql: '', hashes: {} },
-    data: databases.map((name) => databaseItem(id, name, null)),
+    data:
+      server.directory !== undefined ? [wholeServerItem(id)] : databases.map((name) => databaseItem(id, name, null)),
   };
 }

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { SNAPSHOT_LIMITS, SnapshotManifest } from '../../../contract/snapshot.ts';
 import { formatBytes } from '../../../contract/wording.ts';
+import { DatabaseId } from '../../../contract/databases.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
 import { tryReadText } from '../../base/files/file-access.ts';
 import { digestReading, sortedByPath } from './digest-reading.ts';
@@ -31,7 +32,7 @@ export async function describeReading(
 ): Promise<ProductionState> {
   requireInstallable(sortedByPath(reading.files));
   const digests = await digestReading(reading, readSalt(dataDir), latest);
-  const parsed = ProductionState.safeParse({ ...reading.deployment, ...digests });
+  const parsed = ProductionState.safeParse({ ...reading.deployment, ...digests, engines: DatabaseId.options });
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw refusal(`its ${issue?.path.slice(0, 3).join('.') ?? 'description'} is not valid (${issue?.message ?? ''})`);

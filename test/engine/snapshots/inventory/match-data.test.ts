@@ -15,7 +15,7 @@ it.each(['', 'backup/uploads/', 'mnt/docker/volumes/shop_uploads/_data/'])('find
   expect(match([...beside, ...filesOf(UPLOADS, above)])).toEqual({
     folder: above.slice(0, -1),
     isMatch: true,
-    evidence: 'has 3 of 4 files; the rest are newer',
+    evidence: 'has 3 of 4 files; the rest were written since',
   });
 });
 

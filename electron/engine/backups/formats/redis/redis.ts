@@ -8,6 +8,7 @@ import type { BackupContext } from '../../core/context.ts';
 import type { Content } from '../../contents/content.ts';
 import { keyContent, queryKeyCounts } from '../../contents/keys.ts';
 import { faultTruncated, faultCorrupt } from '../../core/fault.ts';
+import { readCompressed } from '../../layers/read-compressed.ts';
 import { type FileFormat, notListed, originBy } from '../format.ts';
 import { levelFailed, levelVerified, levelUnverified, type LevelResult } from '../../core/ladder.ts';
 import { Crc64 } from '../../core/crc.ts';
@@ -48,6 +49,11 @@ export const redis: FileFormat = {
   ],
   origin: originBy(/\xfa\x09redis-ver.([\d.]+)/su),
   needsPlainFile: true,
+
+  async writeAllDatabases(path, file, context) {
+    await readCompressed(path, { unpackTo: file }, context);
+    return { form: 'archive', database: null, encoding: null, roles: new Map(), owners: [], mainOwner: null };
+  },
 
   async inspect(path, context) {
     const { size } = statSync(path);

@@ -13,6 +13,8 @@ import type { HostFiles } from '../../../snapshots/sources/host-files.ts';
 import { findSecrets } from '../../../snapshots/sources/secrets.ts';
 import { addIncluded, searchData, textsOf } from '../../../snapshots/sources/text-files.ts';
 import { engineOfFamily } from '../../../databases/registry.ts';
+import { withNamedDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
+import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
 import { describeImage } from './inspect.ts';
 import { type RoledService, sortMounts } from './mounts.ts';
 import { bytesOf, type ProjectFiles } from './project-files.ts';
@@ -109,7 +111,7 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
   });
   const collected = await config.finish();
   const byImage = Map.groupBy(services, ({ image }) => image?.Id);
-  return {
+  const reading = withDataDirectories({
     deployment: {
       runtime: runtimeOf(state),
       host: state.host,
@@ -138,7 +140,8 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
       ),
       database_accounts: Object.fromEntries(databases.map(({ server, accounts }) => [server.id, accounts])),
     },
-  };
+  });
+  return isCopy ? withNamedDatabaseFiles(reading) : reading;
 }
 
 function runtimeOf({ settings, files, engine_version, profiles, subnets }: ProjectState): ComposeProject {

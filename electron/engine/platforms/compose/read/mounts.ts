@@ -5,7 +5,7 @@ import { isDataFolder } from '../../../snapshots/inventory/recognise.ts';
 import { ALL_LEVELS, type ConfigFiles } from '../../../snapshots/sources/config-files.ts';
 import { gap, unreadableGap } from '../../../snapshots/sources/gaps.ts';
 import { type HostEntry, type HostFiles, isInside, type Listing } from '../../../snapshots/sources/host-files.ts';
-import { engineOfFamily } from '../../../databases/registry.ts';
+import { engineOfFamily, needsDumps } from '../../../databases/registry.ts';
 import type { Service, ServiceMount, ServiceRole } from './services.ts';
 
 export type RoledService = Service & ServiceRole;
@@ -108,7 +108,7 @@ function dataItem(
     workloads: [...new Set(uses.map(({ service }) => service.name))].sort(),
     owner: top?.kind === 'folder' ? { uid: top.uid, gid: top.gid, mode: top.mode } : null,
     size: null,
-    files_of: database !== undefined && engineOfFamily(database.family) !== undefined ? database.name : null,
+    files_of: database !== undefined && needsDumps(database.family) ? database.name : null,
     location,
     hasCertificates:
       database === undefined &&

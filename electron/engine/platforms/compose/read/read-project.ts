@@ -11,6 +11,7 @@ import { readHostFacts } from '../../../snapshots/sources/host-facts.ts';
 import { filesOn, type HostFiles } from '../../../snapshots/sources/host-files.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
+import { withDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
 import { assembleReading, type ComposeSettings, expectedServer, isExcludedBy, networksOf } from './assemble.ts';
 import {
   type Container,
@@ -122,7 +123,10 @@ export async function readProject(
       ...services.flatMap((one) => gapsOf(files, one)),
     ],
   });
-  return { ...reading, started: Object.fromEntries([...containers].map(([name, { Created }]) => [name, Created])) };
+  return {
+    ...(await withDatabaseFiles(reading, host)),
+    started: Object.fromEntries([...containers].map(([name, { Created }]) => [name, Created])),
+  };
 }
 
 /** Returns one container for each service. A running one is preferred, then the latest. */
@@ -212,7 +216,8 @@ async function withExistingMounts(
 async function queryDatabase(host: ProductionHost, service: RoledService): Promise<ReturnType<typeof readDatabase>[]> {
   const expected = expectedServer(service);
   const { container } = service;
-  if (expected === null) return [];
+  // To the read script of an earlier release, such a server is only a volume.
+  if (expected === null || !host.knows(`database:${engineOfServer(expected).id}`)) return [];
   if (container?.State.Running !== true) return [readDatabase(expected, null)];
   const ask = (how: string) => host.ask('database', [container.Id, how]);
   const { id } = engineOfServer(expected);

@@ -6,6 +6,7 @@ import { ALL_LEVELS } from '../../../snapshots/sources/config-files.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import { type HostFiles, isInside } from '../../../snapshots/sources/host-files.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import { isAuxiliary } from '../../../databases/registry.ts';
 import type { RoledService } from './mounts.ts';
 import type { ParsedProject } from './project-files.ts';
 import { readServiceDefinitions } from '../../../snapshots/compose-file/service-definition.ts';
@@ -81,7 +82,7 @@ export function listOutsideConnections(
 ): OutsideConnection[] {
   // A cache in the project does not explain a connection to a database on the host.
   const hasServer = (wanted: string): boolean =>
-    services.some(({ family }) => (wanted === '' ? family !== null && family !== 'Redis' : family === wanted));
+    services.some(({ family }) => (wanted === '' ? family !== null && !isAuxiliary(family) : family === wanted));
   const inside = [
     ...readServiceDefinitions(model).flatMap(({ hostNames }) => hostNames),
     ...services.flatMap(({ container }) => [

@@ -123,7 +123,7 @@ do_database() {
   reader "${2%-peer}"
   case $2 in
     *-peer) "$engine" exec -u "${account:?}" "$1" sh -c "$script" ;;
-    *) "$engine" exec "$1" sh -c "$script" ;;
+    *) read_in_container "$engine" "$1" ;;
   esac
 }
 

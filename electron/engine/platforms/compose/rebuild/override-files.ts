@@ -9,6 +9,7 @@ import type { ConfigFile, OpenedSnapshot } from '../../../snapshots/store/source
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import type { Archiving } from '../../../databases/server-engine.ts';
+import { dataDirectories } from '../../../rebuild/database-tasks.ts';
 import { serviceImages } from './images.ts';
 import { mayArchive, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
 import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
@@ -85,8 +86,8 @@ export function wrappedServers(
   });
 }
 
-export function withOverrideFiles({ snapshot: get }: TaskContext, { files, values }: OpenedSnapshot): ConfigFile[] {
-  const snapshot = get();
+export function withOverrideFiles(context: TaskContext, { files, values }: OpenedSnapshot): ConfigFile[] {
+  const snapshot = context.snapshot();
   const { folder, files: paths, engine: program } = projectOf(snapshot);
   const { uid = 0, gid = 0 } = files.find(({ path }) => path === paths[0]) ?? {};
   const generate = (name: string, purpose: string, services: (readonly [string, object])[], more = {}): ConfigFile => {
@@ -136,6 +137,7 @@ export function withOverrideFiles({ snapshot: get }: TaskContext, { files, value
     }));
   return [
     ...devices,
+    ...dataDirectories(context),
     ...files.filter(({ path }) => !isGenerated(path)),
     generate(IMAGES_FILE, 'It pins the loaded images, and names anonymous volumes.', images, named),
     ...(mayArchive(snapshot)

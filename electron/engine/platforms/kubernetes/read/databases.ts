@@ -54,7 +54,7 @@ function settingOf(variables: ReadonlyMap<string, string>, ...words: string[]): 
 }
 
 export const isReplica = ({ containers: [main] }: LiveWorkload): boolean =>
-  settingOf(main?.environment ?? new Map(), 'REPLICATION_MODE') === 'slave';
+  ['slave', 'replica'].includes(settingOf(main?.environment ?? new Map(), 'REPLICATION_MODE') ?? '');
 
 function serverOfWorkload({ id, family, services, containers: [main] }: LiveWorkload): Server {
   const variables = main?.environment ?? new Map<string, string>();
@@ -210,6 +210,12 @@ function describeServer(server: Server, engine: ServerEngine, seed: string): Dat
   };
 }
 
+/** A dump is loaded into one pod, so the members of a replicated server keep their claims as their data. */
+function runsAlone(workload: LiveWorkload, { workloads }: DatabaseScope): boolean {
+  const replicas = Number(textAt(workload.object, 'spec', 'replicas') ?? 1);
+  return replicas <= 1 && !workloads.some((other) => other.family === workload.family && isReplica(other));
+}
+
 export function findDatabases(scope: DatabaseScope): {
   servers: DatabaseReading[];
   data: DataItem[];
@@ -228,6 +234,11 @@ export function findDatabases(scope: DatabaseScope): {
     const engine = engineOfFamily(server.family)?.server;
     return engine?.remote === undefined ? [] : describeServer(server, engine, scope.seed);
   });
+  for (const workload of scope.workloads) {
+    const engine = engineOfFamily(workload.family)?.server;
+    if (engine !== undefined && engine.remote === undefined && runsAlone(workload, scope))
+      servers.push(describeServer(serverOfWorkload(workload), engine, scope.seed));
+  }
   const others = all.filter(({ family }) => !canBeRemote(family));
   const data = [
     ...servers.flatMap((one) => one.data),

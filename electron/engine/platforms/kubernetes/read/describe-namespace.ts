@@ -9,6 +9,9 @@ import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { filesOfRelease, storeObject } from '../../../snapshots/store/kubernetes-files.ts';
 import type { PrivateValues, Reading } from '../../../snapshots/store/source.ts';
 import { sortGaps } from '../../../snapshots/sources/gaps.ts';
+import { withNamedDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
+import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
+import { engineOfServer, needsDumps } from '../../../databases/registry.ts';
 import { describeRefused, findMissingReferences } from './access-gaps.ts';
 import { findDatabases } from './databases.ts';
 import { readReleases } from './helm-releases.ts';
@@ -77,7 +80,7 @@ export async function describeNamespace(
   const claims = describeClaims(
     objects.filter((one) => isKind(one, 'PersistentVolumeClaim')),
     workloads,
-    servers.map(({ id }) => id),
+    servers.flatMap((one) => (needsDumps(engineOfServer(one).family) ? one.id : [])),
   );
   // An operator's certificates only secure the connections to its database.
   const tls = listCertificates(objects.filter((one) => !isOperated(one)));
@@ -87,7 +90,7 @@ export async function describeNamespace(
     const more = { release: release?.summary.name ?? null, is_cluster_wide: clusterWide.includes(object) };
     return storeObject(stripObject(object, live), more);
   });
-  return {
+  const reading: Reading = {
     deployment: {
       runtime: {
         kind: 'kubernetes',
@@ -143,6 +146,7 @@ export async function describeNamespace(
     },
     started: readStartTimes(workloads, live),
   };
+  return withNamedDatabaseFiles(withDataDirectories(reading));
 }
 
 /** The oldest pod counts. While a rollout is stuck, that one still serves the data with the earlier image. */

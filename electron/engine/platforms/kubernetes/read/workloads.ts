@@ -2,6 +2,7 @@
 import type { Workload } from '../../../../contract/snapshot.ts';
 import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { databaseFamily, familyOf, isProxy, servedDatabase } from '../../../snapshots/inventory/recognise.ts';
+import { isAuxiliary } from '../../../databases/registry.ts';
 import type { LiveObject } from './kubectl.ts';
 import { idOf, isKind, type LiveObjects, selects, textsAt } from './live-objects.ts';
 import { type Container, readContainer } from './pod-settings.ts';
@@ -41,7 +42,10 @@ export function readWorkload(object: LiveObject, live: LiveObjects): LiveWorkloa
     isKind(object, 'CronJob', 'Job') || (textAt(template, 'spec', 'restartPolicy') ?? 'Always') !== 'Always';
   const preferred = textAt(template, 'metadata', 'annotations', 'kubectl.kubernetes.io/default-container');
   const isServer = (one: Container): boolean =>
-    !isBatch && familyOf(databaseFamily(one.image, [])?.toLowerCase() ?? '') !== null && familyServedBy(one) !== null;
+    !isBatch &&
+    familyOf(databaseFamily(one.image, [])?.toLowerCase() ?? '') !== null &&
+    familyServedBy(one) !== null &&
+    !isAuxiliary(familyServedBy(one));
   const [main] = [...running.filter(isServer), ...running.filter(({ name }) => name === preferred), ...running];
   if (main === undefined) return null;
   const described = { id, object, services, containers: [main, ...all.filter((one) => one !== main)] };

@@ -15,7 +15,7 @@ import { stemOf, type Unit } from './units.ts';
 /** Each server's unit, and how the settings of its clients refer to it. */
 const SERVERS: readonly { unit: RegExp; client: RegExp }[] = [
   ...SERVER_ENGINES.map(({ server: { detect } }) => ({ unit: detect.units, client: detect.clientSettings })),
-  { unit: /^(?:redis|valkey)(?:-server)?\b/u, client: /redis|valkey|\b6379\b/iu },
+  { unit: /^(?:redis|valkey)-(?!server$|stack-server$|\d+$)/u, client: /redis|valkey|\b6379\b/iu },
   { unit: /^memcached\b/u, client: /memcache|\b11211\b/iu },
   { unit: /^mongodb?\b/u, client: /mongo|\b27017\b/iu },
   { unit: /^rabbitmq-server\b/u, client: /amqp|rabbitmq/iu },
@@ -58,7 +58,8 @@ export async function readServer(
   );
   const port = socket[0] ?? String(portsAmong(service.endpoints)[0]?.port ?? ADDRESSING[kind].port);
   const answer = service.isActive ? await host.ask('server', [id, engine, port]) : null;
-  const read = readDatabase({ id, engine, databases: [] }, answer);
+  const facts = server.packaged === undefined ? { port: Number(port) } : {};
+  const read = readDatabase({ id, engine, databases: [], facts }, answer);
   const words = new Set(settings.match(/[\w$-]+/gu));
   const isNamed = ({ name }: { name: string }): boolean => words.has(name) || /[^\w$-]/u.test(name);
   if (!read.data.some(({ name }) => words.has(name))) return read;

@@ -15,6 +15,8 @@ import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { findSecrets } from '../../../snapshots/sources/secrets.ts';
 import { searchData, textsOf } from '../../../snapshots/sources/text-files.ts';
 import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
+import { withDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
+import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
 import { findCronJobs, parseOwners, readAccounts } from './accounts.ts';
 import { findPackages, listPackages } from './packages.ts';
 import { copyProgram, identifyProgram, type Program, programChanged, type ProgramRequest } from './programs.ts';
@@ -96,7 +98,10 @@ async function readServices(
     Promise.all(
       services.flatMap((service) => {
         const engine = service.name.endsWith('.service') ? engineOfUnit(service.name) : undefined;
-        return engine === undefined ? [] : [readServer(host, service, engine, walk.settingsText)];
+        // To the read script of an earlier release, such a server is a service like any other.
+        return engine === undefined || !host.knows(`database:${engine.id}`)
+          ? []
+          : [readServer(host, service, engine, walk.settingsText)];
       }),
     ),
     Promise.all(listPrograms(walk).map((request) => identifyProgram(host, request, facts.platform))),
@@ -171,7 +176,7 @@ async function readServices(
     values: { ...values, database_accounts: Object.fromEntries(servers.map((one) => [one.server.id, one.accounts])) },
     started: await readStartTimes(host, services),
   };
-  return { reading, programs };
+  return { reading: await withDatabaseFiles(withDataDirectories(reading), host), programs };
 }
 
 /** If a program's file was replaced while it runs, the running version is the one that fits the data. */

@@ -20,6 +20,7 @@ import {
 } from '../../../rebuild/task.ts';
 import { POSTGRES_OVERRIDES } from '../../../databases/postgres/packaged.ts';
 import { engineOfUnit } from '../../../databases/registry.ts';
+import { loadedServers, dataDirectories } from '../../../rebuild/database-tasks.ts';
 import { createAccounts, createGroups, withNewOwners } from './accounts.ts';
 import { withDatabaseSettings } from './database-settings.ts';
 import { inspectServices, judgeServices } from './inspect-services.ts';
@@ -30,7 +31,7 @@ import { digestArchive, keepTask } from '../../../rebuild/kept-files.ts';
 const namesOf = (units: readonly Unit[]): string[] => units.map(({ name }) => name);
 const released = ({ snapshot, settings }: TaskContext): Unit[] => releasedUnits(unitsOf(snapshot()), settings);
 const filesOf: HostPlatform['files'] = (context, { files }) =>
-  withNewOwners(context, withDatabaseSettings(context.snapshot(), files));
+  withNewOwners(context, [...dataDirectories(context), ...withDatabaseSettings(context.snapshot(), files)]);
 
 /** Passes the words to the action's command, and skips the command if there are none. */
 const withWords =
@@ -162,12 +163,12 @@ export const SYSTEMD: HostPlatform = {
     'systemd-tmpfiles': withWords(({ snapshot }) =>
       snapshot().files.flatMap(({ path }) => (path.startsWith('/etc/tmpfiles.d/') ? [path] : [])),
     ),
-    'systemd-database': withWords(({ snapshot }) =>
-      unitsOf(snapshot())
-        .filter(({ role }) => role === 'database')
+    'systemd-database': withWords((context) =>
+      unitsOf(context.snapshot())
+        .filter(({ name, role }) => role === 'database' || loadedServers(context).includes(name))
         .flatMap(({ name, is_enabled: isEnabled }) => [
           name,
-          mainConfigOf(snapshot(), name) ?? '',
+          mainConfigOf(context.snapshot(), name) ?? '',
           isEnabled ? 'enable' : '',
         ]),
     ),

@@ -6,7 +6,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
-import { ADDRESSING } from '../../../../contract/databases.ts';
+import { ADDRESSING, EVERY_DATABASE } from '../../../../contract/databases.ts';
 import { engineOf, engineOfKind } from '../../../databases/registry.ts';
 import { databaseContentOf } from '../../../backups/formats/database-contents.ts';
 import { runbookOf } from '../state/plan.ts';
@@ -165,8 +165,9 @@ function namesOfAttempt(
 ): Partial<Record<StageFact, string>> {
   const ofRun = createHash('sha256').update(`${context.id}/${plan.path}`).digest('hex').slice(0, 8);
   const now = new Date(context.clock.now()).toISOString().slice(0, 19).replace(/[-:]/gu, '').replace('T', '_');
+  const isNamed = ADDRESSING[into].by !== 'path' && !['', EVERY_DATABASE].includes(target);
   // Database names are limited to 63 bytes.
-  const start = ADDRESSING[into].by === 'name' ? `${target.replace(/\W/gu, '_').slice(0, 32)}_` : '';
+  const start = isNamed ? `${target.replace(/\W/gu, '_').slice(0, 32)}_` : '';
   return { new: `${start}new_${ofRun}`, kept: `${start}before_${now}_${randomBytes(2).toString('hex')}` };
 }
 

@@ -124,7 +124,13 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
               by_hand: 'If a wrapper script starts PostgreSQL, turn archive_mode off in it before the server starts.',
               ...task('compose-archiving'),
             },
-            up('Start the database', asShellLine(databases)),
+            {
+              title: 'Select the services that prepare the files of a database',
+              by_hand: "These services run the database's image once on its volume, for example to set the owner.",
+              ...task('compose-preparers'),
+              ...taskCaptures({ compose_preparers: 'string' }),
+            },
+            up('Start the database', `${asShellLine(databases)} {{compose_preparers}}`),
           ],
     start: () => [
       ...reinstallFiles(site, 'all'),

@@ -3,8 +3,8 @@ import { posix } from 'node:path';
 import type { RestoredTarget } from '../../../../contract/check.ts';
 import type { DatabaseServer, DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import type { Target, SystemFile } from '../../../../contract/system.ts';
-import { ADDRESSING, SERVER_PRODUCTS } from '../../../../contract/databases.ts';
-import { databaseOf, databasePathOf } from '../../../databases/registry.ts';
+import { ADDRESSING, SERVER_PRODUCTS, EVERY_DATABASE } from '../../../../contract/databases.ts';
+import { databaseOf, databasePathOf, engineOfServer, replacedDatabaseOf } from '../../../databases/registry.ts';
 import { parentNameOf } from '../targets/parent-name.ts';
 
 type Places = Pick<SystemFile, 'places'>;
@@ -18,7 +18,15 @@ export function restoredTargetOf(system: Places, name: string): RestoredTarget |
   const workload = workloadOf(parent);
   const server = workload === undefined ? {} : { server: workload };
   const database = databaseOf(place);
-  if (database?.by === 'name') return { kind: database.engine.id, name: database.address, ...server };
+  const replaced = replacedDatabaseOf(place);
+  if (database !== undefined && replaced !== undefined) {
+    const port = database.by === 'port' && /^\d+$/u.test(database.address) ? { port: Number(database.address) } : {};
+    const databases =
+      replaced === EVERY_DATABASE ? ({ name: workload ?? name, all_databases: true } as const) : { name: replaced };
+    return { kind: database.engine.id, ...databases, ...(workload === undefined ? port : server) };
+  }
+  if (database?.by === 'path' && typeof parent === 'object' && 'volume' in parent)
+    return { kind: database.engine.id, name: posix.join(parent.volume, database.address) };
   const path = pathOnHost(system, name);
   return path === null ? null : { kind: database?.engine.id ?? 'folder', name: path };
 }
@@ -32,11 +40,16 @@ function workloadOf(place: Target | undefined): string | undefined {
 
 export const serversOf = (
   { database_servers: all }: Pick<Deployment, 'database_servers'>,
-  { kind, server }: RestoredTarget,
-): DatabaseServer[] => all.filter(({ id, engine }) => SERVER_PRODUCTS[engine].engine === kind && (server ?? id) === id);
+  { kind, server, port }: RestoredTarget,
+): DatabaseServer[] =>
+  all.filter(
+    (one) =>
+      SERVER_PRODUCTS[one.engine].engine === kind && (server ?? one.id) === one.id && (port ?? one.port) === one.port,
+  );
 
 /** A folder inside a volume does not stand for the volume. */
 export function standsFor({ kind, name, server }: RestoredTarget, item: DataItem): boolean {
+  if (item.file !== undefined) return kind === item.file.engine && item.name === name;
   if (kind === 'volume') return item.kind === 'volume' && item.name === name;
   if (ADDRESSING[kind].by === 'path') return item.path === name;
   return item.kind === 'database' && item.name === name && (server === undefined || isOn(item, server));
@@ -65,6 +78,15 @@ export function findServer(
 export const serverOf = ({ database_servers: all }: Deployment, item: DataItem): DatabaseServer | undefined =>
   all.find(({ id }) => isOn(item, id));
 
+/** Returns the volumes and folders whose backup or exclusion also counts for this database. */
+export function holdersOf(deployment: Pick<Deployment, 'data' | 'database_servers'>, item: DataItem): DataItem[] {
+  const { data, database_servers: servers } = deployment;
+  if (item.file !== undefined) return data.filter(({ id }) => id === item.file?.holder);
+  const server = servers.find(({ id }) => isOn(item, id));
+  if (server === undefined || engineOfServer(server).server.directory === undefined) return [];
+  return data.filter(({ files_of }) => files_of === server.id);
+}
+
 /** Returns the data item that a restore into this target brings back completely, or null. */
 export function dataItemOfTarget(system: Places, place: string, { data }: Pick<Deployment, 'data'>): DataItem | null {
   const target = restoredTargetOf(system, place);
@@ -88,7 +110,7 @@ export function holdsDatabaseFiles(
       .flatMap(({ name, mounts }) => (name === id ? mounts : []))
       .flatMap(({ kind, source }) => (kind === 'bind' && source !== item.path ? source : [])),
   ]);
-  return item.files_of !== null || needed.some((path) => contains(item, path));
+  return servers.some(({ id }) => id === item.files_of) || needed.some((path) => contains(item, path));
 }
 
 /** Returns the path of a folder, a Compose project or a database file, as it is written. */

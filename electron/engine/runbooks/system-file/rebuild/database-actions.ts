@@ -1,6 +1,6 @@
 /** Prepares the database servers of a rebuild for their restores. */
 import type { StepAction } from '../../../../contract/step.ts';
-import { databaseOf } from '../../../databases/registry.ts';
+import { databaseOf, replacedDatabaseOf } from '../../../databases/registry.ts';
 import { kindOf } from '../targets/behaviour-of.ts';
 import type { ResolvedTarget } from '../targets/target-behaviour.ts';
 import { parentNameOf } from '../targets/parent-name.ts';
@@ -17,7 +17,7 @@ export function listDatabases(scene: ResolvedTargets, host: string): string[] {
     return name === host || (place !== undefined && depth < 8 && isOnHost(parentNameOf(place), depth + 1));
   };
   const inside = Object.entries(places)
-    .filter(([name, place]) => databaseOf(place)?.engine.server !== undefined && isOnHost(name))
+    .filter(([name, place]) => replacedDatabaseOf(place) !== undefined && isOnHost(name))
     .map(([name]) => name);
   return [...inside, ...listOutsideDatabases(scene.system ?? {}).map(({ place }) => place)];
 }
@@ -27,8 +27,10 @@ export function listDatabaseServers(scene: ResolvedTargets, host: string): Resol
   const found = listDatabases(scene, host)
     .map((name) => scene.place(name))
     .filter(({ isTemporary }) => !isTemporary);
-  const serverOf = ({ name, definition, parent }: ResolvedTarget): string =>
-    `${kindOf(definition)} ${parent?.name ?? name}`;
+  const serverOf = ({ name, definition, parent }: ResolvedTarget): string => {
+    const { by, address } = databaseOf(definition) ?? {};
+    return [kindOf(definition), parent?.name ?? name, by === 'name' ? '' : address].join(' ');
+  };
   return [...new Map(found.map((place) => [serverOf(place), place])).values()];
 }
 
@@ -60,7 +62,7 @@ export function databaseActions(site: RebuildSite, place: ResolvedTarget): Datab
     accounts: {
       title: `Apply the accounts and grants on the server of ${name}`,
       run: site.placer.at(place, server.prepareCommand(database.target), { readsInput: true }),
-      by_hand: `The input is the SQL under database_accounts in: ${decryptCommand(site, 'values.json.age')}`,
+      by_hand: `The input is the text under database_accounts in: ${decryptCommand(site, 'values.json.age')}`,
       ...task('database-accounts', args),
     },
     settings: settingsActions(site, place, wait),

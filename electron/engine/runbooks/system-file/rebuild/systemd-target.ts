@@ -36,6 +36,7 @@ const REMOVE_DEFAULTS = [
 ];
 
 const START_SERVER = [
+  `[ ! -e "${pauseFile('$1')}" ] || { rm "${pauseFile('$1')}"; systemctl daemon-reload; }`,
   `line="include_if_exists = '${POSTGRES_OVERRIDES}'"`,
   '[ -z "$2" ] || grep -qxF "$line" "$2" || echo "$line" >> "$2"',
   '[ "$3" != enable ] || systemctl enable -- "$1"',

@@ -4,7 +4,13 @@ import { TARGET_OPTION } from '../../../../contract/ssh-place.ts';
 import { asAccount, withPlainSettings } from '../../../base/shell/placed-command.ts';
 import { type TargetBehaviour, MACHINE_ANSWERS } from '../../../base/shell/target-behaviour.ts';
 import { asRoot, asShellLine, toArgv, refuseSecretFiles, secretCannotEnter } from './command-wrappers.ts';
-import { composeProgram, findPodmanContainers } from './compose.ts';
+import {
+  composeProgram,
+  findPodmanContainers,
+  runningContainers,
+  composeProject,
+  serviceContainers,
+} from './compose.ts';
 import type { TargetSetting } from './target-behaviour.ts';
 
 const machine = { takes: () => true, test: MACHINE_ANSWERS } satisfies Partial<TargetBehaviour>;
@@ -67,6 +73,18 @@ export function container(place: TargetOf<'container'>, { parent }: TargetSettin
         ...(user === undefined ? [] : [`--user=${user}`]),
         ...Object.keys(inner.env).map((name) => `--env=${name}`),
       ];
+      if (command.needsContainerCommand === true) {
+        const program = project?.engine ?? engine;
+        const line = [
+          `c=$(${findContainers(project, target)}) || exit`,
+          '[ -n "$c" ] || { echo "Service $0 is not running." >&2; exit 1; }',
+          'c=${c%%[[:space:]]*}',
+          `BLACKSTART_COMMAND=$(${program} container inspect --format '{{{{range .Args}}{{{{println .}}{{{{end}}' "$c") || exit`,
+          'export BLACKSTART_COMMAND',
+          `exec ${asShellLine([program, 'exec', ...flags, ...options, '--env=BLACKSTART_COMMAND'])} "$c" "$@"`,
+        ].join('; ');
+        return { ...inner, argv: ['sh', '-c', line, target, ...inner.argv] };
+      }
       // `podman-compose exec` puts the service's secrets into arguments, and version 1.0 also prints them.
       if (project?.engine === 'podman') {
         const line = [
@@ -83,4 +101,13 @@ export function container(place: TargetOf<'container'>, { parent }: TargetSettin
       return { ...inner, argv: [...exec, ...options, target, ...inner.argv] };
     },
   };
+}
+
+/** Returns a shell line that prints the running containers of a service, or the name of a single container. */
+function findContainers(project: TargetOf<'compose'> | null, name: string): string {
+  if (project === null) return asShellLine(['echo', name]);
+  if (project.engine === 'podman') return findPodmanContainers(project, name);
+  if (project.project !== undefined)
+    return `${asShellLine(['set', '--', project.project, name])}; ${serviceContainers('docker', 'running')}`;
+  return asShellLine(composeProject(project).enter({ argv: runningContainers(project, name), env: {} }).argv);
 }

@@ -9,6 +9,7 @@ import { matchesPath } from '../../../backups/names/selection.ts';
 import { recogniseNamed, sourcesOf } from '../../../backups/recognise/recognise-named.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { runBackupProbe } from '../../../checks/readiness/run-probe.ts';
+import { listWithoutSql } from '../../../backups/formats/database-contents.ts';
 import { type Finding, notChecked } from '../finding.ts';
 import { type DatabaseSample, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
 import { factsOf } from '../../../../contract/backup-facts.ts';
@@ -130,6 +131,8 @@ async function restoreAndSample(
     try {
       const { databases = [], files } = content.restored ?? {};
       sampled.listing.databases.push(...databases.map(({ name }) => name));
+      for (const name of (await listWithoutSql(content)).keys())
+        if (name !== null) sampled.listing.databases.push(name);
       if (files !== undefined) {
         const paths = [...files.folders(), ...files.list.map(({ name }) => name)];
         sampled.listing.trees.push({ top: commonFolder(files.list), paths });

@@ -65,7 +65,7 @@ function connectsTo({ host }: Login, { id, hosts = [] }: DatabaseServer, snapsho
   // A snapshot does not list container names or aliases. With one server, a short name that no service has means it.
   const isAlias =
     runtime.kind === 'compose' &&
-    servers.length === 1 &&
+    servers.filter((server) => engineOfServer(server).server.logins !== undefined).length === 1 &&
     /^[\w-]+$/u.test(host ?? '') &&
     !workloads.some(({ name }) => name === host);
   return (

@@ -65,7 +65,7 @@ async function judgeServer(
   const has = seriesOf(versionOf(snapshot, server, host) ?? '', server.engine);
   const needs = seriesOf(dumpedFrom, server.engine);
   const product = `${SERVER_PRODUCTS[server.engine].title} ${has.join('.')}`;
-  if (has.length === 0)
+  if (has.length === 0 && (needs.length > 0 || engineOfServer(server).sql !== undefined))
     return notChecked(
       'not-read',
       `The database version of ${software} is unknown, so it was not compared with the dump.`,

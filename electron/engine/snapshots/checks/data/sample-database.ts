@@ -29,7 +29,7 @@ export interface DatabaseSample {
 
 export type RestoredSample = DatabaseSample & { into: RestoredTarget };
 
-/** Returns nothing for a backup that is not an SQL database. */
+/** Returns nothing for a backup that is not a database. */
 export async function sampleBackup(
   content: OpenedContent,
   masterKey: MasterKey | undefined,
@@ -38,7 +38,9 @@ export async function sampleBackup(
   const { restored, dumpedFrom, name: part } = content;
   const { id: engine, sql } = engineOfFormat(content.engine) ?? {};
   const { dialect } = FORMATS[content.engine].content;
-  if (engine === undefined || dialect === undefined) return [];
+  if (engine === undefined) return [];
+  if (dialect === undefined)
+    return [{ engine, part, name: null, dumpedFrom, extensions: [], hashes: new Map(), encrypted: { columns: [] } }];
   const needs = await readNeeds(content, context);
   const hashes = new Map([...(needs?.hashes ?? [])].map(([role, hash]) => [role, [hash]]));
   // Without a temporary server, a dump still says what it needs.

@@ -72,3 +72,20 @@ do_search() {
     case $(readlink -f "./$file") in "$PWD"/*) printf '%s\0' "$file" ;; esac
   done
 }
+
+# Lists the database files near the top of a data folder, each as ENGINE UID GID MODE PATH.
+do_database_files() {
+  allow "$1"
+  cd -P "$1" || exit
+  folder=$PWD
+  allow "$folder"
+  cd "$folder" || exit
+  set -- -name ''
+  for ending in $(printf '%s\n' "$file_kinds" | cut -d ' ' -f 2); do set -- "$@" -o -name "*$ending"; done
+  find . -xdev -maxdepth 3 -name "*$nl*" -prune -o \( "$@" \) -type f -print | sort | head -n 500 | while IFS= read -r file; do
+    printf '%s\n' "$file_kinds" | while read -r kind ending header; do
+      case $file in *"$ending") ;; *) continue ;; esac
+      [ "$(head -c "${#header}" "$file" | tr -d '\000')" != "$header" ] || stat -c "$kind %u %g %a %n" "$file"
+    done
+  done
+}

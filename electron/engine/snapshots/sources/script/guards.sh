@@ -66,3 +66,16 @@ allow() {
 extend_scope() {
   :
 }
+
+# Runs $script in a container. Arguments: CONTAINER_ENGINE CONTAINER [ARGUMENT...]
+# The server's arguments can have its password, so they are passed in a variable.
+read_in_container() {
+  runner=$1 container_id=$2
+  shift 2
+  if [ -n "$needs_command" ]; then
+    BLACKSTART_COMMAND=$("$runner" container inspect --format '{{range .Args}}{{println .}}{{end}}' "$container_id") \
+      "$runner" exec -e BLACKSTART_COMMAND "$container_id" sh -c "$script" "$@"
+  else
+    "$runner" exec "$container_id" sh -c "$script" "$@"
+  fi
+}

@@ -5,20 +5,20 @@
 do_sample() {
   allow "$1"
   cd -P "$1" || exit
-  find . -xdev -type f -print0 | head -c "$sample_bytes" | xargs -0 -r stat -c '//%s %Y %n' 2>/dev/null || :
+  find . -xdev -type f -print0 | head -c "$sample_bytes" | xargs -0 -r stat -c '//%s %Y %W %n' 2>/dev/null || :
 }
 
-# Arguments: DATABASE_ENGINE DATABASE [CONTAINER_ENGINE PROJECT SERVICE]
+# Arguments: DATABASE_ENGINE DATABASE [CONTAINER_ENGINE PROJECT SERVICE | PORT]
 do_tables() {
   reader "$1"
   if [ "$3" = docker ] || [ "$3" = podman ]; then
     by=label=com.docker.compose
     id=$("$3" ps -q --filter "$by.project=$4" --filter "$by.service=$5" | head -n 1)
-    "$3" exec "$id" sh -c "$script" tables "$2" || "$3" exec -u "${account:?}" "$id" sh -c "$script" tables "$2"
+    read_in_container "$3" "$id" tables "$2" || "$3" exec -u "${account:?}" "$id" sh -c "$script" tables "$2"
   elif [ -n "$account" ]; then
     runuser -u "$account" -- sh -c "$script" tables "$2"
   else
-    sh -c "$script" tables "$2"
+    BLACKSTART_PORT=$3 sh -c "$script" tables "$2"
   fi
 }
 

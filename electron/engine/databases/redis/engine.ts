@@ -1,0 +1,70 @@
+/** Redis and Valkey. A server is one data item, because a snapshot has all of its numbered databases. */
+import type { DatabaseTarget } from '../../../contract/databases.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import type { DatabaseEngine } from '../engine.ts';
+import type { ServerEngine } from '../server-engine.ts';
+import { optionIn, factsIn } from '../core/database-reading.ts';
+import { persistenceOf, parseRedis } from './parse.ts';
+import { REDIS_STAGING } from './staging.ts';
+import { intoRedis } from './load.ts';
+import { REDIS_LOGIN, connectRedis } from './connect.ts';
+
+const server: ServerEngine<DatabaseTarget<'redis'>> = {
+  detect: {
+    images: /^(?:redis(?:mod|-stack(?:-server)?)?|valkey|keydb)$/u,
+    dataPaths: /^\/data\/?$/u,
+    hasCommonPath: true,
+    isAuxiliary: true,
+    serverPrograms: /^(?:redis|valkey|keydb)(?:-stack)?-server$/u,
+    clientPrograms: /^(?:redis|valkey)-cli$/u,
+    units: /^(?:redis|valkey)(?:-server|-stack-server|-\d+)?$/u,
+    clientSettings: /redis|valkey|\b6379\b/iu,
+    variablePrefixes: ['REDIS', 'VALKEY'],
+  },
+  administrator: '',
+  productOf: (text) => (/valkey/iu.test(text) ? 'valkey' : 'redis'),
+  expect({ command }) {
+    const appendOnly = optionIn(command, 'appendonly');
+    // A configuration file or a wrapper may turn the append-only file on.
+    const isHidden = appendOnly === undefined && /\.conf\b|bitnami/u.test(command.join(' '));
+    const persistence = persistenceOf(appendOnly === 'yes', isHidden ? undefined : optionIn(command, 'save'));
+    return { databases: [], facts: { ...factsIn(command, 'dir'), persistence } };
+  },
+  readScript: `${REDIS_LOGIN}\n${scriptFile(new URL('./read.sh', import.meta.url))}`,
+  // The server overwrites its own arguments in memory, so a password among them cannot be read inside the container.
+  needsCommand: true,
+  parse: parseRedis,
+  targetFor: ({ port }) => ({ redis: port || '0' }),
+  stateCommand: () => ['redis-cli', 'echo', 't'],
+  // Its accounts are in its configuration.
+  prepareCommand: () => ['redis-cli'],
+  prepare: () => '',
+  versions: {
+    variables: ['REDIS_VERSION', 'VALKEY_VERSION'],
+    taggedImages: /^(?:redis|valkey)$/u,
+    packages: /^(?:redis|valkey)(?:-server)?$/u,
+    seriesLength: () => 2,
+    rejectsNewerDumps: false,
+  },
+  directory: {
+    paths: /^\/(?:data|bitnami\/(?:redis|valkey)(?:\/data)?|var\/lib\/(?:redis|valkey))\/?$/u,
+    rate({ persistence, version }, files) {
+      const has = (ending: string): boolean => files.some((name) => name.endsWith(ending));
+      // With an append-only file, the server ignores the snapshot, which is also older.
+      if (has('.aof') && (persistence === 'log' || version === null)) return 'better';
+      return has('.rdb') && persistence !== 'log' ? 'worse' : null;
+    },
+  },
+};
+
+export const redis = {
+  id: 'redis',
+  family: 'Redis',
+  formats: ['redis'],
+  words: /^(?:redis|valkey)/u,
+  connect: connectRedis,
+  load: intoRedis,
+  staging: REDIS_STAGING,
+  loading: { isAtomic: false, describeInput: () => ({ data: 'the snapshot', others: [] }) },
+  server,
+} satisfies DatabaseEngine<DatabaseTarget<'redis'>>;
