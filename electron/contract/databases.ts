@@ -40,7 +40,10 @@ export const DATABASE_TARGETS = {
   mongodb: z.strictObject({
     /** The server URL, without a password or database name. */
     mongodb: Text.regex(/^[^@]*$/u, 'The URL must not contain credentials. Use the user and options fields instead.'),
+    /** The database that a restore replaces, or `*` for all in the dump. Without it, a restore only adds collections. */
+    database: Text.optional(),
     user: Text.optional(),
+    password_from_env: login.password_from_env,
     /** A configuration file for the MongoDB database tools that contains the password. */
     options: Text.optional(),
     ...on,
@@ -96,6 +99,7 @@ export const SERVER_PRODUCTS = {
   postgres: { engine: 'postgres', title: 'PostgreSQL' },
   mariadb: { engine: 'mysql', title: 'MariaDB' },
   mysql: { engine: 'mysql', title: 'MySQL' },
+  mongodb: { engine: 'mongodb', title: 'MongoDB' },
   redis: { engine: 'redis', title: 'Redis' },
   valkey: { engine: 'redis', title: 'Valkey' },
 } as const satisfies Record<string, { engine: DatabaseId; title: string }>;

@@ -1,4 +1,7 @@
 /** The options and the output of mongorestore. */
+import type { StepAction } from '../../../contract/step.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { type LoadTarget, script } from '../core/load-target.ts';
 
 /** Bypasses validation, because a collection can contain documents that predate its validator. */
 export const MONGORESTORE_OPTIONS = ['--stopOnError', '--bypassDocumentValidation'];
@@ -12,3 +15,16 @@ export function summarizeRestore(stderr: string): { result: string; error: strin
   const result = restored === undefined ? '' : `${restored} restored, ${failed} failed`;
   return { result, error: mongoErrorMessage(stderr) };
 }
+
+const RESTORE = scriptFile(new URL('./restore.sh', import.meta.url));
+
+/** Returns a command that loads the staged dump from stdin. */
+export function restoreCommand(target: LoadTarget, form: string, options: readonly string[] = []): string[] {
+  const restore = target.withLogin(['mongorestore', ...MONGORESTORE_OPTIONS, ...options]);
+  return target.onMachine(script([RESTORE], form, ...restore), true);
+}
+
+/** mongorestore exits with 0 even if it has skipped every file. */
+export const HAS_DOCUMENTS: StepAction['verify'] = [
+  { title: 'Documents were restored without failures', stdout: { matches: '^[1-9]\\d* restored, 0 failed$' } },
+];

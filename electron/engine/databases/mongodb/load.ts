@@ -1,11 +1,12 @@
 /**
- * MongoDB cannot rename a database, so a dump is only loaded if its collections are empty on the server. Requires the
- * database tools, but not the MongoDB shell.
+ * Loads a dump into MongoDB. The mode `all-databases` only adds collections, and requires the database tools, but not
+ * the MongoDB shell.
  */
 import type { StepAction } from '../../../contract/step.ts';
 import { incompleteServer, type LoadTarget, onFailure, script, stagedFile } from '../core/load-target.ts';
 import { NOTHING_REPLACED } from '../core/require-empty.ts';
-import { MONGORESTORE_OPTIONS } from './clients.ts';
+import { MONGORESTORE_OPTIONS, restoreCommand, HAS_DOCUMENTS } from './clients.ts';
+import { replaceInMongoDb } from './replace.ts';
 
 const ALL_CHECKED = 'All collections are checked.';
 
@@ -16,18 +17,8 @@ const LIST_FILLED = [
   `echo ${ALL_CHECKED}`,
 ];
 
-/** Its input is the folder as a tar archive, and its arguments are the mongorestore command. */
-export const LOAD_FOLDER = [
-  'set -e',
-  'd=$(mktemp -d)',
-  `trap 'chmod -R u+w "$d"; rm -rf "$d"' EXIT`,
-  "trap 'exit 1' HUP INT TERM",
-  'tar -x -f - -C "$d"',
-  `[ -z "$(find "$d" -name '*.bson.gz')" ] || set -- "$@" --gzip`,
-  '"$@" --dir="$d"',
-];
-
 export function intoMongoDb(target: LoadTarget): StepAction[] {
+  if (target.name !== '' && ['replace', 'new'].includes(target.mode)) return replaceInMongoDb(target);
   const restore = ['mongorestore', ...MONGORESTORE_OPTIONS];
   const inScript = (lines: string[], argv: string[]): string[] =>
     target.onMachine(script(lines, ...target.withLogin(argv)), true);
@@ -37,10 +28,7 @@ export function intoMongoDb(target: LoadTarget): StepAction[] {
     run,
     stdin: stagedFile(target, 'data'),
     hides_rows: 'mongodb',
-    // mongorestore exits with 0 even if it has skipped every file.
-    verify: [
-      { title: 'Documents were restored without failures', stdout: { matches: '^[1-9]\\d* restored, 0 failed$' } },
-    ],
+    verify: HAS_DOCUMENTS,
   });
   return [
     {
@@ -51,7 +39,7 @@ export function intoMongoDb(target: LoadTarget): StepAction[] {
     },
     ...onFailure(incompleteServer(target), [
       load('archive', 'an archive', target.client([...restore, '--archive'], true)),
-      load('folder', 'a folder', inScript(LOAD_FOLDER, restore)),
+      load('folder', 'a folder', restoreCommand(target, 'folder')),
     ]),
   ];
 }

@@ -3,17 +3,7 @@ import { ENGINES, SERVER_ENGINES } from '../../databases/registry.ts';
 import { VARIABLE } from '../compose-file/variables.ts';
 import { baseNameOf } from '../../applications/detect.ts';
 
-const DATABASES = [
-  ...SERVER_ENGINES.map(({ family, server }) => ({ family, ...server.detect })),
-  {
-    family: 'MongoDB',
-    images: /^mongo(?:db(?:-community-server)?)?$/u,
-    dataPaths: /^\/(?:data\/db|bitnami\/mongodb)\/?$/u,
-    hasCommonPath: false,
-    serverPrograms: /^mongod$/u,
-    clientPrograms: /^mongo(?:dump|restore|sh)$/u,
-  },
-];
+const DATABASES = SERVER_ENGINES.map(({ family, server }) => ({ family, ...server.detect }));
 const OTHER_DATABASE =
   /(?:^|\/)(elasticsearch|opensearch|cassandra|couchdb|influxdb|clickhouse|cockroach|neo4j|etcd|rethinkdb|mssql|azure-sql-edge)(?:[-/]server)?$/u;
 

@@ -17,7 +17,6 @@ const SERVERS: readonly { unit: RegExp; client: RegExp }[] = [
   ...SERVER_ENGINES.map(({ server: { detect } }) => ({ unit: detect.units, client: detect.clientSettings })),
   { unit: /^(?:redis|valkey)-(?!server$|stack-server$|\d+$)/u, client: /redis|valkey|\b6379\b/iu },
   { unit: /^memcached\b/u, client: /memcache|\b11211\b/iu },
-  { unit: /^mongodb?\b/u, client: /mongo|\b27017\b/iu },
   { unit: /^rabbitmq-server\b/u, client: /amqp|rabbitmq/iu },
 ];
 

@@ -1,0 +1,34 @@
+#!/bin/sh
+# Follows login.sh. Prints one JSON object.
+port=$(printf '%s\n' "$BLACKSTART_COMMAND" | tr '\n' ' ' | sed -nE 's/.*--port[ =]([0-9]+).*/\1/p')
+# shellcheck disable=SC2034
+uri=mongodb://127.0.0.1:${BLACKSTART_PORT:-${port:-${MONGODB_PORT_NUMBER:-27017}}}
+if [ "$0" = tables ]; then
+  shell '
+    for (const entry of db.getSiblingDB(args[0]).getCollectionInfos())
+      if (entry.type !== "view" && !entry.name.startsWith("system.")) say(entry.name);
+  ' "$1"
+  exit
+fi
+shell '
+  const settings = ask({ getCmdLineOpts: 1 }).parsed;
+  const state = ask({ isMaster: 1 });
+  const members = [].concat(state.hosts || [], state.passives || [], state.arbiters || []);
+  const isAlone = state.ismaster && members.length < 2 && !settings.sharding;
+  const all = (name) => (isAlone ? admin.getCollection(name).find({}, { userId: 0 }).sort({ _id: 1 }).toArray() : []);
+  const databases = [];
+  for (const name of isAlone ? names() : []) {
+    const stats = ask({ dbStats: 1 }, db.getSiblingDB(name));
+    if (Number(stats.objects) > 0) databases.push({ name, size: Math.round(Number(stats.dataSize)) });
+  }
+  say(JSON.stringify({
+    version: ask({ buildInfo: 1 }).version,
+    login,
+    port: (settings.net || {}).port,
+    directory: (settings.storage || {}).dbPath,
+    member: state.me,
+    databases,
+    users: all("system.users"),
+    roles: all("system.roles"),
+  }));
+'

@@ -1,0 +1,85 @@
+/**
+ * Replaces one database, or all in the dump. MongoDB cannot rename a database, so the dump is first loaded into a staging
+ * database as a test, and then loaded again.
+ */
+import { EVERY_DATABASE } from '../../../contract/databases.ts';
+import type { StepAction } from '../../../contract/step.ts';
+import { type LoadTarget, stagedFile, keptName, onFailure, incompleteDatabase } from '../core/load-target.ts';
+import { requireEmpty } from '../core/require-empty.ts';
+import { MONGORESTORE_OPTIONS, restoreCommand, HAS_DOCUMENTS } from './clients.ts';
+import { mongoScript } from './connect.ts';
+
+/** Each program gets the target's database and the staging name. For all databases, that name is a prefix. */
+const SELECT = `
+  const isAll = args[0] === "${EVERY_DATABASE}";
+  const staged = names().filter((name) => (isAll ? name.startsWith(args[1] + "_") : name === args[1]));
+  const drop = (name) => ask({ dropDatabase: 1 }, db.getSiblingDB(name));`;
+const FIND_DATA = `
+  let found = 0;
+  for (const name of isAll ? names() : [args[0]]) if (!staged.includes(name) && hasData(name)) found = 1;
+  say(args[2] === "true" ? found : 0);`;
+const DROP_STAGED = 'for (const name of staged) drop(name);';
+const DROP_REPLACED = 'for (const name of staged) drop(isAll ? name.slice(args[1].length + 1) : args[0]);';
+
+const OF_SERVER = ['admin', 'config', 'local'].map((name) => `--nsExclude=${name}.*`);
+
+export function replaceInMongoDb(target: LoadTarget): StepAction[] {
+  const { name, named, fact } = target;
+  const fresh = fact('new');
+  const kept = fact('kept');
+  const isAll = name === EVERY_DATABASE;
+  const selected = isAll ? OF_SERVER : [`--nsInclude=${name}.*`];
+  // What earlier restores have kept is not copied again, because its names would grow too long.
+  const renamedTo = (other: string): string[] =>
+    isAll
+      ? [...selected, '--nsExclude=*before_2*_*_*_*.*', `--nsExclude=${fresh}_*`, '--nsFrom=*', `--nsTo=${other}_*`]
+      : [...selected, `--nsFrom=${name}.*`, `--nsTo=${other}.*`];
+  const run = (code: string, ...more: string[]): string[] =>
+    target.client(mongoScript(SELECT + code, name, fresh, ...more));
+  const load = (title: string, options: readonly string[]): StepAction => ({
+    title,
+    run: restoreCommand(target, fact('form'), options),
+    stdin: stagedFile(target, 'data'),
+    hides_rows: 'mongodb',
+    verify: HAS_DOCUMENTS,
+  });
+  const ifPresent = (actions: StepAction[]): StepAction[] =>
+    actions.map((action) => ({ ...action, only_if: { name: named('present'), is: '1' } }));
+  const keptNames = isAll ? `${kept}_*` : kept;
+  const halfReplaced = { left: `The database ${name} may be incomplete. Any previous data is in ${keptNames}.` };
+  const protection: StepAction[] = [
+    { title: 'Drop the staging database of an earlier attempt', run: run(DROP_STAGED) },
+    load('Load the dump into a staging database', renamedTo(fresh)),
+    {
+      title: 'Copy the previous data',
+      pipe: [
+        target.client(['mongodump', '--archive', ...(isAll ? [] : [`--db=${name}`])]),
+        target.client(['mongorestore', ...MONGORESTORE_OPTIONS, '--archive', ...renamedTo(kept)], true),
+      ],
+      hides_rows: 'mongodb',
+    },
+  ];
+  // A server that was never read has its users only in the dump. Those that exist are left as they are.
+  const { verify: _, ...addUsers } = load('Add the users and roles in the dump', ['--nsInclude=admin.system.*']);
+  return [
+    ...(target.mode === 'new' ? [requireEmpty('The database has no documents', run(FIND_DATA, 'true'))] : []),
+    {
+      title: 'Check whether there is data to protect',
+      run: run(FIND_DATA, target.isNewHost === true ? '{{target_occupied}}' : 'true'),
+      capture: { [named('present')]: { regex: '^[01]$', type: 'int' } },
+    },
+    ...onFailure(incompleteDatabase(fresh, run(DROP_STAGED)), ifPresent(protection)),
+    ...onFailure(halfReplaced, [
+      ...ifPresent([{ title: 'Drop the replaced data', run: run(DROP_REPLACED) }]),
+      load('Load the dump', [...selected, '--drop']),
+    ]),
+    ...(isAll ? [addUsers] : []),
+    ...ifPresent([
+      {
+        title: 'Drop the staging database',
+        run: run(`${DROP_STAGED} say("Kept: " + args[2]);`, keptNames),
+        capture: keptName(target),
+      },
+    ]),
+  ];
+}
