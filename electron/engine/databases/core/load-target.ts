@@ -18,6 +18,8 @@ export interface LoadTarget {
   /** Database name or path. */
   name: string;
   owner?: string | undefined;
+  /** For a folder, the database files in it that are targets of their own, each with the suffixes of its companions. */
+  databaseFiles?: readonly { path: string; companions: readonly string[] }[];
   /** The client, if the engine has several. */
   program?: string | undefined;
   /** Whether this is a temporary server for a rehearsal. */

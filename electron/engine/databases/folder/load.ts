@@ -1,9 +1,11 @@
 /** Restores a folder using only standard Linux utilities, including the BusyBox versions. */
 import type { StepAction } from '../../../contract/step.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
 import { keptName, type LoadTarget, onFailure, script, stagedFile } from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
 
 export const IF_ROOT = 'if [ "$(id -u)" = 0 ]; then';
+const CARRY_OVER = scriptFile(new URL('./carry-over.sh', import.meta.url));
 const ENTRIES = ['-mindepth', '1', '-maxdepth', '1'];
 const moveInto = (folder: string): string[] => ['-exec', 'sh', '-c', 'mv -- "$@" "$0"', folder, '{}', '+'];
 
@@ -71,6 +73,11 @@ export function intoFolder(target: LoadTarget): StepAction[] {
         title: "Set the folder's owner and mode",
         run: there(script(OWN_THE_FOLDER, path, fresh, fact('form'), fact('mode'))),
       },
+      ...(target.databaseFiles ?? []).map((file) => ({
+        title: 'Keep an existing database that the backup lacks',
+        only_if: form('folder'),
+        run: there(script([CARRY_OVER], path, fresh, file.path, ...file.companions)),
+      })),
       { title: 'Create a folder for the previous files', run: there(['mkdir', '-m', '700', kept]) },
     ]),
     ...onFailure(halfMoved, [

@@ -13,7 +13,6 @@ import {
 } from '../../../contract/system-answers.ts';
 import { Target } from '../../../contract/system.ts';
 import { ADDRESSING } from '../../../contract/databases.ts';
-import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { FILES } from '../../backups/contents/content.ts';
 import { backupName } from '../../backups/names/series.ts';

@@ -46,6 +46,7 @@ export function compileRestore(
     name: target,
     isTemporary: place.isTemporary,
     isNewHost,
+    databaseFiles: databaseFilesIn(place, placer.scene),
     program: database?.engine.loading.programOf?.(database.target),
     client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
     withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],
@@ -89,6 +90,14 @@ function restoreKindOf({ name, definition }: ResolvedTarget): RestoreKind {
     `Target ${name} does not support restores.`,
     `Specify a ${RestoreKind.options.join(', ')} or volume target.`,
   );
+}
+
+function databaseFilesIn({ name }: ResolvedTarget, { system }: ResolvedTargets): NonNullable<LoadTarget['databaseFiles']> {
+  return Object.values(system?.places ?? {}).flatMap((place) => {
+    const database = databaseOf(place);
+    if (database?.engine.file === undefined || database.target.on !== name) return [];
+    return { path: database.address, companions: database.engine.file.companions };
+  });
 }
 
 function modeOf({ all_databases: isAll, replace }: Restore, database: BoundDatabase | undefined): LoadTarget['mode'] {
