@@ -80,6 +80,23 @@ export const IMAGES = {
       ExposedPorts: { '3306/tcp': {} },
     },
   },
+  /** It also has sqlite3, for an application beside it. */
+  redis: {
+    tag: 'docker.io/library/redis:7',
+    layers: [...small('base'), ...from('redis-server', 'sqlite3')('redis')],
+    config: { User: 'redis', Cmd: ['redis-server'], WorkingDir: '/data', Volumes: { '/data': {} } },
+  },
+  mongo: {
+    tag: 'docker.io/library/mongo:4.2',
+    layers: [...small('base'), ...small('mongo').map((layer) => ({ ...layer, program: 'mongodb' as const }))],
+    config: {
+      Path: ':/mongodb/bin',
+      User: 'mongodb',
+      Entrypoint: ['docker-entrypoint.sh'],
+      Cmd: ['mongod'],
+      Volumes: { '/data/db': {} },
+    },
+  },
   wordpress: {
     tag: 'docker.io/library/wordpress:6',
     layers: [...small('base'), ...large('wordpress')],

@@ -1,4 +1,5 @@
 import { delimiter, dirname, join } from 'node:path';
+import { installMongoDb } from '../mongodb.ts';
 import { buildOnce, contentsOf, supportFile } from './cache.ts';
 
 const SUITES = { 12: 'bookworm', 13: 'trixie' };
@@ -15,13 +16,23 @@ export async function debianRoot(version: DebianVersion, packages: readonly stri
   return layers.map((layer) => join(layer, 'files')).join(':');
 }
 
-export type CondaProgram = 'coredns' | 'docker-compose' | 'gitea' | 'minio' | 'traefik';
+export type CondaProgram = 'coredns' | 'docker-compose' | 'gitea' | 'minio' | 'mongodb' | 'traefik';
 
-/** Returns the path of a Go program from conda-forge. These need no library other than libc. */
+/** Returns the path of a program from conda-forge. All but MongoDB are written in Go, and need only libc. */
 export async function condaProgram(name: CondaProgram): Promise<string> {
+  if (name === 'mongodb') return mongoDbFolder();
   const suffix = name === 'minio' ? '-server' : '';
   const script = `micromamba create -qy -p "$PWD/env" -c conda-forge "$0${suffix}"; cp -L "env/bin/$0" .; rm -rf env`;
   return join(await buildOnce(name, [script], ['sh', '-ec', script, name]), name);
+}
+
+/** Returns a folder with `bin` and `lib`. The programs find their libraries relative to themselves. */
+async function mongoDbFolder(): Promise<string> {
+  const { server, tools } = await installMongoDb();
+  const script = `mkdir -p mongodb/bin mongodb/lib
+    cp "$0/mongod" "$0/mongo" "$1/mongodump" "$1/mongorestore" "$1/mongoexport" mongodb/bin
+    ldd "$0/mongod" "$0/mongo" | grep -o "$0/[.][.][^ ]*" | while read -r file; do cp -L "$file" mongodb/lib; done`;
+  return join(await buildOnce('mongodb', [script], ['sh', '-ec', script, server, tools]), 'mongodb');
 }
 
 /** Returns a PATH on which a rehearsal finds Compose 2. Debian 12 has only version 1. */

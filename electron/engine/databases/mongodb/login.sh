@@ -46,7 +46,8 @@ shell() {
   if output=$(printf '%s\n' "$user" "$password" "$@" | "$program" --quiet --norc "$uri" --eval "(() => { $code })()" 3<&0 </dev/null 2>&1); then
     printf '%s\n' "$output" | sed -n 's/^=//p'
   else
-    printf '%s\n' "$output" | grep -m 1 Error >&2
+    # An error can quote its command, which can contain password hashes.
+    printf '%s\n' "$output" | grep -m 1 Error | cut -d '{' -f 1 >&2
     return 1
   fi
 }

@@ -9,7 +9,8 @@ export const PRINT_STATE = `
 
 /**
  * A replica set takes no writes before it is initiated, which production did once, often manually. The server accepts the
- * first address that leads to itself. The administrator keeps the password that the image has given it.
+ * first address that leads to itself. The administrator keeps the password that the image has given it. The other
+ * accounts are merged as mongorestore does it, because no other command takes a password hash.
  */
 export const PREPARE = `
   const stored = JSON.parse(args[1] || "{}");
@@ -23,15 +24,21 @@ export const PREPARE = `
     if (tries === 300) throw new Error("The server did not become the primary of its replica set.");
     sleep(200);
   }
-  const save = (collection, _id, change) => ask({ update: collection, updates: [{ q: { _id }, u: change, upsert: true }] });
-  for (const role of stored.roles || []) save("system.roles", role._id, role);
-  for (const user of stored.users || []) {
-    if (user._id === "admin." + login) continue;
+  const users = (stored.users || []).filter((user) => user._id !== "admin." + login);
+  const roles = stored.roles || [];
+  for (const user of users) {
+    user.userId = UUID();
     for (const secret of Object.values(user.credentials))
       if (secret.iterationCount) secret.iterationCount = NumberInt(secret.iterationCount);
-    save("system.version", "authSchema", { $setOnInsert: { currentVersion: NumberInt(5) } });
-    save("system.users", user._id, { $set: user, $setOnInsert: { userId: UUID() } });
-  }`;
+  }
+  for (const [name, documents] of [["tempusers", users], ["temproles", roles]]) {
+    attempt({ drop: name });
+    if (documents.length > 0) ask({ insert: name, documents });
+  }
+  for (const user of users) attempt({ dropUser: user.user }, db.getSiblingDB(user.db));
+  if (users.length + roles.length > 0)
+    ask({ _mergeAuthzCollections: 1, tempUsersCollection: "admin.tempusers", tempRolesCollection: "admin.temproles", db: "" });
+  for (const name of ["tempusers", "temproles"]) attempt({ drop: name });`;
 
 /** Returns the two arguments of `PREPARE`, one a line. */
 export function prepareMongoDb({ id, hosts = [id], port }: DatabaseServer, accounts: string): string {

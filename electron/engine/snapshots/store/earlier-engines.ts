@@ -6,7 +6,10 @@ import type { DatabaseEngine } from '../../databases/engine.ts';
 import type { Reading } from './source.ts';
 
 /** Returns the reading as it would be without the engines that the snapshot did not look for. */
-export function withEnginesOf({ engines, data: earlier }: Snapshot, reading: Reading): Reading {
+export function withEnginesOf(
+  { engines, data: earlier }: Pick<Snapshot, 'engines' | 'data'>,
+  reading: Reading,
+): Reading {
   const { deployment, values } = reading;
   const isKnown = ({ id, sql }: DatabaseEngine): boolean => engines?.includes(id) ?? sql?.catalog !== undefined;
   const added = deployment.database_servers.flatMap((server) => (isKnown(engineOfServer(server)) ? [] : server.id));

@@ -1,0 +1,78 @@
+// @needs postgres, mariadb, redis, sqlite3, conda
+/** Holds each engine in the registry to the contract of `DatabaseEngine`, with a real database. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { databaseContentOf } from '../../../electron/engine/backups/formats/database-contents.ts';
+import { ENGINES as BACKUP_FORMATS, FORMATS } from '../../../electron/engine/backups/formats/formats.ts';
+import type { DatabaseEngine } from '../../../electron/engine/databases/engine.ts';
+import { databaseOf, engineOfServer, engineOfUnit, ENGINES } from '../../../electron/engine/databases/registry.ts';
+import { databaseFamily } from '../../../electron/engine/snapshots/inventory/recognise.ts';
+import { RestoreBench } from '../../support/restore-step.ts';
+import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+import { filesWith } from '../../support/secret-traces.ts';
+import { execute, FIXTURES, PASSWORD, type RunningDatabase } from './fixtures.ts';
+
+useCheapScryptStandIn();
+
+function expectReading(engine: DatabaseEngine, { env, target }: RunningDatabase): void {
+  const { id, server, file } = engine;
+  const { item, table } = FIXTURES[id];
+  const run = (...args: string[]): string =>
+    execute(['sh', '-c', server?.readScript ?? file?.tablesScript ?? '', ...args], env).toString();
+  expect(run('tables', server === undefined ? databaseOf(target).address : item).trim()).toBe(table);
+  if (server === undefined) return;
+  const reading = server.parse('db', run());
+  if (reading === null) throw new Error('The output of the read script is not valid.');
+  expect(engineOfServer(reading.server)).toBe(engine);
+  expect(reading.data.map(({ name }) => name)).toEqual([item]);
+  expect(server.parse('db', run())).toMatchObject({ server: reading.server, accounts: reading.accounts });
+  expect(server.parse('db', 'Segmentation fault')).toBeNull();
+}
+
+describe.each(ENGINES)('$id', (engine) => {
+  const fixture = FIXTURES[engine.id];
+
+  it('is detected by its image and its unit, or by its path', () => {
+    if (engine.file !== undefined)
+      return expect(engine.file.namedBy('DATABASE_URL', `/data/${fixture.item}`)).toBe(`/data/${fixture.item}`);
+    expect(databaseFamily(fixture.image ?? '', [])).toBe(engine.family);
+    expect(engineOfUnit(fixture.unit ?? '')).toBe(engine);
+  });
+
+  it('accepts every backup format of its content', () => {
+    const alike = BACKUP_FORMATS.filter((format) => FORMATS[format].content === databaseContentOf(engine.id));
+    expect(new Set(engine.formats)).toEqual(new Set(alike));
+  });
+
+  it('is read, keeps its data if a dump is truncated, and loads an intact one', { timeout: 600_000 }, async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'engine-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const database = await fixture.start(folder);
+    await database.add('lantern');
+    expectReading(engine, database);
+    const dump = database.dump();
+    await database.add('compass');
+
+    const bench = new RestoreBench(database.env);
+    onTestFinished(() => bench.cli.remove());
+    mkdirSync(bench.at('backups'));
+    const at = bench.at('backups/shop.dump');
+    const env_pass = Object.keys(database.env).filter((name) => name.endsWith('PASSWORD'));
+    bench.write({ backups: { shop: { at } }, places: { db: database.target }, env_pass }, [
+      { backup: 'shop', on: 'db' },
+    ]);
+    writeFileSync(at, dump.subarray(0, -100));
+    const refused = await bench.run('live');
+    expect(refused.steps[0]?.state, refused.why).toBe('failed');
+    expect(Number(await database.count())).toBe(2);
+
+    writeFileSync(at, dump);
+    const loaded = await bench.retry();
+    expect(loaded.status, loaded.why).toBe(0);
+    expect(Number(await database.count())).toBe(1);
+    expect(loaded.events('backup.restored')[0]?.['kept']).toMatch(/before_/u);
+    expect(filesWith(bench.cli.data, PASSWORD)).toEqual([]);
+  });
+});

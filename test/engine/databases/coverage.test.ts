@@ -1,0 +1,94 @@
+/** What counts as a backup of a database whose files are in a volume. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { RestoredTarget } from '../../../electron/contract/check.ts';
+import { planRebuild } from '../../../electron/engine/features/system-plan/plan-rebuild.ts';
+import { readLocalProject } from '../../../electron/engine/platforms/compose/read/read-local-project.ts';
+import { restoredTargetOf } from '../../../electron/engine/runbooks/system-file/rebuild/data-of-target.ts';
+import { judgeContents } from '../../../electron/engine/snapshots/checks/judge-contents.ts';
+import { findUncovered } from '../../../electron/engine/snapshots/checks/judge-coverage.ts';
+import { matchFolder } from '../../../electron/engine/snapshots/inventory/match-data.ts';
+import { withEnginesOf } from '../../../electron/engine/snapshots/store/earlier-engines.ts';
+import type { Reading } from '../../../electron/engine/snapshots/store/source.ts';
+import { liveDeployment, readWith } from '../platforms/kubernetes/read/captured-namespace.ts';
+
+const VOLUME: RestoredTarget = { kind: 'volume', name: 'store' };
+const SQLITE = { image: 'notes', environment: { DB: 'sqlite:////data/notes.db' }, volumes: ['store:/data'] };
+const REDIS = { image: 'redis:7', volumes: ['store:/data'] };
+
+function read(app: object): Promise<Reading> {
+  const folder = mkdtempSync(join(tmpdir(), 'coverage-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'compose.yaml');
+  writeFileSync(file, JSON.stringify({ services: { app }, volumes: { store: {} } }));
+  return readLocalProject({ file, folder: '/srv/shop' }, { compose: 'shop', on: 'server' }, async () => []);
+}
+
+const uncovered = ({ deployment }: Reading, targets: RestoredTarget[] = [], excluded: string[] = []): string[] =>
+  findUncovered(deployment, targets, excluded).map(({ id }) => id);
+
+describe.each([
+  { service: SQLITE, items: ['volume:store', 'database:store/notes.db'] },
+  { service: REDIS, items: ['database:app/app'] },
+  { service: { image: 'mongo:8', volumes: ['store:/data/db'] }, items: ['database:app/app'] },
+])('$service.image', ({ service, items }) => {
+  it('needs a backup, and the planned restores cover it, with a folder before its database', async () => {
+    const reading = await read(service);
+    expect(uncovered(reading)).toEqual(items);
+    const restores = items.toReversed().map((item) => ({ item, backup: 'any' }));
+    const plan = planRebuild({ deployment: reading.deployment, host: 'server', restores, hasHealthCheck: false });
+    expect(Object.keys(plan.placeOfItem)).toEqual(items);
+    const targets = Object.values(plan.placeOfItem).flatMap((name) => restoredTargetOf(plan, name) ?? []);
+    expect(uncovered(reading, targets)).toEqual([]);
+  });
+
+  it('keeps the verdict of a system that restores or excludes its volume, without drift', async () => {
+    const reading = await read(service);
+    expect(uncovered(reading, [VOLUME])).toEqual([]);
+    expect(uncovered(reading, [], ['volume:store'])).toEqual([]);
+    const { deployment, values } = withEnginesOf({ data: [] }, reading);
+    expect(deployment).toMatchObject({ data: [{ id: 'volume:store', files_of: null }], database_servers: [] });
+    expect(values.database_accounts).toEqual({});
+  });
+});
+
+it.each([{ volumes: [] }, { volumes: ['/data'] }, { command: ['redis-server', '--save', ''] }])(
+  'needs no backup of Redis with %j',
+  async (settings) => {
+    expect(uncovered(await read({ ...REDIS, ...settings }))).toEqual([]);
+  },
+);
+
+it('finds MongoDB in a cluster', async () => {
+  const { reading } = await readWith(liveDeployment('chat', { image: 'mongo:8' }));
+  expect(uncovered(reading)).toContain('database:deployment/chat/chat');
+});
+
+it.each([
+  [['logo.png', 'notes.db'], []],
+  [['logo.png'], ['fail']],
+  [['logo.png', 'old/notes.db'], ['fail']],
+])('judges a backup of the volume around a SQLite file that has %j', async (paths, outcomes) => {
+  const { deployment } = await read(SQLITE);
+  const restores = [
+    { into: VOLUME, check: 'files', backup: { kind: 'backup', at: 'x', only: '.', level: 'restored' } } as const,
+  ];
+  const findings = await judgeContents(deployment, { restores }, async () => ({
+    databases: [],
+    trees: [{ top: '', paths }],
+  }));
+  expect(findings.map(({ outcome }) => outcome)).toEqual(outcomes);
+});
+
+it('does not take a file that was modified since the backup for a newer one', () => {
+  const logo = { name: 'logo.png', size: 1, mtimeMs: 0 };
+  const match = (createdMs: number) =>
+    matchFolder({ files: [logo], madeMs: 5000 }, null, {
+      files: [logo, { name: 'state', size: 1, mtimeMs: 9000, createdMs }],
+      isComplete: true,
+    });
+  expect(match(1000)?.isMatch).toBe(false);
+  expect(match(8000)).toMatchObject({ isMatch: true, evidence: 'has 1 of 2 files; the rest are newer' });
+});
