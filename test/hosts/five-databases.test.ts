@@ -53,7 +53,6 @@ it(
     await addItem(old, 'lantern');
     const dumps = await backUpDepot(old, laptop.nas);
     const added = await laptop.add(old, ...SETTINGS);
-    console.log(added.stdout + added.stderr); // DEBUG
     expect.soft(await laptop.status(), added.stdout + added.stderr).toMatchObject({ verdict: 'ready' });
     await old.destroy();
 
@@ -91,7 +90,6 @@ it(
       laptop.rebuildOn(byRun, '--answers', laptop.write('overwrite.yaml', OVERWRITE)),
       follow([...(procedure?.stages[0]?.steps ?? []), ...restores], true),
     ]);
-    console.log(troubleOf(failed), pasted.output); // DEBUG
     expect.soft(troubleOf(failed)).toMatch(/^restore-[\w-]+: failed .*truncated/mu);
     // Only the backup of the site's files is intact.
     expect.soft(restores).toHaveLength(6);

@@ -92,7 +92,10 @@ function restoreKindOf({ name, definition }: ResolvedTarget): RestoreKind {
   );
 }
 
-function databaseFilesIn({ name }: ResolvedTarget, { system }: ResolvedTargets): NonNullable<LoadTarget['databaseFiles']> {
+function databaseFilesIn(
+  { name }: ResolvedTarget,
+  { system }: ResolvedTargets,
+): NonNullable<LoadTarget['databaseFiles']> {
   return Object.values(system?.places ?? {}).flatMap((place) => {
     const database = databaseOf(place);
     if (database?.engine.file === undefined || database.target.on !== name) return [];

@@ -8,12 +8,12 @@ import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
 import { databaseOf } from '../../../databases/registry.ts';
-import { loadedServers } from '../../../rebuild/database-tasks.ts';
 import { isStoredImage, loadImages, serviceImages, verifyImages } from './images.ts';
 import { inspectEngine, judgeEngine } from './inspect-engine.ts';
 import { archivingMark, oneShotServices, withOverrideFiles, wrappedServers } from './override-files.ts';
 import { composeOptions, NO_ARCHIVING_FILE, projectOf } from './project.ts';
 import { anonymousVolumes, createNetworks, createVolumes } from './resources.ts';
+import { listPreparers } from './preparers.ts';
 
 const describeProject: RebuildTask = async ({ snapshot: get }) => {
   const snapshot = get();
@@ -44,25 +44,6 @@ const selectServices: RebuildTask = async (context) => {
     .filter((name) => running.includes(name) || (needed.includes(name) && !paused.includes(name)));
   context.print(`Starting: ${started.join(', ') || 'nothing'}. Paused: ${paused.join(', ') || 'nothing'}.`);
   return { captures: { compose_started: started.join(' ') } };
-};
-
-/** A server may wait for such a service without declaring that. A job is never one, because it could restore or back up. */
-const selectPreparers: RebuildTask = async (context) => {
-  const snapshot = context.snapshot();
-  const { workloads, data } = snapshot;
-  const paused = pausedServices(snapshot, context.settings);
-  const images = serviceImages(snapshot);
-  const imageOf = (name: string): string | undefined => images.find(({ service }) => service === name)?.id;
-  const sharing = loadedServers(context).flatMap((server) =>
-    data
-      .flatMap((item) => (item.files_of === server ? item.workloads : []))
-      .filter((name) => imageOf(name) !== undefined && imageOf(name) === imageOf(server)),
-  );
-  const preparers = workloads.filter(
-    ({ name, role, is_running }) =>
-      sharing.includes(name) && role === 'application' && !is_running && !paused.includes(name),
-  );
-  return { captures: { compose_preparers: preparers.map(({ name }) => name).join(' ') } };
 };
 
 /** A server archives its first WAL segment within seconds, so asking it after it has started is too late. */
@@ -163,7 +144,7 @@ export const COMPOSE: HostPlatform = {
     'compose-networks': createNetworks,
     'compose-volumes': createVolumes,
     'compose-services': selectServices,
-    'compose-preparers': selectPreparers,
+    'compose-preparers': async (context) => ({ captures: { compose_preparers: listPreparers(context).join(' ') } }),
     'compose-up': up,
     'compose-running': verifyRunning,
   },

@@ -8,8 +8,9 @@ import { selectImages } from '../../../../platforms/compose/rebuild/images.ts';
 import { composeOptions, projectOf } from '../../../../platforms/compose/rebuild/project.ts';
 import { pausedServices } from '../../../../rebuild/paused-workloads.ts';
 import { blobName } from '../../../../snapshots/store/oci.ts';
+import { listPreparers } from '../../../../platforms/compose/rebuild/preparers.ts';
 import { databasesOf } from '../../database-steps.ts';
-import type { Rebuild } from '../../recorder.ts';
+import { offlineContext, type Rebuild } from '../../recorder.ts';
 import { ARGUMENTS, FILES, quoteAll } from '../../shell-syntax.ts';
 import type { StepList } from '../../printed-step.ts';
 import { HostSteps, type HostTexts, IMAGES } from '../../host-steps.ts';
@@ -87,7 +88,10 @@ export class ComposeSteps extends HostSteps {
     list.say(
       `compose runs ${composeProgram(project).join(' ')} in ${project.folder} on the server, with files that pin the images and keep WAL archiving off. If a service fails, run: compose logs`,
     );
-    list.run(this.#composeUp(this.rebuild.procedure.values.fillAll(services))).expect(COMPOSE_OUTPUT);
+    const preparers = listPreparers(offlineContext(this.rebuild, {}));
+    list
+      .run(this.#composeUp([...this.rebuild.procedure.values.fillAll(services), ...preparers]))
+      .expect(COMPOSE_OUTPUT);
   }
 
   override start(list: StepList): void {
