@@ -1,7 +1,9 @@
+// @needs sqlite3
 /** Runs the stage scripts on dumps of other tools. `features/printed-steps/restores.test.ts` loads their output. */
-import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import Database from 'better-sqlite3';
 import { expect, it, onTestFinished } from 'vitest';
 import { manualStagingOf } from '../../../electron/engine/databases/plan-load.ts';
 import { commandFolder } from '../../support/command-folder.ts';
@@ -58,4 +60,21 @@ it('lists the collections of a MongoDB archive, and refuses it after any earlier
   expect(listed.toSorted()).toEqual(['shop customers', 'shop empty', 'shop weather']);
   const ends = [...archive.toString('latin1').matchAll(/ÿ{4}/gu)].slice(0, -1);
   expect(ends.map(({ index }) => stage('mongodb', archive.subarray(0, index + 4)).status)).toEqual(Array(7).fill(1));
+});
+
+it("accepts an SQLite file whose index needs the application's own function, unless it is truncated", () => {
+  const database = new Database().function('fold', { deterministic: true }, (title) => String(title));
+  const file = database.exec('CREATE TABLE notes (title); CREATE INDEX folded ON notes (fold(title))').serialize();
+  database.close();
+  expect(stage('sqlite', file).status).toBe(0);
+  expect(stage('sqlite', file.subarray(0, -4096))).toMatchObject({ status: 1, stderr: expect.stringContaining('truncated') });
+});
+
+it('loads an SQLite dump with a virtual table, but runs no program that a dump names', () => {
+  const dump = execFileSync('sqlite3', [':memory:', 'CREATE VIRTUAL TABLE notes USING fts5 (title)', '.dump']);
+  expect(stage('sqlite', dump)).toMatchObject({ status: 0, stderr: '' });
+  expect(stage('sqlite', dump.subarray(0, dump.lastIndexOf('COMMIT'))).status).toBe(1);
+  const { status, folder } = stage('sqlite', Buffer.concat([dump, Buffer.from('.shell touch marker\n')]));
+  expect(existsSync(join(folder, 'marker'))).toBe(false);
+  expect(status).toBe(1);
 });
