@@ -26,7 +26,7 @@ export interface ManualStaging {
   clients: readonly string[];
   /** The programs that it runs on the operator's computer, apart from standard utilities. */
   programs: readonly string[];
-  /** Completes the sentence "Without the kit, …". */
+  /** Completes the sentence "Without the kit, …". It gives the standard command, and says how to keep existing data. */
   withoutKit: string;
   /** A query that returns 0 if the target has no data. Without it, a rebuild treats the target as occupied. */
   countTables?: string;

@@ -7,5 +7,5 @@ export const FOLDER_STAGING: ManualStaging = {
   formats: { tar: ['tar', 'tgz'], zip: ['zip'], '7z': ['7z'] },
   clients: [],
   programs: [],
-  withoutKit: 'copy the unpacked files to the target with their numeric owners',
+  withoutKit: "move the target's content aside, and run “rsync -a --numeric-ids UNPACKED/ TARGET/” as root",
 };

@@ -7,6 +7,6 @@ export const POSTGRES_STAGING: ManualStaging = {
   formats: { 'postgres-plain': ['sql'], 'postgres-custom': ['dump', 'pgdump'], 'postgres-dumpall': [] },
   clients: ['pg_restore'],
   programs: [],
-  withoutKit: 'load the dump on an empty server with pg_restore, or with psql if it is plain SQL',
+  withoutKit: "use an empty server, because a dump can drop data: create the roles and the database, run “pg_restore -d DATABASE DUMP” or, for plain SQL, “psql -X -d DATABASE -f DUMP”, and check the output for errors",
   countTables: 'SELECT count(*) FROM pg_stat_user_tables',
 };
