@@ -67,7 +67,10 @@ it("accepts an SQLite file whose index needs the application's own function, unl
   const file = database.exec('CREATE TABLE notes (title); CREATE INDEX folded ON notes (fold(title))').serialize();
   database.close();
   expect(stage('sqlite', file).status).toBe(0);
-  expect(stage('sqlite', file.subarray(0, -4096))).toMatchObject({ status: 1, stderr: expect.stringContaining('truncated') });
+  expect(stage('sqlite', file.subarray(0, -4096))).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('truncated'),
+  });
 });
 
 it('loads an SQLite dump with a virtual table, but runs no program that a dump names', () => {

@@ -12,7 +12,7 @@ import { databaseContentOf } from '../../../backups/formats/database-contents.ts
 import { runbookOf } from '../state/plan.ts';
 import { requireStep, type StepState } from '../state/state.ts';
 import { PREVIOUS, STAGE_FACTS, type StageFact, StageRequest } from '../../../../contract/stage-request.ts';
-import { type StepAction, stageRequestOf } from '../../../../contract/step.ts';
+import { isRebuild, type StepAction, stageRequestOf } from '../../../../contract/step.ts';
 import { formatBytes, formatUtcDateTime } from '../../../../contract/wording.ts';
 import { removeWhenKilled } from '../../../base/tool/remove-when-killed.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
@@ -31,7 +31,7 @@ import { fillWithVariables } from '../rules/template-variables.ts';
 import { faultOf, probeContextOf } from './check-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { measureLoss, namesOwnRpo } from './step-result.ts';
-import { imagesOfSnapshot } from '../../../snapshots/store/database-images.ts';
+import { imagesOfSnapshot, imagesOfSystem } from '../../../snapshots/store/database-images.ts';
 
 /**
  * Plaintext data is removed after each attempt, regardless of the outcome.
@@ -78,8 +78,7 @@ export async function executeStageAction(
   const mismatches: string[] = [];
   const onOpened = async (content: OpenedContent): Promise<void> =>
     void mismatches.push(...(await findMismatches(context, step, content, probing)));
-  const snapshot = snapshotOfRebuild(context, step);
-  const productionImages = snapshot === null ? undefined : imagesOfSnapshot(context.dataDir, snapshot);
+  const productionImages = imagesOfStep(context, step);
   const staged = await stageForStep(order, isFirstDown, { ...probing, onOpened, productionImages });
   const input = 'outcome' in staged || mismatches.length === 0 ? staged : fail(mismatches.join(' '));
   const result = emptyResult(step, attempt, 'work');
@@ -100,6 +99,14 @@ export async function executeStageAction(
     (fact) => [`${order.prefix}_${fact}`, context.redactor().text(facts[fact] ?? '')] as const,
   );
   return { ...result, ok: true, how: 'judged', reason: null, captures: Object.fromEntries(captures) };
+}
+
+/** A restore in place has the same images as the restore test, so it can stage every backup that the test verified. */
+function imagesOfStep(context: RunContext, step: StepState): ProbeContext['productionImages'] {
+  const runbook = runbookOf(context.runState.plan, step.plan.scope);
+  if (!isRebuild(runbook)) return imagesOfSystem(context.dataDir, runbook.system?.definition.system);
+  const snapshot = snapshotOfRebuild(context, step);
+  return snapshot === null ? undefined : imagesOfSnapshot(context.dataDir, snapshot);
 }
 
 /** Returns null unless the step is part of a rebuild that has selected its snapshot. */
