@@ -401,7 +401,3 @@ export const RefreshResult = z.object({
   error: Text.nullable(),
 });
 export type RefreshResult = z.infer<typeof RefreshResult>;
-
-/** Returns what users call the entries of `images`. */
-export const softwareOf = ({ runtime }: Pick<Deployment, 'runtime'>): 'image' | 'program' =>
-  runtime.kind === 'systemd' ? 'program' : 'image';

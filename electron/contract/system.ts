@@ -157,8 +157,12 @@ export const isOnCluster = (settings: SnapshotSettings | undefined): settings is
 export const SourceKind = z.enum(['compose', 'systemd', 'kubernetes']);
 export type SourceKind = z.infer<typeof SourceKind>;
 
-export const sourceKindOf = (settings: SnapshotSettings): SourceKind =>
-  'compose' in settings ? 'compose' : 'systemd' in settings ? 'systemd' : 'kubernetes';
+/** The settings of each platform have a field with its name. */
+export function sourceKindOf(settings: SnapshotSettings): SourceKind {
+  const kind = SourceKind.options.find((name) => name in settings);
+  if (kind === undefined) throw new Error('the snapshot settings name no platform');
+  return kind;
+}
 
 /** The secret that the application encrypts its data with. */
 export const MasterKey = z.union([

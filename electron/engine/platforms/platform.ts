@@ -5,8 +5,8 @@
  * A method only receives the settings and deployments of its own platform. Their names are untrusted text.
  */
 import type { ListedStep, StandardStep } from '../../contract/listed-step.ts';
-import type { Deployment, Snapshot } from '../../contract/snapshot.ts';
-import type { SnapshotSettings } from '../../contract/system.ts';
+import type { DatabaseServer, DataItem, Deployment, Snapshot } from '../../contract/snapshot.ts';
+import type { SnapshotSettings, Target } from '../../contract/system.ts';
 import type { PlatformRebuild } from '../rebuild/platform.ts';
 import type { PlatformModel, Runtime } from '../runbooks/system-file/platforms/platform-model.ts';
 import type { Candidate, Discovery } from '../snapshots/sources/candidate.ts';
@@ -18,6 +18,7 @@ import type { SnapshotSource } from '../snapshots/store/source.ts';
 import type { ClusterAccess } from './kubernetes/read/kubectl.ts';
 import type { ReadOnlyRole } from './kubernetes/read/read-only-role.ts';
 import type { Inventory } from '../snapshots/inventory/inventory.ts';
+import type { DatabaseLogin } from '../../contract/databases.ts';
 
 export type DeploymentOf<Own extends Runtime> = Deployment & { runtime: Own };
 
@@ -104,10 +105,29 @@ export interface PlatformFiles {
   listAssets(inventory: Inventory, documents: readonly DeploymentDocument[], namespace?: string): void;
 }
 
-/** Shapes the system file and the runbooks that `system add` writes. All methods are pure. */
+/** The targets of the system file that is being planned. Names from production must be escaped as templates. */
+export interface TargetPlan<Own extends Runtime = Runtime> {
+  deployment: DeploymentOf<Own>;
+  /** The name of the host or cluster target. */
+  site: string;
+  /** Returns the name of an identical target, or else adds the target under a free name like the wanted one. */
+  add(wanted: string, target: Exclude<Target, 'laptop'>): string;
+}
+
+/** Shapes the system file and the runbooks that `system add` writes. No method does I/O. */
 export interface PlatformPlanning<Own extends Runtime> {
   /** Returns the steps before the data is restored. Their ids are released, because answers files name them. */
   prepare(deployment: DeploymentOf<Own>, hasDatabase: boolean): Preparation;
+  /** Returns the name of the target on which the application is stopped and started. */
+  applicationTarget(plan: TargetPlan<Own>): string;
+  /** Returns the name of the target of a volume or folder. `dataItemOfTarget` must lead back from it to the item. */
+  filesTarget(plan: TargetPlan<Own>, item: DataItem): string;
+  /** Returns where and how a client logs in to a database server of the site. */
+  databaseLogin(plan: TargetPlan<Own>, server: DatabaseServer): DatabaseLogin;
+  /** Returns the item's owner as USER:GROUP, if accounts can get other ids in a rebuild. */
+  ownerOf?(item: DataItem, runtime: Own): string | undefined;
+  /** Returns the path of a volume or folder in production, or how that path ends, to find it in a backup. */
+  pathOf(item: DataItem, runtime: Own): string | null;
   /** Whether a `stop` step can stop the workload, for a restore in place. */
   canStop(workload: string): boolean;
 }

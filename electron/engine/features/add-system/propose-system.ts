@@ -2,13 +2,7 @@
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type AddSettings, SOURCE_LABELS, type SystemProposal } from '../../../contract/add-system.ts';
-import {
-  type DataItem,
-  type Deployment,
-  isFromRegistry,
-  type SnapshotImage,
-  softwareOf,
-} from '../../../contract/snapshot.ts';
+import { type DataItem, type Deployment, isFromRegistry, type SnapshotImage } from '../../../contract/snapshot.ts';
 import { proposeAnswers } from '../../../contract/system-answers.ts';
 import { type SnapshotSettings, sourceKindOf } from '../../../contract/system.ts';
 import { capitalize } from '../../../contract/wording.ts';
@@ -29,6 +23,7 @@ import { isInside } from '../../snapshots/sources/host-files.ts';
 import type { Scan } from './scan-production.ts';
 import { proposeExclusions } from '../../snapshots/inventory/disposable.ts';
 import { listNotes } from './proposal-notes.ts';
+import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 /** Keyed by the id of the data item. */
 export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
@@ -143,12 +138,7 @@ function listConfigFolders({ deployment: { workloads, data }, files }: Reading):
 }
 
 function titleOf(settings: SnapshotSettings): string {
-  const name =
-    'compose' in settings
-      ? settings.compose
-      : 'systemd' in settings
-        ? settings.systemd.join(', ')
-        : settings.kubernetes;
+  const name = modelOf(settings).nameOf(settings);
   return `${SOURCE_LABELS[sourceKindOf(settings)]} ${name}`;
 }
 
@@ -163,8 +153,8 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
     change: existing === null ? 'new' : existing.definition.snapshot === undefined ? 'upgrade' : 'extend',
     source: sourceKindOf(settings),
     title: titleOf(settings),
-    software: softwareOf(deployment),
-    host: deployment.runtime.kind === 'kubernetes' ? deployment.runtime.context : (deployment.host?.address ?? null),
+    software: modelOf(deployment).software,
+    host: runtimeFacts(deployment).cluster?.context ?? deployment.host?.address ?? null,
     services: deployment.workloads.map(({ name, role, image }) => {
       const stored = deployment.images.find(({ id }) => id === image?.id);
       return {

@@ -2,7 +2,7 @@
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { AddedSystem, AddSettings } from '../../../contract/add-system.ts';
-import { type Deployment, softwareOf } from '../../../contract/snapshot.ts';
+import type { Deployment } from '../../../contract/snapshot.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
@@ -25,6 +25,7 @@ import type { BackupSearch } from './found-backups.ts';
 import { saveSessionCredentials } from './nightly-access.ts';
 import { findExisting, placeAddedSystem, report, type Scan } from './scan-production.ts';
 import type { EarlyImages } from '../../snapshots/store/early-images.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 interface Confirmed extends Pick<AddedSystemRequest, 'covers' | 'sandbox'> {
   scan: Scan;
@@ -59,7 +60,7 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
   (await readSnapshotKey(folder))?.fill(0);
   report(work, 'Storing the snapshot');
   const onProgress = (bytes: { done: number; total: number }): void =>
-    report(work, `Copying the ${softwareOf(reading.deployment)}s`, bytes);
+    report(work, `Copying the ${modelOf(reading.deployment).software}s`, bytes);
   const { outcome, snapshot } = await takeSnapshot(folder, {
     system,
     source,

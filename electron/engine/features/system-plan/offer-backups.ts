@@ -14,6 +14,7 @@ import type { KnownPage } from './health-check/backup-texts.ts';
 import { patternOfPart, toOnly, UNNAMED } from './offer-parts.ts';
 import { hasLatestName, rotationOf, tierOf } from '../../backups/names/rotation.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
+import { platformOf } from '../../platforms/registry.ts';
 
 export interface OfferedBackup extends BackupChoice {
   tested: TestedBackup;
@@ -139,16 +140,6 @@ function locatePart(
   return inner && { ...inner, patterns: [patternOfPart(node.name, nodes), ...inner.patterns] };
 }
 
-/**
- * A Compose file does not say where the engine stores a volume, but it does say how that path ends. Of a claim, only
- * the name is known, which suggests a folder but is never a match.
- */
-function pathOf({ kind, name, path }: DataItem, { runtime }: Deployment): string | null {
-  if (runtime.kind === 'kubernetes') return `/${name}`;
-  const volume = kind === 'volume' && runtime.kind === 'compose' && runtime.volumes.find(({ key }) => key === name);
-  return path ?? (volume ? `/${volume.name}/_data` : null);
-}
-
 function inFiles(item: DataItem, { deployment, samples }: Production, { proof, folders }: TestedBackup): Found[] {
   return folders.flatMap(({ part, files, texts }) => {
     const located = locatePart(proof.tree?.parts ?? [], part, proof.copy.made_at);
@@ -158,7 +149,7 @@ function inFiles(item: DataItem, { deployment, samples }: Production, { proof, f
     const sample = samples.folders.get(item.id);
     const match = matchFolder(
       { files, madeMs },
-      pathOf(item, deployment),
+      platformOf(deployment).planning.pathOf(item, deployment.runtime),
       sample === undefined ? null : withoutAbsentDatabases(sample, item, deployment, files),
     );
     if (match === null) return [];

@@ -1,8 +1,7 @@
 /** Derives the targets of a system file from what a snapshot found. */
-import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { SecretSpec } from '../../../contract/front-matter.ts';
-import type { ComposeProject, DatabaseServer, DataItem, Deployment } from '../../../contract/snapshot.ts';
+import type { DatabaseServer, DataItem, Deployment } from '../../../contract/snapshot.ts';
 import type { Target } from '../../../contract/system.ts';
 import { type DatabaseLogin, SERVER_PRODUCTS } from '../../../contract/databases.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
@@ -10,9 +9,8 @@ import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-
 import { listOutsideDatabases } from '../../runbooks/system-file/rebuild/outside-databases.ts';
 import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
 import { engineOfServer, engineOf } from '../../databases/registry.ts';
-
-/** Compose finds these files without being told. */
-const DEFAULT_FILES = /^(?:docker-)?compose\.ya?ml(?: (?:docker-)?compose\.override\.ya?ml)?$/u;
+import type { Platform, TargetPlan } from '../../platforms/platform.ts';
+import { platformOf } from '../../platforms/registry.ts';
 
 /** These servers have no SSH login. */
 const MANAGED_HOST =
@@ -27,28 +25,23 @@ export class RebuildTargets {
   readonly #deployment: Deployment;
   readonly #host: string;
   readonly #existing: Readonly<Record<string, Target>>;
+  readonly #planning: Platform['planning'];
+  readonly #plan: TargetPlan;
 
   constructor(deployment: Deployment, host: string, existing: Readonly<Record<string, Target>> = {}) {
     this.#deployment = deployment;
     this.#host = host;
     this.#existing = existing;
-    const { runtime } = deployment;
-    this.application = runtime.kind === 'compose' ? this.#add('app', projectTarget(runtime, host)) : host;
+    this.#planning = platformOf(deployment).planning;
+    this.#plan = { deployment, site: host, add: (wanted, target) => this.#add(wanted, target) };
+    this.application = this.#planning.applicationTarget(this.#plan);
   }
 
   /** Returns the name of the item's target, and adds the target if it is new. */
   ofItem(item: DataItem): string {
-    const { runtime } = this.#deployment;
-    const name = escapeTemplate(item.name);
     if (item.file !== undefined) return this.#databaseFile(item, item.file);
     if (item.kind === 'database') return this.#database(item);
-    if (runtime.kind === 'kubernetes')
-      return this.#add(item.name, { volume: name, owner: userOf(item, this.#deployment), on: this.#host });
-    if (item.kind === 'folder' || runtime.kind !== 'compose')
-      return this.#add(posix.basename(item.name), { folder: name, owner: ownerOf(item, runtime), on: this.#host });
-    const own = runtime.volumes.find(({ key }) => key === item.name)?.name;
-    const other = own === undefined || own === `${runtime.project}_${item.name}` ? undefined : escapeTemplate(own);
-    return this.#add(item.name, { volume: name, name: other, on: this.application });
+    return this.#planning.filesTarget(this.#plan, item);
   }
 
   #databaseFile(item: DataItem, { engine, path }: NonNullable<DataItem['file']>): string {
@@ -61,7 +54,7 @@ export class RebuildTargets {
     const other =
       owner === null || owner.uid === holder.owner?.uid
         ? undefined
-        : (ownerOf(item, this.#deployment.runtime) ?? `${owner.uid}:${owner.gid}`);
+        : (this.#planning.ownerOf?.(item, this.#deployment.runtime) ?? `${owner.uid}:${owner.gid}`);
     return this.#add(`${on}-db`, { ...file.targetFor(escapeTemplate(path), other), on });
   }
 
@@ -79,22 +72,9 @@ export class RebuildTargets {
   }
 
   #accessTo(server: DatabaseServer): DatabaseLogin {
-    const { runtime } = this.#deployment;
+    if (server.placement !== 'outside') return this.#planning.databaseLogin(this.#plan, server);
     const id = escapeTemplate(server.id);
-    const login = { user: server.administrator, password_from_env: true };
-    if (runtime.kind === 'systemd') return { on: this.#host };
-    if (runtime.kind === 'compose')
-      return { ...login, on: this.#add(`${server.id}-container`, { container: id, on: this.application }) };
-    if (server.placement === undefined)
-      return { ...login, on: this.#add(`${posix.basename(server.id)}-pod`, { pod: id, on: this.#host }) };
     const { administrator } = engineOfServer(server).server;
-    if (server.placement === 'operator') {
-      // The Service leads to the primary, whichever pod that is.
-      const services = (server.hosts ?? []).map((host) => host.replace(/\..*/u, ''));
-      const service = services.find((one) => one.endsWith('-rw')) ?? services[0] ?? posix.basename(server.id);
-      const pod = { pod: `service/${escapeTemplate(service)}`, on: this.#host };
-      return { ...login, user: administrator, on: this.#add(`${posix.basename(server.id)}-pod`, pod) };
-    }
     if (!MANAGED_HOST.test(server.id)) return { on: this.#add('db-server', { ssh: `root@${id}` }) };
     const password = `${server.engine}_admin_password`;
     this.secrets[password] = { sources: ['prompt'], prompt: "Password of the new database server's administrator" };
@@ -130,36 +110,4 @@ export class RebuildTargets {
       return name;
     }
   }
-}
-
-/** Returns the uid that all users of a claim run as. Otherwise the files keep the owners in the backup. */
-function userOf(item: DataItem, { workloads }: Deployment): string | undefined {
-  const [user = '', other] = new Set(
-    workloads.flatMap(({ name, user: own }) => (item.workloads.includes(name) ? own : [])),
-  );
-  return other === undefined && /^[1-9]\d*$/u.test(user) ? user : undefined;
-}
-
-/** A name stays right when the account has another id on a rebuilt host. */
-function ownerOf({ owner }: DataItem, runtime: Deployment['runtime']): string | undefined {
-  if (runtime.kind !== 'systemd') return undefined;
-  const account = runtime.accounts.find(({ uid }) => uid === owner?.uid);
-  const group = runtime.groups.find(({ gid }) => gid === owner?.gid);
-  return account && escapeTemplate(group === undefined ? account.name : `${account.name}:${group.name}`);
-}
-
-function projectTarget(runtime: ComposeProject, on: string): Exclude<Target, 'laptop'> {
-  const { folder, project, engine } = runtime;
-  const relative = (path: string): string => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : path);
-  const unlessDefault = (words: string[], pattern: RegExp): string[] | undefined =>
-    words.length === 0 || pattern.test(words.join(' ')) ? undefined : words.map(escapeTemplate);
-  return {
-    compose: escapeTemplate(folder),
-    project: escapeTemplate(project),
-    files: unlessDefault(runtime.files.map(relative), DEFAULT_FILES),
-    env_files: unlessDefault(runtime.env_files.map(relative), /^\.env$/u),
-    profiles: unlessDefault(runtime.profiles, /^$/u),
-    engine: engine === 'docker' ? undefined : engine,
-    on,
-  };
 }

@@ -6,6 +6,7 @@ import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-
 import type { HostAccess } from './host-access.ts';
 import { ProductionHost } from './production-host.ts';
 import { SAMPLE_BYTES, SAMPLING } from './script/sampling.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 /** Keyed by the id of the data item. An item that could not be read is absent. */
 export interface DataSamples {
@@ -20,12 +21,12 @@ export async function sampleData(
   signal: AbortSignal,
 ): Promise<DataSamples> {
   const samples: DataSamples = { folders: new Map(), tables: new Map() };
-  const { runtime, data } = deployment;
+  const { data } = deployment;
+  const { containerLookup } = runtimeFacts(deployment);
   const sampleItem = async (host: ProductionHost, item: DataItem): Promise<void> => {
     const server = serverOf(deployment, item);
     if (server !== undefined) {
-      const container =
-        runtime.kind === 'compose' ? [runtime.engine, runtime.project, server.id] : [String(server.port)];
+      const container = containerLookup ? [...containerLookup, server.id] : [String(server.port)];
       const { status, stdout } = await host.ask('tables', [server.engine, item.name, ...container]);
       if (status === 0) samples.tables.set(item.id, nonEmptyLines(stdout.toString()));
     } else if (item.file !== undefined) {

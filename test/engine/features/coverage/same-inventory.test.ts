@@ -52,6 +52,8 @@ const COMPOSE = `services:
   fix-permissions: { image: 'mariadb:11', command: 'chown -R 999 /var/lib/mysql', volumes: ['billing:/var/lib/mysql'] }
   billing: { image: 'mariadb:11', volumes: ['billing:/var/lib/mysql', 'run:/run/mysqld'] }
   orders: { image: 'postgres:17', environment: { PGDATA: /store/17 }, volumes: ['orders:/store'] }
+  events: { image: 'mongo:8', volumes: ['events:/data/db'] }
+  sessions: { image: 'valkey/valkey:8', volumes: ['sessions:/data'] }
   nightly: { image: 'postgres:17', command: 'pg_dump -h orders -f /out/a.sql', volumes: ['dumps:/out'] }
   web:
     image: tickets:3
@@ -61,10 +63,12 @@ const COMPOSE = `services:
 
 it('finds the same databases, data and caches in a Compose file', async () => {
   const expected = {
-    databases: ['billing', 'orders'],
+    databases: ['billing', 'events', 'orders', 'sessions'],
     volumes: {
       billing: 'database:billing',
       orders: 'database:orders',
+      events: 'database:events',
+      sessions: 'database:sessions',
       run: 'disposable',
       dumps: 'disposable',
       cache: 'disposable',

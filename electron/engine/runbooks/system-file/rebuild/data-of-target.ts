@@ -6,6 +6,7 @@ import type { Target, SystemFile } from '../../../../contract/system.ts';
 import { ADDRESSING, SERVER_PRODUCTS, EVERY_DATABASE } from '../../../../contract/databases.ts';
 import { databaseOf, databasePathOf, engineOfServer, replacedDatabaseOf } from '../../../databases/registry.ts';
 import { parentNameOf } from '../targets/parent-name.ts';
+import { runtimeFacts } from '../platforms/models.ts';
 
 type Places = Pick<SystemFile, 'places'>;
 
@@ -104,7 +105,7 @@ export function holdsDatabaseFiles(
   item: DataItem,
 ): boolean {
   const needed = servers.flatMap(({ id }) => [
-    ...(runtime.kind === 'compose' ? [runtime.folder, ...runtime.files, ...runtime.env_files] : []),
+    ...(runtimeFacts({ runtime }).startupPaths ?? []),
     ...data.filter(({ files_of }) => files_of === id).map(({ path }) => path),
     ...workloads
       .flatMap(({ name, mounts }) => (name === id ? mounts : []))

@@ -7,6 +7,7 @@ import { failed, type Finding, passed } from '../finding.ts';
 import { serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { findLogins, type Login, loginsOfWorkload } from './find-logins.ts';
 import type { RestoredSample } from './sample-database.ts';
+import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 
 type Hashes = RestoredSample['hashes'];
 const MAX_LOGINS = 50;
@@ -64,7 +65,7 @@ function connectsTo({ host }: Login, { id, hosts = [] }: DatabaseServer, snapsho
   const { host: machine, runtime, workloads, database_servers: servers } = snapshot;
   // A snapshot does not list container names or aliases. With one server, a short name that no service has means it.
   const isAlias =
-    runtime.kind === 'compose' &&
+    modelOf({ runtime }).hasAliases &&
     servers.filter((server) => engineOfServer(server).server.logins !== undefined).length === 1 &&
     /^[\w-]+$/u.test(host ?? '') &&
     !workloads.some(({ name }) => name === host);
