@@ -13,7 +13,7 @@ import {
   addressCapture,
   listOutsideDatabases,
   stateCapture,
-} from '../runbooks/system-file/rebuild/outside-databases.ts';
+} from '../runbooks/system-file/platforms/kubernetes/outside-databases.ts';
 import { formatAddressMap } from '../rebuild/addresses.ts';
 import { checkRebuild } from './check-rebuild.ts';
 import { platformOf } from './registry.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Workload } from '../../../electron/contract/snapshot.ts';
 import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
-import { COMPOSE } from '../../../electron/engine/platforms/compose/rebuild/compose-platform.ts';
+import { COMPOSE } from '../../../electron/engine/platforms/compose/rebuild/tasks.ts';
 import { readLocalProject } from '../../../electron/engine/platforms/compose/read/read-local-project.ts';
 import { CheckedSystem } from '../../support/checked-system.ts';
 import { sampleReading } from '../../support/snapshots.ts';

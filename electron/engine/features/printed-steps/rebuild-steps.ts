@@ -6,7 +6,7 @@ import { formatUtcDateTime } from '../../../contract/wording.ts';
 import { describePlace } from '../../runbooks/system-file/resolved-targets.ts';
 import { hostNames } from '../../rebuild/on-host.ts';
 import { changesSinceAccepted } from '../../rebuild/select-snapshot.ts';
-import { ClusterSteps } from './cluster-steps.ts';
+import { ClusterSteps } from './platforms/kubernetes/steps.ts';
 import { addAccounts, addPreparation, databasesOf } from './database-steps.ts';
 import { addRebuildHealthCheck } from './health-check.ts';
 import type { Procedure } from './procedure.ts';

@@ -7,7 +7,7 @@ import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { joinWithAnd, toSentence } from '../../../contract/wording.ts';
 import { valuesFilledInto } from '../../runbooks/format/template.ts';
 import { TargetError } from '../../runbooks/system-file/targets/target-behaviour.ts';
-import { dryRunClaimPods } from './claim-pods.ts';
+import { dryRunClaimPods } from './platforms/kubernetes/claim-pods.ts';
 import { addHealthCheck, PRINT_STATUS } from './health-check.ts';
 import type { Procedure } from './procedure.ts';
 import { ProgramSteps, type SourceStep } from './program-steps.ts';

@@ -6,7 +6,7 @@ import type { Target } from '../../../contract/system.ts';
 import { type DatabaseLogin, SERVER_PRODUCTS } from '../../../contract/databases.ts';
 import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
-import { listOutsideDatabases } from '../../runbooks/system-file/rebuild/outside-databases.ts';
+import { listOutsideDatabases } from '../../runbooks/system-file/platforms/kubernetes/outside-databases.ts';
 import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
 import { engineOfServer, engineOf } from '../../databases/registry.ts';
 import type { Platform, TargetPlan } from '../../platforms/platform.ts';

@@ -13,7 +13,7 @@ import { composeSource, localComposeSource } from './read/compose-source.ts';
 import { discoverLocalProject, discoverProjects } from './read/discover-projects.ts';
 import { defaultFolder } from './read/read-local-project.ts';
 import { COMPOSE_VERBS, subjectOfProject } from './read/subject.ts';
-import { COMPOSE } from './rebuild/compose-platform.ts';
+import { COMPOSE } from './rebuild/tasks.ts';
 import { serviceImages } from './rebuild/images.ts';
 import { COMPOSE_FILES } from './read/list-assets.ts';
 

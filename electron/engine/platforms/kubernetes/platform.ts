@@ -7,7 +7,7 @@ import { KUBERNETES_PLANNING } from './planning.ts';
 import { discoverNamespaces } from './read/discover-namespaces.ts';
 import { accessToCluster, kubernetesSource } from './read/kubernetes-source.ts';
 import { prepareReadOnlyRole } from './read/read-only-role.ts';
-import { KUBERNETES } from './rebuild/kubernetes-platform.ts';
+import { KUBERNETES } from './rebuild/tasks.ts';
 import { KUBERNETES_FILES } from './read/list-assets.ts';
 
 export const KUBERNETES_PLATFORM: Platform<KubernetesSettings, KubernetesNamespace> = {

@@ -11,7 +11,7 @@ import { discoverServices } from './read/discover-services.ts';
 import { subjectOfUnits, SYSTEMD_VERBS } from './read/subject.ts';
 import { systemdSource } from './read/systemd-source.ts';
 import { fullUnitName } from './read/units.ts';
-import { SYSTEMD } from './rebuild/systemd-platform.ts';
+import { SYSTEMD } from './rebuild/tasks.ts';
 
 export const SYSTEMD_PLATFORM: Platform<SettingsOf<'systemd'>, SystemdServices> = {
   ...onHost(SYSTEMD),

@@ -12,8 +12,8 @@ import { engineOf, type BoundDatabase, databaseOf } from '../../databases/regist
 import { probeOfBackup } from './backups.ts';
 import { kindOf } from './targets/behaviour-of.ts';
 import { TargetError, type ResolvedTarget } from './targets/target-behaviour.ts';
-import { withClaimPod } from './rebuild/claim-actions.ts';
-import { GROUP_MAP, USER_MAP } from './rebuild/systemd-target.ts';
+import { withClaimPod } from './platforms/kubernetes/claim-actions.ts';
+import { GROUP_MAP, USER_MAP } from './platforms/systemd/systemd-target.ts';
 import { ResolvedTargets } from './resolved-targets.ts';
 import type { StepPlacer } from './step-placer.ts';
 import type { LoadTarget } from '../../databases/core/load-target.ts';

@@ -10,7 +10,7 @@ import {
   hostParam,
   listOutsideDatabases,
   type OutsideDatabase,
-} from '../../../runbooks/system-file/rebuild/outside-databases.ts';
+} from '../../../runbooks/system-file/platforms/kubernetes/outside-databases.ts';
 import { type AddressMap, parseHostMap } from '../../../rebuild/addresses.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { CheckRequest, TargetReport } from '../../../rebuild/platform.ts';

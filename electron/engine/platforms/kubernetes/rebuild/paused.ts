@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { SiteHandover } from '../../../../contract/rebuild.ts';
 import { entriesAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { APPLY, TEMPORARY_LABEL } from '../../../runbooks/system-file/rebuild/cluster-access.ts';
+import { APPLY, TEMPORARY_LABEL } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
 import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
 import { PAUSED_SIZE } from '../../../runbooks/system-file/rebuild/paused-services.ts';

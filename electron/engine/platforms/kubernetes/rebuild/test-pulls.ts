@@ -4,7 +4,7 @@
  */
 import { shellWord } from '../../../../contract/quoting.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import { TEMPORARY_LABEL } from '../../../runbooks/system-file/rebuild/cluster-access.ts';
+import { TEMPORARY_LABEL } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
 import { type RebuildTask, type TaskContext, waitUntil } from '../../../rebuild/task.ts';
 import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';

@@ -4,13 +4,13 @@ import type { StepAction } from '../../../../contract/step.ts';
 import { type SnapshotSettings, type SourceKind, sourceKindOf, type SystemFile } from '../../../../contract/system.ts';
 import { TargetError } from '../targets/target-behaviour.ts';
 import type { StepPlacer } from '../step-placer.ts';
-import { clusterActions, clusterTarget } from './cluster-target.ts';
-import { composeTarget, containerEngineOf } from './compose-target.ts';
+import { clusterActions, clusterTarget } from '../platforms/kubernetes/cluster-target.ts';
+import { composeTarget, containerEngineOf } from '../platforms/compose/compose-target.ts';
 import { databaseActions, listDatabaseServers } from './database-actions.ts';
 import { healthActions } from './health-actions.ts';
 import { hostActions } from './host-actions.ts';
 import { type RebuildSite, type RebuildTarget, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
-import { systemdTarget } from './systemd-target.ts';
+import { systemdTarget } from '../platforms/systemd/systemd-target.ts';
 
 export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   'check-target': '1m',

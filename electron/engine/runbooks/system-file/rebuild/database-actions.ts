@@ -6,7 +6,7 @@ import type { ResolvedTarget } from '../targets/target-behaviour.ts';
 import { parentNameOf } from '../targets/parent-name.ts';
 import type { ResolvedTargets } from '../resolved-targets.ts';
 import { settingsActions } from './database-settings.ts';
-import { listOutsideDatabases } from './outside-databases.ts';
+import { listOutsideDatabases } from '../platforms/kubernetes/outside-databases.ts';
 import { decryptCommand, type RebuildSite, task } from './rebuild-target.ts';
 
 /** Returns the names of the targets on database servers on the host or cluster, or beside the cluster. */

@@ -4,7 +4,7 @@
  */
 import { serviceContainers } from '../targets/compose.ts';
 import { script } from '../../../databases/core/load-target.ts';
-import { pauseFile } from './systemd-target.ts';
+import { pauseFile } from '../platforms/systemd/systemd-target.ts';
 import { FIND_STATE_FOLDER } from './rebuild-target.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { textAt } from '../../../../../electron/engine/base/files/foreign-yaml.ts';
 import { systemClock } from '../../../../../electron/engine/base/platform/clock.ts';
-import { listOutsideDatabases } from '../../../../../electron/engine/runbooks/system-file/rebuild/outside-databases.ts';
+import { listOutsideDatabases } from '../../../../../electron/engine/runbooks/system-file/platforms/kubernetes/outside-databases.ts';
 import { quietDatabases } from '../../../../../electron/engine/platforms/kubernetes/rebuild/archiving.ts';
 import { chooseClasses } from '../../../../../electron/engine/platforms/kubernetes/rebuild/classes.ts';
 import { judgeApis, judgeNodes } from '../../../../../electron/engine/platforms/kubernetes/rebuild/judge-cluster.ts';

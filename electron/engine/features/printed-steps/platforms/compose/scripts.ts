@@ -1,7 +1,7 @@
 /** What the kit's scripts do for a Compose project. */
-import { composeTarget } from '../../../../runbooks/system-file/rebuild/compose-target.ts';
+import { composeTarget } from '../../../../runbooks/system-file/platforms/compose/compose-target.ts';
 import type { RebuildTarget } from '../../../../runbooks/system-file/rebuild/rebuild-target.ts';
-import { COMPOSE } from '../../../../platforms/compose/rebuild/compose-platform.ts';
+import { COMPOSE } from '../../../../platforms/compose/rebuild/tasks.ts';
 import { serviceImages } from '../../../../platforms/compose/rebuild/images.ts';
 import { archivingMark, wrappedServers } from '../../../../platforms/compose/rebuild/override-files.ts';
 import { NO_ARCHIVING_FILE, projectOf } from '../../../../platforms/compose/rebuild/project.ts';

@@ -1,7 +1,7 @@
 /** The printed steps that rebuild a Compose project on a new server. */
 import type { ComposeProject } from '../../../../../contract/snapshot.ts';
 import { composeProgram } from '../../../../runbooks/system-file/targets/compose.ts';
-import { upOptions } from '../../../../runbooks/system-file/rebuild/compose-target.ts';
+import { upOptions } from '../../../../runbooks/system-file/platforms/compose/compose-target.ts';
 import { contains, holdsDatabaseFiles } from '../../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { script } from '../../../../databases/core/load-target.ts';
 import { selectImages } from '../../../../platforms/compose/rebuild/images.ts';

@@ -1,7 +1,7 @@
 /** What the kit's scripts do for systemd services. */
-import { systemdTarget } from '../../../../runbooks/system-file/rebuild/systemd-target.ts';
+import { systemdTarget } from '../../../../runbooks/system-file/platforms/systemd/systemd-target.ts';
 import { dataFolders } from '../../../../rebuild/host-facts.ts';
-import { SYSTEMD } from '../../../../platforms/systemd/rebuild/systemd-platform.ts';
+import { SYSTEMD } from '../../../../platforms/systemd/rebuild/tasks.ts';
 import { releasedUnits, servicesOf, unitsOf } from '../../../../platforms/systemd/rebuild/units.ts';
 import type { ConfigFile } from '../../../../snapshots/store/source.ts';
 import type { Rebuild } from '../../recorder.ts';

@@ -1,7 +1,7 @@
 /** Describes a namespace to the layers below `platforms/`. */
 import { REBUILD_PARAMS } from '../../../../../contract/rebuild.ts';
 import type { KubernetesNamespace } from '../../../../../contract/snapshot.ts';
-import { CLUSTER_VARIABLES } from '../../rebuild/cluster-variables.ts';
+import { CLUSTER_VARIABLES } from './cluster-variables.ts';
 import type { PlatformModel, SettingsOf } from '../platform-model.ts';
 
 export const KUBERNETES_MODEL: PlatformModel<SettingsOf<'kubernetes'>, KubernetesNamespace> = {

@@ -1,11 +1,17 @@
 /** Rebuilds systemd services. Installing their packages is the operator's step. */
-import type { StepAction } from '../../../../contract/step.ts';
-import { script } from '../../../databases/core/load-target.ts';
-import { POSTGRES_OVERRIDES } from '../../../databases/postgres/packaged.ts';
-import { installFiles } from './install-files.ts';
-import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
-import { keepFiles } from './keep-files.ts';
-import { scriptFile } from '../../../base/shell/script-file.ts';
+import type { StepAction } from '../../../../../contract/step.ts';
+import { script } from '../../../../databases/core/load-target.ts';
+import { POSTGRES_OVERRIDES } from '../../../../databases/postgres/packaged.ts';
+import { installFiles } from '../../rebuild/install-files.ts';
+import {
+  forEachInput,
+  type RebuildSite,
+  type RebuildTarget,
+  task,
+  taskCaptures,
+} from '../../rebuild/rebuild-target.ts';
+import { keepFiles } from '../../rebuild/keep-files.ts';
+import { scriptFile } from '../../../../base/shell/script-file.ts';
 
 /** The captures that translate the old host's ids to the new host's, such as `0=0,1500=998`. */
 export const USER_MAP = 'uid_map';
@@ -20,10 +26,10 @@ export const pauseFile = (unit: string): string => `/etc/systemd/system/${unit}.
 
 const withInput = (lines: readonly string[]): string[] => ['xargs', '-0', '-r', ...script(['set -e', ...lines])];
 
-const PAUSE_UNITS = scriptFile(new URL('../platforms/systemd/pause-units.sh', import.meta.url));
-const CREATE_GROUP = scriptFile(new URL('../platforms/systemd/create-group.sh', import.meta.url));
-const CREATE_ACCOUNT = scriptFile(new URL('../platforms/systemd/create-account.sh', import.meta.url));
-const START_UNITS = scriptFile(new URL('../platforms/systemd/start-units.sh', import.meta.url));
+const PAUSE_UNITS = scriptFile(new URL('./pause-units.sh', import.meta.url));
+const CREATE_GROUP = scriptFile(new URL('./create-group.sh', import.meta.url));
+const CREATE_ACCOUNT = scriptFile(new URL('./create-account.sh', import.meta.url));
+const START_UNITS = scriptFile(new URL('./start-units.sh', import.meta.url));
 
 /** The first line of the input is the program's path. Nothing outside it is extracted. */
 const EXTRACT_PROGRAM = ['set -e', 'umask 022', 'IFS= read -r path'];

@@ -1,5 +1,5 @@
 /** How the actions of a rebuild reach its cluster. */
-import { TargetError, type ResolvedTarget } from '../targets/target-behaviour.ts';
+import { TargetError, type ResolvedTarget } from '../../targets/target-behaviour.ts';
 
 /** The label of the pods that a rebuild creates for itself. Its value says what for. */
 export const TEMPORARY_LABEL = 'blackstart/temporary';

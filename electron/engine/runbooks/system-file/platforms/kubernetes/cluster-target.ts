@@ -1,12 +1,12 @@
 /** Rebuilds a namespace. The images come from this laptop, through a registry that the operator names. */
-import { CLUSTER_PARAMS, IS_ISOLATED, TARGET_CAPTURES } from '../../../../contract/rebuild.ts';
-import type { StepAction } from '../../../../contract/step.ts';
-import { engineOfKind } from '../../../databases/registry.ts';
-import type { ResolvedTarget } from '../targets/target-behaviour.ts';
+import { CLUSTER_PARAMS, IS_ISOLATED, TARGET_CAPTURES } from '../../../../../contract/rebuild.ts';
+import type { StepAction } from '../../../../../contract/step.ts';
+import { engineOfKind } from '../../../../databases/registry.ts';
+import type { ResolvedTarget } from '../../targets/target-behaviour.ts';
 import { APPLY, clusterArgs, RECORD_COUNT, TEMPORARY_LABEL } from './cluster-access.ts';
-import { restoredTargetOf } from './data-of-target.ts';
-import { listDatabases } from './database-actions.ts';
-import { ENDPOINT_CAPTURES, requestAction } from './health-actions.ts';
+import { restoredTargetOf } from '../../rebuild/data-of-target.ts';
+import { listDatabases } from '../../rebuild/database-actions.ts';
+import { ENDPOINT_CAPTURES, requestAction } from '../../rebuild/health-actions.ts';
 import { addressCapture, hostParam, inspectServer, listOutsideDatabases, stateCapture } from './outside-databases.ts';
 import {
   decryptCommand,
@@ -15,7 +15,7 @@ import {
   type SiteActions,
   task,
   taskCaptures,
-} from './rebuild-target.ts';
+} from '../../rebuild/rebuild-target.ts';
 
 /** A signature policy decides what may run. Here images are only copied, by their digest. */
 export const PUSH = [

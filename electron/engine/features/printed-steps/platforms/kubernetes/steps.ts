@@ -1,23 +1,23 @@
 /** The printed steps that rebuild a namespace on a new cluster. */
 import { isDeepStrictEqual } from 'node:util';
-import type { KubernetesNamespace } from '../../../contract/snapshot.ts';
-import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
-import { PUSH } from '../../runbooks/system-file/rebuild/cluster-target.ts';
-import { restoredTargetOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
-import { listOutsideDatabases } from '../../runbooks/system-file/rebuild/outside-databases.ts';
-import { canStop, planQuietly } from '../../platforms/kubernetes/rebuild/apply-tasks.ts';
-import { namespaceOf } from '../../platforms/kubernetes/rebuild/cluster.ts';
-import { withoutDns } from '../../platforms/kubernetes/rebuild/external-dns.ts';
-import { releaseSecrets } from '../../platforms/kubernetes/rebuild/helm-records.ts';
-import { type Fields, fieldsAt } from '../../platforms/kubernetes/rebuild/objects.ts';
-import { asStopped, withoutAcme } from '../../platforms/kubernetes/rebuild/paused.ts';
-import { inPhase, type PlannedObject, planObjects } from '../../platforms/kubernetes/rebuild/planned-objects.ts';
-import { ownTag, repositoryOf } from '../../platforms/kubernetes/rebuild/registry.ts';
-import { pausedServices } from '../../rebuild/paused-workloads.ts';
-import type { TaskContext } from '../../rebuild/task.ts';
-import { parseImageName } from '../../snapshots/store/image-name.ts';
-import { blobName } from '../../snapshots/store/oci.ts';
-import { SKOPEO_FOLDER_VERSION, skopeoFiles } from '../../snapshots/store/registry-form.ts';
+import type { KubernetesNamespace } from '../../../../../contract/snapshot.ts';
+import { KIT_PATHS } from '../../../../runbooks/kit/kit-layout.ts';
+import { PUSH } from '../../../../runbooks/system-file/platforms/kubernetes/cluster-target.ts';
+import { restoredTargetOf } from '../../../../runbooks/system-file/rebuild/data-of-target.ts';
+import { listOutsideDatabases } from '../../../../runbooks/system-file/platforms/kubernetes/outside-databases.ts';
+import { canStop, planQuietly } from '../../../../platforms/kubernetes/rebuild/apply-tasks.ts';
+import { namespaceOf } from '../../../../platforms/kubernetes/rebuild/cluster.ts';
+import { withoutDns } from '../../../../platforms/kubernetes/rebuild/external-dns.ts';
+import { releaseSecrets } from '../../../../platforms/kubernetes/rebuild/helm-records.ts';
+import { type Fields, fieldsAt } from '../../../../platforms/kubernetes/rebuild/objects.ts';
+import { asStopped, withoutAcme } from '../../../../platforms/kubernetes/rebuild/paused.ts';
+import { inPhase, type PlannedObject, planObjects } from '../../../../platforms/kubernetes/rebuild/planned-objects.ts';
+import { ownTag, repositoryOf } from '../../../../platforms/kubernetes/rebuild/registry.ts';
+import { pausedServices } from '../../../../rebuild/paused-workloads.ts';
+import type { TaskContext } from '../../../../rebuild/task.ts';
+import { parseImageName } from '../../../../snapshots/store/image-name.ts';
+import { blobName } from '../../../../snapshots/store/oci.ts';
+import { SKOPEO_FOLDER_VERSION, skopeoFiles } from '../../../../snapshots/store/registry-form.ts';
 import {
   applyObjects,
   clusterContext,
@@ -26,14 +26,14 @@ import {
   REGISTRY_MARK,
   storeObjects,
 } from './cluster-objects.ts';
-import { databasesOf } from './database-steps.ts';
-import { ADDRESS } from './health-check.ts';
-import { CONTEXT } from './procedure.ts';
-import type { Rebuild } from './recorder.ts';
-import { failWith, KIT, quote, quoteAll, variable } from './shell-syntax.ts';
-import { releaseFile, type SiteSteps } from './site-steps.ts';
-import type { StepList } from './printed-step.ts';
-import { isSecretOrConfigMap } from '../../platforms/kubernetes/rebuild/kept-objects.ts';
+import { databasesOf } from '../../database-steps.ts';
+import { ADDRESS } from '../../health-check.ts';
+import { CONTEXT } from '../../procedure.ts';
+import type { Rebuild } from '../../recorder.ts';
+import { failWith, KIT, quote, quoteAll, variable } from '../../shell-syntax.ts';
+import { releaseFile, type SiteSteps } from '../../site-steps.ts';
+import type { StepList } from '../../printed-step.ts';
+import { isSecretOrConfigMap } from '../../../../platforms/kubernetes/rebuild/kept-objects.ts';
 
 type Select = (planned: PlannedObject[], context: TaskContext) => Fields[] | Promise<Fields[]>;
 

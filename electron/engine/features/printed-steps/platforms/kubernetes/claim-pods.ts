@@ -1,18 +1,18 @@
 /** The printed steps that mount a claim in a temporary pod. */
-import type { Step } from '../../../contract/runbook.ts';
-import { claimPodName } from '../../runbooks/system-file/targets/claim.ts';
-import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
-import { findClaimRestores } from '../../runbooks/system-file/rebuild/claim-dry-runs.ts';
-import { machineOf } from '../../runbooks/system-file/resolved-targets.ts';
-import { claimPodVariants, findClaimUser } from '../../platforms/kubernetes/rebuild/claim-pod-spec.ts';
-import { findClaimImage, nameInCluster } from '../../platforms/kubernetes/rebuild/images.ts';
-import type { Fields } from '../../platforms/kubernetes/rebuild/objects.ts';
-import { planObjects } from '../../platforms/kubernetes/rebuild/planned-objects.ts';
+import type { Step } from '../../../../../contract/runbook.ts';
+import { claimPodName } from '../../../../runbooks/system-file/targets/claim.ts';
+import type { ResolvedTarget } from '../../../../runbooks/system-file/targets/target-behaviour.ts';
+import { findClaimRestores } from '../../../../runbooks/system-file/platforms/kubernetes/claim-dry-runs.ts';
+import { machineOf } from '../../../../runbooks/system-file/resolved-targets.ts';
+import { claimPodVariants, findClaimUser } from '../../../../platforms/kubernetes/rebuild/claim-pod-spec.ts';
+import { findClaimImage, nameInCluster } from '../../../../platforms/kubernetes/rebuild/images.ts';
+import type { Fields } from '../../../../platforms/kubernetes/rebuild/objects.ts';
+import { planObjects } from '../../../../platforms/kubernetes/rebuild/planned-objects.ts';
 import { clusterContext, kubectl, storeObjects } from './cluster-objects.ts';
-import type { OpenSnapshot, Procedure } from './procedure.ts';
-import { type Rebuild, requireSnapshot } from './recorder.ts';
-import { ARGUMENTS, quoteAll } from './shell-syntax.ts';
-import type { StepList } from './printed-step.ts';
+import type { OpenSnapshot, Procedure } from '../../procedure.ts';
+import { type Rebuild, requireSnapshot } from '../../recorder.ts';
+import { ARGUMENTS, quoteAll } from '../../shell-syntax.ts';
+import type { StepList } from '../../printed-step.ts';
 
 const claimOf = ({ values }: Procedure, volume: ResolvedTarget): string =>
   values.fill(volume.behaviour.fields['volume'] ?? '');

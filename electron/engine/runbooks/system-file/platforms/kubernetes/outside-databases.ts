@@ -1,9 +1,9 @@
 /** Finds the targets of a cluster's databases that run outside it. */
-import { isOnCluster, type Target, type SystemFile } from '../../../../contract/system.ts';
-import type { DatabaseId } from '../../../../contract/databases.ts';
-import { engineOf, databaseOf } from '../../../databases/registry.ts';
-import type { ResolvedTarget } from '../targets/target-behaviour.ts';
-import { parentNameOf } from '../targets/parent-name.ts';
+import { isOnCluster, type Target, type SystemFile } from '../../../../../contract/system.ts';
+import type { DatabaseId } from '../../../../../contract/databases.ts';
+import { engineOf, databaseOf } from '../../../../databases/registry.ts';
+import type { ResolvedTarget } from '../../targets/target-behaviour.ts';
+import { parentNameOf } from '../../targets/parent-name.ts';
 
 /** All texts are templates. */
 export interface OutsideDatabase {

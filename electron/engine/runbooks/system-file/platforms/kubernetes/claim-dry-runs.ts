@@ -1,8 +1,8 @@
 /** Makes a restore in place test its temporary pods before it stops or replaces anything. */
-import type { Step } from '../../../../contract/runbook.ts';
-import { actionsOf, isRebuild, stageRequestOf, type StepAction } from '../../../../contract/step.ts';
-import { claimPodName } from '../targets/claim.ts';
-import { task } from './rebuild-target.ts';
+import type { Step } from '../../../../../contract/runbook.ts';
+import { actionsOf, isRebuild, stageRequestOf, type StepAction } from '../../../../../contract/step.ts';
+import { claimPodName } from '../../targets/claim.ts';
+import { task } from '../../rebuild/rebuild-target.ts';
 
 const claimArgsOf = ({ block }: Step): Record<string, string> | undefined =>
   actionsOf(block).find((action) => action.task?.name === 'claim-pod')?.task?.args;

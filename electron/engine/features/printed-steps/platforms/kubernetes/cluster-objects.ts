@@ -1,11 +1,11 @@
 /** Stores the objects for a cluster in the kit. The registry and the classes are filled in when they are applied. */
-import { namespaceOf } from '../../platforms/kubernetes/rebuild/cluster.ts';
-import { samplesOf } from '../../platforms/kubernetes/rebuild/images.ts';
-import { type Fields, listOf } from '../../platforms/kubernetes/rebuild/objects.ts';
-import type { TaskContext } from '../../rebuild/task.ts';
-import { decrypt, type OpenSnapshot, type Procedure } from './procedure.ts';
-import { offlineContext, type Rebuild } from './recorder.ts';
-import { FILES, quoteAll, variable } from './shell-syntax.ts';
+import { namespaceOf } from '../../../../platforms/kubernetes/rebuild/cluster.ts';
+import { samplesOf } from '../../../../platforms/kubernetes/rebuild/images.ts';
+import { type Fields, listOf } from '../../../../platforms/kubernetes/rebuild/objects.ts';
+import type { TaskContext } from '../../../../rebuild/task.ts';
+import { decrypt, type OpenSnapshot, type Procedure } from '../../procedure.ts';
+import { offlineContext, type Rebuild } from '../../recorder.ts';
+import { FILES, quoteAll, variable } from '../../shell-syntax.ts';
 
 /** Stands for the operator's registry in the stored objects. */
 export const REGISTRY_MARK = 'registry.blackstart.invalid';

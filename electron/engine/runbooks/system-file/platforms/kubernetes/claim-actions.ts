@@ -1,12 +1,12 @@
 /** Mounts a PersistentVolumeClaim in a temporary pod while it is restored. */
-import type { StepAction } from '../../../../contract/step.ts';
-import { isOnCluster } from '../../../../contract/system.ts';
-import { claimPodName, isClaim } from '../targets/claim.ts';
-import { type ResolvedTarget, TargetError } from '../targets/target-behaviour.ts';
-import { machineOf } from '../resolved-targets.ts';
-import type { StepPlacer } from '../step-placer.ts';
+import type { StepAction } from '../../../../../contract/step.ts';
+import { isOnCluster } from '../../../../../contract/system.ts';
+import { claimPodName, isClaim } from '../../targets/claim.ts';
+import { type ResolvedTarget, TargetError } from '../../targets/target-behaviour.ts';
+import { machineOf } from '../../resolved-targets.ts';
+import type { StepPlacer } from '../../step-placer.ts';
 import { clusterArgs } from './cluster-access.ts';
-import { task } from './rebuild-target.ts';
+import { task } from '../../rebuild/rebuild-target.ts';
 
 /** Returns the actions unchanged unless the target is a claim, or is in one. */
 export function withClaimPod(placer: StepPlacer, place: ResolvedTarget, actions: StepAction[]): StepAction[] {

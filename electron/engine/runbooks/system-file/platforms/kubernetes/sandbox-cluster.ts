@@ -1,7 +1,7 @@
 /** Decides how a namespace is rehearsed on the sandbox cluster that its system file names. */
-import { isOnCluster, type Target, type TargetOf, type SystemFile } from '../../../../contract/system.ts';
-import type { DatabaseId } from '../../../../contract/databases.ts';
-import { engineOf, databaseOf } from '../../../databases/registry.ts';
+import { isOnCluster, type Target, type TargetOf, type SystemFile } from '../../../../../contract/system.ts';
+import type { DatabaseId } from '../../../../../contract/databases.ts';
+import { engineOf, databaseOf } from '../../../../databases/registry.ts';
 import { listOutsideDatabases } from './outside-databases.ts';
 
 type System = Pick<SystemFile, 'system' | 'places' | 'snapshot' | 'rehearsal'>;

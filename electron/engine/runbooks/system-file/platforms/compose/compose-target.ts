@@ -1,13 +1,19 @@
 /** Rebuilds a Compose project on Docker or Podman. Nothing is pulled or built. */
-import type { StepAction } from '../../../../contract/step.ts';
-import { asShellLine } from '../targets/command-wrappers.ts';
-import { composeProgram, serviceContainers } from '../targets/compose.ts';
-import { script } from '../../../databases/core/load-target.ts';
-import { installFiles, reinstallFiles } from './install-files.ts';
-import { MARK_PAUSED } from './paused-services.ts';
-import { forEachInput, type RebuildSite, type RebuildTarget, task, taskCaptures } from './rebuild-target.ts';
-import { scriptFile } from '../../../base/shell/script-file.ts';
-import type { SystemFile } from '../../../../contract/system.ts';
+import type { StepAction } from '../../../../../contract/step.ts';
+import { asShellLine } from '../../targets/command-wrappers.ts';
+import { composeProgram, serviceContainers } from '../../targets/compose.ts';
+import { script } from '../../../../databases/core/load-target.ts';
+import { installFiles, reinstallFiles } from '../../rebuild/install-files.ts';
+import { MARK_PAUSED } from '../../rebuild/paused-services.ts';
+import {
+  forEachInput,
+  type RebuildSite,
+  type RebuildTarget,
+  task,
+  taskCaptures,
+} from '../../rebuild/rebuild-target.ts';
+import { scriptFile } from '../../../../base/shell/script-file.ts';
+import type { SystemFile } from '../../../../../contract/system.ts';
 
 type Engine = 'docker' | 'podman';
 
@@ -24,8 +30,8 @@ export const upOptions = (engine: Engine): string =>
 
 const OF_PROJECT = '--filter "label=com.docker.compose.project=$1"';
 
-const STOP_PROJECT = scriptFile(new URL('../platforms/compose/stop-project.sh', import.meta.url));
-const CREATE_VOLUME = scriptFile(new URL('../platforms/compose/create-volume.sh', import.meta.url));
+const STOP_PROJECT = scriptFile(new URL('./stop-project.sh', import.meta.url));
+const CREATE_VOLUME = scriptFile(new URL('./create-volume.sh', import.meta.url));
 
 /** The engine's format strings must not be taken for templates of the runbook. */
 const withEngine = (engine: Engine, code: string): string[] => [`engine=${engine}`, code.replaceAll('{{', '{{{{')];

@@ -2,7 +2,7 @@
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { SiteHandover } from '../../../../contract/rebuild.ts';
 import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
-import { upOptions } from '../../../runbooks/system-file/rebuild/compose-target.ts';
+import { upOptions } from '../../../runbooks/system-file/platforms/compose/compose-target.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
