@@ -167,7 +167,9 @@ describe('a live rebuild on a cluster', () => {
   it("waits for an operator's database and looks for its data, even without a restore", () => {
     const runbook = live(VARIANTS.operator, 'rebuild', []);
     expect([...ancestorsOf(runbook.steps, stepOf(runbook, 'start'))]).toContain('operator-database');
-    expect(commandsOf(runbook, 'start').join('\n')).toMatch(/exec service\/pg-rw .*pg_relation_size/u);
+    expect(commandsOf(runbook, 'start')).toContainEqual(
+      expect.stringMatching(/exec service\/pg-rw .*pg_relation_size/su),
+    );
   });
 });
 
