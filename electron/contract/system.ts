@@ -145,6 +145,8 @@ export const SnapshotSettings = z.union([
     kubernetes: Text,
     /** Additional images to store, such as those that an operator or a restore starts. */
     images: z.array(Text).max(100).optional(),
+    /** Databases that no setting in the namespace names, by the id of their data item. */
+    databases: z.record(Text, z.enum(['data', 'empty'])).optional(),
     ...snapshotOptions,
   }),
 ]);

@@ -81,8 +81,6 @@ export interface Configuration<T> {
   configure(server: DatabaseServer, settings: string | undefined): string;
   /** Returns a command that prints `t` if a setting only takes effect after a restart, and otherwise `f`. */
   needsRestartCommand(target: T): string[];
-  /** Returns the action item that releases the server's own scheduled jobs, if `configure` pauses any. */
-  describePausedJobs?(server: DatabaseServer): string | undefined;
 }
 
 /** `off` are the arguments of the server's `program` that prevent it. The last setting wins. */

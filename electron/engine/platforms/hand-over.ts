@@ -1,6 +1,6 @@
 /** Lists what remains to be done when the new site has passed its health check. */
 import { type KeptItem, SITE_HANDOVER, type SiteHandover } from '../../contract/rebuild.ts';
-import { listPausedJobs } from '../rebuild/database-tasks.ts';
+import { listServerWarnings } from '../rebuild/database-tasks.ts';
 import { listRenewals } from '../rebuild/expired-certificates.ts';
 import { platformOf } from './registry.ts';
 import type { RebuildTask } from '../rebuild/task.ts';
@@ -36,7 +36,7 @@ export const handOver: RebuildTask = async (context) => {
   const renewals = await listRenewals(context);
   const handover = shorten(all, [
     ...renewals,
-    ...listPausedJobs(context),
+    ...listServerWarnings(context),
     'Backups of the new site are not running yet',
     ...all.action_items,
   ]);

@@ -3,10 +3,19 @@ import type { DatabaseServer } from '../../contract/snapshot.ts';
 import { isOnCluster } from '../../contract/system.ts';
 import { findServer } from '../runbooks/system-file/rebuild/data-of-target.ts';
 import { archivingCapture } from '../runbooks/system-file/rebuild/database-actions.ts';
+import { nonEmptyLines } from '../base/files/characters.ts';
 import { WARNING } from '../databases/core/warning.ts';
 import { engineOfServer } from '../databases/registry.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
-import { type CommandResult, nulSeparated, type RebuildTask, resultOf, type TaskContext, waitUntil } from './task.ts';
+import {
+  type CommandResult,
+  nulSeparated,
+  type RebuildTask,
+  resultOf,
+  type TaskContext,
+  type TaskResult,
+  waitUntil,
+} from './task.ts';
 
 const START_SECONDS = 300;
 
@@ -45,8 +54,32 @@ export function describeAccountsError({ stderr, error }: Pick<CommandResult, 'st
   return (/^ERROR \d+.*/mu.exec(stderr)?.[0] ?? error).replace(/(?:IDENTIFIED|near ['"]).*/su, '…');
 }
 
-function printWarnings({ print }: TaskContext, output: string): void {
-  for (const line of output.split('\n')) if (line.startsWith(WARNING)) print(line);
+const WARNING_KINDS = ['access', 'settings'] as const;
+type WarningKind = (typeof WARNING_KINDS)[number];
+/** The hand-over has to fit into one event of the audit log. */
+const MAX_WARNINGS = 4;
+const MAX_WARNING_LENGTH = 200;
+
+const warningCapture = (place: string, kind: WarningKind): string =>
+  `${place.replaceAll('-', '_').slice(0, 50)}_${kind}`;
+
+/** Nobody reads the output of a step that succeeded, so the warnings are also captured for the hand-over. */
+function reportWarnings({ args, print, values }: TaskContext, kind: WarningKind, output: string): TaskResult {
+  const lines = output.split('\n').filter((line) => line.startsWith(WARNING));
+  for (const line of lines) print(line);
+  const warnings = lines.map((line) => line.slice(WARNING.length));
+  const items = warnings.filter(({ length }) => length <= MAX_WARNING_LENGTH).slice(0, MAX_WARNINGS);
+  if (items.length < warnings.length)
+    items.push('Review the warnings in the output of the step that started the database');
+  const name = warningCapture(args['place'] ?? '', kind);
+  return items.length === 0 && values[name] === undefined ? {} : { captures: { [name]: items.join('\n') } };
+}
+
+export function listServerWarnings({ system, values }: TaskContext): string[] {
+  const names = Object.keys(system.places ?? {}).flatMap((place) =>
+    WARNING_KINDS.map((kind) => warningCapture(place, kind)),
+  );
+  return [...new Set(names.flatMap((name) => nonEmptyLines(values[name] ?? '')))];
 }
 
 export const createAccounts: RebuildTask = async (context) => {
@@ -61,9 +94,8 @@ export const createAccounts: RebuildTask = async (context) => {
   const { ok, stdout, stderr, error } = await context.run({ bytes: Buffer.from(`${statements}\n`) });
   if (!ok) return { problem: describeAccountsError({ stderr, error }) };
   for (const line of stderr.split('\n').filter((one) => one.includes('ERROR'))) context.print(`Warning: ${line}`);
-  printWarnings(context, stdout);
   context.print(accounts === undefined ? 'The snapshot has no accounts.' : `Accounts: ${server.accounts.join(', ')}.`);
-  return {};
+  return reportWarnings(context, 'access', stdout);
 };
 
 /** Returns a warning if the snapshot lacks the settings of a server that the rebuild creates. */
@@ -83,10 +115,9 @@ export const configureServer: RebuildTask = async (context) => {
   const statements = engineOfServer(server).server.configuration?.configure(server, settings) ?? '';
   if (statements === '') return {};
   const result = await context.run({ bytes: Buffer.from(`${statements}\n`) });
-  printWarnings(context, result.stdout);
   // An error can quote a setting's value, so the statements report their own failures.
   return result.ok
-    ? {}
+    ? reportWarnings(context, 'settings', result.stdout)
     : {
         problem:
           "The settings were not applied, because the database client failed. Check the server's log, then retry.",
@@ -95,16 +126,6 @@ export const configureServer: RebuildTask = async (context) => {
 
 export const restartServer: RebuildTask = async (context) =>
   resultOf(await context.run(nulSeparated([serverOfTask(context)?.id ?? ''])));
-
-/** Returns an action item for each rebuilt server whose own scheduler is paused. */
-export function listPausedJobs({ snapshot, system }: TaskContext): string[] {
-  const servers = new Set(
-    Object.keys(system.places ?? {}).flatMap((name) => findServer(snapshot(), system, name) ?? []),
-  );
-  return [...servers].flatMap(
-    (server) => engineOfServer(server).server.configuration?.describePausedJobs?.(server) ?? [],
-  );
-}
 
 /** Returns the ids of the servers that dumps are loaded into. */
 export function loadedServers({ snapshot, system }: TaskContext): string[] {

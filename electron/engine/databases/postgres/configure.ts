@@ -16,24 +16,20 @@ const WARN_OF_RUNNING_JOBS = warnIf(
   'The jobs of pg_cron could not be paused, so they may run as soon as they are restored. To pause one, set active to false in cron.job.',
 );
 
-function describePausedJobs({ id, has_jobs: hasJobs }: DatabaseServer): string | undefined {
-  if (hasJobs !== true) return undefined;
-  return `Release the pg_cron jobs of ${id}: run ALTER SYSTEM RESET ${LAUNCH_JOBS}, then restart the server`;
-}
-
 function configure(server: DatabaseServer, stored: string | undefined): string {
   const settings = readStoredSettings(stored);
   const statements = ['\\set ON_ERROR_STOP 0', SESSION];
   if (settings !== undefined) {
-    const release = describePausedJobs(server);
+    const hasJobs = server.has_jobs === true;
     statements.push(
-      ...restoreServerSettings(settings.values, release !== undefined),
+      ...restoreServerSettings(settings.values, hasJobs),
       ...server.databases.flatMap(correctLocale),
       ...settings.templates.map((name) =>
         warnIf(`NOT ${databaseExists(name)}`, `The template database ${name} is not restored. Create it manually.`),
       ),
     );
-    if (release !== undefined) statements.push(warnIf(IS_PAUSED, `Jobs are paused until the cutover. ${release}.`));
+    const release = `Release the paused pg_cron jobs of ${server.id} after the cutover: run ALTER SYSTEM RESET ${LAUNCH_JOBS}, then restart the server.`;
+    if (hasJobs) statements.push(warnIf(IS_PAUSED, release));
   }
   statements.push(...server.databases.flatMap(noteTimescaleVersion), WARN_OF_RUNNING_JOBS);
   return [...statements, ...(settings?.tableless ?? []).flatMap(fillTableless)].join('\n');
@@ -43,5 +39,4 @@ export const POSTGRES_CONFIGURATION: Configuration<DatabaseTarget<'postgres'>> =
   command: () => [...MAINTENANCE_CLIENT, '--file=-'],
   configure,
   needsRestartCommand: () => [...MAINTENANCE_CLIENT, `--command=SELECT ${NEEDS_RESTART}`],
-  describePausedJobs,
 };

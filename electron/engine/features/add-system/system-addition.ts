@@ -44,6 +44,7 @@ import {
   proposeSettings,
   withNewProposal,
 } from './propose-system.ts';
+import { withDumpedDatabases } from './dumped-databases.ts';
 import { checkSystem, saveSystem } from './save-system.ts';
 import { report, type Scan } from './scan-production.ts';
 
@@ -54,7 +55,7 @@ export class SystemAddition {
   settings: AddSettings;
   #proposed: AddSettings;
   readonly #folder: DataFolder;
-  readonly #scan: Scan;
+  #scan: Scan;
   readonly #backups: FoundBackups;
   readonly #known: BackupSource[];
   #offers: Offers = new Map();
@@ -150,6 +151,7 @@ export class SystemAddition {
   }
 
   async #update(search: BackupSearch): Promise<void> {
+    this.#scan = withDumpedDatabases(this.#scan, this.#backups.verified());
     const {
       reading: { deployment },
       samples,

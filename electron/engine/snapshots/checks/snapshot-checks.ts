@@ -17,10 +17,11 @@ import { type DataHost, findFittingSnapshot, openSnapshot } from './data/judge-d
 import { verifyRestoredData } from './data/verify-restored.ts';
 import { failed, type Finding, needsRefresh, notChecked, passed, summarize } from './finding.ts';
 import { judgeConfig } from './judge-config.ts';
-import { judgeContents } from './judge-contents.ts';
+import { judgeContents, type Restore } from './judge-contents.ts';
 import { judgeCoverage, judgeUnread } from './judge-coverage.ts';
 import { judgeFreshness } from './judge-freshness.ts';
 import { judgeImages, judgeToolImage } from './judge-images.ts';
+import { judgeUndeclared } from './judge-undeclared.ts';
 import { judgeTls } from './judge-tls.ts';
 import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
 
@@ -81,22 +82,21 @@ export class SnapshotChecks implements SnapshotProber {
 
   async #judgeContent(probe: SnapshotProbe, snapshot: Snapshot, host: DataHost): Promise<Finding[]> {
     const targets = (probe.restores ?? []).map(({ into }) => into);
+    const list = ({ check, backup }: Restore) => {
+      const restores = partsRestoredFrom(check, probe.restores);
+      return this.#samples.list(
+        { system: probe.system, check, backup: { ...backup, restores } },
+        host.masterKey,
+        host.context,
+      );
+    };
     switch (probe.prerequisite) {
       case 'backups':
         return [
           judgeCoverage(snapshot, targets, probe.excluded ?? []),
           ...judgeUnread(snapshot, targets),
-          ...(await judgeContents(snapshot, probe, ({ check, backup }) =>
-            this.#samples.list(
-              {
-                system: probe.system,
-                check,
-                backup: { ...backup, restores: partsRestoredFrom(check, probe.restores) },
-              },
-              host.masterKey,
-              host.context,
-            ),
-          )),
+          ...(await judgeContents(snapshot, probe, list)),
+          ...(await judgeUndeclared(snapshot, probe, list)),
         ];
       case 'keys':
         return this.#judgeKeys(probe, snapshot, host);

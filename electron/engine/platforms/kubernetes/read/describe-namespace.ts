@@ -13,6 +13,7 @@ import { withNamedDatabaseFiles } from '../../../snapshots/sources/database-file
 import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
 import { engineOfServer, needsDumps } from '../../../databases/registry.ts';
 import { describeRefused, findMissingReferences } from './access-gaps.ts';
+import { withDeclaredDatabases } from '../../../snapshots/store/declared-databases.ts';
 import { findDatabases } from './databases.ts';
 import { readReleases } from './helm-releases.ts';
 import type { LiveObject } from './kubectl.ts';
@@ -146,7 +147,8 @@ export async function describeNamespace(
     },
     started: readStartTimes(workloads, live),
   };
-  return withNamedDatabaseFiles(withDataDirectories(reading));
+  const complete: Reading = withNamedDatabaseFiles(withDataDirectories(reading));
+  return { ...complete, deployment: withDeclaredDatabases(complete.deployment, settings.databases) };
 }
 
 /** The oldest pod counts. While a rollout is stuck, that one still serves the data with the earlier image. */

@@ -5,6 +5,7 @@ import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import type { OpenedContent } from '../../../backups/core/context.ts';
 import { commonFolder } from '../../../backups/core/restored-files.ts';
+import { FORMATS } from '../../../backups/formats/formats.ts';
 import { matchesPath } from '../../../backups/names/selection.ts';
 import { recogniseNamed, sourcesOf } from '../../../backups/recognise/recognise-named.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
@@ -25,6 +26,8 @@ export interface BackupTime {
 
 export interface BackupListing {
   databases: string[];
+  /** For each dump of several SQL databases, those that have tables. */
+  servers?: string[][];
   /** One for each archive. `top` is the folder that all its files are in, and `paths` are its files and folders. */
   trees: { top: string; paths: string[] }[];
 }
@@ -122,7 +125,7 @@ async function restoreAndSample(
   context: ProbeContext,
 ): Promise<Sampled> {
   const sampled: Omit<Sampled, 'result'> = {
-    listing: { databases: [], trees: [] },
+    listing: { databases: [], servers: [], trees: [] },
     samples: [],
     time: null,
     error: null,
@@ -133,6 +136,7 @@ async function restoreAndSample(
       sampled.listing.databases.push(...databases.map(({ name }) => name));
       for (const name of (await listWithoutSql(content)).keys())
         if (name !== null) sampled.listing.databases.push(name);
+      if (databases.length > 1) sampled.listing.servers?.push(await listWithTables(content));
       if (files !== undefined) {
         const paths = [...files.folders(), ...files.list.map(({ name }) => name)];
         sampled.listing.trees.push({ top: commonFolder(files.list), paths });
@@ -146,6 +150,15 @@ async function restoreAndSample(
   };
   const result = await runBackupProbe(backup, { ...context, onOpened });
   return { ...sampled, result };
+}
+
+async function listWithTables({ engine, restored }: OpenedContent): Promise<string[]> {
+  const { dialect } = FORMATS[engine].content;
+  if (dialect === undefined) return [];
+  const names: string[] = [];
+  for (const { name, role, query } of restored?.databases ?? [])
+    if (role !== 'default' && Number(await query(dialect.tableCount)) > 0) names.push(name);
+  return names;
 }
 
 async function dateBackup(
