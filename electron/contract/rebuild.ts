@@ -12,6 +12,7 @@ export const RebuildVerb = z.enum([
   'install',
   'start-database',
   'verify-data',
+  'import',
   'start',
   'health-check',
   'hand-over',

@@ -281,6 +281,7 @@ const InheritedSystem = z.object({
     backups: true,
     places: true,
     snapshot: true,
+    imports: true,
     master_key: true,
     not_needed: true,
     depends_on: true,

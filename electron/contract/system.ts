@@ -196,6 +196,21 @@ export const SharedFront = WrittenFrontMatter.pick({
   source: true,
 }).partial();
 
+/** How the application imports a backup that a `restore` step has unpacked into a folder on the host. */
+const BackupImport = z.strictObject({
+  /** The Compose service that imports it, and the others that must run meanwhile. */
+  service: Text,
+  start: z.array(Text).optional(),
+  /** The ids of the data items that it brings back. */
+  restores: z.array(Text).min(1),
+  /** The folder in the container that the backup is copied into. */
+  path: Text,
+  /** Shell commands that run as root in the container. `ready` is repeated until it succeeds. `run` gets `path` as `$1`. */
+  ready: Text,
+  run: z.array(Text).min(1),
+});
+export type BackupImport = z.infer<typeof BackupImport>;
+
 export const SystemFile = z.strictObject({
   blackstart: z.literal(1),
   system: Id,
@@ -207,6 +222,8 @@ export const SystemFile = z.strictObject({
   backups: z.record(Id, Backup).optional(),
   places: z.record(Id, Target).optional(),
   snapshot: SnapshotSettings.optional(),
+  /** Keyed by the folder target. */
+  imports: z.record(Id, BackupImport).optional(),
   master_key: MasterKey.optional(),
   not_needed: z.partialRecord(Prerequisite, Reason).optional(),
   works: HealthCheck.optional(),

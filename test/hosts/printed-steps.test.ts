@@ -24,6 +24,12 @@ import { SAMPLE_KEY } from '../support/snapshots.ts';
 import { flatSteps, followSteps, shellCheck, stepsIn, writeStepFiles } from '../support/printed-steps.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import {
+  DOCUMENT,
+  installPaperlessStandIn,
+  writePaperlessExport,
+} from '../support/hosts/projects/paperless-stand-in.ts';
+import { pathWithCompose } from '../support/hosts/roots.ts';
 
 const OPTIONS = { timeout: FIRST_START_MS };
 const BACKUP_PASSPHRASE = "the backup's passphrase";
@@ -241,4 +247,38 @@ it('passes a secret to a remote step in a file, and removes it', OPTIONS, async 
   const { isDone, output } = await followSteps([setUp, ...own], operator);
   expect(isDone, output).toBe(true);
   expect(await host.run('cat /tmp/seen; ls /dev/shm')).toBe("/etc it's secret\n");
+});
+
+it("imports an export with the application's command, in a rehearsal and by the printed steps", OPTIONS, async () => {
+  const lab = await start();
+  const laptop = await openLaptop(lab, 'papers', { PATH: await pathWithCompose() });
+  const old = await lab.startHost({ engine: 'docker' });
+  await installPaperlessStandIn(old);
+  const archive = await writePaperlessExport(laptop.nas);
+  const health = ['--health-check', 'http://papers.example.com:8000/lease.txt', '--expect', DOCUMENT];
+  const added = await laptop.add(old, ...health, '--not-needed', 'tls=Internal', '--backup-for', `media=${archive}`);
+  expect(await laptop.status(), added.stdout + added.stderr).toMatchObject({ verdict: 'ready' });
+  const asVolume = laptop.add(old, '--no-rehearse', '--backup-for', `cache=${archive}`);
+  await expect(asVolume).rejects.toThrow('Only Paperless can import');
+  await laptop.run(
+    'system',
+    'add',
+    'papers',
+    '--not-needed',
+    'master-key=Nothing yet',
+    '--yes',
+    '--no-rehearse',
+    '--sign',
+    '--by',
+    'Kim',
+  );
+  expect(filesWith(laptop.folder, 'Nothing yet')).not.toEqual([]);
+
+  const { succeed, rebuild } = await loseLaptop(lab, laptop);
+  await old.destroy();
+  const empty = await lab.startHost({ engine: 'docker' });
+  await succeed(rebuild, on(empty));
+  const media = await empty.run('ls /var/lib/docker/volumes/papers_media/_data');
+  expect(media.trim().split('\n')).toEqual(['initialised', 'lease.txt']);
+  expect(await empty.run('find /srv/papers -name manifest.json')).toBe('');
 });

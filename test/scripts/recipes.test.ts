@@ -25,6 +25,7 @@ import { intoMongoDb } from '../../electron/engine/databases/mongodb/load.ts';
 import { planLoad } from '../../electron/engine/databases/plan-load.ts';
 import { MODULES, ROOT } from '../../scripts/places.mjs';
 import { isLongRun } from '../support/property-seed.ts';
+import { applicationOfImage } from '../../electron/engine/applications/detect.ts';
 
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
 const recipes = read('docs/dev/recipes.md')
@@ -63,6 +64,9 @@ const MONGODB = directTarget({ into: 'mongodb', mode: 'all-databases', name: 'sh
  * cases and renderer files are matched in the source.
  */
 const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
+  mastodon: {
+    'mastodon.yaml': () => expect(applicationOfImage('ghcr.io/mastodon/mastodon:v4')?.port).toBe(3000),
+  },
   power: {
     'check.ts': () => expect(CheckBlock.options.map(({ shape }) => shape.kind.value)).toContain('power'),
     'check-groups.ts': () => expect(checkGroupsOf('power')).not.toEqual(checkGroupsOf('no-such-kind')),

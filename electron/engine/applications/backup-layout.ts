@@ -1,6 +1,6 @@
 /** The fields of an application file that describe its backups. */
 import { z } from 'zod';
-import { Pattern, Text, Texts } from './scalars.ts';
+import { ContainerPath, Pattern, Text, Texts } from './scalars.ts';
 
 /**
  * One file layout that identifies the application. The folder that contains `file` is the root, and all other paths are
@@ -19,6 +19,8 @@ const Layout = z.strictObject({
   without_database: z.enum(['fail', 'warn']).optional(),
   /** Warning for a fallback layout, which only matches when an earlier layout should have matched. */
   warning: Text.optional(),
+  /** Only the application can import this layout, so it is never restored as the content of a volume. */
+  is_export: z.boolean().default(false),
 });
 export type Layout = z.infer<typeof Layout>;
 
@@ -57,6 +59,20 @@ const Database = z.strictObject({
   files: z.array(FileRows).default([]),
 });
 
+/** How an empty installation imports an export. The commands run as root in the main service's container. */
+const Import = z.strictObject({
+  /** The mount points whose content the import brings back. */
+  mounts: z.array(ContainerPath),
+  /** It also brings back the application's database in another service, so the database servers are started first. */
+  database: z.boolean().default(false),
+  /** The unpacked export is copied into this folder. */
+  path: ContainerPath,
+  /** A shell command that succeeds once the application can import. */
+  ready: Text,
+  /** Shell commands, which get `path` as `$1`. The first one that fails ends the import. */
+  run: Texts,
+});
+
 export const BACKUP_FIELDS = {
   /** `seen`: tested against a real backup from the application. `read`: based on its manual, source code or reports. */
   layout_source: z.enum(['seen', 'read']).default('read'),
@@ -68,6 +84,7 @@ export const BACKUP_FIELDS = {
   rebuilds: Pattern.optional(),
   manifest: Manifest.optional(),
   database: Database.optional(),
+  import: Import.optional(),
   /** Location of the application's key file, and what to tell the user if the backup does not contain it. */
   key_file: z.strictObject({ file: Pattern, called: Text, if_absent: Text }).optional(),
 };

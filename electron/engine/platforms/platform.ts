@@ -130,6 +130,8 @@ export interface PlatformPlanning<Own extends Runtime> {
   pathOf(item: DataItem, runtime: Own): string | null;
   /** Whether a `stop` step can stop the workload, for a restore in place. */
   canStop(workload: string): boolean;
+  /** Where backups are unpacked for the application to import. Missing if the platform cannot run an import. */
+  importFolder?(deployment: DeploymentOf<Own>): string;
 }
 
 export interface Preparation {

@@ -11,7 +11,9 @@ layouts:
   - file: (?:dump\.sql\.gz$|uploads/default/)
     archive: -v\d{14}\.tar
     without_database: fail
+    is_export: true
   - file: uploads/default/original/\dX/
+# There is no import, because `discourse restore` reads the schema version from the original name of the archive.
 parts: ^dump\.sql\.gz$
 database:
   tables:

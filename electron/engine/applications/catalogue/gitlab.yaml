@@ -15,9 +15,11 @@ layout_source: read
 layouts:
   - file: backup_information\.yml$
     without_database: fail
+    is_export: true
   - file: db/database\.sql\.gz$
     archive: _gitlab_backup\.tar
     without_database: fail
+    is_export: true
 parts: ^(?:[^/]+\.tar\.gz|db/[^/]+\.sql\.gz|repositories/.+\.bundle)$
 manifest:
   file: backup_information.yml
@@ -53,3 +55,14 @@ key_file:
   called: gitlab-secrets.json
   if_absent: GitLab never includes it in backups, but needs it to decrypt two-factor secrets and CI variables. Back it up
     separately.
+import:
+  mounts: [/var/opt/gitlab]
+  # Without a backup id, GitLab restores the unpacked backup in this folder.
+  path: /var/opt/gitlab/backups
+  ready: /opt/gitlab/bin/gitlab-healthcheck --fail --max-time 10
+  run:
+    - chown -R git:git "$1"
+    - gitlab-ctl stop puma
+    - gitlab-ctl stop sidekiq
+    - GITLAB_ASSUME_YES=1 gitlab-backup restore
+    - gitlab-ctl restart

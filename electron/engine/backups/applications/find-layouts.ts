@@ -24,6 +24,7 @@ export interface FoundLayout {
   /** Root folder with a trailing slash, or an empty string for the top level. */
   root: string;
   withoutDatabase: Layout['without_database'];
+  isExport: boolean;
   findings: Finding[];
   /** True if the application encrypted its parts with its own scheme. */
   isLocked: boolean;
@@ -57,9 +58,9 @@ export async function findLayouts(files: RestoredFiles, copy: string, signal: Ab
         if (layout.beside !== undefined && !hasFile(files, root, layout.beside)) continue;
         if (layout.says?.test(await readBeginning(files, name)) === false) continue;
         const { findings, isLocked } = await checkAgainstManifest(application.manifest, files, root, signal);
-        const { without_database: withoutDatabase, warning } = layout;
+        const { without_database: withoutDatabase, is_export: isExport, warning } = layout;
         if (warning !== undefined) findings.push({ outcome: 'warn', text: warning });
-        found.push({ application, root, withoutDatabase, findings, isLocked });
+        found.push({ application, root, withoutDatabase, isExport, findings, isLocked });
       }
   return found;
 }

@@ -178,7 +178,7 @@ export class FoundBackups {
       by: search.by,
       signal: search.signal,
       onProgress: (progress) => search.onProgress({ ...progress, doing: `Testing ${name}: ${progress.doing}` }),
-      onOpened: (opened) => collectContents(contents, opened),
+      onOpened: (opened) => collectContents(contents, opened, search.signal),
     });
     search.signal.throwIfAborted();
     const result = isVerified(proof.outcome)

@@ -4,9 +4,11 @@ import { joinWithAnd } from '../../../contract/wording.ts';
 import { applicationOfImage } from '../../applications/detect.ts';
 import { isOn } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
+import { describeExports } from '../system-plan/offer-imports.ts';
+import type { TestedBackup } from '../system-plan/backup-contents.ts';
 
 function describeInnerJobs({ workloads }: Deployment): string[] {
-  const main = workloads.filter(({ role }) => role === 'application');
+  const main = workloads.filter(({ role, is_running }) => role === 'application' && is_running);
   const known = main.filter(({ image }) => applicationOfImage(image?.name ?? '')?.runs_jobs_inside);
   if (known.length > 0) {
     const names = joinWithAnd(known.map(({ name }) => name));
@@ -16,7 +18,7 @@ function describeInnerJobs({ workloads }: Deployment): string[] {
   return ['No job service was found. If the application sends mail or runs jobs itself, a rebuild cannot pause them.'];
 }
 
-/** A server that could not be asked is assumed to have its image's default database, unless a variable names one. */
+/** A server that could not be asked is assumed to have a default database, unless a variable names one. */
 function describeGuessedNames({ deployment, values }: Reading): string[] {
   const settings = Object.values(values.workloads).flatMap(({ environment }) => Object.entries(environment));
   const stated = settings.flatMap(([name, value]) => {
@@ -24,15 +26,19 @@ function describeGuessedNames({ deployment, values }: Reading): string[] {
     return /^[\w+:]+:\/\/[^/]*\/([^/?]+)/u.exec(value)?.[1] ?? [];
   });
   const unasked = deployment.database_servers.filter(({ version, placement }) => version === null && !placement);
-  return unasked.flatMap(({ id, administrator }) =>
+  return unasked.flatMap(({ id }) =>
     deployment.data
-      .filter((item) => isOn(item, id) && item.name === administrator && !stated.includes(item.name))
+      .filter((item) => isOn(item, id) && item.is_whole_server !== true && !stated.includes(item.name))
       .map(
         ({ name }) => `The name of the database ${name} in ${id} is a guess. Read the running server to confirm it.`,
       ),
   );
 }
 
-export function listNotes(reading: Reading): string[] {
-  return [...describeGuessedNames(reading), ...describeInnerJobs(reading.deployment)];
+export function listNotes(reading: Reading, backups: readonly TestedBackup[]): string[] {
+  return [
+    ...describeExports(reading.deployment, backups),
+    ...describeGuessedNames(reading),
+    ...describeInnerJobs(reading.deployment),
+  ];
 }

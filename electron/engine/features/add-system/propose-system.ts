@@ -15,15 +15,15 @@ import { engineOf } from '../../databases/registry.ts';
 import type { ProposedHealthCheck } from '../system-plan/health-check/propose-health-check.ts';
 import { describeCertificates } from '../system-plan/health-check/site-address.ts';
 import type { TestedBackup } from '../system-plan/backup-contents.ts';
-import { offerBackups, type OfferedBackup, proposeCovers, titleOfBackup } from '../system-plan/offer-backups.ts';
+import { type OfferedBackup, proposeCovers, titleOfBackup } from '../system-plan/offer-backups.ts';
 import { listRestores, optionalJobs, restoredFrom } from '../system-plan/plan-added.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import { isInside } from '../../snapshots/sources/host-files.ts';
 import type { Scan } from './scan-production.ts';
 import { proposeExclusions } from '../../snapshots/inventory/disposable.ts';
-import { listNotes } from './proposal-notes.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { offerWithImports } from '../system-plan/offer-imports.ts';
 
 /** Keyed by the id of the data item. */
 export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
@@ -116,7 +116,7 @@ export function listUnmatched(
   verified: readonly TestedBackup[],
 ): SystemProposal['unmatched_backups'] {
   const own = Object.values(existing?.definition.backups ?? {}).map(({ at }) => posix.basename(at));
-  const offers = listData(deployment).flatMap((item) => offerBackups(item, { deployment, samples }, verified));
+  const offers = [...offerWithImports(listData(deployment), { deployment, samples }, verified).values()].flat();
   return verified.flatMap((tested) => {
     const name = posix.basename(tested.proof.backup.pattern);
     const offered = offers.filter((offer) => offer.tested === tested);
@@ -188,7 +188,6 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
     files: files.filter(({ kind }) => kind === 'file').length,
     config_folders: listConfigFolders(scan.reading),
     gaps: deployment.gaps.map(({ text }) => text),
-    notes: listNotes(scan.reading),
     health_note: health.note,
   } satisfies Partial<SystemProposal>;
 }

@@ -25,7 +25,7 @@ import {
   readErrorPage,
 } from '../system-plan/health-check/propose-health-check.ts';
 import { configText, proposeOrigins } from '../system-plan/health-check/site-address.ts';
-import { isInside, offerBackups, type OfferedBackup, proposeCovers } from '../system-plan/offer-backups.ts';
+import { isInside, type OfferedBackup, proposeCovers } from '../system-plan/offer-backups.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
 import { healthSettingsOf, listRestores, restoredFrom } from '../system-plan/plan-added.ts';
 import { rehearseSaved } from '../system-plan/rehearse-saved.ts';
@@ -47,6 +47,8 @@ import {
 import { withDumpedDatabases } from './dumped-databases.ts';
 import { checkSystem, saveSystem } from './save-system.ts';
 import { report, type Scan } from './scan-production.ts';
+import { describeExports, offerWithImports } from '../system-plan/offer-imports.ts';
+import { listNotes } from './proposal-notes.ts';
 
 const SHORTEST_TYPED_TEXT = 4;
 
@@ -78,6 +80,7 @@ export class SystemAddition {
   proposal(): SystemProposal {
     return {
       ...describeScan(this.#scan, this.#offers, this.#health),
+      notes: listNotes(this.#scan.reading, this.#backups.verified()),
       settings: this.#proposed,
       backups: this.#backups.list(),
       unmatched_backups: this.#unmatched,
@@ -135,9 +138,11 @@ export class SystemAddition {
     const found = await this.addBackups([source], search);
     const offer = this.#offers.get(id)?.find(({ backup }) => found.includes(backup));
     if (offer !== undefined) return void (this.settings = withCover(this.settings, id, { choice: offer.id }));
+    const given = this.#backups.verified().filter(({ proof }) => found.includes(proof.backup.pattern));
+    const [aboutExport] = describeExports(reading.deployment, given);
     const failed = this.#backups.list().find((one) => one.problem !== null && found.includes(one.source.at));
     throw new EngineError('refused', `No verified backup at ${source.at} contains the data of ${id}.`, {
-      hint: failed?.problem ?? 'Check the path, and what the backup job includes.',
+      hint: failed?.problem ?? aboutExport ?? 'Check the path, and what the backup job includes.',
     });
   }
 
@@ -157,9 +162,7 @@ export class SystemAddition {
       samples,
     } = this.#scan;
     const verified = this.#backups.verified();
-    this.#offers = new Map(
-      this.#openItems().map((item) => [item.id, offerBackups(item, { deployment, samples }, verified)]),
-    );
+    this.#offers = offerWithImports(this.#openItems(), { deployment, samples }, verified);
     this.#unmatched = listUnmatched(this.#scan, verified);
     this.#health = await this.#proposeHealthCheck(search);
     const proposed = proposeSettings(this.#scan, this.#offers, this.#health);

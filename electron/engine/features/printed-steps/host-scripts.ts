@@ -102,6 +102,9 @@ export class HostScripts {
   startDatabase = async (open: OpenSnapshot): Promise<string> =>
     shellScript(await this.#record(open, this.#target.startDatabase()));
 
+  importBackups = async (open: OpenSnapshot): Promise<string> =>
+    shellScript(await this.#record(open, this.#target.importBackups?.() ?? []));
+
   start = async (open: OpenSnapshot): Promise<string> =>
     shellScript([
       ...(await this.#record(open, this.#target.start())),

@@ -58,6 +58,9 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
     case 'verify-data':
       // Only Blackstart can sample the restored data. The health check and the cutover ask a person to look instead.
       return [];
+    case 'import':
+      site.importBackups?.(list);
+      return list.steps;
     case 'start':
       if (databasesOf(rebuild).length > 0)
         list.say('The accounts are applied again, because a grant on a table needs the restored table.');

@@ -10,6 +10,7 @@ export interface SiteSteps {
   install(list: StepList): void;
   /** Only starts the servers. */
   startDatabase(list: StepList): void;
+  importBackups?(list: StepList): void;
   start(list: StepList): void;
   /** Returns what stays paused, with the command that releases it. */
   releases(): { name: string; line: string }[];

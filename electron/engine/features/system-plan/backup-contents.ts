@@ -11,8 +11,15 @@ import { engineOfFormat } from '../../databases/registry.ts';
 import { listWithoutSql } from '../../backups/formats/database-contents.ts';
 import { type KnownPage, sampleDatabase, sampleFileNames } from './health-check/backup-texts.ts';
 import { type ColumnValues, sampleEncryptedValues } from '../../snapshots/checks/master-key/find-values.ts';
+import { findLayouts, type FoundLayout } from '../../backups/applications/find-layouts.ts';
+
+/** Files that only their application can import. `root` is their folder in the part, with a trailing slash, or empty. */
+export interface ApplicationExport extends Pick<FoundLayout, 'application' | 'root'> {
+  part: string;
+}
 
 export interface BackupContents {
+  exports?: ApplicationExport[];
   /** `part` is the path of a nested archive or dump, and is empty for the backup itself. */
   folders: { part: string; files: readonly RestoredFile[]; texts: string[] }[];
   databases: {
@@ -51,7 +58,16 @@ async function readArchivedName({ engine, path }: OpenedContent): Promise<string
   return found?.database ?? null;
 }
 
-export async function collectContents(into: BackupContents, opened: OpenedContent): Promise<void> {
+async function findExports(opened: OpenedContent, signal: AbortSignal): Promise<ApplicationExport[]> {
+  const files = opened.restored?.files;
+  const layouts = files === undefined ? [] : await findLayouts(files, opened.name, signal);
+  const exports = layouts.filter(({ isExport }) => isExport);
+  return exports.map(({ application, root }) => ({ application, root, part: partOf(opened) }));
+}
+
+export async function collectContents(into: BackupContents, opened: OpenedContent, signal: AbortSignal): Promise<void> {
+  const exports = await findExports(opened, signal);
+  into.exports = [...(into.exports ?? []), ...exports];
   const { engine, restored } = opened;
   const part = partOf(opened);
   const { dialect } = FORMATS[engine].content;

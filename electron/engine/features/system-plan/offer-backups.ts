@@ -15,6 +15,7 @@ import { patternOfPart, toOnly, UNNAMED } from './offer-parts.ts';
 import { hasLatestName, rotationOf, tierOf } from '../../backups/names/rotation.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import type { BackupImport } from '../../../contract/system.ts';
 
 export interface OfferedBackup extends BackupChoice {
   tested: TestedBackup;
@@ -26,6 +27,8 @@ export interface OfferedBackup extends BackupChoice {
   database: string | undefined;
   /** True if only its tables speak for a dump, so another one with the same tables is as likely. */
   isAnonymous: boolean;
+  /** Set if the application imports the backup itself. */
+  import?: BackupImport;
   /** Set if the database comes back as files. It is the id of the volume or folder that is then restored. */
   holder?: string;
   /** Among the matches of the last day, a higher rank is preferred. The default is 0. */
@@ -34,7 +37,7 @@ export interface OfferedBackup extends BackupChoice {
   pages: readonly KnownPage[];
 }
 
-interface Production {
+export interface Production {
   deployment: Deployment;
   samples: DataSamples;
 }
@@ -123,7 +126,7 @@ function mostFrequentFirst(offers: readonly OfferedBackup[]): OfferedBackup[] {
  * Returns the pattern of each level on the way to a part, and when its data was saved. Returns null if the part is not
  * verified, or is not the latest of its series.
  */
-function locatePart(
+export function locatePart(
   nodes: readonly RestoreTestNode[],
   part: string,
   madeAt: string,

@@ -67,8 +67,11 @@ export function listRestores(existing: OwnSystemFile | null, deployment: Deploym
     hasHealthCheck: true,
     existing: places,
   });
-  return (findRebuild(existing)?.steps ?? []).flatMap(({ written: step }) => {
+  return (findRebuild(existing)?.steps ?? []).flatMap(({ written: step }): Restores => {
     if (step?.kind !== 'restore') return [];
+    const imported = existing?.definition.imports?.[step.on];
+    if (imported !== undefined)
+      return imported.restores.map((item) => ({ item, backup: step.backup, only: step.only, import: imported }));
     const [item] = Object.entries(placeOfItem).find(([, place]) => place === step.on) ?? [];
     return item === undefined ? [] : [{ item, backup: step.backup, only: step.only }];
   });
@@ -90,6 +93,7 @@ export function planAddedSystem(request: AddedSystemRequest): {
   const before = planWith(earlier, { ...plan.existing });
   const after = planWith([...earlier, ...added], { ...plan.existing, ...plan.settings });
   Object.assign(plan.entries.places, after.places);
+  if (!isDeepStrictEqual(after.imports, before.imports)) Object.assign(plan.settings, { imports: after.imports });
   for (const [name, spec] of Object.entries(after.secrets))
     if (plan.existing?.secrets?.[name] === undefined) plan.entries.secrets[name] = spec;
   const title = existing?.definition.title ?? systemTitleOf(settings.name, system);
@@ -97,7 +101,9 @@ export function planAddedSystem(request: AddedSystemRequest): {
   fillRebuild(plan, { title, site }, before, after);
   // An upgrade keeps the system's own way to restore in place.
   const own = existing?.runbooks.find(({ front }) => front.id === `${system}-restore`);
-  if (added.length === 0 || (existing !== null && existing.definition.snapshot === undefined))
+  // An import needs an empty installation, so it is no part of a restore in place.
+  const hasRestores = added.some((restore) => restore.import === undefined);
+  if (!hasRestores || (existing !== null && existing.definition.snapshot === undefined))
     return { plans: [plan], backups };
   const inPlace = openRunbook(
     request,
@@ -150,10 +156,11 @@ function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers']) {
     return { ...one, name, entry, passphraseFor: plan.existing?.secrets?.[secret] === undefined ? null : secret };
   });
   const restores = backups.flatMap((backup, index) =>
-    (groups[index] ?? []).map(({ item, offer: { only, database } }) => ({
+    (groups[index] ?? []).map(({ item, offer: { import: imported, only, database } }) => ({
       item,
       backup: backupOfDatabase(plan, backup, database),
       only: only && escapeTemplate(only),
+      import: imported,
     })),
   );
   return { backups, restores };
@@ -246,16 +253,22 @@ function fillRebuild(plan: SystemPlan, { title, site }: Names, before: RebuildPl
   }
 }
 
-function fillInPlace(plan: SystemPlan, { title, site }: Names, before: RebuildPlan, { inPlace }: RebuildPlan): void {
+function fillInPlace(
+  plan: SystemPlan,
+  { title, site }: Names,
+  before: RebuildPlan,
+  { inPlace, imports }: RebuildPlan,
+): void {
   if (plan.replaces !== null) {
     const known = before.inPlace.map(({ id }) => id);
     for (const step of inPlace) if (step.kind === 'restore' && !known.includes(step.id)) plan.addStep(step);
     return;
   }
   const scenario = `${title} has lost its data. Its ${site} and the backups are still available.`;
+  const limits = imports === undefined ? [] : ['It leaves out the data that the application must import itself.'];
   const introduction = `This runbook only restores data. If the ${site} was lost, use \`${plan.system}-rebuild\`.`;
   plan.runbook = {
     front: { title: `Restore ${title}`, scenario, pace: 'lines', draft: undefined },
-    body: [introduction, '## Restore', ...inPlace],
+    body: [introduction, ...limits, '## Restore', ...inPlace],
   };
 }

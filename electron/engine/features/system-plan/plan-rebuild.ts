@@ -3,20 +3,20 @@ import { HEALTH_CHECK } from '../../../contract/application.ts';
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import type { ListedStep } from '../../../contract/listed-step.ts';
 import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
-import type { Target } from '../../../contract/system.ts';
+import type { SystemFile, Target } from '../../../contract/system.ts';
 import { asTitle, escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
 import { contains, holdsDatabaseFiles, isOn, serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { CONFIRM_DATA } from '../../runbooks/system-file/rebuild/listed-steps.ts';
 import { RebuildTargets } from './rebuild-targets.ts';
 import type { PlannedStep } from './system-plan.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { planImports, type PlannedRestore } from './plan-imports.ts';
 
 export interface RebuildRequest {
   deployment: Deployment;
   /** The name of the host or cluster target, as in `snapshot.on`. */
   host: string;
-  /** Which backup covers which data item. `only` selects a path inside the backup. */
-  restores: readonly { backup: string; item: string; only?: string | undefined }[];
+  restores: readonly PlannedRestore[];
   hasHealthCheck: boolean;
   /** The targets that the system file already has. Identical ones are reused. */
   existing?: Readonly<Record<string, Target>> | undefined;
@@ -36,6 +36,7 @@ export interface RebuildPlan {
   placeOfItem: Record<string, string>;
   /** The runbook SYSTEM-rebuild. */
   stages: PlannedStage[];
+  imports: SystemFile['imports'];
   /** The runbook SYSTEM-restore. */
   inPlace: PlannedStep[];
 }
@@ -52,7 +53,9 @@ interface RestoreOrder {
 export function planRebuild(request: RebuildRequest): RebuildPlan {
   const { deployment, host, existing } = request;
   const places = new RebuildTargets(deployment, host, existing);
-  const planned = request.restores.flatMap(({ backup, item: id, only }) => {
+  const { imports, stages: importStages } = planImports(request.restores, deployment, places);
+  const direct = request.restores.filter((restore) => restore.import === undefined);
+  const planned = direct.flatMap(({ backup, item: id, only }) => {
     const item = deployment.data.find((one) => one.id === id);
     if (item === undefined) return [];
     const on = places.ofItem(item);
@@ -86,9 +89,11 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
     stages: [
       { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
       ...buildStages(loaded, order),
+      ...importStages,
       { title: 'Start and health check', steps: ['start', request.hasHealthCheck ? 'health-check' : 'confirm-data'] },
       { title: 'Hand over', steps: ['hand-over', 'cutover', 'update-system-file'] },
     ],
+    imports,
     inPlace,
   };
 }

@@ -58,6 +58,10 @@ export class RebuildTargets {
     return this.#add(`${on}-db`, { ...file.targetFor(escapeTemplate(path), other), on });
   }
 
+  ofImport(service: string, parent: string): string {
+    return this.#add(`${service}-import`, { folder: escapeTemplate(`${parent}/${service}`), on: this.#host });
+  }
+
   #database(item: DataItem): string {
     const server = serverOf(this.#deployment, item);
     if (server === undefined) throw new Error(`the snapshot has no server for ${item.id}`);

@@ -41,6 +41,7 @@ export const COMPOSE_PLANNING: PlatformPlanning<ComposeProject> = {
     const volume = kind === 'volume' && volumes.find(({ key }) => key === name);
     return path ?? (volume ? `/${volume.name}/_data` : null);
   },
+  importFolder: ({ runtime }) => `${runtime.folder}/blackstart-import`,
 };
 
 function applicationTarget({ deployment, site, add }: TargetPlan<ComposeProject>): string {

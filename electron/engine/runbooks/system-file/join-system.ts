@@ -87,7 +87,7 @@ export class SystemJoiner {
       if (written !== undefined) check.written = written;
     }
     const { blackstart, system, title, targets, secrets, backups, places, works } = definition;
-    const { snapshot, master_key, not_needed, depends_on } = definition;
+    const { snapshot, imports, master_key, not_needed, depends_on } = definition;
     const steps = runbook.steps.flatMap(({ block }) => this.#steps.get(block)?.written ?? []);
     return {
       checks: [...runbook.checks, ...deriveChecks(runbook, definition, [...named, ...formerly])],
@@ -104,6 +104,7 @@ export class SystemJoiner {
           places,
           works,
           snapshot,
+          imports,
           master_key,
           not_needed,
           depends_on,

@@ -11,7 +11,7 @@ const WITHOUT_EFFECT = { title: undefined, budget: undefined };
  * @param defaults The default values of the parameters.
  */
 export function digestProcedure(
-  { works, application, backups = {}, places = {}, snapshot }: SystemFile,
+  { works, application, backups = {}, places = {}, snapshot, imports = {} }: SystemFile,
   steps: readonly WrittenStep[],
   defaults: Readonly<Record<string, string>>,
 ): string {
@@ -22,6 +22,7 @@ export function digestProcedure(
     Object.entries(places).filter(([, place]) => typeof place === 'object' && !('ssh' in place)),
     snapshot?.paused,
     ...(snapshot?.not_paused ?? []),
+    ...Object.entries(imports),
     steps.filter(({ kind }) => !FOR_PEOPLE.has(kind)).map((step) => ({ ...step, ...WITHOUT_EFFECT })),
   ]);
   const used = Object.entries(defaults).filter(([name]) => text.includes(`{{${name}}}`));

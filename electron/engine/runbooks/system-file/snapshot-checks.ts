@@ -59,12 +59,14 @@ export function deriveSnapshotChecks(
 }
 
 function restoresOf(steps: readonly Step[], system: SystemFile): NonNullable<ProbeOf<'snapshot'>['restores']> {
+  const imports = steps.some(({ block }) => block.at?.verb === 'import') ? system.imports : undefined;
   return steps.flatMap(({ block }) => {
     const stage = stageRequestOf(block);
     const backup = system.backups?.[stage?.name ?? ''];
     const target = restoredTargetOf(system, block.at?.name ?? '');
     if (stage === undefined || backup === undefined || target === null) return [];
-    const into = { ...target, all_databases: stage.all_databases ?? target.all_databases };
+    const imported = imports?.[block.at?.name ?? '']?.restores;
+    const into = { ...target, all_databases: stage.all_databases ?? target.all_databases, imported };
     return [{ into, check: checkIdOfBackup(stage.name, backup), backup: stage.backup }];
   });
 }

@@ -14,6 +14,7 @@ export type Holds = (target: RestoredTarget, item: DataItem) => boolean;
 
 /** A target can also restore what is inside it: the folders below a folder, or all databases of a server. */
 function restores(deployment: Data, target: RestoredTarget, item: DataItem, holds: Holds): boolean {
+  if (target.imported !== undefined) return target.imported.includes(item.id);
   if (item.file !== undefined) {
     const isInFolder = holdersOf(deployment, item).some((holder) => restores(deployment, target, holder, () => true));
     return standsFor(target, item) || (isInFolder && holds(target, item));

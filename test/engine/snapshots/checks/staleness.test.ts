@@ -49,7 +49,9 @@ it('does not let a renewed certificate hide another change', async () => {
       .map(({ prerequisite }) => prerequisite);
   expect(toReview({})).toEqual([]);
   expect(toReview({ private_digest: `sha256:${'0'.repeat(64)}` })).toEqual(['keys']);
-  expect(toReview({ workloads: before.workloads.map((one) => ({ ...one, role: 'job' })) })).toEqual(['config']);
+  expect(toReview({ workloads: before.workloads.map((one) => ({ ...one, is_running: false })) })).toEqual(['config']);
+  // Only a new version of Blackstart infers another role from the same workload.
+  expect(toReview({ workloads: before.workloads.map((one) => ({ ...one, role: 'job' })) })).toEqual([]);
 });
 
 it('does not let a renewed certificate file hide a changed variable', async () => {

@@ -19,6 +19,7 @@ import type { Image } from './inspect.ts';
 import { localFiles } from './local-files.ts';
 import { type ProjectFiles, readProjectFiles } from './project-files.ts';
 import { declaredService, imageNameOf, roleOf, selectProfiles, type Service } from './services.ts';
+import { withClientDatabases } from './database-names.ts';
 
 export interface LocalCopy {
   /** The main Compose file on this laptop. */
@@ -70,7 +71,9 @@ export async function readLocalProject(
     files,
     services,
     idle: [],
-    databases: services.flatMap((service) => expectedServer(service) ?? []).map(assumedDatabase),
+    databases: services
+      .flatMap((service) => expectedServer(service) ?? [])
+      .map((server) => assumedDatabase(withClientDatabases(server, services))),
     subnets: new Map(),
     engine_version: '',
     profiles,

@@ -20,6 +20,7 @@ export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   install: '1m',
   'start-database': '2m',
   'verify-data': '2m',
+  import: '30m',
   start: '2m',
   'health-check': '5m',
   'hand-over': '30s',
@@ -85,6 +86,8 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
         ...target.startDatabase(),
         ...databases.flatMap(({ wait, accounts, settings }) => [wait, accounts, ...settings]),
       ];
+    case 'import':
+      return target.importBackups?.() ?? [];
     case 'start':
       // A grant on a table only takes effect once the table has been restored.
       return [...databases.map(({ accounts }) => accounts), ...target.start()];

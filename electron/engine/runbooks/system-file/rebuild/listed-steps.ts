@@ -43,6 +43,7 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
     budget: '30m',
   },
   'verify-data': automated('verify-data', 'Verify the data against the software'),
+  import: automated('import', "Import the backup with the application's own command"),
   start: automated('start', 'Start the application'),
   'health-check': automated('health-check', HEALTH_CHECK),
   'confirm-data': manual('health-check', HEALTH_CHECK, CONFIRM_DATA, LIVE),

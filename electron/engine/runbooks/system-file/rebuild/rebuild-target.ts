@@ -19,6 +19,8 @@ export interface RebuildTarget {
   install(): StepAction[];
   /** Only starts the servers. Waiting for them and creating their accounts is the same for all platforms. */
   startDatabase(): StepAction[];
+  /** Runs the `imports` of the system file, and starts the services that they need. */
+  importBackups?(): StepAction[];
   /** Starts everything that is not paused. */
   start(): StepAction[];
 }

@@ -94,6 +94,15 @@ export class ComposeSteps extends HostSteps {
       .expect(COMPOSE_OUTPUT);
   }
 
+  importBackups(list: StepList): void {
+    this.#putBack(list, false);
+    list.say(
+      'The script starts the empty application, copies the backup into its container, and runs its import command.',
+    );
+    list.run(this.script('import.sh', this.scripts.importBackups));
+    list.expect('The last line starts with “The backup was imported”.');
+  }
+
   override start(list: StepList): void {
     this.#putBack(list, false);
     super.start(list);

@@ -13,7 +13,8 @@ import {
   taskCaptures,
 } from '../../rebuild/rebuild-target.ts';
 import { scriptFile } from '../../../../base/shell/script-file.ts';
-import type { SystemFile } from '../../../../../contract/system.ts';
+import type { BackupImport, SystemFile } from '../../../../../contract/system.ts';
+import { TargetError } from '../../targets/target-behaviour.ts';
 
 type Engine = 'docker' | 'podman';
 
@@ -32,6 +33,7 @@ const OF_PROJECT = '--filter "label=com.docker.compose.project=$1"';
 
 const STOP_PROJECT = scriptFile(new URL('./stop-project.sh', import.meta.url));
 const CREATE_VOLUME = scriptFile(new URL('./create-volume.sh', import.meta.url));
+const IMPORT_BACKUP = scriptFile(new URL('./import-backup.sh', import.meta.url));
 
 /** The engine's format strings must not be taken for templates of the runbook. */
 const withEngine = (engine: Engine, code: string): string[] => [`engine=${engine}`, code.replaceAll('{{', '{{{{')];
@@ -40,6 +42,25 @@ export function containerEngineOf({ snapshot, places = {} }: SystemFile): Engine
   for (const settings of [snapshot, ...Object.values(places)])
     if (typeof settings === 'object' && 'compose' in settings && settings.engine !== undefined) return settings.engine;
   return 'docker';
+}
+
+const checkArchiving = ({ there }: RebuildSite): StepAction => ({
+  title: 'Check that no wrapper can turn WAL archiving on',
+  run: there(['xargs', '-0', 'cat', '--'], true),
+  by_hand: 'If a wrapper script starts PostgreSQL, turn archive_mode off in it before the server starts.',
+  ...task('compose-archiving'),
+});
+
+function importAction(site: RebuildSite, engine: Engine, target: string, entry: BackupImport): StepAction {
+  const { service, path, ready, run } = entry;
+  const folder = site.placer.place(target).behaviour.fields['path'];
+  if (folder?.startsWith('/') !== true)
+    throw new TargetError(
+      `Target ${target} is not a folder with an absolute path.`,
+      'Correct imports in the system file.',
+    );
+  const args = [engine, '{{compose_project}}', service, folder, path, ready, run.join('\n')];
+  return { title: `Import the backup into ${service}`, run: site.there(script([IMPORT_BACKUP], ...args)) };
 }
 
 export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget {
@@ -53,6 +74,10 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
       ...task('compose-up', { services }),
     };
   };
+  const importFrom = (target: string, entry: BackupImport): StepAction[] => [
+    up(`Start ${entry.service} without its data`, asShellLine([...(entry.start ?? []), entry.service])),
+    importAction(site, engine, target, entry),
+  ];
   return {
     describe: () => [
       {
@@ -124,12 +149,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
         ? []
         : [
             ...reinstallFiles(site, 'database'),
-            {
-              title: 'Check that no wrapper can turn WAL archiving on',
-              run: there(['xargs', '-0', 'cat', '--'], true),
-              by_hand: 'If a wrapper script starts PostgreSQL, turn archive_mode off in it before the server starts.',
-              ...task('compose-archiving'),
-            },
+            checkArchiving(site),
             {
               title: 'Select the services that prepare the files of a database',
               by_hand: "These services run the database's image once on its volume, for example to set the owner.",
@@ -138,6 +158,10 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
             },
             up('Start the database', `${asShellLine(databases)} {{compose_preparers}}`),
           ],
+    importBackups() {
+      const imports = Object.entries(site.system.imports ?? {}).flatMap(([target, entry]) => importFrom(target, entry));
+      return imports.length === 0 ? [] : [...reinstallFiles(site, 'all'), checkArchiving(site), ...imports];
+    },
     start: () => [
       ...reinstallFiles(site, 'all'),
       {

@@ -1,0 +1,107 @@
+/** The general rules of a proposal, on an application that has no file in the catalogue. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { stringify } from 'yaml';
+import { listNotes } from '../../../../electron/engine/features/add-system/proposal-notes.ts';
+import { proposeOrigins } from '../../../../electron/engine/features/system-plan/health-check/site-address.ts';
+import { readLocalProject } from '../../../../electron/engine/platforms/compose/read/read-local-project.ts';
+import { disposableReason } from '../../../../electron/engine/snapshots/inventory/disposable.ts';
+
+const image = 'example/ledger:2';
+
+function read(services: object, variables = '') {
+  const folder = mkdtempSync(join(tmpdir(), 'proposal-rules-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'compose.yaml');
+  writeFileSync(file, stringify({ services }, { aliasDuplicateObjects: false }));
+  writeFileSync(join(folder, '.env'), variables);
+  return readLocalProject({ file, folder: '/srv/ledger' }, { compose: 'ledger', on: 'server' }, async () => []);
+}
+
+it('pauses a second process of the application, but no server, broker or initialiser', async () => {
+  const { deployment } = await read({
+    ledger: { image, ports: ['80:80'], environment: { PDF_URL: 'http://render:9000' } },
+    reminders: { image, command: 'ledger remind' },
+    mailworker: { image: 'example/mail' },
+    render: { image, command: 'ledger render' },
+    reports: { image, command: 'gunicorn reports' },
+    queue: { image: 'rabbitmq:4' },
+    'queue-setup': { image, command: 'ledger declare' },
+    'backup-init': { image, command: 'ledger dump' },
+  });
+  const jobs = deployment.workloads.filter(({ role }) => role === 'job');
+  expect(jobs.map(({ name }) => name)).toEqual(['backup-init', 'mailworker', 'reminders']);
+});
+
+it("takes an initialiser with the server's image for neither a job nor a server", async () => {
+  const volumes = ['store:/data/db'];
+  const { deployment } = await read({
+    store: { image: 'mongo:8', volumes },
+    'store-init': { image: 'mongo:8', volumes, command: 'mongosh --host store /replicate.js' },
+    'store-permissions': { image: 'mongo:8', volumes, command: 'chown -R 999 /data/db' },
+  });
+  const finished = { role: 'application', is_running: false };
+  expect(deployment.workloads).toMatchObject([{ role: 'database' }, finished, finished]);
+});
+
+it.each([
+  ['LEDGER_URL', 'https://books.example.com/', 'books.example.com'],
+  ['LOCAL_DOMAIN', 'books.example.com', 'books.example.com'],
+  ['LG_HOST__NAME', 'books.example.com', 'books.example.com'],
+  ['SMTP_DOMAIN', 'mail.example.com', 'localhost'],
+  ['OIDC_BASE_URL', 'https://login.example.com', 'localhost'],
+  ['UPDATE_CHECK_URL', 'https://updates.example.com', 'localhost'],
+])('proposes the web port, and the host name for %s', async (name, value, host) => {
+  const services = {
+    adminer: { image: 'adminer', ports: ['8081:8080'] },
+    bus: { image: 'example/bus', ports: ['4222:4222', '7001:7001'] },
+    ledger: { image, ports: ['2525:25', '${LISTEN:-80}:3000'], environment: { [name]: value } },
+  };
+  expect(proposeOrigins(await read(services, 'LISTEN=127.0.0.1:8090'))[0]).toBe(`http://${host}:8090`);
+});
+
+it('only reports the variables that Compose needs', async () => {
+  const environment = ['CACHE_PASSWORD', 'ADMIN=${ADMIN:+https://${ADMIN}}', 'A=${B:-}', 'C=${D:-${REGION}}'];
+  const { deployment } = await read({ ledger: { image, environment } });
+  const gaps = deployment.gaps.filter(({ prerequisite }) => prerequisite !== 'images');
+  expect(gaps).toMatchObject([{ severity: 'warn', text: expect.stringContaining('uses REGION, which') }]);
+});
+
+it.each([
+  [{}, 'postgres', true],
+  [{ DATABASE_URL: 'postgres://postgres@db/books' }, 'books', false],
+])('says whether the name of a database is a guess (%#)', async (environment, name, isGuess) => {
+  const reading = await read({ ledger: { image, environment }, db: { image: 'postgres:17' } });
+  expect(reading.deployment.data.map(({ id }) => id)).toContain(`database:db/${name}`);
+  const notes = listNotes(reading, []).join(' ');
+  expect(notes.includes('is a guess')).toBe(isGuess);
+  expect(notes).toContain('cannot pause');
+});
+
+it.each([
+  ['models', image, '/root/.cache', 'Cache'],
+  ['page-cache-data', 'valkey/valkey:8', '/data', 'Cache'],
+  ['db-socket-vol-2', 'mariadb:11', '/run/mysqld', 'Sockets'],
+  ['/srv/ledger/logs', image, '/app/logs', 'Log files'],
+  ['queue-data', 'redis:8', '/data', null],
+  ['/mnt/cache', image, '/photos', null],
+  ['cache', 'postgres:17', '/var/lib/postgresql/data', null],
+  ['zones', 'bind9', '/var/cache/bind', null],
+  ['uploads', image, '/app/cache', null],
+  ['flight-logs', image, '/data', null],
+  ['logs', 'apache/kafka', '/tmp/kraft-combined-logs', null],
+  ['backups', 'example/backup-server', '/backups', null],
+])('judges %s, which %s mounts at %s', (name, user, target, reason) => {
+  const users = [{ service: 'ledger', image: user, target, isReadOnly: false, isJob: false }];
+  expect(disposableReason({ name, users })).toBe(reason);
+});
+
+it('takes a volume for backup output only if nothing but a job writes to it', () => {
+  const job = { service: 'backup', image, target: '/out', isReadOnly: false, isJob: true };
+  const reasonIf = (isReadOnly: boolean) =>
+    disposableReason({ name: 'ledger-backup', users: [job, { ...job, service: 'web', isJob: false, isReadOnly }] });
+  expect(reasonIf(true)).toBe('Output of a backup job');
+  expect(reasonIf(false)).toBeNull();
+});
