@@ -21,7 +21,8 @@ import { PROBES } from '../../electron/engine/checks/readiness/probe-table.ts';
 import { probePower } from '../../electron/engine/checks/readiness/probes/laptop.ts';
 import { awsRegion } from '../../electron/engine/runbooks/system-file/targets/aws.ts';
 import { allowedParentsOf } from '../../electron/engine/runbooks/system-file/targets/behaviour-of.ts';
-import { intoMongoDb } from '../../electron/engine/databases/mongodb/load.ts';
+import { DatabaseId } from '../../electron/contract/databases.ts';
+import { mongodb } from '../../electron/engine/databases/mongodb/engine.ts';
 import { planLoad } from '../../electron/engine/databases/plan-load.ts';
 import { MODULES, ROOT } from '../../scripts/places.mjs';
 import { isLongRun } from '../support/property-seed.ts';
@@ -86,10 +87,11 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
     'verdicts.md': hasRow('zip'),
   },
   mongodb: {
-    'into-mongodb.ts': () => expect(JSON.stringify(intoMongoDb(MONGODB))).toContain('"mongorestore"'),
-    'plan-load.ts': () => expect(planLoad(MONGODB)).toEqual(intoMongoDb(MONGODB)),
-    'content.ts': hasCode(/const DATABASE_CONTENTS = \{[^}]*\bmongodb: MONGO_COLLECTIONS/u),
-    'plan.test.ts': hasCode(/\['mongodb', 'all-databases'\]/u),
+    'databases.ts': () => expect(DatabaseId.options).toContain('mongodb'),
+    'engine.ts': () => expect(JSON.stringify(mongodb.load(MONGODB))).toContain('"mongorestore"'),
+    'registry.ts': () => expect(planLoad(MONGODB)).toEqual(mongodb.load(MONGODB)),
+    'fixtures.ts': hasCode(/\bmongodb: \{/u),
+    'depot.ts': hasCode(/\bmongodb: \{/u),
   },
   abort: {
     'abort.ts': () => expect(abortCommand().name()).toBe('abort'),
