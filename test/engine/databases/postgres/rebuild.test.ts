@@ -1,10 +1,12 @@
 // @needs hosts
 /** Reads real servers, and rebuilds them on others. */
+import { join } from 'node:path';
 import { writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { postgres } from '../../../../electron/engine/databases/postgres/engine.ts';
 import { type RootServer, startPostgresRoot } from '../../../support/postgres-root.ts';
+import { makeBench } from '../../../support/probe.ts';
 import { prepareServer, readServer, runClient } from '../../../support/prepare-server.ts';
 import { RestoreBench } from '../../../support/restore-step.ts';
 
@@ -138,6 +140,18 @@ describe('extensions', { timeout: 120_000 }, () => {
 
   const CRON = "CREATE EXTENSION pg_cron; SELECT cron.schedule('1 second', 'SELECT 42');";
   const HAS_RUN = 'SELECT EXISTS (SELECT FROM cron.job_run_details WHERE start_time > pg_postmaster_start_time())';
+
+  it('verifies a dump with pg_cron on a laptop that lacks the extension', async () => {
+    const old = startWith('shared_preload_libraries = pg_cron\ncron.database_name = app');
+    old.sql(`${CRON} CREATE TABLE bills AS SELECT 6123 AS id`, 'app');
+    const laptop = makeBench();
+    onTestFinished(laptop.remove);
+    writeFileSync(join(laptop.folder, 'app.sql'), dump(old, 'pg_dump', 'app'));
+    const assert = [{ query: 'SELECT command FROM cron.job', stdout: { equals: 'SELECT 42' } }];
+    const result = await laptop.probe({ kind: 'backup', engine: 'postgres-plain', at: 'app.sql', level: 'asserted', assert });
+    expect(result.summary).toContain('is restorable');
+    expect(result.summary).not.toContain('pg_cron');
+  });
 
   it('loads pg_cron with its jobs paused, and keeps the existing data if a load fails', async () => {
     const old = startWith('shared_preload_libraries = pg_cron\ncron.database_name = app');

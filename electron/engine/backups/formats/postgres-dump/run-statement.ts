@@ -17,6 +17,7 @@ import {
   languageOf,
   isNetworkExtension,
   STUB_CALLED,
+  STUB_CRON,
   stubFunction,
   stubWrapper,
 } from './stand-ins.ts';
@@ -222,6 +223,10 @@ export class StatementRunner {
     const name = extensionCreatedBy(words);
     if (name === undefined) return;
     if (isWrapperExtension(name.value)) return this.#createWrapper(name.raw, statement);
+    if (name.value === 'pg_cron') {
+      await this.#attempt(Buffer.from(STUB_CRON));
+      return;
+    }
     if (isLanguageExtension(name.value)) {
       await this.#attempt(sql); // Trusted languages need no privileges. Functions in other languages are stubbed.
       return;

@@ -45,6 +45,15 @@ export function stubFunction(sql: string, words: readonly SqlToken[]): string {
 /** A wrapper without a handler accepts any server, table and option, but never connects. */
 export const stubWrapper = (name: string): string => `CREATE FOREIGN DATA WRAPPER ${name}`;
 
+/** The objects of pg_cron that a dump fills. The real extension would run the jobs, and installs in only one database. */
+export const STUB_CRON = `CREATE SCHEMA cron
+  CREATE SEQUENCE jobid_seq
+  CREATE SEQUENCE runid_seq
+  CREATE TABLE job (jobid bigint, schedule text, command text, nodename text, nodeport int, database text,
+    username text, active boolean, jobname text)
+  CREATE TABLE job_run_details (jobid bigint, runid bigint, job_pid int, database text, username text, command text,
+    status text, return_message text, start_time timestamptz, end_time timestamptz)`;
+
 /** Matches extensions that only provide a foreign data wrapper. */
 export const isWrapperExtension = (extension: string): boolean => /_fdw$/u.test(extension);
 /** Matches procedural languages and their transforms, whose functions are stubbed. `plpgsql` is built in. */
@@ -64,6 +73,5 @@ export const isNetworkExtension = (extension: string): boolean =>
     'aws_s3',
     'aws_lambda',
     'pg_background',
-    'pg_cron',
     'adminpack',
   ].includes(extension);
