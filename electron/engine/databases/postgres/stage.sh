@@ -69,11 +69,18 @@ portable='
   statement ~ /^SET (transaction_timeout|default_tablespace) / { next }
   statement ~ /^(CREATE|ALTER|DROP|COMMENT ON|(GRANT|REVOKE) .* ON) TABLESPACE / { next }'
 
+# In restricted mode, psql runs no command that a dump contains. Versions before August 2025 reject that mode.
+export RESTRICT_KEY=
+if [ "$form" = sql ] && [[ $(client psql --help=commands < /dev/null 2>&1) == *'\restrict'* ]]; then
+  RESTRICT_KEY=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
+fi
+
 export SELECTED=
 if [ "${ALL_DATABASES:?}" = true ]; then
   ! grep -qx '' databases || fail 'The dump does not create its own databases.'
   # An existing role keeps its password, because the next connection could otherwise fail.
   read_sql "$portable"'
+    ENVIRON["RESTRICT_KEY"] == "" && statement ~ /^\\(un)?restrict / { next }
     statement ~ /^(DROP (DATABASE|ROLE)|CREATE ROLE|CREATE DATABASE "?(postgres|template1)"?) / { next }
     statement ~ /^ALTER ROLE .* WITH / { sub(/ PASSWORD [^ ;]+/, "") }
     statement ~ /^CREATE DATABASE / { sub(/ TABLESPACE = [^ ;]+/, "") }
@@ -85,6 +92,7 @@ else
   SELECTED=$(select_database)
   # A new database has nothing to drop, but it already has the public schema.
   read_sql "$portable"'
+    BEGIN { if (ENVIRON["RESTRICT_KEY"] != "") print "\\restrict " ENVIRON["RESTRICT_KEY"] }
     database != ENVIRON["SELECTED"] || statement ~ /^(\\(connect|restrict|unrestrict) |CREATE SCHEMA "?public"?;)/ { next }
     statement ~ /^((CREATE|DROP|ALTER|COMMENT ON|(GRANT|REVOKE) [A-Z, ]+ ON) DATABASE|ALTER ROLE) .*;$/ { next }
     statement ~ /^CREATE / { has_created = 1 }

@@ -5,7 +5,7 @@ export const POSTGRES_STAGING: ManualStaging = {
   script: [SELECT_DATABASE, scriptFile(new URL('./stage.sh', import.meta.url))].join('\n\n'),
   facts: ['form', 'encoding', 'main_owner', 'owners', 'databases', 'timescale', 'cron'],
   formats: { 'postgres-plain': ['sql'], 'postgres-custom': ['dump', 'pgdump'], 'postgres-dumpall': [] },
-  clients: ['pg_restore'],
+  clients: ['pg_restore', 'psql'],
   programs: [],
   withoutKit:
     'use an empty server, because a dump can drop data: create the roles and the database, run “pg_restore -d DATABASE DUMP” or, for plain SQL, “psql -X -d DATABASE -f DUMP”, and check the output for errors',

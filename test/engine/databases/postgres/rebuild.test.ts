@@ -148,7 +148,13 @@ describe('extensions', { timeout: 120_000 }, () => {
     onTestFinished(laptop.remove);
     writeFileSync(join(laptop.folder, 'app.sql'), dump(old, 'pg_dump', 'app'));
     const assert = [{ query: 'SELECT command FROM cron.job', stdout: { equals: 'SELECT 42' } }];
-    const result = await laptop.probe({ kind: 'backup', engine: 'postgres-plain', at: 'app.sql', level: 'asserted', assert });
+    const result = await laptop.probe({
+      kind: 'backup',
+      engine: 'postgres-plain',
+      at: 'app.sql',
+      level: 'asserted',
+      assert,
+    });
     expect(result.summary).toContain('is restorable');
     expect(result.summary).not.toContain('pg_cron');
   });

@@ -97,6 +97,7 @@ describe('PostgreSQL', () => {
     ];
     await refuse(...truncated.map((dump) => gzipSync(dump)), gzipSync(plain).subarray(0, -4));
     expect(await follow(gzipSync(`${plain.toString()}SELECT 1 / 0;\n`))).toMatch(/division by zero\nFAILED\n$/u);
+    expect(await follow(gzipSync(`${plain.toString()}\\! true\n`))).toMatch(/commands are restricted.*\nFAILED\n$/u);
     expect(await sql("SELECT count(*) FROM pg_database WHERE datname LIKE 'it%'")).toBe('1');
     expect(await notesIn(name)).toEqual(['previous']);
 

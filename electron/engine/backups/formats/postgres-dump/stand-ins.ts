@@ -64,14 +64,6 @@ export const isLanguageExtension = (extension: string): boolean =>
  * cannot be called.
  */
 export const isNetworkExtension = (extension: string): boolean =>
-  [
-    'dblink',
-    'http',
-    'pg_net',
-    'pg_curl',
-    'pgsql_http',
-    'aws_s3',
-    'aws_lambda',
-    'pg_background',
-    'adminpack',
-  ].includes(extension);
+  ['dblink', 'http', 'pg_net', 'pg_curl', 'pgsql_http', 'aws_s3', 'aws_lambda', 'pg_background', 'adminpack'].includes(
+    extension,
+  );
