@@ -142,19 +142,15 @@ it('the specification of escrow names every event of it', () => {
   expect(Object.keys(ESCROW_EVENTS).filter((type) => !text.includes(`\`${type}\``))).toEqual([]);
 });
 
-it('the page about the architecture lists the folders of the engine in their order', () => {
-  const rows = [...page('dev/architecture.md').matchAll(/^\| `(\w+)\/` \|[^|]+\|([^|]*)\|$/gmu)];
-  const ofBackup =
-    page('dev/backups.md')
-      .match(/^\| `[^|]+/gmu)
-      ?.join('') ?? '';
-  const named = rows.flatMap(([, room = '', cell = '']) => {
-    const folders = [...(room === 'backup' ? ofBackup : cell).matchAll(/`([\w/-]+)\/`/gu)].map(
-      ([, folder = '']) => `${room}/${folder}`,
-    );
-    return folders.length === 0 ? room : folders;
+it("the architecture lists the engine's layers and folders in their import order", () => {
+  const [, section = ''] = read(join(ROOT, 'ARCHITECTURE.md')).split('### Engine layers');
+  const rows = [...section.matchAll(/^\| `([\w-]+)\/` \|[^|]+\|([^|]*)\|$/gmu)];
+  const backupCells = page('dev/backups.md').match(/^\| `[^|]+/gmu) ?? [];
+  const named = rows.flatMap(([, layer = '', cell = '']) => {
+    const list = layer === 'backups' ? backupCells.join('') : cell;
+    const folders = [...list.matchAll(/`([\w/-]+)\/`/gu)].map(([, folder = '']) => `${layer}/${folder}`);
+    return folders.length === 0 ? layer : folders;
   });
-  const floors = FLOORS.flatMap((floor) => floor.replace(/[()]/gu, '').split('|'));
-  const byRoom = (folders: readonly string[]) => Object.groupBy(folders, (folder) => folder.split('/')[0] ?? '');
-  expect(byRoom(named)).toEqual(byRoom(floors));
+  const floors = FLOORS.flatMap((floor) => floor.replace(/^(.+)\((.+)\|(.+)\)$/u, '$1$2 $1$3').split(' '));
+  expect(named).toEqual(floors);
 });
