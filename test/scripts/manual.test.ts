@@ -84,7 +84,10 @@ describe.each(PAGES.map((path) => [relative(ROOT, path), path]))('%s', (_name, p
     const named = [...text.matchAll(/`((?:electron|renderer|test|runbooks|docs)\/[\w./-]+)`/gu)].map(
       ([, file = '']) => file,
     );
-    expect(named.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
+    const paths = named.map((file) => file.replace(/NAME\/$/u, ''));
+    // The engine also has a folder named runbooks.
+    const exists = (file: string): boolean => ['', 'electron/engine'].some((top) => existsSync(join(ROOT, top, file)));
+    expect(paths.filter((file) => !exists(file))).toEqual([]);
   });
 
   it('names modules that exist, as seen from the source, the engine or the page', () => {

@@ -109,7 +109,7 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
     'system.ts': () => expect(TARGET_KINDS.aws.parse({ aws: 'eu-west-1' })).toEqual({ aws: 'eu-west-1' }),
     'aws.ts': () => expect(awsRegion({ aws: 'eu-west-1' }).title).toContain('eu-west-1'),
     'behaviour-of.ts': (file) => {
-      expect(allowedParentsOf).toHaveProperty('aws');
+      expect(allowedParentsOf('aws')).toEqual([]);
       hasCode(/\bawsRegion\(place\b/u)(file);
     },
   },
@@ -122,7 +122,7 @@ const WIRING: Record<string, Record<string, (file: string) => unknown>> = {
     'next-actions.ts': hasCode(/case 'wait':/u),
     'view-step.ts': hasCode(/case 'wait':/u),
     'StepArticle.tsx': hasCode(/case 'wait':/u),
-    'build-not-proven.ts': hasCode(/^ {2}wait: /mu),
+    'build-not-verified.ts': hasCode(/^ {2}wait: /mu),
     'simulate-step.ts': hasCode(/case 'wait':/u),
   },
 };
