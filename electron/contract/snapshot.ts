@@ -72,6 +72,8 @@ export const Workload = z.object({
   is_running: z.boolean(),
   /** The id of an entry in `images`, and the name under which the configuration refers to it. */
   image: ImageUse.nullable(),
+  /** The name of its image, if that was not available to be stored. */
+  missing_image: Text.optional(),
   /** Those of a pod's init containers and sidecars. */
   other_images: many(ImageUse.extend({ container: Text })).optional(),
   user: Text,
@@ -84,6 +86,9 @@ export const Workload = z.object({
   privileges: many(Text),
 });
 export type Workload = z.infer<typeof Workload>;
+
+/** Returns the image name that identifies the workload's software, or an empty string. */
+export const declaredImageOf = (workload: Workload): string => workload.image?.name ?? workload.missing_image ?? '';
 
 export const imagesOf = ({ image, other_images: others = [] }: Workload): z.infer<typeof ImageUse>[] =>
   image === null ? others : [image, ...others];

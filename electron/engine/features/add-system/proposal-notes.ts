@@ -1,5 +1,5 @@
 /** What a person should know before accepting a proposal: guesses, and what a rebuild cannot prevent. */
-import type { Deployment } from '../../../contract/snapshot.ts';
+import { declaredImageOf, type Deployment } from '../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../contract/wording.ts';
 import { applicationOfImage } from '../../applications/detect.ts';
 import { isOn } from '../../runbooks/system-file/rebuild/data-of-target.ts';
@@ -9,7 +9,7 @@ import type { TestedBackup } from '../system-plan/backup-contents.ts';
 
 function describeInnerJobs({ workloads }: Deployment): string[] {
   const main = workloads.filter(({ role, is_running }) => role === 'application' && is_running);
-  const known = main.filter(({ image }) => applicationOfImage(image?.name ?? '')?.runs_jobs_inside);
+  const known = main.filter((workload) => applicationOfImage(declaredImageOf(workload))?.runs_jobs_inside);
   if (known.length > 0) {
     const names = joinWithAnd(known.map(({ name }) => name));
     return [`Background jobs, such as sending mail, run inside ${names}. A rebuild cannot pause them.`];

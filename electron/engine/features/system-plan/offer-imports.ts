@@ -1,6 +1,6 @@
 /** Offers a backup that only its application can import for the data that it brings back, and never as a folder's content. */
 import { posix } from 'node:path';
-import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
+import { declaredImageOf, type DataItem, type Deployment } from '../../../contract/snapshot.ts';
 import type { BackupImport } from '../../../contract/system.ts';
 import type { Application } from '../../applications/application.ts';
 import { applicationOfImage } from '../../applications/detect.ts';
@@ -27,7 +27,7 @@ function planImport(deployment: Deployment, application: Application): BackupImp
   if (application.import === undefined || platformOf(deployment).planning.importFolder === undefined) return null;
   const { mounts, database: hasDatabase, path, ready, run } = application.import;
   const running = deployment.workloads.filter(({ role, is_running }) => is_running && role !== 'job');
-  const [main, ...others] = running.filter(({ image }) => applicationOfImage(image?.name ?? '') === application);
+  const [main, ...others] = running.filter((workload) => applicationOfImage(declaredImageOf(workload)) === application);
   if (main === undefined || others.length > 0) return null;
   const volumes = deployment.data.filter((item) =>
     usersOf(deployment, item).some(({ service, target }) => service === main.name && mounts.includes(target)),

@@ -1,5 +1,5 @@
 /** The rule for volumes and folders that need no backup: caches, sockets, logs and backup output. In doubt, it is data. */
-import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
+import { declaredImageOf, type DataItem, type Deployment } from '../../../contract/snapshot.ts';
 import type { Application, DisposableKind } from '../../applications/application.ts';
 import { baseNameOf, detectApplications } from '../../applications/detect.ts';
 import { isOn } from '../../runbooks/system-file/rebuild/data-of-target.ts';
@@ -89,11 +89,12 @@ export function disposableReason(
 /** Returns where each workload mounts a volume or folder. An anonymous volume is named after its mount point. */
 export function usersOf({ workloads }: Pick<Deployment, 'workloads'>, item: DataItem): Storage['users'] {
   const users = workloads.filter(({ name }) => item.workloads.includes(name));
-  return users.flatMap(({ name, image, role, mounts }) => {
+  return users.flatMap((workload) => {
+    const { name, role, mounts } = workload;
     const own = mounts.filter(({ source, target }) =>
       source === '' ? item.name.endsWith(target) : `${source}/`.startsWith(`${item.name}/`),
     );
-    const user = { service: name, image: image?.name ?? '', isJob: role === 'job' };
+    const user = { service: name, image: declaredImageOf(workload), isJob: role === 'job' };
     return own.map(({ target, is_read_only }) => ({ ...user, target, isReadOnly: is_read_only }));
   });
 }
@@ -103,7 +104,7 @@ export function proposeExclusions(deployment: Deployment): Record<string, string
   const { data, workloads } = deployment;
   // The rules judge by images and mount points.
   if (!modelOf(deployment).hasContainers) return {};
-  const applications = detectApplications(workloads.flatMap(({ image }) => image?.name ?? []));
+  const applications = detectApplications(workloads.map(declaredImageOf));
   const reasons: Record<string, string> = {};
   for (const item of data.filter(({ kind }) => kind !== 'database')) {
     const reason = disposableReason({ name: item.name, users: usersOf(deployment, item) }, applications);

@@ -239,7 +239,7 @@ function findUnnamed(
       named.length === 0 ? gaps : [],
       images.map(({ size: _, ...image }) => image),
       // A role is inferred, so a new version of Blackstart may change it while production stays the same.
-      workloads.map(({ role: _, ...workload }) => workload),
+      workloads.map(({ role: _role, missing_image: _name, ...workload }) => workload),
     ]),
   );
   const name = modelOf(after).texts.otherChange;

@@ -62,6 +62,11 @@ it.each([
   expect(proposeOrigins(await read(services, 'LISTEN=127.0.0.1:8090'))[0]).toBe(`http://${host}:8090`);
 });
 
+it('recognises a described application whose image is not on this laptop', async () => {
+  const reading = await read({ vault: { image: 'vaultwarden/server:1' } });
+  expect(listNotes(reading, []).join(' ')).toContain('run inside vault');
+});
+
 it('only reports the variables that Compose needs', async () => {
   const environment = ['CACHE_PASSWORD', 'ADMIN=${ADMIN:+https://${ADMIN}}', 'A=${B:-}', 'C=${D:-${REGION}}'];
   const { deployment } = await read({ ledger: { image, environment } });

@@ -1,5 +1,5 @@
 /** Ranks the published ports by how likely each is to serve the application's pages. */
-import { TLS_PORTS, type Workload } from '../../../../contract/snapshot.ts';
+import { declaredImageOf, TLS_PORTS, type Workload } from '../../../../contract/snapshot.ts';
 import { applicationOfImage, baseNameOf } from '../../../applications/detect.ts';
 
 type Port = Pick<Workload['ports'][number], 'port' | 'inner_port'>;
@@ -32,7 +32,7 @@ export function isSidecar({ name, image }: Workload): boolean {
 export const isTls = ({ port, inner_port: inner }: Port): boolean =>
   TLS_PORTS.includes(port) || TLS_PORTS.includes(inner);
 
-const describedPort = ({ image }: Workload): number | undefined => applicationOfImage(image?.name ?? '')?.port;
+const describedPort = (workload: Workload): number | undefined => applicationOfImage(declaredImageOf(workload))?.port;
 
 function portsOf(workload: Workload): Port[] {
   const described = describedPort(workload);

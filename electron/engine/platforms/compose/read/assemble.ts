@@ -178,6 +178,7 @@ function workloadOf(
     role,
     is_running: container?.State.Running ?? (host === null && !relations.isInitialiser),
     image: image === null ? null : { id: image.Id, name: imageName },
+    missing_image: image === null ? imageName : undefined,
     user,
     ports,
     mounts: mounts.map(({ kind, source, target, is_read_only }) => ({ kind, source, target, is_read_only })),
