@@ -104,6 +104,7 @@ it.each(ENGINES)('rebuilds the shop from restic with %s', OPTIONS, async (engine
     sed -i '/- db-data:/a\\      - ${ARCHIVE}:/wal' compose.yaml
     ${composeCommand(old)} down; ${composeCommand(old)} up --detach`);
   await vi.waitFor(() => shop.logInAndOpenAttachment(old.address), { timeout: 60_000, interval: 1000 });
+  await old.run(`${inService(old, 'shop', 'db')} psql -U shop -c 'ALTER SYSTEM SET max_connections = 61'`);
   const staging = join(lab.folder, 'staging');
   backUpWithRestic(staging, laptop.nas, await shop.backUp(staging));
   await laptop.add(old, '--no-rehearse', '--passphrase-env', 'BACKUP_PASSPHRASE');
@@ -123,6 +124,7 @@ it.each(ENGINES)('rebuilds the shop from restic with %s', OPTIONS, async (engine
   expect(await shop.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
   expect(await empty.run(`stat -c '%u %a' ${SHOP.folder}/.env; ls ${ARCHIVE}`)).toBe('0 600\n');
   expect(lab.mail.messages).toHaveLength(mails);
+  expect(await empty.run(`${inService(empty, 'shop', 'db')} psql -U shop -Atc 'SHOW max_connections'`)).toBe('61\n');
 
   await succeed(release, values);
   await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
