@@ -100,11 +100,15 @@ export interface Detection {
   isAuxiliary?: true;
   /** The variable that moves the data directory. */
   dataVariable?: string;
+  /** The variable that names the application's database, if the image does not create it. */
+  databaseVariable?: string;
   /** Each matches the whole name of a program. */
   serverPrograms: RegExp;
   clientPrograms: RegExp;
   /** Matches the name of a systemd unit without its instance and its suffix. */
   units: RegExp;
+  /** Matches those and the units that clients may need with them, such as a proxy. These are stored like any service. */
+  relatedUnits?: RegExp;
   /** Matches the settings of a service that uses such a server. */
   clientSettings: RegExp;
   /** The prefixes of the images' variables, such as PREFIX_USER and PREFIX_PASSWORD. */

@@ -14,6 +14,7 @@ const server: ServerEngine<DatabaseTarget<'mongodb'>> = {
   detect: {
     images: /^mongo(?:db(?:-community-server)?)?$/u,
     dataPaths: /^\/(?:data\/db|bitnami\/mongodb)\/?$/u,
+    databaseVariable: 'MONGO_INITDB_DATABASE',
     serverPrograms: /^mongod$/u,
     clientPrograms: /^mongo(?:dump|restore|sh)$/u,
     units: /^mongodb?$/u,

@@ -30,6 +30,7 @@ const server: ServerEngine<DatabaseTarget<'mysql'>> = {
     serverPrograms: /^(?:mysqld(?:_safe)?|mariadbd(?:-safe)?)$/u,
     clientPrograms: /^(?:mysqldump|mysqladmin|mariadb-(?:dump|admin))$/u,
     units: /^(?:mariadb|mysqld?)$/u,
+    relatedUnits: /^(?:mariadb|mysqld?)\b/u,
     clientSettings: /mysql|mariadb|\b3306\b|define\(\s*'DB_NAME'/iu,
     variablePrefixes: ['MARIADB', 'MYSQL'],
   },

@@ -24,6 +24,7 @@ const server: ServerEngine<DatabaseTarget<'postgres'>> = {
     serverPrograms: /^(?:postgres|postmaster|pg_ctl|patroni)$/u,
     clientPrograms: /^(?:pg_dump(?:all)?|pg_restore|pg_isready|psql)$/u,
     units: /^postgresql(?:-\d+)?$/u,
+    relatedUnits: /^postgresql/u,
     clientSettings: /postgres|pgsql|\bPG(?:HOST|DATABASE)|\b5432\b/iu,
     variablePrefixes: ['POSTGRES', 'POSTGRESQL'],
   },

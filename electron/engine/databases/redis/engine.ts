@@ -18,6 +18,7 @@ const server: ServerEngine<DatabaseTarget<'redis'>> = {
     serverPrograms: /^(?:redis|valkey|keydb)(?:-stack)?-server$/u,
     clientPrograms: /^(?:redis|valkey)-cli$/u,
     units: /^(?:redis|valkey)(?:-server|-stack-server|-\d+)?$/u,
+    relatedUnits: /^(?:redis|valkey)\b/u,
     clientSettings: /redis|valkey|\b6379\b/iu,
     variablePrefixes: ['REDIS', 'VALKEY'],
   },

@@ -8,6 +8,7 @@ import { isWithin, type Inventory, type ListedAsset } from '../../snapshots/inve
 import { describeBackup, type KnownBackup } from './known-backups.ts';
 import { judgeLoss } from './judge-loss.ts';
 import { matchFiles } from './match-files.ts';
+import { isAuxiliary } from '../../databases/registry.ts';
 import { familyOf, fullImageName } from '../../snapshots/inventory/recognise.ts';
 import { withoutWrapping } from '../../backups/names/endings.ts';
 import { rotationOf } from '../../backups/names/rotation.ts';
@@ -191,8 +192,11 @@ function byStatement(
 function canHold({ engine }: KnownBackup, { kind, database }: ListedAsset): boolean {
   if (engine === '') return true;
   const family = familyOf(engine);
-  if (database === undefined) return family === null || kind === 'volume' || family === 'SQLite';
-  // Database types that Blackstart cannot restore, such as Redis, are backed up as files.
+  // The backup of a store such as Redis is a copy of its files.
+  const hasFiles = family === null || isAuxiliary(family);
+  if (database === undefined) return hasFiles || kind === 'volume' || family === 'SQLite';
+  if (isAuxiliary(database.family)) return hasFiles;
+  // Database types that Blackstart cannot restore, such as Elasticsearch, are backed up as files.
   return database.family === '' || family === familyOf(database.family.toLowerCase());
 }
 

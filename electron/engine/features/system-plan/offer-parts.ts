@@ -27,7 +27,7 @@ export const isServersOwn = ({ backup, tables }: BackupProof): boolean =>
   hasSystemDumpName(backup.name) && (tables.every(({ rows }) => rows === 0) || hasOnlySystemData(tables, backup.name));
 
 /** Returns null unless the format holds an SQL database. */
-export function databaseKindOf(format: BackupEngine): DatabaseId | null {
+function databaseKindOf(format: BackupEngine): DatabaseId | null {
   const engine = engineOfFormat(format);
   return engine?.sql === undefined ? null : engine.id;
 }

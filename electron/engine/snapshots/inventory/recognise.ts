@@ -26,15 +26,18 @@ function namesServer(line: string): boolean {
   );
 }
 
-const namesClient = (line: string): boolean =>
-  line.split(/[^\w-]/u).some((name) => DATABASES.some(({ clientPrograms }) => clientPrograms.test(name)));
+/** A script is often named after its client, as in run-mariadb-dump.sh. A client's own name has at most one hyphen. */
+function namesClient(line: string): boolean {
+  const names = [...line.matchAll(/(\w+)(?=(-\w+)?)/gu)].flatMap(([, word = '', next = '']) => [word, word + next]);
+  return names.some((name) => DATABASES.some(({ clientPrograms }) => clientPrograms.test(name)));
+}
 
 /**
  * Returns true if a container only uses a database image for its client tools, or only reads another database's files.
  * @param command The container's entrypoint and arguments, if it overrides them.
  * @param hasData Whether the container can write to the data directory for this database type.
  */
-export function isDatabaseHelper(family: string, command: readonly string[], hasData: boolean): boolean {
+function isDatabaseHelper(family: string, command: readonly string[], hasData: boolean): boolean {
   const [first = '-'] = command;
   if (first.startsWith('-') || !DATABASES.some((one) => one.family === family)) return false;
   // "postgres" is also a common user, database and host name.

@@ -121,3 +121,20 @@ it('lists the pods that a custom resource has at any depth', () => {
   const search = liveObject('Search example.com/v1', 'main', { spec: { nodes: [{ pod }] } });
   expect(coverOf('custom.json', manifestOf([search])).volumes).toEqual({ 'main/index': 'data' });
 });
+
+it("assigns a dump of MongoDB's initial database to its service", () => {
+  const compose = join(folder, 'mongo.yaml');
+  const crontab = join(folder, 'crontab');
+  const service = "{ image: 'mongo:8', container_name: events, environment: { MONGO_INITDB_DATABASE: audit } }";
+  writeFileSync(compose, `services:\n  events: ${service}\n`);
+  writeFileSync(crontab, '0 2 * * * docker exec events mongodump --db audit --archive > /backups/audit.archive\n');
+  expect(readDeployment([compose, crontab], {}).jobs).toMatchObject([{ source: { database: 'database:events' } }]);
+});
+
+it.each(['/run-mariadb-dump.sh', '/mysqldump-all.sh'])(
+  'does not take a service that runs %s for a server',
+  (script) => {
+    const text = `services:\n  nightly: { image: 'mariadb:11', command: ${script}, volumes: ['db:/var/lib/mysql'] }\n`;
+    expect(coverOf('script.yaml', text).databases).toEqual([]);
+  },
+);

@@ -10,6 +10,7 @@ import { variablesIn } from '../../../snapshots/compose-file/variables.ts';
 import { projectName } from '../../../runbooks/system-file/targets/compose.ts';
 import type { Asset, Inventory } from '../../../snapshots/inventory/inventory.ts';
 import { expandVariables, isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
+import { engineOfFamily } from '../../../databases/registry.ts';
 import type { PlatformFiles } from '../../platform.ts';
 import { isDatabaseMount, type RoledService } from './mounts.ts';
 import type { FileContents, ParsedProject } from './project-files.ts';
@@ -131,7 +132,7 @@ class ProjectAssets {
       `${this.#inventory.pathOnServer(this.#folder)}#${name}`,
       ...published.map(({ port }) => `localhost:${port}`),
     ];
-    const database = { family, name: expectedServer(service)?.databases[0], containers };
+    const database = { family, name: databaseNameOf(service), containers };
     this.#inventory.add({ kind: 'database', name: this.#prefix + name, database });
   }
 
@@ -186,6 +187,11 @@ class ProjectAssets {
   #expand(text: string): string {
     return expandVariables(text, new Map([['PWD', this.#folder], ...this.#variables]));
   }
+}
+
+function databaseNameOf(service: RoledService): string | undefined {
+  const variable = engineOfFamily(service.family)?.server.detect.databaseVariable;
+  return variable === undefined ? expectedServer(service)?.databases[0] : service.environment.get(variable);
 }
 
 /** A helper that is listed before a database server may mount its files too. */

@@ -42,6 +42,8 @@ interface Server {
 
 /** Only such a server is looked for in the settings of its clients. */
 const canBeRemote = (family: string | null): boolean => engineOfFamily(family)?.server.remote !== undefined;
+/** It is part of a data item's id, so it is the same for all engines. MySQL's own database must never be a target. */
+const UNNAMED_DATABASE = 'postgres';
 const LOCAL = /^(?:localhost|127\.[\d.]+|\[?::1\]?|\/.*)$/u;
 const HOST_NAME = /^(?:\w[\w.-]{0,252}|\[[\da-f:]+\])$/iu;
 const PLAIN_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_.$@ -]{0,63}$/u;
@@ -155,10 +157,9 @@ function databasesOf({ id, family, placement, declared, variables, clients }: Se
   const engine = engineOfFamily(family)?.server;
   const own = named.filter((name) => name !== engine?.remote?.systemDatabase);
   if (named.length > 0) return [...new Set(own.length > 0 ? own : named)].sort();
-  const [user = engine?.remote?.systemDatabase ?? ''] = [
-    settingOf(variables, 'USER'),
-    ...clients.map((one) => one.user),
-  ].filter((name) => name !== undefined && PLAIN_NAME.test(name));
+  const [user = UNNAMED_DATABASE] = [settingOf(variables, 'USER'), ...clients.map((one) => one.user)].filter(
+    (name) => name !== undefined && PLAIN_NAME.test(name),
+  );
   // Without a data item, nothing would ask for a backup of a server that has no claim here.
   if (placement === 'operator') return [id.slice(id.indexOf('/') + 1)];
   const hasDefault = engine?.expect({ environment: new Map(), command: [] }).databases.length === 1;

@@ -25,6 +25,8 @@ export interface Container {
 }
 
 const MAX_VALUE_LENGTH = 128 * 1024;
+/** Kubernetes mounts these read-only, whatever the pod says. */
+const SETTINGS_VOLUMES = ['secret', 'configMap', 'projected', 'downwardAPI'];
 
 /** A StatefulSet names its claims TEMPLATE-NAME-ORDINAL. */
 function claimsOf(workload: LiveObject, volume: string, live: LiveObjects): string[] {
@@ -83,7 +85,8 @@ function addMount(
   if (name.startsWith('kube-api-access-')) return;
   const volume = volumesOf(workload).find((one) => textAt(one, 'name') === name);
   const isReadOnly = [mount, valueAt(volume, 'persistentVolumeClaim')].some((one) => valueAt(one, 'readOnly') === true);
-  volumeMounts.push({ volume: name, target, isReadOnly, isSubPath: subPath !== undefined });
+  const isSettings = SETTINGS_VOLUMES.some((type) => valueAt(volume, type) !== undefined);
+  volumeMounts.push({ volume: name, target, isReadOnly: isReadOnly || isSettings, isSubPath: subPath !== undefined });
   for (const source of [...textsAt(volume, 'persistentVolumeClaim', 'claimName'), ...claimsOf(workload, name, live)])
     mounts.push({ kind: 'volume', source, target, is_read_only: isReadOnly });
   for (const source of textsAt(volume, 'hostPath', 'path'))

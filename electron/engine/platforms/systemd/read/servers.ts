@@ -14,8 +14,10 @@ import { stemOf, type Unit } from './units.ts';
 
 /** Each server's unit, and how the settings of its clients refer to it. */
 const SERVERS: readonly { unit: RegExp; client: RegExp }[] = [
-  ...SERVER_ENGINES.map(({ server: { detect } }) => ({ unit: detect.units, client: detect.clientSettings })),
-  { unit: /^(?:redis|valkey)-(?!server$|stack-server$|\d+$)/u, client: /redis|valkey|\b6379\b/iu },
+  ...SERVER_ENGINES.map(({ server: { detect } }) => ({
+    unit: detect.relatedUnits ?? detect.units,
+    client: detect.clientSettings,
+  })),
   { unit: /^memcached\b/u, client: /memcache|\b11211\b/iu },
   { unit: /^rabbitmq-server\b/u, client: /amqp|rabbitmq/iu },
 ];

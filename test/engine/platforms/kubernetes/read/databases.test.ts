@@ -46,7 +46,18 @@ it("compares a client's password with the server's, under any name of its Servic
   ]);
 });
 
+it("does not take a Secret in a server's data directory for its data", async () => {
+  const volumeMounts = [{ name: 'login', mountPath: '/var/lib/postgresql' }];
+  const volumes = [{ name: 'login', secret: { secretName: 'login' } }];
+  const reports = liveDeployment('reports', { volumeMounts }, { volumes });
+  expect(await dataOf(liveSecret('login', { '.pgpass': 'made-up' }), reports)).toEqual([]);
+});
+
 describe('outside the cluster', () => {
+  it("does not propose MySQL's own database if the settings name none", async () => {
+    expect(await dataOf(client({ MYSQL_HOST: 'sql.example.com' }))).toEqual(['database:sql.example.com/postgres']);
+  });
+
   it.each([
     [{ DATABASE_URL: 'postgresql://app:pw@pg.example.com:6543/orders?sslmode=require' }, {}],
     [{ DSN: "host=pg.example.com dbname=orders user=app password='p w'" }, {}],
