@@ -31,7 +31,8 @@ const SETTINGS = [
   '--health-check=http://depot.example.com:8080/',
   `--expect=${DEPOT_PRODUCT}`,
 ];
-const OVERWRITE = 'confirmations: { review: {}, fence: {}, overwrite: {} }\n';
+const OVERWRITE =
+  'confirmations: { review: {}, fence: {}, overwrite: {} }\npoint_of_no_return: { overwrite: overwrite }\n';
 
 async function expectItems(host: Host, count: number): Promise<void> {
   const expected = DatabaseId.options.map((id) => `${id} ${count}\n`).join('');
@@ -87,7 +88,13 @@ it(
     for (const dump of dumps) truncateSync(dump, Math.floor(statSync(dump).size * 0.7));
     const restores = steps.filter(({ title }) => title.startsWith('Restore the'));
     const [failed, pasted] = await Promise.all([
-      laptop.rebuildOn(byRun, '--answers', laptop.write('overwrite.yaml', OVERWRITE)),
+      laptop.rebuildOn(
+        byRun,
+        '--proceed-not-ready=A test',
+        '--acknowledge-unsigned=A test',
+        '--answers',
+        laptop.write('overwrite.yaml', OVERWRITE),
+      ),
       follow([...(procedure?.stages[0]?.steps ?? []), ...restores], true),
     ]);
     expect.soft(troubleOf(failed)).toMatch(/^restore-[\w-]+: failed .*truncated/mu);
