@@ -1,9 +1,11 @@
 /** Adds a system file's data targets and backup keys to the inventory, and maps each target to its backup. */
 import { readdirSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, posix, resolve } from 'node:path';
+import { EVERY_DATABASE } from '../../../contract/databases.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Target } from '../../../contract/system.ts';
 import { attempt } from '../../base/platform/attempt.ts';
+import { type BoundDatabase, databaseOf } from '../../databases/registry.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { entryOf, RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import { NOT_SIGNED } from '../../runbooks/format/manifest.ts';
@@ -153,18 +155,29 @@ function addTarget(
       assets.find((one) => one.kind === 'volume' && names.includes(one.name)),
     );
   }
-  if (!('postgres' in place) && !('mysql' in place)) return null;
-  const [family, written] = 'postgres' in place ? ['PostgreSQL', place.postgres] : ['MySQL', place.mysql];
-  const database = { family, name: fill(system, written) };
-  const host = place.host === undefined ? undefined : fill(system, place.host);
-  const servers = [...serverNamesOf(system, parent), ...(host === undefined ? [] : [host])];
-  // A variable names the host of an outside database, which a system file may reach over SSH.
-  const overSsh = parent !== 'laptop' && 'ssh' in parent ? fill(system, parent.ssh).replace(/^.*@/u, '') : null;
-  const known =
-    findDatabase(assets, database, servers) ??
-    (overSsh === null ? undefined : findDatabase(assets, database, [overSsh]));
+  const bound = databaseOf(place);
+  if (bound === undefined) return null;
+  const written = bound.by === 'name' ? bound.address : (bound.target.database ?? EVERY_DATABASE);
+  const database = { family: bound.engine.family, name: fill(system, written) };
+  const known = findOnServerOf(system, bound, assets, database);
+  // A URL or a port does not identify an item of its own.
+  if (known === undefined && bound.by !== 'name') return null;
   const isTaken = known === undefined && inventory.assets.has(`database:${name}`);
   return add({ kind: 'database', name: isTaken ? `${system.definition.system}/${name}` : name, database }, known);
+}
+
+function findOnServerOf(
+  system: CoveredSystem,
+  { target }: BoundDatabase,
+  assets: readonly ListedAsset[],
+  database: { family: string; name: string },
+): ListedAsset | undefined {
+  const parent = parentOf(system, target);
+  const hosts = target.host === undefined ? [] : [fill(system, target.host)];
+  const found = findDatabase(assets, database, [...serverNamesOf(system, parent), ...hosts]);
+  if (found !== undefined || parent === 'laptop' || !('ssh' in parent)) return found;
+  // A variable names the host of an outside database, which a system file may reach over SSH.
+  return findDatabase(assets, database, [fill(system, parent.ssh).replace(/^.*@/u, '')]);
 }
 
 /** Returns names in the format of `Asset.database.containers`. For a pod, returns the workload name. */
@@ -187,7 +200,7 @@ function findDatabase(
     ({ database }) =>
       database !== undefined &&
       ['', family].includes(database.family) &&
-      [undefined, 'postgres', name].includes(database.name),
+      (name === EVERY_DATABASE || [undefined, 'postgres', name].includes(database.name)),
   );
   const [only, second] = fitting.filter((one) =>
     servers.every((server) => /^(?:localhost|127\.0\.0\.1)$/u.test(server))

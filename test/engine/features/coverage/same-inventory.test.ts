@@ -14,6 +14,7 @@ import { judgeLoss } from '../../../../electron/engine/features/coverage/judge-l
 import { readDeployment } from '../../../../electron/engine/features/coverage/read-deployment.ts';
 import { readLocalProject } from '../../../../electron/engine/platforms/compose/read/read-local-project.ts';
 import { proposeExclusions } from '../../../../electron/engine/snapshots/inventory/disposable.ts';
+import { runbookText, writeSystem } from '../../../support/system-folder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'same-inventory-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -81,6 +82,25 @@ it('finds the same databases, data and caches in a Compose file', async () => {
   const copy = { file: join(folder, 'compose.yaml'), folder: '/srv/tickets' };
   const { deployment } = await readLocalProject(copy, { compose: 'tickets', on: 'server' }, async () => []);
   expect(proposalOf(deployment)).toEqual(expected);
+});
+
+it("assigns the backups of a system file's MongoDB and Redis targets to their services", () => {
+  const project = join(folder, 'tickets');
+  const places = {
+    project: { compose: project },
+    events: { container: 'events', on: 'project' },
+    sessions: { container: 'sessions', on: 'project' },
+    audit: { mongodb: 'mongodb://localhost', database: '*', on: 'events' },
+    logins: { redis: 6379, on: 'sessions' },
+  };
+  const backups = { audit: { at: '/backups/audit.archive' }, logins: { at: '/backups/dump.rdb' } };
+  const steps = Object.keys(backups).map((id) => ({ id, kind: 'restore', backup: id, on: id, point_of_no_return: true }));
+  writeSystem(project, { places, backups }, { 'shop-restore': runbookText('shop-restore', steps) });
+  writeFileSync(join(project, 'compose.yaml'), COMPOSE);
+  expect(readDeployment([project], {}).statements).toEqual({
+    'database:events': { backup: 'shop-restore/backup-audit' },
+    'database:sessions': { backup: 'shop-restore/backup-logins' },
+  });
 });
 
 function withClaim(name: string, image: string, claim: string, mountPath: string) {
