@@ -18,12 +18,12 @@ import { SITE_HANDOVER, SiteHandover } from '../../../electron/contract/rebuild.
 import { SAMPLE_KEY, type SampleReading, storeSnapshot } from '../../support/snapshots.ts';
 
 const system = { blackstart: 1, system: 'shop', title: 'Shop', places: { server: 'laptop' } } as const;
-const scene = new ResolvedTargets(system, 'live', false);
+const resolver = new ResolvedTargets(system, 'live', false);
 
 export const LOCAL_SITE: RebuildSite = {
   system,
-  placer: new StepPlacer(scene, 'server', false),
-  host: scene.place('server'),
+  placer: new StepPlacer(resolver, 'server', false),
+  host: resolver.place('server'),
   databases: [],
   there: (argv) => [...argv],
 };

@@ -17,7 +17,7 @@ const WAIT_FOR_SERVER = scriptFile(new URL('./wait-for-server.sh', import.meta.u
 const IS_READY = 'The database server is ready.';
 
 export const databasesOf = ({ procedure, settings }: Rebuild): ResolvedTarget[] =>
-  listDatabaseServers(procedure.scene, settings.on);
+  listDatabaseServers(procedure.resolver, settings.on);
 
 function actionsOf(rebuild: Rebuild, place: ResolvedTarget): ReturnType<typeof databaseActions> {
   const { procedure, system, settings } = rebuild;

@@ -33,13 +33,13 @@ function expectPage(procedure: Procedure, list: StepList, works: PageCheck, curl
 
 /** For a system that stays at its address. */
 export function addHealthCheck(procedure: Procedure, list: StepList, works: HealthCheck): void {
-  const { values, scene, targets } = procedure;
+  const { values, resolver, targets } = procedure;
   if ('http' in works) {
     list.run(expectPage(procedure, list, works, ['curl', '-gsS', values.fill(works.http)]));
     return;
   }
   list.run(
-    procedure.line(targets.on(works.on === undefined ? null : scene.place(works.on), values.fillAll(works.run))),
+    procedure.line(targets.on(works.on === undefined ? null : resolver.place(works.on), values.fillAll(works.run))),
   );
   const expected = expectations(works.expect ?? {}).map((one) => values.show(describeAssertion(one)));
   list.expect(`Repeat it until ${expected.join(', and ') || 'it succeeds'}.`);
@@ -91,7 +91,7 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
         request,
       ]),
     );
-    const run = procedure.targets.on(procedure.scene.place(settings.on), ['sh']);
+    const run = procedure.targets.on(procedure.resolver.place(settings.on), ['sh']);
     list.run(procedure.line({ run, stdin: { file: script } }));
     return;
   }

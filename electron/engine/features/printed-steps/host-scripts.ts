@@ -43,8 +43,8 @@ export class HostScripts {
     const site: RebuildSite = {
       system,
       databases: databasesOf(rebuild),
-      host: procedure.scene.place(settings.on),
-      placer: new StepPlacer(procedure.scene, settings.on, false),
+      host: procedure.resolver.place(settings.on),
+      placer: new StepPlacer(procedure.resolver, settings.on, false),
       there: (argv) => [...argv],
     };
     this.#rebuild = rebuild;

@@ -50,7 +50,7 @@ export abstract class HostSteps implements SiteSteps {
 
   protected on(...argv: string[]): string[] {
     const { procedure, settings } = this.rebuild;
-    return procedure.targets.on(procedure.scene.place(settings.on), argv);
+    return procedure.targets.on(procedure.resolver.place(settings.on), argv);
   }
 
   /** Returns the line that runs a script from the kit on the server. */

@@ -30,14 +30,14 @@ function loadFunctions({ runbook: { front }, targets }: Procedure): StepList {
 }
 
 function loginSteps(procedure: Procedure): PrintedStep[] {
-  const { targets, values, isRebuild, scene } = procedure;
+  const { targets, values, isRebuild, resolver } = procedure;
   const logins = [...targets.logins];
   if (logins.length === 0) return [];
   const list = new StepList(isRebuild ? 'Connect to the new server' : 'Connect to the server');
   list.say("You need an SSH key that the server accepts. The kit has none. For options, set SSH_OPTIONS='-i KEYFILE'.");
   for (const [name, { variable, place }] of logins) {
     if (isRebuild) {
-      const old = values.show(describePlace(scene.place(name)));
+      const old = values.show(describePlace(resolver.place(name)));
       list.ask(variable, `the SSH login of the server that replaces ${old}`, 'root@203.0.113.20');
       continue;
     }
@@ -45,7 +45,7 @@ function loginSteps(procedure: Procedure): PrintedStep[] {
     const port = values.fill(String(place.port ?? ''));
     list.run(`${variable}=${quote(port === '' ? login : `ssh://${login}:${port}`)}`);
   }
-  list.run(...logins.map(([name]) => procedure.line(targets.on(scene.place(name), ['uname', '-n']))));
+  list.run(...logins.map(([name]) => procedure.line(targets.on(resolver.place(name), ['uname', '-n']))));
   return list.expect("The server's name.").steps;
 }
 

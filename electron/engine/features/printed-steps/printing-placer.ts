@@ -7,7 +7,7 @@ export class PrintingPlacer extends StepPlacer {
   readonly #procedure: Procedure;
 
   constructor(procedure: Procedure, on: string) {
-    super(procedure.scene, on, false);
+    super(procedure.resolver, on, false);
     this.#procedure = procedure;
   }
 

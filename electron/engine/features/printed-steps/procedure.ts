@@ -53,7 +53,7 @@ export class Procedure {
   readonly facts: SystemFacts;
   readonly isRebuild: boolean;
   readonly system: SystemFile | null;
-  readonly scene: ResolvedTargets;
+  readonly resolver: ResolvedTargets;
   readonly values: RunbookValues;
   readonly targets: Targets;
   readonly pwd = PWD;
@@ -71,8 +71,8 @@ export class Procedure {
     this.facts = facts;
     this.isRebuild = isRebuild(runbook);
     this.system = runbook.system === undefined ? null : withoutLaptop(runbook.system.definition, this.isRebuild);
-    this.scene = new ResolvedTargets(this.system, 'live', false);
-    this.values = new RunbookValues(runbook, this.scene);
+    this.resolver = new ResolvedTargets(this.system, 'live', false);
+    this.values = new RunbookValues(runbook, this.resolver);
     this.targets = new Targets(this.values, this.isRebuild);
   }
 

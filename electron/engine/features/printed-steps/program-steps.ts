@@ -31,14 +31,14 @@ export class ProgramSteps {
     this.#procedure = procedure;
     this.#list = list;
     this.#step = step;
-    this.#place = 'on' in step && step.on !== undefined ? procedure.scene.place(step.on) : null;
+    this.#place = 'on' in step && step.on !== undefined ? procedure.resolver.place(step.on) : null;
   }
 
   /** A secondary program only runs on the step's target if it applies to it, as in a run. */
   #beside(argv: readonly string[], on: string | undefined, row: Row, settings?: StepSettings): string[] {
-    const { scene, targets, values } = this.#procedure;
+    const { resolver, targets, values } = this.#procedure;
     const place =
-      on === undefined ? (this.#place?.behaviour.takes(argv) === true ? this.#place : null) : scene.place(on);
+      on === undefined ? (this.#place?.behaviour.takes(argv) === true ? this.#place : null) : resolver.place(on);
     return targets.on(place, values.fillCommand(argv, row), settings);
   }
 
@@ -51,7 +51,7 @@ export class ProgramSteps {
         line: procedure.line(this.#beside(question.run, question.on, row)),
         expected: describe([question.expect ?? []].flat()),
       };
-    const place = question.on === undefined ? this.#place : procedure.scene.place(question.on);
+    const place = question.on === undefined ? this.#place : procedure.resolver.place(question.on);
     const argv = place?.behaviour.ask?.([question.sql].flat()) ?? [];
     return {
       line: procedure.line(procedure.targets.on(place, procedure.values.fillCommand(argv, row))),

@@ -80,7 +80,7 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
 const retitled = ({ steps }: StepList, title: string): PrintedStep[] =>
   steps.map((one, index) => ({ ...one, title: index === 0 ? title : `${title} (continued)` }));
 
-export function describeOldSite({ runbook, scene, values }: Procedure): string[] {
+export function describeOldSite({ runbook, resolver, values }: Procedure): string[] {
   const { snapshot: settings, places } = runbook.system?.definition ?? {};
   if (settings === undefined) return [];
   const place = places?.[settings.on];
@@ -88,7 +88,7 @@ export function describeOldSite({ runbook, scene, values }: Procedure): string[]
   const site =
     typeof place === 'object' && 'kubernetes' in place
       ? `the cluster ${place.kubernetes}`
-      : describePlace(scene.place(settings.on));
+      : describePlace(resolver.place(settings.on));
   return [`The old site is ${values.show(site)}.`];
 }
 

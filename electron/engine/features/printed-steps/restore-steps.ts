@@ -38,8 +38,8 @@ export function addRestore(
   step: WrittenStepOf<'restore'>,
   request: StageRequest,
 ): void {
-  const { values, scene } = procedure;
-  const place = scene.place(step.on);
+  const { values, resolver } = procedure;
+  const place = resolver.place(step.on);
   const staging = manualStagingOf(request.into);
   const opener = new BackupOpener(procedure, step.backup, staging);
   const restore = { procedure, list, opener, step, request, staging, place, target: values.fill(request.target) };

@@ -24,13 +24,13 @@ const FIXED_CONDITIONS = new Map([
 
 export function stepsOf(procedure: Procedure, step: Step): PrintedStep[] {
   const { block, written } = step;
-  const { values, scene, isRebuild } = procedure;
+  const { values, resolver, isRebuild } = procedure;
   const fixed = isRebuild ? FIXED_CONDITIONS.get(block.when ?? '') : undefined;
   if (fixed === false || ['skip', 'simulate'].includes(block.modes?.live ?? '')) return [];
   const title = values.show(step.title);
   const isLocal =
-    block.at === undefined || block.kind === 'manual' || scene.place(block.at.name).definition === 'laptop';
-  const where = isLocal ? null : procedure.describe(scene.place(block.at?.name ?? ''));
+    block.at === undefined || block.kind === 'manual' || resolver.place(block.at.name).definition === 'laptop';
+  const where = isLocal ? null : procedure.describe(resolver.place(block.at?.name ?? ''));
   const text = [
     ...(block.when === undefined || fixed === true ? [] : [`Only if this holds: ${values.showCondition(block.when)}`]),
     ...describeRules(procedure, block),

@@ -39,12 +39,12 @@ export class RunbookValues {
   /** The names that a step sets. */
   readonly #captured: ReadonlySet<string>;
   readonly #known: Values;
-  readonly #scene: ResolvedTargets;
+  readonly #resolver: ResolvedTargets;
   readonly #file: string;
 
-  constructor({ front, system, steps, path }: Runbook, scene: ResolvedTargets) {
+  constructor({ front, system, steps, path }: Runbook, resolver: ResolvedTargets) {
     this.#file = basename(path);
-    this.#scene = scene;
+    this.#resolver = resolver;
     this.#params = new Map(Object.entries({ ...system?.unasked, ...front.params }));
     this.#captured = new Set(
       steps.flatMap(({ block }) => (block.kind === 'decide' ? [block.as] : Object.keys(capturesOf(block)))),
@@ -72,7 +72,7 @@ export class RunbookValues {
 
   /** @throws NoPrintedCommand */
   fill(text: string, more: Values = {}): string {
-    const template = this.#scene.fill(text);
+    const template = this.#resolver.fill(text);
     const values = Object.fromEntries(variablesIn(template).map((name) => [name, more[name] ?? this.#valueOf(name)]));
     return inKit(fillTemplate(template, values, { in: 'argv' }));
   }

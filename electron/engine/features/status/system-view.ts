@@ -116,7 +116,7 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPla
       return param?.default === undefined ? [] : [{ name, label: param.prompt ?? name, value: String(param.default) }];
     });
   const checks = runbooks.flatMap((one) => folder.readiness.view(one).checks);
-  const scene = new ResolvedTargets(runbook.system?.definition ?? null, 'check');
+  const resolver = new ResolvedTargets(runbook.system?.definition ?? null, 'check');
   const places = Object.entries(runbook.system?.definition.places ?? {}).map(([name, place]): SystemPlace => {
     const {
       outcome,
@@ -125,7 +125,7 @@ function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPla
     } = checks.find(({ id, checked_at }) => id === `${TARGET_CHECK_PREFIX}${name}` && checked_at !== null) ?? {};
     return {
       name,
-      title: fillForDisplay(describePlace(scene.place(name)), { values, captures: new Set() }),
+      title: fillForDisplay(describePlace(resolver.place(name)), { values, captures: new Set() }),
       fields: fields(valuesFilledInto(place).map((one) => (one in known ? one : (hosts.get(one) ?? one)))),
       tested: outcome === undefined || at === null ? null : { outcome, at, summary },
     };

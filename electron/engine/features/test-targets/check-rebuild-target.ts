@@ -76,13 +76,13 @@ async function check(
     slots,
   );
   const key = context.secrets.get(SNAPSHOT_KEY);
-  const scene = new ResolvedTargets(system, 'check');
+  const resolver = new ResolvedTargets(system, 'check');
   const env = withToolbox(toolEnvironment(folder.options.env, runbook.front.env_pass ?? []), folder.dataDir);
   const request = { env, cwd: runbookFolder(runbook), timeoutMs: PATIENCE_MS };
   // A run pins its cluster and captures the hosts of its databases first.
   const known = { ...values, ...pinsOf(system, values, env), ...findDatabaseHosts(snapshot, system, values) };
   const commandOn = (name: string, argv: string[], readsInput = false): string[] =>
-    fillCommand(toArgv(wrapForTarget(scene.place(name), { argv, env: {}, readsInput })), known) ?? [];
+    fillCommand(toArgv(wrapForTarget(resolver.place(name), { argv, env: {}, readsInput })), known) ?? [];
   const { args = {} } =
     runbook.steps.flatMap(({ block }) => actionsOf(block)).find(({ task }) => task?.name === 'check-target')?.task ??
     {};
@@ -107,7 +107,7 @@ async function check(
         await runProgram(context, { ...request, argv: commandOn(settings.on, ['sh', '-s'], true), stdin }),
       ),
     async askServer(database) {
-      const argv = commandOn(database.place, inspectServer(scene.place(database.place), database));
+      const argv = commandOn(database.place, inspectServer(resolver.place(database.place), database));
       const outcome = await runWithSecrets(context, { ...request, argv }).catch(nullIfInconclusive);
       return outcome && toCommandResult(outcome);
     },

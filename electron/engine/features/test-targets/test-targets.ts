@@ -45,7 +45,7 @@ export async function testTargets(folder: DataFolder, id: string, params: Values
   const fill = (text: string): string => fillForDisplay(text, { values, captures: new Set() });
   const logins = await testLogins(folder, runbook, changed);
   const knocked = logins.size === 0 ? await Promise.all(listServers(read, fill).map(testTcpPort)) : [];
-  const scene = new ResolvedTargets(runbook.system?.definition ?? null, 'check');
+  const resolver = new ResolvedTargets(runbook.system?.definition ?? null, 'check');
   const targets = listTargets(opened);
   const isReached = (place: ResolvedTarget): boolean => {
     const through = testedTarget(place);
@@ -54,7 +54,7 @@ export async function testTargets(folder: DataFolder, id: string, params: Values
   const tests = await withTargetAccess(folder, runbook, values, (ask) =>
     Promise.all(
       [...new Set([...logins.keys(), ...targets.keys()])].map(async (name): Promise<TargetTest> => {
-        const place = scene.place(name);
+        const place = resolver.place(name);
         const title = fill(describePlace(place));
         const orders = targets.get(name) ?? [];
         // Values that only exist during a run, such as the run folder, are still unresolved.

@@ -25,7 +25,7 @@ const TITLE = 'the application, running on this laptop without network access';
 const LIVE_ONLY = /^(?:at|undo|alternate|needs_alive|timeout|quiet_alarm|attach|target)$/u;
 
 interface RehearsalContext {
-  scene: ResolvedTargets;
+  resolver: ResolvedTargets;
   system: System;
   before: readonly Step[];
 }
@@ -36,13 +36,13 @@ interface RehearsalContext {
  */
 export function compileApplicationCheck(
   written: WrittenStepOf<'check'>,
-  { scene, system, before }: RehearsalContext,
+  { resolver, system, before }: RehearsalContext,
 ): StepBlock {
   const { application, works } = system.definition;
   if (application === undefined || works === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
   const live = new ResolvedTargets(system.definition, 'check');
   const asking = healthCheckArgs(works, 'compose' in application, live);
-  const order = buildIsolationArgs(application, works, system, scene);
+  const order = buildIsolationArgs(application, works, system, resolver);
   const starter = findTemplate(before, written.when);
   const folder = `{{scratch.${SCRATCH}.path}}/${starter?.id ?? written.id}`;
   const command = (verb: string): string[] => ['{{blackstart}}', ISOLATED, verb, '--in', folder];
@@ -60,12 +60,12 @@ export function compileApplicationCheck(
   const asks = {
     budget: question.within,
     ...commonFields(written),
-    verify: placedVerify(written, scene),
+    verify: placedVerify(written, resolver),
     wait_until: { ...question, run, on: THIS_LAPTOP },
   };
-  scene.scratch[SCRATCH] = { kind: 'directory', temporary: true };
-  if (starter === undefined) return compileApplicationStep({ ...asks, ...starts }, STARTS_APPLICATION, scene);
-  const block = compileApplicationStep({ ...asks, kind: 'wait' }, ASKS_APPLICATION, scene);
+  resolver.scratch[SCRATCH] = { kind: 'directory', temporary: true };
+  if (starter === undefined) return compileApplicationStep({ ...asks, ...starts }, STARTS_APPLICATION, resolver);
+  const block = compileApplicationStep({ ...asks, kind: 'wait' }, ASKS_APPLICATION, resolver);
   const isUp = {
     run: ['test', '-e', `${folder}/up`],
     every: '1s',
@@ -74,7 +74,7 @@ export function compileApplicationCheck(
   starter.rehearsed = compileApplicationStep(
     { ...commonFields(starter.block), ...starts, wait_until: isUp },
     STARTS_APPLICATION,
-    scene,
+    resolver,
   );
   return block;
 }
@@ -105,8 +105,8 @@ function findTemplate(before: readonly Step[], when: string | undefined): Step |
  * The step's other assertions run on their own targets.
  * @throws NoSandbox
  */
-function placedVerify({ id, on, verify }: WrittenStepOf<'check'>, scene: ResolvedTargets): StepBlock['verify'] {
-  return verify && compileStep({ id, kind: 'wait', on, verify }, scene).verify;
+function placedVerify({ id, on, verify }: WrittenStepOf<'check'>, resolver: ResolvedTargets): StepBlock['verify'] {
+  return verify && compileStep({ id, kind: 'wait', on, verify }, resolver).verify;
 }
 
 function commonFields(step: object): Record<string, unknown> {
@@ -115,7 +115,7 @@ function commonFields(step: object): Record<string, unknown> {
   );
 }
 
-function compileApplicationStep(fields: object, does: string, scene: ResolvedTargets): StepBlock {
-  const block = compileStep(WrittenStep.parse(fields), scene);
+function compileApplicationStep(fields: object, does: string, resolver: ResolvedTargets): StepBlock {
+  const block = compileStep(WrittenStep.parse(fields), resolver);
   return { ...block, at: { name: 'application', title: TITLE, does, confined: true } };
 }

@@ -28,7 +28,7 @@ export function compileRestore(
   step: Restore,
   placer: StepPlacer,
 ): Pick<Restore, 'needs_alive'> & { actions: StepAction[] } {
-  const backup = findBackup(step, placer.scene);
+  const backup = findBackup(step, placer.resolver);
   const place = placer.place();
   const database = databaseOf(place.definition);
   const into = restoreKindOf(place);
@@ -46,14 +46,14 @@ export function compileRestore(
     name: target,
     isTemporary: place.isTemporary,
     isNewHost,
-    databaseFiles: databaseFilesIn(place, placer.scene),
+    databaseFiles: databaseFilesIn(place, placer.resolver),
     program: database?.engine.loading.programOf?.(database.target),
     client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
     withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],
     onMachine: (argv, readsInput) => placer.onMachineOf(place, argv, readsInput),
     fact: (fact) => `{{${named(fact)}}}`,
   };
-  const { system } = placer.scene;
+  const { system } = placer.resolver;
   const stage: StageRequest = {
     name: step.backup,
     backup: probeOfBackup({ ...backup, only: step.only ?? backup.only }),
@@ -73,7 +73,7 @@ export function compileRestore(
     owner: owner ?? '',
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
     was_occupied: isNewHost ? '{{target_occupied}}' : undefined,
-    new_ids: newIdsOf(loadTarget, placer.scene),
+    new_ids: newIdsOf(loadTarget, placer.resolver),
     prefix,
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];

@@ -19,38 +19,38 @@ type Fields = Record<string, unknown>;
 const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = { sql: '1m', stop: '2m', start: '5m', restore: '15m' };
 
 /** @throws TargetError, or NoSandbox in a rehearsal. */
-export function compileStep(written: WrittenStep, scene: ResolvedTargets): StepBlock {
-  if (isHealthCheckStep(written, scene.system)) return compileStep(asWaitStep(written, scene), scene);
-  const step = scene.isRehearsal ? withRehearsalCommand(written) : written;
+export function compileStep(written: WrittenStep, resolver: ResolvedTargets): StepBlock {
+  if (isHealthCheckStep(written, resolver.system)) return compileStep(asWaitStep(written, resolver), resolver);
+  const step = resolver.isRehearsal ? withRehearsalCommand(written) : written;
   const verb = step.kind === 'rebuild' ? step.do : undefined;
-  const on = step.kind === 'rebuild' ? requireSnapshots(scene.system).settings.on : step.on;
+  const on = step.kind === 'rebuild' ? requireSnapshots(resolver.system).settings.on : step.on;
   const own = { ...step, on: undefined };
   const budget = verb === undefined ? BUDGETS[step.kind] : REBUILD_BUDGETS[verb];
-  const placer = new StepPlacer(scene, on, step.kind === 'run' || step.kind === 'secret' || budget !== undefined);
+  const placer = new StepPlacer(resolver, on, step.kind === 'run' || step.kind === 'secret' || budget !== undefined);
   const fields: Fields = { ...(budget === undefined ? {} : { budget }), ...own, ...compileWork(step, placer) };
   if (Object.keys(placer.env).length > 0) fields['env'] = placer.env;
   const instead = written.modes?.rehearsal;
   // The live block only records that a rehearsal runs a different command.
   if (typeof instead === 'object')
-    fields['modes'] = { ...written.modes, rehearsal: scene.isRehearsal ? commandIn(fields) : unplaced(instead) };
+    fields['modes'] = { ...written.modes, rehearsal: resolver.isRehearsal ? commandIn(fields) : unplaced(instead) };
   if (on !== undefined)
     fields['at'] = {
       name: on,
       title: describePlace(placer.place()),
       does: budget === undefined ? undefined : step.kind,
       verb,
-      confined: scene.isRehearsal && placer.isConfined ? true : undefined,
+      confined: resolver.isRehearsal && placer.isConfined ? true : undefined,
     };
-  return StepBlock.parse(finish(fields, scene));
+  return StepBlock.parse(finish(fields, resolver));
 }
 
 /** @throws TargetError, or NoSandbox in a rehearsal. */
-export function compileCheck(written: WrittenCheck, scene: ResolvedTargets): CheckBlock {
-  if (!('on' in written)) return CheckBlock.parse(finish(written, scene));
+export function compileCheck(written: WrittenCheck, resolver: ResolvedTargets): CheckBlock {
+  if (!('on' in written)) return CheckBlock.parse(finish(written, resolver));
   const { on, ...check } = written;
-  const placer = new StepPlacer(scene, on, false);
+  const placer = new StepPlacer(resolver, on, false);
   const verify = check.verify.map((item) => placer.assertion(item));
-  return CheckBlock.parse(finish({ ...check, run: placer.at(placer.place(), check.run), verify }, scene));
+  return CheckBlock.parse(finish({ ...check, run: placer.at(placer.place(), check.run), verify }, resolver));
 }
 
 /** In a rehearsal, the replacement command is compiled for the target instead of the step's own command. */
@@ -93,7 +93,7 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
     }
     case 'rebuild':
       if (step.do === 'verify-data') {
-        const check = probeOfRestoredData(placer.scene, listDatabases(placer.scene, placer.place().name));
+        const check = probeOfRestoredData(placer.resolver, listDatabases(placer.resolver, placer.place().name));
         return { kind: 'check', do: undefined, check, ...compileResults(step, placer) };
       }
       return { kind: 'run', do: undefined, ...withActions(step, compileRebuild(step.do, placer), placer) };
@@ -170,10 +170,10 @@ function compileResults(step: WrittenStep, placer: StepPlacer, settings: Paramet
 }
 
 /** Expands target templates and drops undefined fields. */
-function finish(fields: object, scene: ResolvedTargets): unknown {
+function finish(fields: object, resolver: ResolvedTargets): unknown {
   return JSON.parse(
     JSON.stringify(fields, (_key, value: unknown) =>
-      typeof value === 'string' && value.includes('{{place.') ? scene.fill(value) : value,
+      typeof value === 'string' && value.includes('{{place.') ? resolver.fill(value) : value,
     ),
   );
 }

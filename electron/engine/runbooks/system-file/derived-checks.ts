@@ -129,11 +129,11 @@ function keyChecks(steps: readonly Step[], { secrets = {} }: SystemFile): Derive
  * be what was lost.
  */
 function targetChecks(steps: readonly Step[], system: SystemFile): Derived[] {
-  const scene = new ResolvedTargets(system, 'check');
+  const resolver = new ResolvedTargets(system, 'check');
   const testedBy = (step: Step): string | undefined =>
-    step.block.at === undefined ? undefined : testedTarget(scene.place(step.block.at.name))?.name;
+    step.block.at === undefined ? undefined : testedTarget(resolver.place(step.block.at.name))?.name;
   return [...new Set(steps.flatMap((step) => testedBy(step) ?? []))].map((name) => {
-    const place = scene.place(name);
+    const place = resolver.place(name);
     const { run, verify } = place.behaviour.test;
     const block: CheckBlock = {
       kind: 'command',

@@ -46,12 +46,12 @@ export function isEchoed(text: string, address: string): boolean {
  * Converts the health check to the equivalent `wait` step.
  * @throws NoHealthCheckTarget
  */
-export function asWaitStep(step: WrittenStepOf<'check'>, scene: ResolvedTargets): WrittenStepOf<'wait'> {
-  const works = scene.isRehearsal ? rehearsedHealthCheck(scene) : scene.system?.works;
+export function asWaitStep(step: WrittenStepOf<'check'>, resolver: ResolvedTargets): WrittenStepOf<'wait'> {
+  const works = resolver.isRehearsal ? rehearsedHealthCheck(resolver) : resolver.system?.works;
   if (works === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
   const { check: _, ...own } = step;
   const question = healthCheckPoll(works);
-  if (scene.hosted !== undefined && 'http' in works) question.run = [...question.run, ...TO_SANDBOX];
+  if (resolver.hosted !== undefined && 'http' in works) question.run = [...question.run, ...TO_SANDBOX];
   return {
     budget: question.within,
     ...own,
@@ -65,16 +65,16 @@ export function asWaitStep(step: WrittenStepOf<'check'>, scene: ResolvedTargets)
  * On a throwaway host, production's own health check runs inside the host.
  * @throws NoHealthCheckTarget
  */
-function rehearsedHealthCheck(scene: ResolvedTargets): HealthCheck | undefined {
-  const { works, places = {}, rehearsal } = scene.system ?? {};
-  if (scene.hosted === undefined || works === undefined) return rehearsal?.works;
+function rehearsedHealthCheck(resolver: ResolvedTargets): HealthCheck | undefined {
+  const { works, places = {}, rehearsal } = resolver.system ?? {};
+  if (resolver.hosted === undefined || works === undefined) return rehearsal?.works;
   const [outside] =
-    Object.entries(places).find(([name, place]) => isDatabase(place) && !scene.isOnThrowawayHost(name)) ?? [];
+    Object.entries(places).find(([name, place]) => isDatabase(place) && !resolver.isOnThrowawayHost(name)) ?? [];
   if (outside !== undefined)
     throw new NoHealthCheckTarget(
       `A live rebuild. The database ${outside} is on another host, which the sandbox cannot reach.`,
     );
-  return { ...works, on: works.on !== undefined && scene.isOnThrowawayHost(works.on) ? works.on : scene.hosted };
+  return { ...works, on: works.on !== undefined && resolver.isOnThrowawayHost(works.on) ? works.on : resolver.hosted };
 }
 
 const isDatabase = (place: Target): boolean => (databaseOf(place)?.by ?? 'path') !== 'path';

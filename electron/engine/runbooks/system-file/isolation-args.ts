@@ -27,7 +27,7 @@ export function buildIsolationArgs(
   application: Application,
   works: HealthCheck,
   system: System,
-  scene: ResolvedTargets,
+  resolver: ResolvedTargets,
 ): string[] {
   const live = new ResolvedTargets(system.definition, 'check');
   const places = Object.keys(system.definition.places ?? {}).map((name) => live.place(name));
@@ -35,7 +35,7 @@ export function buildIsolationArgs(
   const words = [
     ...('http' in works ? ['--address', works.http] : []),
     ...option('--port', application.port),
-    ...data.flatMap((place) => dataArgs(place, temporaryFor(place, scene))),
+    ...data.flatMap((place) => dataArgs(place, temporaryFor(place, resolver))),
   ];
   if ('compose' in application) {
     const project = places.find(({ definition }) => kindOf(definition) === 'compose')?.behaviour.fields['path'];
@@ -54,8 +54,8 @@ export function buildIsolationArgs(
   ].map((word) => live.fill(word));
 }
 
-function temporaryFor({ name }: ResolvedTarget, scene: ResolvedTargets): ResolvedTarget {
-  const place = scene.place(name);
+function temporaryFor({ name }: ResolvedTarget, resolver: ResolvedTargets): ResolvedTarget {
+  const place = resolver.place(name);
   if (place.isTemporary) return place;
   throw new NoHealthCheckTarget(
     `The rehearsal.works field in the system file. The application runs without network access, so it cannot reach the sandbox for ${name}.`,

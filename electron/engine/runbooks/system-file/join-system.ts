@@ -59,14 +59,14 @@ export class SystemJoiner {
     runbook: Pick<Runbook, 'front' | 'steps' | 'checks'>,
     named: readonly string[],
   ): Pick<Runbook, 'checks' | 'system'> {
-    const scene = new ResolvedTargets(this.#live.system, 'rehearsal');
+    const resolver = new ResolvedTargets(this.#live.system, 'rehearsal');
     const before: Step[] = [];
     for (const step of runbook.steps) {
       const read = this.#steps.get(step.block);
       // Without a system file, the only possible target is this laptop.
       if (read !== undefined && (this.#system !== null || step.block.at !== undefined))
         this.#trying(read.locate, () =>
-          rehearseStep(step, read.written, { scene, checks: this.#checks, before, system: this.#system }),
+          rehearseStep(step, read.written, { resolver, checks: this.#checks, before, system: this.#system }),
         );
       const hasAddress = (written: WrittenStep): boolean =>
         step.block.at !== undefined || namesPlace(written) || isHealthCheckStep(written, this.#live.system);
@@ -80,7 +80,7 @@ export class SystemJoiner {
     const { file, definition, values } = this.#system;
     const formerly = Object.values(this.#system.former.runbooks?.[runbook.front.id]?.checks ?? {});
     const hosted = this.#rehearseOnHost(runbook.steps);
-    const scratch = { ...scene.scratch, ...hosted?.scratch };
+    const scratch = { ...resolver.scratch, ...hosted?.scratch };
     // Mutate the check, because the linter looks up its line by object identity.
     for (const check of runbook.checks) {
       const written = this.#checks.find((one) => one.id === check.id && namesPlace(one));
@@ -117,27 +117,27 @@ export class SystemJoiner {
         pins: this.#live.pins(),
         nightly: definition.application?.nightly,
         ...(works === undefined ? {} : { procedure: digestProcedure(definition, steps, defaultsOf(runbook.front)) }),
-        rehearsal: { pins: (hosted ?? scene).pins(), scratch },
+        rehearsal: { pins: (hosted ?? resolver).pins(), scratch },
       },
     };
   }
 
   /** Adds the `hosted` variant of each step, and returns the targets that these use. */
   #rehearseOnHost(steps: readonly Step[]): ResolvedTargets | null {
-    const scene = new ResolvedTargets(this.#live.system, 'hosted');
-    if (!isRebuild({ steps }) || scene.hosted === undefined) return null;
+    const resolver = new ResolvedTargets(this.#live.system, 'hosted');
+    if (!isRebuild({ steps }) || resolver.hosted === undefined) return null;
     const before: Step[] = [];
     for (const step of steps) {
       const read = this.#steps.get(step.block);
       const copy: Step = { ...step, rehearsed: undefined };
       if (read !== undefined)
         this.#trying(read.locate, () =>
-          rehearseStep(copy, read.written, { scene, checks: this.#checks, before, system: this.#system }),
+          rehearseStep(copy, read.written, { resolver, checks: this.#checks, before, system: this.#system }),
         );
       if (JSON.stringify(copy.rehearsed) !== JSON.stringify(step.rehearsed)) step.hosted = copy.rehearsed ?? step.block;
       before.push(copy);
     }
-    return scene;
+    return resolver;
   }
 
   #trying<T>(locate: FieldLocator, spell: () => T): T | null {

@@ -190,9 +190,11 @@ export function withExposedParams(runbook: Runbook, only?: readonly string[]): R
   const placed = { ...system.definition, places: Object.fromEntries(places) };
   // The health check of a rebuild keeps its real host name, and connects to the new host.
   const definition = newHost === undefined ? opener.works(placed, front) : placed;
-  const scene = new ResolvedTargets(definition, 'live');
+  const resolver = new ResolvedTargets(definition, 'live');
   const steps = runbook.steps.map(({ written, ...step }): Step =>
-    written === undefined ? step : { ...step, block: asBefore(compileStep(opener.step(written), scene), step.block) },
+    written === undefined
+      ? step
+      : { ...step, block: asBefore(compileStep(opener.step(written), resolver), step.block) },
   );
   if (newHost !== undefined) dependOnRestorePoints(steps);
   addClaimDryRuns(steps, runbook.steps);
@@ -201,7 +203,7 @@ export function withExposedParams(runbook: Runbook, only?: readonly string[]): R
     steps,
     checks: recompileChecks({ ...runbook, steps }, definition),
     front: { ...front, params: { ...front.params, ...opener.params } },
-    system: { ...system, definition, opened: opener.opened, pins: scene.pins() },
+    system: { ...system, definition, opened: opener.opened, pins: resolver.pins() },
   };
   return (only?.includes(RECOVERY_TIME) ?? true) ? withRecoveryTime(exposed) : exposed;
 }
@@ -228,12 +230,12 @@ function asBefore(compiled: StepBlock, before: StepBlock): StepBlock {
 }
 
 function recompileChecks(runbook: Runbook, definition: SystemFile): Check[] {
-  const scene = new ResolvedTargets(definition, 'check');
+  const resolver = new ResolvedTargets(definition, 'check');
   const derived = deriveChecks({ ...runbook, checks: [] }, definition, []).filter(({ id }) =>
     id.startsWith(TARGET_CHECK_PREFIX),
   );
   return runbook.checks.map(({ written, ...check }) => {
-    if (written !== undefined) return { ...check, block: compileCheck(written, scene) };
+    if (written !== undefined) return { ...check, block: compileCheck(written, resolver) };
     return (check.follows === undefined ? undefined : derived.find(({ id }) => id === check.id)) ?? check;
   });
 }

@@ -13,7 +13,7 @@ import { valuesFilledInto } from '../format/template.ts';
 const OF_CHECK_ALONE = /^(?:id|title|severity|expires|remedy|suspects|needs_alive|covers|target)$/u;
 
 interface RehearsalContext {
-  scene: ResolvedTargets;
+  resolver: ResolvedTargets;
   checks: readonly WrittenCheck[];
   before: readonly Step[];
   system: System | null;
@@ -26,11 +26,11 @@ interface RehearsalContext {
 export function rehearseStep(
   step: Step,
   written: WrittenStep,
-  { scene, checks, before, system }: RehearsalContext,
+  { resolver, checks, before, system }: RehearsalContext,
 ): void {
   if (isLeftOut(step.block)) return;
-  const block = inSandbox(step.block, written, { scene, checks, before, system });
-  const missing = scene.system === null ? undefined : findOmittedDependency(block, before);
+  const block = inSandbox(step.block, written, { resolver, checks, before, system });
+  const missing = resolver.system === null ? undefined : findOmittedDependency(block, before);
   const rehearsed = missing === undefined ? block : notVerified(step.block, `A rehearsal of step ${missing}.`);
   if (JSON.stringify(rehearsed) !== JSON.stringify(step.block)) step.rehearsed = rehearsed;
 }
@@ -41,16 +41,16 @@ export const isLeftOut = ({ modes }: StepBlock): boolean =>
 function inSandbox(
   live: StepBlock,
   written: WrittenStep,
-  { scene, checks, before, system }: RehearsalContext,
+  { resolver, checks, before, system }: RehearsalContext,
 ): StepBlock {
   try {
-    const hasNothingToAsk = scene.hosted === undefined && scene.system?.rehearsal?.works === undefined;
-    if (system !== null && isHealthCheckStep(written, scene.system) && hasNothingToAsk)
-      return compileApplicationCheck(written, { scene, system, before });
-    const block = compileStep(written, scene);
+    const hasNothingToAsk = resolver.hosted === undefined && resolver.system?.rehearsal?.works === undefined;
+    if (system !== null && isHealthCheckStep(written, resolver.system) && hasNothingToAsk)
+      return compileApplicationCheck(written, { resolver, system, before });
+    const block = compileStep(written, resolver);
     const check = block.kind === 'check' ? checks.find(({ id }) => id === block.check) : undefined;
     if (block.kind !== 'check' || check === undefined || !namesPlace(check)) return block;
-    const fields = Object.entries(compileCheck(check, scene)).filter(([field]) => !OF_CHECK_ALONE.test(field));
+    const fields = Object.entries(compileCheck(check, resolver)).filter(([field]) => !OF_CHECK_ALONE.test(field));
     return { ...block, check: Probe.parse(Object.fromEntries(fields)) };
   } catch (thrown) {
     if (!(thrown instanceof NoSandbox)) throw thrown;

@@ -184,8 +184,8 @@ export class ResolvedTargets {
         (this.isRehearsal ? this.system?.rehearsal?.places : this.system?.places)?.[name] ??
         this.system?.places?.[name];
       if (typeof definition !== 'object' || !('kubernetes' in definition) || !this.#has(name)) return [];
-      const ask = (scene: ResolvedTargets): string[] =>
-        toArgv(wrapForTarget(scene.place(name), { argv: ASK_CLUSTER, env: {} })).filter(
+      const ask = (resolver: ResolvedTargets): string[] =>
+        toArgv(wrapForTarget(resolver.place(name), { argv: ASK_CLUSTER, env: {} })).filter(
           // The sandbox's namespace is created later, and the answer does not depend on it.
           (word) => !word.startsWith('--namespace={{scratch.'),
         );

@@ -85,13 +85,13 @@ function hostNamesOf(system: SystemFile, front: FrontMatter): string[] {
  * Returns the probe that a rebuild runs after the restore and before the application starts.
  * @param places The names of the restored targets. Only databases are examined.
  */
-export function probeOfRestoredData(scene: ResolvedTargets, places: readonly string[]): ProbeOf<'snapshot'> {
-  const system = scene.system ?? { system: '', places: {} };
-  const placer = new StepPlacer(scene, undefined, false);
+export function probeOfRestoredData(resolver: ResolvedTargets, places: readonly string[]): ProbeOf<'snapshot'> {
+  const system = resolver.system ?? { system: '', places: {} };
+  const placer = new StepPlacer(resolver, undefined, false);
   const databases = places.flatMap((name) => {
     const into = restoredTargetOf(system, name);
     if (into === null || engineOfKind(into.kind)?.sql?.catalog === undefined) return [];
-    const place = scene.place(name);
+    const place = resolver.place(name);
     const database = databaseOf(place.definition);
     const client = database?.engine.sql?.catalog?.rowsCommand(database.target);
     if (client === undefined) return [];

@@ -12,7 +12,7 @@ import { machineOf, wrapForTarget, type ResolvedTargets, THIS_LAPTOP } from './r
 type Settings = Partial<Omit<PlacedCommand, 'argv'>>;
 
 export class StepPlacer {
-  readonly scene: ResolvedTargets;
+  readonly resolver: ResolvedTargets;
   /** Environment for the processes started on this laptop. */
   readonly env: Record<string, EnvValue> = {};
   /** Whether every command that can modify something is confined to a target. */
@@ -21,15 +21,15 @@ export class StepPlacer {
   readonly #hasEnv: boolean;
 
   /** @param hasEnv Whether the step supports environment variables. If not, they are embedded in the commands. */
-  constructor(scene: ResolvedTargets, on: string | undefined, hasEnv: boolean) {
-    this.scene = scene;
+  constructor(resolver: ResolvedTargets, on: string | undefined, hasEnv: boolean) {
+    this.resolver = resolver;
     this.#on = on;
     this.#hasEnv = hasEnv;
   }
 
   /** Defaults to the step's own target. */
   place(on = this.#on): ResolvedTarget {
-    return this.scene.place(on ?? THIS_LAPTOP);
+    return this.resolver.place(on ?? THIS_LAPTOP);
   }
 
   /** Wraps any program to run on exactly this target. */

@@ -29,13 +29,13 @@ const STOPPED_ANNOTATION = 'blackstart-stopped';
 export function compileStopOrStart(step: StopOrStartStep, placer: StepPlacer): CompiledActions {
   const place = placer.place();
   // Services on this laptop are live services.
-  if (place.name === THIS_LAPTOP && placer.scene.isRehearsal) throw new NoSandbox(place.name);
+  if (place.name === THIS_LAPTOP && placer.resolver.isRehearsal) throw new NoSandbox(place.name);
   const request: ServiceRequest = {
     step,
     names: [step.what].flat(),
     there: (...argv) => placer.at(place, argv),
     patience: { every: '2s', within: step.timeout ?? '10m' },
-    mayBeRebuilt: placer.scene.system?.snapshot !== undefined,
+    mayBeRebuilt: placer.resolver.system?.snapshot !== undefined,
   };
   const { definition } = place;
   const kind = kindOf(definition);

@@ -94,7 +94,13 @@ it("assigns the backups of a system file's MongoDB and Redis targets to their se
     logins: { redis: 6379, on: 'sessions' },
   };
   const backups = { audit: { at: '/backups/audit.archive' }, logins: { at: '/backups/dump.rdb' } };
-  const steps = Object.keys(backups).map((id) => ({ id, kind: 'restore', backup: id, on: id, point_of_no_return: true }));
+  const steps = Object.keys(backups).map((id) => ({
+    id,
+    kind: 'restore',
+    backup: id,
+    on: id,
+    point_of_no_return: true,
+  }));
   writeSystem(project, { places, backups }, { 'shop-restore': runbookText('shop-restore', steps) });
   writeFileSync(join(project, 'compose.yaml'), COMPOSE);
   expect(readDeployment([project], {}).statements).toEqual({

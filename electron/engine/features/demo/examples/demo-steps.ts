@@ -46,7 +46,7 @@ export function planDemoSteps(source: Runbook, demo: DemoFile, backup: Backup, l
     steps.push(...planned);
     successors.set(step.id, planned.length === 0 ? needs : planned.slice(-1).map(({ id }) => id));
   }
-  return { steps, scratch: planner.isRestored ? planner.scene.scratch : {}, missing: [...planner.missing] };
+  return { steps, scratch: planner.isRestored ? planner.resolver.scratch : {}, missing: [...planner.missing] };
 }
 
 /** The demo follows the live procedure, without the steps that set up or remove a rehearsal's sandbox. */
@@ -56,7 +56,7 @@ function isPartOfRecovery({ modes, teardown }: StepBlock): boolean {
 
 class StepPlanner {
   /** Knows only the sample backup and one target, which a temporary database replaces. */
-  readonly scene: ResolvedTargets;
+  readonly resolver: ResolvedTargets;
   readonly missing = new Set<string>();
   isRestored = false;
   readonly #source: Runbook;
@@ -79,7 +79,7 @@ class StepPlanner {
       backups: { sample: backup },
       places: { [demo.restore.target]: format === 'sqlite' ? { sqlite: database } : { postgres: database } },
     };
-    this.scene = new ResolvedTargets(system, 'rehearsal');
+    this.resolver = new ResolvedTargets(system, 'rehearsal');
   }
 
   plan(step: Step): Step[] {
@@ -124,7 +124,7 @@ class StepPlanner {
     const { on, query, expect, capture } = written;
     const verify = this.#confined(written.verify);
     const sql = { kind: 'sql', ...flowOf(block), on, query, expect, capture, verify } as const;
-    return this.#ifRunnable(compileStep(sql, this.scene));
+    return this.#ifRunnable(compileStep(sql, this.resolver));
   }
 
   #decision(block: StepOf<'decide'>): StepBlock {
@@ -134,9 +134,9 @@ class StepPlanner {
     return { kind: 'decide', ...flowOf(block), question, as, options: Object.fromEntries(options) };
   }
 
-  /** Compiles a step that names a target. The scene knows only the temporary database, and throws for any other. */
+  /** Compiles a step that names a target. The resolver knows only the temporary database, and throws for any other. */
   #onSample(written: WrittenStep, live: StepBlock): StepBlock {
-    return { ...compileStep(written, this.scene), ...flowOf(live) };
+    return { ...compileStep(written, this.resolver), ...flowOf(live) };
   }
 
   #asWritten(block: StepBlock): StepBlock | null {
@@ -147,7 +147,7 @@ class StepPlanner {
 
   #restore(written: WrittenStep): StepBlock | null {
     if (!this.#laptop.canRestore) this.missing.add('PostgreSQL');
-    const block = this.#laptop.canRestore ? this.#ifRunnable(compileStep(written, this.scene)) : null;
+    const block = this.#laptop.canRestore ? this.#ifRunnable(compileStep(written, this.resolver)) : null;
     this.isRestored = block !== null;
     this.#hasGap ||= block === null;
     return block;

@@ -30,9 +30,9 @@ const INTERACTIVE_SHELL = ['sh', '-c', 'command -v bash >/dev/null && exec bash;
  * @param hasTerminal True for an interactive session.
  */
 export function listCommandTargets({ system }: Runbook, hasTerminal = false): ReachableTarget[] {
-  const scene = new ResolvedTargets(system?.definition ?? null, 'live');
-  const places = Object.keys(system?.definition.places ?? {}).map((name) => scene.place(name));
-  return [...places.filter(({ definition }) => definition !== 'laptop'), scene.place(THIS_LAPTOP)].flatMap((place) =>
+  const resolver = new ResolvedTargets(system?.definition ?? null, 'live');
+  const places = Object.keys(system?.definition.places ?? {}).map((name) => resolver.place(name));
+  return [...places.filter(({ definition }) => definition !== 'laptop'), resolver.place(THIS_LAPTOP)].flatMap((place) =>
     targetsAt(place, hasTerminal),
   );
 }

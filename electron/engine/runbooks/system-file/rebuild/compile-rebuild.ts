@@ -48,13 +48,13 @@ const COMPILERS: Readonly<Record<SourceKind, (site: RebuildSite) => RebuildTarge
 type CommandVerb = Exclude<RebuildVerb, 'verify-data'>;
 
 export function compileRebuild(verb: CommandVerb, placer: StepPlacer): StepAction[] {
-  const { system, settings } = requireSnapshots(placer.scene.system);
+  const { system, settings } = requireSnapshots(placer.resolver.system);
   const host = placer.place();
   const site: RebuildSite = {
     system,
     placer,
     host,
-    databases: listDatabaseServers(placer.scene, host.name),
+    databases: listDatabaseServers(placer.resolver, host.name),
     there: (argv, readsInput) => placer.at(host, argv, { readsInput }),
   };
   const actions = actionsOfVerb(verb, site, COMPILERS[sourceKindOf(settings)](site));

@@ -10,8 +10,8 @@ import { listOutsideDatabases } from '../platforms/kubernetes/outside-databases.
 import { decryptCommand, type RebuildSite, task } from './rebuild-target.ts';
 
 /** Returns the names of the targets on database servers on the host or cluster, or beside the cluster. */
-export function listDatabases(scene: ResolvedTargets, host: string): string[] {
-  const places = scene.system?.places ?? {};
+export function listDatabases(resolver: ResolvedTargets, host: string): string[] {
+  const places = resolver.system?.places ?? {};
   const isOnHost = (name: string | undefined, depth = 0): boolean => {
     const place = places[name ?? ''];
     return name === host || (place !== undefined && depth < 8 && isOnHost(parentNameOf(place), depth + 1));
@@ -19,13 +19,13 @@ export function listDatabases(scene: ResolvedTargets, host: string): string[] {
   const inside = Object.entries(places)
     .filter(([name, place]) => replacedDatabaseOf(place) !== undefined && isOnHost(name))
     .map(([name]) => name);
-  return [...inside, ...listOutsideDatabases(scene.system ?? {}).map(({ place }) => place)];
+  return [...inside, ...listOutsideDatabases(resolver.system ?? {}).map(({ place }) => place)];
 }
 
 /** Returns one target for each server. */
-export function listDatabaseServers(scene: ResolvedTargets, host: string): ResolvedTarget[] {
-  const found = listDatabases(scene, host)
-    .map((name) => scene.place(name))
+export function listDatabaseServers(resolver: ResolvedTargets, host: string): ResolvedTarget[] {
+  const found = listDatabases(resolver, host)
+    .map((name) => resolver.place(name))
     .filter(({ isTemporary }) => !isTemporary);
   const serverOf = ({ name, definition, parent }: ResolvedTarget): string => {
     const { by, address } = databaseOf(definition) ?? {};

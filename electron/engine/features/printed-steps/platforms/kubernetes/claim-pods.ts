@@ -51,7 +51,7 @@ export function dryRunClaimPods(procedure: Procedure, list: StepList, step: Step
   const { first, restores } = findClaimRestores(procedure.runbook.steps);
   if (step.id !== first?.id || restores.length === 0 || procedure.facts.snapshot === null) return;
   const rebuild = requireSnapshot(procedure);
-  const volumes = restores.flatMap(({ block }) => machineOf(procedure.scene.place(block.at?.name ?? '')) ?? []);
+  const volumes = restores.flatMap(({ block }) => machineOf(procedure.resolver.place(block.at?.name ?? '')) ?? []);
   list.say(
     'claim_pod tests a temporary pod that the restore needs. Continue only if it is admitted, or if it exceeds a quota by less than the application uses.',
   );

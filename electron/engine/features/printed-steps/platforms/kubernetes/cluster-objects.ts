@@ -47,7 +47,7 @@ export function storeObjects(
 }
 
 export function kubectl({ procedure, settings }: Rebuild, ...args: string[]): string[] {
-  return procedure.targets.on(procedure.scene.place(settings.on), ['kubectl', ...args]);
+  return procedure.targets.on(procedure.resolver.place(settings.on), ['kubectl', ...args]);
 }
 
 export const namespaceObject = ({ snapshot }: Rebuild): Fields => ({

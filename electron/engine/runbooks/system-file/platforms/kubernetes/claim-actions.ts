@@ -13,7 +13,7 @@ export function withClaimPod(placer: StepPlacer, place: ResolvedTarget, actions:
   const volume = machineOf(place);
   const cluster = volume !== null && isClaim(volume) ? volume.parent : null;
   if (cluster === null) return actions;
-  if (!isOnCluster(placer.scene.system?.snapshot))
+  if (!isOnCluster(placer.resolver.system?.snapshot))
     throw new TargetError(
       'A restore into a claim requires a snapshot, which has the image for a temporary pod.',
       'Run: blackstart system add NAME --from kubernetes://CONTEXT/NAMESPACE',

@@ -29,7 +29,8 @@ export const PUSH = [
 ];
 
 /** A rehearsal never connects to the servers that the system file names. */
-const outsideOf = ({ system, placer }: RebuildSite) => (placer.scene.isRehearsal ? [] : listOutsideDatabases(system));
+const outsideOf = ({ system, placer }: RebuildSite) =>
+  placer.resolver.isRehearsal ? [] : listOutsideDatabases(system);
 
 export function clusterActions(site: RebuildSite): SiteActions {
   const { placer, host } = site;
@@ -101,7 +102,7 @@ export function clusterTarget(site: RebuildSite): RebuildTarget {
       },
     ],
     install: () => [
-      ...(placer.scene.isRehearsal
+      ...(placer.resolver.isRehearsal
         ? [
             {
               ...apply(
@@ -195,7 +196,7 @@ function findDatabaseHosts(site: RebuildSite): StepAction[] {
 /** An operator reports an empty database as healthy. The task ignores any other server. */
 function requireData({ system, placer, host }: RebuildSite): StepAction[] {
   const isInPod = ({ parent }: ResolvedTarget): boolean => parent?.behaviour.fields['pod'] !== undefined;
-  return listDatabases(placer.scene, host.name).flatMap((name) => {
+  return listDatabases(placer.resolver, host.name).flatMap((name) => {
     const { kind, server } = restoredTargetOf(system, name) ?? {};
     const catalog = engineOfKind(kind)?.sql?.catalog;
     if (server !== undefined || catalog === undefined || !isInPod(placer.place(name))) return [];
