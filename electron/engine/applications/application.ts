@@ -56,10 +56,12 @@ export const Application = z.strictObject({
   host_settings: Texts.default([]),
   /** The services that a rebuild pauses, besides those that the general rules find. */
   jobs: Texts.default([]),
+  /** The initialisers that are safe to run on restored data, although their name or command suggests otherwise. */
+  initialisers: Texts.default([]),
   /** The main service sends mail or runs scheduled jobs itself, so a rebuild cannot pause those. */
   runs_jobs_inside: z.boolean().default(false),
-  /** The mount points whose content needs no backup. */
-  disposable: z.record(ContainerPath, DisposableKind).default({}),
+  /** What needs no backup. A mount point applies to every service, so for one such as /data, give the volume's name. */
+  disposable: z.record(Text, DisposableKind).default({}),
   /** The database that the application uses if no setting names one. */
   default_database: Text.optional(),
   /** The database file that the application uses if it has no database server. */

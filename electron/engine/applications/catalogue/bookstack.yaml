@@ -6,6 +6,6 @@ host_settings: [APP_URL]
 master_key:
   secrets: [APP_KEY]
   encrypted:
-    tables: [bookshelves, mfa_values]
+    tables: [joint_permissions, mfa_values]
     columns:
       mfa_values.value: laravel

@@ -15,6 +15,8 @@ master_key:
       two_factor.secret: gitea-md5
       webhook.header_authorization_encrypted: gitea-sha256
       secret.data: gitea-sha256
+      # The LDAP password is inside JSON. It is not sampled, but it means that the key is in use.
+      login_source.cfg: gitea-sha256
 health_page:
   path: concat('/', owner_name, '/', name)
   text: coalesce(nullif(description, ''), name)

@@ -5,7 +5,8 @@ detect:
 port: 3000
 host_settings: [WEB_DOMAIN, LOCAL_DOMAIN]
 master_key:
-  secrets: [ACTIVE_RECORD_ENCRYPTION_PRIMARY_KEY]
+  # Older versions encrypt two-factor secrets with OTP_SECRET.
+  secrets: [ACTIVE_RECORD_ENCRYPTION_PRIMARY_KEY, OTP_SECRET]
   encrypted:
     tables: [statuses, media_attachments, users]
     columns:

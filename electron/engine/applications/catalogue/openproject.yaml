@@ -4,3 +4,4 @@ detect:
   images: [openproject/openproject]
 port: 8080
 host_settings: [OPENPROJECT_HOST__NAME]
+initialisers: [seeder]

@@ -13,3 +13,5 @@ master_key:
       user.otpSecret: unknown
 disposable:
   /app/client/dist: cache
+  # It only holds ACME challenges.
+  /var/www/certbot: cache

@@ -22,6 +22,8 @@ const REASONS: Readonly<Record<DisposableKind, string>> = {
 const FILLER = /^(?:data|vol|volume|dir|pvc|\d*)$/u;
 const CACHE = /^(?:caches?|te?mp)$/u;
 const DATA = /^(?:uploads?|media|attachments|documents|files|storage|repositories|secrets?|keys?|certs?)$/u;
+/** A backup job keeps the key of its repository in such a folder. */
+const JOB_SETTINGS = /^(?:conf(?:ig)?|secrets?|keys?|ssh|gnupg|gpg)$/u;
 const RUNTIME_FOLDER = /^(?:\/var)?\/run(?:\/(?:mysqld|postgresql|redis|php|php-fpm))?$/u;
 /** Message brokers and databases call their data a log too. */
 const DATA_LOG = /(?:kafka|kraft|combined|commit|bin|wal|txn?|raft|audit|transaction|redo)[-_/]logs?(?![a-z])/u;
@@ -37,7 +39,7 @@ function isCache({ name, users }: Storage): boolean {
   if (CACHE.test(lastWordOf(name)) || name.endsWith('node_modules')) {
     // People keep data in a folder named tmp, and Unraid calls its fast disk the cache.
     return users.every(
-      ({ image, target }) => CACHE_SERVER.test(baseNameOf(image)) || /cache|te?mp|node_modules/iu.test(target),
+      ({ image, target }) => CACHE_SERVER.test(baseNameOf(image)) || /cache|te?mp(?!late)|node_modules/iu.test(target),
     );
   }
   return users.length > 0 && users.every(({ target }) => /\/\.?cache$/u.test(target));
@@ -45,7 +47,7 @@ function isCache({ name, users }: Storage): boolean {
 
 function isLog({ name, users }: Storage): boolean {
   if (name.startsWith('/var/log/')) return true;
-  const isLogStore = users.some(({ image }) => LOG_STORE.test(baseNameOf(image)));
+  const isLogStore = users.some(({ image, target }) => LOG_STORE.test(baseNameOf(image)) || DATA_LOG.test(target));
   if (isLogStore || DATA_LOG.test(name)) return false;
   if (/^logs?$/u.test(lastWordOf(name))) return users.every(({ target }) => /(?<![a-z])logs?(?![a-z])/iu.test(target));
   return users.length > 0 && users.every(({ target }) => /^\/var\/log(?:\/|$)/u.test(target));
@@ -59,6 +61,7 @@ function holdsSockets({ name, users }: Storage): boolean {
 
 /** A restore of the folder that a job writes its backups to would overwrite them. */
 function isBackupOutput({ name, users }: Storage): boolean {
+  if (JOB_SETTINGS.test(lastWordOf(name))) return false;
   const writers = users.filter(({ isReadOnly }) => !isReadOnly);
   const owners = writers.length > 0 ? writers : users;
   const isNamed = /(?<![a-z])(?:db|pg)?(?:backups?|dumps?)(?![a-z])/iu.test(name);
@@ -68,7 +71,9 @@ function isBackupOutput({ name, users }: Storage): boolean {
 function kindOf(storage: Storage, applications: readonly Application[]): DisposableKind | null {
   const described = new Map(applications.flatMap(({ disposable }) => Object.entries(disposable)));
   const writers = storage.users.filter(({ isReadOnly }) => !isReadOnly);
-  const [kind, ...otherKinds] = new Set(writers.map(({ target }) => described.get(target)));
+  const [kind, ...otherKinds] = new Set(
+    writers.map(({ target }) => described.get(storage.name) ?? described.get(target)),
+  );
   if (kind !== undefined && otherKinds.length === 0) return kind;
   if (isBackupOutput(storage)) return 'backups';
   if (DATA.test(lastWordOf(storage.name))) return null;

@@ -22,6 +22,8 @@ const ACME_PROGRAM = /certbot|acme-companion|acme\.sh|go-acme|letsencrypt/u;
 const BACKUP_NAME = inName(
   '(?:db|pg)?backups? restic borg(?:matic)? kopia duplicati duplicity pgbackrest barman wal-?g litestream rclone',
 );
+const BACKUP_PROGRAM = anyOf('restic borg wal-g pg_dump(?:all)? pg_basebackup mysqldump mariadb-dump mongodump');
+const BACKUP_COMMAND = new RegExp(`(?:^|[\\s/])${BACKUP_PROGRAM}(?:\\s|$)`, 'u');
 const JOB_NAME = inName(
   '(?:super)?cron(?:ic|d|tab|jobs?)? ofelia [a-z]*scheduler schedule (?:celery)?beat',
   '[a-z]*workers? queues? jobs? consumers? mailer sidekiq resque celery horizon runner',
@@ -40,7 +42,7 @@ const SERVER_NAME = inName(
 );
 const SERVER_PROGRAM = anyOf(
   '[a-z]*server? web api https? httpd nginx caddy apache2? fpm[\\d.]* g?unicorn uvicorn daphne [auw]+sgi puma',
-  'websockets? socketio port bind listen',
+  'websockets? socketio port bind listen start rails\\ss',
 );
 const SERVER_COMMAND = new RegExp(`\\b${SERVER_PROGRAM}\\b`, 'u');
 /** Services that share one of these images are not parts of one application. */
@@ -59,7 +61,8 @@ export function isJob(service: ServiceSigns, others: readonly ServiceSigns[] = [
   if (hasPorts || MAIN_NAME.test(name)) return false;
   // A backup that runs once, as before a migration, would still write to production's storage.
   if (names.some((text) => BACKUP_NAME.test(text))) return true;
-  if (service.isInitialiser === true || BROKER_IMAGE.test(baseNameOf(image))) return false;
+  if (service.isInitialiser === true) return BACKUP_COMMAND.test(line);
+  if (BROKER_IMAGE.test(baseNameOf(image))) return false;
   if (names.some((text) => JOB_NAME.test(text)) || JOB_COMMAND.test(line)) return true;
   if (callsDatabaseClient(image, line)) return true;
   const applications = detectApplications([image, ...others.map((other) => other.image)]);
@@ -74,6 +77,10 @@ function servesRequests({ name, command, hasPorts, isContacted = false }: Servic
 /** A service that runs the application's image with another command, and answers no requests, works on its own. */
 function isSecondProcess(service: ServiceSigns, others: readonly ServiceSigns[]): boolean {
   if (servesRequests(service) || BASE_IMAGE.test(baseNameOf(service.image))) return false;
-  const siblings = others.filter(({ image }) => repositoryOf(image) === repositoryOf(service.image));
+  if (service.name === baseNameOf(service.image)) return false;
+  // Other services depend on a migration or a worker too, which does not make it the application's server.
+  const siblings = others
+    .filter(({ image }) => repositoryOf(image) === repositoryOf(service.image))
+    .filter(({ name, isInitialiser }) => isInitialiser !== true && !JOB_NAME.test(name));
   return siblings.some((sibling) => servesRequests(sibling) && sibling.command.join(' ') !== service.command.join(' '));
 }

@@ -1,12 +1,14 @@
 /** The general rules of a proposal, on an application that has no file in the catalogue. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { stringify } from 'yaml';
 import { listNotes } from '../../../../electron/engine/features/add-system/proposal-notes.ts';
 import { proposeOrigins } from '../../../../electron/engine/features/system-plan/health-check/site-address.ts';
 import { readLocalProject } from '../../../../electron/engine/platforms/compose/read/read-local-project.ts';
+import { ComposeModel } from '../../../../electron/engine/snapshots/compose-file/compose-model.ts';
+import { selectInitialisers } from '../../../../electron/engine/snapshots/compose-file/service-relations.ts';
 import { disposableReason } from '../../../../electron/engine/snapshots/inventory/disposable.ts';
 
 const image = 'example/ledger:2';
@@ -33,6 +35,36 @@ it('pauses a second process of the application, but no server, broker or initial
   });
   const jobs = deployment.workloads.filter(({ role }) => role === 'job');
   expect(jobs.map(({ name }) => name)).toEqual(['backup-init', 'mailworker', 'reminders']);
+});
+
+const awaited = { condition: 'service_completed_successfully' };
+
+it('keeps a main service without ports running, and pauses jobs that look like initialisers', async () => {
+  const { deployment } = await read({
+    books: { image, command: 'node main.js', depends_on: { migrate: awaited, predeploy: awaited } },
+    migrate: { image, command: 'node migrate.js' },
+    'migration-worker': { image },
+    predeploy: { image: 'example/tools', command: 'restic backup /data' },
+  });
+  const jobs = deployment.workloads.filter(({ role }) => role === 'job');
+  expect(jobs.map(({ name }) => name)).toEqual(['migration-worker', 'predeploy']);
+});
+
+it('runs no initialiser that may replace restored data, unless a started service waits for it', () => {
+  const services = {
+    web: { depends_on: { assets: awaited } },
+    assets: { command: 'rm -r /public/old' },
+    migrate: { command: 'ledger migrate', depends_on: { wipe: awaited, volumes: awaited } },
+    volumes: { command: ['sh', '-c', '# After a reset.\necho fresh volume; chown 1 /backups'] },
+    wipe: { image },
+    seed: { image },
+    seeder: { image },
+    setup: { command: 'php artisan migrate:fresh' },
+    'db-init': { entrypoint: ['pg_restore', '/first.bin'] },
+  };
+  const parts = [{ file: '/srv/compose.yaml', folder: '/srv', value: { services } }];
+  const model = new ComposeModel(parts, { paths: posix, expand: (text) => text, read: () => '' });
+  expect(selectInitialisers(model, ['web'], ['seeder'])).toEqual(['assets', 'migrate', 'seeder', 'volumes']);
 });
 
 it("takes an initialiser with the server's image for neither a job nor a server", async () => {
@@ -97,6 +129,10 @@ it.each([
   ['uploads', image, '/app/cache', null],
   ['flight-logs', image, '/data', null],
   ['logs', 'apache/kafka', '/tmp/kraft-combined-logs', null],
+  ['db-logs', 'mysql:8', '/var/lib/redo-logs', null],
+  ['temp', image, '/app/templates', null],
+  ['sentry-symbolicator', 'getsentry/sentry', '/data', 'Cache'],
+  ['sentry-data', 'getsentry/sentry', '/data', null],
   ['backups', 'example/backup-server', '/backups', null],
 ])('judges %s, which %s mounts at %s', (name, user, target, reason) => {
   const users = [{ service: 'ledger', image: user, target, isReadOnly: false, isJob: false }];
@@ -109,4 +145,5 @@ it('takes a volume for backup output only if nothing but a job writes to it', ()
     disposableReason({ name: 'ledger-backup', users: [job, { ...job, service: 'web', isJob: false, isReadOnly }] });
   expect(reasonIf(true)).toBe('Output of a backup job');
   expect(reasonIf(false)).toBeNull();
+  expect(disposableReason({ name: '/srv/backup/keys', users: [job] })).toBeNull();
 });

@@ -159,12 +159,29 @@ describe('the master key', () => {
   it.each([
     [OLD, 'unknown'],
     [LARAVEL_KEY, 'pass'],
-  ])('only accepts "none" for encrypted values if a stored secret decrypts them (%#)', async (key, outcome) => {
+  ])('only accepts "none" for a described column if a stored secret decrypts them (%#)', async (key, outcome) => {
     const [, , , ciphertext = ''] = ENCRYPTED_VALUES[0] ?? [];
     await shop.snapshot(await withKey(key), hoursAgo(30));
     define({ none: 'Nothing is encrypted' });
-    backUp([ciphertext]);
+    const sql = `CREATE TABLE joint_permissions (id INTEGER); CREATE TABLE mfa_values AS SELECT '${ciphertext}' AS value`;
+    shop.backUp('shop.db', hoursAgo(2), (path) => new Database(path).exec(sql).close());
     expect((await shop.check('keys')).outcome).toBe(outcome);
+  });
+
+  it('accepts "none" for ciphertext that may belong to someone else, and names the column', async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    define({ none: 'The payment provider holds the key' });
+    backUp([`gAAAAA${'B'.repeat(94)}`]);
+    const summary = expect.stringContaining('orders.payment look encrypted');
+    expect(await shop.check('keys')).toMatchObject({ outcome: 'pass', summary });
+  });
+
+  it("does not call Gitea's key unused if it may encrypt an LDAP password", async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    const sql = `CREATE TABLE repository (id INTEGER); CREATE TABLE repo_unit (id INTEGER);
+      CREATE TABLE two_factor (secret TEXT); CREATE TABLE login_source AS SELECT '{"BindPasswordEncrypt":"0a1b"}' AS cfg`;
+    shop.backUp('shop.db', hoursAgo(2), (path) => new Database(path).exec(sql).close());
+    expect((await shop.check('keys')).outcome).toBe('unknown');
   });
 
   it('needs a name or a reason, and a secret of that name', async () => {

@@ -4,7 +4,7 @@ import { stringify } from 'yaml';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { listAt, parseDocuments, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { ComposeModel, type ComposePart, dependenciesOf } from '../../../snapshots/compose-file/compose-model.ts';
+import { ComposeModel, type ComposePart } from '../../../snapshots/compose-file/compose-model.ts';
 import type { ConfigFile, OpenedSnapshot } from '../../../snapshots/store/source.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
@@ -14,7 +14,8 @@ import { serviceImages } from './images.ts';
 import { mayArchive, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
 import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
 import { anonymousVolumes } from './resources.ts';
-import { isNamedInitialiser } from '../../../snapshots/compose-file/service-relations.ts';
+import { detectApplications } from '../../../applications/detect.ts';
+import { selectInitialisers } from '../../../snapshots/compose-file/service-relations.ts';
 
 function modelOf(snapshot: Snapshot, files: OpenedSnapshot['files']): ComposeModel {
   const { folder, files: paths } = projectOf(snapshot);
@@ -34,17 +35,9 @@ function definitionsOf(snapshot: Snapshot, files: OpenedSnapshot['files']): (nam
 
 /** Returns the initialisers, such as one that fills a volume. They have exited in production, but a new host needs them. */
 export function oneShotServices(snapshot: Snapshot, { files }: OpenedSnapshot, started: readonly string[]): string[] {
-  const model = modelOf(snapshot, files);
-  const needed = new Set([...model.services.keys()].filter((name) => isNamedInitialiser(model, name)));
-  // The loop also visits the services that it adds, because an initialiser may wait for another.
-  const waiting = new Set([...started, ...needed]);
-  for (const service of waiting)
-    for (const { name, condition } of dependenciesOf(model.services.get(service) ?? [])) {
-      if (condition !== 'service_completed_successfully') continue;
-      needed.add(name);
-      waiting.add(name);
-    }
-  return [...needed];
+  const applications = detectApplications(snapshot.workloads.flatMap(({ image }) => image?.name ?? []));
+  const knownSafe = applications.flatMap(({ initialisers }) => initialisers);
+  return selectInitialisers(modelOf(snapshot, files), started, knownSafe);
 }
 
 /**

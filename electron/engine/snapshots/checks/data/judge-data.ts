@@ -15,7 +15,6 @@ import { judgePasswords } from './judge-passwords.ts';
 import { judgeServers } from './judge-servers.ts';
 import type { RestoredSample } from './sample-database.ts';
 import { secretValues } from '../master-key/try-secrets.ts';
-import { applicationsOf } from '../../store/applications-of.ts';
 
 export interface DataHost {
   store: SnapshotStore;
@@ -52,10 +51,9 @@ export async function judgeSecrets(
   const opened = await openSnapshot(snapshot, host);
   if ('outcome' in opened) return [opened];
   const secrets = secretValues(opened.values.secrets);
-  const applications = applicationsOf(snapshot, opened);
   const encrypted = databases.map((database) => database.encrypted);
   return [
-    await judgeMasterKey({ system: snapshot.system, applications, secrets, encrypted, subject }, host),
+    await judgeMasterKey({ system: snapshot.system, secrets, encrypted, subject }, host),
     ...(await judgePasswords(snapshot, opened, databases)),
   ];
 }

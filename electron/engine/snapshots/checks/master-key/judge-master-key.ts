@@ -11,11 +11,10 @@ import { failed, type Finding, notChecked, passed, warned } from '../finding.ts'
 import type { ColumnValues, EncryptedValues } from './find-values.ts';
 import type { MasterKeyValue } from './scheme.ts';
 import { findUndecryptable, isCiphertext } from './try-secrets.ts';
-import type { Application } from '../../../applications/application.ts';
+import { APPLICATIONS } from '../../../applications/catalogue.ts';
 
 interface Trial {
   system: string;
-  applications: readonly Application[];
   secrets: MasterKeyValue['secrets'];
   /** One entry for each database. */
   encrypted: readonly EncryptedValues[];
@@ -92,16 +91,33 @@ function hasNothingEncrypted({ encrypted }: Trial): boolean {
   return encrypted.some(({ described }) => described === 'empty') && encrypted.every(isPlain);
 }
 
-/** The reason may have been true when it was written, before users stored anything encrypted. */
-function judgeWithoutKey(reason: string, { applications, encrypted, secrets, subject }: Trial): Finding {
-  const isKeyInData = applications.some(({ master_key: key }) => key?.in_data !== undefined);
-  const columns = encrypted.flatMap((database) => database.columns);
-  const locked = isKeyInData ? [] : findUndecryptable(secrets, columns);
-  if (locked.length === 0)
-    return passed(`The snapshot key opens the secrets. No master key: ${reason.replace(/\.$/u, '')}.`);
+/** Returns the columns that an application is known to encrypt with a key that is not restored with its data. */
+function columnsThatNeedKey(databases: readonly EncryptedValues[]): ColumnValues[] {
+  const names = APPLICATIONS.flatMap(({ master_key: key }) => key ?? [])
+    .filter(({ in_data }) => in_data === undefined)
+    .flatMap(({ encrypted }) => Object.keys(encrypted?.columns ?? {}));
+  return databases
+    .filter(({ described }) => described === 'filled')
+    .flatMap(({ columns }) => columns.filter(({ column }) => names.includes(column)));
+}
+
+/**
+ * The reason may have been true when it was written, before users stored anything encrypted. Ciphertext in an unknown
+ * column does not contradict it, because a client or another service may hold that key.
+ */
+function judgeWithoutKey(reason: string, { encrypted, secrets, subject }: Trial): Finding {
+  const needingKey = columnsThatNeedKey(encrypted);
+  const locked = findUndecryptable(secrets, needingKey);
+  if (locked.length === 0) {
+    const others = encrypted.flatMap(({ columns }) => columns).filter((column) => !needingKey.includes(column));
+    const untested = new Set(others.filter(isCiphertext).map(({ column }) => column));
+    const note =
+      untested.size === 0 ? '' : ` Values in ${listSome([...untested])} look encrypted, and were not tested.`;
+    return passed(`The snapshot key opens the secrets. No master key: ${reason.replace(/\.$/u, '')}.${note}`);
+  }
   return notChecked(
     'no-proof',
-    `No secret in the snapshot decrypts ${listSome(locked)} in ${subject}. Add the key's file to snapshot.include in the system file, and name the key under master_key.`,
+    `No secret in the snapshot decrypts ${listSome(locked)} in ${subject}. Add the key's file to snapshot.include in the system file, refresh the snapshot, and name the key under master_key.`,
   );
 }
 
