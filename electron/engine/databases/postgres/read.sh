@@ -19,14 +19,16 @@ done
 if [ "$is_superuser" = on ]; then
   roles=pg_authid
   # Files outside the data directory come back with the image or the configuration files. A packaged server keeps its own
-  # postgresql.conf, so only the settings of extensions are taken from there.
+  # postgresql.conf, so only the settings of extensions are taken from there. Such a file can include others from the data
+  # directory and override them, as in Immich's image, so the value that wins is taken.
   files="(with inside as (select name, setting from pg_settings where name in ('config_file', 'hba_file', 'ident_file')
       and strpos(setting, current_setting('data_directory') || '/') = 1),
     content as (select name, encode(pg_read_binary_file(setting, 0, 10000000, true), 'base64') as text from inside)
     select jsonb_build_object(
       'values', (select coalesce(jsonb_object_agg(lower(name), setting order by seqno), '{}') from pg_file_settings
-        where name is not null and setting is not null and (sourcefile like '%/postgresql.auto.conf' or name like '%.%'
-          or exists (select from inside where name = 'config_file'))),
+        where name is not null and setting is not null and (name like '%.%' or exists (select from inside where name = 'config_file')
+          or lower(name) in (select lower(name) from pg_file_settings
+            where sourcefile like '%/postgresql.auto.conf' or strpos(sourcefile, current_setting('data_directory') || '/') = 1))),
       'hba_file', (select text from content where name = 'hba_file'),
       'ident_file', (select text from content where name = 'ident_file'),
       'templates', array(select datname from pg_database where datistemplate and datname !~ '^template[01]' order by 1)))"

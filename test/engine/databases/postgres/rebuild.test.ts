@@ -5,6 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { postgres } from '../../../../electron/engine/databases/postgres/engine.ts';
+import { readStoredSettings } from '../../../../electron/engine/databases/postgres/stored-settings.ts';
 import { type RootServer, startPostgresRoot } from '../../../support/postgres-root.ts';
 import { makeBench } from '../../../support/probe.ts';
 import { prepareServer, readServer, runClient } from '../../../support/prepare-server.ts';
@@ -66,6 +67,15 @@ describe('settings and access rules', { timeout: 120_000 }, () => {
     expect(shown.split('\n')).toEqual(['Europe/Oslo', '37', '"a b", public', "it's \\ $(x) ", '9MB', 'off']);
     expect(() => fresh.shell('psql -h 127.0.0.1 app')).toThrow('rejects connection');
     expect(fresh.shell('tail -n 1 pg_ident.conf')).toBe('staff kim postgres');
+  });
+
+  it('are read from the data directory if a configuration outside it includes them', () => {
+    const old = root.startServer();
+    old.shell(`printf '%s\\n' 'work_mem = 9MB' 'temp_buffers = 3MB' >own.conf
+      printf '%s\\n' "include '$PGDATA/own.conf'" 'temp_buffers = 5MB' 'jit = off' >"$PGDATA.conf"
+      pg_ctl restart -l log -o "-c config_file=$PGDATA.conf"`);
+    const settings = readStoredSettings(readServer(postgres, old).accounts.settings);
+    expect(settings?.values).toEqual({ work_mem: '9MB', temp_buffers: '5MB' });
   });
 
   it.each(['local all all reject', 'local all all trust\nlocal all @missing trust'])(
