@@ -63,7 +63,7 @@ async function serve(
   return kill;
 }
 
-export async function startRedis(folder: string, program = 'redis-server') {
+export async function startRedis(folder: string, program = 'redis-server', options: readonly string[] = []) {
   const port = String(await freePort());
   const command = [
     program,
@@ -77,6 +77,7 @@ export async function startRedis(folder: string, program = 'redis-server') {
     'yes',
     '--requirepass',
     PASSWORD,
+    ...options,
   ];
   const start = () => serve(folder, command, /ready to accept/iu);
   const kill = await start();

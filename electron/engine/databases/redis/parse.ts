@@ -18,6 +18,8 @@ export function parseRedis(id: string, output: string): DatabaseReading | null {
   // A replica, a sentinel or a node of a cluster cannot load a snapshot, so its files are its data.
   const isAlone =
     facts.get('role') === 'master' && (facts.get('server_mode') ?? facts.get('redis_mode')) === 'standalone';
+  // A load also needs CONFIG, SAVE and SLAVEOF, which a hardened server renames or denies.
+  const takesSnapshots = isAlone && facts.has('dir') && !facts.has('lacks');
   return {
     server: {
       id,
@@ -32,6 +34,6 @@ export function parseRedis(id: string, output: string): DatabaseReading | null {
       data_directory: facts.get('dir'),
     },
     accounts: { sql: '', hashes: {} },
-    data: isAlone ? [wholeServerItem(id)] : [],
+    data: takesSnapshots ? [wholeServerItem(id)] : [],
   };
 }
