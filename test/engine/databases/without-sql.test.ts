@@ -1,6 +1,6 @@
 // @needs redis, conda
 /** Runs the actions of Redis and MongoDB without staging, so that nothing but they protect the existing data. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -28,9 +28,10 @@ function wrap({ target }: Reachable, argv: string[]): string[] {
 
 function load(database: Reachable, dump: Buffer, { name = '*', form = 'archive' } = {}): void {
   const client = (argv: string[]): string[] => wrap(database, argv);
-  const values: Record<string, string> = { form, new: 'new_1', kept: 'before_20260101_000000_1' };
+  const values: Record<string, string> = { form, target_occupied: 'false', new: 'new_1', kept: 'before_20260101_000000_1' };
   const into = databaseOf(database.target).engine.id;
-  for (const action of planLoad({ ...directTarget({ into, mode: 'replace', name }), client, withLogin: client })) {
+  const target = { ...directTarget({ into, mode: 'replace', name }), isNewHost: true, client, withLogin: client };
+  for (const action of planLoad(target)) {
     if (!applies(action, values)) continue;
     let passed = action.stdin === undefined ? Buffer.alloc(0) : dump;
     for (const argv of action.pipe ?? [action.run ?? []])
@@ -61,6 +62,12 @@ describe('Redis', { timeout: 600_000 }, () => {
     expect(server.ask('keys', '*')).toBe('lantern\n');
   });
 
+  it.each(['config', 'slaveof'])('takes no snapshot as the backup of a server without %s', async (command) => {
+    const { env } = await startRedis(folder, undefined, ['--rename-command', command, 'hidden']);
+    const output = execute(['sh', '-c', redis.server.readScript], env).toString();
+    expect(redis.server.parse('db', output)?.data).toEqual([]);
+  });
+
   it('finds the password in the arguments, a shell line, a file or the configuration', async () => {
     const { env } = await startRedis(folder);
     writeFileSync(join(folder, 'secret'), PASSWORD);
@@ -81,6 +88,15 @@ describe('Redis', { timeout: 600_000 }, () => {
 });
 
 describe('MongoDB', { timeout: 600_000 }, () => {
+  it('leaves no log of the shell behind', () => {
+    const standInShell = '#!/bin/sh\ntouch "$HOME/log" && echo "=$HOME/log"';
+    writeFileSync(join(folder, 'mongosh'), standInShell, { mode: 0o755 });
+    const env = { HOME: folder, PATH: `${folder}:${process.env['PATH']}` };
+    const log = execute(['sh', '-c', mongodb.server.readScript], env).toString().trim();
+    expect(log).toMatch(/\/log$/u);
+    expect(existsSync(log)).toBe(false);
+  });
+
   it('initiates a replica set, and replaces all databases and adds the users of a dump', async () => {
     const [old, fresh] = await Promise.all([startMongoDb(folder), startMongoDb(folder, false)]);
     const { server } = mongodb;

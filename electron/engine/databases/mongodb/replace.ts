@@ -17,7 +17,7 @@ const SELECT = `
 const FIND_DATA = `
   let found = 0;
   for (const name of isAll ? names() : [args[0]]) if (!staged.includes(name) && hasData(name)) found = 1;
-  say(args[2] === "true" ? found : 0);`;
+  say(found);`;
 const DROP_STAGED = 'for (const name of staged) drop(name);';
 const DROP_REPLACED = 'for (const name of staged) drop(isAll ? name.slice(args[1].length + 1) : args[0]);';
 
@@ -62,10 +62,11 @@ export function replaceInMongoDb(target: LoadTarget): StepAction[] {
   // A server that was never read has its users only in the dump. Those that exist are left as they are.
   const { verify: _, ...addUsers } = load('Add the users and roles in the dump', ['--nsInclude=admin.system.*']);
   return [
-    ...(target.mode === 'new' ? [requireEmpty('The database has no documents', run(FIND_DATA, 'true'))] : []),
+    ...(target.mode === 'new' ? [requireEmpty('The database has no documents', run(FIND_DATA))] : []),
     {
       title: 'Check whether there is data to protect',
-      run: run(FIND_DATA, target.isNewHost === true ? '{{target_occupied}}' : 'true'),
+      // The check of a new host does not query this server, so it can have data although the host counts as empty.
+      run: run(FIND_DATA),
       capture: { [named('present')]: { regex: '^[01]$', type: 'int' } },
     },
     ...onFailure(incompleteDatabase(fresh, run(DROP_STAGED)), ifPresent(protection)),
