@@ -89,3 +89,9 @@ export function needsDumps(family: string | null): boolean {
 
 export const isAuxiliary = (family: string | null): boolean =>
   engineOfFamily(family)?.server.detect.isAuxiliary === true;
+
+/** Says whether a target of this kind is a database that holds an application's records, unlike a cache or a queue. */
+export function isMainDatabase(kind: string): boolean {
+  const engine = engineOfKind(kind);
+  return engine !== undefined && !isAuxiliary(engine.family);
+}

@@ -3,6 +3,7 @@ import { EngineError } from '../../contract/errors.ts';
 import type { Snapshot, SnapshotChange } from '../../contract/snapshot.ts';
 import type { StageRequest } from '../../contract/stage-request.ts';
 import { stageRequestOf, type StepBlock } from '../../contract/step.ts';
+import { isMainDatabase } from '../databases/registry.ts';
 import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { compareSnapshots, isRoutine } from '../snapshots/store/changes.ts';
 import type { Suspicion } from '../../contract/suspicion.ts';
@@ -11,7 +12,7 @@ import { formatUtcDateTime, iso } from '../../contract/wording.ts';
 /** A database is the part of a system that depends most on the software, so its backup selects the snapshot. */
 export function leadingRestore(steps: readonly { block: StepBlock }[]): StageRequest | undefined {
   const orders = steps.flatMap(({ block }) => stageRequestOf(block) ?? []);
-  return orders.find(({ into }) => into !== 'folder') ?? orders[0];
+  return orders.find(({ into }) => isMainDatabase(into)) ?? orders[0];
 }
 
 /**

@@ -28,7 +28,12 @@ function wrap({ target }: Reachable, argv: string[]): string[] {
 
 function load(database: Reachable, dump: Buffer, { name = '*', form = 'archive' } = {}): void {
   const client = (argv: string[]): string[] => wrap(database, argv);
-  const values: Record<string, string> = { form, target_occupied: 'false', new: 'new_1', kept: 'before_20260101_000000_1' };
+  const values: Record<string, string> = {
+    form,
+    target_occupied: 'false',
+    new: 'new_1',
+    kept: 'before_20260101_000000_1',
+  };
   const into = databaseOf(database.target).engine.id;
   const target = { ...directTarget({ into, mode: 'replace', name }), isNewHost: true, client, withLogin: client };
   for (const action of planLoad(target)) {

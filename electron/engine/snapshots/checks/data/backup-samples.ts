@@ -11,6 +11,7 @@ import { recogniseNamed, sourcesOf } from '../../../backups/recognise/recognise-
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { runBackupProbe } from '../../../checks/readiness/run-probe.ts';
 import { listWithoutSql } from '../../../backups/formats/database-contents.ts';
+import { isMainDatabase } from '../../../databases/registry.ts';
 import { type Finding, notChecked } from '../finding.ts';
 import { type DatabaseSample, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
 import { factsOf } from '../../../../contract/backup-facts.ts';
@@ -86,8 +87,9 @@ export class BackupSamples {
     context: ProbeContext,
   ): Promise<SampledData> {
     const ofDatabases = restores.filter(({ into }) => into.kind !== 'volume' && into.kind !== 'folder');
-    // An application without a database server may keep an SQLite file among its files.
-    const isSearching = ofDatabases.length === 0 && masterKey !== undefined && 'secret' in masterKey;
+    // An application without a database server, or with only a cache, may keep an SQLite file among its files.
+    const hasMainDatabase = restores.some(({ into }) => isMainDatabase(into.kind));
+    const isSearching = !hasMainDatabase && masterKey !== undefined && 'secret' in masterKey;
     const data: SampledData = { databases: [], times: [], problems: [] };
     for (const { into, check, backup } of isSearching ? restores : ofDatabases) {
       const probe = { ...backup, restores: partsRestoredFrom(check, restores) };
