@@ -47,7 +47,7 @@ export interface DatabaseEngine<T = DatabaseTarget> {
   splitTableName?(counted: string): { database: string; table: string };
 }
 
-export interface FileEngine<T> {
+interface FileEngine<T> {
   /** The endings of such a file's name. The file must also start with `header`. */
   endings: readonly string[];
   header: string;
@@ -67,7 +67,7 @@ export interface ClientSetting {
   resolvePath(path: string): string;
 }
 
-export interface Loading<T> {
+interface Loading<T> {
   /** False if an interrupted `replace` can leave the live data incomplete. */
   isAtomic: boolean;
   /** Returns true if the target only takes the mode `all-databases`, and so never replaces data. */
@@ -85,7 +85,7 @@ export interface Loading<T> {
   passwordFile?: string;
 }
 
-export interface SqlEngine<T> {
+interface SqlEngine<T> {
   /** The template filter for the text inside each kind of quote. */
   quotes: { "'": 'sql' | 'mysql' } & Readonly<Record<string, string>>;
   /** Missing if there is no server. */

@@ -89,7 +89,7 @@ export interface Archiving {
   off: readonly string[];
 }
 
-export interface Detection {
+interface Detection {
   /** Matches the last part of an image's repository. */
   images: RegExp;
   /** Matches the mount point of the data directory in those images. */
@@ -125,12 +125,12 @@ export interface DataDirectory {
   rate(server: DatabaseServer, files: readonly string[]): 'better' | 'worse' | null;
 }
 
-export interface ContainerSettings {
+interface ContainerSettings {
   environment: ReadonlyMap<string, string>;
   command: readonly string[];
 }
 
-export interface Versions {
+interface Versions {
   /** The variables of an image that state the server's version. */
   variables: readonly string[];
   /** Matches the last part of a repository whose tag is the server's version. */
@@ -187,7 +187,7 @@ export interface PackagedServer {
   replacesPackage(name: string, all: readonly string[]): boolean;
 }
 
-export interface RemoteServer<T> {
+interface RemoteServer<T> {
   /** Matches the images that can replace the server in a sandbox cluster. */
   images: RegExp;
   exampleImage: string;

@@ -1,11 +1,10 @@
 /** Adds a system file's data targets and backup keys to the inventory, and maps each target to its backup. */
 import { readdirSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, posix, resolve } from 'node:path';
-import { EVERY_DATABASE } from '../../../contract/databases.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Target } from '../../../contract/system.ts';
+import { EVERY_DATABASE } from '../../../contract/databases.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { type BoundDatabase, databaseOf } from '../../databases/registry.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { entryOf, RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import { NOT_SIGNED } from '../../runbooks/format/manifest.ts';
@@ -14,6 +13,8 @@ import type { System } from '../../runbooks/system-file/system.ts';
 import { parentNameOf } from '../../runbooks/system-file/targets/parent-name.ts';
 import { parseDocuments, readDeploymentFile, textAt } from '../../base/files/foreign-yaml.ts';
 import type { Inventory, ListedAsset } from '../../snapshots/inventory/inventory.ts';
+import { ownPathOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
+import { engineOfFamily, type BoundDatabase, databaseOf } from '../../databases/registry.ts';
 
 export interface CoveredSystem extends System {
   folder: string;
@@ -61,8 +62,7 @@ function parentOf({ definition }: CoveredSystem, place: Target): Target {
 function pathOf(system: CoveredSystem, place: Target): string | null {
   if (place === 'laptop') return system.folder;
   if ('ssh' in place) return '~';
-  const own =
-    'folder' in place ? place.folder : 'sqlite' in place ? place.sqlite : 'compose' in place ? place.compose : null;
+  const own = ownPathOf(place) ?? null;
   const above = own === null ? null : pathOf(system, parentOf(system, place));
   if (own === null || above === null) return null;
   const path = fill(system, own);
@@ -136,14 +136,15 @@ function addTarget(
     Object.assign(inventory.assets.get(id) ?? {}, { loss: 'data' });
     return id;
   };
-  if ('folder' in place || 'sqlite' in place) {
+  const bound = databaseOf(place);
+  const family = bound?.engine.family ?? '';
+  if ('folder' in place || bound?.by === 'path') {
     const path = pathOf(system, place);
     if (path === null) return add({ kind: 'folder' in place ? 'volume' : 'database', name }, undefined);
     const known = assets.find(
       (one) => one.path !== undefined && (one.path === path || inventory.pathOnServer(one.path) === path),
     );
-    const own =
-      'folder' in place ? { kind: 'volume' as const } : { kind: 'database' as const, database: { family: 'SQLite' } };
+    const own = 'folder' in place ? { kind: 'volume' as const } : { kind: 'database' as const, database: { family } };
     return add({ ...own, name: inventory.nameOf(path), path }, known);
   }
   const parent = parentOf(system, place);
@@ -155,10 +156,9 @@ function addTarget(
       assets.find((one) => one.kind === 'volume' && names.includes(one.name)),
     );
   }
-  const bound = databaseOf(place);
   if (bound === undefined) return null;
   const written = bound.by === 'name' ? bound.address : (bound.target.database ?? EVERY_DATABASE);
-  const database = { family: bound.engine.family, name: fill(system, written) };
+  const database = { family, name: fill(system, written) };
   const known = findOnServerOf(system, bound, assets, database);
   // A URL or a port does not identify an item of its own.
   if (known === undefined && bound.by !== 'name') return null;
@@ -196,11 +196,12 @@ function findDatabase(
   { family, name }: { family: string; name: string },
   servers: readonly string[],
 ): ListedAsset | undefined {
+  const maintenance = engineOfFamily(family)?.sql?.catalog?.maintenance.database;
   const fitting = assets.filter(
     ({ database }) =>
       database !== undefined &&
       ['', family].includes(database.family) &&
-      (name === EVERY_DATABASE || [undefined, 'postgres', name].includes(database.name)),
+      (name === EVERY_DATABASE || [undefined, maintenance, name].includes(database.name)),
   );
   const [only, second] = fitting.filter((one) =>
     servers.every((server) => /^(?:localhost|127\.0\.0\.1)$/u.test(server))
