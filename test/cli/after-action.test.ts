@@ -81,7 +81,7 @@ const schedule = async () =>
   Schedule.parse((await good('drill', 'schedule', '--days', '3650', '--json', '--runbooks', '.')).json());
 
 describe('the report of a tabletop', () => {
-  it('has everybody and all findings on page one, then what happened in order of time', async () => {
+  it('lists all participants and findings on page one, then the timeline', async () => {
     await hold();
     const [first, rest] = await pages();
     for (const words of [
@@ -112,7 +112,7 @@ describe('the report of a tabletop', () => {
     expect((await good('report', 'complete', 'last', '--json')).json()).toMatchObject({ open: [] });
   });
 
-  it('counts what page one has no room for, and keeps markup as text', async () => {
+  it('counts the items that do not fit on page one, and escapes markup', async () => {
     const names = Array.from({ length: 20 }, (_, index) => `Person Number${index}`);
     const decisions = Array.from({ length: 40 }, (_, index) => ({ kind: 'decision', text: `<img> choice ${index}.` }));
     await hold({ participants: names.map((name) => ({ name, role: 'legal' })), notes: decisions });
@@ -177,7 +177,7 @@ describe('the result of a tabletop', () => {
     expect(gaps.some(({ text }) => text === 'No tabletop exercise passed.')).toBe(met !== true);
   });
 
-  it('of a scenario counts for the systems that its story is about', async () => {
+  it('of a scenario counts for the systems that the scenario covers', async () => {
     await addRunbook();
     const ratings = Object.fromEntries([1, 2, 3, 4].map((number) => [`objective-${number}`, { rating: 'P' }]));
     await good('scenario', 'hold', 'ransomware', ...answers({ ratings, notes: [LESSON] }));
@@ -226,8 +226,8 @@ describe('a lesson with an owner', () => {
   });
 });
 
-describe('a tabletop that the release 85f2703 signed as met, with an objective that was not performed', () => {
-  it('still verifies, has its action item, is no pass, and takes one more signature', async () => {
+describe('a tabletop that release 85f2703 signed as met, with an objective that was not performed', () => {
+  it('still verifies, keeps its action item, does not pass, and accepts another signature', async () => {
     execFileSync('tar', ['-xzf', join(ROOT, 'test/released/signed-tabletop.tar.gz')], { cwd: here.folder });
     await good('report', 'verify', 'earlier.json');
     expect((await good('report', 'last', '--format', 'md')).stdout).toContain('**Met.');

@@ -48,7 +48,7 @@ afterAll(async () => {
 });
 
 describe('a hot wash on the command line', { timeout: 120_000 }, () => {
-  it('waits for a person, takes answers by name, and stands in the report', async () => {
+  it('waits for input, records who answered, and appears in the report', async () => {
     here.write('wash.yaml', 'went_well: The dump was whole.\nwent_badly: The key came late.\n');
     here.write('odd.yaml', 'colour: red\n');
     expect((await here.run('report', 'hot-wash', 'last')).status).toBe(5);
@@ -79,7 +79,7 @@ describe('a hot wash on the command line', { timeout: 120_000 }, () => {
 });
 
 describe('findings on the command line', { timeout: 180_000 }, () => {
-  it('are raised, listed by date with what is overdue, changed by name and reason, and closed with a retest', async () => {
+  it('are raised, listed by due date, edited with a name and reason, and closed with a retest', async () => {
     const added = await here.run(
       'finding',
       'add',
@@ -135,7 +135,7 @@ describe('findings on the command line', { timeout: 180_000 }, () => {
     );
   });
 
-  it('say what is wrong with the command line', async () => {
+  it('report usage errors', async () => {
     const add = ['finding', 'add', '--title', 'x', '--by', 'Ruth Adeyemi'];
     expect((await here.run(...add, '--severity', 'dreadful', '--run', 'last')).status).toBe(2);
     expect((await here.run(...add, '--severity', 'low')).status).toBe(2);
@@ -154,7 +154,7 @@ describe('replicate on the command line', { timeout: 180_000 }, () => {
   const go = (...more: string[]) =>
     here.run('replicate', '--to', 's3://records/laptops', '--endpoint', store.endpoint, ...more);
 
-  it('copies, reads back, and tells in one document; progress goes to stderr, the secret nowhere', async () => {
+  it('uploads, reads back and prints one document, with progress on stderr and no secret', async () => {
     const done = await go('--by', 'Ruth Adeyemi', '--retain', '90d', '--json');
     expect(done.status).toBe(0);
     expect(z.object({ replication: Replication }).parse(done.json()).replication).toMatchObject({
@@ -168,7 +168,7 @@ describe('replicate on the command line', { timeout: 180_000 }, () => {
     expect((await go()).stdout).toMatch(/Replicated the audit log up to entry \d+ and verified the copy/u);
   });
 
-  it('is 1 when the copy differs, 2 for a wrong address, 3 without a network, 4 without Object Lock, 5 without credentials', async () => {
+  it('exits 1 on mismatch, 2 on a bad address, 3 offline, 4 without Object Lock, 5 without credentials', async () => {
     const [first] = store.versions;
     if (first === undefined) throw new Error('nothing was copied');
     const { body } = first;

@@ -67,7 +67,7 @@ function changed(name: string, python: string): string {
 }
 
 describe('a journal that another program changed', () => {
-  it('holds as it was written, also after another program has merely opened it', async () => {
+  it('verifies if unmodified, even after another program has opened it', async () => {
     expect(await judged(data)).toMatchObject({ status: 0, kinds: [] });
     expect(
       await judged(changed('opened', 'db.execute("SELECT count(*) FROM entry").fetchone()\ndb.execute("VACUUM")')),
@@ -139,7 +139,7 @@ describe('a journal that another program changed', () => {
     for (const message of found.messages) expect(message).toMatch(/\S.*\.$/u);
   });
 
-  it('rolled back as a whole holds by itself, and not before a checkpoint that was kept elsewhere', async () => {
+  it('verifies after a full rollback, but not against an external checkpoint', async () => {
     const old = join(root, 'rolled-back');
     cpSync(data, old, { recursive: true });
     writeFileSync(join(root, 'a2.runbook.md'), BOOK);
@@ -153,7 +153,7 @@ describe('a journal that another program changed', () => {
   });
 });
 
-describe('a bundle that another program packed anew', () => {
+describe('a bundle that another program repacked', () => {
   /** Runs both verifiers on the same file. */
   async function both(
     file: string,
@@ -176,7 +176,7 @@ describe('a bundle that another program packed anew', () => {
     'outputs/*',
   ];
 
-  it('unchanged, is verified by both', async () => {
+  it('passes both verifiers if unchanged', async () => {
     expect(await both(bundle)).toMatchObject({
       ours: { status: 0, kinds: [] },
       python: { status: 0, said: expect.stringMatching(/VERIFIED\n$/u) },
@@ -188,7 +188,7 @@ describe('a bundle that another program packed anew', () => {
     FILES.flatMap((name) =>
       ['flip-first', 'flip-middle', 'flip-last', 'cut', 'grow', 'empty', 'drop'].map((how) => [name, how] as const),
     ),
-  )('is verified by neither: %s, %s', async (name, how) => {
+  )('fails both verifiers: %s, %s', async (name, how) => {
     const file = join(root, `${name.replace(/\W/gu, '-')}-${how}.zip`);
     execFileSync(PYTHON, [ALTER, bundle, file, name, how]);
     const { ours, python } = await both(file);
@@ -197,13 +197,13 @@ describe('a bundle that another program packed anew', () => {
     expect(python.said).toMatch(/PROBLEM: .*\nNOT VERIFIED\n$/u);
   });
 
-  it('with a file more is verified by neither', async () => {
+  it('fails both verifiers with an extra file', async () => {
     const file = join(root, 'added.zip');
     execFileSync(PYTHON, [ALTER, bundle, file, 'MANIFEST', 'add']);
     expect(await both(file)).toMatchObject({ ours: { status: 1, kinds: ['file.unlisted'] }, python: { status: 1 } });
   });
 
-  it('with another verify.py is not verified here, whatever that script says', async () => {
+  it('fails verification with a replaced verify.py, whatever that script reports', async () => {
     const file = join(root, 'script.zip');
     execFileSync(PYTHON, [ALTER, bundle, file, 'verify.py', 'grow']);
     const { ours, python } = await both(file);

@@ -58,7 +58,7 @@ function backUp(cli: CommandFolder, page: string): void {
   execFileSync('tar', ['-cf', 'files.tar', '-C', 'live', '.'], { cwd: cli.folder });
 }
 
-it('starts the application on the restored files; it reaches nobody, and nobody asks the live address', async () => {
+it('starts the application in isolation on the restored files, and never requests the live address', async () => {
   const cli = folderOfTest();
   const live = await listenOnHost();
   const other = await listenOnHost();
@@ -75,7 +75,7 @@ it('starts the application on the restored files; it reaches nobody, and nobody 
   expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
 });
 
-it('starts nothing, and says what is lacking, without the program or without restored data', async () => {
+it('starts nothing and reports the cause if the program or the restored data is missing', async () => {
   const cli = folderOfTest();
   const system = shop(cli, { http: 'http://shop.invalid/' });
   const unfilled = await rehearse(cli, system, STEPS.slice(2));
@@ -98,7 +98,7 @@ it('counts a change of the Compose file as a change of the signed runbook', asyn
   expect((await cli.run('runbook', 'show', 'whole', '--json')).json()).toHaveProperty('signature.state', 'altered');
 });
 
-it('starts nothing where the laptop gives no network of its own', async () => {
+it('starts nothing if the laptop cannot isolate the network', async () => {
   const cli = folderOfTest();
   const system = shop(cli, { http: 'http://shop.invalid/' });
   // The first unshare stub fails. The second reports success without isolating anything.
@@ -112,7 +112,7 @@ it('starts nothing where the laptop gives no network of its own', async () => {
 });
 
 it.runIf(isLongRun)(
-  'asks a program beside the application, also without a start step, and fails one that ends',
+  'runs a health check command without a start step, and fails if the application exits',
   async () => {
     const cli = folderOfTest();
     const system = shop(cli, { run: ['curl', '-s', 'http://localhost/'], on: 'here', expect: { contains: 'Teapot' } });
@@ -124,7 +124,7 @@ it.runIf(isLongRun)(
   },
 );
 
-it('ends the application when Blackstart is killed', async () => {
+it('stops the application when Blackstart is killed', async () => {
   const cli = folderOfTest();
   const folder = writeShop(cli, shop(cli, { http: 'http://shop.invalid/', contains: 'never' }), STEPS);
   const child = spawn(BLACKSTART, [...REHEARSE, '--runbooks', folder, '--data-dir', cli.data], { stdio: 'ignore' });
@@ -138,7 +138,7 @@ it('ends the application when Blackstart is killed', async () => {
   expect(isUp()).toBe(false);
 });
 
-it('starts a signed application at night, without people, and delivers that it does not work', async () => {
+it('starts a signed application in the nightly run, and reports its failed health check', async () => {
   const cli = folderOfTest();
   const places = { here: 'laptop', page: { sqlite: join(cli.folder, 'live/page') } };
   const system = { ...shop(cli, { http: 'http://shop.invalid/', contains: 'Teapot', within: '15s' }), places };

@@ -102,7 +102,7 @@ async function startAndAppend(forgery: Forgery): Promise<void> {
   await appendApproval(journal, forgery).finally(() => journal.close());
 }
 
-it('a genuine approval holds, also after its person was revoked and enrolled again', async () => {
+it('a genuine approval still verifies after the approver is revoked and re-enrolled', async () => {
   await start('rehearsal', '--answers', 'answers.yaml');
   await here.run('people', 'revoke', 'vera-vice');
   expect((await enrol('Vera Vice', 'vp')).status).toBe(0);
@@ -111,7 +111,7 @@ it('a genuine approval holds, also after its person was revoked and enrolled aga
   expect(await verifySignedReport()).toEqual([]);
 });
 
-it('an approval from before a takeover is not called verified, and the new record holds', async () => {
+it('an approval from before a takeover is not shown as verified, and the new audit log verifies', async () => {
   await start('rehearsal', '--answers', 'answers.yaml');
   await here.run('record', 'export', 'last', '-o', 'run.zip');
   const reasons = ['--reason', '--use-bundle-runbook', '--accept-unknown-laptop'].flatMap((flag) => [flag, 'Ours']);
@@ -128,7 +128,7 @@ it('an approval needs no signature in a tabletop exercise', async () => {
   expect(await verifyEverywhere()).toEqual(GOOD);
 });
 
-it('control: the entry that the forgeries begin with holds', async () => {
+it('control: the entry that the forgeries are based on verifies', async () => {
   await startAndAppend({});
   expect(await verifyEverywhere()).toEqual(GOOD);
 });
@@ -143,7 +143,7 @@ it.each<[string, Forgery]>([
   ['stripped of its signature', { data: { statement: null, signature: null } }],
   ['given after a revocation', { afterRevocation: true }],
   ['used twice', { twice: true }],
-])('an approval that was %s holds nowhere', async (_, forgery) => {
+])('an approval that was %s fails every verifier', async (_, forgery) => {
   await startAndAppend(forgery);
   expect(await verifyEverywhere()).toEqual(BAD);
   const report = await reportOf(here);
@@ -153,7 +153,7 @@ it.each<[string, Forgery]>([
   expect(await verifySignedReport()).toContain('approval.signature');
 });
 
-it('a report that calls a moved signature valid is found out', async () => {
+it('detects a report that shows a moved signature as valid', async () => {
   await start('rehearsal', '--answers', 'answers.yaml');
   const report = await reportOf(here);
   const kindsOf = async (): Promise<string[]> => {

@@ -55,7 +55,7 @@ describe.each([
   ['hard links', linkSync],
   ['copies', copy],
 ])('with %s', (_, repeat) => {
-  it('does not take `latest` for another backup', async () => {
+  it('does not treat `latest` as a separate backup', async () => {
     repeat(backUp(`hives-${stamp(MADE - 5000)}.tar`), pathOf('hives-latest.tar'));
     expect(await prove('nas')).toMatchObject([{ outcome: 'pass' }]);
     for (const at of ['nas/hives-*.tar', 'nas', 'nas/hives-latest.tar'])

@@ -28,8 +28,8 @@ const write = (name: string, text: string): string => here.write(name, text);
 const run = (...argv: string[]): Promise<CommandResult> => here.run(...argv);
 const runOf = (result: CommandResult): RunDocument => z.object({ run: RunDocument }).parse(result.json()).run;
 
-describe('a tool that is missing', () => {
-  it('fails its step, by name, with where it was looked for', async () => {
+describe('a missing tool', () => {
+  it('fails its step with the tool name and the search path', async () => {
     const result = await run(
       'run',
       write(
@@ -53,7 +53,7 @@ describe('a tool that is missing', () => {
     });
   });
 
-  it('fails its check with the remedy', async () => {
+  it('fails its check and suggests a fix', async () => {
     const check =
       '\n```yaml check\n{ id: tool, title: The tool is there, kind: tool, tool: pg_restore_of_nobody, severity: blocker, expires: 1d, remedy: Take it from the kit. }\n```\n';
     const result = await run(
@@ -82,7 +82,7 @@ describe.runIf(isRoot)('a disk', () => {
   }
   afterEach(() => execFileSync('umount', ['-l', data]));
 
-  it('that is full before the run begins is said, and no run is there afterwards', async () => {
+  it('that is full before the run starts is reported, and no run is created', async () => {
     mount('size=128k');
     writeFileSync(join(data, 'ballast'), Buffer.alloc(100 * 1024));
     const full = await run('run', write('a.runbook.md', GOOD), '--mode', 'rehearsal', '--json');
@@ -97,7 +97,7 @@ describe.runIf(isRoot)('a disk', () => {
     expect((await run('runs', '--json')).json()).toEqual({ runs: [] });
   });
 
-  it('that is read-only refuses what writes, and lets everything be read', async () => {
+  it('that is read-only rejects writes and allows all reads', async () => {
     mount('size=10m');
     const file = write('a.runbook.md', GOOD);
     expect((await run('run', file, '--mode', 'rehearsal')).status).toBe(0);
@@ -132,7 +132,7 @@ describe.runIf(isRoot)('a disk', () => {
 
 describe('a data folder', () => {
   it.each([['runs'], ['status', 'last'], ['record', 'verify'], ['people', 'list']])(
-    'that is a file is a mistake of the command line: %s',
+    'that is a file is a usage error: %s',
     async (...argv) => {
       writeFileSync(data, '');
       const result = await run(...argv, '--json');
@@ -161,7 +161,7 @@ describe('a time on the command line', () => {
     expect((await run('runs', '--json')).json()).toEqual({ runs: [] });
   });
 
-  it('may have any zone, and is told in UTC', async () => {
+  it('accepts any time zone, and is shown in UTC', async () => {
     const result = await run(
       'run',
       write('a.runbook.md', GOOD),
@@ -179,7 +179,7 @@ describe('a time on the command line', () => {
     });
   });
 
-  it('a day that no calendar has cannot be what a lint is asked about', async () => {
+  it('is rejected by lint --at if the date is invalid', async () => {
     const file = write('a.runbook.md', GOOD);
     expect((await run('runbook', 'lint', file, '--at', '2026-02-30')).status).toBe(2);
     expect((await run('runbook', 'lint', file, '--at', '04/01/2026')).status).toBe(2);
@@ -187,8 +187,8 @@ describe('a time on the command line', () => {
   });
 });
 
-describe('a file that is something else', () => {
-  it('is no bundle: refused, with the answer all the same', async () => {
+describe('a file of the wrong type', () => {
+  it('is rejected as a bundle, and the JSON result is still printed', async () => {
     const result = await run('record', 'verify-bundle', write('x.zip', 'my cat'), '--json');
     expect(result.status).toBe(4);
     expect(result.json()).toMatchObject({
@@ -197,7 +197,7 @@ describe('a file that is something else', () => {
     });
   });
 
-  it('is no runbook: a named pipe keeps nobody waiting', async () => {
+  it('is rejected as a runbook without blocking on a named pipe', async () => {
     execFileSync('mkfifo', [join(folder, 'pipe.runbook.md')]);
     const pipe = join(folder, 'pipe.runbook.md');
     for (const argv of [
@@ -217,7 +217,7 @@ describe('a file that is something else', () => {
     ['an unknown part', 'decision: { x: y }\n'],
     ['text that is cut', 'decisions: { x: \n'],
     ['nesting without end', `decisions: ${'['.repeat(100_000)}`],
-  ])('is no answers file: %s', async (_, text) => {
+  ])('is rejected as an answers file: %s', async (_, text) => {
     const result = await run(
       'run',
       write('a.runbook.md', GOOD),
@@ -250,7 +250,7 @@ describe('a reader of the output', () => {
     return { status, stderr };
   }
 
-  it('that leaves early is no fault, and a run goes on to its end', async () => {
+  it('that closes the pipe early causes no error, and the run completes', async () => {
     const many = book(
       Array.from({ length: 12 }, (_, n) => wikiStep(`s${n}`, 'kind: run\nrun: [sleep, "0.05"]')).join(''),
     );
@@ -260,7 +260,7 @@ describe('a reader of the output', () => {
     expect((await abandoned('runbook', 'schema')).stderr).toBe('');
   });
 
-  it.runIf(isRoot)('that has no room is told', async () => {
+  it.runIf(isRoot)('that is out of space causes an error message', async () => {
     const full = await new Promise<{ status: number | null; stderr: string }>((resolve) => {
       const child = spawn('sh', ['-c', 'exec "$0" runbook schema > /dev/full', BLACKSTART], {
         env: { PATH: process.env['PATH'] ?? '' },
@@ -276,7 +276,7 @@ describe('a reader of the output', () => {
   });
 });
 
-it('an answer that is cut off is never left in place of a report', async () => {
+it('keeps the existing report file if the command fails', async () => {
   const file = write('a.runbook.md', GOOD);
   await run('run', file, '--mode', 'rehearsal');
   expect((await run('report', 'last', '--format', 'md', '-o', 'report.md')).status).toBe(0);
@@ -292,7 +292,7 @@ describe('a file or a value of the wrong kind', () => {
     ['runbook verify . --trust .', 'is a folder'],
     ['keys record-fingerprint --key k --set Daily --fingerprint x', 'Invalid value "Daily" for --set'],
     ['keys enroll --key k --scheme raw --secret-file a.txt --every-share x', 'Invalid value "x" for --every-share'],
-  ])('is named, and is no fault of Blackstart: %s', async (line, words) => {
+  ])('is named in the error, and not reported as a bug: %s', async (line, words) => {
     write('a.txt', 'the lamp oil is under the third stair');
     const { status, stdout, stderr } = await run(...line.split(' '));
     expect(stdout + stderr).toContain(words);

@@ -68,7 +68,7 @@ describe('exit statuses', () => {
     if (status !== 0) expect(result.stdout).toBe('');
   });
 
-  it('are 4 for a file that is no runbook, with its place and what to do', async () => {
+  it('are 4 for an invalid runbook, with the error location and a fix', async () => {
     const result = await start(
       'run',
       write('bad.runbook.md', GOOD.replace('kind: decide', 'kind: decides')),
@@ -79,7 +79,7 @@ describe('exit statuses', () => {
     expect(result.stderr).toMatch(/bad\.runbook\.md:\d+:\d+: /u);
   });
 
-  it('are 6 while another Blackstart holds the data folder, for those that write alone', async () => {
+  it('are 6 for commands that write while another process has locked the data folder', async () => {
     const journal = openJournal({ dataDir: data, clock: systemClock() });
     try {
       const writing = await start('run', write('good.runbook.md', GOOD), '--mode', 'rehearsal', '--json');
@@ -91,7 +91,7 @@ describe('exit statuses', () => {
     }
   });
 
-  it('come with every help text, and an example', async () => {
+  it('are listed on every help page, with an example', async () => {
     for (const command of [
       ['run'],
       ['ready'],
@@ -107,8 +107,8 @@ describe('exit statuses', () => {
   });
 });
 
-describe('a run with nobody there', () => {
-  it('waits at the first question, says what it needs, and goes on with answers', async () => {
+describe('an unattended run', () => {
+  it('stops at the first prompt, reports the input it needs, and resumes with answers', async () => {
     const waiting = await start('run', write('good.runbook.md', GOOD), '--mode', 'rehearsal', '--json');
     expect(waiting.status, waiting.stderr).toBe(5);
     expect(runOf(waiting)).toMatchObject({
@@ -131,7 +131,7 @@ describe('a run with nobody there', () => {
     expect(z.object({ runs: z.array(RunDocument) }).parse((await start('runs', '--json')).json()).runs).toHaveLength(1);
   });
 
-  it('tells of a message that was sent, and of a window that the runbook sets', async () => {
+  it('reports a sent notification and a time window from the runbook', async () => {
     const book = write(
       'tell.runbook.md',
       wikiRunbook(
@@ -146,7 +146,7 @@ describe('a run with nobody there', () => {
     expect(sent.stderr).toMatch(/✓ tell +succeeded/u);
   });
 
-  it('does not go past a failure, and goes on as the answers say', async () => {
+  it('halts at a failure, and resumes as the answers file specifies', async () => {
     const failed = await start('run', write('failing.runbook.md', FAILING), '--mode', 'rehearsal', '--json');
     expect(failed.status).toBe(1);
     expect(runOf(failed)).toMatchObject({
@@ -220,7 +220,7 @@ describe('a run with nobody there', () => {
     expect(runOf(begun)).toMatchObject({ mode: 'live', state: 'succeeded' });
   });
 
-  it('names at once all that a live run lacks', async () => {
+  it('lists all missing requirements of a live run at once', async () => {
     const { status, stderr } = await start('run', write('good.runbook.md', GOOD), '--mode', 'live');
     expect(status).toBe(2);
     expect(stderr).toMatch(/--operator NAME.*--acknowledge-unsigned REASON/su);
@@ -245,7 +245,7 @@ describe('a run with nobody there', () => {
 });
 
 describe('readiness', () => {
-  it('is not given while a blocker fails, and says what to do; it is once the blocker holds', async () => {
+  it('fails with a fix while a blocker fails, and passes once the blocker does', async () => {
     const file = write('checked.runbook.md', CHECKED);
     const bad = await run('ready', file, '--json');
     expect(bad.status).toBe(1);
@@ -285,7 +285,7 @@ describe('readiness', () => {
   });
 });
 
-describe('a backup that is to be proven', () => {
+describe('a backup selected with --prove', () => {
   const SEEN = wikiRunbook(`\`\`\`yaml check
 { id: newest, title: The newest backup is there, kind: backup, engine: sqlite, at: wiki.db, level: seen, assert: [{ query: SELECT count(*) FROM pages, stdout: { equals: "3" } }], severity: blocker, expires: 1d }
 \`\`\`
@@ -304,7 +304,7 @@ ${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals:
     return write('wiki.runbook.md', SEEN);
   }
 
-  it('is restored and asked, although its check is content to see it', async () => {
+  it('is restored and queried, although its check only requires that it exists', async () => {
     const file = makeBackup(3);
     expect(
       ReadinessReport.parse((await run('ready', file, '--only', 'newest', '--json')).json()).checks[0],
@@ -322,7 +322,7 @@ ${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals:
     expect(proven.checks[1]?.checked_at).toBeNull();
   });
 
-  it('fails its check when it holds something else', async () => {
+  it('fails its check if its contents are wrong', async () => {
     const failed = await run('ready', makeBackup(2), '--prove', 'newest', '--json');
     expect(failed.status).toBe(1);
     expect(ReadinessReport.parse(failed.json()).checks[0]).toMatchObject({
@@ -331,7 +331,7 @@ ${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals:
     });
   });
 
-  it('must be a backup, and be asked for alone', async () => {
+  it('must name a backup check, and cannot be combined with --only', async () => {
     const file = makeBackup(3);
     const other = await run('ready', file, '--prove', 'note', '--json');
     expect([other.status, errorOf(other)]).toMatchObject([
@@ -343,7 +343,7 @@ ${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals:
   });
 });
 
-describe('the record and the report', () => {
+describe('the audit log and the report', () => {
   beforeEach(async () => {
     await run(
       'run',
@@ -373,7 +373,7 @@ describe('the record and the report', () => {
     expect(RecordVerification.parse(bad.json()).ok).toBe(false);
   });
 
-  it('can be gone on with after a damage, with name and reason, which verification keeps saying', async () => {
+  it('can continue after corruption with a name and reason, which verification keeps reporting', async () => {
     const cut = new Database(join(data, 'journal.sqlite'));
     cut.exec('DELETE FROM entry WHERE seq > 4');
     cut.close();
@@ -404,7 +404,7 @@ describe('the record and the report', () => {
     ]);
   });
 
-  it('show a rollback of the whole folder to whoever kept a checkpoint', async () => {
+  it('reveal a rollback of the data folder when compared with a saved checkpoint', async () => {
     const anchor = write('anchor.note', (await run('record', 'checkpoint')).stdout);
     expect((await run('record', 'verify', '--anchor', anchor)).status).toBe(0);
     rmSync(data, { recursive: true });
@@ -431,7 +431,7 @@ describe('the record and the report', () => {
     expect(readFileSync(join(folder, 'report.html'), 'utf8')).toContain('Bring the wiki back');
   });
 
-  it('say when a report cannot be written there', async () => {
+  it('report an unwritable output path', async () => {
     const result = await run('report', 'last', '--format', 'md', '-o', 'no/such/folder/report.md');
     expect(result.status).toBe(7);
     expect(result.stderr).toContain('Failed to write');
@@ -439,7 +439,7 @@ describe('the record and the report', () => {
 });
 
 describe('runbooks', () => {
-  it('are linted with rule, line and fix, and one error is a bad answer', async () => {
+  it('are linted with rule, line and fix, and any error exits with 1', async () => {
     const result = await run(
       'runbook',
       'lint',
@@ -468,7 +468,7 @@ describe('runbooks', () => {
     expect(list.runbooks).toMatchObject([{ id: 'wiki-restore', signature: { state: 'altered' } }]);
   });
 
-  it('are shown as their text, or whole as JSON', async () => {
+  it('are shown as source text, or in full as JSON', async () => {
     expect((await run('runbook', 'show', 'first-drill')).stdout).toMatch(/^---\nblackstart: 1\nid: first-drill\n/u);
     expect(
       z

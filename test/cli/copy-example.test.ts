@@ -16,7 +16,7 @@ const copy = (from: string, ...more: string[]) =>
   cli.run('runbook', 'new', '--from', from, '--as', 'my-shop', '--json', ...more);
 
 it.each(listExamples().map(({ name }) => name))(
-  'copies %s under a new name, with nothing of the old one',
+  'copies %s under a new name, with no trace of the old name',
   async (example) => {
     const said = await copy(example);
     expect(said.status, said.stderr).toBe(0);
@@ -34,7 +34,7 @@ it.each(listExamples().map(({ name }) => name))(
   },
 );
 
-it('writes a value as it is given, and nothing where one is wrong or the folder is taken', async () => {
+it('writes parameters verbatim, and nothing if one is invalid or the folder is in use', async () => {
   expect(errorOf(await copy('ampora', '--param', 'pg_port=many')).code).toBe('usage');
   expect(errorOf(await copy('ampora', '--param', 'stanca=x')).hint).toContain('stanza');
   expect((await copy('ampora', '--param', "stanza=it's: #1", '--param', 'pg_host=db.shop.example')).status).toBe(0);
@@ -46,7 +46,7 @@ it('writes a value as it is given, and nothing where one is wrong or the folder 
   expect(errorOf(await copy('ampora')).code).toBe('refused');
 });
 
-it('lets later values follow a given one, keeps the variables of programs, and prints the commands with the new names', async () => {
+it('updates dependent parameters, keeps program variables, and prints commands with the new names', async () => {
   const given = ['kit=/srv/spare', 'domain=data.shop.example', 'release=lake', 'replica_bucket=north'];
   expect((await copy('akko', ...given.flatMap((one) => ['--param', one]))).status).toBe(0);
   const path = join(cli.folder, 'my-shop', 'my-shop-full-cluster.runbook.md');
@@ -66,7 +66,7 @@ it('lets later values follow a given one, keeps the variables of programs, and p
   );
 });
 
-it('keeps the label that the chart gives the pods, says so, and prints the commands of waits', async () => {
+it("keeps and reports the chart's pod label, and prints the commands of wait steps", async () => {
   const said = await cli.run('runbook', 'new', '--from', 'kravn', '--as', 'torva', '--param', 'release=prod');
   expect(said.stdout).toMatch(/were kept: .*KRAVN_SECRET, app\.kubernetes\.io\/name=kravn\./u);
   const { stdout } = await cli.run('runbook', 'show', join('torva', 'torva-restore.runbook.md'), '--commands');
@@ -74,7 +74,7 @@ it('keeps the label that the chart gives the pods, says so, and prints the comma
   expect(stdout).toContain('https://torva.example.com/api/bootstrap');
 });
 
-it('says at the value itself that it cannot use another one', async () => {
+it('reports in system.yaml that a parameter cannot refer to another one', async () => {
   await copy('akko');
   const file = join(cli.folder, 'my-shop', 'system.yaml');
   writeFileSync(file, readFileSync(file, 'utf8').replace(/mc_config: .*/u, "mc_config: '{{kit}}/mc'"));

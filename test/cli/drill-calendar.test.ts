@@ -20,7 +20,7 @@ beforeEach(() => {
 });
 afterEach(() => here.remove());
 
-it('shows the dates to come, late ones first, those that follow an event, and what was achieved', async () => {
+it('lists upcoming exercises with overdue ones first, event-driven ones, and past results', async () => {
   here.write('wiki.runbook.md', wikiRunbook(WORK, EXERCISES));
   const { status, json } = await here.run('drill', 'schedule', '--days', '90', '--runbooks', here.folder, '--json');
   const answer = Schedule.parse(json());
@@ -39,7 +39,7 @@ it('shows the dates to come, late ones first, those that follow an event, and wh
   expect(text.stdout).toMatch(/^after rotation {2}tabletop/mu);
 });
 
-it('writes them for the calendar that people look at', async () => {
+it('exports the schedule as a calendar file', async () => {
   here.write('wiki.runbook.md', wikiRunbook(WORK, EXERCISES));
   expect(
     (await here.run('drill', 'schedule', '--days', '40', '--ics', 'drills.ics', '--runbooks', here.folder)).status,
@@ -63,7 +63,7 @@ it.each(['0', '1.5', 'soon', '4000'])('refuses to look %s days ahead', async (da
   expect(stderr).toContain('an integer from 1 to 3650');
 });
 
-it('says where the calendar file cannot be written', async () => {
+it('reports an unwritable calendar file', async () => {
   const { status, stderr } = await here.run('drill', 'schedule', '--ics', 'nowhere/drills.ics');
   expect(status).toBe(7);
   expect(stderr).toContain('Failed to write');

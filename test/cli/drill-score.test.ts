@@ -73,20 +73,20 @@ describe('the score of a tabletop', () => {
     expect(text.stdout).toMatch(/^EXERCISE/u);
   });
 
-  it('runs its clock on to an answer that comes after the last step and inject', async () => {
+  it('advances the clock to a response that comes after the last step and inject', async () => {
     const run = await tabletop("exercise: { scores: { rotated: [{ verdict: met, at: 'H+1:33' }] } }");
     expect(run.status, run.stderr).toBe(0);
     expect((await here.run('drill', 'score', 'last', '--json')).json()).toMatchObject({ exercise_s: 93 * 60 });
   });
 
-  it('counts what nobody judged as nothing, and says how much that is', async () => {
+  it('gives no points for unscored actions, and reports how much is unscored', async () => {
     await tabletop('notes: {}\n');
     const result = await here.run('drill', 'score', 'last', '--json');
     expect(result.status).toBe(1);
     expect(Scored.parse(result.json()).score).toMatchObject({ points: 0, open: 1, passed: false });
   });
 
-  it('waits for a person while the exercise is not over', async () => {
+  it('waits for input until the exercise has ended', async () => {
     const run = await tabletop(
       "exercise:\n  injects: { rotated: { at: 'H+0:05' } }\n  stock: [{ id: stock-clock-wrong, at: manual }]\n  participants: [{ name: Helena Brandt, role: vp }]\n",
     );
@@ -113,7 +113,7 @@ describe('the score of a tabletop', () => {
     expect(Scored.parse(score.json()).score.passed).toBeNull();
   });
 
-  it('is refused for a run that was no tabletop, and not found for none', async () => {
+  it('is refused for a run that is not a tabletop, and not found for an unknown run', async () => {
     expect((await here.run('drill', 'score', 'last')).status).toBe(3);
     await here.run('run', here.write('book.runbook.md', BOOK), '--mode', 'rehearsal', '--json');
     const result = await here.run('drill', 'score', 'last', '--json');

@@ -84,8 +84,8 @@ beforeEach(() => {
 });
 afterEach(() => here.remove());
 
-describe('a key is tried on a place', { timeout: 600_000 }, () => {
-  it('by the dates in the names, and a refusal stands when the disk is gone', async () => {
+describe('a key is tested on a backup location', { timeout: 600_000 }, () => {
+  it('by the dates in the file names, and a failure persists after the disk is removed', async () => {
     const name = (ago: number): string => `shop-${day(ago)}.db.age`;
     await sealWithAge(`nas/${name(3)}`, RIGHT);
     await sealWithAge(`nas/${name(2)}`, WRONG);
@@ -112,7 +112,7 @@ describe('a key is tried on a place', { timeout: 600_000 }, () => {
     expect(readFileSync(at('record.html'), 'utf8')).toMatch(/<html.*Not verified/su);
   });
 
-  it('and a proof with the same key shows in the status, and moves no date', async () => {
+  it('and a restore test with the same key appears in the status without changing any date', async () => {
     await sealWithAge('nas/shop.db.age', RIGHT);
     await enrol();
     const before = await status();
@@ -126,10 +126,10 @@ describe('a key is tried on a place', { timeout: 600_000 }, () => {
   });
 });
 
-describe('a key is tried', { timeout: 600_000 }, () => {
+describe('a key is tested', { timeout: 600_000 }, () => {
   const GPG = 'gpg --batch --pinentry-mode loopback --s2k-count 65536 -z 0 -c --passphrase-file';
 
-  it('on every encryption of a file, small or large', async () => {
+  it('on every file encryption format, small or large', async () => {
     writeFileSync(at('large'), randomBytes(5 * 1024 * 1024));
     await sealWithAge('age', RIGHT);
     await sealWithAge('large-age', RIGHT, readFileSync(at('large')));
@@ -142,7 +142,7 @@ describe('a key is tried', { timeout: 600_000 }, () => {
     await tryBothKeys(['age', 'large-age', 'gpg', 'large-gpg', 'openssl', 'seven', 'zip']);
   });
 
-  it('on repositories, and the answer names the snapshot', async () => {
+  it('on repositories, and the result names the snapshot', async () => {
     resticInitStandIn(at('restic'), RIGHT);
     sh(
       `restic -q --no-cache -r restic -p right backup shop.db
@@ -188,7 +188,7 @@ describe('a key is tried', { timeout: 600_000 }, () => {
     expect((await verify()).result).toMatch(/could not be tested.*Install the ansible-core package/u);
   });
 
-  it('and what is not encrypted, cut off or empty is never green', async () => {
+  it('and never passes on an unencrypted, truncated or empty file', async () => {
     sh('borg init -e none borg; borg create borg::shop-1 shop.db; zip a.zip shop.db; mv a.zip zip; : >empty');
     await sealWithAge('cut', RIGHT, randomBytes(300_000));
     truncateSync(at('cut'), 250_000);
@@ -203,7 +203,7 @@ describe('a key is tried', { timeout: 600_000 }, () => {
     });
   });
 
-  it('on each backup of a folder: the worst counts, and an old one is named', async () => {
+  it('on each backup in a folder: the worst result counts, and an old backup is named', async () => {
     await sealWithAge(`nas/files-${day(0)}.tar.age`, WRONG);
     await sealWithAge('nas/shop.db.age', RIGHT);
     utimesSync(at('nas/shop.db.age'), new Date('2021-01-01'), new Date('2021-01-01'));
@@ -216,7 +216,7 @@ describe('a key is tried', { timeout: 600_000 }, () => {
     expect((await status()).key?.alarms.at(-1)?.words).toContain('is stale');
   });
 
-  it('as hex, when its shares give back bytes', async () => {
+  it('as hex if its shares reconstruct binary data', async () => {
     const hex = `f0${randomBytes(31).toString('hex')}`;
     const split = execFileSync('ssss-split', ['-t', '2', '-n', '3', '-x', '-Q'], { input: `${hex}\n` });
     for (const [index, share] of split.toString().trim().split('\n').entries()) writeFileSync(at(`s/${index}`), share);
@@ -227,7 +227,7 @@ describe('a key is tried', { timeout: 600_000 }, () => {
     expect((await verify('split', ['--shares', 's'])).verdicts).toEqual({ age: 'opens', known: 'opens' });
   });
 
-  it('by a command only on the copy that the command is given', async () => {
+  it('by a command only on the backup that is passed to it', async () => {
     const answer = (name: string, ...run: string[]): string =>
       here.write(name, JSON.stringify({ kind: 'command', stdin: 'secret', run }));
     const old = here.write(`own-${day(3)}.bin`, RIGHT);
@@ -246,7 +246,7 @@ describe('a key is tried', { timeout: 600_000 }, () => {
     expect(proofs.find(({ set }) => set === 'broken')?.detail).toContain('exit code 3: cannot reach ‹masked›');
   });
 
-  it('on the backups of a system that names it, and a night that fails shows in the status', async () => {
+  it('on the backups of a system that uses it, and a failed nightly run appears in the status', async () => {
     await sealWithAge(`nas/shop-${day(1)}.db.age`, RIGHT);
     const system = {
       secrets: { backup_key: { sources: [{ file: at('right') }, { escrow: 'right' }] } },

@@ -29,7 +29,7 @@ function writeShares(folder: string, shares: readonly Buffer[]): string[] {
 }
 
 describe('shares', { timeout: LONG }, () => {
-  it('of SLIP-39 know their threshold; another passphrase gives a key, and it is not the committed one', async () => {
+  it('of SLIP-39 carry their threshold, and a wrong passphrase fails the commitment', async () => {
     const files = writeShares('s', slip39Shares(randomBytes(32), [[3, 5]], { passphrase: 'seven grey herons' }).flat());
     const enrolled = await escrow(
       'enroll',
@@ -67,7 +67,7 @@ describe('shares', { timeout: LONG }, () => {
     expect(slip.stdout + slip.stderr).not.toContain(words.slice(7, 11).join(' '));
   });
 
-  it('of horcrux are found by their headers; too few make no key', async () => {
+  it('of horcrux are detected by their headers, and too few cannot reconstruct the key', async () => {
     const files = writeShares('h', horcruxParts());
     expect(
       (await escrow('enroll', '--key', 'parts', '--scheme', 'horcrux', '--from-dir', at('h'), '--generated')).status,
@@ -82,7 +82,7 @@ describe('shares', { timeout: LONG }, () => {
   });
 });
 
-describe('a key held whole', { timeout: LONG }, () => {
+describe('an unsplit key', { timeout: LONG }, () => {
   beforeEach(() =>
     sh(`age-keygen -o age.txt; age-keygen -o other.txt
     openssl genpkey -algorithm ed25519 -out ed.pem; openssl pkcs8 -topk8 -in ed.pem -out locked.pem -passout "pass:seven grey herons"
@@ -117,14 +117,14 @@ describe('a key held whole', { timeout: LONG }, () => {
     },
   );
 
-  it('opens a backup that age made, and the key of another does not', async () => {
+  it('decrypts an age backup, and another key does not', async () => {
     sh('age-keygen -y age.txt > to; printf "rows" | age -R to -o sample.age');
     const answer = here.write('answer.yaml', 'kind: age\nfile: sample.age\n');
     expect((await escrow('prove', '--secret-file', at('age.txt'), '--known-answer', answer)).status).toBe(0);
     expect((await escrow('prove', '--secret-file', at('other.txt'), '--known-answer', answer)).status).toBe(1);
   });
 
-  it('has a wrong character after a flipped bit, and it says so rather than judge it', async () => {
+  it('reports an invalid character after a bit flip instead of giving a verdict', async () => {
     writeFileSync(at('bent.txt'), flipped(readFileSync(at('age.txt')), readFileSync(at('age.txt')).length * 8 - 80));
     const bent = await escrow('enroll', '--key', 'one', '--scheme', 'age', '--secret-file', at('bent.txt'), '--json');
     expect(bent.status).toBe(4);
@@ -132,8 +132,8 @@ describe('a key held whole', { timeout: LONG }, () => {
   });
 });
 
-describe('a key that a key service wrapped', { timeout: LONG }, () => {
-  it('is recorded with what is known of it, and never called proven', async () => {
+describe('a KMS-wrapped key', { timeout: LONG }, () => {
+  it('is recorded with its metadata, and never shown as verified', async () => {
     writeFileSync(at('blob'), randomBytes(184));
     const arn = 'arn:aws:kms:eu-central-1:111122223333:key/1234abcd';
     const enrolled = await escrow(

@@ -45,8 +45,8 @@ beforeEach(() => {
 });
 afterEach(() => here.remove());
 
-describe('a whole key on paper', { timeout: LONG }, () => {
-  it('is an age identity in groups, over lines or in small letters, and a typo is no damage', async () => {
+describe('a printed recovery key', { timeout: LONG }, () => {
+  it('is an age identity, grouped, wrapped or in lower case, and a typo is not called corruption', async () => {
     sh('age-keygen | grep SECRET > id');
     const identity = read('id').toString().trim();
     for (const typed of [
@@ -77,7 +77,7 @@ describe('a whole key on paper', { timeout: LONG }, () => {
     expect(await open('passphrase', printed)).toContain('this is a paperkey printout');
   });
 
-  it('is the first line of a passphrase file, or 48 digits however they are divided', async () => {
+  it('is the first line of a passphrase file, or 48 digits in any grouping', async () => {
     expect(await open('passphrase', 'first line \r\nsecond\r\n')).toBe('first line ');
     const groups = [4711, 20, 65_000, 31_337, 8, 50_505, 12_345, 999].map((one) => String(one * 11).padStart(6, '0'));
     expect(await open('passphrase', groups.join(' '))).toBe(groups.join('-'));
@@ -119,7 +119,7 @@ describe('a whole key on paper', { timeout: LONG }, () => {
   });
 });
 
-describe('a file that a key opens', { timeout: LONG }, () => {
+describe('an encrypted file', { timeout: LONG }, () => {
   it.each([
     ['an Ansible Vault file', Buffer.from('$ANSIBLE_VAULT;1.1;AES256\n6231\n')],
     ['SOPS', Buffer.from('password: ENC[AES256_GCM,data:p673w==,iv:YY=,tag:UQ=,type:str]\nsops:\n')],
@@ -136,10 +136,10 @@ describe('a file that a key opens', { timeout: LONG }, () => {
   });
 });
 
-describe('shares of gfsplit', { timeout: LONG }, () => {
+describe('gfsplit shares', { timeout: LONG }, () => {
   beforeEach(() => sh('age-keygen -o id; mkdir s; gfsplit -n 3 -m 5 id s/id'));
 
-  it('make the file that was split', async () => {
+  it('reconstruct the original file', async () => {
     const three = readdirSync(join(here.folder, 's'))
       .slice(2)
       .map((name) => `s/${name}`);
@@ -147,7 +147,7 @@ describe('shares of gfsplit', { timeout: LONG }, () => {
     expect(read('made').equals(read('id'))).toBe(true);
   });
 
-  it('are named under another scheme, agree under their own, and a changed one is found', async () => {
+  it('are identified under the wrong scheme, agree under their own, and reveal a modified share', async () => {
     const other = await escrow('enroll --key g --scheme ssss --threshold 3 --from-dir s');
     expect(other.stderr.replace(/\s+/gu, ' ')).toContain('with the gfsplit scheme');
     const enrol = 'enroll --scheme gfsplit --threshold 3 --from-dir s --generated --json --key';
@@ -160,7 +160,7 @@ describe('shares of gfsplit', { timeout: LONG }, () => {
   });
 });
 
-describe('exactly as many shares as the key needs', { timeout: LONG }, () => {
+describe('shares that exactly meet the threshold', { timeout: LONG }, () => {
   const ENROL = 'enroll --key k --scheme ssss --threshold 3 --shares 5 --generated --from-dir';
   const status = async (): Promise<string> => (await escrow('status')).stdout.replace(/\s+/gu, ' ');
   beforeEach(() => {
@@ -176,7 +176,7 @@ describe('exactly as many shares as the key needs', { timeout: LONG }, () => {
     expect(await status()).toContain('3 of 5 shares are verified');
   });
 
-  it('are not verified by themselves, and are by a backup that they open', async () => {
+  it('are only verified by decrypting a backup', async () => {
     await escrow(`${ENROL} three`);
     expect((await escrow('verify --key k --shares three')).stdout).toContain('not verified');
     expect(await status()).toContain('The shares are not verified');
@@ -187,7 +187,7 @@ describe('exactly as many shares as the key needs', { timeout: LONG }, () => {
   });
 
   it.runIf(isLongRun).each(['all', 'all/1.share all/2.share all/4.share'])(
-    'with a typo make the register wrong, not the shares %s',
+    'enrolled with a typo cause a register error, not an error in the shares %s',
     async (shares) => {
       here.write('three/4.share', mistype(read('all/4.share').toString(), '4-'));
       expect((await escrow(`${ENROL} three --backups erp.sql.age`)).status).toBe(1);
@@ -203,7 +203,7 @@ describe('exactly as many shares as the key needs', { timeout: LONG }, () => {
     },
   );
 
-  it.runIf(isLongRun)('that were enrolled rightly are not called wrong for a later typo', async () => {
+  it.runIf(isLongRun)('that were enrolled correctly are not marked invalid after a later typo', async () => {
     await escrow(`${ENROL} three`);
     await escrow('set --key k --backups erp.sql.age');
     here.write('three/4.share', mistype(read('all/4.share').toString(), '4-'));
@@ -242,7 +242,7 @@ describe('enrolment at a terminal', { timeout: LONG }, () => {
     return new Promise((resolve) => terminal.onExit(() => resolve(shown)));
   }
 
-  it('takes hidden shares, shows and corrects one group, and offers a backup', async () => {
+  it('reads shares without echo, shows and corrects one group, and offers a backup', async () => {
     sh(
       'age-keygen | grep SECRET > id; echo orders | age -r "$(age-keygen -y id)" > erp.sql.age; ssss-split -q -t 2 -n 3 -w backup < id > shares',
     );
@@ -264,7 +264,7 @@ describe('enrolment at a terminal', { timeout: LONG }, () => {
     for (const share of [first, second]) expect(shown).not.toContain(share.slice(24, 32));
   });
 
-  it('takes a pasted printout, and lets the line with the typo be typed again', async () => {
+  it('accepts a pasted printout, and prompts again for the line with the typo', async () => {
     sh(PAPERKEY);
     const printed = read('printed.txt').toString();
     const line = /^ {2}3: (.*)$/mu.exec(printed)?.[1] ?? '';

@@ -55,9 +55,9 @@ const Verified = z.looseObject({
   verification: z.object({ record: VerificationRecord }),
 });
 
-describe('shares of ssss-split', { timeout: LONG }, () => {
+describe('ssss-split shares', { timeout: LONG }, () => {
   it.each([['with diffusion', true] as const, ...(isLongRun ? [['without, -D', false] as const] : [])])(
-    '%s are enrolled, verified, told when altered, and combined to the secret',
+    '%s are enrolled, verified, flagged if altered, and combined into the secret',
     async (_, diffusion) => {
       const files = ssssShares(at('s'), SECRET, { threshold: 3, total: 5, diffusion });
       const flag = diffusion ? [] : ['--no-diffusion'];
@@ -120,7 +120,7 @@ describe('shares of ssss-split', { timeout: LONG }, () => {
   );
 });
 
-describe('one custodian alone', { timeout: LONG }, () => {
+describe('a single custodian', { timeout: LONG }, () => {
   it('needs the exported commitments and nothing else, not even a data folder', async () => {
     await enrollVault();
     expect((await run('escrow', 'export', '--key', 'vault-key', '-o', at('public'))).status).toBe(0);
@@ -144,7 +144,7 @@ describe('one custodian alone', { timeout: LONG }, () => {
 });
 
 describe('exit statuses', { timeout: LONG }, () => {
-  it('say what went wrong, and no message holds anything of a share', async () => {
+  it('identify the error, and no message leaks share data', async () => {
     await enrollVault();
     const share = readFileSync(shares[0] ?? '', 'utf8').trim();
     writeFileSync(at('latin1'), Buffer.from(`${share}\u00e9`, 'latin1'));
@@ -242,7 +242,7 @@ describe('exit statuses', { timeout: LONG }, () => {
     expect(existsSync(at('k'))).toBe(false);
   });
 
-  it('are 6 while another Blackstart holds the data folder, but for looking and for a custodian alone', async () => {
+  it('are 6 while the data folder is locked, except for reads and single-custodian checks', async () => {
     await enrollVault();
     await run('escrow', 'export', '--key', 'vault-key', '-o', at('public'));
     const journal = openJournal({ dataDir: here.data, clock: systemClock() });
@@ -260,8 +260,8 @@ describe('exit statuses', { timeout: LONG }, () => {
   });
 });
 
-describe('the key on the backups', { timeout: LONG }, () => {
-  it('is proven with openssl’s own files, and a wrong key is refused', async () => {
+describe('a key tested on backups', { timeout: LONG }, () => {
+  it('is verified with real openssl files, and a wrong key is rejected', async () => {
     writeFileSync(at('pass'), `${SECRET}\n`);
     writeFileSync(at('other'), 'another one\n');
     execFileSync(
@@ -303,7 +303,7 @@ describe('the key on the backups', { timeout: LONG }, () => {
     ).toBe(4);
   });
 
-  it('is proven with gpg’s own message, symmetric', async () => {
+  it('is verified with a real symmetric gpg message', async () => {
     writeFileSync(at('pass'), SECRET);
     execFileSync(
       'sh',
@@ -317,7 +317,7 @@ describe('the key on the backups', { timeout: LONG }, () => {
     expect((await run('escrow', 'prove', '--secret-file', at('pass'), '--known-answer', answer)).status).toBe(0);
   });
 
-  it('is proven in a file that is locked, whatever its format', async () => {
+  it('is verified from a passphrase-protected file in any format', async () => {
     const locked = 'pass:seven grey herons';
     execFileSync(
       'sh',
@@ -348,7 +348,7 @@ describe('the key on the backups', { timeout: LONG }, () => {
     expect(errorOf(wrong).message).toContain(`${TEXTS.passphraseIncorrect}, or the PKCS#12 file`);
   });
 
-  it('of a quorum shows in the matrix; a backup that only another key opens is a silent rotation', async () => {
+  it('from a quorum appears in the matrix, and a backup under another key is a silent rotation', async () => {
     await enrollVault();
     mkdirSync(at('backups'));
     const seal = (name: string, key: Buffer): void => {
@@ -402,8 +402,8 @@ describe('the key on the backups', { timeout: LONG }, () => {
   });
 });
 
-describe('a key that is split anew', { timeout: LONG }, () => {
-  it('supersedes its old shares, names them when they turn up among new ones, and keeps them until they are destroyed', async () => {
+describe('a re-split key', { timeout: LONG }, () => {
+  it('supersedes its old shares, flags them among new ones, and tracks them until destroyed', async () => {
     await enrollVault();
     const fresh = await vaultShares(at('w'), KEY, { threshold: 3, total: 5 });
     expect(
@@ -521,8 +521,8 @@ describe('a key that is split anew', { timeout: LONG }, () => {
   });
 });
 
-describe('dual control and paper', { timeout: LONG }, () => {
-  it('wants a witness who signs, and gives card, calendar and report', async () => {
+describe('dual control and printouts', { timeout: LONG }, () => {
+  it('requires a witness signature, and produces the card, calendar and report', async () => {
     expect(
       (
         await run(
@@ -608,7 +608,7 @@ describe('dual control and paper', { timeout: LONG }, () => {
 });
 
 describe('a run', { timeout: LONG }, () => {
-  it('takes the key from share files that its answers name, and records which', async () => {
+  it('reconstructs the key from the share files in its answers file, and logs which were used', async () => {
     await enrollVault();
     const book = here.write(
       'wiki.runbook.md',
@@ -638,8 +638,8 @@ describe('a run', { timeout: LONG }, () => {
   });
 });
 
-describe('the emergency', { timeout: LONG }, () => {
-  it('is on record before the key is: killed in between, its outcome is unknown and the file is whole or absent', async () => {
+describe('emergency key reconstruction', { timeout: LONG }, () => {
+  it('is logged first; after a kill its outcome is unknown and the key file is complete or absent', async () => {
     await enrollVault();
     const child = spawn(
       BLACKSTART,
@@ -680,7 +680,7 @@ describe('the emergency', { timeout: LONG }, () => {
 });
 
 describe('traces', { timeout: LONG }, () => {
-  it('of the key are nowhere: not in database, WAL, blobs, reports, output, argv or environment', async () => {
+  it('of the key are not in the database, WAL, blobs, reports, output, argv or environment', async () => {
     const marker = `MARKER+${randomBytes(12).toString('base64')}/key`;
     const files = await vaultShares(at('m'), Buffer.from(marker), { threshold: 2, total: 3 });
     const secrets = [...keyEncodingsOf(marker), ...files.map((file) => readFileSync(file, 'utf8').trim())];
@@ -730,7 +730,7 @@ function processTexts(secrets: readonly string[]): string[] {
     );
 }
 
-it('a verification that was asked to open the backups says so when no backup set is registered', async () => {
+it('a verification against backups reports that no backup set is registered', async () => {
   await enrollVault();
   const { stdout, status } = await run('escrow', 'verify', '--key', 'vault-key', '--shares', at('v'), '--backups');
   expect(status).toBe(1);

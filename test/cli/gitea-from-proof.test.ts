@@ -51,7 +51,7 @@ async function answerQuestions(cli: CommandFolder, home: string, { jump, host }:
 }
 
 it.runIf(CAN_RUN_SSHD)(
-  'brings a destroyed Gitea back live, also over a connection that is cut and with a changed host key',
+  'recovers a destroyed Gitea live, despite a dropped connection and a changed host key',
   async () => {
     if (!existsSync(join(PREFIX, 'bin', 'gitea')))
       execFileSync('micromamba', ['create', '-y', '-p', PREFIX, '-c', 'conda-forge', 'gitea']);

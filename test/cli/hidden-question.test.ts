@@ -9,7 +9,7 @@ import { askHidden } from '../../electron/cli/run-in-terminal/questions.ts';
 const here = commandFolder();
 afterAll(() => here.remove());
 
-it('stops the terminal from showing keys before any word of the question is seen', async () => {
+it('turns off terminal echo before it prints the prompt', async () => {
   const happened: string[] = [];
   const stdin = Object.assign(new PassThrough(), {
     setRawMode: (isRaw: boolean) => happened.push(isRaw ? 'keys hidden' : 'keys shown'),
@@ -23,7 +23,7 @@ it('stops the terminal from showing keys before any word of the question is seen
   expect(happened.join('')).not.toContain('four words');
 });
 
-it('takes Ctrl-C at a passphrase for leaving, not for a fault', async () => {
+it('treats Ctrl-C at a passphrase prompt as a cancellation, not an error', async () => {
   const person = spawnInTerminal(['people', 'enroll', 'operator-1', '--role', 'operator', '--data-dir', here.data], {
     env: { PATH: process.env['PATH'] ?? '' },
     cwd: here.folder,

@@ -27,7 +27,7 @@ const LOGIN = sh(
   'cd /here\nexport LOCAL=1\nssh -p 2222 -J gate.example kim@web1.example\ncd site\npsql blog < all.sql',
 );
 
-it('puts what follows a login onto a place, with the folder of that machine and nothing of this one', async () => {
+it('assigns commands after a login to a target, with the remote folder and no local state', async () => {
   const { steps, places } = await imported(`${LOGIN}On the server, start it:${sh('systemctl start blog\nexit\nls')}`);
   expect(places).toEqual(['web1', 'web1', 'laptop']);
   expect(parse(read('system.yaml'))).toMatchObject({
@@ -45,13 +45,13 @@ it.each([
   ['Then on the new server:', 'rm -r notes'],
   ['Fetch it.', 'scp kim@web1.example:all.sql .'],
   ['Become root.', 'rm -r notes'],
-])('leaves it to a person when the page goes on without an exit: %s', async (words, command) => {
+])('creates a manual step if the page continues without an exit: %s', async (words, command) => {
   const { places } = await imported(`${LOGIN}${words}${sh(command)}${sh('rm -r more')}`);
   expect(new Set(places.slice(places.indexOf('web1') + 1))).toEqual(new Set(['person']));
   expect(places).toContain('web1');
 });
 
-it('changes no system file that is there', async () => {
+it('does not modify an existing system file', async () => {
   const other = 'blackstart: 1\nsystem: wiki\ntitle: Wiki\n';
   cli.write('system.yaml', other);
   expect((await imported(LOGIN)).places).toEqual(['web1']);
@@ -61,7 +61,7 @@ it('changes no system file that is there', async () => {
   expect(loadRunbook(join(cli.folder, 'two.runbook.md')).steps).toMatchObject([{ block: { kind: 'manual' } }]);
 });
 
-it('names the machine of each command on a page that works on several', async () => {
+it('names the host of each command on a page that uses several', async () => {
   const { steps, places, text } = await imported(
     `Stop it:${sh('systemctl stop blog')}Pack it on the old machine:${sh('cd /srv\ntar -cf a.tar blog')}Then on your new host:${sh('tar -xf a.tar')}`,
   );
@@ -77,6 +77,6 @@ it.each([
   ["ssh web1 'mysql blog < all.sql'", 'laptop'],
   ['su - postgres -c "cat all.sql | psql"', 'laptop'],
   ['docker exec -it db bash -lc "cd /tmp && psql blog"', 'person'],
-])('knows whether %s ends by itself', async (command, place) => {
+])('detects whether %s exits on its own', async (command, place) => {
   expect((await imported(`#!/bin/sh\n${command}\n`, 'blog.sh')).places).toEqual([place]);
 });

@@ -124,7 +124,7 @@ describe('blackstart incident', () => {
     expect((await here.run('record', 'verify')).status).toBe(0);
   });
 
-  it('has a status for each refusal', async () => {
+  it('has an exit status for each error', async () => {
     expect((await run('incident', 'show')).status).toBe(3);
     expect((await run('incident', 'open', 'Lost', '--by', 'Kim Lee')).status).toBe(2); // Live, but no start time.
     expect((await run('incident', 'open', 'Lost', '--mode', 'tabletop', '--by', 'Kim Lee')).status).toBe(2);
@@ -151,7 +151,7 @@ describe('blackstart incident', () => {
 });
 
 describe('blackstart takeover', () => {
-  it('goes on with the run of a bundle, says so in status, and is refused when it makes no sense', async () => {
+  it('resumes the run from a bundle, shows that in status, and rejects an invalid takeover', async () => {
     const begun = await run('run', 'lamps-relight', '--mode', 'rehearsal', '--outage-at', OUTAGE, '--json');
     const { id } = runOf(begun);
     const bundle = join(here.folder, 'run.zip');

@@ -104,7 +104,7 @@ afterEach(() => {
 });
 
 describe('prove --all', () => {
-  it('proves the newest copy, and once a week an older one as on its own day', async () => {
+  it('tests the latest backup, and once a week an older one as of its own date', async () => {
     makeCopy(30, 4);
     makeCopy(1, 12);
     const first = await cli.run('prove', '--all', ...OWN, ...CHANNELS);
@@ -121,7 +121,7 @@ describe('prove --all', () => {
     expect(posts).toHaveLength(1);
   });
 
-  it('records no text of a damaged dump', async () => {
+  it('logs no content from a corrupt dump', async () => {
     cli.write('nas/wiki-1.db', `7\t${ROW}\n`);
     cli.write('own/wiki.runbook.md', read('own/wiki.runbook.md').replace('sqlite', 'postgres-plain'));
     const { stdout } = await cli.run('prove', '--all', ...OWN, '--json');
@@ -153,7 +153,7 @@ describe('prove --all', () => {
     expectAlarm('Not included: wiki-restore/restores');
   });
 
-  it('opens the database in an archive every night, and tells when it has become empty', async () => {
+  it('opens the database in an archive on every nightly run, and reports when it becomes empty', async () => {
     rmSync(join(cli.folder, 'own', 'wiki.runbook.md'));
     const pack = (): unknown => execFileSync('tar', ['-cf', 'site.tar', 'nas', 'notes.txt'], { cwd: cli.folder });
     const database = makeCopy(1, 12);
@@ -172,7 +172,7 @@ describe('prove --all', () => {
     [0, 0, /predates the runbook.*"Planted", "Tags"/u],
     [40, 1, /the check "Planted" failed/u],
   ])(
-    'judges a month-old copy without a planted row and a table, by a runbook of %i days',
+    'evaluates a month-old backup without a canary row and a table, with a %i-day-old runbook',
     async (days, status, words) => {
       makeCopy(30, 4);
       new Database(join(cli.folder, 'nas', makeCopy(1, 12))).exec('CREATE TABLE tags AS SELECT 1').close();
@@ -187,14 +187,14 @@ describe('prove --all', () => {
     },
   );
 
-  it('reports a broken older copy', async () => {
+  it('reports a broken older backup', async () => {
     cli.write(`nas/${makeCopy(30, 4)}`, '');
     makeCopy(1, 12);
     expect((await cli.run('prove', '--all', ...OWN, ...CHANNELS)).status).toBe(1);
     expectAlarm('older backup: FAILED');
   });
 
-  it('does not count the examples, and reports that there is nothing to prove', async () => {
+  it('ignores the examples, and reports that there is nothing to test', async () => {
     expect((await cli.run('prove', '--all', ...CHANNELS, '--only-problems')).status).toBe(3);
     expectAlarm('No backups were verified');
   });
@@ -233,7 +233,7 @@ describe('prove --all', () => {
     expect(posts[0]).toContain('"outcome":"pass"');
   });
 
-  it('tells Healthchecks of a good night in spite of --only-problems, and signals a bad one', async () => {
+  it('pings Healthchecks on success despite --only-problems, and signals a failure', async () => {
     for (const rows of [12, 0]) {
       makeCopy(1, rows);
       await cli.run('prove', '--all', ...OWN, ...CHANNELS, '--only-problems', '--webhook-service', 'healthchecks');
@@ -244,7 +244,7 @@ describe('prove --all', () => {
   it.each([
     ['/moved', 'json', 'HTTP 307'],
     ['/deleted', 'healthchecks', 'the check was not found'],
-  ] as const)('takes the answer of a webhook that is %s for a failure', async (path, service, words) => {
+  ] as const)('treats a webhook response that is %s as a failure', async (path, service, words) => {
     const request = composeRequest({ address: new URL(path, read('hook')), service }, killedRunResult(systemClock()));
     expect(await postWebhook(request, {})).toContain(words);
     expect(posts).toHaveLength(1);
@@ -268,7 +268,7 @@ describe('prove --bisect', () => {
     expect(status).toBe(1);
   });
 
-  it('does not call a job good that has stopped', async () => {
+  it('does not pass a backup job that has stopped', async () => {
     for (const daysAgo of [9, 8]) makeCopy(daysAgo, 12);
     const { status, stdout } = await cli.run('prove', 'nas', '--since-when', '--cross-checks', '0', ...OWN);
     expect(stdout).toContain('no newer backup has been created');
@@ -287,7 +287,7 @@ describe('prove --pick', () => {
       ]),
     );
 
-  it('picks what a shell computes, counts the tries, and records rows only when asked', async () => {
+  it('makes a pick that a shell can reproduce, counts attempts, and logs rows only on request', async () => {
     rmSync(join(cli.folder, 'own', 'wiki.runbook.md'));
     const names = [6, 5, 4, 3, 2, 1].map((daysAgo) => makeCopy(daysAgo, 12));
     const first = await cli.run('prove', 'nas', '--pick', ' blue  héron ', ...OWN);
@@ -306,7 +306,7 @@ describe('prove --pick', () => {
   });
 });
 
-it('leaves neither a program nor restored data when the night is killed', async () => {
+it('leaves no process or restored data when the nightly run is killed', async () => {
   cli.write('own/wiki.runbook.md', nightlyRunbook({ query: ENDLESS_QUERY, place: `at: ../nas/${makeCopy(0, 1)}` }));
   const night = spawn(findInstallation().launcher, ['prove', '--all', ...OWN, '--data-dir', cli.data], {
     cwd: cli.folder,

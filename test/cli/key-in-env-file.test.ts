@@ -35,7 +35,7 @@ function save(keyFile: string) {
   );
 }
 
-it('finds the variable that opens the column, and the saved runbook reads it from there', async () => {
+it('finds the variable that decrypts the column, and the saved runbook reads it from that file', async () => {
   const saved = await save('.env');
   expect(saved.status, saved.stderr).toBe(0);
   const text = readFileSync(join(cli.folder, 'blog.system.yaml'), 'utf8');
@@ -45,7 +45,7 @@ it('finds the variable that opens the column, and the saved runbook reads it fro
   expect((await cli.run('ready', 'blog-restore', '--json')).json()).toMatchObject({ state: 'NEEDS_VERIFICATION' });
 });
 
-it('says so when the variable that is named is not in the file', async () => {
+it('reports that the named variable is not in the file', async () => {
   expect(errorOf(await save('.env#APP_KEY')).message).toContain('Variable APP_KEY is not set in');
 });
 

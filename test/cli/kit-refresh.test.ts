@@ -44,7 +44,7 @@ const ofWiki = (lacks: readonly MissingItem[]): [string, string][] =>
     .map(({ kind, what }): [string, string] => [kind, what]);
 
 describe('a kit', () => {
-  it('is signed with a number that only grows', async () => {
+  it('is signed with an increasing serial number', async () => {
     const first = Signed.parse((await kit('sign', 'stick', '--key', 'kit.key', '--json')).json());
     expect(first).toMatchObject({
       kit: { number: 1, files: 4, signers: ['kit-maker'] },
@@ -60,7 +60,7 @@ describe('a kit', () => {
     expect((await kit('sign', 'nowhere', '--key', 'kit.key')).status).toBe(3);
   });
 
-  it('is checked byte for byte: status 1 and what is wrong when it does not hold', async () => {
+  it('is verified byte for byte, and a mismatch exits with 1 and names the problem', async () => {
     await signed();
     expect((await kit('verify', 'stick', '--trust', vkey, '--json')).json()).toMatchObject({
       ok: true,
@@ -84,7 +84,7 @@ describe('a kit', () => {
     expect((await kit('verify', 'stick', '--trust', vkey)).status).toBe(3);
   });
 
-  it('brings runbooks that count as signed by its key, programs, contacts and backups, which readiness finds', async () => {
+  it('provides signed runbooks, programs, contacts and backups that readiness checks find', async () => {
     await signed();
     const { kit: placed } = await imported('--by', 'Kim Lee');
     expect(placed).toMatchObject({
@@ -126,7 +126,7 @@ describe('a kit', () => {
     });
   });
 
-  it('is listed with what it lacks and with what went away, after the import and on the board', async () => {
+  it('is listed with missing and removed items, after the import and in the kit summary', async () => {
     await signed();
     expect(ofWiki((await imported()).lacks)).toEqual([
       ['image', '/media/kit/wiki/images/wiki'],
@@ -164,7 +164,7 @@ describe('a kit', () => {
     });
   });
 
-  it('is refused when it is older, with status 4, unless somebody says why', async () => {
+  it('is refused with status 4 if it is older, unless a reason is given', async () => {
     await signed('--number', '5');
     await imported();
     rmSync(join(stick.folder, 'MANIFEST'));
@@ -184,7 +184,7 @@ describe('a kit', () => {
     expect((await here.run('record', 'verify')).status).toBe(0);
   });
 
-  it('is not taken from an unknown signer, from no folder, or without a kit in it', async () => {
+  it('is not imported from an unknown signer, a missing folder or a folder without a kit', async () => {
     await signed();
     const stranger = await kit('import', 'stick', '--json');
     expect(stranger.status).toBe(4);
@@ -194,7 +194,7 @@ describe('a kit', () => {
     expect((await kit('import', 'stick', '--trust', 'no key at all')).status).toBe(4);
   });
 
-  it('of this device needs nobody’s word, and its runbooks are not at hand where other folders are named', async () => {
+  it('from this device needs no confirmation, and --runbooks takes precedence over its runbooks', async () => {
     expect((await kit('sign', 'stick')).status).toBe(0);
     expect((await kit('import', 'stick')).stdout).toContain('Imported kit 1: created');
     expect((await here.run('runbook', 'show', 'wiki-restore')).status).toBe(0);

@@ -53,7 +53,7 @@ it('packs the signed runbooks, and names the one that it leaves out', () => {
 it.each([
   ['yes', 0],
   ['', 4],
-])('shows the words of an unknown key; the answer "%s" ends with status %i', async (answer, status) => {
+])('shows the fingerprint words of an unknown key; the answer "%s" exits with status %i', async (answer, status) => {
   const laptop = freshLaptop();
   const person = spawnInTerminal(['kit', 'setup', stick, '--data-dir', laptop.data], {
     env: { PATH: process.env['PATH'] ?? '' },
@@ -66,11 +66,11 @@ it.each([
   expect((await laptop.run('runbook', 'list')).stdout.includes('wiki-restore')).toBe(status === 0);
 });
 
-it('does not take the key from the stick when nobody can be asked', async () => {
+it('does not trust the key on the USB drive without a terminal', async () => {
   expect(await freshLaptop().run('kit', 'setup', stick)).toMatchObject({ status: 5 });
 });
 
-it('leaves somebody alone who is enrolled here with another key', async () => {
+it('does not change a person who is already enrolled with another key', async () => {
   const laptop = freshLaptop();
   await enrol(laptop, 'Ada Keeper');
   expect((await laptop.run('kit', 'setup', stick, ...TRUST, '--json')).json()).toMatchObject({
@@ -78,7 +78,7 @@ it('leaves somebody alone who is enrolled here with another key', async () => {
   });
 });
 
-it('enrols people with the passphrases that they have, and revokes them with a later kit', async () => {
+it('enrols people with their existing passphrases, and revokes them with a later kit', async () => {
   const laptop = freshLaptop();
   await laptop.run('kit', 'setup', stick, ...TRUST);
   const journal = openJournal({ dataDir: laptop.data, clock: systemClock() });
@@ -92,7 +92,7 @@ it('enrols people with the passphrases that they have, and revokes them with a l
   expect(await laptop.run('record', 'verify')).toMatchObject({ status: 0 });
 });
 
-it('says of a checkout that it cannot pack, update or open itself', async () => {
+it('reports that a source checkout cannot pack, update or open itself', async () => {
   const statuses = [['kit', 'pack', stick], ['kit', 'update'], ['window'], ['setup']];
   const ended = [];
   for (const command of statuses) ended.push((await first.run(...command)).status);

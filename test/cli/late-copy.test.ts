@@ -11,7 +11,7 @@ import { spawnInTerminal } from '../support/at-terminal.ts';
 const Status = z.object({ run: z.object({ rpo: z.unknown() }) });
 const Home = z.object({ systems: z.array(z.object({ recoverable: z.string(), lost_s: z.number().nullable() })) });
 
-it('leaves the data loss unjudged in the terminal, in JSON and in the report', async () => {
+it('gives no verdict on the data loss in the terminal, in JSON or in the report', async () => {
   const cli = await prepareDatedCopies();
   const run = await cli.run(
     'run',
@@ -34,7 +34,7 @@ it('leaves the data loss unjudged in the terminal, in JSON and in the report', a
   expect(report).toContain('not evaluated against');
 });
 
-it('promises no loss on the start page while the system is down', async () => {
+it('makes no data loss claim on the start page while the system is down', async () => {
   const cli = await prepareDatedCopies();
   const lostSince = async (outage: string) => {
     await cli.run('incident', 'open', 'Orders are gone', '--mode', 'live', '--outage-at', outage, '--by', KIM.name);

@@ -25,7 +25,7 @@ async function say(...argv: string[]): Promise<string> {
   return `${stdout}${stderr}status ${status}`;
 }
 
-describe('a file of 3 GB that is named by mistake', () => {
+describe('a 3 GB file that is passed by mistake', () => {
   beforeEach(() => {
     // The file is sparse, so it uses no disk space, but it is too large for Node to read into memory.
     truncateSync(here.write('huge', ''), 3 * 1024 ** 3);
@@ -39,13 +39,13 @@ describe('a file of 3 GB that is named by mistake', () => {
     ['audit-log match --file huge', '64 MiB'],
     ['keys verify-share --public-hashes huge --share huge', '4 MiB'],
     ['runbook import huge', '16 MiB'],
-  ])('is refused unread: %s', async (command, limit) => {
+  ])('is rejected without being read: %s', async (command, limit) => {
     expect(await say(...command.split(' '))).toMatch(
       new RegExp(`huge is too large: the limit is ${limit}[^]*status 4$`, 'u'),
     );
   });
 
-  it('is no anchor', async () => {
+  it('is rejected as an anchor', async () => {
     await here.run('run', 'w.runbook.md', '--mode', 'rehearsal');
     expect(await say('record', 'verify', '--anchor', 'huge')).toMatch(/huge is not a valid checkpoint[^]*status 1$/u);
   });
@@ -58,7 +58,7 @@ describe('a file of 3 GB that is named by mistake', () => {
     },
   );
 
-  it('is no secret, beforehand and in the run', async () => {
+  it('is rejected as a secret, before and during the run', async () => {
     const step = wikiStep('use', 'kind: run\nrun: [cat, "{{secret_file:pw}}"]');
     here.write('w.runbook.md', wikiRunbook(step, 'secrets: { pw: { sources: [prompt] } }\n'));
     here.write('a.yaml', 'secrets: { pw: { file: huge } }');
@@ -66,7 +66,7 @@ describe('a file of 3 GB that is named by mistake', () => {
       expect(await say(...command, 'w.runbook.md', '--answers', 'a.yaml')).toContain('too large: the limit is 1 MiB');
   });
 
-  it('is no message, for the linter and in the run', async () => {
+  it('is rejected as a message, by the linter and during the run', async () => {
     const audience = '```yaml audience\nid: staff\nchannels: [email]\n```\n';
     here.write(
       'w.runbook.md',
@@ -79,13 +79,13 @@ describe('a file of 3 GB that is named by mistake', () => {
       expect(await say(...command, 'w.runbook.md')).toContain('too large: the limit is 256 KiB');
   });
 
-  it('has another exit status than one that cannot be read', async () => {
+  it('has a different exit status from an unreadable file', async () => {
     expect(await say('audit-log', 'witnessed', '.')).toMatch(/is a folder[^]*status 3$/u);
     expect(await say('report', 'verify', 'nothing')).toMatch(/Cannot read the file[^]*status 3$/u);
   });
 });
 
-describe('what people bring fits', () => {
+describe('the limits allow', () => {
   it('500 steps with as much text as those of the shipped runbooks', () => {
     const prose = times(16, () => 'Say why this is done, what to look at, and whom to ask if it fails.\n');
     const step = (n: number): string => `${wikiStep(`s${n}`, 'kind: run\nrun: [echo, done]')}\n${prose}`;
@@ -121,7 +121,7 @@ describe('what people bring fits', () => {
   });
 });
 
-describe('deep nesting is refused in words', () => {
+describe('deep nesting is rejected with a clear error', () => {
   const json = `${'['.repeat(20_000)}${']'.repeat(20_000)}`;
   const indented = times(1500, (n) => `${' '.repeat(n)}k:\n`);
   const emphasis = `${'*a '.repeat(6000)}x${' b*'.repeat(6000)}`;
@@ -153,7 +153,7 @@ describe('deep nesting is refused in words', () => {
     expect(await say('runbook', 'lint', here.write('w.runbook.md', wikiRunbook(body)))).toContain(words);
   });
 
-  it('but signs in code, and a title between stars, are no nesting', () => {
+  it('but asterisks in code or around a title do not count as nesting', () => {
     const patterns = `\`\`\`text\n${times(200, (n) => `*.${n}\n`)}${times(200, (n) => `${n}.*\n`)}\`\`\``;
     const body = `${LOOK}\n${patterns}\n\n${'*'.repeat(80)}Careful${'*'.repeat(80)}\n`;
     expect(parseRunbook(Buffer.from(wikiRunbook(body)), 'w.runbook.md').findings).toEqual([]);
@@ -175,7 +175,7 @@ describe('deep nesting is refused in words', () => {
   });
 
   it.each(['verify: [{ json: /0, equals: 1 }]', 'capture: { first: { json: /0, type: string } }'])(
-    'in what a program prints, for %s',
+    'in program output, for %s',
     async (yaml) => {
       const step = wikiStep('ask', `kind: run\nrun: [cat, ${here.write('deep.json', json)}]\n${yaml}`);
       const said = await say('run', here.write('w.runbook.md', wikiRunbook(step)), '--mode', 'rehearsal');

@@ -124,7 +124,7 @@ beforeEach(() => {
 });
 afterAll(remove);
 
-describe('runs of a long record', () => {
+describe('runs in a large audit log', () => {
   it('are the same from the index as from a replay of each', () => {
     expect(readdirSync(index).sort()).toEqual(['documents', 'entries', 'summaries']);
     expectTrueAnswers();
@@ -155,7 +155,7 @@ describe('runs of a long record', () => {
     });
   });
 
-  it('follow what came after the index: a run that ended, a new one, a corrected outage time', async () => {
+  it('reflect entries newer than the index: a finished run, a new run, a corrected outage time', async () => {
     const given = write('answers.yaml', 'decisions: { choose: left }\n');
     expect((await run('resume', waiting, '--answers', given)).status).toBe(0);
     withJournal((journal) => {
@@ -169,7 +169,7 @@ describe('runs of a long record', () => {
     expect(runs.find(({ id }) => id === finished)?.outage_at).toBe(OUTAGE);
   });
 
-  it('leave out those whose frozen runbook is gone, and show them again when it is back', async () => {
+  it('are omitted while their frozen runbook is missing, and listed again once it is back', async () => {
     rmSync(join(data, 'blobs'), { recursive: true });
     expect(await listed()).toEqual([]);
     cpSync(join(made, 'blobs'), join(data, 'blobs'), { recursive: true });
@@ -185,17 +185,17 @@ describe('runs of a long record', () => {
   });
 });
 
-describe('evidence of a long record', () => {
+describe('evidence from a large audit log', () => {
   const hideEnd = (): void =>
     forgeIndexFile(data, 'entries', (json) => json.replace('"type record.checkpoint"', '"type x"'));
 
-  it('is verified without an index being made', async () => {
+  it('is verified without building an index', async () => {
     rmSync(index, { recursive: true });
     expect((await run('record', 'verify')).status).toBe(0);
     expect(existsSync(index)).toBe(false);
   });
 
-  it('is not exported through a forged index, and is at the next try', async () => {
+  it('is not exported from a forged index, and the retry succeeds', async () => {
     hideEnd();
     const refused = await run('record', 'export', finished, '-o', 'evidence.zip', '--json');
     expect(errorOf(refused)).toMatchObject({ code: 'bad', message: expect.stringContaining('index') });
@@ -214,7 +214,7 @@ describe('evidence of a long record', () => {
 });
 
 describe.skipIf(!hasStrace)('after a power cut while the index was written', () => {
-  it('every answer is true, though files are torn', async () => {
+  it('every result is correct despite torn writes', async () => {
     await ensureBuilt(['engine']);
     const random = seededRandom();
     const truth = withReader((reader) => answers(withoutIndex(reader)));

@@ -17,7 +17,7 @@ function writeForTest(name: string, text: string): string {
   return here.write(name, text);
 }
 
-describe('a system file that is passed over', () => {
+describe('an ignored system file', () => {
   const complete = wikiRunbook(wikiStep('look', 'kind: run\nrun: ["true"]'));
   const lint = (text: string) => here.run('runbook', 'lint', writeForTest('wiki.runbook.md', text));
 
@@ -73,7 +73,7 @@ describe('cover', () => {
   });
 });
 
-it('ready fills the values into the title of a check', async () => {
+it('ready substitutes parameters into a check title', async () => {
   writeForTest(
     'wiki.system.yaml',
     `blackstart: 1

@@ -27,7 +27,7 @@ const countRuns = async (): Promise<number> =>
 const answersWith = (names: readonly string[]): string =>
   here.write('table.yaml', JSON.stringify({ exercise: { participants: names.map((name) => ({ name, role: 'IT' })) } }));
 
-describe('the id of a person', () => {
+describe("a person's ID", () => {
   it.each([
     ['Олег  Бойко', 'олег-бойко'],
     ['山田\u3000花子', '山田-花子'],
@@ -42,7 +42,7 @@ describe('the id of a person', () => {
 });
 
 describe('people enroll', () => {
-  it('takes a person who then operates, approves and signs', async () => {
+  it('enrols a person who can then operate, approve and sign', async () => {
     expect((await enroll('Олег\u00a0Бойко')).json()).toMatchObject({
       person: { id: 'олег-бойко', name: 'Олег Бойко' },
     });

@@ -72,7 +72,7 @@ it('restores the latest dump across versions, and measures the data loss from it
   expect(outage?.systems).toMatchObject([{ newest_at: iso(RECENT), is_by_copy: true }]);
 });
 
-it('fails an undated copy in a backup folder once its job has stopped', async () => {
+it('fails an undated backup in a backup folder once its job has stopped', async () => {
   saveDatabase('backups/herd.sqlite', OLD, 2);
   archive({ only: 'backups/herd.sqlite' });
   expect((await bench.check('backup-site'))?.outcome).toBe('fail');

@@ -10,7 +10,7 @@ import { NINA, prepareNight, ROLE_PASSWORD } from '../support/night.ts';
 import { filesWith } from '../support/secret-traces.ts';
 
 it(
-  'ends without an abort although the newest copy is cut off, the port is wrong, a role is missing and Blackstart is killed',
+  'completes despite a truncated latest backup, a wrong port, a missing role and a killed process',
   { timeout: 240_000 },
   async () => {
     const night = await prepareNight();

@@ -45,7 +45,7 @@ it('does not end as a plain success in the terminal', () => {
   );
 });
 
-it('names each step that was left out, also in called runbooks, with what would prove it', () => {
+it('lists each skipped step, including those of called runbooks, and how to verify it', () => {
   expect(report.not_proven?.map(({ id, why, proven_by }) => [id, why, proven_by])).toEqual([
     ['skipped', 'Skipped in rehearsals', 'Switch the staging zone.'],
     ['replaced', 'A substitute command was run', expect.stringContaining('Run the step as written')],
@@ -58,14 +58,14 @@ it('names each step that was left out, also in called runbooks, with what would 
   expect(renderReport(report, 'html')).toMatch(/Not verified.*Switch the staging zone.*Branches not taken/su);
 });
 
-it('shows each line with result and target, and its steps below it', () => {
+it('shows each stage with its result, target and steps', () => {
   const log = renderReport(report, 'md').split('## 7 Execution')[1];
   expect(log).toMatch(/\| Stage 1 \| Restore \| ✓ done \| 10 min \|.*\n\| 1 \| real \|/u);
   expect(log).toMatch(/\| Stage 2 \| Switch \| \\! partly done \| none \|.*\n\| 4 \| skipped \|/u);
   expect(log).toMatch(/Notifications and cleanup.*\n\| \d+ \| clean \|/u);
 });
 
-it('the table of rehearsals counts the same steps, and a replaced command not as a real one', async () => {
+it('the rehearsal table counts the same steps, and does not count a replaced command as real', async () => {
   const { count } = await countSteps(
     { runbook: 'wiki-restore', programs: { echo: 'real' } },
     RunAnswer.parse((await here.run('status', 'last', '--json')).json()).run.steps,
@@ -75,7 +75,7 @@ it('the table of rehearsals counts the same steps, and a replaced command not as
   expect(count).toMatchObject({ 'not proven': 5, 'other way': 2, real: 2 });
 });
 
-it('a rehearsal that fails proves neither that step nor those after it', async () => {
+it('a failed rehearsal verifies neither the failed step nor later ones', async () => {
   const body = `## Work\n${wikiStep('fails', "kind: run\nrun: ['false']")}${echo('later')}`;
   here.write('broken.runbook.md', wikiRunbook(body).replace('wiki-restore', 'broken'));
   expect((await rehearse('broken')).not_proven?.map(({ why }) => why)).toEqual(['Failed', 'Not reached']);

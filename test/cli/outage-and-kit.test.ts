@@ -31,17 +31,17 @@ async function shown(): Promise<ServiceStatusView> {
   return ServiceStatusView.parse((await here.run('outage', 'show', '--json')).json());
 }
 
-describe('the outage switchboard', () => {
+describe('service status', () => {
   beforeEach(async () => void (await here.run('examples', 'show')));
 
-  it('begins with everything alive', async () => {
+  it('starts with all services up', async () => {
     const view = await shown();
     expect(view.marked).toBeNull();
     expect(view.lifelines.filter(({ dead }) => dead)).toEqual([]);
     expect(isDead(view, 'cluster')).toBe(false);
   });
 
-  it('keeps what is marked dead, who said so, and what leans on it, until somebody says otherwise', async () => {
+  it('keeps what is marked down, who marked it and what depends on it, until it is cleared', async () => {
     const marked = await here.run('outage', 'mark', 'cluster', 'dns', '--by', 'Kim Lee');
     expect(marked.status, marked.stderr).toBe(0);
     expect(marked.stdout).toMatch(/^Set by Kim Lee at /u);
@@ -53,7 +53,7 @@ describe('the outage switchboard', () => {
     expect((await shown()).lifelines.filter(({ dead }) => dead)).toEqual([]);
   });
 
-  it('refuses what no runbook leans on, with what they lean on, and marks nothing', async () => {
+  it('rejects a service that no runbook depends on, lists the valid ones, and marks nothing', async () => {
     const refused = await here.run('outage', 'mark', 'dns', 'the-moon', '--by', 'Kim Lee', '--json');
     expect(refused.status).toBe(3);
     expect(errorOf(refused)).toMatchObject({
@@ -63,11 +63,11 @@ describe('the outage switchboard', () => {
     expect((await shown()).marked).toBeNull();
   });
 
-  it('wants to know who says so', async () => {
+  it('requires the name of the person making the change', async () => {
     expect((await here.run('outage', 'mark', 'dns')).status).toBe(2);
   });
 
-  it('turns a check red that holds, and says what was found before', async () => {
+  it('fails a passing check, and shows its previous result', async () => {
     here.write('dump.txt', 'content');
     here.write('wiki.runbook.md', LEANING);
     expect((await here.run('ready', 'wiki-restore', '--runbooks', here.folder)).status).toBe(0);
@@ -82,12 +82,12 @@ describe('the outage switchboard', () => {
   });
 });
 
-describe('a drill on the command line', () => {
+describe('an exercise on the command line', () => {
   const DRILL = wikiRunbook(
     `\n## Work\n${wikiStep('fetch', 'kind: run\nneeds_alive: [store]\nrun: ["false"]\nalternate: { when_dead: [store], run: [echo, from the shelf] }')}${wikiStep('call', 'kind: run\nneeds_alive: [phone]\nrun: ["true"]\nalternate: { when_dead: [phone], run: ["true"] }')}`,
   );
 
-  it('plays as dead what it is told, and leaves the switchboard as it was', async () => {
+  it('simulates the given services as down without changing the service status', async () => {
     const path = here.write('wiki.runbook.md', DRILL);
     const done = await here.run('run', path, '--mode', 'rehearsal', '--dead', 'store', 'phone', '--json');
     expect(done.status, done.stderr).toBe(0);
@@ -98,7 +98,7 @@ describe('a drill on the command line', () => {
     expect((await here.run('run', path, '--mode', 'rehearsal', '--json')).status).toBe(1);
   });
 
-  it('refuses what nothing of it leans on, and marks for a live run', async () => {
+  it('rejects --dead for an unknown dependency or a live run', async () => {
     const path = here.write('wiki.runbook.md', DRILL);
     const unknown = await here.run('run', path, '--mode', 'rehearsal', '--dead', 'stor', '--json');
     expect([unknown.status, errorOf(unknown).hint]).toEqual([3, 'Did you mean store?']);
@@ -127,7 +127,7 @@ describe('a drill on the command line', () => {
 });
 
 describe('the kit', () => {
-  it('is not good while nothing was ever proven, and says so with status 1', async () => {
+  it('is not valid before anything is verified, and exits with 1', async () => {
     await here.run('examples', 'show');
     const status = await here.run('kit', 'status', '--json');
     expect(status.status).toBe(1);
@@ -137,7 +137,7 @@ describe('the kit', () => {
     expect(kit.itself.find(({ what }) => what === 'Tools')).toMatchObject({ state: 'unknown', verified_at: null });
   });
 
-  it('pins a tool to its bytes, and readiness misses it when it became another', async () => {
+  it('pins a tool by digest, and readiness fails once the tool changes', async () => {
     here.write(
       'tool.runbook.md',
       wikiRunbook(`\`\`\`yaml check
@@ -165,7 +165,7 @@ ${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals:
     ]);
   });
 
-  it('pins no tool that is not there', async () => {
+  it('does not pin a missing tool', async () => {
     const refused = await here.run('kit', 'pin', 'bell-of-nobody', '--json');
     expect(refused.status).toBe(3);
     expect(errorOf(refused)).toMatchObject({

@@ -18,7 +18,7 @@ async function good(...argv: string[]): Promise<void> {
   expect(status, stderr + stdout).toBe(0);
 }
 
-it('keeps every outage time, of a paused run and after its report was signed, in a record that verifies', async () => {
+it('keeps every outage time in a valid audit log, for a paused run and after the report is signed', async () => {
   expect((await correct('2026-01-02 02:00')).json()).toMatchObject({
     run: { state: 'waiting', outage_at: '2026-01-02T02:00:00.000Z' },
   });
@@ -36,7 +36,7 @@ it('keeps every outage time, of a paused run and after its report was signed, in
   await good('record', 'verify');
 });
 
-it('refuses a time that cannot be, a missing reason, and a tabletop', async () => {
+it('rejects an impossible time, a missing reason, and a tabletop', async () => {
   expect(errorOf(await correct('now')).message).toContain('later than its declaration');
   expect(errorOf(await correct('2026-01-02 03:00')).message).toContain('already');
   expect(errorOf(await correct('soon')).message).toContain('is not a valid time');

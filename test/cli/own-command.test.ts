@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { formatOwnCommand, withDataFolder, rewriteCommandHints } from '../../electron/cli/own-command.ts';
 import { ROOT } from '../../scripts/places.mjs';
 
-it('names our commands in a text as they can be typed in a checkout', () => {
+it('prints commands in the form that works in a source checkout', () => {
   const type = (text: string): string => rewriteCommandHints(text, { env: {}, cwd: join(ROOT, 'docs') });
   expect(type('To see all runs, run: blackstart runs')).toBe('To see all runs, run: npm run -s blackstart -- runs');
   expect(type('For help, run: blackstart --help')).toBe('For help, run: npm run -s blackstart -- --help');
@@ -26,7 +26,7 @@ it('suggests commands for the data folder that was named, and names it once', ()
     expect(withDataFolder(same, '/d')).toBe(same);
 });
 
-it('calls a package by its name where that is on the PATH, else by its path', () => {
+it('uses the command name if the package is on the PATH, and otherwise its path', () => {
   const folder = mkdtempSync(join(tmpdir(), 'own-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const launcher = join(folder, 'blackstart');

@@ -66,7 +66,7 @@ async function sealBackup(passphrase: string): Promise<void> {
   await good('escrow', 'set', '--key', 'k', '--backups', 'shop.sql.age');
 }
 
-it('says yes only while enough shares are sound and their key opens the backup', async () => {
+it('answers yes only while enough shares are valid and their key decrypts the backup', async () => {
   const { files } = await enrolShares();
   await addSystem('shop', '[{ escrow: k }]');
   const inDoubt = { answers: { shop: 'unknown' }, warnings: ['unproven shop'] };
@@ -87,7 +87,7 @@ it('says yes only while enough shares are sound and their key opens the backup',
   expect(await status()).toMatchObject({ answers: { shop: 'no' }, warnings: ['out-of-reach shop'] });
 });
 
-it('asks once where a secret is kept, names a circle and what waits for it, and sees the way out', async () => {
+it('asks once where a secret is stored, and reports a cycle and its dependents until it is broken', async () => {
   await addSystem('vault', '[prompt]');
   await addSystem('shop', '[{ env: SHOP_PASSPHRASE }, prompt]');
   expect(await status()).toMatchObject({ answers: { shop: 'unknown', vault: 'unknown' }, warnings: [] });
@@ -120,7 +120,7 @@ it('asks once where a secret is kept, names a circle and what waits for it, and 
   );
 });
 
-it('names the place of too many sheets, a secret that only this laptop has, and a backup on its own server', async () => {
+it('flags too many sheets in one location, a laptop-only secret, and a backup on its own server', async () => {
   const { enrolled } = await enrolShares();
   await sealBackup(PASSPHRASE);
   await good(...VERIFY);

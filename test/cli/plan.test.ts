@@ -108,7 +108,7 @@ describe('the plan', () => {
     expect(plan.systems).toEqual(['login', 'shop', 'wiki']);
   });
 
-  it('has the real values, and keeps people’s text as text', () => {
+  it('has the real parameter values, and escapes user text', () => {
     for (const text of [
       'Disaster recovery plan: Åcme & Söhne',
       `9. ${SHOP_TITLE}`,

@@ -52,8 +52,8 @@ it('a runbook’s check without queries warns of a database without rows', async
   expect((await place.run('ready', runbook, '--json')).json()).toMatchObject({ checks: [{ outcome: 'warn' }] });
 });
 
-describe('a copy against the one before', () => {
-  it('warns with both numbers, night after night, until a person accepts it', async () => {
+describe('a backup compared with the previous one', () => {
+  it('warns with both counts on every nightly run, until the change is accepted', async () => {
     expect((await proveIn(place, pack('shop', 3))).proof.comparison).toBeUndefined();
     const { status, proof } = await proveIn(
       place,
@@ -80,7 +80,7 @@ describe('a copy against the one before', () => {
     expect((await place.run('prove', '--accept', 'abcdef12')).status).toBe(3);
   });
 
-  it('is made at night too, and neither a key nor its fingerprint reaches the record', async () => {
+  it('is also compared in the nightly run, and no key or fingerprint reaches the audit log', async () => {
     await place.run('prove', pack('wiki', 1), '--save', '--no-rehearse', '--into', 'kept');
     pack('wiki', 0, 'echo APP_KEY=another > .env');
     const night = NightlyResult.parse(
@@ -116,7 +116,7 @@ describe('a copy against the one before', () => {
     expect([outcome, kindsOf(proofs[1])]).toEqual([kinds.length === 0 ? 'pass' : 'warn', kinds]);
   });
 
-  it('--compare takes two paths, also where the packed folder has another name', async () => {
+  it('--compare accepts two paths, even if the archived folder has a different name', async () => {
     const earlier = pack('tmp.Ab3', 0);
     const later = pack('tmp.Xy7', 0, 'sqlite3 app.sqlite3 "DELETE FROM users"');
     const { stdout } = await place.run('prove', '--compare', earlier, later);

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { commandFolder } from '../support/command-folder.ts';
 import { resticInitStandIn } from '../support/restic.ts';
 
-it('takes restic snapshots with dated names for one backup, and saves no runbook that stays on one', async () => {
+it('groups restic snapshots with dated names as one backup, and never pins a runbook to one', async () => {
   const env = { PATH: process.env['PATH'] ?? '', RESTIC_PASSWORD: 'the lamp is lit' };
   const cli = commandFolder(env);
   onTestFinished(() => cli.remove());

@@ -79,7 +79,7 @@ describe('a backup', () => {
     expect(proof.outcome, proof.summary).toBe(outcome);
   });
 
-  it('that is a night’s folder with a database and uploads is one copy, and is compared as one', async () => {
+  it('that is a nightly folder with a database and uploads is compared as one restore point', async () => {
     const first = await prove('nights', `cp -a site nas/${day(1)}; find nas -exec touch -d yesterday {} +`);
     expect([first.outcome, first.tree?.parts[0]?.name]).toEqual(['pass', 'app.db']);
     const second = await prove('nights', `mkdir nas/${day(0)}; cp site/app.db nas/${day(0)}`);

@@ -36,7 +36,7 @@ afterAll(() => {
 });
 
 describe('the parts of a backup', () => {
-  it('are restored and counted, also in an archive in an archive', async () => {
+  it('are restored and counted, including those in nested archives', async () => {
     const archive = pack('nested', 'gzip < ../full > app.db.gz; tar -cf data.tar app.db.gz; rm app.db.gz');
     const { status, proof } = await prove(archive);
     expect(status).toBe(0);
@@ -77,7 +77,7 @@ describe('the parts of a backup', () => {
     ['a dump that is cut', `${DUMP} | head -c 110 | gzip >`, 'fail', 'fail'],
     ['a small dump that is cut', `${NOISE}; ${DUMP} | head -c 110 | gzip >`, 'warn', 'fail'],
     ['what a failed dump leaves', `${NOISE}; : | gzip >`, 'warn', 'fail'],
-  ])('include %s far from the top', async (what, write, outcome, ofPart) => {
+  ])('include %s in a deeply nested folder', async (what, write, outcome, ofPart) => {
     const name = `far-${what.replaceAll(' ', '-')}`;
     const { proof } = await prove(pack(name, `mkdir -p ${FAR}; ${write} ${FAR}/shop.sql.gz`));
     expect(nodesOf(proof)).toEqual([`0 ${name}.tar.gz ${outcome}`, `1 ${FAR}/shop.sql.gz ${ofPart}`]);
@@ -134,7 +134,7 @@ describe('the parts of a backup', () => {
   it.each([
     ['no rows', 'sqlite3 wiki.db "DELETE FROM orders"'],
     ['no bytes', ': > wiki.db'],
-  ])('are a warning if a small database deep inside had rows before, and has %s now', async (what, empty) => {
+  ])('cause a warning if a small nested database had rows before, and has %s now', async (what, empty) => {
     const name = `emptied-${what.replace(' ', '-')}`;
     const night = (day: number, script: string): void =>
       shell(`cd ${name}; (cd site/srv/wiki; ${script}); tar -czf nas/site-2020-03-0${day}.tgz site`);
@@ -146,7 +146,7 @@ describe('the parts of a backup', () => {
     expect([proof.outcome, proof.comparison?.changes[0]?.path]).toEqual(['warn', ['site/srv/wiki/wiki.db']]);
   });
 
-  it('are a warning if an archive holds no file, but not if a git repository is new', async () => {
+  it('cause a warning for an empty archive, but not for a new git repository', async () => {
     const script = 'cp ../full app.db; mkdir up; tar -czf uploads.tgz up; git init -q --bare new.git';
     const { proof } = await prove(pack('unmounted', script));
     expect(nodesOf(proof).toSorted()).toEqual([
@@ -167,7 +167,7 @@ describe('the parts of a backup', () => {
     ]);
   });
 
-  it('are not called damaged for a key of their own, and the main content unopened is unknown', async () => {
+  it('are not corrupt if they need their own key, and unopened main content is not verified', async () => {
     const { status, proof } = await prove(
       pack('locked', 'openssl enc -aes-256-cbc -pbkdf2 -pass pass:lantern -in ../full -out app.dump.enc'),
     );
@@ -185,7 +185,7 @@ describe('the parts of a backup', () => {
   });
 });
 
-describe('the copies in a place', () => {
+describe('the backups in one location', () => {
   /** Creates a valid archive for each name, backdated by the given number of days. */
   function lay(folder: string, copies: Readonly<Record<string, number>>): string {
     for (const [name, days] of Object.entries(copies))
@@ -197,12 +197,12 @@ describe('the copies in a place', () => {
       [backup.name, copy.name, choice.among, outcome].join(' '),
     );
 
-  it('are one backup though their names differ in a week', async () => {
+  it('form one series although their names differ by week', async () => {
     const folder = lay('weeks', { 'site-202309.tgz': 8, 'site-202310.tgz': 1 });
     expect(await found(folder)).toEqual(['site site-202310.tgz 2 pass']);
   });
 
-  it('are one backup after an upgrade, and the pattern finds the next version', async () => {
+  it('form one series after an upgrade, and the pattern matches the next version', async () => {
     const folder = lay('upgraded', { '2020_03_01_12.8.1_forge.tgz': 2, '2020_03_02_12.9.0_forge.tgz': 1 });
     const { proofs, proof } = await prove(folder);
     expect([proofs.length, proof.backup.name, proof.choice.among]).toEqual([1, 'forge', 2]);
@@ -210,7 +210,7 @@ describe('the copies in a place', () => {
     expect((await prove(proof.backup.pattern)).proof.copy.name).toBe('2020_03_03_13.0.0_forge.tgz');
   });
 
-  it('are two backups when two ids recur side by side', async () => {
+  it('form two series if two IDs recur in parallel', async () => {
     const folder = lay('ids', {
       'site-a1b2c3-2020-03-01.tgz': 2,
       'site-a1b2c3-2020-03-02.tgz': 1,
@@ -224,7 +224,7 @@ describe('the copies in a place', () => {
     ]);
   });
 
-  it('warn when the link to the newest leads nowhere, and not for a link of another backup', async () => {
+  it("warn about a dangling link to the latest backup, but not about another backup's link", async () => {
     const folder = lay('linked', { 'site-2020-03-01.tgz': 1 });
     shell('ln -s mail-2020-03-02.tgz linked/mail-latest.tgz');
     expect((await prove(folder)).outcome).toBe('pass');
@@ -234,7 +234,7 @@ describe('the copies in a place', () => {
     expect(proof.summary).toContain('latest.tgz points to site-2020-03-02.tgz');
   });
 
-  it('warn when a later night has no copy, unless that is still being written', async () => {
+  it('warn if a later night has no backup, unless it is still being written', async () => {
     const folder = lay('nights', { '2020-03-01/site.tgz': 2, '2020-03-02/site.tgz': 1, '2020-03-03/site.tgz.part': 0 });
     expect((await prove(folder)).outcome).toBe('pass');
     shell('rm nights/2020-03-03/site.tgz.part');
@@ -242,7 +242,7 @@ describe('the copies in a place', () => {
     expect((await prove(folder, '--copy', '2020-03-01/site.tgz')).outcome).toBe('pass');
   });
 
-  it('warn when two backups lie far apart in time', async () => {
+  it('warn if two backups are far apart in time', async () => {
     const folder = lay('apart', { 'mail-2020-03-20.tgz': 1, 'site-2020-03-01.tgz': 20 });
     expect(await found(folder)).toEqual(['mail mail-2020-03-20.tgz 1 warn', 'site site-2020-03-01.tgz 1 pass']);
   });
@@ -262,7 +262,7 @@ describe('a folder of plain files', () => {
     expect(await found('mirror')).toEqual(['mirror folder 21 pass']);
   });
 
-  it('is tested beside a dump, which stays what the address means for a restore', async () => {
+  it('is tested next to a dump, and restore still selects the dump', async () => {
     shell(`${documents('nas/uploads')}; sqlite3 full .dump > nas/shop.sql`);
     expect((await found('nas')).toSorted()).toEqual(['shop sqlite-text null pass', 'uploads folder 8 pass']);
     expect((await place.run('restore', 'nas', '--to', 'from-nas.sqlite')).status).toBe(0);

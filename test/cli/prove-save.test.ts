@@ -41,7 +41,7 @@ function shop(env: Record<string, string> = {}) {
   };
 }
 
-it('saves a rehearsed draft that lints clean, is never overwritten, and judges the next copy', async () => {
+it('saves a rehearsed draft that lints clean, is never overwritten, and checks the next backup', async () => {
   const cli = shop();
   const first = cli.addCopy(1);
   const kept = keptOf(await cli.save('--planted', "notes.text=it's {{here}}"));
@@ -64,7 +64,7 @@ it('saves a rehearsed draft that lints clean, is never overwritten, and judges t
   expect([rehearsal.status, rehearsal.stderr]).toEqual([1, expect.stringContaining('has 7 rows')]);
 });
 
-it('fails a fresh copy of stale data, and restores live only into a new folder', async () => {
+it('fails a recent backup of stale data, and restores live only into a new folder', async () => {
   const cli = shop({ PASS: 'a long passphrase of Kim' });
   const older = cli.addCopy(2, { rows: 1300 });
   cli.addCopy(1);
@@ -94,7 +94,7 @@ it('fails a fresh copy of stale data, and restores live only into a new folder',
   });
 });
 
-it('says which steps are untried when a program is missing, and leaves no run open', async () => {
+it('lists the untested steps if a program is missing, and leaves no run open', async () => {
   const cli = shop({ PATH: '/nowhere' });
   cli.addCopy(0);
   const result = await cli.save();
@@ -103,7 +103,7 @@ it('says which steps are untried when a program is missing, and leaves no run op
   expect((await cli.run('runs', '--json')).stdout).toContain('aborted');
 });
 
-it('asks at a terminal, and proves the key without writing the secret', async () => {
+it('prompts at a terminal, and verifies the key without storing the secret', async () => {
   const cli = shop();
   const key = randomBytes(32);
   const nonce = randomBytes(12);
@@ -166,7 +166,7 @@ it('restores a plain PostgreSQL dump whose owner is unknown and which drops its 
   expect((await cli.run('runbook', 'lint', cli.path)).stdout).toContain('0 errors, 0 warnings');
 });
 
-it('keeps the proofs of several backups when their runbooks cannot be saved', async () => {
+it('keeps the test results of several backups if their runbooks cannot be saved', async () => {
   const cli = shop();
   copyFileSync(cli.addCopy(0), join(cli.folder, 'nas {{x}}', 'wiki.db'));
   for (const name of ['shop', 'wiki']) cli.write(`${name}.runbook.md`, 'mine');
@@ -175,7 +175,7 @@ it('keeps the proofs of several backups when their runbooks cannot be saved', as
   expect(result.json()).toMatchObject({ outcome: 'pass', proofs: [{}, {}], errors: [], unsaved: [{}, {}] });
 });
 
-it('asks the kept checks when the folder is proven again, but not the age of one old file', async () => {
+it('runs the saved checks when the folder is retested, but skips the age of a single old file', async () => {
   const cli = shop();
   const old = cli.addCopy(30, { rows: 500 });
   cli.addCopy(1);
@@ -188,7 +188,7 @@ it('asks the kept checks when the folder is proven again, but not the age of one
   expect(await cli.run('prove', old)).toMatchObject({ status: 0 });
 });
 
-it('restores a zip with a password, and the night proves it', async () => {
+it('restores a password-protected zip, and the nightly run verifies it', async () => {
   const cli = shop({ WORDS: 'the lamp is lit' });
   execFileSync('zip', ['-qj', '-P', 'the lamp is lit', 'site.zip', cli.addCopy(0), cli.write('home.txt', 'text')], {
     cwd: cli.folder,

@@ -14,7 +14,7 @@ afterAll(() => place.remove());
 describe('the .git of a working copy', () => {
   const git = 'git -c user.name=Test -c user.email=test@example.org';
 
-  it('is counted, also as a shallow clone, and is a warning when an object is missing', async () => {
+  it('is counted, even as a shallow clone, and causes a warning if an object is missing', async () => {
     shell(`git init -q origin; cd origin; for n in 1 2; do echo $n > page; git add page; ${git} commit -qm $n; done; cd ..
       git clone -q --depth 1 "file://$PWD/origin" site; tar -cf shallow.tar site
       rm origin/.git/objects/$(git -C origin rev-parse HEAD~:page | sed 's,..,&/,'); tar -cf holed.tar origin`);
@@ -34,7 +34,7 @@ describe('the .git of a working copy', () => {
   });
 });
 
-it('an SQLite file that was open and lacks its log is a warning, and a safe copy is none', async () => {
+it('warns about an SQLite file copied while open without its WAL, but not about a safe copy', async () => {
   shell(`mkdir open safe; sqlite3 till.db 'PRAGMA journal_mode=WAL; CREATE TABLE sales(n); INSERT INTO sales VALUES (1)'
     printf '%s\\n' 'INSERT INTO sales VALUES (2);' '.shell cp till.db till.db-shm open/' '.backup safe/till.db' | sqlite3 till.db
     tar -cf open.tar open; tar -cf safe.tar safe`);
@@ -49,7 +49,7 @@ it('an SQLite file that was open and lacks its log is a warning, and a safe copy
   expect(open.summary).toContain('the -wal file with the latest changes is missing');
 });
 
-describe('the log of an SQLite file', () => {
+describe('the WAL of an SQLite file', () => {
   const rows = (count: number): string => `INSERT INTO sales SELECT randomblob(900) FROM generate_series(1, ${count});`;
   function copyOpen(name: string, ...statements: string[]): string {
     const lines = ['PRAGMA journal_mode=WAL;', 'CREATE TABLE sales(n);', rows(1), 'PRAGMA wal_checkpoint(TRUNCATE);'];
@@ -58,7 +58,7 @@ describe('the log of an SQLite file', () => {
     return `${name}/${name}.db`;
   }
 
-  it.each([0, 3])('is a warning if its block %i is lost', async (block) => {
+  it.each([0, 3])('causes a warning if block %i is lost', async (block) => {
     const copy = copyOpen(`holed${block}`, rows(100), rows(100));
     shell(`dd if=/dev/zero of=${copy}-wal bs=4096 seek=${block} count=1 conv=notrunc`);
     const proof = await prove(copy);
@@ -74,7 +74,7 @@ describe('the log of an SQLite file', () => {
   });
 });
 
-it('a zip of one database warns when its settings are gone, and not when they are new', async () => {
+it('a zip of one database warns if its settings are missing, but not if they are new', async () => {
   shell(`sqlite3 notes.db 'CREATE TABLE notes AS SELECT 1'; echo KEY=1 > .env
     zip -q with.zip notes.db .env; zip -q without.zip notes.db`);
   const lost = await proveIn(place, '--compare', 'with.zip', 'without.zip');
@@ -85,7 +85,7 @@ it('a zip of one database warns when its settings are gone, and not when they ar
   expect([lost.outcome, gained.outcome]).toEqual(['warn', 'pass']);
 });
 
-it('the empty folder for the files of an application is a warning, also after a restore', async () => {
+it("warns about an application's empty file storage folder, also after a restore", async () => {
   shell(`mkdir -p blog/wp-content/uploads; sqlite3 blog/blog.db "CREATE TABLE wp_posts(a); CREATE TABLE wp_options(a);
     CREATE TABLE wp_postmeta AS SELECT '_wp_attached_file' meta_key, value || '.jpg' meta_value FROM generate_series(1, 4)"
     tar -cf blog.tar blog`);

@@ -10,7 +10,7 @@ import { withEntries } from '../../electron/engine/runbooks/authoring/extend-tex
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder } from '../support/command-folder.ts';
 
-it('makes a signed system of the parts of an archive, adds a backup to it, and restores it live', async () => {
+it('creates a signed system from the parts of an archive, adds a backup, and restores it live', async () => {
   const cli = commandFolder({ PASS: 'a long passphrase of Kim' });
   onTestFinished(cli.remove);
   const sh = (script: string): string => execFileSync('sh', ['-ec', script], { cwd: cli.folder, encoding: 'utf8' });
@@ -95,7 +95,7 @@ it.each([
   expect(findRoots(names.split(' ').map((name) => ({ name, size: 1 }))).join(' ')).toBe(roots);
 });
 
-it('refuses answers that would be read as options, by a shell, or that replace a shared folder', () => {
+it('rejects answers that would be parsed as options or shell syntax, or replace a shared folder', () => {
   expect(splitCommand(`check "a b" --x='c d'`)).toEqual(['check', 'a b', '--x=c d']);
   const folder = { id: '', title: '', kind: 'folder', usual_place: '', ticked: true } as const;
   const problems = [

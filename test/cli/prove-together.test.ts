@@ -49,12 +49,12 @@ describe('in one backup', () => {
   }
   const nodesOf = ({ tree }: BackupProof) => tree?.parts.map(({ name, outcome }) => `${name} ${outcome}`).slice(2);
 
-  it('rows with all their files and a key that opens them pass', async () => {
+  it('rows pass if all their files exist and the key decrypts them', async () => {
     const { proof } = await prove(pack('sound.tar', '.'));
     expect([proof.outcome, nodesOf(proof)]).toEqual(['pass', ['Rows and files pass', 'Key and database pass']]);
   });
 
-  it('rows without files are a warning with their number, also in a check of a runbook', async () => {
+  it('rows with missing files are counted in a warning, also in a runbook check', async () => {
     const { proof } = await prove(pack('lacking.tar', '1 2 3'));
     expect([proof.outcome, nodesOf(proof)?.[0]]).toEqual(['warn', 'Rows and files warn']);
     const bench = makeBench();
@@ -66,12 +66,12 @@ describe('in one backup', () => {
     expect(checked.summary).toContain('2 entries in notes.scan have a database row but no file (out of 5).');
   });
 
-  it('a column of which few values are found names no files, and another key is a warning', async () => {
+  it('a column with few matches is not treated as file names, and a wrong key causes a warning', async () => {
     const { proof } = await prove(pack('other.tar', '1 2', randomBytes(32)));
     expect([proof.outcome, nodesOf(proof)]).toEqual(['warn', ['Key and database warn']]);
   });
 
-  it('says that it saw none of the files of a column that is named like files', async () => {
+  it('reports that no files were found for a column whose name suggests file paths', async () => {
     shell(`sqlite3 bare.db "CREATE TABLE scans(file_path text); INSERT INTO scans SELECT value || '.pdf' FROM generate_series(1, 4)"
       tar -cf bare.tar bare.db`);
     const { proof } = await prove('bare.tar');
@@ -83,7 +83,7 @@ describe('in one backup', () => {
     });
   });
 
-  it('an older copy of the database may name files that were deleted since', async () => {
+  it('an older database backup may refer to files that have since been deleted', async () => {
     shell(`cp app.db old.db; sqlite3 old.db "UPDATE notes SET deleted_at = NULL"; touch -d 2020-01-01 old.db
       tar -cf two.tar old.db app.db up`);
     expect((await prove('two.tar')).outcome).toBe('pass');
@@ -91,7 +91,7 @@ describe('in one backup', () => {
 });
 
 describe('across the backups of a folder', () => {
-  it('files may lie in several archives, and the recorded proof of the database warns of those in none', async () => {
+  it('files may span several archives, and the logged database test warns about missing ones', async () => {
     shell('mkdir nas; cp app.db nas; tar -cf nas/first.tar -C up 1 2 3; tar -cf nas/second.tar -C up 4 5');
     expect((await prove('nas')).outcome).toBe('pass');
     shell('rm nas/second.tar');
@@ -115,7 +115,7 @@ describe('across the backups of a folder', () => {
     expect((await prove('vault')).outcome).toBe('pass');
   });
 
-  it('another copy of the whole system does not hide what one lacks', async () => {
+  it('another full backup of the system does not mask missing files', async () => {
     shell('mkdir both; tar -cf both/live.tar app.db up/1 up/2 up/3; tar -cf both/test.tar app.db up');
     const { proofs } = await prove('both');
     expect(proofs.map(({ copy, outcome }) => `${copy.name} ${outcome}`).toSorted()).toEqual([

@@ -37,7 +37,7 @@ afterAll(() => {
 });
 
 describe('prove', () => {
-  it('proves the newest copy of each backup in a folder, by its content', async () => {
+  it('tests the latest restore point of each backup in a folder, detected by content', async () => {
     shell(`mkdir nas; cd nas; gzip < ../wiki > wiki-2020-03-02.sql; : > wiki-2020-03-01.sql; : > wiki-2020-03-03.sql.part
       ln -s wiki-2020-03-02.sql latest.sql; cp ../site.tgz wiki-files-2020-03-01.sql; echo 'echo hello' > backup.sh`);
     const { status, proof, proofs } = await prove('nas', '--full-size', '1GB');
@@ -62,7 +62,7 @@ describe('prove', () => {
     });
   });
 
-  it('names what it passes over, and warns only of what looks like a backup', async () => {
+  it('lists skipped files, and warns only about those that look like backups', async () => {
     shell(`mkdir odd; cd odd; cp ../wiki wiki.db; echo 'echo hello' > backup.sh; echo done > job.log`);
     const { outcome, proof } = await prove('odd');
     expect([outcome, proof.backup.passed_over]).toEqual([
@@ -79,7 +79,7 @@ describe('prove', () => {
     expect(stdout).toMatch(/Skipped: site\.tgz\.part \(incomplete\); mail\.vbk, backup\.sh/u);
   });
 
-  it('goes on beside a repository that cannot be listed, and beside 600 other files', async () => {
+  it('continues despite a repository that cannot be listed and 600 unrelated files', async () => {
     shell(`mkdir -p full/docs full/chain; cd full; cp ../wiki wiki.db; touch -d '1 hour ago' wiki.db; touch chain/duplicity-full.x
       for n in $(seq 600); do echo text > letter$n.odt; done`);
     const { status, proof, errors } = await prove('full');
@@ -87,7 +87,7 @@ describe('prove', () => {
     expect(proof.backup.passed_over).toMatchObject([{ reason: 'too-many', count: 100 }, { count: 500 }]);
   });
 
-  it('skips a copy that still grows', async () => {
+  it('skips a backup that is still being written', async () => {
     shell('mkdir busy; cp site.tgz busy/site-2020-01-01.tgz; head -c 50 site.tgz > busy/site-2020-01-02.tgz');
     const writer = setInterval(() => appendFileSync(join(place.folder, 'busy/site-2020-01-02.tgz'), 'x'), 20);
     const { proof } = await prove('busy').finally(() => clearInterval(writer));
@@ -98,7 +98,7 @@ describe('prove', () => {
     });
   });
 
-  it('knows a bare git repository by its objects, and names a zip in volumes', async () => {
+  it('detects a bare git repository by its objects, and reports a multi-volume zip', async () => {
     shell(`git init -q work; git -C work -c user.name=Kim -c user.email=kim@example.org commit -q --allow-empty -m first
       git clone -q --bare work mirrors/tools; mkdir volumes; head -c 200000 noise > some; zip -q -s 64k volumes/site.zip some`);
     expect((await prove('mirrors')).proofs).toMatchObject([{ outcome: 'pass', backup: { engine: 'git-bare' } }]);
@@ -113,7 +113,7 @@ describe('prove', () => {
     ['empty', ': | gzip'],
     ['cut-off', 'head -c 100 site.tgz'],
     ['damaged', `echo 'login failed,${ROW}'`],
-  ])('fails when the newest copy is %s, and takes no older one', async (fault, write) => {
+  ])('fails if the latest backup is %s, and does not fall back to an older one', async (fault, write) => {
     shell(
       `mkdir -p ${fault}/2020-01-01 ${fault}/2020-01-02; cp site.tgz ${fault}/2020-01-01; ${write} > ${fault}/2020-01-02/site.tgz`,
     );
@@ -133,7 +133,7 @@ describe('prove', () => {
     });
   });
 
-  it('counts PostgreSQL: partitions once, hidden rows too, and no appointment as the newest entry', async () => {
+  it('counts PostgreSQL partitions once and hidden rows too, and ignores future dates as the latest', async () => {
     const { proof } = await prove(
       postgresDump(
         'shop',
@@ -153,7 +153,7 @@ describe('prove', () => {
     ]);
   });
 
-  it('says where a server refuses a row, without the row', async () => {
+  it('reports where the server rejected a row, without quoting the row', async () => {
     const { status, proof } = await prove(
       postgresDump('bad.sql', `CREATE TABLE public.t(id int);\nCOPY public.t (id) FROM stdin;\n${ROW}\n\\.\n`),
     );
@@ -191,7 +191,7 @@ INSERT INTO \`order\` VALUES ('2020-01-01', 1500000000), ('2999-01-01', 0);\n-- 
       'gpg --homedir . --batch --no-autostart --no-symkey-cache --s2k-count 65536 -z 0 --passphrase-file passphrase -c',
       ['--passphrase-env', 'RIGHT'],
     ],
-  ])('opens what %s encrypted, and waits without its key', async (program, encrypt, options) => {
+  ])('decrypts a backup encrypted by %s, and waits if the key is missing', async (program, encrypt, options) => {
     shell(`${encrypt} < large.tar > by-${program}`);
     const closed = await place.run('prove', `by-${program}`, '--json');
     expect(closed.status).toBe(5);
@@ -202,14 +202,14 @@ INSERT INTO \`order\` VALUES ('2020-01-01', 1500000000), ('2999-01-01', 0);\n-- 
     });
   });
 
-  it('records a passphrase that does not open the backup as a failed proof', async () => {
+  it('logs a wrong passphrase as a failed restore test', async () => {
     expect(await prove('by-gpg', '--passphrase-env', 'WRONG')).toMatchObject({
       status: 1,
       proof: { evidence: { fault: 'wrong-key' } },
     });
   });
 
-  it('is not green for a path without a backup, also beside a good one', async () => {
+  it('does not pass a path without a backup, even alongside a valid one', async () => {
     expect(await prove('gone', 'site.tgz')).toMatchObject({
       status: 3,
       outcome: 'unknown',
@@ -231,7 +231,7 @@ INSERT INTO \`order\` VALUES ('2020-01-01', 1500000000), ('2999-01-01', 0);\n-- 
     await expect.poll(() => globSync([`/tmp/${own}`, join(place.data, 'scratch', own)])).toEqual([]);
   });
 
-  it('removes what a process left that is gone, when the data folder is next opened', async () => {
+  it('cleans up after a dead process when the data folder is next opened', async () => {
     mkdirSync(join(place.data, 'scratch', `bs-pg-${process.pid}-1-abcdef`, 'data'), { recursive: true });
     await place.run('prove', 'gone');
     expect(readdirSync(join(place.data, 'scratch'))).toEqual([]);

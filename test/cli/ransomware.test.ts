@@ -106,7 +106,7 @@ it.runIf(isLongRun).each([
     'echo 1 > version; tar -czf up.tar.gz up; tar -cf nas/all-$DAY.tar up.tar.gz version',
     'nas',
   ],
-])('finds the signs in %s', async (_, setUp, backUp, at) => {
+])('finds signs of ransomware in %s', async (_, setUp, backUp, at) => {
   const { cli, shell } = prepare({ RESTIC_PASSWORD: 'a test' });
   const prove = () => cli.run('prove', at, '--no-save');
   shell(`${setUp}; DAY=${day(1)}; ${backUp}`);

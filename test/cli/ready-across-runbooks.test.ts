@@ -41,7 +41,7 @@ describe('a result', () => {
       },
     );
 
-  it('outlives edits of targets and words, and holds for another runbook of the system only', async () => {
+  it('survives edits to objectives and wording, and is shared only by runbooks of the same system', async () => {
     write({});
     await ready('one');
     write({ targets: { rto: '2h' } }, { id: 'renamed', title: 'Other words', remedy: 'Call Kim' });
@@ -69,7 +69,7 @@ describe('a result', () => {
     expect(await known('one')).toEqual({ settings: 'unknown' });
   });
 
-  it('is dropped when the place or the source of a secret changes', async () => {
+  it('is dropped when the target or the source of a secret changes', async () => {
     const check = {
       kind: 'command',
       path: undefined,
@@ -90,7 +90,7 @@ describe('a result', () => {
     }
   });
 
-  it('counts only with the values that it was got with, also at the start of a run and in its report', async () => {
+  it('is valid only for the parameters it was obtained with, also at run start and in the report', async () => {
     write({});
     expect((await ready('one', '--param', 'file=b.env')).state).toBe('READY');
     expect(await known('one')).toEqual({ settings: 'unknown' });
@@ -107,7 +107,7 @@ describe('a result', () => {
     expect(await known('one')).toEqual({ settings: 'pass' });
   });
 
-  it('of a backup holds under another limit of age only if the backup meets that', async () => {
+  it('of a backup stays valid under another max age only if the backup meets it', async () => {
     execFileSync('tar', ['-czf', 'files.tar.gz', 'a.env'], { cwd: shop });
     const made = Date.now() / 1000 - 5 * 3600;
     utimesSync(join(shop, 'files.tar.gz'), made, made);
@@ -121,7 +121,7 @@ describe('a result', () => {
     expect(await known('one')).toEqual({ settings: 'unknown' });
   });
 
-  it('carries no override to another text, runbook or value', async () => {
+  it('does not carry an override over to another text, runbook or parameter', async () => {
     write({ values: { file: 'gone.env' } });
     write({ values: { file: 'gone.env' } }, {}, {}, 'two');
     const answers = cli.write('a.yaml', 'overrides: { settings: { by: Kim, reason: It is on paper } }');
@@ -140,7 +140,7 @@ describe('a runbook that calls others', () => {
     writeSystem(shop, system, { inner, outer: runbookText('outer', steps, {}, IDLE) });
   const calling = (more: object = {}) => ({ id: 'files', kind: 'call', runbook: 'inner', ...more });
 
-  it('is ready by their results at any depth, and runs their checks itself', async () => {
+  it('derives readiness from their results at any depth, and runs their checks itself', async () => {
     write([calling()]);
     cli.write('shop/top.runbook.md', runbookText('top', [{ id: 'all', kind: 'call', runbook: 'outer' }]));
     await ready('inner');
@@ -152,7 +152,7 @@ describe('a runbook that calls others', () => {
     expect((await ready('top', '--answers', answers)).state).toBe('READY_WITH_OVERRIDES');
   });
 
-  it('judges them with the values that the call passes', async () => {
+  it('evaluates them with the parameters that the call passes', async () => {
     write([calling({ params: { file: '{{name}}.env' } })], { values: { name: 'gone' } });
     await ready('inner');
     expect(await known('outer')).toEqual({ 'files/settings': 'unknown' });
@@ -160,7 +160,7 @@ describe('a runbook that calls others', () => {
     expect((await ready('outer', '--param', 'name=b')).state).toBe('READY');
   });
 
-  it('is not blocked by a call that is off, nor by a value that only the run finds out', async () => {
+  it('is not blocked by a disabled call, or by a parameter that is only known at run time', async () => {
     const find = {
       id: 'find',
       kind: 'run',
@@ -182,7 +182,7 @@ describe('a runbook that calls others', () => {
     expect(await ready('outer')).toMatchObject({ state: 'NOT_READY', missing_runbooks: ['absent'] });
   });
 
-  it('does the lost work of a finished call again after a resume, before a person is asked', async () => {
+  it('repeats the lost work of a finished call after a resume, before any prompt', async () => {
     const scratch = { work: { kind: 'directory', temporary: true } };
     const fill = [{ id: 'fill', kind: 'run', run: ['touch', '{{scratch.work.path}}/made'] }];
     const look = { id: 'look', kind: 'run', run: ['ls', '{{scratch.work.path}}/made'] };

@@ -30,13 +30,13 @@ ${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals:
   ),
 );
 
-it('says how to keep a missing passphrase, and does not send anybody to the backup job', async () => {
+it('explains how to store a missing passphrase, and does not blame the backup job', async () => {
   const { status, stdout, stderr } = await here.run('ready', runbook);
   expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining('credentials set backup/wiki') });
   expect(stdout).not.toContain('backup job');
 });
 
-it('asks a person at the terminal for it, and runs the check again', async () => {
+it('prompts for the passphrase at a terminal, and reruns the check', async () => {
   const person = spawnInTerminal(['ready', runbook, '--data-dir', here.data], {
     env: { PATH: process.env['PATH'] ?? '' },
     cwd: here.folder,

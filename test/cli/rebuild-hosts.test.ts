@@ -203,7 +203,7 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
     cli.remove();
   });
 
-  it.runIf(engine === 'docker')('lists all problems of an unfit host, and changes nothing', async () => {
+  it.runIf(engine === 'docker')('lists all problems of an unsuitable host, and changes nothing', async () => {
     const unfit = await lab.startHost({ engine, diskMb: 100 });
     await unfit.startDaemon('squatter', '/usr/sbin/sshd -D -p 443 -o PidFile=none');
     const store = new SnapshotStore(cli.data);

@@ -130,7 +130,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
   });
 
-  it.runIf(isLongRun)('comes back with its folder, socket, credential, proxy and running binary', async () => {
+  it.runIf(isLongRun)('is restored with its folder, socket, credential, proxy and running binary', async () => {
     old = await lab.startHost(NOTES_HOST);
     await installNotes(lab, old);
     await old.run('mariadb-dump notes', { outputFile: at('nas', 'notes-db-1.sql') });

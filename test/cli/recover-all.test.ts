@@ -46,7 +46,7 @@ function statesOf({ stdout, stderr }: CommandResult): Record<string, string> {
   return Object.fromEntries(members.map(({ system, state }) => [system, state]));
 }
 
-it('holds only what depends on a failure, and resumes all systems with one command', async () => {
+it('blocks only the dependents of a failure, and resumes all systems with one command', async () => {
   const { cli, order } = await prepareCompany();
   const first = await cli.run('recover', '--all', ...START, ...REASONS, '--json');
   expect(statesOf(first)).toEqual({ login: 'recovered', shop: 'open', wiki: 'open', blog: 'blocked' });

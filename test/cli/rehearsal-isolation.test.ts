@@ -49,7 +49,7 @@ function laptop({ hasSandbox }: { hasSandbox: boolean }) {
 }
 
 describe.each([{ hasSandbox: true }, { hasSandbox: false }])('with a sandbox: $hasSandbox', ({ hasSandbox }) => {
-  it('keeps a PostgreSQL dump from the files, the programs and the network of the laptop', async () => {
+  it("isolates a PostgreSQL dump from the laptop's files, programs and network", async () => {
     const { rehearse, marks, secret, run, folder } = laptop({ hasSandbox });
     let connections = 0;
     const listener = createServer((socket) => {
@@ -83,7 +83,7 @@ ${attempts.map(ignoringErrors).join('')}`;
   });
 });
 
-it("does not run psql's commands of a dump, but those of the runbook's own script", async () => {
+it("runs psql meta-commands from the runbook's own script, but not from a dump", async () => {
   const { rehearse, marks, write } = laptop({ hasSandbox: true });
   write('own.sql', `\\! touch ${marks}/own\n`);
   const touch = `\\! touch ${marks}/dump`;
@@ -106,7 +106,7 @@ it("does not run psql's commands of a dump, but those of the runbook's own scrip
   expect(readdirSync(marks)).toEqual(['own']);
 });
 
-it("does not run the MariaDB client's commands of a dump", async () => {
+it('does not run MariaDB client commands from a dump', async () => {
   const { rehearse, marks } = laptop({ hasSandbox: true });
   const load = "run: [mariadb, '--defaults-file={{scratch.db.options}}', --force]\nstdin: { file: '{{dump}}' }";
   const dump = `system touch ${marks}/system\n;\n\\! touch ${marks}/short\n;\nSELECT 1 INTO OUTFILE '${marks}/file';\nSELECT 41 + 1;\n`;
@@ -156,7 +156,7 @@ it('asks at a terminal before a rehearsal without isolation, and Enter declines'
   expect(await running.end()).toMatchObject({ status: 5, shown: expect.stringContaining('The run was not started.') });
 });
 
-it.runIf(process.getuid?.() === 0)('says so when the server of a restore test had the network', async () => {
+it.runIf(process.getuid?.() === 0)('reports that the server of a restore test had network access', async () => {
   const cli = laptop({ hasSandbox: true });
   const dump = cli.write('shop.sql', DUMP);
   const refusing = cli.write('refusing', '#!/bin/sh\nexit 1\n');

@@ -80,7 +80,7 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
     expect((await cli.run('report', id, '--format', 'json')).stdout).toContain('namespaces on this laptop');
   });
 
-  it('runs at night without a person', async () => {
+  it('runs unattended in the nightly run', async () => {
     const said = await cli.run('prove', '--all', '--json', ...VAULT);
     expect(said.stdout).toContain('The system was rebuilt from snapshot ');
     expect(left()).toEqual([]);

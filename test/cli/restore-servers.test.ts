@@ -50,7 +50,7 @@ describe('PostgreSQL', () => {
     bench.remove();
   });
 
-  it('takes one table of a dump inside an archive, beside the tables that it has', async () => {
+  it('restores one table from a dump in an archive, alongside existing tables', async () => {
     shellIn(place, 'tar -czf night.tar.gz shop.dump');
     await ask('postgres', 'CREATE DATABASE busy');
     await ask('busy', 'CREATE TABLE users(name text)');
@@ -60,13 +60,13 @@ describe('PostgreSQL', () => {
     expect(await ask('busy', 'SELECT count(name) FROM users')).toBe('0');
   });
 
-  it('keeps a table of the same name as it is', async () => {
+  it('does not overwrite a table with the same name', async () => {
     await ask('ampora', 'DELETE FROM orders WHERE id > 5');
     expect(await refusal('clean.sql', '--to', address('ampora'))).toMatchObject({ code: 'refused' });
     expect(await ask('ampora', 'SELECT count(*) FROM orders')).toBe('5');
   });
 
-  it.runIf(isLongRun).each(['shop.dump', 'clean.sql', 'named.sql'])('takes %s into a new database', async (file) => {
+  it.runIf(isLongRun).each(['shop.dump', 'clean.sql', 'named.sql'])('restores %s into a new database', async (file) => {
     const name = file.replace('.', '_');
     await ask('ampora', 'DROP OWNED BY shop CASCADE; DROP ROLE shop').catch(() => {});
     const { status, commands } = await restore(file, '--to', address(name));
@@ -91,7 +91,7 @@ describe('PostgreSQL', () => {
   it.runIf(isLongRun).each([
     ['guest', 'cannot act as the owners', ''],
     ['member', 'is refused when it gives tables away', 'IN ROLE shop, postgres'],
-  ])('gives everything to %s, who %s, and says so', async (user, _, roles) => {
+  ])('assigns all objects to %s, who %s, and reports it', async (user, _, roles) => {
     await ask('postgres', `CREATE ROLE ${user} LOGIN ${roles}`);
     await ask('postgres', `CREATE DATABASE ${user} OWNER ${user}`);
     const { status, notes } = await restore('shop.dump', '--to', address(user).replace('postgres@', `${user}@`));
@@ -99,7 +99,7 @@ describe('PostgreSQL', () => {
     expect(notes).toContainEqual(expect.stringContaining('Owners and privileges were not restored'));
   });
 
-  it('is left as it was when it refuses a part', async () => {
+  it('is left unchanged if it rejects part of the dump', async () => {
     await ask('postgres', 'CREATE DATABASE typed');
     await ask('typed', "CREATE TYPE mood AS ENUM ('other')");
     const result = await restore('shop.dump', '--to', address('typed'), '--only', 'orders');
@@ -126,7 +126,7 @@ describe('MariaDB', () => {
   });
   afterAll(() => source.stop());
 
-  it('takes a dump under another name, and leaves the database that the dump names alone', async () => {
+  it('restores a dump under another name without touching the original database', async () => {
     expect(await restore('shop.sql', '--to', address('newshop'))).toMatchObject({ status: 0 });
     const counts = 'SELECT (SELECT count(*) FROM shop.orders), newshop.twice(count(*)) FROM newshop.orders';
     expect(source.sql(counts).trim()).toBe('5\t60');
@@ -141,7 +141,7 @@ describe('MariaDB', () => {
     expect(source.sql(counts).trim()).toBe('5\t60');
   });
 
-  it('loses a new database that it did not fill, and says what is left in an old one', async () => {
+  it('drops a new database after a failed load, and reports partial data in an existing one', async () => {
     expect(await restore('shop.sql', '--to', address('poor'))).toMatchObject({ status: 1, written: 'nothing' });
     source.sql('CREATE DATABASE poor');
     expect(await restore('shop.sql', '--to', address('poor'))).toMatchObject({ status: 1, written: 'some' });

@@ -43,7 +43,7 @@ describe.runIf(mayMount)('a full disk', () => {
   it.each([
     ['a folder', 'tar -C old -czf backups/up-1.tar.gz uploads', 'folder', 'site'],
     ['an SQLite file', 'sqlite3 backups/a.db "CREATE TABLE t AS SELECT zeroblob(3000000)"', 'sqlite', 'site/old'],
-  ])('loses what the step wrote for %s, and is named by the command', async (_, make, kind, path) => {
+  ])("removes the step's partial data for %s, and is reported by the command", async (_, make, kind, path) => {
     const disk = mountSmallDisk('1m');
     onTestFinished(() => disk.unmount());
     sh(`seq 400000 > old/uploads/large; ${make}; mkdir ${disk.path}/site; echo old > ${disk.path}/site/old`);
@@ -58,7 +58,7 @@ describe.runIf(mayMount)('a full disk', () => {
 });
 
 describe('a folder', () => {
-  it('gets the whole state of a chain of tar', async () => {
+  it('is restored to the full state of an incremental tar chain', async () => {
     sh(`pack() { sleep 0.02; tar -g state -C old -czf backups/up-$1.tar.gz uploads; touch -d $1 backups/up-$1.tar.gz; }
       pack 2026-01-01; echo three > old/uploads/new; pack 2026-01-02; mkdir live`);
     write({}, { folder: bench.at('live/uploads') });
@@ -67,7 +67,7 @@ describe('a folder', () => {
   });
 
   it.runIf(isRoot)(
-    'is replaced as a whole with the numbers and modes of the archive, and what was there is kept',
+    "is replaced with the archive's numeric owners and modes, and the old contents are kept",
     async () => {
       sh(
         'tar -C old --owner=root:1234 --group=root:99 -czf backups/up-1.tar.gz uploads; mkdir -p live/uploads; echo x > live/uploads/.new',
@@ -84,7 +84,7 @@ describe('a folder', () => {
     },
   );
 
-  it.runIf(isRoot)('comes back from restic when it is lost, for the owner of the place', async () => {
+  it.runIf(isRoot)("is recreated from restic with the target's owner", async () => {
     sh(
       `chown -hR 1234 old; chown 0 old/uploads/hard; export RESTIC_PASSWORD='${KEY}'; restic -q -r backups init; restic -q --no-cache -r backups backup "$PWD/old/uploads"`,
     );
@@ -111,7 +111,7 @@ describe('a folder', () => {
   });
 
   it.runIf(isLongRun)(
-    'keeps its other files when only one is named, and counts the loss from the oldest copy',
+    'keeps its other files if only one is named, and measures data loss from the oldest backup',
     async () => {
       sh(
         'mkdir live; echo old > live/.env; echo x > live/other; tar -czf etc-2026-03-01.tgz old; cp etc-2026-03-01.tgz up-2026-03-05.tgz',
@@ -130,14 +130,14 @@ describe('a folder', () => {
     },
   );
 
-  it('is not touched when the archive is cut off, and the second place does not hide that', async () => {
+  it('is untouched if the archive is truncated, and the second location does not mask the error', async () => {
     sh('tar -C old -cf second.tar uploads; head -c 3000 second.tar > backups/up-1.tar; touch -d yesterday backups/*');
     write({ or_at: bench.at('second.tar') }, { folder: bench.at('live') });
     expect((await bench.run('live')).events('step.result')).toMatchObject([{ ok: false, fault: { kind: 'cut-off' } }]);
     expect(sh('ls -d live* || true')).toBe('');
   });
 
-  it('comes from the second place when the first has nothing, or is marked as down', async () => {
+  it('is restored from the second location if the first is empty or marked as down', async () => {
     sh('tar -C old -cf second.tar uploads');
     write({ or_at: bench.at('second.tar'), needs_alive: ['nas'] }, { folder: '/srv/uploads' });
     const source = async (...more: string[]) =>
@@ -170,7 +170,7 @@ it.runIf(isRoot)('replaces an SQLite file, and keeps the old one with its log', 
   if (isLongRun) await restore('rehearsal');
 });
 
-describe('the check of a backup', () => {
+describe('a backup check', () => {
   const place = { folder: '/srv/uploads' };
 
   it('applies the RPO if the parameter in max_age is empty', async () => {
@@ -193,7 +193,7 @@ describe('the check of a backup', () => {
     });
   });
 
-  it('fails for a file that is missing, a copy that is older than the RPO, and a wrong key', async () => {
+  it('fails for a missing file, a backup older than the RPO, and a wrong key', async () => {
     sh(
       `tar -cz old | openssl enc -aes-256-cbc -pbkdf2 -k '${KEY}' > backups/etc.tgz.enc; touch -d '3 hours ago' backups/*`,
     );
@@ -220,7 +220,7 @@ describe('the check of a backup', () => {
     });
   });
 
-  it.runIf(isLongRun)('is proven at night, with an older copy', async () => {
+  it.runIf(isLongRun)('runs in the nightly run, with an older backup', async () => {
     sh(`for day in 01 02; do tar -cz old | openssl enc -aes-256-cbc -pbkdf2 -k '${KEY}' > backups/etc-2026-11-$day.tgz.enc
       touch -d 2026-11-"$day"T12:00Z backups/*$day.tgz.enc; done`);
     write({ key: 'key', holds: ['.env'], max_age: '36500d' }, place);
@@ -249,14 +249,14 @@ describe('the linter', () => {
   const rules = (report: string): string[] =>
     [...report.matchAll(/"rule": ?"([\w-]+)"/gu)].map(([, rule = '']) => rule);
 
-  it('has nothing against a restore that is confirmed, and warns of each that is not', async () => {
+  it('accepts a confirmed restore, and warns about each unconfirmed one', async () => {
     const usual = rules(await lint([{ id: 'wait', kind: 'wait', for: '1s', budget: '1m' }]));
     expect(rules(await lint(steps))).toEqual(usual);
     const open = await lint(steps.map((step) => ({ ...step, point_of_no_return: false })));
     expect(rules(open).filter((rule) => rule === 'destructive-ungated')).toHaveLength(4);
   });
 
-  it('names a backup, a place, a key and a value that are wrong', async () => {
+  it('reports an invalid backup, target, key and parameter', async () => {
     expect(await lint([{ backup: 'al', on: 'pg' }])).toContain('Unknown backup: al.');
     expect(await lint([{ backup: 'all', on: 'server' }])).toContain('Target server does not support restores.');
     const wrong = await lint(steps, { backups: { all: { at: '/a', key: 'hunter2', rows: { '{{tabel}}': 1 } } } });
@@ -265,7 +265,7 @@ describe('the linter', () => {
     );
   });
 
-  it('knows the check of a backup that a step names', async () => {
+  it('recognises the backup check that a step refers to', async () => {
     const named = await lint([{ id: 'look', kind: 'check', check: 'backup-other', budget: '1m' }]);
     expect(named).not.toContain('"severity": "error"');
     expect([await bench.check('backup-other'), await bench.check('backup-all')]).toMatchObject([

@@ -115,7 +115,7 @@ describe('PostgreSQL', () => {
     servers.remove();
   });
 
-  it('swaps the newest copy in through a pod, keeps what was there, and records the copy and the loss', async () => {
+  it('swaps in the latest backup through a pod, keeps the old data, and logs backup and data loss', async () => {
     await ask('postgres', "CREATE DATABASE live OWNER app TEMPLATE template0 ENCODING 'LATIN1' LOCALE 'C'");
     await ask('live', `CREATE TABLE later(a int); REVOKE CONNECT ON DATABASE live FROM PUBLIC`);
     await ask(
@@ -148,7 +148,7 @@ describe('PostgreSQL', () => {
     expect(run.rpo.newest_at).toBe(LATEST);
   });
 
-  it('leaves the database alone when the copy is cut off, and takes an older one when asked', async () => {
+  it('leaves the database unchanged if the backup is truncated, and uses an older one on request', async () => {
     await ask('postgres', 'CREATE DATABASE cut');
     save('shop-2026-03-01.sql.gz', gzipSync(dump('plain')));
     save('shop-2026-03-03.sql.gz', gzipSync(dump('plain').subarray(0, dump('plain').indexOf(ROW) + 40)));
@@ -215,7 +215,7 @@ describe('PostgreSQL', () => {
     ]);
   });
 
-  it.runIf(isLongRun)('gives a dump without owners to the owner of a lost database', async () => {
+  it.runIf(isLongRun)('assigns a dump without owners to the owner of the lost database', async () => {
     save('shop-1.sql', dump('bare'));
     write("Lost o'ne", {}, { place: { owner: 'New "app"' } });
     const run = await bench.run('live');
@@ -229,7 +229,7 @@ describe('PostgreSQL', () => {
   });
 
   it.runIf(isLongRun)(
-    'takes a dump that names its database under another name, and leaves that one alone',
+    'restores a dump that names its database under another name, without touching the original',
     async () => {
       await ask('ampora', 'CREATE TABLE IF NOT EXISTS untouched(a int)');
       save('shop-1.sql', dump('named'));
@@ -307,7 +307,7 @@ describe('MariaDB', () => {
     );
   });
 
-  it('brings back a lost database with a locked account, and rehearses', async () => {
+  it('recovers a lost database with a locked account, and rehearses', async () => {
     write('lost-one', { owner: "o'ther" });
     const run = await bench.run('live');
     expect(run.events('backup.restored'), run.why).toMatchObject([{ kept: null }]);

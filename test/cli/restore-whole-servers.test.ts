@@ -122,7 +122,7 @@ describe('a saved runbook', { timeout: 240_000 }, () => {
 
 describe('MongoDB', () => {
   it(
-    'gets an archive or a folder, and keeps collections that have documents',
+    'restores an archive or a folder, and keeps non-empty collections',
     async () => {
       const PATH = await installPrograms('mongodb=8.3', 'mongo-tools=100.13');
       const cli = shop({ PATH });

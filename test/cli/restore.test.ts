@@ -66,7 +66,7 @@ describe('files', () => {
     shell('rm -r some unpacked-*');
   });
 
-  it('never go where something is, or into the backup', async () => {
+  it('never overwrite existing data or write into the backup', async () => {
     const before = listing('site');
     for (const to of ['site', 'site/run.sh', 'site/app.sqlite3'])
       expect(await refusal('site.tar.gz', '--to', to)).toMatchObject({ code: 'refused' });
@@ -77,7 +77,7 @@ describe('files', () => {
     expect(await refusal('nas', '--to', 'which')).toMatchObject({ code: 'usage' });
   });
 
-  it('leave no folder where nothing fits, or the backup is cut off', async () => {
+  it('leave no folder if nothing matches or the backup is truncated', async () => {
     expect(await refusal('site.tar.gz', '--to', 'no/thing', '--only', 'absent')).toMatchObject({ code: 'not-found' });
     shell("head -c -30 site.tar.gz > cut.tar.gz; touch -d '1 hour ago' cut.tar.gz");
     expect(await restore('cut.tar.gz', '--to', 'no/thing')).toMatchObject({
@@ -88,7 +88,7 @@ describe('files', () => {
     expect(exists('no')).toBe(false);
   });
 
-  it('come out with status 1 when a dump among them is damaged', async () => {
+  it('are extracted with exit status 1 if they include a corrupt dump', async () => {
     shell(
       'mkdir half; echo a > half/a.txt; gzip < site/app.sqlite3 | head -c 150 > half/app.sqlite3.gz; tar -cf half.tar half',
     );
@@ -100,7 +100,7 @@ describe('files', () => {
 });
 
 describe('a database', () => {
-  it('goes into a folder decrypted and unpacked, with what its log holds', async () => {
+  it('is restored into a folder decrypted and decompressed, including its WAL contents', async () => {
     shell(`sqlite3 live "PRAGMA journal_mode=WAL" "CREATE TABLE t(a)" "PRAGMA wal_checkpoint" "INSERT INTO t VALUES (7)" ".shell cp live hot.db; cp live-wal hot.db-wal"
       gzip < site/app.sqlite3 | openssl enc -aes-256-cbc -pbkdf2 -pass 'pass:${PASSPHRASE}' > app.db.gz.enc`);
     await restore('hot.db', '--to', 'hot');
@@ -111,7 +111,7 @@ describe('a database', () => {
       cmp plain/app.db site/app.sqlite3`);
   });
 
-  it('gives one table out of an archive, with its index', async () => {
+  it('can have one table restored from an archive, with its index', async () => {
     const result = await restore('site.tar.gz', '--to', 'users.sqlite', '--only', 'users');
     expect(result).toMatchObject({ status: 0, parts: ['app.sqlite3'], tables: [{ name: 'users', rows: 2 }] });
     expect(shell('sqlite3 users.sqlite "SELECT name FROM sqlite_schema" "SELECT sum(twice) FROM users"')).toBe(

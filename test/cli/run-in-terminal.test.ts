@@ -16,7 +16,7 @@ function place(body: string): ReturnType<typeof commandFolder> & { book: string 
 }
 
 describe('a live recovery in a terminal', () => {
-  it('is carried through by its operator, with a wrong secret, an approval, a decision and an interrupt in the middle', async () => {
+  it('completes with a wrong secret, an approval, a decision and an interrupt along the way', async () => {
     const { folder, data, book, run, write } = place(
       wikiStep('fetch', "kind: run\nrun: [cat, '{{runbook_dir}}/wiki.dump']") +
         wikiStep(
@@ -76,7 +76,7 @@ describe('a live recovery in a terminal', () => {
     expect(steps.map(({ state }) => state)).toEqual(['succeeded', 'succeeded', 'succeeded', 'succeeded']);
   });
 
-  it('does not ask since when if an answers file carries it', async () => {
+  it('does not prompt for the outage time when run from an answers file', async () => {
     const { folder, data, book, run, write } = place(wikiStep('told', 'kind: manual\nconfirm: The team knows.'));
     await run('people', 'enroll', 'Priya Raman', '--role', 'operator', '--passphrase-env', 'PRIYA');
     const answers = write('answers.yaml', 'confirmations: { told: { note: By phone } }');
@@ -94,8 +94,8 @@ describe('a live recovery in a terminal', () => {
   });
 });
 
-describe('a runbook with lines in a terminal', () => {
-  it('takes one Enter a line, shows what is printed, and stops before what destroys', async () => {
+describe('a runbook with stages in a terminal', () => {
+  it('needs one Enter per stage, shows the output, and stops before destructive steps', async () => {
     const { folder, data, run, write } = place('');
     const print = (id: string): string => wikiStep(id, `kind: run\nrun: [printf, '%s pages', ${id}]`);
     const slow = wikiStep(
@@ -133,8 +133,8 @@ describe('a runbook with lines in a terminal', () => {
   });
 });
 
-describe('a run that nobody attends', () => {
-  it('says what it needs, and the file and the command that it names go on', async () => {
+describe('an unattended run', () => {
+  it('reports the input it needs, and resumes with the suggested file and command', async () => {
     const { book, run } = place(
       wikiStep('told', 'kind: manual\nconfirm: The team knows.') +
         wikiStep('look', "kind: run\nrun: [ls, '{{runbook_dir}}/later']"),

@@ -50,7 +50,7 @@ async function signatureOf(id: string): Promise<SignatureState> {
     .signature;
 }
 
-it('copies a file with what it names and nothing else; the backup keeps its age', async () => {
+it("copies a runbook with only the files it refers to, and preserves the backup's age", async () => {
   utimesSync(at(`wiki/${BACKUP}`), 1_000_000, 1_000_000);
   const { files, folder, signature } = await add('wiki/wiki.runbook.md');
   expect(files).toEqual(['backup/SHA256SUMS', BACKUP, 'contacts.yaml', 'wiki.runbook.md']);
@@ -68,7 +68,7 @@ it('a copy is signed and runs without its original, with what it includes, calls
   expect((await here.run('run', 'outer', '--mode', 'rehearsal', '--operator', 'Kim')).status).toBe(0);
 });
 
-it('a link stays signed over a new backup, not over a changed script; its folder is never written to', async () => {
+it('a link stays signed after a new backup but not a script edit, and its folder is never written', async () => {
   const before = readdirSync(at('wiki'));
   const { id } = await add('wiki', '--link', '--sign');
   here.write('wiki/backup/wiki-2026-10-02T0200Z.tar.gz', 'newer');
@@ -138,13 +138,13 @@ it.each([
   expect(existsSync(join(here.data, 'added'))).toBe(false);
 });
 
-it('knows the roles of an added runbook, and says when a new person has another one', async () => {
+it('reads the roles of an added runbook, and warns if a new person has a different one', async () => {
   await add(writeBook('own', SCRIPT, 'roles: { wiki-owner: {} }\n'));
   const { stdout } = await here.run('people', 'enroll', 'Kim', '--role', 'wiki-onwer', '--passphrase-env', 'PASS');
   expect(stdout).toContain('uses the role wiki-onwer. Did you mean wiki-owner?');
 });
 
-it.each([[[]], [['--link']]])('a file that is added again with others is no duplicate of itself: %j', async (how) => {
+it.each([[[]], [['--link']]])('a file that is re-added with others is not reported as a duplicate: %j', async (how) => {
   const inner = writeBook('inner', wikiStep('say', "kind: run\nrun: ['true']"));
   const calling = wikiStep('go', 'kind: call\nrunbook: inner');
   await add(inner, ...how);

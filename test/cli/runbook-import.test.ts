@@ -25,7 +25,7 @@ async function importScript(body: string): Promise<string> {
   return script;
 }
 
-it('writes a runbook that passes the linter, and never over a file', async () => {
+it('writes a runbook that passes the linter, and never overwrites a file', async () => {
   expect((await here.run(...NEW)).stderr).toContain('--backup TEXT');
   expect((await here.run(...NEW, '--backup', 'sftp://kim:hunter22@nas/x')).stderr).toContain('password');
   await here.run(...NEW, '--backup', 'on tape');
@@ -39,7 +39,7 @@ it('gives a new runbook a real check when the backup is on this laptop', async (
   expect(await here.run('ready', DRAFT)).toMatchObject({ status: 0 });
 });
 
-it('starts nothing that is unreviewed, not from another runbook either', async () => {
+it('runs nothing unreviewed, even when called from another runbook', async () => {
   await importScript('touch out');
   deleteLines('modes');
   const caller = here.write(
@@ -53,7 +53,7 @@ it('starts nothing that is unreviewed, not from another runbook either', async (
   expect(existsSync(join(here.folder, 'out'))).toBe(false);
 });
 
-it('does what bash does with the script, and nothing in a rehearsal until a person says so', async () => {
+it('runs the script as bash would, but not in a rehearsal until a person allows it', async () => {
   const script = await importScript(String.raw`mkdir -p sub/deep
 cd sub/deep || exit 1
 cd ..

@@ -39,7 +39,7 @@ const rehearse = (id: string, answers: object) =>
 describe('an included file', () => {
   const include = block('include', 'file: shared.md');
 
-  it('stands in the place of its block, and a change to it is a change to the runbook', async () => {
+  it('replaces its block, and editing it counts as a change to the runbook', async () => {
     save(manual('first') + include + manual('last'));
     here.write('books/shared.md', `\ufeff${manual('shared').replaceAll('\n', '\r\n')}`);
     await here.run('runbook', 'sign', 'books');
@@ -52,7 +52,7 @@ describe('an included file', () => {
     expect([before.signature.state, after.signature.state]).toEqual(['signed', 'altered']);
   });
 
-  it('has its errors named by file and line, and moves no line of the runbook', async () => {
+  it("has its errors reported by file and line, without shifting the runbook's line numbers", async () => {
     save(include + manual('last', 'needs: [lost]'));
     here.write('books/shared.md', manual('shared', 'needs: [gone]'));
     expect(await errors()).toEqual(['14: In shared.md, line 11: Unknown step: gone.', '27: Unknown step: lost.']);
@@ -79,7 +79,7 @@ describe('a part', () => {
   const front = 'params: { host: { type: host, required: true } }\n';
   const part = (more: string): string => block('part', `id: wiki-short\ntitle: Short\nsteps: [first, last]\n${more}`);
 
-  it('runs by its id, in order, without the values that only the rest needs', async () => {
+  it('runs by its ID, in order, without the parameters that only other steps need', async () => {
     save(whole + part('always: [last]'), front);
     expect((await show('wiki-short')).runbook.steps.map(({ needs }) => needs)).toEqual([[], ['first']]);
     expect(await rehearse('wiki-short', { confirmations: { first: {}, last: {} } })).toMatchObject({ status: 0 });
@@ -92,7 +92,7 @@ describe('a part', () => {
     );
   });
 
-  it('keeps what was said of a known gap under its id, also when the gap is taken out', async () => {
+  it('keeps the history of a known gap under its ID, even after the gap is removed', async () => {
     const text = whole + part('always: [last]');
     save(text + block('findings', '- { id: no-copy, title: No second copy }'), front);
     const finding = (...words: string[]) => here.run('finding', ...words, '--runbooks', 'books');
@@ -137,7 +137,7 @@ describe('an answers file with former ids', () => {
   });
   const confirmations = { 'inner/look': {}, count: {}, 'other/anything': {} };
 
-  it('carries the run to its end', async () => {
+  it('completes the run', async () => {
     const result = await rehearse('wiki-restore', { confirmations, point_of_no_return: { 'inner/create': 'create' } });
     expect([result.status, made()], result.stderr).toEqual([0, true]);
   });

@@ -39,7 +39,7 @@ function addSystem(system: string, more = '', severity = 'high'): void {
 const rehearse = (system: string, by: string) =>
   succeed('run', `${system}-restore`, '--mode', 'rehearsal', '--operator', by);
 
-it('knows nothing on a new laptop, whatever the examples say, and prints the papers', async () => {
+it('uses no facts from the examples on a new laptop, and prints the handouts', async () => {
   await show('ransomware');
   expect(existsSync(join(here.data, 'journal.sqlite'))).toBe(false);
   const { facts, unknown } = await show('ransomware', '--handout', 'h.html', '--sheet', 's.html');
@@ -52,7 +52,7 @@ it('knows nothing on a new laptop, whatever the examples say, and prints the pap
   expect((await here.run('scenario', 'show', 'ransomware', '--fact', 'copy_age=1 h')).status).toBe(2);
 });
 
-it('takes systems, times and the only person from the record, and never those of another system', async () => {
+it('reads systems, times and the only person from the audit log, never from another system', async () => {
   addSystem('accounts', 'rehearsal_emulates: AWS\n');
   addSystem('shop', '', 'critical');
   await rehearse('shop', 'Nina Vogt');
@@ -74,7 +74,7 @@ it('takes systems, times and the only person from the record, and never those of
   expect((await show('administrator-gone')).plan.story).not.toContain('only person');
 });
 
-it('takes the age of the proven copy, its place and the holder of the key', async () => {
+it('uses the age and location of the verified backup, and the key custodian', async () => {
   mkdirSync(join(here.folder, 'nas'));
   const copy = join(here.folder, 'nas', 'shop.db');
   const db = new DatabaseSync(copy);
@@ -93,7 +93,7 @@ it('takes the age of the proven copy, its place and the holder of the key', asyn
   expect(unknown).toEqual(expect.arrayContaining(['key_quorum', 'only_person']));
 });
 
-it('holds a copy that was saved on Windows, and brings its open action item into the next one', async () => {
+it('runs a scenario saved on Windows, and carries its open action item into the next exercise', async () => {
   await succeed('scenario', 'copy', 'ransomware', 'ours.md');
   expect((await here.run('scenario', 'copy', 'ransomware', 'ours.md')).status).toBe(4);
   const text = readFileSync(join(here.folder, 'ours.md'), 'utf8');

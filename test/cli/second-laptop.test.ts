@@ -132,7 +132,7 @@ beforeAll(async () => {
 }, SLOW);
 afterAll(() => outside.remove());
 
-it('says that a kit cannot be opened until the snapshot key is on paper', () => {
+it('reports that a kit cannot be opened until the snapshot key is printed', () => {
   expect(seen.unshared).toMatchObject({ opened_by: null, has_images: true, kit: { number: 1 } });
   expect(seen.unshared?.gaps).toContainEqual(
     expect.objectContaining({ kind: 'key-shares', command: ['keys', 'create', '--snapshot-key'] }),
@@ -146,7 +146,7 @@ it('says that a kit cannot be opened until the snapshot key is on paper', () => 
   expect(readFileSync(join(drive, 'recovery-plan.html'), 'utf8')).toContain('Safe, room 2');
 });
 
-it('explains itself in a signed README', () => {
+it('includes a signed README with instructions', () => {
   const readme = readFileSync(join(drive, 'README.txt'), 'utf8');
   for (const part of [seen.second?.kit?.made_at.slice(0, 7), '  shop\n', '3 of the 5 shares', 'recovery-plan.html'])
     expect(readme).toContain(part);
@@ -162,7 +162,7 @@ it('writes no secret in plain text, and names the file that it withholds', () =>
   ]);
 });
 
-it('tells what changed since the last kit, and copies only what is new', () => {
+it('reports changes since the last kit, and copies only new files', () => {
   expect(seen.outdated?.kit.packed?.changes.map(({ kind }) => kind)).toEqual([
     'systems',
     'snapshots',

@@ -127,7 +127,7 @@ describe.each(Object.entries(PAGES))('the %s', (name, command) => {
   });
 });
 
-it('tells an intact draft from a modified one, and calls neither valid', async () => {
+it('distinguishes an intact draft from a modified one, and reports neither as valid', async () => {
   const page = await exportPage(here, PAGES['draft run report']());
   const say = async (text: string, ...trust: string[]): Promise<string> =>
     (await auditor.run('report', 'verify', auditor.write('draft.html', text), ...trust)).stdout;

@@ -51,13 +51,13 @@ afterAll(() => {
 });
 
 describe('a report on the command line', { timeout: 180_000 }, () => {
-  it('says what nobody has said, and waits for a person', async () => {
+  it('lists the missing facts, and waits for input', async () => {
     const asked = await here.run('report', 'complete', 'last', '--json');
     expect(asked.status).toBe(5);
     expect(ReportStatus.parse(asked.json()).open).toContain('activation.criterion_met');
   });
 
-  it('takes what a person says, by name only, and only what a report holds', async () => {
+  it('accepts added facts only with a name, and only for fields that a report has', async () => {
     here.write('facts.yaml', 'trigger: scheduled\nretention: 7 years\n');
     here.write('odd.yaml', 'colour: red\n');
     expect(errorOf(await here.run('report', 'complete', 'last', '--answers', 'facts.yaml', '--json')).hint).toContain(
@@ -74,13 +74,13 @@ describe('a report on the command line', { timeout: 180_000 }, () => {
     ).toBe(0);
   });
 
-  it('gets a file name if none is given, and is no PDF without the window', async () => {
+  it('gets a default file name, and needs the window for PDF output', async () => {
     expect((await here.run('report', 'last')).stdout).toMatch(/^Wrote .*report-.*\.html$/mu);
     expect((await here.run('report', 'last', '--format', 'pdf', '-o', 'r.pdf')).status).toBe(3);
     expect((await here.run('report', 'last', '--revision', '4', '-o', 'r.html')).status).toBe(3);
   });
 
-  it('is signed by three people and by nobody else; the passphrase comes from a variable, never from the command', async () => {
+  it('is signed only by its three signers, with the passphrase from a variable, never an argument', async () => {
     expect((await here.run('report', 'sign', 'last', '--as', 'ruth-adeyemi')).status).toBe(5);
     expect((await here.run('report', 'sign', 'last', '--as', 'ruth-adeyemi', '--passphrase-env', 'WRONG')).status).toBe(
       4,
@@ -95,7 +95,7 @@ describe('a report on the command line', { timeout: 180_000 }, () => {
     expect((await here.run('record', 'verify')).status).toBe(0);
   });
 
-  it('is checked: 0 holds, 1 altered, 3 not found, 4 no report', async () => {
+  it('is verified with exit status 0 valid, 1 altered, 3 not found, 4 not a report', async () => {
     for (const format of ['html', 'json', 'md', 'csv']) {
       expect((await here.run('report', 'last', '--format', format, '-o', `report.${format}`)).status).toBe(0);
       const checked = await here.run('report', 'verify', `report.${format}`, '--json');
@@ -113,7 +113,7 @@ describe('a report on the command line', { timeout: 180_000 }, () => {
     expect((await here.run('report', 'verify', 'wiki.runbook.md')).status).toBe(4);
   });
 
-  it('is the signed file also on standard output, and while a recovery holds the data folder', async () => {
+  it('is also signed on stdout, and while a recovery has locked the data folder', async () => {
     const journal = openJournal({ dataDir: here.data, clock: systemClock() });
     try {
       for (const format of ['json', 'md', 'csv'])
@@ -127,7 +127,7 @@ describe('a report on the command line', { timeout: 180_000 }, () => {
     }
   });
 
-  it('holds on another laptop too, which knows its people only when their keys are given', async () => {
+  it('verifies on another laptop, which recognises the signers only if given their keys', async () => {
     const stranger = await second.run('report', 'verify', file('report.json'), '--json');
     expect([stranger.status, ReportVerification.parse(stranger.json()).signatures.map(({ known }) => known)]).toEqual([
       0,
@@ -152,10 +152,10 @@ function readApproval(): { signatures: { vkey: string }[] } {
   return approval;
 }
 
-describe('a paper that comes back', { timeout: 180_000 }, () => {
+describe('a printed checkpoint', { timeout: 180_000 }, () => {
   let words: string;
 
-  it('matches by its words, by its note and by a picture of its code', async () => {
+  it('matches by its words, its signed note or a photo of its QR code', async () => {
     const made = await here.run('record', 'checkpoint', '--json');
     const { checkpoint }: { checkpoint: { note: string; size: number; words: string } } = JSON.parse(made.stdout);
     here.write('checkpoint.note', checkpoint.note);
@@ -170,7 +170,7 @@ describe('a paper that comes back', { timeout: 180_000 }, () => {
     ).toMatchObject({ answer: 'matches', kind: 'note', signatures: [{ kind: 'device', holds: true }] });
   });
 
-  it('does not match with another word, and a record that was rolled back is older than its paper', async () => {
+  it('does not match with a wrong word, and reveals a rolled-back audit log', async () => {
     const other = words.replace(/\w+$/u, words.endsWith('zoo') ? 'abandon' : 'zoo');
     const differs = await here.run('record', 'match', other, '--json');
     expect([differs.status, RecordMatch.parse(differs.json()).answer]).toEqual([1, 'differs']);
@@ -178,7 +178,7 @@ describe('a paper that comes back', { timeout: 180_000 }, () => {
     expect([newer.status, RecordMatch.parse(newer.json()).answer]).toEqual([1, 'newer']);
   });
 
-  it('is refused when it is none, and says what it needs', async () => {
+  it('is rejected if invalid, with a description of the expected input', async () => {
     expect((await here.run('record', 'match', 'one', 'two')).status).toBe(4);
     expect(
       errorOf(await here.run('record', 'match', ...Array.from({ length: 12 }, () => 'abxndon'), '--json')),
@@ -212,8 +212,8 @@ describe('a paper that comes back', { timeout: 180_000 }, () => {
   });
 });
 
-describe('the bundle of another laptop', { timeout: 180_000 }, () => {
-  it('is read here: listed as another’s, with its state and the same report, byte for byte', async () => {
+describe('a bundle from another laptop', { timeout: 180_000 }, () => {
+  it('is listed as imported, with its state and a byte-identical report', async () => {
     expect((await here.run('record', 'export', 'last', '-o', 'evidence.zip')).status).toBe(0);
     expect((await second.run('record', 'import', file('evidence.zip'))).status).toBe(0);
     const {
@@ -232,7 +232,7 @@ describe('the bundle of another laptop', { timeout: 180_000 }, () => {
     expect((await second.run('resume', id)).status).toBe(3);
   });
 
-  it('is not imported altered, as something else, from this laptop itself, or when it is not there', async () => {
+  it('is not imported if it is altered, invalid, missing or from this laptop', async () => {
     const bytes = readFileSync(file('evidence.zip'));
     bytes[Math.floor(bytes.length / 2)] = (bytes[Math.floor(bytes.length / 2)] ?? 0) ^ 1;
     writeFileSync(file('broken.zip'), bytes);
@@ -243,7 +243,7 @@ describe('the bundle of another laptop', { timeout: 180_000 }, () => {
     expect(readdirSync(join(second.data, 'imported'))).toHaveLength(1);
   });
 
-  it('is named as broken when it was changed after it came, and shows nothing of it', async () => {
+  it('is reported as corrupt if modified after the import, and its contents are not shown', async () => {
     const [kept = ''] = readdirSync(join(second.data, 'imported'));
     const path = join(second.data, 'imported', kept);
     const bytes = readFileSync(path);
@@ -259,7 +259,7 @@ describe('the bundle of another laptop', { timeout: 180_000 }, () => {
     expect((await second.run('report', listed.broken_imports[0]?.run ?? '', '-o', 'x.html')).status).toBe(1);
   });
 
-  it('is verified by its own script where there is no Node at all', () => {
+  it('is verified by its own script without Node', () => {
     execFileSync(PYTHON, ['-m', 'zipfile', '-e', file('evidence.zip'), file('unpacked')]);
     const bin = file('bin');
     mkdirSync(bin);

@@ -53,7 +53,7 @@ const enrolKim = () => cli.run('people', 'enroll', 'Kim', '--role', 'operator', 
 const start = (answers?: object) => carry(['run', 'whole', ...LIVE, ...ANYWAY], answers);
 const resume = (id: string, answers?: object) => carry(['resume', id, '--operator', 'Kim'], answers);
 
-describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
+describe.runIf(CAN_RUN_SSHD)('an SSH target', { timeout: 180_000 }, () => {
   beforeEach(() => {
     lab = new SshLab();
     cli = commandFolder({ HOME: lab.home, PASSWORD: "it's a secret" });
@@ -63,7 +63,7 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
     cli.remove();
   });
 
-  it('waits for a new host key, takes only the exact fingerprint, and keeps it in a record that verifies', async () => {
+  it('waits on a new host key, accepts only the exact fingerprint, and logs it in a valid audit log', async () => {
     const host = await lab.onLoopback();
     const copy = join(host.home, 'copy');
     const secrets = { password: { sources: [{ env: 'PASSWORD' }] } };
@@ -84,7 +84,7 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
     }
   });
 
-  it.runIf(isLongRun)('restores into a MariaDB where root logs in by its socket', async () => {
+  it.runIf(isLongRun)('restores into a MariaDB where root uses socket authentication', async () => {
     const host = await lab.onLoopback();
     const source = await startMariaDbSource();
     onTestFinished(() => source.stop());
@@ -103,7 +103,7 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
     expect(stdout + stderr).not.toMatch(/--port=|port ,/u);
   });
 
-  it('calls the check of the place unknown until its key is accepted, and again when it has changed', async () => {
+  it('has an unknown check result until its host key is accepted, and again after the key changes', async () => {
     const host = await lab.onLoopback();
     write(direct(host), [{ id: 'say', run: ['true'] }]);
     const check = async (...more: string[]) => {
@@ -165,7 +165,7 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
     );
   });
 
-  it('leaves a row whose connection was lost to a person, and goes on with that row', async () => {
+  it('asks the operator about a row whose connection was lost, and resumes at that row', async () => {
     const host = await lab.onLoopback();
     const script =
       'echo "$0" >>~/rows; [ "$0" = a ] || [ -e ~/go ] || { touch ~/waits; until [ -e ~/go ]; do sleep 0.1; done; }';
@@ -183,7 +183,7 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
     expect(readFileSync(join(host.home, 'rows'), 'utf8')).toBe('a\nb\nb\n');
   });
 
-  it.runIf(isLongRun)('asks at the terminal before the work of a step whose check goes to the host', async () => {
+  it.runIf(isLongRun)('prompts at the terminal before running a step whose check connects to the host', async () => {
     const host = await lab.onLoopback();
     const done = join(cli.folder, 'done');
     write(
@@ -202,7 +202,7 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
     expect((await kim.end()).status).toBe(0);
   });
 
-  it('asks for both keys behind a jump host, survives a cut cable, and notices a rebuilt host', async () => {
+  it('prompts for both keys behind a jump host, survives a link failure, and detects a rebuilt host', async () => {
     const { jump, host, setLink } = await lab.behindJumpHost();
     lab.configure(`IdentityFile ${lab.identity}`, 'ServerAliveInterval 2', 'StrictHostKeyChecking accept-new');
     const script = 'echo once >>~/copies; until [ -e ~/go ]; do sleep 0.1; done';

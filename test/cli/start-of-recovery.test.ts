@@ -32,7 +32,7 @@ function open({ data }: CommandFolder) {
   return { folder, prepare };
 }
 
-it('offers, recommends and judges only copies from before the time, also those of a called runbook', async () => {
+it('offers, recommends and checks only backups from before the cutoff, also in a called runbook', async () => {
   const cli = await prepareDatedCopies();
   const { prepare } = open(cli);
   for (const [id, name] of [
@@ -65,7 +65,7 @@ it('offers, recommends and judges only copies from before the time, also those o
   expect((await prepare('restore-files')).copies[0]?.copies).toHaveLength(2);
 });
 
-it('offers a newer backup that matches the pattern under another name, and never passes over it in silence', async () => {
+it('offers a newer backup that matches the pattern under another name, never skipping it silently', async () => {
   const cli = await prepareDatedCopies();
   const name = copyOfDay(4).replace('.tar', '-b.tar');
   const path = join(cli.folder, 'backups', name);
@@ -100,39 +100,36 @@ it('offers a newer backup that matches the pattern under another name, and never
   expect(await warnings({ last_good: NOON_OF_DAY_2 })).toEqual([[copyOfDay(2), null]]);
 });
 
-it.runIf(isLongRun)(
-  'restores the copy that was chosen for a called runbook, and refuses one that is too late',
-  async () => {
-    const cli = await prepareDatedCopies();
-    const run = (param: string) =>
-      cli.run(
-        'run',
-        'after-attack',
-        '--mode',
-        'live',
-        '--operator',
-        KIM.name,
-        '--proceed-not-ready',
-        'a test',
-        '--json',
-        '--param',
-        `last_good=${NOON_OF_DAY_2}`,
-        '--param',
-        param,
-      );
-    expect(errorOf(await run(`files/copy_of_files=${copyOfDay(3)}`)).message).toContain('is not older than');
-    expect(errorOf(await run('files/live_path=/elsewhere')).message).toContain('no parameter files/live_path');
-    const done = await run(`files/copy_of_files=${copyOfDay(1)}`);
-    expect(done.status, done.stderr).toBe(0);
-    expect(readFileSync(join(cli.folder, 'live/day.txt'), 'utf8')).toBe('day 1');
-    await cli.run('report', 'last', '--format', 'json', '-o', 'report.json');
-    expect(JSON.parse(readFileSync(join(cli.folder, 'report.json'), 'utf8'))).toMatchObject({
-      outage: { systems: [{ copies: [{ slot: 'files/copy_of_files', name: copyOfDay(1), standing: 'none' }] }] },
-    });
-  },
-);
+it.runIf(isLongRun)('restores the backup selected for a called runbook, and rejects one after the cutoff', async () => {
+  const cli = await prepareDatedCopies();
+  const run = (param: string) =>
+    cli.run(
+      'run',
+      'after-attack',
+      '--mode',
+      'live',
+      '--operator',
+      KIM.name,
+      '--proceed-not-ready',
+      'a test',
+      '--json',
+      '--param',
+      `last_good=${NOON_OF_DAY_2}`,
+      '--param',
+      param,
+    );
+  expect(errorOf(await run(`files/copy_of_files=${copyOfDay(3)}`)).message).toContain('is not older than');
+  expect(errorOf(await run('files/live_path=/elsewhere')).message).toContain('no parameter files/live_path');
+  const done = await run(`files/copy_of_files=${copyOfDay(1)}`);
+  expect(done.status, done.stderr).toBe(0);
+  expect(readFileSync(join(cli.folder, 'live/day.txt'), 'utf8')).toBe('day 1');
+  await cli.run('report', 'last', '--format', 'json', '-o', 'report.json');
+  expect(JSON.parse(readFileSync(join(cli.folder, 'report.json'), 'utf8'))).toMatchObject({
+    outage: { systems: [{ copies: [{ slot: 'files/copy_of_files', name: copyOfDay(1), standing: 'none' }] }] },
+  });
+});
 
-it('says what a folder holds and how much room it has, and changes nothing', async () => {
+it("reports a folder's contents and free space, and changes nothing", async () => {
   const cli = await prepareDatedCopies();
   const { folder, prepare } = open(cli);
   const live = join(cli.folder, 'live');
@@ -162,7 +159,7 @@ it('says what a folder holds and how much room it has, and changes nothing', asy
   ]);
 });
 
-it('holds the room of a disk against all the copies that go onto it', () => {
+it("compares a disk's free space with the total size of the backups restored to it", () => {
   const chosen = { name: '', value: '', source: '', size: 1, made_at: '', note: '', proven_at: null, newest_at: null };
   const slot = { name: 'copy', title: '', check: null, copies: [], problem: null };
   const slots = [{ ...slot, chosen: { ...chosen, standing: 'proven', files_bytes: 400 } as const }];

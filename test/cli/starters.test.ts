@@ -27,28 +27,31 @@ async function lint(path: string): Promise<unknown> {
   return (await here.run('runbook', 'lint', path, '--json')).json();
 }
 
-it.each(listTemplates())('the copy of $name is short, passes the linter and says what is untried', async (starter) => {
-  const path = await copy(starter.name, '--backup', "/nas/Kim's $& {a,b}/*.gz");
-  const runbook = read(path);
-  // Nextcloud's occ is a script that the linter cannot analyse.
-  const clean = { errors: 0, warnings: starter.name === 'nextcloud' ? 2 : 0 };
-  expect(await lint(path)).toMatchObject(clean);
-  expect(runbook.front).toMatchObject({ pace: 'lines', params: { backup: { glob: "/nas/Kim's $& {a,b}/*.gz" } } });
-  expect([4, 5, 6, 7]).toContain(new Set(runbook.steps.map(({ phase }) => phase)).size);
-  expect([starter.tried, starter.untried]).not.toContain('');
-  const file = `${starter.name}.system.yaml`;
-  expect(`${readFileSync(path, 'utf8')}${textOf(file)}`).not.toMatch(/^.{161}/mu);
-  here.write(file, textOf(file).replace('server: laptop', 'server: { ssh: root@shop.invalid }'));
-  expect(await lint(path)).toMatchObject(clean);
-  expect(read(path).checks.map(({ id }) => id)).toContain('place-server');
-});
+it.each(listTemplates())(
+  'the copy of $name is short, passes the linter and lists what is untested',
+  async (starter) => {
+    const path = await copy(starter.name, '--backup', "/nas/Kim's $& {a,b}/*.gz");
+    const runbook = read(path);
+    // Nextcloud's occ is a script that the linter cannot analyse.
+    const clean = { errors: 0, warnings: starter.name === 'nextcloud' ? 2 : 0 };
+    expect(await lint(path)).toMatchObject(clean);
+    expect(runbook.front).toMatchObject({ pace: 'lines', params: { backup: { glob: "/nas/Kim's $& {a,b}/*.gz" } } });
+    expect([4, 5, 6, 7]).toContain(new Set(runbook.steps.map(({ phase }) => phase)).size);
+    expect([starter.tried, starter.untried]).not.toContain('');
+    const file = `${starter.name}.system.yaml`;
+    expect(`${readFileSync(path, 'utf8')}${textOf(file)}`).not.toMatch(/^.{161}/mu);
+    here.write(file, textOf(file).replace('server: laptop', 'server: { ssh: root@shop.invalid }'));
+    expect(await lint(path)).toMatchObject(clean);
+    expect(read(path).checks.map(({ id }) => id)).toContain('place-server');
+  },
+);
 
 const Words = z.string().transform((words) => words.split(' '));
 const RELEASED = z
   .record(z.string(), z.object({ id: z.string(), params: Words, checks: Words, steps: Words, asked: Words }))
   .parse(JSON.parse(readFileSync(join(import.meta.dirname, '../released/starters.json'), 'utf8')));
 
-it.each(Object.entries(RELEASED))('%s knows its released names, and asks nothing new', async (name, released) => {
+it.each(Object.entries(RELEASED))('%s accepts its released names, and needs no new input', async (name, released) => {
   const { front, steps, checks, former, system } = read(await copy(name));
   const today = (id: string): string => former?.renamed?.[id] ?? former?.checks?.[id] ?? id;
   const known = [...[...steps, ...checks].map(({ id }) => id), ...(former?.removed ?? [])];
@@ -60,7 +63,7 @@ it.each(Object.entries(RELEASED))('%s knows its released names, and asks nothing
   expect(asking.map(({ id }) => id)).toEqual(released.asked.map(today));
 });
 
-it('gives a further copy a system of its own, and leaves the files of the folder as they are', async () => {
+it('creates a separate system for a second copy, and leaves existing files unchanged', async () => {
   here.write('old.runbook.md', '---\nsystem: mariadb\n---\n');
   here.write('mariadb-2.former.yaml', 'mine');
   const paths = [await copy('mariadb'), await copy('mariadb', '--out', 'blog.runbook.md')];
@@ -68,12 +71,12 @@ it('gives a further copy a system of its own, and leaves the files of the folder
   expect(textOf('mariadb-2.former.yaml')).toBe('mine');
 });
 
-it('keeps the copy of the present GitLab out of the backup store', async () => {
+it('keeps the safety copy of the current GitLab out of the backup store', async () => {
   const kept = read(await copy('gitlab')).steps.find(({ id }) => id === 'keep-data');
   expect(kept?.block).toMatchObject({ run: expect.arrayContaining(['create', 'SKIP=remote']) });
 });
 
-it.runIf(process.getuid?.() === 0)('gives the files of a lost folder to the account of the service', async () => {
+it.runIf(process.getuid?.() === 0)("makes the service account the owner of a recreated folder's files", async () => {
   here.write('db.sqlite3', '');
   const database = new DatabaseSync(join(here.folder, 'db.sqlite3'));
   database.exec(`CREATE TABLE users AS SELECT 1 AS id; CREATE TABLE ciphers AS SELECT 1 AS id;
@@ -107,7 +110,7 @@ it.runIf(process.getuid?.() === 0)('gives the files of a lost folder to the acco
   expect(owners, stderr).toEqual([65_534, 65_534]);
 });
 
-it('lists them, and keeps them out of the library', async () => {
+it('lists the templates, and keeps them out of the library', async () => {
   expect((await here.run('runbook', 'new', '--from')).stdout).toContain('wordpress');
   const { stdout } = await here.run(
     'runbook',
@@ -141,7 +144,7 @@ it.each([
   expect(templateFor({ backup: { engine }, tables: tableNames.map((table) => ({ name: table })) })?.name).toBe(name);
 });
 
-it('prove offers the recovery that fits, and gives it no backup that it cannot take', async () => {
+it('prove offers the matching template, and never passes it an unsupported backup', async () => {
   const path = here.write('db.sqlite3', '');
   const database = new DatabaseSync(path);
   database.exec('CREATE TABLE ciphers AS SELECT 1 AS id; CREATE TABLE users_organizations (id)');

@@ -70,7 +70,7 @@ it('proposes no backup for its name alone, and adds nothing unconfirmed or unver
   expect([cli.written(), existsSync(join(cli.data, 'snapshots', 'shop'))]).toEqual([[], false]);
 });
 
-it('takes a read-only folder of documents for data, and names what no backup restores', async () => {
+it('treats a read-only documents folder as data, and lists what no backup restores', async () => {
   const cli = shop();
   const mounts = ['./docs:/docs:ro', './site:/site:ro', './conf:/etc/web:ro'];
   cli.write('project/compose.yaml', COMPOSE.replace("'exports:/exports'", mounts.join(', ')));

@@ -49,7 +49,7 @@ it('an edit changes only what was asked for and signs again, and a bad one chang
   });
 });
 
-it('plans a drill, changes its period in place, and takes no minutes for months', async () => {
+it('schedules an exercise, updates its interval, and rejects minutes mistyped for months', async () => {
   const cli = await addTill();
   const folder = openFolder(cli);
   const plan = (drill_every: string) => editSystem(folder, 'till', { drill_every }, 'Kim Lee');
@@ -59,7 +59,7 @@ it('plans a drill, changes its period in place, and takes no minutes for months'
   expect([await plan('2 weeks'), drills()]).toMatchObject([true, [{ kind: 'rehearsal', every: '14d' }]]);
 });
 
-it('takes no copy for proven in which a check found most rows gone', async () => {
+it('does not count a backup as verified if a check found most rows missing', async () => {
   const cli = await addTill();
   await proveNights(cli, [4821, 386]);
   expect((await cli.run('status', '--json')).json()).toMatchObject({

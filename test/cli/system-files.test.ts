@@ -38,7 +38,7 @@ function writeRenamedChecks(): void {
   );
 }
 
-it('takes the former id of a check in the options and answers of "ready", and in the night', async () => {
+it('accepts a check\'s former ID in the options and answers of "ready", and in the nightly run', async () => {
   writeRenamedChecks();
   const ready = (...argv: string[]) => cli.run('ready', 'whole', '--runbooks', shop, '--json', ...argv);
   const outcomes = async (...argv: string[]) =>
@@ -64,7 +64,7 @@ it('overrides a step of a run by the former id of its check', async () => {
   expect(said.json()).toMatchObject({ run: { steps: [{ id: 'look', state: 'overridden' }] } });
 });
 
-it('shows only the values that a runbook or those below it use, and keeps all in JSON', async () => {
+it('shows only the parameters that a runbook or its callees use, and keeps all in JSON', async () => {
   const inner = runbookText('inner', [{ id: 'say', kind: 'run', run: ['echo', '{{below}}'] }]);
   const whole = runbookText('whole', [
     { id: 'say', kind: 'run', run: ['echo', '{{own}}'] },
@@ -92,7 +92,7 @@ async function add(...argv: string[]): Promise<string[]> {
 const signature = async (): Promise<SignatureState> =>
   z.object({ signature: SignatureState }).parse((await cli.run('runbook', 'show', 'whole', '--json')).json()).signature;
 
-it('adds a single runbook with its system file and its scripts, and with nothing that only has the name of a place', async () => {
+it('adds one runbook with its system file and scripts, but no file merely named like a target', async () => {
   const places = { db: { postgres: 'shop', host: 'db.invalid' } };
   const steps = [{ id: 'mend', kind: 'run', on: 'db', run: ['psql', '--file={{script}}'] }];
   writeSystem(
@@ -133,7 +133,7 @@ it.each([
   expect(await signature()).toMatchObject({ state: 'altered', reason: expect.stringContaining(edited) });
 });
 
-it('names the programs and the key files that places need and a kit lacks', () => {
+it('lists the programs and key files that targets need and the kit lacks', () => {
   const places = { cloud: { aws: 'eu-west-1', credentials: '/media/kit/aws.ini' }, spare: { ssh: 'a', identity: 'k' } };
   const steps = [{ id: 'list', kind: 'run', on: 'cloud', run: ['aws', 's3', 'ls'] }];
   writeSystem(shop, { places }, { whole: runbookText('whole', steps) });

@@ -62,7 +62,7 @@ it('rehearses on a temporary database, and leaves out what has no sandbox', asyn
   expect(short.steps[1]).toMatchObject({ state: 'failed', assertions: [{ ok: false, actual: '2' }, { ok: true }] });
 });
 
-it('gives a value to a runbook that is called, under its former name too; a rehearsal value wins', async () => {
+it('passes a parameter to a called runbook, also by its former name; a rehearsal value wins', async () => {
   const file = join(cli.folder, 'said');
   const system = {
     values: { name: 'usual', domain: 'shop.example.com' },
@@ -81,7 +81,7 @@ it('gives a value to a runbook that is called, under its former name too; a rehe
   expect(readFileSync(file, 'utf8')).toBe('given shop.test');
 });
 
-it('asks an SQLite file inside a sandbox folder, and does not create one that is not there', async () => {
+it('queries an SQLite file in a sandbox folder, and does not create a missing one', async () => {
   const places = { data: { folder: '/srv/shop' }, db: { sqlite: '{{file}}', on: 'data' } };
   const system = { values: { file: 'shop.db' }, places, rehearsal: { places: { data: { folder: cli.folder } } } };
   execFileSync('sqlite3', [join(cli.folder, 'shop.db'), 'CREATE TABLE t (a); INSERT INTO t VALUES (1)']);

@@ -53,7 +53,7 @@ it('stops at the row that fails, and names it', async () => {
   expect(report).toContain('pages yes users no files no');
 });
 
-it('goes on with that row, and repeats none that is done', async () => {
+it('resumes at that row without repeating completed ones', async () => {
   const step = await stepAfter({ do: 'retry' });
   expect(step?.state).toBe('succeeded');
   expect(step?.assertions.map(({ actual }) => actual).join()).toMatch(/earlier attempt.*loaded users.*loaded files/su);
@@ -68,7 +68,7 @@ it('begins with the first row in a resumed rehearsal, whose work may have been c
   expect(started()).toEqual(['pages', 'users', 'pages', 'users', 'files']);
 });
 
-it('checks every row when somebody did the step by hand', async () => {
+it('checks every row if the step was done manually', async () => {
   here.write('users', '');
   const step = await stepAfter({ do: 'done' });
   expect([step?.state, step?.reason]).toEqual(['failed', expect.stringMatching(/verification failed: files: There/u)]);

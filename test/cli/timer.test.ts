@@ -37,13 +37,13 @@ afterEach(() => {
 });
 
 describe('timer', () => {
-  it('does not write over a crontab that it cannot read', async () => {
+  it('does not overwrite a crontab that it cannot read', async () => {
     standIn('crontab', 'if [ "$1" = -l ]; then echo "I/O error" >&2; exit 1; else cat >~/table; fi');
     expect((await cli.run('timer', 'set', '--system', 'cron')).stderr).toContain('I/O error');
     expect(existsSync(join(home, 'table'))).toBe(false);
   });
 
-  it('prints, sets and removes the timer of launchd, without the address of the webhook', async () => {
+  it('prints, installs and removes the launchd job, without the webhook URL', async () => {
     expect((await setTimer('--print')).stdout).toContain('<string>--time-limit</string><string>79200s</string>');
     expect(existsSync(agents())).toBe(false);
     const check = crypto.randomUUID();
@@ -71,7 +71,7 @@ describe('timer', () => {
     expect((await cli.run('timer', 'status')).stdout).toContain('No results yet');
   });
 
-  it('asks a stand-in for a store without the region of the shell, and says where to write it', async () => {
+  it("queries a mock store without the shell's region, and says where to configure it", async () => {
     const regions = new Set<string | undefined>();
     const store = createServer(({ headers }, response) => {
       regions.add(headers.authorization?.split('/')[2]);
@@ -106,7 +106,7 @@ describe('timer', () => {
     ['--time-limit', '0s'],
     ['--vault-passphrase-env', 'PHRASE'],
     ['--vault-passphrase-file', 'token-123'],
-  ])('refuses %s %s, which would fail at night', async (...words) => {
+  ])('rejects %s %s, which would fail in the nightly run', async (...words) => {
     const { status, stderr } = await setTimer(...words);
     expect([2, 4]).toContain(status);
     expect(stderr).not.toContain('token-123');

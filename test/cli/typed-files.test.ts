@@ -14,7 +14,7 @@ it.each(['-xce', '-Eeuc', '-ceo, pipefail', '-c, -e'])('knows that a shell reads
   expect(rules.filter((rule) => /shell|argv|relative|opaque/u.test(rule))).toEqual(['shell']);
 });
 
-it.each(['###two', '\\### two', '    ### two', '#### two'])('names the line %j that is no heading', (heading) => {
+it.each(['###two', '\\### two', '    ### two', '#### two'])('reports the line %j as an invalid heading', (heading) => {
   for (const before of ['', wikiStep('one', SAY)]) {
     const text = wikiRunbook(`## Work\n${before}${wikiStep('two', SAY).replace('### two', heading)}`);
     const errors = lint(text).filter(({ severity }) => severity === 'error');
@@ -22,7 +22,7 @@ it.each(['###two', '\\### two', '    ### two', '#### two'])('names the line %j t
   }
 });
 
-it('judges pasted output whatever characters came with it, and still refuses them elsewhere', async () => {
+it('accepts any characters in pasted output, and still rejects them elsewhere', async () => {
   const step = wikiStep('ask', 'kind: run\nrun: [not-on-this-laptop]\nverify: [{ json: /rows, min: 2 }]');
   const runbook = here.write('wiki.runbook.md', wikiRunbook(`## Work\n${step}`));
   const statusWith = async (reason: string, output: string): Promise<number | null> => {

@@ -53,7 +53,7 @@ async function open(typist: TerminalDriver, place: string): Promise<void> {
   await typist.at('Ctrl-]');
 }
 
-it('gives psql, sqlite3 and a shell, and is unknown after a kill', { timeout: 240_000 }, async () => {
+it('opens psql, sqlite3 and a shell, and has an unknown outcome after a kill', { timeout: 240_000 }, async () => {
   const { server } = await startSource(makeBench(), 'SELECT 1');
   onTestFinished(() => server.stop());
   const { host, port, user } = server;
@@ -97,7 +97,7 @@ it('gives psql, sqlite3 and a shell, and is unknown after a kill', { timeout: 24
 });
 
 it.runIf(isLongRun && CAN_RUN_SSHD)(
-  'gives a shell behind a jump host, once its key is known',
+  'opens a shell behind a jump host once its key is known',
   { timeout: 240_000 },
   async () => {
     const lab = new SshLab();

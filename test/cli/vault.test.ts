@@ -36,7 +36,7 @@ async function good(...argv: string[]): Promise<CommandResult> {
 }
 
 describe('vault', () => {
-  it('keeps a value from a file, a variable or standard input, lists names alone, and forgets', async () => {
+  it('stores a value from a file, a variable or stdin, lists only names, and deletes', async () => {
     await good('vault', 'set', 'blackstart/one', '--value-file', 'value', '--by', 'Priya Raman', ...OPEN_VAULT);
     await good('vault', 'set', 'blackstart/two', '--value-env', 'PLACE_OF_VALUE', ...OPEN_VAULT);
     const piped = spawnSync(
@@ -75,7 +75,7 @@ describe('vault', () => {
     for (const secret of [MARKER, 'from-standard-input']) expect(filesWith(here.folder, secret)).toEqual([]);
   });
 
-  it('says where things go and why, and lets the place be chosen', async () => {
+  it('shows which credential store is used and why, and lets the user choose it', async () => {
     const status = async (): Promise<CredentialsView> =>
       z.object({ vault: CredentialsView }).parse((await good('vault', 'status', '--json')).json()).vault;
     expect(await status()).toMatchObject({
@@ -107,14 +107,14 @@ describe('vault', () => {
     ['4 for a value that is empty', ['set', 'blackstart/one', '--value-stdin'], 4],
     ['5 without a passphrase for the new credential file', ['set', 'blackstart/one', '--value-file', 'value'], 5],
     ['5 without any value, with nobody to ask', ['set', 'blackstart/one'], 5],
-  ])('ends with %s, and never repeats the value', async (_, argv, status) => {
+  ])('exits with %s, and never echoes the value', async (_, argv, status) => {
     const result = await here.start('vault', ...argv);
     expect(result.status, result.stderr).toBe(status);
     expect(result.stdout + result.stderr).not.toContain(MARKER);
     expect(readdirSync(here.folder)).not.toContain('vault.age');
   });
 
-  it('refuses another passphrase, and changes it for who has it', async () => {
+  it('rejects a wrong passphrase, and changes it given the current one', async () => {
     await good('vault', 'set', 'blackstart/one', '--value-file', 'value', ...OPEN_VAULT);
     const wrong = await run(
       'vault',
@@ -139,8 +139,8 @@ const RUNBOOK = wikiRunbook(
   'roles: { operator: { min: 1 } }\nsecrets:\n  word: { sources: [{ keychain: blackstart/word }] }\n',
 );
 
-describe('what the vault keeps', () => {
-  it('reaches a step of a run, is masked in what it prints, and stands in no file, argument or environment', async () => {
+describe('a stored credential', () => {
+  it('reaches a step, is masked in its output, and appears in no file, argument or environment', async () => {
     await good('vault', 'set', 'blackstart/word', '--value-file', 'value', ...OPEN_VAULT);
     rmSync(join(here.folder, 'value'));
     here.write('wiki.runbook.md', RUNBOOK);
@@ -173,7 +173,7 @@ describe('what the vault keeps', () => {
     );
   });
 
-  it('opens an object store for a check that names none, or that names it; the check says where they came from', async () => {
+  it('gives a check access to an object store, by default or by name, and is named as the source', async () => {
     await good('vault', 'set', 'blackstart-s3/default', '--value-env', 'PLACE_OF_VALUE', ...OPEN_VAULT);
     writeFileSync(join(here.folder, 'pair'), `AKIDEXAMPLE00:${MARKER}\n`);
     await good('vault', 'set', 'blackstart-s3/default', '--value-file', 'pair', ...OPEN_VAULT);
@@ -219,7 +219,7 @@ describe('the device key on the command line', () => {
   const keyOf = (result: CommandResult): DeviceKeyView =>
     z.object({ device_key: DeviceKeyView }).parse(result.json()).device_key;
 
-  it('is protected, is said to be locked without its passphrase, and signs with it', async () => {
+  it('is protected, is reported as locked without its passphrase, and signs with it', async () => {
     expect((await run('record', 'key')).status).toBe(3);
     const first = await good('record', 'checkpoint');
     expect(first.stderr).toContain(`${TEXTS.signingKeyIs} Not protected. Anyone who`);
@@ -254,7 +254,7 @@ describe('the device key on the command line', () => {
     expect(filesWith(here.data, DEVICE)).toEqual([]);
   });
 
-  it('keeps nobody from a recovery while it is locked; what was recorded is signed later, and the report says so', async () => {
+  it('does not block a recovery while locked; entries are signed later, and the report says so', async () => {
     await good('record', 'checkpoint');
     await good('record', 'protect-key', '--new-passphrase-file', 'device-passphrase');
     here.write(

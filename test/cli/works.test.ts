@@ -48,7 +48,7 @@ async function run(mode: string, system: object, ...more: string[]) {
   return { ...said, step: said.stdout === '' ? null : Answer.safeParse(JSON.parse(said.stdout)).data?.run.steps[0] };
 }
 
-it('asks the live address in a live run, until it answers as expected', async () => {
+it('polls the live address in a live run until it responds as expected', async () => {
   const { asked, http } = await listen('Teapot', 503);
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
   const reasons = ['--acknowledge-unsigned', 'a test', '--proceed-not-ready', 'a test'];
@@ -57,7 +57,7 @@ it('asks the live address in a live run, until it answers as expected', async ()
   expect(asked).toEqual(['/health', '/health']);
 });
 
-it('asks only the sandbox in a rehearsal, and nobody without one', async () => {
+it('requests only the sandbox in a rehearsal, and nothing without one', async () => {
   const live = await listen('Teapot');
   const sandbox = await listen('empty');
   const moved = await listen('HTTP 200', 302);

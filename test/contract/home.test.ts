@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { mostUrgentWork } from '../../electron/contract/home.ts';
 
-it('Home opens what is live before any drill, and an incident before its runs', () => {
+it('Home opens live work before any exercise, and an incident before its runs', () => {
   const live = { mode: 'live' };
   const drill = { mode: 'rehearsal' };
   expect(mostUrgentWork(drill, live)).toEqual({ run: live });

@@ -52,8 +52,8 @@ function firstPage(
   return JSON.stringify(describeOutage(outage));
 }
 
-describe('the first page of an outage', () => {
-  it('gives both days of a loss that spans two, and its minutes', () => {
+describe('page one of an incident report', () => {
+  it('shows both dates and the minutes of a data loss that spans midnight', () => {
     expect(firstPage({})).toContain('between 2026-03-03 02:00 and 2026-03-04 03:20 UTC');
     expect(firstPage({})).toContain('25 h 20 min');
   });
@@ -74,7 +74,7 @@ describe('the first page of an outage', () => {
     );
   });
 
-  it('says that nothing is lost only where no copy is from after the outage began', () => {
+  it('reports no data loss only if no backup is from after the start of the outage', () => {
     expect(firstPage({}, [], { lost_s: 0, is_by_copy: false })).toContain(
       'No data written before the incident was lost',
     );
@@ -84,12 +84,12 @@ describe('the first page of an outage', () => {
     expect(late).toContain('does not contain the damage');
   });
 
-  it('leaves a newer copy open that nobody has proven', () => {
+  it('lists an untested newer backup as an open item', () => {
     expect(firstPage({ newer: 1 })).toContain('Test the newer backup');
     expect(firstPage({ newer: 1, newer_proven: 1 })).not.toContain('Test the newer backup');
   });
 
-  it('leaves a corrected value open that the runbook does not keep', () => {
+  it('lists a corrected parameter that is not saved in the runbook as an open item', () => {
     expect(firstPage({}, ['The port is 5433'])).toContain('has not been saved to the runbook yet. The port is 5433.');
     expect(firstPage({})).not.toContain('correction');
   });

@@ -167,7 +167,7 @@ describe('after an attack', () => {
     ]);
   });
 
-  it('takes a typed time for the job that ran then', () => {
+  it('maps a typed time to the job that ran then', () => {
     expect(['02:00', '03:00', '02:00:30'].map((time) => snapToRestorePoint(night, at(time)))).toEqual(
       ['02:03', '03:00', '02:00:30'].map(at),
     );

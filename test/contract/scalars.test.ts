@@ -30,7 +30,7 @@ describe('a duration', () => {
     expect(Duration.safeParse(text).success).toBe(false);
   });
 
-  it('is never read from a text of another form', () => {
+  it('is never parsed from any other format', () => {
     expect(() => durationSeconds('soon')).toThrow(RangeError);
   });
 });
@@ -52,7 +52,7 @@ describe('a size', () => {
   });
 });
 
-describe('a period of the calendar', () => {
+describe('a calendar period', () => {
   it.each([
     ['2026-01-31', '1mo', '2026-02-28'],
     ['2028-01-31', '1mo', '2028-02-29'],
@@ -69,7 +69,7 @@ describe('a period of the calendar', () => {
     ).toBe(to);
   });
 
-  it('always lies ahead', () => {
+  it('always gives a later date', () => {
     fc.assert(
       fc.property(
         fc.date({ min: new Date('2000-01-01'), max: new Date('2100-01-01'), noInvalidDate: true }),
@@ -88,7 +88,7 @@ describe('an id or name', () => {
     for (const name of ['a-b', 'A', '_a', 'a\n']) expect(Name.safeParse(name).success, name).toBe(false);
   });
 
-  it('is no word that the language underneath keeps', () => {
+  it('is not a reserved word', () => {
     for (const word of ['constructor', 'prototype']) expect(Id.safeParse(word).success).toBe(false);
     for (const word of ['in', 'as', 'true', 'null', 'while', 'constructor', 'run_dir', 'scratch'])
       expect(Name.safeParse(word).success).toBe(false);
@@ -97,7 +97,7 @@ describe('an id or name', () => {
 });
 
 describe('other scalars', () => {
-  it('take one spelling', () => {
+  it('accept only one format', () => {
     expect(Sha256.safeParse(`sha256:${'0a'.repeat(32)}`).success).toBe(true);
     expect(Sha256.safeParse('0A'.repeat(32)).success).toBe(false);
     expect(Timestamp.safeParse('2026-04-25T14:30:00Z').success).toBe(true);

@@ -21,11 +21,11 @@ it.each([
   ['30m1h', null],
   ['3 months', null],
   ['', null],
-])('reads a span of time as people write it: %j', (text, expected) => {
+])('parses a human-readable duration: %j', (text, expected) => {
   expect(parseTypedDuration(text)).toBe(expected);
 });
 
-it('takes back what Blackstart prints', () => {
+it("parses Blackstart's own output", () => {
   for (const seconds of [0, 45, 60, 750, 3_600, 5_040, 86_400, 273_600]) {
     expect(durationSeconds(parseTypedDuration(formatDuration(seconds)) ?? ''), formatDuration(seconds)).toBe(seconds);
     expect(durationSeconds(parseTypedDuration(formatClock(seconds)) ?? ''), formatClock(seconds)).toBe(seconds);

@@ -8,7 +8,7 @@ const instant = (text: string, now: number | null = NOW): string => {
   return 'at' in read ? new Date(read.at).toISOString().replace('.000Z', 'Z') : read.problem;
 };
 
-describe('a time as people type it', () => {
+describe('a typed time', () => {
   it.each([
     ...[
       '2026-04-25T14:30:00Z',
@@ -81,17 +81,17 @@ describe('a time as people type it', () => {
     expect(instant(text)).toContain('is not a valid time');
   });
 
-  it('refuses what could be two days, and names of zones that could be two', () => {
+  it('rejects ambiguous dates and time zone names', () => {
     expect(instant('04/05/2026 14:30')).toBe('"04/05/2026" is ambiguous: it could be 2026-05-04 or 2026-04-05');
     expect(instant('2026-04-25 14:30 CEST')).toContain('replace the time zone CEST with a UTC offset');
   });
 
-  it('takes back what Blackstart prints', () => {
+  it("parses Blackstart's own output", () => {
     expect(instant(formatUtcDateTime('2026-04-25T14:32:07Z'))).toBe('2026-04-25T14:32:07Z');
     expect(instant('10 min ago', null)).toContain('is not a valid time');
   });
 
-  it('reads days', () => {
+  it('parses dates', () => {
     const day = (text: string): string => {
       const read = parseTypedDay(text, NOW);
       return 'day' in read ? read.day : read.problem;

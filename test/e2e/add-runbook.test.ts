@@ -73,7 +73,7 @@ it('a file that is dropped on Home shows its error, and is added and signed once
   await look('added');
 });
 
-it('never signs a text that changed after the person gave their word', async () => {
+it('never signs a text that changed after it was confirmed', async () => {
   await willChoose(file);
   await pressUntil(page, 'a', dialog());
   await expect.poll(() => dialog().getByLabel(FIELDS.yourName).inputValue()).toBe('Kim Lee');
@@ -98,7 +98,7 @@ it('the runbook begins with a summary', async () => {
   await look('runbook');
 });
 
-it('the top bar is in reach again after zooming in, scrolling and zooming out', async () => {
+it('the top bar is reachable again after zooming in, scrolling and zooming out', async () => {
   await goAnywhere(page, 'Recovery kit');
   await page.getByRole('region', { name: BOARD.title }).waitFor();
   for (const factor of [2, 1]) {

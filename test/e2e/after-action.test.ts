@@ -105,7 +105,7 @@ describe('the report of a tabletop', { timeout: 600_000 }, () => {
     here.remove();
   });
 
-  it.each(['usual', 'crowded', 'longest'])('has its page one on one sheet: %s', async (name) => {
+  it.each(['usual', 'crowded', 'longest'])('fits its summary on one page: %s', async (name) => {
     const pdf = await opened.app.evaluate(
       async ({ BrowserWindow }, html) => {
         const window = new BrowserWindow({ show: false, webPreferences: { partition: 'a-browser' } });

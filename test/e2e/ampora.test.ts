@@ -112,7 +112,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     expect(await steps.count()).toBeLessThan(ofWhole);
   });
 
-  it('is read first, with everything that the kit must hold', async () => {
+  it('opens in the reading view, with everything that the kit must contain', async () => {
     await goToRunbooks(page);
     await tabTo(page, page.getByRole('button', { name: 'Rebuild Ampora after total loss', exact: true }));
     await page.keyboard.press('Enter');
@@ -120,7 +120,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     await look('runbook');
   });
 
-  it('finds readiness with the values of this laptop and a key that is typed', async () => {
+  it("checks readiness with this laptop's parameters and a typed key", async () => {
     await goToChecks(page, 'Rebuild Ampora after total loss');
     await page.getByRole('heading', { level: 1, name: 'Ampora' }).waitFor();
     await tabTo(page, page.getByRole('button', { name: READINESS.changeValues }));
@@ -147,13 +147,13 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
       expect(await rung.getAttribute('class')).toMatch(/^(?:on|counts)$/u);
   }, 150_000);
 
-  it('starts as a rehearsal with the same values', async () => {
+  it('starts as a rehearsal with the same parameters', async () => {
     await answerStart(page, { runbook: 'ampora-total-loss', mode: 'rehearsal', outage: lab.outageAt, values });
     await look('start');
     await submitStart(page);
   });
 
-  it('goes from line to line to its end, with no key beyond what its questions need', async () => {
+  it('completes stage by stage, with no keystrokes beyond its prompts', async () => {
     const stops = await driveLines(opened, {
       answers: {
         ...parseAnswers(readFileSync(lab.answers, 'utf8'), lab.answers),
@@ -175,7 +175,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     expect(await page.locator('.clock.rpo').textContent()).toMatch(/^Data loss.*15 min\d+ s *RPO met/u);
   }, 240_000);
 
-  it('shows at each step what proves it', async () => {
+  it('shows the evidence for each step', async () => {
     const shown = await walkSteps();
     expect(shown.get('Verify the restore by counting a small table')).toMatch(
       new RegExp(`at least ${TENANTS}[^]*${TENANTS}`, 'u'),
@@ -210,7 +210,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     return shown;
   }
 
-  it('says the same in the report', async () => {
+  it('shows the same results in the report', async () => {
     await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
     const frame = page.frameLocator('iframe.sheet');
     await frame.getByText(TEXTS.rehearsalBanner).waitFor();
@@ -228,7 +228,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     expect(text).not.toContain(masterKey);
   });
 
-  it('says the same on the command line, and the record is whole', async () => {
+  it('shows the same results on the command line, and the audit log is intact', async () => {
     const command = (...argv: string[]): Promise<CommandResult> =>
       blackstart([...argv, '--data-dir', dataDir], { env: lab.env, cwd: lab.folder, as: asLabAccount });
     const { runs } = Runs.parse((await command('runs', '--json')).json());
@@ -283,7 +283,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     ).toEqual([]);
   });
 
-  it('never complained', () => {
+  it('logged no errors', () => {
     expect(opened.complaints).toEqual([]);
   });
 });

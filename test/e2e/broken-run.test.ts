@@ -39,8 +39,8 @@ afterAll(async () => {
   rmSync(dataDir, { recursive: true, force: true });
 });
 
-describe('a backup that was damaged', () => {
-  it('halts the run at the check that found it, with the suspect and its fix on the screen', async () => {
+describe('a corrupt backup', () => {
+  it('halts the run at the failed check, and shows the likely cause and its fix', async () => {
     await startDemo(page);
     const backup = join(dataDir, 'first-drill', 'shop', 'backup', 'shop-latest.sqlite.age');
     const bytes = readFileSync(backup);
@@ -62,7 +62,7 @@ describe('a backup that was damaged', () => {
     }
   });
 
-  it('goes nowhere by itself, and on only with a reason', async () => {
+  it('stays halted, and continues only with a reason', async () => {
     await page.keyboard.press('s');
     const dialog = page.getByRole('dialog');
     await dialog.waitFor();
@@ -82,7 +82,7 @@ describe('a backup that was damaged', () => {
 });
 
 describe('an engine that is killed', () => {
-  it('is missed on the screen, comes back, and the run waits to be resumed', async () => {
+  it('is shown as disconnected, restarts, and leaves the run ready to resume', async () => {
     await driveRun(page, { ...DEMO_DRIVE_OPTIONS, decide: /Yesterday/u, stopAt: /^Approve/u }, 60_000);
     const heading = await stepHeading(page);
     const [pid] = enginePids(dataDir);
@@ -103,7 +103,7 @@ describe('an engine that is killed', () => {
     await expect.poll(() => stepHeading(page)).toBe(heading);
   });
 
-  it('ends well all the same', async () => {
+  it('still completes the run', async () => {
     await driveRun(page, { passphrase: DEMO_DRIVE_OPTIONS.passphrase }, 120_000);
     await page.screenshot({ path: join(pictures, 'end.png') });
     expect(await page.locator('.clock.rto').textContent()).toContain(CLOCKS.recoveryTime);

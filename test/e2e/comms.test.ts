@@ -68,8 +68,8 @@ async function status(words: RegExp): Promise<void> {
     .toMatch(words);
 }
 
-describe('before the day', () => {
-  it('shows whom the runbooks would tell, and who has to be verified again; prints the call tree', async () => {
+describe('before an incident', () => {
+  it('lists who would be notified and who needs re-verification, and prints the call tree', async () => {
     await goTo(page, 'People');
     for (const person of [JONAS, RUTH]) await enrol(page, person);
     const contacts = page.getByRole('region', { name: 'Contacts' });
@@ -86,7 +86,7 @@ describe('before the day', () => {
 });
 
 describe('a run', () => {
-  it('says who is due, and says in words when somebody is overdue', async () => {
+  it('shows which notifications are due and which are overdue', async () => {
     await startRun(page, { runbook, mode: 'rehearsal', operator: JONAS.name });
     await expect.poll(() => stepHeading(page)).toContain('Declare the disaster');
     expect(await row('Partners and clients').innerText()).toMatch(/every 15 min; not notified yet/u);
@@ -103,7 +103,7 @@ describe('a run', () => {
     await look('overdue');
   }, 180_000);
 
-  it('drafts what is known and says what is not; a number is there to dial and to scan', async () => {
+  it('drafts a message that marks unknown facts, and shows a number to dial or scan', async () => {
     await page.keyboard.press('u');
     await dialog.getByRole('heading', { name: 'Notify: Executive team' }).waitFor();
     const words = await dialog.getByLabel(/^Message/u).inputValue();
@@ -116,7 +116,7 @@ describe('a run', () => {
     await look('tell-phone');
   });
 
-  it('goes on to the next living channel where nobody is reached, and takes the words along as a mail and as text', async () => {
+  it('falls back to the next available channel, and exports the message as email and text', async () => {
     await press(page, dialog.getByRole('button', { name: 'Record no answer by phone' }));
     await dialog.getByText(/no answer at \d\d:\d\d/u).waitFor();
     await expect.poll(() => dialog.locator('.radio.on').innerText()).toBe('email');
@@ -140,7 +140,7 @@ describe('a run', () => {
     await expect.poll(() => row('Executive team').innerText()).toMatch(/notified \d\d:\d\d by email/u);
   });
 
-  it('passes over what the switchboard says is dead, and says so', async () => {
+  it('skips channels that are marked as down, and says so', async () => {
     await more(page, 'Service status…');
     await dialog.getByText('used to notify Executive team').first().waitFor();
     await tabTo(page, dialog.getByRole('checkbox', { name: /^phone/u }));
@@ -198,7 +198,7 @@ describe('a run', () => {
     await look('handed-over');
   });
 
-  it('has it all in its report: who was reached by what, what was passed over, what was tried, who led it', async () => {
+  it('reports who was reached and how, skipped channels, failed attempts and the operators', async () => {
     await more(page, 'Abort run…');
     const abort = page.getByRole('alertdialog');
     await abort.waitFor();
@@ -228,7 +228,7 @@ describe('a run', () => {
 });
 
 describe('a tabletop', () => {
-  it('tells nobody outside the room: its clock sets the cadence, the words are marked, no number is shown', async () => {
+  it('sends nothing, follows the exercise clock, marks its messages and hides phone numbers', async () => {
     await goTo(page, 'Systems');
     await startRun(page, { runbook, mode: 'tabletop' });
     expect(await row('Partners and clients').innerText()).toContain('nothing due');

@@ -72,7 +72,7 @@ describe('an example in the window', { retry: 0, timeout: 240_000 }, () => {
     await picture('report');
   });
 
-  it('stays on offer below the user’s own systems', async () => {
+  it('remains available below the user’s own systems', async () => {
     const { page } = opened;
     const runbook = wikiRunbook(`## Restore\n${wikiStep('look', 'kind: manual\nconfirm: It is back.')}`);
     writeFileSync(join(dataDir, 'runbooks', 'wiki.runbook.md'), runbook);

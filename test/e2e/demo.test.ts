@@ -64,7 +64,7 @@ describe('the demo in the window', () => {
     expect(await page.locator('body').getAttribute('data-mode')).toBe('rehearsal');
   });
 
-  it('goes to its end by keyboard, with one step that is fixed by changing a parameter', async () => {
+  it('completes by keyboard, with one step that is fixed by changing a parameter', async () => {
     const { page } = opened;
     const seen = await driveRun(
       page,
@@ -83,7 +83,7 @@ describe('the demo in the window', () => {
     expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete');
   }, 180_000);
 
-  it('shows the report, in a frame in which nothing runs', async () => {
+  it('shows the report in a sandboxed frame', async () => {
     const { page } = opened;
     await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
     const frame = page.frameLocator('iframe.sheet');
@@ -93,7 +93,7 @@ describe('the demo in the window', () => {
     await picture('report');
   });
 
-  it('goes to a part of the report that is named beside it', async () => {
+  it('jumps to a report section from the navigation', async () => {
     const { page } = opened;
     const integrity = page.frameLocator('iframe.sheet').getByRole('heading', { name: 'Integrity' });
     const top = async (): Promise<number> => (await integrity.boundingBox())?.y ?? Number.NaN;
@@ -123,7 +123,7 @@ describe('the demo in the window', () => {
     await picture('signed');
   });
 
-  it('keeps the run in the record, which is whole', async () => {
+  it('stores the run in an intact audit log', async () => {
     const { page } = opened;
     await goTo(page, 'Settings');
     await enterUntil(page, () => page.getByText(TEXTS.recordIntact).isVisible());
@@ -144,7 +144,7 @@ describe('the demo in the window', () => {
     await page.locator('iframe.sheet').waitFor();
   });
 
-  it('never complained', async () => {
+  it('logged no errors', async () => {
     await until(opened.page, 'document.title === "Blackstart"');
     expect(opened.complaints).toEqual([]);
   });

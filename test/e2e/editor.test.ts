@@ -44,7 +44,7 @@ async function willChoose(name: string): Promise<string> {
   return join(folder, name);
 }
 
-it('writes a runbook from five answers, and edits its original with the errors in place', async () => {
+it('creates a runbook from five answers, and edits the original with inline errors', async () => {
   const file = await willChoose('wiki.runbook.md');
   await goAnywhere(page, 'Runbooks');
   await pressUntil(page, 'n', page.getByText(NEW.detail));

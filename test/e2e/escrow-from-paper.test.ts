@@ -45,7 +45,7 @@ async function typeHidden(button: string | RegExp, text: string): Promise<void> 
   await page.keyboard.type(text);
 }
 
-describe('a key that lies in a safe', { timeout: 600_000 }, () => {
+describe('a key stored in a safe', { timeout: 600_000 }, () => {
   beforeAll(async () => {
     mkdirSync(pictures, { recursive: true });
     folder = mkdtempSync(join(tmpdir(), 'blackstart-paper-'));
@@ -67,7 +67,7 @@ describe('a key that lies in a safe', { timeout: 600_000 }, () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('is enrolled from three typed shares, which are not called verified', async () => {
+  it('is enrolled from three typed shares, which are not marked as verified', async () => {
     const shares = linesOf('shares').slice(0, 3);
     await begin('erp', 'ssss');
     await dialog().getByText(ENROL_KEY.isRandom).click();
@@ -98,7 +98,7 @@ describe('a key that lies in a safe', { timeout: 600_000 }, () => {
     await look('not-verified');
   });
 
-  it('is verified when the same shares open a backup', async () => {
+  it('is verified when the same shares decrypt a backup', async () => {
     await page
       .getByRole('button', { name: /^Change/u })
       .first()

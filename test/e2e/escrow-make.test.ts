@@ -40,7 +40,7 @@ const pictures = join(ROOT, 'screenshots', 'escrow-make');
 const PASSWORD = 'copper lantern harbour tide';
 const NAMES = ['Nina Vogt', 'Tomas Berg', 'Aylin Kaya', 'Jonas Reuter', 'Mira Sandoval'];
 
-describe('making an escrow', { timeout: 600_000 }, () => {
+describe('creating an escrow', { timeout: 600_000 }, () => {
   let folder: string;
   let repository: string;
   let opened: LaunchedConsole;
@@ -90,7 +90,7 @@ describe('making an escrow', { timeout: 600_000 }, () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('fits the sheet of a usual key on one page of A4 and of Letter', async () => {
+  it('fits the share sheet of a typical key on one A4 or Letter page', async () => {
     const restore = describeStockRestore({ at: repository }, null, 'passphrase');
     const facts = {
       id: 'workshop',
@@ -168,7 +168,7 @@ describe('making an escrow', { timeout: 600_000 }, () => {
     await look('6-unfinished');
   });
 
-  it('goes on after a restart, from photos, and opens the backup', async () => {
+  it('resumes from photos after a restart, and decrypts the backup', async () => {
     await opened.close();
     await start();
     await button(ESCROW_HEAD.finishEscrow).click();
@@ -193,7 +193,7 @@ describe('making an escrow', { timeout: 600_000 }, () => {
       expect(filesWith(at('data'), secret)).toEqual([]);
   });
 
-  it('splits again from a quorum of the old sheets', async () => {
+  it('re-splits the key from a quorum of the old sheets', async () => {
     await button(ESCROW_HEAD.change).waitFor();
     await page.getByRole('button', { name: ESCROW_HEAD.change }).first().click();
     await page.getByRole('menuitem', { name: ESCROW_HEAD.splitAgain }).click();
@@ -215,7 +215,7 @@ describe('making an escrow', { timeout: 600_000 }, () => {
     await button(MAKE.cancel).click();
   });
 
-  it('takes a sheet line by line in a ceremony', async () => {
+  it('accepts a share sheet line by line in a ceremony', async () => {
     await button(ESCROW_HEAD.verify(false)).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByText(/^This laptop is (?:offline|online)\.$/u).waitFor();
@@ -231,7 +231,7 @@ describe('making an escrow', { timeout: 600_000 }, () => {
     await heading('Share 1 is unchanged');
   });
 
-  it('shows a key that it made once, and keeps it nowhere', async () => {
+  it('shows a generated key once, and never stores it', async () => {
     await goTo(page, MAKE.keys);
     await page.getByRole('button', { name: ESCROW_HEAD.change }).first().click();
     await page.getByRole('menuitem', { name: ESCROW_HEAD.makeEscrow }).click();

@@ -291,8 +291,8 @@ async function toRegister(): Promise<void> {
   await enterUntil(page, () => page.getByRole('region', { name: 'Verifications', exact: true }).isVisible());
 }
 
-describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, () => {
-  it('names a set of backups: the parser says what is wrong and where, and the system’s dialog which files it is', async () => {
+describe('backup sets and other key types in the window', { retry: 0 }, () => {
+  it('defines a backup set, with located parse errors and the system file dialog', async () => {
     await choose('Harbour log key');
     await page.keyboard.press('b');
     await fill(dialog().getByLabel(BACKUP_SET.place.label, { exact: true }), at('nothing-here'));
@@ -319,7 +319,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await page.getByRole('columnheader', { name: /Daily dumps/u }).waitFor();
   });
 
-  it('looks at one share alone, with a photo of its seal on record', async () => {
+  it('verifies a single share, and logs a photo of its seal', async () => {
     await begin(goalLabel(GOALS, 'L1'));
     await enterTo(/Anders Holm: check the seal/u);
     await openBag('B-1', at('seal.png'));
@@ -340,7 +340,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await toRegister();
   });
 
-  it('opens the backups of the set that was named here, with the quorum’s key', async () => {
+  it("decrypts the new set's backups with the reconstructed key", async () => {
     await begin(goalLabel(GOALS, 'L4'));
     await enterTo(/check the seal/u);
     for (const [index, name] of ['Anders Holm', 'Mei Tanaka'].entries()) {
@@ -376,7 +376,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await page.getByRole('columnheader', { name: /no backup sets yet/u }).waitFor();
   });
 
-  it('puts on record that the shares of an earlier splitting are destroyed', async () => {
+  it('logs the destruction of the shares from an earlier split', async () => {
     await menu('Change', /^Record destroyed shares/u);
     await fill(dialog().getByLabel(DESTROYED.method.label), 'Shredded, ash stirred');
     await fill(dialog().getByLabel('Your name'), BY);
@@ -386,7 +386,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await expect.poll(() => page.getByText('not recorded as destroyed', { exact: false }).count()).toBe(0);
   });
 
-  it('saves the card of a custodian as a paper', async () => {
+  it('saves a printable custodian card', async () => {
     await answerSaveDialogs(opened.app, folder);
     await menu('Export', /^Custodian cards/u);
     await page.frameLocator('iframe.escrow-sheet').getByText('Anders Holm').waitFor();
@@ -399,7 +399,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await expect.poll(closed).toBe(true);
   });
 
-  it('takes shares in words, and retires the version when it is needed no more', async () => {
+  it('accepts mnemonic shares, and retires a version that is no longer needed', async () => {
     await choose('Beacon key');
     await begin(goalLabel(GOALS, 'L3'));
     await enterTo(/Share 1: check the seal|Group 1, share 1: check the seal/u);
@@ -427,7 +427,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     expect(await primaryLabel(page)).toBeNull();
   });
 
-  it('compares a key that is held whole, tries it on the backups, and keeps nothing of it', async () => {
+  it('verifies an unsplit key, tests it on the backups, and does not store it', async () => {
     await choose('Tide gauge key');
     expect(await primaryLabel(page)).toContain('Verify key');
     await begin(goalLabel(WHOLE_GOALS, 'L4'), { signed: true });
@@ -467,14 +467,14 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await look('whole-register', false);
   });
 
-  it('says of a wrapped key what cannot be proven, and offers nothing to enter', async () => {
+  it('explains what cannot be verified for a wrapped key, and offers no input', async () => {
     await choose('Cloud key');
     await page.getByText(KEY_SERVICE.notTestable).waitFor();
     expect(await primaryLabel(page)).toBeNull();
     await look('wrapped');
   });
 
-  it('left nothing of any share or key in the page or in the data folder', async () => {
+  it('leaves no share or key data in the page or the data folder', async () => {
     const tree = await wholePage(page);
     for (const text of [
       tide,

@@ -204,7 +204,7 @@ async function sealAgain(number: number): Promise<void> {
 }
 
 describe('escrow in the window', () => {
-  it('shows which backups the escrowed keys open, and the rotation that nobody announced', async () => {
+  it('shows which backups the escrowed keys decrypt, and an unannounced rotation', async () => {
     await tabTo(page, page.getByRole('navigation', { name: 'Main' }).getByRole('button', { name: /^Keys/u }));
     await page.keyboard.press('Enter');
     const matrix = page.getByRole('region', { name: COVERAGE.title });
@@ -259,7 +259,7 @@ describe('escrow in the window', () => {
     await look('escrow-enrolled');
   });
 
-  it('lets a ceremony begin under dual control alone, and with the network’s state on record', async () => {
+  it('starts a ceremony only under dual control, and logs the network state', async () => {
     await tabTo(page, page.locator('[data-primary]'));
     await enterUntil(page, () => dialog().isVisible());
     await dialog()
@@ -304,7 +304,7 @@ describe('escrow in the window', () => {
     expect(await page.getByLabel(TEXTS.bagNumber).inputValue()).not.toContain(share.slice(0, 16));
   });
 
-  it('takes a typed share behind dots, says that it matches, and puts it into a new bag', async () => {
+  it('masks a typed share, confirms that it matches, and reseals it in a new bag', async () => {
     const [share = ''] = shares;
     await openBag(1);
     await typeShare(share.slice(0, 26));
@@ -327,7 +327,7 @@ describe('escrow in the window', () => {
     await look('ceremony-between');
   });
 
-  it('names the share that does not match, and lets it be entered again or left at that', async () => {
+  it('names a mismatched share, and offers to re-enter it or continue', async () => {
     await enterTo(/Mei Tanaka: check the seal/u);
     await openBag(2);
     const wrong = misread(shares[1] ?? '');
@@ -366,7 +366,7 @@ describe('escrow in the window', () => {
     await sealAgain(4);
   });
 
-  it('rebuilds the key from the three that match, and passes nobody over without a reason', async () => {
+  it('reconstructs the key from three matching shares, and needs a reason to skip a custodian', async () => {
     expect(await primaryLabel(page)).toContain('Reconstruct key from 3 shares');
     await enterTo(TEXTS.keyRebuilt);
     await page.getByText('Enter a reason why 1 share was not checked.').waitFor();
@@ -389,7 +389,7 @@ describe('escrow in the window', () => {
     await look('ceremony-finished');
   });
 
-  it('has everything in the record that an auditor asks for, and goes back to the register', async () => {
+  it('logs everything that an auditor needs, and returns to the register', async () => {
     await page.getByRole('button', { name: /^View verification record/u }).press('Enter');
     const sheet = page.frameLocator('iframe.escrow-sheet');
     await sheet.getByText('ampora-master version 1', { exact: false }).first().waitFor();

@@ -84,7 +84,7 @@ const sends = (): Promise<void> => enterUntil(page, async () => !(await dialog.i
 const day = (from: number): string => new Date(Date.now() + from * DAY).toISOString().slice(0, 10);
 
 describe('the end of a run', () => {
-  it('asks for the hot wash while it is fresh', async () => {
+  it('prompts for the hot wash immediately', async () => {
     await goTo(page, 'Reports');
     await press(page, page.getByRole('button', { name: 'Bring the wiki back', exact: true }).last()); // The older of the two runs.
     await page.getByRole('button', { name: /^Record debrief/u }).waitFor();
@@ -106,7 +106,7 @@ describe('the end of a run', () => {
     await page.getByText('Debrief recorded by Ruth Adeyemi.').waitFor();
   });
 
-  it('raises a finding beside the report, which holds both', async () => {
+  it('raises a finding next to the report, which includes both', async () => {
     await press(page, page.getByRole('button', { name: 'Add action item…' }));
     await write(page, dialog.getByLabel('Title'), 'The key came late');
     await pick(page, dialog.getByLabel('Severity'), 'High');
@@ -131,7 +131,7 @@ describe('the end of a run', () => {
 });
 
 describe('a finding', () => {
-  it('is counted in the side bar and stands with the checks of its runbook, where it warns and does not block', async () => {
+  it("is counted in the sidebar, and listed with its runbook's checks as a non-blocking warning", async () => {
     await goTo(page, 'Systems');
     await page.locator('.rail').getByTitle(NAVIGATION.overdueItems(1)).waitFor();
     await look('home');
@@ -142,7 +142,7 @@ describe('a finding', () => {
     await look('readiness');
   });
 
-  it('stands first in the improvement plan, and is not closed untested without a reason', async () => {
+  it('is listed first in the improvement plan, and needs a retest or a reason to be closed', async () => {
     await goTo(page, 'Action items');
     const plan = page.getByRole('region', { name: 'Improvement plan' });
     await plan.waitFor();
@@ -159,7 +159,7 @@ describe('a finding', () => {
     expect(await dialog.isVisible()).toBe(true);
   });
 
-  it('is closed with the run that retested it, and keeps everything that was said', async () => {
+  it('is closed with the run that retested it, and keeps its history', async () => {
     await pick(page, dialog.getByLabel(ITEM_FORM.retestedInRun), 'Bring the wiki back');
     await tabTo(page, dialog.locator('[data-primary]'));
     await sends();
@@ -175,7 +175,7 @@ describe('a finding', () => {
   });
 });
 
-describe('a copy of the record', () => {
+describe('an audit log replica', () => {
   async function ask(endpoint: string): Promise<void> {
     await press(page, page.getByRole('button', { name: COPIES.copyRecord }));
     await write(page, dialog.getByLabel(COPY.bucketAndPrefix.label), 's3://records/laptops');
@@ -183,7 +183,7 @@ describe('a copy of the record', () => {
     await write(page, dialog.getByLabel('Your name'), 'Ruth Adeyemi');
   }
 
-  it('says plainly that the store is not there', async () => {
+  it('reports that the store is unreachable', async () => {
     await goTo(page, 'Settings');
     await ask('http://127.0.0.1:9');
     await tabTo(page, dialog.locator('[data-primary]'));
@@ -193,7 +193,7 @@ describe('a copy of the record', () => {
     await dialog.waitFor({ state: 'detached' });
   });
 
-  it('is made when it is, read back, and listed with its time, place and last entry', async () => {
+  it('is uploaded once the store is up, read back, and listed with time, location and last entry', async () => {
     await ask(store.endpoint);
     await tabTo(page, dialog.locator('[data-primary]'));
     await enterUntil(page, () => dialog.getByText('All files are verified and locked').isVisible());
@@ -207,7 +207,7 @@ describe('a copy of the record', () => {
     await look('record');
   });
 
-  it('never complained', () => {
+  it('logged no errors', () => {
     expect(opened.complaints).toEqual([]);
   });
 });

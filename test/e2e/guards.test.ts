@@ -52,8 +52,8 @@ async function look(name: string): Promise<void> {
 }
 
 /** Screenshots, axe in both themes and a restart can take minutes on a loaded machine. */
-describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
-  it('is said under This laptop, and the key is protected there', async () => {
+describe('key and credential protection', { timeout: 240_000 }, () => {
+  it('is shown in Settings, where the key can be protected', async () => {
     await goToRecord();
     const { page } = opened;
     await page.getByText('Not protected. Anyone who').waitFor();
@@ -74,7 +74,7 @@ describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
     expect(await wholePage(page)).not.toContain(DEVICE);
   });
 
-  it('keeps a credential in the vault, which the age program opens', async () => {
+  it('stores a credential in a file that the age CLI can decrypt', async () => {
     const { page } = opened;
     await press(page, page.getByRole('button', { name: 'Manage credentials…' }));
     const dialog = page.getByRole('dialog');
@@ -97,7 +97,7 @@ describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
     await page.keyboard.press('Escape');
   });
 
-  it('is locked at the next start, says so, and opens with the passphrase alone', async () => {
+  it('is shown as locked at the next start, and unlocks only with the passphrase', async () => {
     await opened.close();
     await open();
     await goToRecord();
@@ -124,7 +124,7 @@ describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
     expect(opened.complaints).toEqual([]);
   });
 
-  it('leaves nothing of what was typed in any file, argument or environment', async () => {
+  it('leaks no typed secret into any file, argument or environment', async () => {
     const { page } = opened;
     await opened.close();
     expect(page.isClosed()).toBe(true);

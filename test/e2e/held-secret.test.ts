@@ -85,7 +85,7 @@ async function round(ends: string): Promise<void> {
 
 const forget = (): Locator => page.getByRole('button', { name: 'Clear secret' });
 
-it('serves again and again, says that it is in memory, and is forgotten at a key', async () => {
+it('reuses a secret, shows that it is in memory, and clears it with a shortcut', async () => {
   await give();
   await round('This is only possible with the correct key');
   await round('This is only possible with the correct key');
@@ -96,7 +96,7 @@ it('serves again and again, says that it is in memory, and is forgotten at a key
   await round('not available');
 });
 
-it('is there on another screen and back, and not after the window was closed', async () => {
+it('keeps a secret across screens, but not after the window is closed', async () => {
   await give();
   await goTo(page, 'Systems');
   await look();

@@ -14,7 +14,7 @@ import { startRun } from '../support/start-run.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 
 it.runIf(CAN_RUN_SSHD)(
-  'shows both fingerprints, and goes on only when the new one is accepted',
+  'shows both fingerprints, and continues only when the new one is accepted',
   { timeout: 300_000 },
   async () => {
     const lab = new SshLab();

@@ -101,7 +101,7 @@ async function expectInert(): Promise<void> {
 }
 
 describe('hostile text', () => {
-  it('is read as text in the list and in the reading view', async () => {
+  it('is escaped in the list and in the reading view', async () => {
     await goToRunbooks(page);
     const entry = page.locator('.table button.plain', { hasText: 'Hostile <img' });
     await entry.waitFor();
@@ -114,7 +114,7 @@ describe('hostile text', () => {
     await expectInert();
   });
 
-  it('is text in a person’s name', async () => {
+  it('is escaped in a person’s name', async () => {
     await goTo(page, 'People');
     await enterUntil(page, () => page.getByRole('dialog').isVisible());
     const dialog = page.getByRole('dialog');
@@ -128,7 +128,7 @@ describe('hostile text', () => {
     if (await dialog.isVisible()) await page.keyboard.press('Escape'); // Rejecting the name is also acceptable.
   });
 
-  it('is text in a run: title, value, command, prose and what the tool prints', async () => {
+  it('is escaped in a run: title, parameter, command, prose and tool output', async () => {
     const screen = await answerStart(page, { runbook: 'hostile', mode: 'rehearsal' });
     await screen.locator('summary').click();
     await expectInert();
@@ -154,7 +154,7 @@ describe('hostile text', () => {
 });
 
 describe('a flood of output', () => {
-  it('leaves the page alive and ends with the last line', async () => {
+  it('keeps the page responsive, and ends with the last line', async () => {
     await page.locator('.now-step').focus();
     await enterUntil(
       page,

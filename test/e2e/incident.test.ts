@@ -147,7 +147,7 @@ describe('an incident of three systems', () => {
   }, 180_000);
   afterAll(quit);
 
-  it('shows a failure with the system that it holds up, while an independent system goes on', async () => {
+  it('shows a failure with the system that it blocks, while an independent system continues', async () => {
     await resume();
     expect(await text(row('Login'))).toMatch(/Step failed.*Restore data.*Holds up Shop.*Load the signing key/u);
     expect(await text(row('Shop'))).toMatch(/Waiting for Login/u);
@@ -187,7 +187,7 @@ describe('an incident of three systems', () => {
     await resume();
   }, 120_000);
 
-  it('is handed over as a whole', async () => {
+  it('is handed over with all its systems', async () => {
     await fromMenu(INCIDENT.handOver);
     expect(await dialog.getByLabel(HANDOVER.whatIsRunning).inputValue()).toContain('Shop: Waiting for Login.');
     await write(page, dialog.getByLabel(HANDOVER.concerns.label), 'The signing key is in the safe');
@@ -283,7 +283,7 @@ describe('an incident of 30 systems from the command “incident open”', () =>
   });
 });
 
-describe('the run of a laptop that died', () => {
+describe('a run from a failed laptop', () => {
   beforeAll(async () => {
     cli = commandFolder();
     cpSync(FIXTURE, join(cli.data, 'runbooks', 'harbour'), { recursive: true });
@@ -318,7 +318,7 @@ describe('the run of a laptop that died', () => {
     }
   }
 
-  it('is imported, taken over by name and reason, and asks how that ended which was under way', async () => {
+  it('is imported, taken over with a name and reason, and asks how the interrupted step ended', async () => {
     const { run, bundle } = await dyingLaptop();
     await opened.app.evaluate(({ dialog: native }, path) => {
       native.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [path] });

@@ -65,7 +65,7 @@ function book(folder: string): string {
 }
 
 it.runIf(isLongRun)(
-  'takes one Enter a line, and no key beyond what its questions need',
+  'needs one Enter per stage, and no keystrokes beyond its prompts',
   async () => {
     const lab = openLab();
     const { folder } = lab;
@@ -196,7 +196,7 @@ it.runIf(isLongRun)(
   240_000,
 );
 
-it('leaves a failed step for its fallback with one key, and has room for a long title and wide times', async () => {
+it('switches from a failed step to its fallback with one key, and fits long titles and times', async () => {
   const lab = openLab();
   const path = lab.write(
     [

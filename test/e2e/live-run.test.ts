@@ -88,8 +88,8 @@ async function isNowhere(secret: string): Promise<void> {
   expect(filesWith(dataDir, secret)).toEqual([]);
 }
 
-describe('before the day', () => {
-  it('enrols three people, and takes no passphrase that was mistyped or is too short', async () => {
+describe('before an incident', () => {
+  it('enrols three people, and rejects a mistyped or short passphrase', async () => {
     await goTo(page, 'People');
     await openDialog(dialog);
     await write(page, dialog.getByLabel('Name', { exact: true }), OPERATOR.name);
@@ -153,7 +153,7 @@ describe('before the day', () => {
     await page.locator('.detail').getByText('Overridden').first().waitFor();
   });
 
-  it('takes a person’s word for what no program can see', async () => {
+  it('accepts an attestation for a check that cannot be automated', async () => {
     await selectCheck(page, 'The sealed envelope is in the safe');
     await press(page, page.getByRole('button', { name: 'Sign off…' }));
     await dialog.waitFor();
@@ -167,7 +167,7 @@ describe('before the day', () => {
 });
 
 describe('the start', () => {
-  it('asks since when, with what, who answers for it, and why it goes on unsigned and not ready', async () => {
+  it('asks for the outage time, parameters, operator, and reasons to run unsigned and not ready', async () => {
     const screen = await answerStart(page, {
       runbook: 'live-lab',
       mode: 'live',
@@ -188,7 +188,7 @@ describe('the start', () => {
 });
 
 describe('the run', () => {
-  it('needs two approvers, and the operator is none of them', async () => {
+  it('needs two approvers other than the operator', async () => {
     await openDialog(alert);
     const list = alert.getByLabel('Person');
     await list.waitFor();
@@ -216,7 +216,7 @@ describe('the run', () => {
     await isAt('Fetch the password of the gates', /^Provide secret/u);
   });
 
-  it('takes a secret in a masked field and gives it to a tool; it is nowhere afterwards', async () => {
+  it('passes a secret from a masked field to a tool, and leaves no trace of it', async () => {
     const field = page.getByLabel('Secret gate_password');
     await write(page, field, GATE_PASSWORD);
     expect(await field.evaluate((element) => getComputedStyle(element).getPropertyValue('-webkit-text-security'))).toBe(
@@ -239,7 +239,7 @@ describe('the run', () => {
     await page.keyboard.press('j');
   });
 
-  it('runs what cannot be undone only when its own id was typed', async () => {
+  it('runs an irreversible step only after its ID is typed', async () => {
     await isAt('Empty the lock', /^Run step 4/u);
     await write(page, page.getByLabel(NO_RETURN.confirm('empty-lock')), 'empty-loc');
     await look('no-return');
@@ -252,7 +252,7 @@ describe('the run', () => {
     expect(await stateOf('Empty the lock')).toContain('Done');
   });
 
-  it('gives keystrokes to a tool that asks on a terminal of its own', async () => {
+  it('forwards keystrokes to an interactive tool', async () => {
     await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 5') !== true);
     await page.locator('.xterm-rows').getByText('Which harbour is this?').waitFor();
     await page.keyboard.press('i');
@@ -307,7 +307,7 @@ describe('the run', () => {
     expect(await stateOf('Move the second gate')).toContain('Overridden');
   });
 
-  it('writes notes, skips and defers, and an abort begun by mistake ends nothing', async () => {
+  it('adds notes, skips and defers steps, and continues after a cancelled abort', async () => {
     await page.keyboard.press('n');
     await dialog.waitFor();
     await sendWords(page, dialog, dialog.getByRole('textbox'), 'Ada Keeper went home at 03:10');
@@ -333,7 +333,7 @@ describe('the run', () => {
     expect(await stateOf('Paint the gate')).toContain('Deferred');
   });
 
-  it('asks what happened when the engine was killed under a tool that lives on', async () => {
+  it('asks for the outcome if the engine was killed while a tool kept running', async () => {
     await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 12') !== true);
     const runs = join(dataDir, 'runs');
     const filling = (): string | undefined =>
@@ -366,7 +366,7 @@ describe('the run', () => {
     await isAt('Measure the lock', /^Run step 13/u);
   });
 
-  it('takes from another machine what a program printed that this laptop lacks, and judges it', async () => {
+  it('evaluates output pasted from another machine for a program that this laptop lacks', async () => {
     await enterUntil(page, async () => (await primaryLabel(page)) === 'Retry');
     const step = page.getByRole('region', { name: 'Current step' });
     await step.getByText('read-gauge was not found on this laptop.').waitFor();
@@ -389,7 +389,7 @@ describe('the run', () => {
     await look('deferred');
   });
 
-  it('asks again at its end for what was deferred, and is over', async () => {
+  it('prompts for deferred steps at the end, and completes', async () => {
     await enterUntil(page, async () => (await primaryLabel(page)) === 'Confirm as done');
     await enterUntil(page, async () => (await primaryLabel(page)) === END.close);
     expect(await page.getByRole('region', { name: CLOCKS.recoveryTime }).textContent()).toContain('target 1 h');
@@ -401,7 +401,7 @@ describe('the run', () => {
   });
 });
 
-describe('the papers', () => {
+describe('the documents', () => {
   const saved = (ending: string): string => {
     const found = readdirSync(papers).find((name) => name.endsWith(ending));
     if (found === undefined) throw new Error(`no ${ending} was written; there are: ${readdirSync(papers).join(', ')}`);
@@ -460,7 +460,7 @@ describe('the papers', () => {
       for (const ending of ['.html', '.json', '.pdf']) expect(readFileSync(saved(ending)).includes(secret)).toBe(false);
   });
 
-  it('saves an evidence bundle that holds without Blackstart', async () => {
+  it('saves an evidence bundle that verifies without Blackstart', async () => {
     // Focus has returned to the menu, where Enter would reopen it.
     await tabTo(page, page.getByRole('button', { name: 'Save evidence bundle' }));
     await enterUntil(page, () => page.getByText(/blackstart-.*\.zip/u).isVisible());

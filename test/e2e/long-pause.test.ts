@@ -7,7 +7,7 @@ import { launchConsole } from '../support/electron.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { addTillInThePast, proveNights } from '../support/till.ts';
 
-it('says so first in the terminal and the window, until a backup is tested again', async () => {
+it('reports a long pause first in the terminal and the window, until a backup is tested again', async () => {
   const cli = await addTillInThePast(32);
   await proveNights(cli, [4700], 31);
   const first = /^No backup has been tested on this laptop for 31 days\./u;

@@ -30,7 +30,7 @@ const State = z.object({
 });
 
 it.runIf(process.platform === 'linux')(
-  'leaves the run whole: it is told as interrupted, and goes on in the terminal or in a new window',
+  'keeps the run intact, marks it as interrupted, and resumes in the terminal or a new window',
   async () => {
     const screen = await startScreen();
     const opened = await launchConsole({ dataDir, env: { DISPLAY: screen.display } });
@@ -77,7 +77,7 @@ it.runIf(process.platform === 'linux')(
   240_000,
 );
 
-describe.runIf(process.platform === 'linux')('npm start, when its display goes away', () => {
+describe.runIf(process.platform === 'linux')('npm start after losing its display', () => {
   const folder = mkdtempSync(join(tmpdir(), 'blackstart-start-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -101,7 +101,7 @@ describe.runIf(process.platform === 'linux')('npm start, when its display goes a
     return { status, said };
   }
 
-  it('says so, that the run is kept, and the command that goes on with it', async () => {
+  it('reports the loss, that the run is saved, and the command to resume it', async () => {
     const data = join(folder, "data of o'neil");
     const command = (words: readonly string[]): Promise<CommandResult> =>
       blackstart(words, { cwd: folder, env: { PATH: process.env['PATH'] ?? '' } });
@@ -118,7 +118,7 @@ describe.runIf(process.platform === 'linux')('npm start, when its display goes a
     expect((await command(['resume', run, '--data-dir', data])).status).toBe(5);
   });
 
-  it('names no run where none was under way', async () => {
+  it('mentions no run if none was in progress', async () => {
     const { status, said } = await loseDisplay(join(folder, 'empty'));
     expect(status).not.toBe(0);
     expect(said).toContain('No run was in progress, so nothing was lost.');

@@ -170,7 +170,7 @@ async function closeOutage(opened: LaunchedConsole): Promise<void> {
 }
 
 it(
-  'ends without an abort although the newest copy is cut off, the port is wrong, a role is missing and the window is killed',
+  'completes despite a truncated latest backup, a wrong port, a missing role and a killed window',
   { timeout: 400_000 },
   async () => {
     mkdirSync(pictures, { recursive: true });
@@ -206,7 +206,7 @@ it(
 );
 
 it.runIf(isLongRun)(
-  'offers a value that was changed in an aborted run to the next attempt',
+  'offers a parameter changed in an aborted run to the next attempt',
   { timeout: 200_000 },
   async () => {
     mkdirSync(pictures, { recursive: true });
@@ -233,29 +233,25 @@ it.runIf(isLongRun)(
   },
 );
 
-it.runIf(isLongRun)(
-  'lets go of the recommended copy when the time that it must be older than is typed',
-  { timeout: 200_000 },
-  async () => {
-    mkdirSync(pictures, { recursive: true });
-    const cli = await prepareDatedCopies();
-    const opened = await launchConsole({ dataDir: cli.data });
-    onTestFinished(() => opened.close());
-    const { page } = opened;
-    await page.getByRole('navigation', { name: 'Main' }).waitFor();
-    const screen = await answerStart(page, { runbook: 'after-attack', mode: 'live', outage: '2026-03-04 00:00' });
-    const chosen = (day: number) => screen.getByRole('heading', { name: ` ${day} Mar` }).waitFor();
-    await chosen(3);
-    await press(page, screen.locator('summary'));
-    await write(page, screen.getByLabel('Trust backups up to this time'), '2026-03-02T12:00:00Z');
-    await write(page, page.getByLabel(TEXTS.passphrase), KIM.passphrase);
-    await chosen(2);
-    expect(await screen.locator('.point').count()).toBe(2);
-    await write(page, screen.getByLabel(WARNINGS.whyNotReady), 'The attack began on the third');
-    await look(opened, 'start-before');
-    await submitStart(page);
-  },
-);
+it.runIf(isLongRun)('deselects the recommended backup when a cutoff time is typed', { timeout: 200_000 }, async () => {
+  mkdirSync(pictures, { recursive: true });
+  const cli = await prepareDatedCopies();
+  const opened = await launchConsole({ dataDir: cli.data });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  await page.getByRole('navigation', { name: 'Main' }).waitFor();
+  const screen = await answerStart(page, { runbook: 'after-attack', mode: 'live', outage: '2026-03-04 00:00' });
+  const chosen = (day: number) => screen.getByRole('heading', { name: ` ${day} Mar` }).waitFor();
+  await chosen(3);
+  await press(page, screen.locator('summary'));
+  await write(page, screen.getByLabel('Trust backups up to this time'), '2026-03-02T12:00:00Z');
+  await write(page, page.getByLabel(TEXTS.passphrase), KIM.passphrase);
+  await chosen(2);
+  expect(await screen.locator('.point').count()).toBe(2);
+  await write(page, screen.getByLabel(WARNINGS.whyNotReady), 'The attack began on the third');
+  await look(opened, 'start-before');
+  await submitStart(page);
+});
 
 it('takes a point in time, and selects the backup before it', async () => {
   mkdirSync(pictures, { recursive: true });
@@ -275,7 +271,7 @@ it('takes a point in time, and selects the backup before it', async () => {
   await look(opened, 'start-point-in-time');
 });
 
-it.runIf(isLongRun)('warns of a copy from after the outage began, until an older one is chosen', async () => {
+it.runIf(isLongRun)('warns about a backup from after the outage began, until an older one is selected', async () => {
   mkdirSync(pictures, { recursive: true });
   const cli = await prepareDatedCopies();
   const opened = await launchConsole({ dataDir: cli.data });
@@ -327,7 +323,7 @@ async function handOverToSomeoneElse(opened: LaunchedConsole): Promise<void> {
 }
 
 it.runIf(isLongRun)(
-  'takes another copy, hands over to somebody new, and says that the changed runbook is not signed',
+  'switches backups, hands over to a new person, and reports the edited runbook as unsigned',
   { timeout: 400_000 },
   async () => {
     mkdirSync(pictures, { recursive: true });
@@ -367,44 +363,40 @@ it.runIf(isLongRun)(
   },
 );
 
-it.runIf(isLongRun)(
-  'asks for no reason where Blackstart has found it safe to try again',
-  { timeout: 200_000 },
-  async () => {
-    mkdirSync(pictures, { recursive: true });
-    const { cli, port, copies, report } = await prepareNight();
-    const standIns = join(cli.folder, 'stand-ins');
-    mkdirSync(standIns);
-    const hangs = `#!/bin/sh
+it.runIf(isLongRun)('needs no reason for a retry that is known to be safe', { timeout: 200_000 }, async () => {
+  mkdirSync(pictures, { recursive: true });
+  const { cli, port, copies, report } = await prepareNight();
+  const standIns = join(cli.folder, 'stand-ins');
+  mkdirSync(standIns);
+  const hangs = `#!/bin/sh
 case $BLACKSTART_STEP in */restore/*) cd ${standIns}; touch begun; while [ -e begun ]; do sleep 0.1; done; exit 1 ;; esac
 PATH=\${PATH#*:} exec psql "$@"
 `;
-    writeFileSync(join(standIns, 'psql'), hangs, { mode: 0o755 });
-    const values = ['--param', `db_port=${port}`, '--param', `copy_of_database=${copies.proven}`];
-    const live = ['--mode', 'live', '--operator', NINA.name, '--proceed-not-ready', 'A test', '--json'];
-    const killed = spawnInTerminal(['run', 'shop-restore', ...live, ...values, '--data-dir', cli.data], {
-      env: { PATH: `${standIns}:${process.env['PATH'] ?? ''}` },
-      cwd: cli.folder,
-    });
-    await expect.poll(() => existsSync(join(standIns, 'begun')), { timeout: 60_000 }).toBe(true);
-    killed.kill();
-    await killed.end();
-    rmSync(join(standIns, 'begun'));
+  writeFileSync(join(standIns, 'psql'), hangs, { mode: 0o755 });
+  const values = ['--param', `db_port=${port}`, '--param', `copy_of_database=${copies.proven}`];
+  const live = ['--mode', 'live', '--operator', NINA.name, '--proceed-not-ready', 'A test', '--json'];
+  const killed = spawnInTerminal(['run', 'shop-restore', ...live, ...values, '--data-dir', cli.data], {
+    env: { PATH: `${standIns}:${process.env['PATH'] ?? ''}` },
+    cwd: cli.folder,
+  });
+  await expect.poll(() => existsSync(join(standIns, 'begun')), { timeout: 60_000 }).toBe(true);
+  killed.kill();
+  await killed.end();
+  rmSync(join(standIns, 'begun'));
 
-    const opened = await launchConsole({ dataDir: cli.data });
-    onTestFinished(() => opened.close());
-    const { page } = opened;
-    const dialog = page.getByRole('dialog');
-    await enterUntil(page, () => dialog.getByLabel(TEXTS.passphrase).isVisible());
-    await write(page, dialog.getByLabel(TEXTS.passphrase), NINA.passphrase);
-    await sendDialog(opened);
-    await page.getByText('it is safe to retry').first().waitFor();
-    await enterUntil(page, () => dialog.isVisible());
-    expect(await dialog.getByLabel(OUTCOME.reason.label).count()).toBe(0);
-    await look(opened, 'safe');
-    await sendDialog(opened);
-    await opened.close();
-    await cli.run('abort', 'last', '--reason', 'Enough', '--by', NINA.name);
-    expect(JSON.stringify(await report())).toMatch(/Automatic check: The command has exited.*it is safe to retry/u);
-  },
-);
+  const opened = await launchConsole({ dataDir: cli.data });
+  onTestFinished(() => opened.close());
+  const { page } = opened;
+  const dialog = page.getByRole('dialog');
+  await enterUntil(page, () => dialog.getByLabel(TEXTS.passphrase).isVisible());
+  await write(page, dialog.getByLabel(TEXTS.passphrase), NINA.passphrase);
+  await sendDialog(opened);
+  await page.getByText('it is safe to retry').first().waitFor();
+  await enterUntil(page, () => dialog.isVisible());
+  expect(await dialog.getByLabel(OUTCOME.reason.label).count()).toBe(0);
+  await look(opened, 'safe');
+  await sendDialog(opened);
+  await opened.close();
+  await cli.run('abort', 'last', '--reason', 'Enough', '--by', NINA.name);
+  expect(JSON.stringify(await report())).toMatch(/Automatic check: The command has exited.*it is safe to retry/u);
+});

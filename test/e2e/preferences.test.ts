@@ -47,7 +47,7 @@ it('theme, zoom and size are kept across starts', async () => {
   await expect.poll(() => JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ theme: 'dark' });
 });
 
-it('a damaged file of preferences is as good as none', async () => {
+it('ignores a corrupt preferences file', async () => {
   expect(existsSync(file)).toBe(true);
   writeFileSync(file, '{"theme":');
   const third = await start();

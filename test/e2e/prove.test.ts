@@ -96,7 +96,7 @@ async function open(path: string): Promise<void> {
 }
 
 // Each test depends on the state left by the previous one.
-describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () => {
+describe('testing a backup in the window', { retry: 0, timeout: 180_000 }, () => {
   it('recognises a folder that is dropped on Home, and asks until the passphrase is right', async () => {
     await heading(CHOOSE.drop).waitFor();
     await look('home');
@@ -120,7 +120,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await look('recognised');
   });
 
-  it('shows what came back', async () => {
+  it('shows the restored data', async () => {
     await enterUntil(page, async () => !(await button(CHOSEN.start).isVisible()));
     expect(await page.getByRole('region', { name: TABLES.label }).innerText()).toMatch(
       /orders\s+1,342.*sessions\s+empty/su,
@@ -129,7 +129,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await look('came-back');
   });
 
-  it('keeps a changed limit in a system, and signs it, also when the page is left meanwhile', async () => {
+  it('saves and signs a changed limit, even if the user leaves the page meanwhile', async () => {
     const limit = page.getByLabel(/^Threshold: At least .* in orders/u);
     await limit.fill('many');
     await page.getByText(KEEP.needLimits).waitFor();
@@ -156,7 +156,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await enterUntil(page, () => page.getByText(KEPT.signed.word, { exact: true }).isVisible());
   });
 
-  it('finds since when a table is empty', async () => {
+  it('finds when a table became empty', async () => {
     await button(OLDER.search).click();
     const older = page.getByRole('region', { name: OLDER.title });
     await older
@@ -171,7 +171,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
   });
 
   it.runIf(process.platform === 'linux')(
-    'sets the timer, and warns that nobody can type the passphrase at night',
+    'schedules the nightly run, and warns that it cannot prompt for the passphrase',
     async () => {
       await button(KEPT.nightly).click();
       await page.getByLabel(NIGHTLY.at).fill('04:10');
@@ -191,7 +191,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await page.keyboard.press('Escape');
   });
 
-  it('puts the auditor’s words on the signed page', async () => {
+  it('includes the auditor’s words in the test report', async () => {
     await button(RESULT.again).click();
     await page.getByLabel('Auditor’s sample').check();
     await expect.poll(() => page.getByLabel(CHOSEN.name).inputValue()).toBe('Kim Lee');
@@ -203,7 +203,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await look('page');
   });
 
-  it('asks the kept checks of a backup whose path is pasted', async () => {
+  it('runs the saved checks of a backup whose path is pasted', async () => {
     writeCopy(0, 5);
     await page.keyboard.press('Control+h');
     await page.locator('.sys').waitFor();
@@ -216,7 +216,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
       .waitFor();
   });
 
-  it('says that a copy is cut off, and offers no checks for it', async () => {
+  it('reports a truncated backup, and offers no checks for it', async () => {
     writeFileSync(at('cut.db'), readFileSync(at('1.db')).subarray(0, 20_000));
     await open(`"${at('cut.db')}"`);
     await button(CHOSEN.start).click();
@@ -225,7 +225,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await look('failed');
   });
 
-  it('shows which part of an archive is broken, on the screen and on the signed page', async () => {
+  it('shows which part of an archive is corrupt, on screen and in the test report', async () => {
     execFileSync('tar', ['-czf', 'shop.tar.gz', '1.db', 'cut.db'], { cwd: folder });
     await open(at('shop.tar.gz'));
     await button(CHOSEN.start).click();
@@ -242,7 +242,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await look('tree-page');
   });
 
-  it('compares a copy with the one before, and takes a person’s word that the change is intended', async () => {
+  it('compares a backup with the previous one, and lets the user accept the change', async () => {
     const pack = (script: string, age: number): void =>
       void execFileSync(
         'sh',
@@ -275,7 +275,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await look('compared-page');
   });
 
-  it('stops a restore, removes its data, and lists it as not proven', async () => {
+  it('cancels a restore, removes its data, and lists it as not verified', async () => {
     writeFileSync(
       at('slow.sql'),
       `--\n-- PostgreSQL database dump\n--\n\nCREATE TABLE public.pages (id integer);\nCOPY public.pages (id) FROM stdin;\n1\n\\.\nSELECT pg_catalog.pg_sleep(150);\n\n--\n-- PostgreSQL database dump complete\n--\n`,

@@ -18,7 +18,7 @@ const PICTURES = join(ROOT, 'screenshots', 'resumed');
 const INES = { name: 'Ines Moreau', roles: ['operator'], passphrase: 'nine boats in the fog' };
 const PER = { name: 'Per Lind', roles: ['head-of-it'], passphrase: 'seven lamps along the pier' };
 
-it('goes on with a recovery that a terminal left, with the text as it was corrected, and shows what is approved', async () => {
+it('resumes a recovery from the terminal with the corrected runbook, and shows what is approved', async () => {
   const lab = openLab();
   for (const person of [INES, PER]) await lab.people.enroll(person);
   const members = join(lab.folder, 'members.csv');

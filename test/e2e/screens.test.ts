@@ -66,14 +66,14 @@ async function readQr(code: Locator): Promise<string> {
   return decodeQR({ width: picture.width, height: picture.height, data: Buffer.from(picture.pixels, 'base64') });
 }
 
-describe('the quiet screens', () => {
+describe('the screens outside a run', () => {
   it('shows the systems, and the examples when asked', async () => {
     await look('home');
     await showExamples(page, dataDir);
     await look('home-examples');
   });
 
-  it('shows the runbooks, and one to read', async () => {
+  it('lists the runbooks, and opens one for reading', async () => {
     await goToRunbooks(page);
     await page.getByRole('button', { name: 'Demo: recover a web shop', exact: true }).waitFor();
     await look('runbooks');
@@ -99,7 +99,7 @@ describe('the quiet screens', () => {
     expect(await page.locator('.rungs .counts').count()).toBeGreaterThan(0);
   }, 180_000);
 
-  it('proves one backup at a press, and says what its full size would take', async () => {
+  it('tests a backup with one press, and estimates the full-size restore time', async () => {
     await tabTo(page, page.getByRole('button', { name: 'The backup is intact' }));
     await page.keyboard.press('Enter');
     await page.getByRole('button', { name: /^Run restore test/u }).waitFor();
@@ -111,7 +111,7 @@ describe('the quiet screens', () => {
     await look('readiness-proven');
   });
 
-  it('marks what is dead, and shows what turns red with it', async () => {
+  it('marks a service as down, and shows what fails as a result', async () => {
     await goTo(page, 'Service status');
     await page.getByRole('heading', { level: 1, name: TEXTS.nothingDown }).waitFor();
     // Select by name, because the order of services depends on the runbooks.
@@ -136,7 +136,7 @@ describe('the quiet screens', () => {
     await page.getByRole('heading', { level: 1, name: TEXTS.nothingDown }).waitFor();
   });
 
-  it('shows which drills are owed and what was achieved, and begins one at a press', async () => {
+  it('shows due exercises and past results, and starts one with one press', async () => {
     await goTo(page, 'Exercises');
     await page.getByRole('region', { name: 'Exercise schedule' }).waitFor();
     expect(
@@ -179,7 +179,7 @@ describe('the quiet screens', () => {
     await look('people');
   });
 
-  it('shows the kit board, ready to print', async () => {
+  it('shows the printable kit summary', async () => {
     await goTo(page, 'Recovery kit');
     await page.getByRole('region', { name: 'Kit summary' }).waitFor();
     await look('kit');
@@ -187,7 +187,7 @@ describe('the quiet screens', () => {
     await page.getByRole('cell', { name: 'Jonas Weidmann', exact: true }).waitFor();
   });
 
-  it('refreshes the kit from a stick: what it would change, what it lacks, progress and the result; an older one only with a reason', async () => {
+  it('updates the kit from a USB drive with preview, progress and result; a downgrade needs a reason', async () => {
     const stick = makeStick(mkdtempSync(join(dataDir, 'stick-')));
     stick.put('wiki/backups/big.dump', Buffer.alloc(30_000_000, 'dump'));
     await stick.sign(7);
@@ -257,7 +257,7 @@ describe('the quiet screens', () => {
     expect(await page.getByRole('button', { name: PEOPLE.endorseNamed('Jonas Weidmann') }).count()).toBe(0);
   });
 
-  it('verifies the record and gives a checkpoint in words and as a code that a camera reads', async () => {
+  it('verifies the audit log, and shows a checkpoint as words and as a QR code', async () => {
     await goTo(page, 'Settings');
     await page.getByRole('heading', { level: 1 }).waitFor();
     await enterUntil(page, () => page.getByText(TEXTS.recordIntact).isVisible());
@@ -270,7 +270,7 @@ describe('the quiet screens', () => {
     await page.keyboard.press('Escape');
   });
 
-  it('says so when a screen cannot be drawn, and draws it again', async () => {
+  it('reports a screen that fails to render, and renders it again', async () => {
     await page.evaluate(
       'globalThis.sound = Date.prototype.getUTCDate; Date.prototype.getUTCDate = () => { throw new Error("no such day"); }',
     );
@@ -282,7 +282,7 @@ describe('the quiet screens', () => {
     opened.complaints.length = 0;
   });
 
-  it('shows its keys, and goes anywhere by name', async () => {
+  it('lists the keyboard shortcuts, and opens any screen by name', async () => {
     await page.keyboard.press('?');
     await page.getByRole('heading', { name: 'Keyboard shortcuts' }).waitFor();
     await look('keys');
@@ -309,14 +309,14 @@ describe('a run', () => {
     await look('run-manual');
   });
 
-  it('does nothing by single letters while a field has the focus', async () => {
+  it('ignores single-letter shortcuts while a field has focus', async () => {
     await tabTo(page, page.getByLabel('Note (optional)'));
     await page.keyboard.type('snd');
     expect(await page.getByLabel('Note (optional)').inputValue()).toBe('snd');
     expect(await page.getByRole('dialog').count()).toBe(0);
   });
 
-  it('keeps a draft that Esc has put away', async () => {
+  it('keeps a draft that was dismissed with Esc', async () => {
     await page.locator('.now-step > .scroll').focus();
     await page.keyboard.press('s');
     await page.getByRole('dialog').waitFor();
@@ -330,7 +330,7 @@ describe('a run', () => {
     expect(await stepHeading(page)).toContain('Assess the impact');
   });
 
-  it('asks for an approval with everything that must be known', async () => {
+  it('requests an approval with its full context', async () => {
     await driveRun(page, { ...DEMO_DRIVE_OPTIONS, stopAt: /^Approve/u }, 90_000);
     await page.locator('.now-step input[type=password]').waitFor();
     await look('approval');
@@ -383,7 +383,7 @@ describe('a run', () => {
     await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 13') !== true);
   }, 150_000);
 
-  it('goes on while its window is closed, and is there when it opens again', async () => {
+  it('continues while the window is closed, and is shown when it reopens', async () => {
     await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 14/u);
     const heading = await stepHeading(page);
     const again = opened.app.waitForEvent('window');
@@ -400,7 +400,7 @@ describe('a run', () => {
     expect(await stepHeading(page)).toBe(heading);
   });
 
-  it('loses nothing at 200 % zoom: one column, and nothing beside it', async () => {
+  it('reflows to one column at 200 % zoom without losing content', async () => {
     await resize({ app: opened.app, page }, 1280, 800);
     await opened.app.evaluate(({ BrowserWindow }) => {
       BrowserWindow.getAllWindows()[0]?.webContents.setZoomFactor(2);

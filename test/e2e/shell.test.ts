@@ -63,7 +63,7 @@ describe('the window', () => {
   });
   afterAll(() => opened.close());
 
-  it('reaches the engine, bytes stay bytes', async () => {
+  it('connects to the engine, and preserves binary data', async () => {
     expect(
       await opened.page.evaluate(
         'ask("echo", {text: "ä", bytes: new Uint8Array([7, 8])}).then(r => [r.text, r.bytes instanceof Uint8Array, r.bytes[1]])',
@@ -104,7 +104,7 @@ describe('the window', () => {
   );
 
   it.runIf(process.platform === 'linux')(
-    'hands the engine none of Chromium’s own sockets and pipes, over which both have hung',
+    'does not leak Chromium’s sockets and pipes to the engine, which used to hang both',
     async () => {
       const open = (pid: number): string[] =>
         readdirSync(`/proc/${pid}/fd`)
@@ -116,7 +116,7 @@ describe('the window', () => {
     },
   );
 
-  it('shows the page nothing of Node or Electron', async () => {
+  it('exposes no Node or Electron API to the page', async () => {
     expect(
       await opened.page.evaluate('[typeof require, typeof process, typeof module, typeof Buffer, typeof ipcRenderer]'),
     ).toEqual(Array(5).fill('undefined'));
@@ -136,7 +136,7 @@ describe('the window', () => {
     ]);
   });
 
-  it('isolates the page from the preload, and carries no Node in it', async () => {
+  it('isolates the page from the preload script, which has no Node access', async () => {
     const settings = await opened.app.evaluate(({ BrowserWindow }) => {
       const contents = BrowserWindow.getAllWindows()[0]?.webContents;
       const own: unknown = contents === undefined ? null : Reflect.get(contents, 'getLastWebPreferences');
@@ -160,7 +160,7 @@ describe('the window', () => {
       'a form',
       'const f = document.createElement("form"); f.action = "https://example.invalid/"; document.body.append(f); f.submit()',
     ],
-  ])('goes nowhere: %s', async (_what, script) => {
+  ])('blocks navigation: %s', async (_what, script) => {
     await opened.page.evaluate(`(() => { ${script} })()`);
     expect(await opened.page.evaluate('ask("echo", 1).then(() => [location.href, document.title])')).toEqual([
       'app://blackstart/index.html',
@@ -168,7 +168,7 @@ describe('the window', () => {
     ]);
   });
 
-  it('goes nowhere when a file is dropped on it', async () => {
+  it('does not navigate when a file is dropped on it', async () => {
     const devtools = await opened.page.context().newCDPSession(opened.page);
     for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
       await devtools.send('Input.dispatchDragEvent', {
@@ -208,7 +208,7 @@ describe('the window', () => {
     expect(lines(dataDir).filter((line) => line.endsWith('page open'))).toHaveLength(1);
   });
 
-  it('runs no inline script and no evaluated text, and reaches no network', async () => {
+  it('blocks inline scripts, eval and network access', async () => {
     const tried = await opened.page.evaluate(`(async () => {
       const script = document.createElement('script'); script.textContent = 'window.inline = true'; document.body.append(script);
       let evaluated = 'ran'; try { new Function('return 1')(); } catch { evaluated = 'refused'; }
@@ -223,7 +223,7 @@ describe('the window', () => {
     );
   });
 
-  it('gives a second window that claims the engine neither a port nor a dialog', async () => {
+  it('denies a second window both an engine port and dialogs', async () => {
     const before = lines(dataDir).filter((line) => line.endsWith('page open')).length;
     const answer = await opened.app.evaluate(
       async ({ BrowserWindow, session }, preload) => {
@@ -252,7 +252,7 @@ describe('the window', () => {
     expect(lines(dataDir).filter((line) => line.endsWith('page open'))).toHaveLength(before);
   });
 
-  it('prints a document to a PDF, with its scripts dead', async () => {
+  it('prints a document to PDF with scripts disabled', async () => {
     const file = join(dataDir, 'report.pdf');
     await opened.app.evaluate(({ dialog }, filePath) => {
       dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
@@ -276,7 +276,7 @@ describe('the window', () => {
     expect(readFileSync(file).subarray(0, 5).toString()).toBe('%PDF-');
   });
 
-  it('refuses a shell call of the wrong shape', async () => {
+  it('rejects a malformed shell call', async () => {
     expect(
       await opened.page.evaluate('blackstart.chooseSave({title: 1}).then(() => "answered", () => "refused")'),
     ).toBe('refused');
@@ -287,7 +287,7 @@ describe('the window', () => {
     ).toBe('refused');
   });
 
-  it('reconnects a page that was loaded anew', async () => {
+  it('reconnects a reloaded page', async () => {
     await opened.page.reload();
     await greeted(opened.page);
     expect(await opened.page.evaluate('ask("echo", 3)')).toBe(3);
@@ -297,7 +297,7 @@ describe('the window', () => {
   it.each([
     ['dies', 'die'],
     ['leaves a failed promise to nobody', 'reject'],
-  ])('starts the engine again when it %s, and tells the page', async (_what, method) => {
+  ])('restarts the engine when it %s, and notifies the page', async (_what, method) => {
     const { pid } = await about(opened.page);
     const states = Number(await opened.page.evaluate('seen.states.length'));
     await opened.page.evaluate(`void ask("${method}")`);
@@ -305,7 +305,7 @@ describe('the window', () => {
     expect((await about(opened.page)).pid).not.toBe(pid);
   });
 
-  it('brings the page back after the page died', async () => {
+  it('reloads the page after a renderer crash', async () => {
     const before = lines(dataDir).filter((line) => line.endsWith('page open')).length;
     await opened.app.evaluate(({ BrowserWindow }) =>
       BrowserWindow.getAllWindows()[0]?.webContents.forcefullyCrashRenderer(),
@@ -315,7 +315,7 @@ describe('the window', () => {
 });
 
 describe('the console of one data folder', () => {
-  it('lives on without its window while a run is under way, and a second start shows it again', async () => {
+  it('keeps running without its window during a run, and a second launch reopens it', async () => {
     const dataDir = newDataDir();
     const opened = await open(dataDir);
     await greeted(opened.page);
@@ -335,7 +335,7 @@ describe('the console of one data folder', () => {
     expect(lines(dataDir).at(-1)).toBe(`${pid} end`);
   });
 
-  it('ends its engine when it is killed', async () => {
+  it('stops its engine when it is killed', async () => {
     const dataDir = newDataDir();
     const opened = await open(dataDir);
     await greeted(opened.page);
@@ -345,7 +345,7 @@ describe('the console of one data folder', () => {
     await expect.poll(() => enginePids(dataDir)).toEqual([]);
   });
 
-  it('says in plain words when the engine cannot start, and tries again when asked', async () => {
+  it('shows a clear error if the engine cannot start, and retries on request', async () => {
     const dataDir = newDataDir();
     const opened = await open(dataDir, { BLACKSTART_TEST_HOST: 'fails' });
     await expect.poll(() => lines(dataDir)).toHaveLength(1);
@@ -363,7 +363,7 @@ describe('the console of one data folder', () => {
     await opened.close();
   });
 
-  it('connects a page that was there before the engine', async () => {
+  it('connects a page that loaded before the engine', async () => {
     const dataDir = newDataDir();
     const opened = await open(dataDir, { BLACKSTART_TEST_HOST: 'late' });
     await until(opened.page, 'document.readyState === "complete" && seen.states.length > 0');
@@ -375,7 +375,7 @@ describe('the console of one data folder', () => {
     await opened.close();
   });
 
-  it('ends an engine that stays silent, and starts another', async () => {
+  it('restarts an unresponsive engine', async () => {
     const dataDir = newDataDir();
     const opened = await open(dataDir, { BLACKSTART_TEST_HOST: 'silent', BLACKSTART_ENGINE_PATIENCE_MS: '3000' });
     await greeted(opened.page);
@@ -383,7 +383,7 @@ describe('the console of one data folder', () => {
     await opened.close();
   });
 
-  it('gives up on an engine that keeps dying before it is ready, and says so', async () => {
+  it('gives up on an engine that keeps crashing at startup, and reports it', async () => {
     const opened = await open(newDataDir(), { BLACKSTART_TEST_HOST: 'dies' });
     await opened.page.waitForURL('app://blackstart/engine-failed');
     expect(await opened.page.innerText('main')).toContain('exited 3 times during startup (exit code 9)');

@@ -9,7 +9,7 @@ import { goTo } from '../support/go-to.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { addTillInThePast, proveNights } from '../support/till.ts';
 
-it('draws the rows of each night’s own copy, and says them in words', { timeout: 240_000 }, async () => {
+it('charts the row count of each nightly backup, with a text alternative', { timeout: 240_000 }, async () => {
   const cli = await addTillInThePast(5);
   await proveNights(cli, [4700, 4750, 4800, 4821, 386]);
   const opened = await launchConsole({ dataDir: cli.data });

@@ -115,7 +115,7 @@ it('changes a target and signs again; the start page has it, and leads to the re
   expect(opened.complaints).toEqual([]);
 });
 
-it('proves the backup, refuses a wrong target, and changes a place and a contact', async () => {
+it('tests the backup, rejects an invalid objective, and changes a target and a contact', async () => {
   await openWiki();
   const nights = page.getByRole('region', { name: NIGHTS.label }).getByRole('img');
   await expect.poll(() => nights.getAttribute('aria-label')).toMatch(/^0 verified/u);

@@ -18,7 +18,7 @@ import { expectNothingCut } from '../support/projector.ts';
 
 const pictures = join(ROOT, 'screenshots', 'tabletop-hold');
 
-describe('a ready scenario', { timeout: 400_000 }, () => {
+describe('a built-in scenario', { timeout: 400_000 }, () => {
   let dataDir: string;
   let opened: LaunchedConsole;
   let page: Page;
@@ -76,7 +76,7 @@ describe('a ready scenario', { timeout: 400_000 }, () => {
     await enterUntil(page, async () => !(await dialog.isVisible()));
   }
 
-  it('is held from its story to its report', async () => {
+  it('runs from its story to its report', async () => {
     const projector = await start('ransomware');
     await look(page, 'story');
     await look(projector, 'opening');

@@ -93,7 +93,7 @@ async function startTabletop(): Promise<void> {
 }
 
 describe('a tabletop', () => {
-  it('is started from anywhere, planned, and peopled', async () => {
+  it('is started from any screen, planned, and given participants', async () => {
     await startTabletop();
     await page.keyboard.press('g');
     await dialog.waitFor();
@@ -114,7 +114,7 @@ describe('a tabletop', () => {
     await look(page, 'planned');
   });
 
-  it('opens a second window for the projector, which has no way to say anything', async () => {
+  it('opens a read-only second window for the projector', async () => {
     const coming = opened.app.waitForEvent('window');
     await page.keyboard.press('w');
     wall = await coming;
@@ -133,7 +133,7 @@ describe('a tabletop', () => {
     await page.getByText('Participants see the story').waitFor();
   });
 
-  it('begins, and walks: a step is talked through, a contact is none that could be dialled', async () => {
+  it('starts, walks through a step, and masks contact details', async () => {
     await act(/^Start exercise/u);
     await expect.poll(clock).not.toBe('H+0:00:00');
     await page.keyboard.press('p');
@@ -158,7 +158,7 @@ describe('a tabletop', () => {
     expect(await clock()).toBe(held);
   });
 
-  it('fires an inject early while the clock is held, and the others at their time when it jumps', async () => {
+  it('fires an inject early while the clock is paused, and the others on time when it jumps', async () => {
     await page.keyboard.press('1');
     await page.getByRole('heading', { level: 1, name: /A journalist is on the line/u }).waitFor();
     await wall.getByRole('heading', { name: 'A journalist is on the line' }).waitFor();
@@ -181,7 +181,7 @@ describe('a tabletop', () => {
     await look(wall, 'participants');
   });
 
-  it('is scored by keys, with what was seen and what is to be learnt', async () => {
+  it('is scored by keyboard, with observations and lessons learned', async () => {
     const scores = page.locator('.score button[aria-pressed="true"]');
     for (const [at, key] of ['m', 'y', 'x'].entries()) {
       await pressUntil(page, key, scores.nth(at));
@@ -197,7 +197,7 @@ describe('a tabletop', () => {
     expect(await wallText()).not.toContain('phone list');
   });
 
-  it('lets nobody approve who is not to be reached, and goes on when they are', async () => {
+  it('blocks approval by an unreachable person, and continues once they are reachable', async () => {
     await page.keyboard.press('r');
     await dialog.waitFor();
     await tabTo(page, dialog.getByRole('button', { name: 'Edit Helena Brandt' }));
@@ -235,7 +235,7 @@ describe('a tabletop', () => {
     await act(/^Simulate step 4/u);
   });
 
-  it('is rated, ended by a typed word, and its report says what it was', async () => {
+  it('is rated, ended with a typed confirmation, and identified as an exercise in its report', async () => {
     await pressUntil(page, 'b', page.locator('.objective').first());
     await press(page, page.getByRole('button', { name: 'Met, some challenges' }).first());
     await write(page, page.locator('.objective input'), 'They asked late');
@@ -278,7 +278,7 @@ describe('a tabletop', () => {
     expect(opened.complaints).toEqual([]);
   });
 
-  it('shows the longest inject that one can write without cutting it, and keeps the answer with it', async () => {
+  it('shows the longest allowed inject without truncation, and stores its response', async () => {
     await startTabletop();
     await page.keyboard.press('w');
     await act(/^Start exercise/u);
@@ -317,7 +317,7 @@ describe('a tabletop', () => {
     await wall.getByRole('heading', { name: 'The bank calls' }).waitFor();
   });
 
-  it('stops at one key in a real emergency, and says so on both windows', async () => {
+  it('stops with one key in a real emergency, and shows that in both windows', async () => {
     await page.keyboard.press('Control+e');
     await page.getByRole('heading', { name: TEXTS.realEmergency }).waitFor();
     await wall.getByRole('heading', { name: TEXTS.realEmergency }).waitFor();

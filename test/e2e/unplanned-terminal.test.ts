@@ -17,7 +17,7 @@ import { TEXTS } from '../support/texts.ts';
 const PASSPHRASE = 'kim opens a terminal';
 const pictures = join(ROOT, 'screenshots', 'terminal');
 
-it('takes all keys and pasted text, and stays open behind the run', { timeout: 400_000 }, async () => {
+it('accepts all keystrokes and pasted text, and stays open behind the run', { timeout: 400_000 }, async () => {
   mkdirSync(pictures, { recursive: true });
   const cli = commandFolder({ PASSPHRASE });
   onTestFinished(() => cli.remove());

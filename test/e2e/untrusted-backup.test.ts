@@ -49,7 +49,7 @@ it('rehearses without isolation only after a person has agreed', { retry: 0, tim
   await page.getByText(MISSING.isolation).waitFor({ state: 'detached' });
 });
 
-it('ends the running program when the window is killed', { retry: 0, timeout: 120_000 }, async () => {
+it('stops the running program when the window is killed', { retry: 0, timeout: 120_000 }, async () => {
   const { folder, data, remove } = commandFolder();
   onTestFinished(remove);
   const pidFile = join(folder, 'pid');

@@ -56,8 +56,8 @@ async function look(name: string): Promise<void> {
 }
 
 // Each test depends on the state left by the previous one.
-describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
-  it('offers one’s own system, and examples only after it', async () => {
+describe('starting a recovery', { retry: 0, timeout: 120_000 }, () => {
+  it('lists the user’s own system before the examples', async () => {
     await page.locator('.sys').waitFor();
     expect(await page.locator('.sys .name').allTextContents()).toEqual(['Wiki']);
     await button(HOME.recover([]));
@@ -82,7 +82,7 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
     await page.getByText(OUTAGE.understood(1800)).waitFor();
   });
 
-  it('asks only for the missing value, which a rehearsal does not inherit', async () => {
+  it('asks only for the missing parameter, which a rehearsal does not inherit', async () => {
     const server = page.getByLabel('Address of the new server');
     await write(page, server, 'wiki-1.example');
     expect(await page.locator('.params input:visible').count()).toBe(1);
@@ -93,7 +93,7 @@ describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
     await button(MODES.live.instead);
   });
 
-  it('enrols the operator on the way, and judges the value in which Enter is pressed', async () => {
+  it('enrols the operator inline, and validates the parameter in which Enter is pressed', async () => {
     await page.getByText(OPERATOR.enrolFirst).waitFor();
     await button(OPERATOR.enrolYourself);
     const dialog = page.getByRole('dialog');

@@ -38,7 +38,7 @@ function makeLaptopWithRpm(): CleanRoot {
   return root;
 }
 
-describe.runIf(canMakeRoots)('the packages for Linux', () => {
+describe.runIf(canMakeRoots)('the Linux packages', () => {
   beforeAll(async () => {
     const key = join(CACHE, 'test-signing-key');
     writeFileSync(key, formatSigningKey('release.test', seed));
@@ -65,16 +65,16 @@ describe.runIf(canMakeRoots)('the packages for Linux', () => {
       expect(root.must('stat -c %U:%a /opt/Blackstart/chrome-sandbox')).toBe('root:4755\n');
     });
 
-    it('lists its commands where there is no display, as they can be typed', () => {
+    it('lists runnable commands if there is no display', () => {
       expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('Usage: blackstart ') });
       expect(root.run('blackstart status nothing').said).toContain('run: blackstart ');
     });
 
-    it('takes the demo to its report, with the network cut', () => {
+    it('runs the demo through to its report offline', () => {
       expect(runDemo(root)).toContain('Demo: recover a web shop');
     });
 
-    it('opens its window in the sandbox, with the network cut', () => {
+    it('opens its window in the sandbox offline', () => {
       expect(root.driveWindow()).toContain('Demo: recover a web shop');
     });
 
@@ -89,14 +89,14 @@ describe.runIf(canMakeRoots)('the packages for Linux', () => {
       expect(root.must(`timeout 60 zsh -fc '${zsh}'`, { env: { TERM: 'dumb' } })).toContain('rollback');
     });
 
-    it('leaves the data when it is removed', () => {
+    it('keeps the data when it is uninstalled', () => {
       root.must(removal, { asRoot: true });
       expect(['/opt/Blackstart', '/usr/bin/blackstart'].filter((path) => existsSync(root.path(path)))).toEqual([]);
       expect(existsSync(root.path(`${DATA}/first-drill/journal.sqlite`))).toBe(true);
     });
   });
 
-  describe('on a stick', () => {
+  describe('on a USB drive', () => {
     let first: CleanRoot;
     const NEWER = '99.0.0';
     const TRUST = '--trust /media/kit/signer.vkey';
@@ -111,7 +111,7 @@ describe.runIf(canMakeRoots)('the packages for Linux', () => {
     });
     afterAll(() => first.remove());
 
-    it('sets up a laptop that has nothing: program, runbooks and people', () => {
+    it('sets up a fresh laptop with the program, runbooks and people', () => {
       const fresh = makeCleanRoot('trixie');
       onTestFinished(() => fresh.remove());
       cpSync(first.path('/media/kit'), fresh.path('/media/kit'), { recursive: true });
@@ -127,7 +127,7 @@ describe.runIf(canMakeRoots)('the packages for Linux', () => {
       expect(fresh.driveWindow()).toContain('Demo: recover a web shop');
     });
 
-    it('brings a newer version, which is tried and taken over; one command goes back', () => {
+    it('tests and installs a newer version, and rolls back with one command', () => {
       // Simulate the next release with the same build and a higher version number.
       first.must('cp -r /opt/Blackstart next');
       for (const file of globSync(first.path('/home/kim/next/resources/program/build/engine/*.mjs')))

@@ -53,7 +53,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
       root.must(`npm install -g --prefix ~/.local ${address} && rm -rf .npm`, { withNetwork: true, env });
     });
 
-    it('has what is built, and neither sources nor tests', () => {
+    it('contains the build output, but no sources or tests', () => {
       const files = globSync('**', { cwd: root.path('/home/kim/.local/lib/node_modules/blackstart') });
       expect(files).toContain('build/renderer/index.html');
       expect(
@@ -63,12 +63,12 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
       ).toEqual([]);
     });
 
-    it('lists its commands where there is no display, as they can be typed', () => {
+    it('lists runnable commands if there is no display', () => {
       expect(root.run('blackstart')).toMatchObject({ status: 2, said: expect.stringContaining('Usage: blackstart ') });
       expect(root.run('blackstart status nothing').said).toContain('run: blackstart ');
     });
 
-    it('takes the demo to its report without Electron, with the network cut', () => {
+    it('runs the demo through to its report offline, without Electron', () => {
       expect(runDemo(root)).toContain('Demo: recover a web shop');
     });
 
@@ -90,7 +90,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
     });
   });
 
-  it('goes on a stick with its Node, for a laptop that has none', () => {
+  it('is packed onto a USB drive with Node, for a laptop without it', () => {
     root.must('blackstart kit pack kit && blackstart kit sign kit', { env: ELECTRON });
     root.must('rm -r /usr/local/bin/node /opt/electron /home/kim/.local', { asRoot: true });
     root.must('sh kit/install-linux.sh --trust kit/signer.vkey');

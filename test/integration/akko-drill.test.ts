@@ -81,14 +81,14 @@ describe.skipIf(!hasServer)('drill 1 of AKKO', { timeout: 120_000 }, () => {
     return RunAnswer.parse(done.json());
   }
 
-  it('takes the newest dump from before the damage, and measures the data that is lost', async () => {
+  it('selects the latest dump from before the damage, and measures the data loss', async () => {
     putInKit(hoursAgo(2.5), dumpOf(hoursAgo(2.6), true));
     putInKit(hoursAgo(1), dumpOf(hoursAgo(1), false));
     const { run } = await drill(hoursAgo(2));
     expect(run, JSON.stringify(run.steps)).toMatchObject({ state: 'succeeded', rpo: { achieved_s: 2160, met: true } });
   });
 
-  it.runIf(isLongRun)('refuses a dump that does not hold the lost table', async () => {
+  it.runIf(isLongRun)('rejects a dump that lacks the lost table', async () => {
     putInKit(hoursAgo(1), dumpOf(hoursAgo(1), false));
     const answer = await drill(hoursAgo(0));
     expect(stepOf(answer, 'recreate-database')).toMatchObject({

@@ -42,7 +42,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of a lost region that a peer 
       (await command('run', 'ampora-federated', '--mode', 'rehearsal', '--answers', lab.answers(handover))).json(),
     );
 
-  it('asks the peer and the certificate, moves the agents in words, and says which steps were measured', async () => {
+  it('checks the peer and certificate, simulates moving the agents, and lists the measured steps', async () => {
     const answer = await rehearse('move');
     expect(answer.run).toMatchObject({ mode: 'rehearsal', state: 'succeeded', rto: { target_s: null } });
     for (const id of ['peer-first', 'client-certificate'])
@@ -60,7 +60,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of a lost region that a peer 
     for (const id of ['start-handover', 'identity-kept']) expect(stepOf(answer, id).state, id).not.toBe('succeeded');
   });
 
-  it('is ready while the peer is, and knows a certificate that is missing', async () => {
+  it('is ready while the peer is, and detects a missing certificate', async () => {
     const whole = ReadyAnswer.parse((await command('ready', 'ampora-federated')).json());
     expect(whole.checks.filter(({ id, outcome }) => id !== 'phone-list' && outcome !== 'pass')).toEqual([]);
     expect(whole.state).toBe('READY');
@@ -73,7 +73,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of a lost region that a peer 
     expect(stepOf(await rehearse('stay'), 'client-certificate').state).toBe('failed');
   });
 
-  it('halts at the first step when the peer answers but is not healthy, before anybody is told', async () => {
+  it('halts at the first step if the peer responds but is unhealthy, before any notification', async () => {
     lab.loseDatabase();
     const readiness = ReadyAnswer.parse((await command('ready', 'ampora-federated')).json());
     expect(readiness.state).toBe('NOT_READY');

@@ -81,7 +81,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     expect(listening).toEqual([]);
   }
 
-  it('restores to the moment before the accident, proves the key on the restored data, and leaves nothing behind', () => {
+  it('restores to just before the accident, verifies the key on the restored data, and cleans up', () => {
     const { data, result } = whole;
     expect(result.status, result.stderr + result.stdout).toBe(0);
     const answer = RunAnswer.parse(result.json());
@@ -154,21 +154,17 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     },
   );
 
-  it.runIf(isLongRun)(
-    "needs no table but the document's, and no sample of a cipher, unless it is told of them",
-    async () => {
-      const { values } = lab.copyKit((folder) => {
-        for (const name of ['canary.txt', 'agent.crt']) rmSync(join(folder, name));
-      });
-      const plain = Object.fromEntries(Object.entries(values).filter(([name]) => !name.endsWith('_query')));
-      const answer = RunAnswer.parse((await rehearse(dataDir(), plain)).json());
-      expect(answer.run).toMatchObject({ state: 'succeeded', rpo: { met: true } });
-      for (const id of ['take-sample', 'prove-key', 'agent-chain'])
-        expect(stepOf(answer, id).state, id).toBe('skipped');
-    },
-  );
+  it.runIf(isLongRun)("needs only the document's tables and no cipher sample, unless they are configured", async () => {
+    const { values } = lab.copyKit((folder) => {
+      for (const name of ['canary.txt', 'agent.crt']) rmSync(join(folder, name));
+    });
+    const plain = Object.fromEntries(Object.entries(values).filter(([name]) => !name.endsWith('_query')));
+    const answer = RunAnswer.parse((await rehearse(dataDir(), plain)).json());
+    expect(answer.run).toMatchObject({ state: 'succeeded', rpo: { met: true } });
+    for (const id of ['take-sample', 'prove-key', 'agent-chain']) expect(stepOf(answer, id).state, id).toBe('skipped');
+  });
 
-  it.runIf(isLongRun)('warns at the canary when the kit holds another key', async () => {
+  it.runIf(isLongRun)('warns at the canary if the kit has the wrong key', async () => {
     const { values } = lab.copyKit((folder) => {
       writeFileSync(join(folder, 'master.key'), 'another key, not the one of that time\n');
     });
@@ -179,7 +175,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     });
   });
 
-  it('finds a key that was rotated silently: the canary opens, the restored value does not', async () => {
+  it('detects a silent key rotation: the canary decrypts, but the restored value does not', async () => {
     const { kit, values } = lab.copyKit((folder) => {
       const rotated = randomBytes(32).toString('base64url');
       writeFileSync(join(folder, 'master.key'), `${rotated}\n`);
@@ -209,7 +205,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     return path;
   }
 
-  it('finds a damaged repository before anything is restored', async () => {
+  it('detects a corrupt repository before anything is restored', async () => {
     const { values } = lab.copyKit((folder) => {
       flipByte(largestDataFile(join(folder, 'repo', 'backup')));
     });
@@ -223,34 +219,31 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     expect(stepOf(run, 'have-backup').state).toBe('failed');
   });
 
-  it.runIf(isLongRun)(
-    'is ready on the whole lab: the backup restores, the key, TLS, image and manifests hold',
-    async () => {
-      const result = await ready(lab.values);
-      const answer = ReadyAnswer.parse(result.json());
-      expect(
-        answer.checks.filter(
-          ({ id, outcome }) =>
-            [
-              'repository',
-              'archive-fresh',
-              'newest-backup',
-              'key-canary',
-              'tls',
-              'manifests',
-              'image',
-              'agent-sample',
-              'tool-curl',
-              'tool-postgres',
-              'tool-pgbackrest',
-            ].includes(id) && outcome !== 'pass',
-        ),
-      ).toEqual([]);
-      expect(answer.checks.find(({ id }) => id === 'newest-backup')?.evidence.level).toBe('restored');
-      expect(answer.state).toBe('READY');
-      expect(result.status).toBe(0);
-    },
-  );
+  it.runIf(isLongRun)('is ready on the full lab: the backup, key, TLS, image and manifest checks pass', async () => {
+    const result = await ready(lab.values);
+    const answer = ReadyAnswer.parse(result.json());
+    expect(
+      answer.checks.filter(
+        ({ id, outcome }) =>
+          [
+            'repository',
+            'archive-fresh',
+            'newest-backup',
+            'key-canary',
+            'tls',
+            'manifests',
+            'image',
+            'agent-sample',
+            'tool-curl',
+            'tool-postgres',
+            'tool-pgbackrest',
+          ].includes(id) && outcome !== 'pass',
+      ),
+    ).toEqual([]);
+    expect(answer.checks.find(({ id }) => id === 'newest-backup')?.evidence.level).toBe('restored');
+    expect(answer.state).toBe('READY');
+    expect(result.status).toBe(0);
+  });
 });
 
 /** Picks a data file, because pgBackRest stores two copies of each manifest and tolerates one being corrupt. */

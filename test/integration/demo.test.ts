@@ -85,7 +85,7 @@ function flipBit(share: string): void {
 }
 
 describe('the demo', () => {
-  it('is ready, with the backup proven to its key', async () => {
+  it('is ready, with the backup and its key verified', async () => {
     const answer = await ready();
     expect(failed(answer)).toEqual([]);
     expect(answer.state).toBe('READY');
@@ -110,7 +110,7 @@ describe('the demo', () => {
     expect(existsSync(left) ? readdirSync(left) : []).toEqual([]);
   });
 
-  it('leaves a record that holds', async () => {
+  it('leaves an audit log that verifies', async () => {
     const result = await command('record', 'verify', '--json');
     expect(result.status, result.stdout).toBe(0);
     expect(result.json()).toMatchObject({ ok: true, problems: [] });
@@ -124,10 +124,10 @@ describe('the demo', () => {
   });
 });
 
-describe('the demo turns red', () => {
+describe('the demo fails', () => {
   const backup = () => material.path('backup/shop-latest.sqlite.age');
 
-  it.runIf(isLongRun)('when a byte of the backup is flipped, and suspects the damaged backup', async () => {
+  it.runIf(isLongRun)('when a byte of the backup is flipped, and suspects a corrupt backup', async () => {
     const bytes = readFileSync(backup());
     bytes.writeUInt8(bytes.readUInt8(5_000) ^ 1, 5_000);
     writeFileSync(backup(), bytes);

@@ -78,11 +78,11 @@ describe.runIf(hasPinnedNode)(`on Node ${OLDEST_NODE}`, () => {
     expect(run(node, '--no-warnings', 'imports.mjs')).toEqual({ status: 0, said: '' });
   });
 
-  it('a post-quantum key of age is checked', async () => {
+  it('a post-quantum age key is checked', async () => {
     expect(enroll('age', `${await generateHybridIdentity()}\n`)).toMatchObject({ status: 0 });
   });
 
-  it('a post-quantum key that this Node cannot read is not called damaged', () => {
+  it('a post-quantum key that this Node cannot read is not reported as corrupt', () => {
     const kem = generateKeyPairSync('ml-kem-768').privateKey;
     const dsa = generateKeyPairSync('ml-dsa-65').privateKey;
     expect(enroll('pkcs8', kem.export({ type: 'pkcs8', format: 'pem' })).said).toMatch(/Node\s24/u);

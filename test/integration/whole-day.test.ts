@@ -77,7 +77,7 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
     expect(findGrowth(day.usage)).toEqual([]);
   });
 
-  it('leaves a record that verifies, although the engine is killed at the end', () => {
+  it('leaves an audit log that verifies, although the engine is killed at the end', () => {
     expect(day.record).toMatchObject({ ok: true, problems: [] });
   });
 
@@ -85,7 +85,7 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
     for (const { report, notes } of day.runs) expect(report.notes.map(({ text }) => text)).toEqual(notes);
   });
 
-  it('ran each step once, and has every byte of output but the floods that found the disk full', () => {
+  it('runs each step once, and stores all output except floods that hit the full disk', () => {
     for (const [index, system] of SYSTEMS.entries()) {
       const flood = stored(Buffer.alloc(PLAN.floodBytes, `${system}\n`));
       expect(day.runs[index]?.report.execution).toMatchObject(
@@ -100,7 +100,7 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
     }
   });
 
-  it('tells of the full disk: in the window at once, and in the report with the output that is missing', () => {
+  it('reports the full disk in the window immediately, and in the report with the missing output', () => {
     expect(new Set(day.alarms.map((text) => text.split('.')[1]?.trim()))).toEqual(new Set(['The disk is full']));
     for (const { report } of day.runs) {
       const html = pageOf(report);
@@ -111,7 +111,7 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
     }
   });
 
-  it('tells of both jumps of the clock, and does not take the sleep for one', () => {
+  it('reports both clock jumps, and does not mistake the sleep for one', () => {
     for (const { report } of day.runs) {
       const passed = DAY_MINUTES * MINUTE + SLEEP_MS;
       expect(report.integrity.clock).toMatchObject({
@@ -123,12 +123,12 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
     }
   });
 
-  it('takes nothing off the recovery time for a clock that was set back', () => {
+  it('does not shorten the recovery time when the clock is set back', () => {
     for (const { report } of day.runs)
       expect(report.results.rto.achieved_s).toBeGreaterThanOrEqual((DAY_MINUTES * MINUTE + SLEEP_MS) / 1000);
   });
 
-  it('has every unplanned command with the digest of its output, and ran none that the full disk refused', () => {
+  it('logs every ad-hoc command with its output digest, and runs none refused on the full disk', () => {
     const commands = troubles.map((_, round) => ({
       state: 'succeeded',
       end: { output_sha256: stored(Buffer.alloc(UNPLANNED_BYTES, `${round}\n`)).sha256 },
@@ -137,7 +137,7 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
     expect(day.hasUnrecordedEffect).toBe(false);
   });
 
-  it('is one closed outage, in which each system was down as long as its run says', () => {
+  it("is one closed incident, in which each system's downtime matches its run", () => {
     for (const { outage, results } of day.runs.map(({ report }) => report))
       expect(outage).toMatchObject({
         closing: { what: 'The power failed' },
@@ -145,16 +145,16 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
       });
   });
 
-  it('leaves the changed value in each system file', () => {
+  it('saves the changed parameter in each system file', () => {
     for (const [index, system] of SYSTEMS.entries()) expect(day.systemFiles[index]).toContain(`word: ${system}`);
   });
 
-  it('takes a sheet of the morning in the evening, and says that the escrow is not finished', () => {
+  it('accepts a share sheet printed hours earlier, and reports the escrow as unfinished', () => {
     expect(day.escrow?.versions).toMatchObject([{ sheets: { unread: [2], is_proven: false } }]);
     expect(day.escrow?.alarms.map(({ kind }) => kind)).toContain('unfinished');
   });
 
-  it('says how long each step really took: with the sleep, and without the jumps', () => {
+  it('reports real step durations, including the sleep and excluding the clock jumps', () => {
     for (const { report } of day.runs) {
       const seconds = new Map(report.execution.map(({ id, measured_s }) => [id, measured_s]));
       const took = (trouble: Trouble) => seconds.get(`flood-${troubles.indexOf(trouble)}`);
@@ -164,8 +164,8 @@ describe.skipIf(!mayMount)('a day with three recoveries, floods, a sleep, a full
   });
 });
 
-describe.skipIf(!mayMount)('control: a day in which somebody keeps what the tools print', () => {
-  it('does not stay flat', { timeout: TIMEOUT_MS }, async () => {
+describe.skipIf(!mayMount)('control: a day with tool output retained in memory', () => {
+  it('shows memory growth', { timeout: TIMEOUT_MS }, async () => {
     const plan: DayPlan = { ...PLAN, troubles: ['none', 'none'], floodBytes: 8 * MIB, hasLeak: true };
     const { usage } = await simulateDay(plan);
     expect(findGrowth(usage)).toContainEqual(expect.stringContaining('more bytes'));

@@ -81,7 +81,7 @@ describe.runIf(process.getuid?.() === 0).each([
   });
   afterAll(() => laptop.remove());
 
-  it('a dump with PostGIS is unknown, and is proven by the way that the message names', async () => {
+  it('a PostGIS dump is not verified until the suggested fix is applied', async () => {
     expect((await expectProof('map.sql', 'unknown')).text).toContain(
       `kit add postgres@${postgresMajor()} --container docker --image`,
     );
@@ -108,7 +108,7 @@ describe.runIf(process.getuid?.() === 0).each([
     await expectProof('map.sql', 'pass');
   });
 
-  it('MariaDB is pulled by its full name, and tells a sound dump from a damaged one', async () => {
+  it('MariaDB is pulled by its full name, and distinguishes an intact dump from a corrupt one', async () => {
     ensureSystemPackages(['docker-registry']);
     const storage = { filesystem: { rootdirectory: join(laptop.folder, 'registry') } };
     laptop.spawn(
@@ -125,7 +125,7 @@ describe.runIf(process.getuid?.() === 0).each([
     await expectProof(laptop.write('twice.sql', shopDump('INSERT INTO `orders` VALUES (7);')), 'fail');
   });
 
-  it('the note of an earlier version still works, and a removed image is no fault of the dump', async () => {
+  it("an earlier version's note still works, and a removed image is not blamed on the dump", async () => {
     await add(['mariadb@10.11']);
     const note = (id: string): string =>
       laptop.write(
@@ -150,7 +150,7 @@ describe.runIf(process.getuid?.() === 0).each([
     await expectProof('twice', 'fail');
   });
 
-  it('one table is taken out by the programs of the image', async () => {
+  it("one table is extracted with the image's programs", async () => {
     await add(postgresIn(POSTGIS));
     await add(['mariadb@10.11']);
     for (const [file, table] of [
@@ -197,7 +197,7 @@ describe.runIf(process.getuid?.() === 0).each([
   it.each([
     ['slow-map.sql', /restored \S+ SELECT/u],
     ['slow-shop.sql', /--show-warnings/u],
-  ])('%s is unknown when somebody stops the container', async (file, program) => {
+  ])('%s is not verified if the container is stopped', async (file, program) => {
     await add(postgresIn(POSTGIS));
     await add(['mariadb@10.11']);
     await Promise.all([expectProof(file, 'unknown'), containerWith(program).then((id) => laptop.podman('kill', id))]);
@@ -240,7 +240,7 @@ describe.runIf(process.getuid?.() === 0).each([
     laptop.podman('rm', '--force', '--time=0', '--volumes', 'app');
   });
 
-  it("Docker's daemon proves the same dumps, and keeps nothing", async () => {
+  it('the Docker daemon verifies the same dumps, and leaves nothing behind', async () => {
     const daemon = await startDocker(laptop, uid);
     onTestFinished(() => daemon.stop());
     daemon.docker('import', ...importArguments('mariadb'), MARIADB);

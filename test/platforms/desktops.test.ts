@@ -40,7 +40,7 @@ async function startCompositor(command: string): Promise<string> {
 it.runIf(process.platform === 'linux').each([
   ['mutter', 'mutter --wayland --headless --no-x11 --virtual-monitor 1440x900 --virtual-monitor 1280x800'],
   ['kwin-wayland', 'kwin_wayland --virtual --no-lockscreen --output-count 2 --width 1440 --height 900'],
-])('under %s, both windows of a tabletop are shown, and none takes a whole screen', async (name, command) => {
+])('under %s, both tabletop windows are shown, and neither is full screen', async (name, command) => {
   ensureSystemPackages([...packagesFor(['window']), 'dbus', name]);
   const opened = await openConsole(waylandEnv(await startCompositor(command), SOCKET));
   onTestFinished(() => opened.close());

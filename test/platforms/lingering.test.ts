@@ -27,7 +27,7 @@ const loginForBlackstart = (line: string): string =>
 
 const logins = (): string[] => laptop.must('journalctl -b -t su -o cat', 'root').match(/session opened/gu) ?? [];
 
-describe.runIf(canMakeRoots && process.arch === 'x64')('the timer of systemd', () => {
+describe.runIf(canMakeRoots && process.arch === 'x64')('the systemd timer', () => {
   beforeAll(() => {
     ensureSystemPackages(['debootstrap', 'iproute2']);
     const root = makeCleanRoot('trixie');
@@ -41,7 +41,7 @@ describe.runIf(canMakeRoots && process.arch === 'x64')('the timer of systemd', (
     return () => laptop.remove();
   });
 
-  it('without lingering, it is set with a warning', () => {
+  it('without lingering, it is installed with a warning', () => {
     laptop.boot(onDay(1, '12:00'));
     night = prepareNight({ must: loginForBlackstart }, 'wiki');
     const set = night.setTimer('03:30');
@@ -51,7 +51,7 @@ describe.runIf(canMakeRoots && process.arch === 'x64')('the timer of systemd', (
     expect(logins()).toHaveLength(2);
   });
 
-  it('without lingering, the night waits for the next login', async () => {
+  it('without lingering, the nightly run waits for the next login', async () => {
     await restartAt(onDay(2, '08:00'));
     expect(laptop.must('systemctl show -P ActiveState user@1000')).toBe('inactive\n');
     expect(night.messages()).toEqual([]);
@@ -67,7 +67,7 @@ describe.runIf(canMakeRoots && process.arch === 'x64')('the timer of systemd', (
     expect(set).not.toContain(ADVICE);
   });
 
-  it('with lingering, the night is delivered after a restart, with nobody logged in', async () => {
+  it('with lingering, the nightly result is delivered after a reboot, with nobody logged in', async () => {
     await restartAt(onDay(3, '03:29'));
     await expect.poll(() => laptop.must('date +%H%M').trim() >= '0330', SLOWLY).toBe(true);
     expect(await night.delivered()).toMatch(/^2 Backups verified.*1 of 1 backup verified/u);

@@ -36,7 +36,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
   describe('with cron', () => {
     const OWN_JOB = '0 2 1 1 * true\n';
 
-    it('warns that cron does not run, keeps other jobs, and notices a line that was deleted by hand', () => {
+    it('warns that cron is not running, keeps other jobs, and detects a manually deleted line', () => {
       const night = prepare('table');
       expect(night.setTimer('03:30')).toContain('No running cron');
       laptop.must(`printf '${OWN_JOB}' | crontab -`);
@@ -48,7 +48,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
       expect(laptop.must('crontab -l')).toBe(OWN_JOB);
     });
 
-    it('delivers a good night, a bad one, one at its time limit and one that is frozen', async () => {
+    it('reports nightly runs that pass, fail, time out and hang', async () => {
       laptop.must('cron', 'root');
       const good = prepare('good');
       const bad = prepare('bad', 'SELECT 0');
@@ -87,7 +87,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
       await vi.waitFor(() => systemctl('is-active default.target || ! cat systemd.log'), SLOWLY);
     });
 
-    it('delivers a night, makes up for missed ones, and is removed', async () => {
+    it('reports a nightly run, catches up on missed ones, and is removed', async () => {
       const night = prepare('unit');
       const unit = unitOf(night.setTimer(soon(), '--mail kim --json'));
       laptop.must(': >/var/mail/kim', 'root');
@@ -104,7 +104,7 @@ describe.runIf(canMakeRoots)('the timer', () => {
       expect(systemctl('list-timers') + laptop.must('ls -R .config/systemd')).not.toContain(unit);
     });
 
-    it('reports a night that reaches the limit of the unit', async () => {
+    it("reports a nightly run that reaches the unit's limit", async () => {
       const night = prepare('unit-slow', ENDLESS_QUERY);
       const unit = unitOf(night.setTimer(muchLater(), '--json'));
       laptop.must(`sed -i 's/^TimeoutStartSec=.*/TimeoutStartSec=15/' .config/systemd/user/${unit}.service`);
@@ -114,14 +114,14 @@ describe.runIf(canMakeRoots)('the timer', () => {
       expect(night.messages()).toHaveLength(1);
     });
 
-    it('reports a night that is killed', async () => {
+    it('reports a nightly run that is killed', async () => {
       const night = prepare('unit-killed', ENDLESS_QUERY);
       systemctl(`start --no-block ${unitOf(night.setTimer(muchLater(), '--json'))}`);
       await night.signal('KILL');
       expect(await night.delivered()).toMatch(/^4 Backups NOT verified.*was killed/u);
     });
 
-    it('warns of a key that only the open keyring has, and proves the backup once the advice is followed', async () => {
+    it('warns about a key that needs the unlocked keyring, and verifies the backup after the fix', async () => {
       const night = prepare('keyring');
       laptop.must(`cd keyring; echo 'four words of a kind' >key; echo 'another five words for it' >phrase
         openssl enc -aes-256-cbc -pbkdf2 -pass file:key -in wiki.db -out closed; mv closed wiki.db

@@ -45,7 +45,7 @@ async function prove(name: string, content: Buffer | string) {
   return { outcome, rows: rowsOf(proof), summary: proof.summary };
 }
 
-describe.runIf(canMakeRoots)('a dump of TimescaleDB', () => {
+describe.runIf(canMakeRoots)('a TimescaleDB dump', () => {
   let whole: string;
 
   beforeAll(async () => {
@@ -57,7 +57,7 @@ describe.runIf(canMakeRoots)('a dump of TimescaleDB', () => {
     whole = dump().toString();
   });
 
-  it('has a warning without the image, and is proven in it', async () => {
+  it('gets a warning without the image, and is verified with it', async () => {
     const rows = { readings: 300, sensors: 4 };
     expect(await prove('whole.sql', whole)).toEqual({
       outcome: 'warn',
@@ -76,7 +76,7 @@ describe.runIf(canMakeRoots)('a dump of TimescaleDB', () => {
   it.each([
     ['large.sql', '--clean --create'],
     ['large.dump', '--format=custom --compress=0'],
-  ])('%s, whose tables load side by side, has each row counted once', async (name, options) => {
+  ])('%s, whose tables load in parallel, has each row counted once', async (name, options) => {
     expect(await prove(name, dump(options, 30_000))).toMatchObject({
       outcome: 'pass',
       rows: { readings: 30_000, sensors: 4 },
@@ -88,15 +88,15 @@ describe.runIf(canMakeRoots)('a dump of TimescaleDB', () => {
     ['--exclude-table=_timescaledb_internal._hyper_1_2_chunk', 'fail', 'missing 1 chunk'],
     ["'--exclude-table-data=_timescaledb_catalog.*'", 'unknown', 'not the catalog'],
     ['--table=readings --table=sensors', 'unknown', 'whole database'],
-  ])('made with %s is not proven', async (options, outcome, words) => {
+  ])('made with %s is not verified', async (options, outcome, words) => {
     expect(await prove('part.sql', dump(options))).toMatchObject({ outcome, summary: expect.stringContaining(words) });
   });
 
-  it('fails with a row that lies outside the time of its chunk', async () => {
+  it("fails with a row outside its chunk's time range", async () => {
     expect(await prove('damaged.sql', whole.replace(/^7\t2024/mu, '7\t2014'))).toMatchObject({ outcome: 'fail' });
   });
 
-  it('is unknown if it names another version', async () => {
+  it('is not verified if it specifies another version', async () => {
     const older = whole.replace(/(?<=^timescaledb_version\t)\S+/mu, '2.14.2');
     expect(await prove('older.sql', older)).toMatchObject({
       outcome: 'unknown',
@@ -114,7 +114,7 @@ describe.runIf(canMakeRoots)('a dump of TimescaleDB', () => {
     });
   });
 
-  it('refuses to give a hypertable alone, which would be empty', async () => {
+  it('refuses to restore a hypertable alone, which would be empty', async () => {
     const { status, stdout } = await laptop.run('restore', 'whole.sql', '--only', 'readings', '--to', 'out');
     expect({ status, stdout }).toEqual({ status: 1, stdout: expect.stringContaining('is a TimescaleDB hypertable') });
   });

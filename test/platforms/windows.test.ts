@@ -38,14 +38,14 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
   });
   afterAll(() => laptop.remove());
 
-  it('npm has made the command, and our own batch file hands the exit status on', async () => {
+  it('npm creates the command, and our batch file propagates the exit status', async () => {
     expect(readFileSync(laptop.path('C:\\My Programs\\blackstart.cmd'), 'utf8')).toContain('electron\\setup\\bin.mjs');
     const ended = await laptop.run('cmd', '/c', `${INSTALLED}\\electron\\cli\\blackstart.cmd`, 'nonsense');
     expectStatus(ended, 2);
     expect(ended.stderr).toContain('nonsense');
   });
 
-  it('takes the demo to its report, and leaves no scratch folder', async () => {
+  it('runs the demo through to its report, and leaves no scratch folder', async () => {
     const drill = await laptop.blackstart('drill', 'first');
     expectStatus(drill, 0);
     expect(readFileSync(laptop.path(/C:\\.+\.html/u.exec(drill.stderr)?.[0] ?? ''), 'utf8')).toContain(
@@ -55,7 +55,7 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
   });
 
   describe.each(['the shop.sqlite', 'the shop.zip', 'the shop.tar.gz'])('%s', (name) => {
-    it('is proven, down to its rows', async () => {
+    it('is verified down to its rows', async () => {
       expect(await answerOf(0, 'prove', `${WORK}\\${name}`)).toMatchObject({
         outcome: 'pass',
         proofs: expect.arrayContaining([
@@ -109,7 +109,7 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
       });
     });
 
-    it.each(['many files.zip', 'the shop.tar.gz'])('proves %s, and restores all its files', async (name) => {
+    it.each(['many files.zip', 'the shop.tar.gz'])('verifies %s, and restores all its files', async (name) => {
       expect(await answerOf(0, 'prove', name)).toMatchObject({ outcome: 'pass' });
       await answerOf(0, 'restore', name, '--to', `out of ${name}`);
       expect(readFiles(inWork(`out of ${name}\\shop`))).toEqual(readFiles(inWork('shop')));
@@ -125,7 +125,7 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
       writeFileSync(inWork('the key.txt'), `${identity}\r\n`);
     });
 
-    it('is made as one sheet, which is typed back with the line ends of Windows and opens the backup', async () => {
+    it('is created as one sheet, which is read back with CRLF line endings and decrypts the backup', async () => {
       const from = ['--backups', 'sealed backups', '--secret-file', 'the key.txt'];
       await answerOf(0, 'escrow', 'create', '--key', 'shop', ...from, '--people', 'Nina', '--folder', 'the sheets');
       const page = readFileSync(inWork('the sheets\\sheet-1.html'), 'utf8');
@@ -137,7 +137,7 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
       expect(filesWith(laptop.path(DATA), identity)).toEqual([]);
     });
 
-    it('of three shares opens the backup with two of them', async () => {
+    it('of three shares decrypts the backup with two of them', async () => {
       mkdirSync(inWork('the shares'));
       for (const [index, share] of (await vaultShares(Buffer.from(identity), 3, 2)).entries())
         writeFileSync(inWork(`the shares\\${index + 1}.share`), share);

@@ -52,7 +52,7 @@ describe.each(released)('answers of %s for %s', (release, id, steps) => {
     for (const one of answers) expect.soft(() => checkAnswers(one, planOf())).not.toThrow();
   });
 
-  it('answer everything that is asked today', () => {
+  it('cover every current prompt', () => {
     const plan = planOf();
     const answered = then.map(({ path, words }) => ({ path: currentStepPath(plan, path), words }));
     const open = plan.steps.flatMap((step) => {

@@ -95,7 +95,7 @@ describe.each(RELEASES)('the company of release %s', (release) => {
     expect(read(out).trim()).toBe(read('identity.txt').trim());
   });
 
-  it('its share sheets open the backups', async () => {
+  it('its share sheets decrypt the backups', async () => {
     const shares = ['--shares', 'sheets/typed-1.txt', 'sheets/typed-3.txt'];
     const said = await good('escrow', 'verify', '--key', 'bakery', ...shares, '--backups', '--json');
     expect(said).toContain('"level":"L4"');
@@ -115,7 +115,7 @@ describe.each(RELEASES)('the company of release %s', (release) => {
     expect(said.match(/"mode":"tabletop"/gu)).toHaveLength(2);
   });
 
-  it('its signed system is recovered with its answers file, and the record verifies afterwards', async () => {
+  it('its signed system is recovered with its answers file, and the audit log verifies afterwards', async () => {
     const target = inCompany('second-restore');
     await good('ready', 'recipes-restore');
     await good(

@@ -23,11 +23,11 @@ const installed = ROOT.replace(/\/$/u, '');
 const inHome = (name: string): string => join(PROOFS_HOME, name);
 const call = (...argv: string[]) => callCommand({ env: PROOFS_ENV, cwd: PROOFS_HOME }, ...argv);
 
-it('has releases with proofs', () => {
+it('has releases with restore tests', () => {
   expect(RELEASES).toEqual(expect.arrayContaining(['85f2703', 'f909ba3']));
 });
 
-describe.each(RELEASES)('proofs of release %s', (release) => {
+describe.each(RELEASES)('restore tests of release %s', (release) => {
   const { at, views } = Kept.parse(readRecorded(release, 'proofs.json'));
 
   beforeAll(() => {
@@ -40,20 +40,20 @@ describe.each(RELEASES)('proofs of release %s', (release) => {
     vi.useRealTimers();
   });
 
-  it.each(Object.entries(PROOF_VIEWS))('its data folder still says all that it said: %s', async (name, argv) => {
+  it.each(Object.entries(PROOF_VIEWS))('its data folder still returns the same information: %s', async (name, argv) => {
     vi.useFakeTimers({ now: Date.parse(at), toFake: ['Date'] });
     const { status, stdout, stderr } = await call(...argv, '--json');
     expect(status, stderr).toBe(0);
     expect(whatIsGone(views[name], JSON.parse(stdout.replaceAll(installed, INSTALLED)))).toEqual([]);
   });
 
-  it('a signed page that was altered does not verify', async () => {
+  it('an altered test report does not verify', async () => {
     const page = readFileSync(inHome('proof.html'), 'utf8');
     writeFileSync(inHome('altered.html'), page.replace('sales', 'wages'));
     expect((await call('report', 'verify', 'altered.html')).status).toBe(1);
   });
 
-  it('the script of its timer proves a new copy with the saved runbook', async () => {
+  it('its timer script tests a new backup with the saved runbook', async () => {
     backUpTill(new Date());
     rmSync(inHome('night.prom'));
     const night = spawnSync('sh', [inHome('data/nightly.sh')], { env: PROOFS_ENV });
@@ -62,12 +62,12 @@ describe.each(RELEASES)('proofs of release %s', (release) => {
     expect((await call('timer', 'status')).status).toBe(0);
   });
 
-  it('its saved runbook is rehearsed, and the record verifies afterwards', async () => {
+  it('its saved runbook is rehearsed, and the audit log verifies afterwards', async () => {
     expect((await call('run', 'till-restore', '--mode', 'rehearsal', '--by', 'Mara Lind')).status).toBe(0);
     expect((await call('record', 'verify')).status).toBe(0);
   });
 
-  it('the report of a live run of its saved runbook describes the copy that was restored, and the data lost', async () => {
+  it('the report of a live run of its saved runbook shows the restored backup and the data loss', async () => {
     const [older = ''] = globSync(inHome('backups/till-*.sqlite')).sort();
     const madeAt = Date.parse(basename(older).replace(/^till-(.*T\d\d)(\d\d)Z.*/u, '$1:$2Z'));
     const outageAt = new Date(madeAt + 86_400_000).toISOString();

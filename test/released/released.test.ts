@@ -90,7 +90,7 @@ describe.each(RELEASES)('release %s', (release) => {
     vi.useRealTimers();
   });
 
-  it('every command is there, with its options and what they take', () => {
+  it('every command still exists, with its options and their arguments', () => {
     const gone = z
       .array(CommandShape)
       .parse(read('commands.json'))
@@ -98,7 +98,7 @@ describe.each(RELEASES)('release %s', (release) => {
     expect(gone).toEqual([]);
   });
 
-  it('every npm script is there', () => {
+  it('every npm script still exists', () => {
     const { scripts } = z
       .object({ scripts: z.record(z.string(), z.string()) })
       .parse(JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')));
@@ -133,21 +133,21 @@ describe.each(RELEASES)('release %s', (release) => {
     expect(checks).toHaveLength(written.match(/^```yaml check$/gmu)?.length ?? 0);
   });
 
-  it.each(Object.entries(VIEWS))('its data folder still says all that it said: %s', async (name, argv) => {
+  it.each(Object.entries(VIEWS))('its data folder still returns the same information: %s', async (name, argv) => {
     vi.useFakeTimers({ now: Date.parse(at), toFake: ['Date'] }); // Ages and due dates depend on the recording date.
     const { status, stdout, stderr } = await call(...argv, '--json');
     expect(status, stderr).toBe(views[name]?.status);
     expect(whatIsGone(views[name]?.said, JSON.parse(stdout.replaceAll(home, '‹home›')))).toEqual([]);
   });
 
-  it('command lines end with the statuses that scripts rely on', async () => {
+  it('commands exit with the statuses that scripts rely on', async () => {
     vi.useFakeTimers({ now: Date.parse(at), toFake: ['Date'] });
     const now: Record<string, number> = {};
     for (const line of Object.keys(statuses)) now[line] = (await call(...line.split(' '))).status;
     expect(now).toEqual(statuses);
   });
 
-  it('its answers file carries its own runbook, and answers by id carry those that ship', async () => {
+  it('its answers file completes its own runbook, and answers by ID complete the shipped ones', async () => {
     await good(
       'run',
       'ferry.runbook.md',
@@ -180,7 +180,7 @@ describe.each(RELEASES)('release %s', (release) => {
     }
   });
 
-  it('a recovery that it left unfinished goes on, here and on another laptop', async () => {
+  it('its unfinished recovery resumes, here and on another laptop', async () => {
     const run = z.object({ run: z.object({ id: z.string() }) }).parse(views['run']?.said).run.id;
     writeFileSync(
       join(home, 'rest.yaml'),
@@ -231,7 +231,7 @@ describe.each(RELEASES)('release %s', (release) => {
     await good('record', 'verify');
   });
 
-  it('its key opens by its shares, and the commitments that it gave away still judge them', async () => {
+  it('its shares reconstruct its key, and its exported commitments still verify them', async () => {
     await good(
       'escrow',
       'verify',

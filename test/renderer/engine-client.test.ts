@@ -28,7 +28,7 @@ function pair(): PortClient {
 }
 
 describe('the engine client', () => {
-  it('matches answers to calls, whatever their order', async () => {
+  it('matches responses to requests in any order', async () => {
     const { client, far } = pair();
     const held: Frame[] = [];
     answering(far, (frame) => {
@@ -46,7 +46,7 @@ describe('the engine client', () => {
     expect(second.text).toContain('"b"');
   });
 
-  it('carries bytes as bytes', async () => {
+  it('preserves binary data', async () => {
     const { client, far } = pair();
     const seen = answering(far, ({ id }) => ({ id, result: { held: ['key'] } }));
     await client.call('readiness.secret', { id: 'x', secret: 'key', value: new TextEncoder().encode('not shown') });
@@ -65,13 +65,13 @@ describe('the engine client', () => {
     });
   });
 
-  it('rejects an answer that does not follow the contract instead of showing it', async () => {
+  it('rejects a response that violates the contract instead of showing it', async () => {
     const { client, far } = pair();
     answering(far, ({ id }) => ({ id, result: { text: 42 } }));
     await expect(client.call('app.echo', { text: 'a' })).rejects.toThrow('sent an invalid response');
   });
 
-  it('fails calls in plain words when a part of the page cannot be read', async () => {
+  it('fails calls with a clear error if part of the page cannot be loaded', async () => {
     const { port1 } = new MessageChannel();
     const door: EngineTransport = {
       post: (frame) => {
@@ -88,7 +88,7 @@ describe('the engine client', () => {
     port1.close();
   });
 
-  it('drops garbage, counts it, and goes on', async () => {
+  it('drops and counts malformed messages, and continues', async () => {
     const { client, far } = pair();
     const events: EngineEvent[] = [];
     client.onEvent((event) => {
@@ -113,7 +113,7 @@ describe('the engine client', () => {
     expect(events).toEqual([]);
   });
 
-  it('delivers the good events of a batch that holds a bad one', async () => {
+  it('delivers the valid events of a batch that contains an invalid one', async () => {
     const { client, far } = pair();
     const got = new Promise<EngineEvent>((resolve) => {
       client.onEvent(resolve);
@@ -123,7 +123,7 @@ describe('the engine client', () => {
     expect(client.refusedFrames).toBe(1);
   });
 
-  it('fails the calls under way when the engine is lost, says why, and serves again when it is back', async () => {
+  it('fails pending calls with a reason if the engine disconnects, and works after it reconnects', async () => {
     const { client, far, become } = pair();
     const states: ConnectionState[] = [];
     client.onChange(() => {
@@ -143,7 +143,7 @@ describe('the engine client', () => {
     expect(states).toEqual(['lost', 'connected']);
   });
 
-  it('gives nobody an answer that comes after the loss', async () => {
+  it('discards a response that arrives after the disconnect', async () => {
     const { client, far, become } = pair();
     const asked = new Promise<Frame>((resolve) => {
       far.onmessage = ({ data }: MessageEvent<Frame>) => {

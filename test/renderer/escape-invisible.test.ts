@@ -6,21 +6,21 @@ import { escapeInvisible } from '../../electron/contract/escape-invisible.ts';
 const ESC = '\u001b';
 
 describe('visible text', () => {
-  it('writes out what reorders, hides or imitates', () => {
+  it('escapes bidi, invisible and lookalike characters', () => {
     expect(escapeInvisible('rm \u202Efdp.tar')).toBe('rm ‹U+202E›fdp.tar');
     expect(escapeInvisible('admin\u200Bistrator')).toBe('admin‹U+200B›istrator');
     expect(escapeInvisible('a\u0000b\u009bc')).toBe('a‹U+0000›b‹U+009B›c');
     expect(escapeInvisible('\u{E0041}')).toBe('‹U+E0041›');
   });
 
-  it('leaves ordinary writing alone, in any script', () => {
+  it('leaves ordinary text unchanged, in any script', () => {
     for (const text of ['Wiederherstellung, 1 250 Mandanten', 'Привет', '復旧', 'a\tb\nc', '👩'])
       expect(escapeInvisible(text)).toBe(text);
   });
 });
 
 describe('plain output', () => {
-  it('drops colours, titles, links and strings, and keeps the words', () => {
+  it('strips colours, titles, links and control strings, and keeps the text', () => {
     expect(toPlainLines(`${ESC}[32mgreen${ESC}[0m`)).toBe('green');
     expect(toPlainLines(`${ESC}]0;owned\u0007text`)).toBe('text');
     expect(toPlainLines(`${ESC}]8;;https://example.invalid${ESC}\\click${ESC}]8;;${ESC}\\`)).toBe('click');
@@ -28,7 +28,7 @@ describe('plain output', () => {
     expect(toPlainLines('\u009b31mred')).toBe('red');
   });
 
-  it('shows what overwrote a line as lines of their own', () => {
+  it('shows overwritten lines as separate lines', () => {
     expect(toPlainLines('10 %\r20 %\r\n30 %')).toBe('10 %\n20 %\n30 %');
   });
 

@@ -44,8 +44,8 @@ function open(state: ConnectionState): { client: EngineClient; far: MessagePort;
   return { client: new EngineClient(door), far: port2, asked: () => asked };
 }
 
-describe('Home’s first answer', () => {
-  it('is the engine’s greeting, and nothing is asked', async () => {
+describe('Home’s initial data', () => {
+  it('comes from the engine’s greeting, without a request', async () => {
     const { client, far, asked } = open('connected');
     const first = awaitGreetingHome(client);
     far.postMessage({ events: [{ event: 'greeting', home: HOME }] });
@@ -53,7 +53,7 @@ describe('Home’s first answer', () => {
     expect(asked()).toBe(0);
   });
 
-  it('is there also when it came before the page had anybody to hear it', async () => {
+  it('is available even if it arrived before the page subscribed', async () => {
     const door: EngineTransport = {
       post: () => undefined,
       onFrame: (take) => {
@@ -66,7 +66,7 @@ describe('Home’s first answer', () => {
     await expect(awaitGreetingHome(new EngineClient(door))).resolves.toMatchObject({ result: HOME });
   });
 
-  it('is outdated once the engine has had news', async () => {
+  it('is stale once the engine reports a change', async () => {
     const { client, far } = open('connected');
     const first = awaitGreetingHome(client);
     far.postMessage({ events: [{ event: 'greeting', home: HOME }] });
@@ -81,13 +81,13 @@ describe('Home’s first answer', () => {
     expect((await first)?.isOutdated()).toBe(true);
   });
 
-  it('is missing where the engine has none to give: then the page asks, and hears why', async () => {
+  it('is requested if the greeting has none, and the page then gets the error', async () => {
     const { client, far } = open('connected');
     far.postMessage({ events: [{ event: 'greeting', home: null }] });
     await expect(awaitGreetingHome(client)).resolves.toBeNull();
   });
 
-  it('is not waited for long', async () => {
+  it('has a short timeout', async () => {
     vi.useFakeTimers();
     const first = awaitGreetingHome(open('starting').client);
     vi.advanceTimersByTime(100);

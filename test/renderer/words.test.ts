@@ -20,15 +20,15 @@ const text = (argv: string[]): string =>
     .map((line) => line.map((piece) => (piece.kind === 'text' ? piece.text : `[${piece.kind} ${piece.text}]`)).join(''))
     .join('\n');
 
-describe('times in words', () => {
-  it('are UTC, with the local time beside', () => {
+describe('formatted times', () => {
+  it('are in UTC, with the local time alongside', () => {
     expect(formatHourMinute('2026-09-11T23:05:00+02:00')).toBe('21:05');
     expect(formatLocalTime(NOW, 'Europe/Berlin')).toBe('11:42 Berlin');
     expect(formatLongDay(NOW)).toBe('Fri 11 Sep 2026');
     expect([formatShortDay(NOW, NOW), formatShortDay('2027-01-09T00:00:00Z', NOW)]).toEqual(['11 Sep', '9 Jan 2027']);
   });
 
-  it('have no local time beside them where that is UTC', () => {
+  it('omit the local time if it is UTC', () => {
     const { TZ } = process.env;
     try {
       process.env['TZ'] = 'UTC';
@@ -41,7 +41,7 @@ describe('times in words', () => {
     }
   });
 
-  it('say spans as people do', () => {
+  it('show human-readable durations', () => {
     expect([59, 61, 7_300, 200_000].map(formatRoughDuration)).toEqual(['59 s', '1 min', '2 h', '2 d']);
     expect([42, 1_451, 5_047].map(formatStepClock)).toEqual(['0:42', '24:11', '1:24:07']);
     expect([formatUntilDue('2026-09-11T09:46:20Z', NOW), formatUntilDue('2026-09-11T09:39:00Z', NOW)]).toEqual([
@@ -77,17 +77,17 @@ describe('a command', () => {
     );
   });
 
-  it('shows dangerous characters as what they are: literal', () => {
+  it('shows shell metacharacters as literals', () => {
     expect(text(['echo', '$(reboot)', '`x`', 'a;b', 'a\u202Eb'])).toBe("echo '$(reboot)' '`x`' 'a;b' 'a‹U+202E›b'");
   });
 
-  it('sets secrets and parameters apart', () => {
+  it('highlights secrets and parameters', () => {
     expect(text(['tool', '--key=‹secret master_key, 44 bytes›', '{{restore_to}}', '{{secret_file:pg}}'])).toBe(
       'tool --key=[secret secret, 44 bytes] [param restore_to] [secret file containing pg]',
     );
   });
 
-  it('is broken before it runs out of the column', () => {
+  it('wraps before it overflows the column', () => {
     const lines = text([
       'aws',
       'rds',
@@ -103,7 +103,7 @@ describe('a command', () => {
   });
 });
 
-describe('an assertion in words', () => {
+describe("an assertion's description", () => {
   it.each([
     [{ stdout: { contains: 'ok' } }, 'the output contains "ok"'],
     [{ number: { min: 41 } }, 'the numeric output is at least 41'],
@@ -120,20 +120,20 @@ describe('an assertion in words', () => {
   });
 });
 
-describe('roles as they are typed', () => {
-  it('are words, each once', () => {
+describe('typed roles', () => {
+  it('are split into words and deduplicated', () => {
     expect(parseRoles(' operator, dba;dba  vp-engineering ')).toEqual({
       roles: ['operator', 'dba', 'vp-engineering'],
       problem: null,
     });
   });
-  it('are refused where a runbook could not name them', () => {
+  it('are rejected if they would be invalid in a runbook', () => {
     expect(parseRoles('Operator').problem).toContain('“Operator”');
   });
 });
 
 describe('a command to type on another machine', () => {
-  it('has its environment before it, and quotes what a shell would take apart', () => {
+  it('is prefixed with its environment, and quoted for the shell', () => {
     expect(
       formatShellScript([['psql', '-c', "SELECT 'a b'", '']], {
         PGHOST: 'db.example',
@@ -142,7 +142,7 @@ describe('a command to type on another machine', () => {
     ).toBe("PGHOST=db.example PGPASSWORD='‹secret pg, 9 bytes›' psql -c \\\n    'SELECT '\\''a b'\\''' ''");
   });
 
-  it('goes over lines where it is long, and keeps the stages of a pipe', () => {
+  it('wraps if it is long, and keeps its pipeline stages', () => {
     expect(
       formatShellScript(
         [

@@ -81,7 +81,7 @@ describe.skipIf(missingForLab().length > 0)("the guards of Ampora's recovery", (
     ['204/', 'failed'],
     ['301/', 'failed'],
     ['503/unhealthy', 'succeeded'],
-  ])('take the answer %s for the state of the old Ampora: the step has %s', async (answer, state) => {
+  ])('interpret the response %s as the state of the old Ampora: the step has %s', async (answer, state) => {
     expect(await stateOf('old-is-down', { health_url: `${url}/${answer}` })).toBe(state);
   });
 

@@ -51,14 +51,14 @@ function missing({ found }: Fact): string[] {
   );
 }
 
-describe.each(Object.entries(NUMBERED))('the facts of the document of %s', (name, [letter, last]) => {
+describe.each(Object.entries(NUMBERED))('the facts in the %s source document', (name, [letter, last]) => {
   const facts = Object.entries(systems).find(([system]) => system === name)?.[1] ?? {};
 
   it('are numbered without a gap', () => {
     expect(Object.keys(facts)).toEqual(Array.from({ length: last }, (_, index) => `${letter}${index + 1}`));
   });
 
-  it('are looked for in runbooks of that system, by words and not by bare numbers', () => {
+  it("are matched in that system's runbooks by words, not by bare numbers", () => {
     for (const { found } of Object.values(facts)) {
       for (const { in: runbooks, text } of found) {
         expect(runbooks.filter((runbook) => !runbook.startsWith(`${name}-`))).toEqual([]);
@@ -79,7 +79,7 @@ it('counts 388 facts', () => {
   expect(Object.values(systems).reduce((sum, facts) => sum + Object.keys(facts).length, 0)).toBe(388);
 });
 
-it('notices a fact that is gone', () => {
+it('detects a missing fact', () => {
   const fact = Fact.parse({
     says: 'RTO 4 h',
     found: [

@@ -45,7 +45,7 @@ describe('the test of the restored data', () => {
     ['a missing end', `DELETE FROM audit_log WHERE seq > ${AUDIT_ENTRIES - 2};`, ['FAULT: too few audit']],
     ['no administrator', "UPDATE users SET role = 'viewer';", ['FAULT: too few admins']],
     ['no credentials', "UPDATE servers SET auth_value = '', plugin_config = '';", ['FAULT: too few credentials']],
-  ])('judges %s', (_, damage, faults) => {
+  ])('evaluates %s', (_, damage, faults) => {
     const input = `${data}${damage}\n${exportSql}`;
     const rows = execFileSync('sqlite3', ['-bail', '-ascii', ':memory:'], { input, encoding: 'utf8' });
     const { stdout } = run(ownPrograms(blockOf('verify-data'))[0], least, rows);

@@ -11,7 +11,7 @@ const load = (name: string) => loadRunbook(join(SHIPPED, 'kredete', `kredete-${n
 const full = load('full-recovery');
 const all = [full, load('region-failover'), load('database-failover')];
 
-it('signs every call of Route 53 for us-east-1', () => {
+it('signs every Route 53 request for us-east-1', () => {
   const calls = all
     .flatMap(({ steps, checks }) => [
       ...steps.flatMap(({ block }) => commandLinesOf(block).map(({ argv }) => argv)),
@@ -23,7 +23,7 @@ it('signs every call of Route 53 for us-east-1', () => {
 });
 
 it.each(['eu-west-1/route53', 'us-east-1/rds'])(
-  "has an AWS in the lab that refuses %s in eu-west-1's place",
+  'has a mock AWS for eu-west-1 that rejects the credential scope %s',
   async (scope) => {
     const { url, server } = await openAwsGateway('eu-west-1', {});
     onTestFinished(() => void server.close());

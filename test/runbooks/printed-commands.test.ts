@@ -85,14 +85,14 @@ function lint(command: Printed, all: readonly Printed[]): Found {
   return { own: rules(true), around: rules(false) };
 }
 
-describe.each(Object.entries(NUMBERS))('the commands that the document of %s prints', (system, numbers) => {
+describe.each(Object.entries(NUMBERS))('the commands in the %s source document', (system, numbers) => {
   const all = readPrinted(system);
 
-  it('are all here, each once', () => {
+  it('are all listed exactly once', () => {
     expect(all.map(({ id }) => id)).toEqual(numbers.split(' ').filter((id) => id !== ''));
   });
 
-  it('have a fault with its reason, or do their job', () => {
+  it('either work or have a documented defect', () => {
     expect(all.filter(({ faults, works }) => faults.length === 0 && works === undefined).map(({ id }) => id)).toEqual(
       [],
     );

@@ -30,7 +30,7 @@ function wholeText({ path }: Runbook): string {
   return [text, ...files.map((file) => readFileSync(join(dirname(path), file), 'utf8'))].join('\n');
 }
 
-describe('the runbooks that ship', () => {
+describe('the shipped runbooks', () => {
   it('are those of five systems, and the demo', () => {
     expect(
       Object.fromEntries(
@@ -56,7 +56,7 @@ describe('the runbooks that ship', () => {
     expect(runbooks).toHaveLength(19);
   });
 
-  it('run in at most seven lines, and the rebuild of AKKO in at most 60 steps with all that it calls', () => {
+  it('have at most seven stages, and the AKKO rebuild at most 60 steps including its calls', () => {
     const long = SYSTEMS.flatMap(inFolder).filter(
       (one) => one.front.pace !== 'lines' || linesOfRunbook(one).length > 7,
     );
@@ -66,7 +66,7 @@ describe('the runbooks that ship', () => {
 
   // Conditions are evaluated for every combination of decisions. This usually takes seconds, but minutes on a slow,
   // loaded laptop.
-  it('have no error and no warning, judged a month after their review', { timeout: 600_000 }, () => {
+  it('have no errors or warnings when linted a month after their review', { timeout: 600_000 }, () => {
     const report = lintPaths([SHIPPED], { at: new Date('2026-12-20T00:00:00Z') });
     expect(report.files.map(({ id }) => id)).toEqual(runbooks.map(({ front }) => front.id));
     expect(
@@ -102,7 +102,7 @@ describe.each(runbooks.map((runbook) => [runbook.front.id, runbook] as const))('
   const text = wholeText(runbook);
   const beside = dirname(runbook.path);
 
-  it('is what the published schema allows, block by block', () => {
+  it('matches the published schema in every block', () => {
     const [, front = ''] = /^---\n(.*?)\n---\n/su.exec(text) ?? [];
     const blocks = [...text.matchAll(/^```yaml ([\w-]+)\n(.*?)\n```$/gmsu)].map(([, word = '', body = '']) => ({
       word,
@@ -131,7 +131,7 @@ describe.each(runbooks.map((runbook) => [runbook.front.id, runbook] as const))('
         expect(complaints('contacts', readFileSync(join(beside, block.path), 'utf8'))).toEqual([]);
   });
 
-  it('asks for nothing that it does not use', () => {
+  it('declares nothing that it does not use', () => {
     const messages = runbook.steps.flatMap(({ block }) =>
       block.kind === 'notify' && block.template_file !== undefined
         ? [readFileSync(join(beside, block.template_file), 'utf8')]
@@ -144,7 +144,7 @@ describe.each(runbooks.map((runbook) => [runbook.front.id, runbook] as const))('
     expect(names.filter((name) => (said.match(new RegExp(`\\b${name}\\b`, 'gu'))?.length ?? 0) < 2)).toEqual([]);
   });
 
-  it('tells everybody whom it names, and suspects only what it explains', () => {
+  it('notifies every audience that it defines, and explains every suspected cause', () => {
     const told = runbook.steps.flatMap(({ block }) => (block.kind === 'notify' ? [block.audience] : []));
     expect(runbook.audiences.map((audience) => audience.id).filter((audience) => !told.includes(audience))).toEqual([]);
     const suspects = new Set([
@@ -172,7 +172,7 @@ describe.each(runbooks.map((runbook) => [runbook.front.id, runbook] as const))('
     ).toEqual([]);
   });
 
-  it('has drills that can be held here, and are held nowhere else', () => {
+  it('has exercises that it can run, and none that belong to another runbook', () => {
     for (const drill of runbook.front.drills ?? []) {
       expect(
         runbooks.map(({ front }) => front.id).filter((other) => other !== id && (drill.scope ?? '').includes(other)),
@@ -206,10 +206,10 @@ function rehearses({ block }: Step): boolean {
   return ['run', 'check', 'wait', 'call'].includes(block.kind) && rule !== 'skip' && rule !== 'simulate';
 }
 
-describe('the calendar of drills', () => {
+describe('the exercise schedule', () => {
   const due = listDueExercises(runbooks, [], Date.parse('2026-11-21T00:00:00Z'));
 
-  it('holds every drill with a period, once', () => {
+  it('lists every recurring exercise once', () => {
     const periodic = [...runbooks, ...parts].flatMap(({ front }) =>
       (front.drills ?? []).filter(({ every }) => every !== undefined).map(({ title }) => `${front.id}: ${title}`),
     );
@@ -217,7 +217,7 @@ describe('the calendar of drills', () => {
     expect(new Set(periodic).size).toBe(periodic.length);
   });
 
-  it('counts an exercise that was held before from its day on', () => {
+  it('counts from the date of a past exercise', () => {
     expect(due.find(({ title }) => title === 'Full DR Exercise')).toMatchObject({
       runbook: 'kredete-full-recovery',
       last: '2026-01-15T00:00:00.000Z',
@@ -225,7 +225,7 @@ describe('the calendar of drills', () => {
     });
   });
 
-  it('counts a run of a part for the drill of that part alone', () => {
+  it("counts a run of a part only for that part's exercise", () => {
     const at = '2026-11-25T00:00:00.000Z';
     const held = stubRunSummary({
       runbook: { id: 'veza-restore-test', sha256: 'a'.repeat(64) },
@@ -241,11 +241,11 @@ describe('the calendar of drills', () => {
     expect(results).toMatchObject([{ runbook: 'veza-restore-test', at }]);
   });
 
-  it('does not take a rehearsal on a laptop for a drill in the DR region', () => {
+  it('does not count a laptop rehearsal as an exercise in the DR region', () => {
     expect(due.find(({ runbook }) => runbook === 'veza-full-drill')?.rehearsal_emulates).toBe('the DR region');
   });
 
-  it('owes nothing on the day after the review', () => {
+  it('has nothing overdue on the day after the review', () => {
     expect(due.filter(({ at }) => Date.parse(at) < Date.parse('2026-11-21T00:00:00Z'))).toEqual([]);
   });
 });
@@ -264,12 +264,12 @@ describe.each(SYSTEMS)('the files beside the runbooks of %s', (system) => {
   });
 
   describe.runIf(existsSync(join(folder, 'system.yaml')))('with a system file', () => {
-    it('are what the published schema allows', () => {
+    it('match the published schema', () => {
       for (const name of ['system', 'former'].filter((one) => files.includes(`${one}.yaml`)))
         expect(complaints(name, read(`${name}.yaml`))).toEqual([]);
     });
 
-    it('declare no value, secret or place that nothing uses', () => {
+    it('declare no unused parameter, secret or target', () => {
       const { values, secrets, places } = SystemFile.parse(parseYaml(read('system.yaml')));
       const said = files.flatMap((name) => (name === 'former.yaml' ? [] : [read(name)])).join('\n');
       const names = Object.keys({ ...values, ...secrets, ...places });

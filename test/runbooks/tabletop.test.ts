@@ -51,9 +51,9 @@ const find = (id: string) => shipped.find(({ front }) => front.id === id) ?? exp
 const rounds = (id: string): number =>
   Math.max(1, ...find(id).steps.map(({ block }) => (block.kind === 'decide' ? Object.keys(block.options).length : 1)));
 
-describe.each(shipped.map(({ front }) => front.id))('%s at the table', (id) => {
+describe.each(shipped.map(({ front }) => front.id))('%s as a tabletop exercise', (id) => {
   it.each(Array.from({ length: isLongRun ? rounds(id) : 1 }, (_, round) => round))(
-    'comes to its end with answer %i of each question',
+    'completes with answer %i to each question',
     async (round) => {
       const lab = openLab({ findRunbook: find });
       const asked = Object.entries(find(id).front.params ?? {}).filter(([, param]) => param.default === undefined);

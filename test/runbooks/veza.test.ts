@@ -28,7 +28,7 @@ it.each([
   ['postgresql://veza_user:secret@db.other:5432/veza_db', false],
   ['postgresql://veza_user:secret@db-old/veza_db', false],
   ['postgresql://veza_user:secret@db/veza_db_test', false],
-])('knows whether %s leads to the database: %s', (input, leads) => {
+])('detects whether %s points to the database: %s', (input, leads) => {
   const names = Object.entries({ host: 'db', ns: 'veza', db: 'veza_db' }).flatMap((pair) => ['--arg', ...pair]);
   const words = ['-Rs', ...names, '-f', scriptOf('match-database-url.jq')];
   expect(execFileSync('jq', words, { input, encoding: 'utf8' })).toBe(`${leads}\n`);

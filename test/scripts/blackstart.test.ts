@@ -22,19 +22,19 @@ beforeAll(() => ensureBuilt(['engine']));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('the command line from a checkout', () => {
-  it('leaves stdout to the command alone', () => {
+  it("writes only the command's output to stdout", () => {
     const { status, stdout } = call('runbook', 'list', '--json');
     expect(status).toBe(0);
     expect(() => void JSON.parse(stdout)).not.toThrow();
   });
 
-  it('passes the exit status and the error on', () => {
+  it('propagates the exit status and the error', () => {
     const { status, stdout, stderr } = call('status', 'no-such-run');
     expect({ status, stdout }).toEqual({ status: 3, stdout: '' });
     expect(stderr).toContain('no-such-run');
   });
 
-  it("resolves paths against the caller's folder, and keeps words as they are", () => {
+  it("resolves paths against the caller's folder, and passes arguments unchanged", () => {
     writeFileSync(join(folder, 'a $(b).runbook.md'), 'no runbook\n');
     const { status, stdout } = call('runbook', 'lint', 'a $(b).runbook.md', '--json');
     expect(status).toBe(1);
@@ -42,13 +42,13 @@ describe('the command line from a checkout', () => {
   });
 });
 
-describe('a program that runs in our place', () => {
-  it('gives us its status, and 128 + n for signal n', async () => {
+describe('a program that the wrapper runs', () => {
+  it('returns its exit status, or 128 + n for signal n', async () => {
     expect(await runChild(process.execPath, ['-e', 'process.exit(5)'])).toBe(5);
     expect(await runChild(process.execPath, ['-e', 'process.kill(process.pid, "SIGKILL")'])).toBe(137);
   });
 
-  it('gets the signals that were meant for it', async () => {
+  it('receives forwarded signals', async () => {
     const script = `import(${JSON.stringify(join(ROOT, 'scripts', 'run-child.mjs'))}).then(async ({ runChild }) => process.exit(await runChild(process.execPath, ['-e', 'process.on("SIGTERM", () => process.exit(7)); setInterval(() => {}, 1000); console.log("up")'])))`;
     const wrapper = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'] });
     await once(wrapper.stdout, 'data');

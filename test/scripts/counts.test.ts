@@ -18,20 +18,20 @@ const report = (
 });
 
 describe('the counts of a test run', () => {
-  it('are what the report says when all is well, or when tests failed', () => {
+  it('match the report, whether tests passed or failed', () => {
     expect(readCounts(report(3, 0), true)).toEqual({ passed: 3, failed: 0, skipped: 0, flaky: [] });
     expect(readCounts(report(3, 2), false)).toEqual({ passed: 3, failed: 2, skipped: 0, flaky: [] });
   });
-  it('hold a failure when the run failed outside of its tests', () => {
+  it('include a failure if the run failed outside its tests', () => {
     expect(readCounts(report(3, 0), false)).toMatchObject({ passed: 3, failed: 1 });
   });
-  it('hold a failure when nothing ran, or nothing was written', () => {
+  it('include a failure if nothing ran or nothing was written', () => {
     expect(readCounts(report(0, 0), true)).toMatchObject({ failed: 1 });
     expect(readCounts(null, true)).toMatchObject({ failed: 1 });
   });
 });
 
-describe('a run whose failed files are run once more', () => {
+describe('a run that retries its failed files', () => {
   const file = (name: string, status: string, tests: Record<string, string>) => ({
     name: `/checkout/test/e2e/${name}.test.ts`,
     status,
@@ -55,7 +55,7 @@ describe('a run whose failed files are run once more', () => {
     expect(failedFiles(first)).toEqual(['/checkout/test/e2e/b.test.ts']);
     expect(failedFiles(null)).toEqual([]);
   });
-  it('counts apart, and by name, what failed first and passed then', () => {
+  it('counts and names flaky tests separately', () => {
     const counts = countsWithSecond(first, second('passed'));
     expect(counts).toEqual({ passed: 2, failed: 0, skipped: 1, flaky: ['test/e2e/b.test.ts: closes'] });
     expect(closingLines(counts)).toEqual([
@@ -63,12 +63,12 @@ describe('a run whose failed files are run once more', () => {
       '2 passed, 0 failed, 1 skipped, 1 flaky',
     ]);
   });
-  it('holds the failure of what failed twice', () => {
+  it('keeps the failure of a test that failed twice', () => {
     const counts = countsWithSecond(first, second('failed'));
     expect(counts).toEqual({ passed: 2, failed: 1, skipped: 1, flaky: [] });
     expect(closingLines(counts)).toEqual(['2 passed, 1 failed, 1 skipped']);
   });
-  it('names what failed in its last lines, and the suite where no test did', () => {
+  it('lists the failures in its last lines, or the suite if no test failed', () => {
     const again = second('failed');
     expect(closingLines(withFailures(countsWithSecond(first, again), 'e2e', again.report))).toEqual([
       'failed: test/e2e/b.test.ts: closes',

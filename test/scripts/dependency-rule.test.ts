@@ -36,7 +36,7 @@ afterEach(() => rmSync(root, { recursive: true, force: true }));
 const importOf = (place: string): string => `import type * as all from '${place}';\nexport type All = typeof all;\n`;
 
 describe('the dependency rule', () => {
-  it('finds nothing wrong with a tree that keeps it, and says how many modules it read', async () => {
+  it('accepts a compliant tree, and reports the number of modules read', async () => {
     expect(await checkDependencies(root)).toEqual({ read: 4, present: 4, violations: [] });
   });
 
@@ -66,7 +66,7 @@ describe('the dependency rule', () => {
   ] as const;
 
   // One analysis serves all breaches, because validating the rules takes a second.
-  it('catches a planted breach of each rule', async () => {
+  it('catches a planted violation of each rule', async () => {
     for (const file of [
       'main',
       'engine/recovery/run/steps/execute',
@@ -87,7 +87,7 @@ describe('the dependency rule', () => {
       expect.soft(violations).toContainEqual(expect.objectContaining({ rule, from }));
   });
 
-  it('catches a circle', async () => {
+  it('catches a cycle', async () => {
     plant('electron/engine/window-api/a.ts', "import { b } from './b.ts';\nexport const a = (): number => b();\n");
     plant('electron/engine/window-api/b.ts', "import { a } from './a.ts';\nexport const b = (): number => a();\n");
     const { violations } = await checkDependencies(root);

@@ -24,7 +24,7 @@ async function listen(name: string, treat: (caller: Socket) => void): Promise<Re
 }
 
 describe.runIf(process.platform === 'linux')('a display', () => {
-  it('answers while its server lives, and no longer', async () => {
+  it('responds only while its server is running', async () => {
     const screen = await startScreen();
     const displays = displaysOf({ DISPLAY: `${screen.display}.0` });
     expect(displays).toHaveLength(1);
@@ -33,7 +33,7 @@ describe.runIf(process.platform === 'linux')('a display', () => {
     expect(await askDisplays(displays)).toEqual({ alive: [], dead: displays });
   });
 
-  it('of Wayland is asked in its own protocol', async () => {
+  it('on Wayland is probed with the Wayland protocol', async () => {
     const heard: Buffer[] = [];
     const displays = displaysOf(
       await listen('wayland-1', (caller) =>
@@ -50,7 +50,7 @@ describe.runIf(process.platform === 'linux')('a display', () => {
     ]);
   });
 
-  it('that takes the call and hangs up, or never says a word, is dead', async () => {
+  it('is dead if it closes the connection or never responds', async () => {
     const rude = displaysOf(await listen('rude', (caller) => caller.destroy()));
     const silent = displaysOf(await listen('silent', (caller) => caller.on('error', () => undefined)));
     expect((await askDisplays([...rude, ...silent], 50)).dead).toHaveLength(2);

@@ -40,19 +40,19 @@ describe.runIf(hasPinnedNode)('without Electron', () => {
   });
   afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-  it('the rest is tested, and the last lines say what was left out', () => {
+  it('the other tests run, and the summary lists what was skipped', () => {
     expect(runTests(['types', 'e2e'])).toEqual({ status: 0, lines: [leftOut, '1 passed, 0 failed'] });
     expect(existsSync(join(project, '.cache', 'electron-41'))).toBe(false);
   });
 
-  it('that is a failure in CI', () => {
+  it('the run fails in CI', () => {
     expect(runTests(['types', 'e2e'], 'true')).toEqual({
       status: 1,
       lines: [leftOut, expect.stringMatching(/^failed: /u), '1 passed, 1 failed'],
     });
   });
 
-  it('and when nothing else was asked for', () => {
+  it('the run fails if no other tests were requested', () => {
     expect(runTests(['e2e'])).toEqual({
       status: 1,
       lines: [leftOut, expect.stringMatching(/^failed: /u), '0 passed, 1 failed'],

@@ -26,7 +26,7 @@ describe('installed packages', () => {
   it('match without an optional package, which this system may not have', () => {
     expect(matchesLockfile(lock, { packages: { 'node_modules/a': entry('1.0.0') } })).toBe(true);
   });
-  it('do not match when a package is missing, older, or another one under the same version', () => {
+  it('do not match if a package is missing, older, or different under the same version', () => {
     expect(matchesLockfile(lock, { packages: {} })).toBe(false);
     expect(matchesLockfile(lock, { packages: { 'node_modules/a': entry('0.9.0') } })).toBe(false);
     expect(
@@ -76,7 +76,7 @@ describe('an interrupted set-up', () => {
     rmSync(project, { recursive: true, force: true });
   });
 
-  it('is done again by the next one, its lock taken over', async () => {
+  it('is redone by the next one, which takes over its lock', async () => {
     const killed = spawn(process.execPath, install, {
       cwd: project,
       stdio: ['ignore', 'ignore', 'pipe'],
@@ -101,7 +101,7 @@ describe('an interrupted set-up', () => {
     expect(stdout + stderr).toMatch(/^(?:blackstart: .*\n)+$/u);
   });
 
-  it('that left half of a package behind is repaired', () => {
+  it('that left a partial package is repaired', () => {
     mkdirSync(join(project, 'node_modules', 'lamp'), { recursive: true });
     writeFileSync(dependency(), 'module.exports = "l');
     const next = spawnSync(process.execPath, install, { cwd: project, encoding: 'utf8' });
@@ -109,7 +109,7 @@ describe('an interrupted set-up', () => {
     expect(readFileSync(dependency(), 'utf8')).toContain('lit');
   });
 
-  it('that cannot be done says so, and is not taken for done', () => {
+  it('that cannot finish reports an error, and is not marked as complete', () => {
     rmSync(join(project, 'lamp-1.0.0.tgz'));
     const failed = spawnSync(process.execPath, install, {
       cwd: project,

@@ -32,7 +32,7 @@ function unit(name: string, failures: number, needs: string[] = []): LabUnit & {
   return made;
 }
 
-it('a unit that fails is tried again and says why; one that never comes up takes only those along that need it', async () => {
+it('retries a failed unit and logs why; one that never starts fails only its dependents', async () => {
   const shaky = unit('shaky', 1);
   const broken = unit('broken', 99);
   const above = unit('above', 0, ['broken']);

@@ -9,7 +9,7 @@ import { withLock } from '../../scripts/lock.mjs';
 import { CACHE } from '../../scripts/places.mjs';
 
 describe('the lock between two commands', () => {
-  it('lets one in at a time', async () => {
+  it('is mutually exclusive', async () => {
     const name = `test-${randomUUID()}`;
     const order: string[] = [];
     const work = (who: string) => async (): Promise<void> => {
@@ -23,7 +23,7 @@ describe('the lock between two commands', () => {
     expect(existsSync(join(CACHE, `${name}.lock`))).toBe(false);
   });
 
-  it('is taken over from a process that died with it', async () => {
+  it('is taken over from a process that died holding it', async () => {
     const name = `test-${randomUUID()}`;
     const dead = spawnSync(process.execPath, ['--version']).pid;
     mkdirSync(CACHE, { recursive: true });
@@ -31,7 +31,7 @@ describe('the lock between two commands', () => {
     expect(await withLock(name, () => 'done')).toBe('done');
   });
 
-  it('is taken over from a process that nobody has reaped, and from one whose number another has by now', async () => {
+  it('is taken over from a zombie, and from a process whose PID was reused', async () => {
     // The shell execs a program that never reaps its child, so the child remains a zombie.
     const parent = spawn('/bin/sh', ['-c', 'sleep 0 & echo $!; exec sleep 600'], {
       stdio: ['ignore', 'pipe', 'ignore'],
@@ -46,7 +46,7 @@ describe('the lock between two commands', () => {
   });
 
   it(
-    'is taken over by one of many that find it dead, and by the next when that is killed',
+    'is taken over by only one waiter when stale, and by the next if that one is killed',
     { timeout: 60_000 },
     async () => {
       const name = `test-${randomUUID()}`;
@@ -66,7 +66,7 @@ describe('the lock between two commands', () => {
     },
   );
 
-  it('is given back when the work fails', async () => {
+  it('is released if the work fails', async () => {
     const name = `test-${randomUUID()}`;
     await expect(withLock(name, () => Promise.reject(new Error('no')))).rejects.toThrow('no');
     expect(await withLock(name, () => 'again')).toBe('again');

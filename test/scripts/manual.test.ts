@@ -59,7 +59,7 @@ function faultOf(line: string): string | null {
 describe.each(PAGES.map((path) => [relative(ROOT, path), path]))('%s', (_name, path) => {
   const text = read(path);
 
-  it('has links that lead to a file and a heading that exist', () => {
+  it('links only to existing files and headings', () => {
     const links = [...withoutCode(text).matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/gu)];
     const broken = links.filter(([, file = '', anchor]) => {
       const target = file === '' ? path : resolve(dirname(path), file);
@@ -80,7 +80,7 @@ describe.each(PAGES.map((path) => [relative(ROOT, path), path]))('%s', (_name, p
     expect(faults).toEqual([]);
   });
 
-  it('names files of the source that exist', () => {
+  it('names only existing source files', () => {
     const named = [...text.matchAll(/`((?:electron|renderer|test|runbooks|docs)\/[\w./-]+)`/gu)].map(
       ([, file = '']) => file,
     );
@@ -90,7 +90,7 @@ describe.each(PAGES.map((path) => [relative(ROOT, path), path]))('%s', (_name, p
     expect(paths.filter((file) => !exists(file))).toEqual([]);
   });
 
-  it('names modules that exist, as seen from the source, the engine or the page', () => {
+  it('names only existing modules, relative to the source, the engine or the page', () => {
     const named = [...text.matchAll(/`([\w./-]+\.(?:ts|tsx|mjs))`/gu)].map(([, file = '']) => file);
     const places = ['', 'electron', 'electron/engine', 'renderer/src'].map((folder) => join(ROOT, folder));
     expect(named.filter((file) => !places.some((place) => existsSync(join(place, file))))).toEqual([]);
@@ -106,7 +106,7 @@ it('the pages for users have at most 26,000 words, as wc -w counts them', () => 
   expect(FOR_USERS.match(/\S+/gu)?.length).toBeLessThanOrEqual(26_000);
 });
 
-it('the manual shows the pictures that "npm run pictures" takes, and keeps no others', () => {
+it('the manual has exactly the screenshots that "npm run pictures" takes', () => {
   const taken = new Set(
     Object.values(PICTURES).flatMap(({ shots }) => Object.keys(shots).map((name) => `${name}.png`)),
   );
@@ -134,13 +134,13 @@ it('the page about writing runbooks names every kind of step and of check', () =
   expect(kinds.filter((kind) => !text.includes(`\`${kind}\``))).toEqual([]);
 });
 
-it('the answers that the manual shows can be given', () => {
+it('the answers shown in the manual are valid', () => {
   const shown = ['command-line.md', 'tabletop.md', 'exercises.md'].flatMap((name) => blocks(page(name), 'yaml'));
   expect(shown.length).toBeGreaterThan(1);
   for (const text of shown) expect(() => parseAnswers(text, 'answers.yaml')).not.toThrow();
 });
 
-it('the specification of escrow names every event of it', () => {
+it('the escrow specification lists every escrow event', () => {
   const text = page('spec/escrow.md');
   expect(Object.keys(ESCROW_EVENTS).filter((type) => !text.includes(`\`${type}\``))).toEqual([]);
 });

@@ -144,7 +144,7 @@ describe.each(recipes)('$title', ({ example, files }) => {
   });
 });
 
-it.each(ENTRIES)('%s still has the place for the first entry', (file, before) => {
+it.each(ENTRIES)('%s still has the insertion point for the first entry', (file, before) => {
   expect(read(file)).toContain(before);
 });
 

@@ -24,7 +24,7 @@ const names = ['bakery', 'harbour', 'mill, by hand'];
 const measured = '2031-02-03, 8 cores';
 const rowsOf = (text: string): string[] => text.split('\n').filter((line) => /^\| (?!rehearsal)/u.test(line));
 
-it('writes its table between the two markers and nothing else of the page', () => {
+it('writes its table between the two markers, and leaves the rest of the page unchanged', () => {
   const written = withResults(page(), [passed('mill, by hand', 42), passed('bakery', 7)], { names, measured });
   const before = written.split(BEGIN)[0];
   const after = written.split(END)[1];
@@ -35,7 +35,7 @@ it('writes its table between the two markers and nothing else of the page', () =
   ]);
 });
 
-it('a round of some rehearsals keeps the rows of the others, and drops one that is no longer there', () => {
+it('a partial run keeps the rows of other rehearsals, and drops a removed one', () => {
   const first = withResults(
     page(),
     names.map((name) => passed(name, 20)),
@@ -52,7 +52,7 @@ it('a round of some rehearsals keeps the rows of the others, and drops one that 
   expect(more).toEqual([]);
 });
 
-it('a failure replaces what passed before; what this machine left out does not', () => {
+it('a failure replaces an earlier pass, but a skip does not', () => {
   const first = withResults(page(), [passed('bakery', 20), passed('harbour', 20)], { names, measured });
   const failed: Row = { rehearsal: 'bakery', result: 'failed', reasons: ['postgres did not come up'] };
   const [bakery, harbour] = rowsOf(withResults(first, [failed, leftOut], { names, measured }));

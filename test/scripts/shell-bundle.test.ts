@@ -14,7 +14,7 @@ async function variablesKnown(isShipping: boolean): Promise<string[]> {
   return ['BLACKSTART_CHILD_NODE', 'BLACKSTART_DEV_SERVER'].filter((name) => text.includes(name));
 }
 
-it('the shell of the packaged app knows no variable that names a program or a server', async () => {
+it('the packaged shell reads no variable that names a program or a server', async () => {
   expect(await variablesKnown(false)).toHaveLength(2);
   expect(await variablesKnown(true)).toEqual([]);
 });

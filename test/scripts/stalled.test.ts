@@ -12,7 +12,7 @@ import { endStalled } from '../../scripts/stalled.mjs';
 const STALLED = join(ROOT, 'test', 'fixtures', 'stalled');
 
 it.runIf(process.platform === 'linux')(
-  'a test run whose files never end is ended file by file, and tells what held it up',
+  'a hung test run is terminated file by file, and reports what blocked it',
   async () => {
     const results = join(mkdtempSync(join(tmpdir(), 'stalled-')), 'results.json');
     const run = spawn(

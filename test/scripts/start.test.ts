@@ -15,7 +15,7 @@ beforeAll(() => ensureBuilt(['engine']));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 it.runIf(process.platform === 'linux')(
-  'runs the demo in the terminal, shows its steps as they go, and leaves a report',
+  'runs the demo in the terminal, shows its progress, and writes a report',
   () => {
     const { status, stdout, stderr } = spawnSync(
       'npm',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { faultsOfError, faultsOfOutput, faultsOfText } from '../support/text-faults.ts';
 
-describe('rules for texts', () => {
+describe('message rules', () => {
   it.each([
     'The run 7f3a has ended and cannot be changed.',
     'ampora-master version 2 is retired.',
@@ -33,7 +33,7 @@ describe('rules for texts', () => {
     expect(faultsOfError({ code: 'not-found', message, hint: 'To see all runs, run: blackstart runs' })).toEqual([]);
   });
 
-  it('finds the errors in what a command wrote, for people and as JSON', () => {
+  it("finds the errors in a command's text and JSON output", () => {
     const message = 'the run is halted';
     for (const written of [
       `blackstart: ferry.md:3:1: ${message}\n`,

@@ -15,6 +15,6 @@ const messages = lintSamples(
   SAMPLES.map(([markup]) => markup),
 );
 
-it.each(SAMPLES)('the lint rule for texts of screens finds in %s: %i', (markup, count) => {
+it.each(SAMPLES)('the UI text lint rule finds in %s: %i', (markup, count) => {
   expect(messages.get(markup)).toHaveLength(count);
 });

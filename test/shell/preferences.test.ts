@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-it('a preference stays beside the others, in a whole file', () => {
+it('saving a preference keeps the others, and leaves an intact file', () => {
   expect(readPreferences(folder)).toEqual({});
   savePreferences(folder, { theme: 'light' });
   savePreferences(folder, { zoom: 1.5, width: 1400, height: 900 });
@@ -19,7 +19,7 @@ it('a preference stays beside the others, in a whole file', () => {
 });
 
 it.each(['', '{', 'null', '{"theme":"pink"}', '{"zoom":99}', '{"width":1}'])(
-  'a file that reads %j counts as none, and is mended by the next choice',
+  'a file that contains %j is ignored, and fixed by the next save',
   (text) => {
     writeFileSync(join(folder, 'preferences.json'), text);
     expect(readPreferences(folder)).toEqual({});
@@ -28,7 +28,7 @@ it.each(['', '{', 'null', '{"theme":"pink"}', '{"zoom":99}', '{"width":1}'])(
   },
 );
 
-it('where nothing can be written, nothing is thrown', () => {
+it('does not throw if the file cannot be written', () => {
   const file = join(folder, 'a file');
   writeFileSync(file, '');
   savePreferences(join(file, 'window'), { theme: 'light' });

@@ -5,13 +5,13 @@ import { withoutInjectingVariables, CONTENT_SECURITY_POLICY, resolvePageFile } f
 
 const FOLDER = resolve('/opt/page');
 
-describe('the address of a file of the page', () => {
-  it("names a file below the page's folder", () => {
+describe('the URL of a page asset', () => {
+  it("resolves to a file inside the page's folder", () => {
     expect(resolvePageFile(FOLDER, 'app://blackstart/index.html')).toBe(resolve(FOLDER, 'index.html'));
     expect(resolvePageFile(FOLDER, 'app://blackstart/assets/a%20b.js?x#y')).toBe(resolve(FOLDER, 'assets/a b.js'));
   });
   it.each(['app://blackstart/../../etc/passwd', 'app://blackstart/%2e%2e/%2e%2e/etc/passwd'])(
-    '%s stays below it: an address has no folder above its root',
+    '%s stays inside the folder, because a URL cannot go above its root',
     (address) => {
       expect(resolvePageFile(FOLDER, address)).toBe(resolve(FOLDER, 'etc/passwd'));
     },
@@ -25,7 +25,7 @@ describe('the address of a file of the page', () => {
     'app://other/index.html',
     'file:///etc/passwd',
     'https://blackstart/index.html',
-  ])('%s names none', (address) => {
+  ])('%s resolves to no file', (address) => {
     expect(resolvePageFile(FOLDER, address)).toBeNull();
   });
   it('never leaves the folder, whatever the path', () => {
@@ -39,7 +39,7 @@ describe('the address of a file of the page', () => {
 });
 
 describe("the engine's environment", () => {
-  it('holds no variable that makes a program load or run something else', () => {
+  it('contains no variable that makes a program load or run other code', () => {
     const hostile = {
       NODE_OPTIONS: '--require x',
       LD_PRELOAD: 'x.so',
@@ -62,7 +62,7 @@ describe("the engine's environment", () => {
   });
 });
 
-describe('the content policy', () => {
+describe('the content security policy', () => {
   it('allows no remote source, no inline script and no eval', () => {
     expect(CONTENT_SECURITY_POLICY).toContain("default-src 'none'");
     expect(CONTENT_SECURITY_POLICY).toContain("script-src 'self';");

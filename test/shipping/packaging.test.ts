@@ -77,7 +77,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 describe.runIf(isLinux)('the package', () => {
-  it('carries a Node of its own, the native modules for this system alone, and no development files', () => {
+  it("bundles Node and only this platform's native modules, and no development files", () => {
     const unpacked = join(folder, 'resources', 'program');
     expect(
       spawnSync(join(folder, 'resources', 'runtime', 'node'), ['--version'], { encoding: 'utf8' }).stdout.trim(),
@@ -99,7 +99,7 @@ describe.runIf(isLinux)('the package', () => {
     expect(existsSync(join(folder, 'resources', 'default_app.asar'))).toBe(false);
   });
 
-  it('cannot be turned into something else from outside', async () => {
+  it('has Electron fuses set so that it cannot be repurposed', async () => {
     const wire = await getCurrentFuseWire(join(folder, 'blackstart'));
     expect(wire[FuseV1Options.RunAsNode]).toBe(FuseState.DISABLE);
     expect(wire[FuseV1Options.EnableNodeOptionsEnvironmentVariable]).toBe(FuseState.DISABLE);
@@ -108,7 +108,7 @@ describe.runIf(isLinux)('the package', () => {
     expect(wire[FuseV1Options.OnlyLoadAppFromAsar]).toBe(FuseState.ENABLE);
   });
 
-  it('is signed file by file: what was changed, added or taken away shows', async () => {
+  it('is signed per file, so that changed, added and removed files are detected', async () => {
     const trusted = [parseVerifier(signer.vkey)];
     expect(await checkBundle(folder, trusted)).toEqual([]);
     const changed = join(folder, 'resources', 'program', 'build', 'engine', 'blackstart.mjs');
@@ -128,7 +128,7 @@ describe.runIf(isLinux)('the package', () => {
     );
   });
 
-  it('has a list of what it contains: libraries of engine and page, native modules, Node and Electron', async () => {
+  it('has a bill of materials: engine and page libraries, native modules, Node and Electron', async () => {
     const [file = ''] = globSync(join(folder, '..', '*.cdx.json'));
     const names = ['@aws-sdk/client-s3', 'react', 'better-sqlite3', 'node', 'electron'];
     const list = readFileSync(file, 'utf8');
@@ -141,7 +141,7 @@ describe.runIf(isLinux)('the package', () => {
     expect(list).not.toContain('vitest');
   });
 
-  it('carries runbooks that its release key signed', () => {
+  it('includes runbooks signed with its release key', () => {
     const { status, stdout } = runPackaged([
       'runbook',
       'verify',
@@ -157,7 +157,7 @@ describe.runIf(isLinux)('the package', () => {
 });
 
 describe('the packaged app', () => {
-  it('tells its version on the command line, with the network cut', () => {
+  it('prints its version on the command line offline', () => {
     const about: unknown = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
     const { status, stdout, stderr } = runPackaged(['--version']);
     expect(stderr).toBe('');
@@ -165,7 +165,7 @@ describe('the packaged app', () => {
     expect(status).toBe(0);
   });
 
-  it('carries the demo through on the command line, with the network cut', () => {
+  it('completes the demo on the command line offline', () => {
     const { status, stdout, stderr } = runPackaged(['drill', 'first', '--data-dir', join(home, 'drill')]);
     expect({ status, said: `${stdout}\n${stderr}` }).toMatchObject({
       status: 0,
@@ -173,7 +173,7 @@ describe('the packaged app', () => {
     });
   });
 
-  it('carries the demo through in its window, whatever Node the environment names', async () => {
+  it('completes the demo in its window, whichever Node the environment specifies', async () => {
     const dataDir = join(home, 'window');
     const asRoot = isLinux && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
     const env = { ...BARE, DISPLAY: process.env['DISPLAY'], BLACKSTART_CHILD_NODE: '/usr/bin/false' };

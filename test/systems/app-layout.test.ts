@@ -32,7 +32,7 @@ it('keeps programs beside the usual data folder, whichever one is in use', () =>
   );
 });
 
-it('knows a display by its variable on Linux, and elsewhere by not being called over SSH', () => {
+it('detects a display by its variable on Linux, and elsewhere by the absence of SSH', () => {
   expect([{}, { DISPLAY: '' }, { WAYLAND_DISPLAY: 'wayland-0' }].map((env) => hasDisplay(env, 'linux'))).toEqual([
     false,
     false,
@@ -41,7 +41,7 @@ it('knows a display by its variable on Linux, and elsewhere by not being called 
   expect([{}, { SSH_CONNECTION: 'a' }].map((env) => hasDisplay(env, 'darwin'))).toEqual([true, false]);
 });
 
-it('writes the install script of Windows with its line ends, and its paths in quotes', () => {
+it('writes the Windows install script with CRLF line endings and quoted paths', () => {
   const { text } = installScript('win32', 'program/b.tar.gz', 'resources');
   expect(text).toContain('tar -xzf "%~dp0program\\b.tar.gz" -C "%work%"');
   expect(text).toContain('call "%work%\\resources\\program\\electron\\cli\\blackstart.cmd" kit setup "%~dp0."');

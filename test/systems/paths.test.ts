@@ -15,22 +15,25 @@ describe('a path', () => {
     expect(pathBelow(folder, path, platform)).toBe(rest);
   });
 
-  it('loses its backslashes only on Windows', () => {
+  it('has its backslashes converted only on Windows', () => {
     expect([toSlashes('a\\b', 'linux'), toSlashes('a\\b', 'win32')]).toEqual(['a\\b', 'a/b']);
   });
 
-  it.each(['db-03:00.dump', 'a?/b', 'logs/aux.txt', 'NUL', 'end./a', 'end '])('%s is no name on Windows', (name) => {
-    expect([isStorableName(name, 'linux'), isStorableName(name, 'darwin')]).toEqual([true, true]);
-    expect(isStorableName(name, 'win32')).toBe(false);
-  });
+  it.each(['db-03:00.dump', 'a?/b', 'logs/aux.txt', 'NUL', 'end./a', 'end '])(
+    '%s is not a valid name on Windows',
+    (name) => {
+      expect([isStorableName(name, 'linux'), isStorableName(name, 'darwin')]).toEqual([true, true]);
+      expect(isStorableName(name, 'win32')).toBe(false);
+    },
+  );
 
-  it.each(['night shift/db.dump', 'console/auxiliary', '.config'])('%s is a name on Windows', (name) => {
+  it.each(['night shift/db.dump', 'console/auxiliary', '.config'])('%s is a valid name on Windows', (name) => {
     expect(isStorableName(name, 'win32')).toBe(true);
   });
 });
 
 describe('the environment of a tool', () => {
-  it('takes names in any case on Windows, and folders with a drive or in quotes', () => {
+  it('has case-insensitive names on Windows, and accepts quoted folders and drive letters', () => {
     const env = { Path: 'C:\\Windows;.;"D:\\my tools";bin', AppData: 'C:\\a', my_name: '1', Other: '2' };
     expect(toolEnvironment(env, ['my_name'], 'win32')).toEqual({
       PATH: 'C:\\Windows;D:\\my tools',

@@ -19,7 +19,7 @@ const WAIT = 'setTimeout(() => {}, 60_000)';
 const env = toolEnvironment(process.env, []);
 
 describe('on this system', () => {
-  it('a stopped tool ends with the programs that it started', async () => {
+  it('stopping a tool also stops its children', async () => {
     const start = `child_process.spawn(process.execPath, ['-e', '${WAIT}'], { detached: true, stdio: 'ignore' })`;
     const stop = new AbortController();
     const child = { pid: 0, startTime: startTimeOf(0) };
@@ -34,7 +34,7 @@ describe('on this system', () => {
     await vi.waitUntil(() => !isLiving(child), { timeout: 60_000 });
   });
 
-  it('a tool on a terminal ends with its exit code', async () => {
+  it('a tool on a terminal returns its exit code', async () => {
     const outcome = await runTool(toolRequest(node('process.exit(3)'), { env, tty: { columns: 80, rows: 24 } }));
     expect(outcome.stages).toMatchObject([{ exitCode: 3, signal: null }]);
   });
@@ -61,7 +61,7 @@ describe('on this system', () => {
     expect(process.kill(pid)).toBe(true);
   });
 
-  it.runIf(HAS_PROCESS_TABLE)('what a step left behind is found by its marker, and ended', async () => {
+  it.runIf(HAS_PROCESS_TABLE)("a step's leftover processes are found by their marker and killed", async () => {
     const marker = newMarker();
     const child = spawn(process.execPath, ['-e', `console.log(); ${WAIT}`], { env: { BLACKSTART_STEP: marker } });
     await once(child.stdout, 'data');
@@ -71,7 +71,7 @@ describe('on this system', () => {
   });
 });
 
-it("macOS's list of processes is read without its zombies", () => {
+it('the macOS process list excludes zombies', () => {
   const text = [
     '    1     0     1 Ss   Thu Jan  1 00:01:00 1970     /sbin/launchd',
     '  501   400   500 S+   Fri Dec 25 18:19:36 2026     /opt/my tools/psql -c x HOME=/h BLACKSTART_STEP=r/a/1 TZ=UTC',
@@ -83,7 +83,7 @@ it("macOS's list of processes is read without its zombies", () => {
   ]);
 });
 
-it("Windows ends a tree of processes with the system's own taskkill", () => {
+it("Windows kills a process tree with the system's taskkill", () => {
   expect(taskkillCommand(42, 'D:\\Win')).toEqual(['D:\\Win\\System32\\taskkill.exe', ['/PID', '42', '/T', '/F']]);
 });
 

@@ -20,7 +20,7 @@ it.each(WORDS)('%s is quoted for the shell of each system', (word, posix, cmd) =
   ]);
 });
 
-it('the shell of this system passes the words on unchanged', () => {
+it('the system shell passes the arguments unchanged', () => {
   const words = WORDS.map(([word]) => word);
   const argv = [process.execPath, '-p', 'JSON.stringify(process.argv.slice(1))', '--', ...words];
   const line = argv.map((word) => quoteArgument(word, process.platform)).join(' ');

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { MODULES, ROOT } from '../../scripts/places.mjs';
 
-it('the installer for Windows is told to add no elevate.exe to the signed folder', () => {
+it('the Windows installer is configured not to add elevate.exe to the signed folder', () => {
   const config: unknown = parse(readFileSync(join(ROOT, 'electron-builder.yml'), 'utf8'));
   const schema: unknown = JSON.parse(readFileSync(join(MODULES, 'app-builder-lib', 'scheme.json'), 'utf8'));
   expect(schema).toHaveProperty('definitions.NsisOptions.properties.packElevateHelper');

@@ -30,7 +30,7 @@ describe('the signer', () => {
     expect(await verify(zipOf(PACK), [])).toMatchObject({ ok: false, verdict: 'unconfirmed', problems: [] });
   });
 
-  it('is found out if another key of the same name signed, even one that the laptop trusts', async () => {
+  it('is detected as wrong if another key of the same name signed, even a trusted one', async () => {
     const inspection = await inspectZip(new Blob([new Uint8Array(await zipOf(signPack(PAGES, FORGER)))]));
     const result = decideVerdict(inspection, [FINGERPRINT], [FORGER.vkey]);
     expect(result).toMatchObject({ verdict: 'failed', problems: [{ kind: 'signature.other-key' }] });
@@ -114,7 +114,7 @@ describe('a pack that was tampered with', () => {
   });
 });
 
-describe('a pack that was compressed again', () => {
+describe('a recompressed pack', () => {
   it('is verified with the folder and files that Finder and Explorer add, which are named', async () => {
     const added: ZipEntry[] = [
       ['Prüfung 2026/.DS_Store', DS_STORE],

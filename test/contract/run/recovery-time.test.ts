@@ -38,7 +38,7 @@ it('follows a clock that was set forward, since the old one may have been wrong'
   expect(measure({ passed: 30, onClock: 90, isRestored: true })).toEqual([90, false]);
 });
 
-it('is the real one when the clock was set and set right again', () => {
+it('is correct if the clock was changed and then corrected', () => {
   expect(measure({ passed: 10, onClock: -50 }, { passed: 10, onClock: 70, isRestored: true })).toEqual([20, true]);
 });
 

@@ -12,11 +12,11 @@ it.each([
   ['Call {{insurer|them. Or us}} today. {{region}} is lost!', 'Call them. Or us today.'],
   ['{{insurer}} pays.\n\nOne.\n\n{{region}} burns.\n\nTwo:\n- {{supplier}}\n- three', 'One.\n\nTwo:\n- three'],
   ['{{constructor}} is no fact.', ''],
-])('fills %j and leaves no half sentence', (text, filled) => {
+])('fills in %j without leaving a partial sentence', (text, filled) => {
   expect(fillText(text, { system: 'Shop' })).toBe(filled);
 });
 
-it('marks only what is a fact, and never reads a fact as a text of the scenario', () => {
+it('marks only facts, and never parses a fact as scenario text', () => {
   const system = 'A. {{insurer}} $& <b>';
   expect(fillPieces('{{system}} and {{region|more}}', { system })).toEqual([
     { text: system, isFact: true },

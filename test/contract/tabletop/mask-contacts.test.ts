@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { markTabletopDraft, maskContacts, MASKED_CONTACT } from '../../../electron/contract/tabletop/mask-contacts.ts';
 
-describe('a way to reach somebody', () => {
+describe('a contact detail', () => {
   it.each([
     '+49 30 901820',
     '+1 (555) 010-9999',
@@ -37,7 +37,7 @@ describe('a way to reach somebody', () => {
 });
 
 describe('a draft', () => {
-  it('says first, last and in its subject that it is an exercise', () => {
+  it('is marked as an exercise at the start, at the end and in the subject', () => {
     expect(markTabletopDraft('Subject: Ampora is down\n\nCall +49 30 901820.')).toBe(
       `Subject: EXERCISE: Ampora is down\n\nEXERCISE EXERCISE EXERCISE\n\nCall ${MASKED_CONTACT}.\n\nEXERCISE EXERCISE EXERCISE`,
     );

@@ -57,7 +57,7 @@ INSERT INTO version VALUES (323);
   const repository = { 'repos/kim/lamp.git/HEAD': 'ref: refs/heads/main\n' };
   const dump = { 'gitea-db.sql': sql, 'app.ini': 'a', 'custom/conf/app.ini': 'a' };
 
-  it('is named with its key, and its search index is no part', async () => {
+  it('is detected with its key, and its search index is not counted as a part', async () => {
     const proof = await prove({ ...dump, ...repository, 'data/indexers/issues.sqlite3': '' });
     expect(proof.outcome).toBe('pass');
     expect(nodeOf(proof, 'Gitea')?.summary).toBe(
@@ -71,10 +71,13 @@ INSERT INTO version VALUES (323);
     expect(proof.summary).toContain('1 repository has a database row but no file');
   });
 
-  it.each(['CREATE TABLE version', 'INSERT INTO version'])('fails when its SQL is cut before %s', async (statement) => {
-    const proof = await prove({ ...dump, ...repository, 'gitea-db.sql': sql.slice(0, sql.indexOf(statement)) });
-    expect([proof.evidence['fault'], nodeOf(proof, 'Gitea')?.outcome]).toEqual(['cut-off', 'fail']);
-  });
+  it.each(['CREATE TABLE version', 'INSERT INTO version'])(
+    'fails if its SQL is truncated before %s',
+    async (statement) => {
+      const proof = await prove({ ...dump, ...repository, 'gitea-db.sql': sql.slice(0, sql.indexOf(statement)) });
+      expect([proof.evidence['fault'], nodeOf(proof, 'Gitea')?.outcome]).toEqual(['cut-off', 'fail']);
+    },
+  );
 });
 
 describe('a missing part fails', () => {
@@ -124,12 +127,12 @@ describe('a missing part fails', () => {
     ]);
   });
 
-  it('as does a manifest that is cut, also inside another archive', async () => {
+  it('as does a truncated manifest, even in a nested archive', async () => {
     const inner = tar({ ...sound['Paperless'], 'out/manifest.json': paperless.slice(0, -1) });
     expect((await prove({ 'export.tar.gz': inner })).evidence['fault']).toBe('damaged');
   });
 
-  it('as does a database of the layout that has become text', async () => {
+  it('as does an expected database that was replaced with text', async () => {
     expect((await prove({ ...sound['Gitea'], 'data/gitea.db': 'No space left' })).evidence['fault']).toBe('damaged');
   });
 
@@ -137,7 +140,7 @@ describe('a missing part fails', () => {
     expect((await prove({ page: 'a', 'uploads/kim/backup_information.yml': information })).outcome).toBe('pass');
   });
 
-  it('and what GitLab says it skipped is a warning, while its absent key is only named', async () => {
+  it('but parts that GitLab skipped only warn, and its missing key is only mentioned', async () => {
     const proof = await prove({ ...sound['GitLab'], 'backup_information.yml': ':skipped: builds,repositories\n' });
     expect(proof.outcome).toBe('warn');
     expect(nodeOf(proof, 'GitLab')?.summary).toMatch(
@@ -145,7 +148,7 @@ describe('a missing part fails', () => {
     );
   });
 
-  it('but the protected archives of Home Assistant are only not opened', async () => {
+  it('but protected Home Assistant archives are only reported as unopened', async () => {
     const noise = Buffer.alloc(4096, 'not a gzip');
     const locked = { 'homeassistant.tar.gz': noise, 'ssh.tar.gz': noise, 'addons_local.tar.gz': noise };
     const proof = await prove({ ...locked, 'backup.json': assistant.replace('false', 'true') });
@@ -154,7 +157,7 @@ describe('a missing part fails', () => {
   });
 });
 
-describe('rows against files, by the layout', () => {
+describe('rows are matched with files using the layout', () => {
   it.each([
     [
       'Vaultwarden',

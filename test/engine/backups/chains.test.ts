@@ -36,7 +36,7 @@ async function expectOutcome(at: string, outcome: string, text = '', ...more: st
 
 afterAll(() => place.remove());
 
-describe('a chain of tar -g', () => {
+describe('an incremental tar -g chain', () => {
   let chain: string;
   beforeAll(() => {
     chain = make(`site; ln www/pages/1.txt www/hard.txt; ln -s pages www/link; pack ${FULL}
@@ -44,7 +44,7 @@ describe('a chain of tar -g', () => {
       echo changed >> www/pages/3.txt; pack ${THIRD}; pack ${LAST}`);
   });
 
-  it('passes with an empty increment, and counts and restores the whole state', async () => {
+  it('passes with an empty increment, and counts and restores the full state', async () => {
     const { evidence } = await expectOutcome(`${chain}/nas`, 'pass', '8 files');
     expect(evidence['depends_on']).toEqual([FULL, SECOND, THIRD].map((name) => `${place.folder}/${chain}/nas/${name}`));
     const { status, commands } = await restoreIn(place, `${chain}/nas`, '--to', 'restored');
@@ -146,7 +146,7 @@ describe('a series of git bundles', () => {
       commit c; git -C work bundle create -q ../nas/${last} --all ^main~1`);
   });
 
-  it('is restored with its whole history and its unchanged branches', async () => {
+  it('is restored with its full history and its unchanged branches', async () => {
     await expectOutcome(`${series}/nas`, 'pass', '3 commits');
     const { status, commands } = await restoreIn(place, `${series}/nas`, '--to', 'bundle');
     const byHand = `mv bundle ours\n${commands.join('\n')}\ngit -C bundle rev-list --count main; rm -rf bundle; mv ours bundle`;

@@ -43,9 +43,9 @@ afterAll(() => {
   bench.remove();
 });
 
-describe('behind a company’s own authority', () => {
+describe('with a corporate CA', () => {
   it.each(['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE'])(
-    'a check reaches a sound server when %s names the authority',
+    'a check connects to a valid server if %s specifies the CA',
     async (name) => {
       const env = toolEnvironment({ ...OWN, [name]: AUTHORITY }, []);
       expect(
@@ -63,7 +63,7 @@ describe('behind a company’s own authority', () => {
     },
   );
 
-  it('so does a program that a step starts, in its own way', async () => {
+  it('so does a program started by a step, through its own setting', async () => {
     const ask = `fetch(${JSON.stringify(url)}).then((answer) => answer.text()).then((text) => process.stdout.write(text))`;
     const start = (env: NodeJS.ProcessEnv): ReturnType<typeof runTool> =>
       runTool(toolRequest([process.execPath, '-e', ask], { env: toolEnvironment(env, []) }));
@@ -72,7 +72,7 @@ describe('behind a company’s own authority', () => {
   });
 });
 
-describe('one list of what leads to a network', () => {
+describe('a single list of network settings', () => {
   const ways = {
     https_proxy: 'http://proxy.example:3128',
     NO_PROXY: '.example',
@@ -84,7 +84,7 @@ describe('one list of what leads to a network', () => {
   };
   const others = { NODE_TLS_REJECT_UNAUTHORIZED: '0', NODE_OPTIONS: '--require x', OPENSSL_CONF: '/x' };
 
-  it('serves steps, checks, the engine’s process and the lab', () => {
+  it('applies to steps, checks, the engine process and the lab', () => {
     const env = { ...ways, ...others, PATH: '/usr/bin' };
     expect(toolEnvironment(env, [])).toEqual({ ...ways, PATH: '/usr/bin' });
     expect(withoutInjectingVariables(env)).toEqual({ ...ways, PATH: '/usr/bin', OPENSSL_CONF: '/x' });
@@ -93,7 +93,7 @@ describe('one list of what leads to a network', () => {
   });
 });
 
-it('the password in a proxy’s address is masked in all that a run keeps', async () => {
+it('the password in a proxy URL is masked in everything that a run stores', async () => {
   const lab = openLab({ processEnv: { ...OWN, HTTPS_PROXY: 'http://kim:br%40ss-lantern@proxy.example:3128' } });
   // Print the password URL-encoded, decoded, and in the Base64 form that is sent to the proxy.
   const shown =

@@ -36,7 +36,7 @@ async function archive(folders: Record<string, number>, parts: Counts[] = []): P
   return { name: '', parts, files: await measureFiles(listOnlyStandIn, [], Buffer.alloc(32)) };
 }
 
-describe('a month of ordinary nights', () => {
+describe('a month of normal nightly backups', () => {
   const wave = (night: number, most: number): number => (night * 7919) % most;
   const tablesOf = (night: number): Counts =>
     database({
@@ -59,7 +59,7 @@ describe('a month of ordinary nights', () => {
       ...Object.fromEntries(Array.from({ length: 60 }, (_, n) => [`job-${night}x/homes/u${n + night}`, 12])),
     });
 
-  it('raises nothing', async () => {
+  it('raises no warning', async () => {
     for (let night = 1; night < 30; night += 1) {
       expect(changes(tablesOf(night), tablesOf(night + 1))).toEqual([]);
       expect(changes(await filesOf(night), await filesOf(night + 1))).toEqual([]);
@@ -78,20 +78,20 @@ describe('a change', () => {
     expect(changes(database(before), database(now))).toEqual(kinds);
   });
 
-  it('of a store of keys is only the loss of nearly all', () => {
+  it('in a key-value store is reported only if nearly all keys are lost', () => {
     expect([400, 50].map((left) => changes(database({ db0: 1000 }, true), database({ db0: left }, true)))).toEqual([
       [],
       ['fewer'],
     ]);
   });
 
-  it('is found where the folder that is left becomes the top one', async () => {
+  it('is detected if the remaining folder becomes the archive root', async () => {
     const before = await archive({ 'site/uploads': 50, 'site/themes': 4 });
     expect(changes(before, await archive({ 'site/uploads': 50 }))).toEqual(['gone']);
     expect(changes(await archive({ 'site/uploads': 50 }), before)).toEqual([]);
   });
 
-  it('is not a part that this laptop did not open, nor one of many repositories', async () => {
+  it('is not reported for an unopened part, or for one of many repositories', async () => {
     const repositories = Array.from({ length: 9 }, (_, n) => database({ all: 5 }, true, `repos/${n}.git`));
     const before = await archive({ a: 1, b: 1 }, [database({ users: 90 }, false, 'db.sql'), ...repositories]);
     const closed = { name: 'db.sql', parts: [] };
@@ -100,7 +100,7 @@ describe('a change', () => {
   });
 });
 
-it('noise is random bytes without the mark of a picture or an archive', async () => {
+it('treats random bytes without an image or archive signature as noise', async () => {
   const heads = [
     randomBytes(1024),
     gzipSync(randomBytes(2000)).subarray(0, 1024),
@@ -110,7 +110,7 @@ it('noise is random bytes without the mark of a picture or an archive', async ()
   expect(await Promise.all(heads.map(looksLikeNoise))).toEqual([true, false, false]);
 });
 
-it('names the tables that it does not judge, and judges the total', () => {
+it('lists the tables that it does not compare, and compares the total', () => {
   const copy = (jobs: number, users: number) => ({ name: 'a', madeMs: 0, size: 1, counts: database({ jobs, users }) });
   expect(compareCopies(copy(5000, 3), copy(0, 3)).changes).toMatchObject([{ kind: 'fewer' }]);
   expect(compareCopies(copy(5000, 900), copy(0, 900))).toMatchObject({

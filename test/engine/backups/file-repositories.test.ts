@@ -41,7 +41,7 @@ describe('Borg', () => {
     borg('create', `${at('borg')}::web-2026-01-01`, '.');
   });
 
-  it("proves borgmatic's dump, also while another Borg holds the lock", async () => {
+  it("verifies borgmatic's dump, even while another Borg process holds the lock", async () => {
     writeFileSync(join(made('borg/lock.exclusive'), 'server.1-0'), '');
     const { proof } = await proveIn(here, 'borg', ...RIGHT);
     rmSync(at('borg/lock.exclusive'), { recursive: true });
@@ -49,7 +49,7 @@ describe('Borg', () => {
     expect(rowsOf(proof)).toMatchObject({ lamps: ITEMS, srv: ITEMS });
   });
 
-  it('inside an archive is opened with the key of the backup, and stays closed without', async () => {
+  it("inside an archive is opened only with the backup's key", async () => {
     runIn(here.folder, ['tar', '-cf', 'offsite.tar', 'borg', 'app/srv']);
     const closed = (await proveIn(here, 'offsite.tar')).proof;
     expect(closed.tree?.parts).toMatchObject([{ name: 'borg', outcome: 'unknown' }]);
@@ -63,7 +63,7 @@ describe('Borg', () => {
     expect((await here.run('prove', 'borg', '--passphrase-env', 'WRONG')).status).toBe(1);
   });
 
-  it('opens with a key that is kept outside', async () => {
+  it('opens with an external key', async () => {
     borg('init', '-e', 'keyfile', at('keyed'));
     borg('create', `${at('keyed')}::one`, 'srv');
     borg('key', 'export', at('keyed'), at('borg.key'));
@@ -71,7 +71,7 @@ describe('Borg', () => {
     expect((await proveIn(here, 'keyed', '--key-file', 'borg.key', ...RIGHT)).outcome).toBe('pass');
   });
 
-  it('fails for an empty dump, and does not go back to an older archive when a segment is lost', async () => {
+  it('fails for an empty dump, and does not fall back to an older archive if a segment is lost', async () => {
     writeFileSync(dump(), '');
     borg('create', `${at('borg')}::web-2026-01-02`, '.');
     expect((await proveIn(here, 'borg', ...RIGHT)).proof).toMatchObject({
@@ -85,7 +85,7 @@ describe('Borg', () => {
 });
 
 describe('a Borg repository without a key, inside an archive', () => {
-  it('has each of its series proven', async () => {
+  it('has each of its series verified', async () => {
     const borg = (...words: string[]): string =>
       runIn(at('app'), ['borg', ...words], { BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK: 'yes' });
     borg('init', '-e', 'none', at('open'));
@@ -107,7 +107,7 @@ describe('a Borg repository without a key, inside an archive', () => {
   });
 });
 
-describe('a backup that has lost its main files, among the sound files of an archive', () => {
+describe('a backup that lacks its main files, in an otherwise intact archive', () => {
   const MANIFEST = 'duplicity-full.20260101T020000Z.manifest';
   const ID = 'ab'.repeat(32);
 
@@ -140,7 +140,7 @@ describe('a backup that has lost its main files, among the sound files of an arc
   });
 });
 
-describe('an encrypted chain of Duplicity', () => {
+describe('an encrypted Duplicity chain', () => {
   beforeAll(() => {
     const options = ['--volsize=1', '--gpg-options=--no-autostart --s2k-count=65536', '.', `file://${at('chain')}`];
     runIn(writeDocuments(at('site')), ['sh', '-c', 'head -c 2500000 /dev/urandom > large']);
@@ -150,7 +150,7 @@ describe('an encrypted chain of Duplicity', () => {
     }
   });
 
-  it('comes back with its increments, with its passphrase only', async () => {
+  it('is restored with its increments, and only with its passphrase', async () => {
     const { proof } = await proveIn(here, 'chain', ...RIGHT);
     expect(rowsOf(proof), proof.summary).toEqual({ '.': ITEMS + 4 });
     expect((await proveIn(here, 'chain', '--passphrase-env', 'WRONG')).proof.evidence['fault']).toBe('wrong-key');
@@ -177,7 +177,7 @@ describe('git', () => {
     runIn(at('forge/repos/kim'), ['git', 'init', '--bare', 'new.git']);
   });
 
-  it('proves the repositories in an archive, of which a new one is empty, and reads none of their settings', async () => {
+  it('verifies the repositories in an archive, including a new empty one, and ignores their config', async () => {
     appendFileSync(at('forge/repos/kim/lamps.git/config'), '[git would stop at this line\n');
     runIn(at('forge'), ['tar', '-cf', at('forge.tar'), '.']);
     const { proof } = await proveIn(here, 'forge.tar');
@@ -214,7 +214,7 @@ describe('folders of plain files', () => {
     for (const backup of [top, `${top}.tar`]) expect((await proveIn(here, backup)).outcome).toBe(outcome);
   });
 
-  it('takes daily.0 whatever the times say, however deep its files lie, and fails when it is empty', async () => {
+  it('selects daily.0 regardless of timestamps and depth, and fails if it is empty', async () => {
     writeDocuments(at('snapshots/daily.0/web/var/www/site/files/2020'), 3);
     writeDocuments(at('snapshots/daily.1/web/var/www/site/files/2020'), 2);
     utimesSync(at('snapshots/daily.0'), 1_700_000_000, 1_700_000_000);
@@ -224,14 +224,14 @@ describe('folders of plain files', () => {
     expect((await proveIn(here, 'snapshots')).proof).toMatchObject({ outcome: 'fail', evidence: { fault: 'empty' } });
   });
 
-  it('counts a dated folder of files, but leaves a dated folder with an archive to the archive', async () => {
+  it('counts a dated folder of files, but tests the archive if the folder contains one', async () => {
     writeDocuments(at('nights/files_20260102'));
     expect((await proveIn(here, 'nights')).proof).toMatchObject({ outcome: 'pass', backup: { engine: 'folder' } });
     runIn(at('app'), ['tar', '-cf', at('nights/files_20260102/app.tar'), 'srv']);
     expect((await proveIn(here, 'nights')).proof.backup.engine).toBe('tar');
   });
 
-  it('does not take the log of a failed job for a backup', async () => {
+  it("does not mistake a failed job's log for a backup", async () => {
     writeFileSync(join(made('failed/2026-01-02'), 'output.txt'), 'Connection refused');
     expect((await here.run('prove', 'failed')).status).not.toBe(0);
   });

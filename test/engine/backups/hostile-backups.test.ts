@@ -119,8 +119,8 @@ async function judge(
 
 const top = ({ checks: [check] }: ReadinessReport): string | undefined => check?.suspects[0];
 
-describe('a hostile backup makes the runbook not ready, with its cause on top', () => {
-  it('while a whole one makes it ready', async () => {
+describe('a hostile backup makes the runbook not ready, with the cause listed first', () => {
+  it('while an intact one makes it ready', async () => {
     const report = await judge(`engine: sqlite, at: a.sqlite, level: key-proven, ${TENANTS}, ${PROOF}`, {
       secrets: { master_key: KEY },
     });
@@ -200,7 +200,7 @@ describe('a hostile object store', () => {
   const inStore = (more: string, endpoint = store.endpoint): string =>
     `engine: tar, level: restored, endpoint: '${endpoint}', ${more}`;
 
-  it('makes it not ready where the backup is to blame', async () => {
+  it('makes the runbook not ready if the backup is at fault', async () => {
     expect(await judge(inStore("at: 's3://hostile/tar/'"), { env: store.env })).toMatchObject({ state: 'READY' });
     const bucket = await judge(inStore("at: 's3://nowhere/tar/'"), { env: store.env });
     expect([bucket.state, top(bucket)]).toEqual(['NOT_READY', 'job-never-ran']);
@@ -209,7 +209,7 @@ describe('a hostile object store', () => {
     expect([deleted.state, top(deleted)]).toEqual(['NOT_READY', 'purged-bucket']);
   });
 
-  it('makes it need verification where nothing was seen of the backup', async () => {
+  it('leaves the runbook not verified if the backup could not be read', async () => {
     for (const [check, reason] of [
       [inStore("at: 's3://hostile/tar/'", 'http://127.0.0.1:1'), 'unreachable'],
       [inStore("at: 's3://hostile/tar/', credentials: none"), 'denied'],
@@ -224,7 +224,7 @@ describe('a hostile object store', () => {
   });
 });
 
-describe('the order of suspects', () => {
+describe('the ranking of likely causes', () => {
   const result = (
     id: string,
     outcome: 'pass' | 'fail',
@@ -253,7 +253,7 @@ describe('the order of suspects', () => {
     ...(check === undefined ? {} : { check }),
   });
 
-  it('follows the checks that stand for a suspect', () => {
+  it('follows the results of the checks linked to each cause', () => {
     const failed = result('newest', 'fail', ['first', 'second', 'third']);
     const runbook = { symptoms: [symptom('first', 'holds'), symptom('second'), symptom('third', 'broken')] };
     expect(rankSuspects(failed, runbook, [failed, result('holds', 'pass'), result('broken', 'fail')]).suspects).toEqual(
@@ -261,7 +261,7 @@ describe('the order of suspects', () => {
     );
   });
 
-  it("is the author's where nothing speaks for any, and of a check that holds", () => {
+  it("keeps the author's order without evidence, and for a passing check", () => {
     const failed = result('newest', 'fail', ['b', 'a', 'unknown-to-the-runbook']);
     expect(rankSuspects(failed, { symptoms: [symptom('a'), symptom('b')] }, [failed]).suspects).toEqual([
       'b',

@@ -55,7 +55,7 @@ const verdictOn = (tree: BackupNode, demands: Partial<Demands> = {}) => {
 };
 
 describe('the verdict on a tree', () => {
-  it('does not change the tree, and is the same each time', () => {
+  it('does not mutate the tree, and is deterministic', () => {
     const tree = archiveWith(restored(0), {});
     const before = structuredClone(tree);
     expect(judge(tree, { now: NOW })).toEqual(judge(tree, { now: NOW }));

@@ -24,7 +24,7 @@ const replacing = (from: string, to: string) => (bytes: Buffer) =>
 
 afterAll(() => bench.remove());
 
-describe('a snapshot of Redis', () => {
+describe('a Redis snapshot', () => {
   beforeAll(() => {
     return withRedis(bench.folder, (ask) => {
       const save = (name: string, ...lines: string[]): void => {
@@ -63,7 +63,7 @@ describe('a snapshot of Redis', () => {
     expect(await followedBy((bytes) => bytes)).toMatchObject({ outcome: 'fail' });
   });
 
-  it('fails without a server when it is cut or changed, and is unknown when it is sound', async () => {
+  it('without a server fails if truncated or modified, and is not verified if intact', async () => {
     for (const change of [(bytes: Buffer) => bytes.subarray(0, -12), replacing('burning', 'burnout')])
       expect((await proveAs(bench, 'redis', changed('sound.rdb', change), NO_PROGRAMS)).outcome).toBe('fail');
     expect(await proveAs(bench, 'redis', 'sound.rdb', NO_PROGRAMS)).toMatchObject({
@@ -81,7 +81,7 @@ describe('a snapshot of Redis', () => {
   });
 });
 
-describe('a snapshot of etcd', () => {
+describe('an etcd snapshot', () => {
   beforeAll(() => {
     return withEtcd(bench.folder, (ask) => {
       ask(['put', '/gone/a', '1']);
@@ -115,13 +115,13 @@ describe('a snapshot of etcd', () => {
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault } });
   });
 
-  it('is unknown without its program, as is the database of a data folder', async () => {
+  it("is not verified without its program, and neither is a data folder's database", async () => {
     expect((await proveAs(bench, 'etcd', 'sound.db', NO_PROGRAMS)).evidence['reason']).toBe('tool-missing');
     expect((await proveAs(bench, 'etcd', 'live/member/snap/db')).evidence['reason']).toBe('unsupported');
   });
 });
 
-describe('a snapshot of Vault', () => {
+describe('a Vault snapshot', () => {
   const SUMMED = ['meta.json', 'state.bin', 'SHA256SUMS'];
   beforeAll(() => {
     cpSync(VAULT_SNAPSHOT, at('vault.snap'));
@@ -132,14 +132,14 @@ describe('a snapshot of Vault', () => {
     run('tar', ['-C', 'vault', '-czf', 'changed.snap', ...SUMMED, 'SHA256SUMS.sealed']);
   });
 
-  it('is intact and counted, but not proven without its keys', async () => {
+  it('is intact and counted, but not verified without its keys', async () => {
     expect(await engineOf(bench, 'vault.snap')).toBe('vault');
     const found = await proveAs(bench, 'vault', 'vault.snap');
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'sealed', level: 'intact' } });
     expect(Object.keys(found.rows).toSorted()).toEqual(['core/', 'logical/', 'sys/']);
   });
 
-  it.each(['unsealed.snap', 'changed.snap'])('fails for what its own sums say: %s', async (name) => {
+  it.each(['unsealed.snap', 'changed.snap'])('fails its own checksums: %s', async (name) => {
     const found = await proveAs(bench, 'vault', name);
     expect(found.outcome).toBe('fail');
     expect(found.summary).toContain('SHA256SUMS');

@@ -23,7 +23,7 @@ function proveChanged(name: string, change: (folder: string) => void): Promise<F
   return proveAs(bench, 'litestream', 'changed');
 }
 
-describe('a replica of Litestream 0.3', () => {
+describe('a Litestream 0.3 replica', () => {
   /** Three segments for each of the two WALs. */
   let segments: string[];
   beforeAll(() => {
@@ -34,7 +34,7 @@ describe('a replica of Litestream 0.3', () => {
     (folder: string) =>
       indexes.forEach((index) => rmSync(join(folder, segments[index] ?? '')));
 
-  it('comes back up to its last change, and leaves nothing', async () => {
+  it('is restored up to its last change, and leaves nothing behind', async () => {
     expect(await proveAs(bench, 'litestream', 'old')).toMatchObject({ outcome: 'pass', rows: { lamps: 6 } });
     expect(readdirSync(at('data', 'scratch'))).toEqual([]);
   });
@@ -49,14 +49,14 @@ describe('a replica of Litestream 0.3', () => {
   });
 });
 
-describe('a replica of Litestream 0.5', () => {
+describe('a Litestream 0.5 replica', () => {
   const THIRD = 'ltx/0/0000000000000003-0000000000000003.ltx';
   beforeAll(() => {
     const made = fileURLToPath(new URL('../../fixtures/litestream-replica', import.meta.url));
     cpSync(made, at('new'), { recursive: true });
   });
 
-  it('fails for a gap, and is unknown without its program', async () => {
+  it('fails for a gap, and is not verified without its program', async () => {
     expect((await proveChanged('new', (folder) => rmSync(join(folder, THIRD)))).outcome).toBe('fail');
     expect(await proveAs(bench, 'litestream', 'new', { env: { PATH: at('nowhere') } })).toMatchObject({
       outcome: 'unknown',

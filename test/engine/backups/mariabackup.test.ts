@@ -40,15 +40,15 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => bench.remove());
 
-describe('a backup of mariabackup', () => {
-  it('comes back from a compressed stream', async () => {
+describe('a mariabackup backup', () => {
+  it('is restored from a compressed stream', async () => {
     writeFileSync(at('ferry.xb.zst'), execFileSync('zstd', ['-1'], { input: stream, maxBuffer: 2 ** 28 }));
     const { proof } = await proveOnce({}, at('ferry.xb.zst'));
     expect(proof).toMatchObject({ outcome: 'pass', backup: { engine: 'mariabackup' } });
     expect(rowsOf(proof)).toEqual({ crossings: 400, piers: 0, notices: 0 });
   });
 
-  it('comes back from a folder, which stays as it is, and whose settings are not used', async () => {
+  it('is restored from a folder without modifying it or using its settings', async () => {
     const folder = unpack('whole');
     appendFileSync(
       join(folder, 'backup-my.cnf'),
@@ -75,13 +75,13 @@ describe('a backup of mariabackup', () => {
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault } });
   });
 
-  it('fails as a folder that has lost the file of a table', async () => {
+  it('fails as a folder with a missing table file', async () => {
     rmSync(join(unpack('lacking'), 'ferry', 'crossings.ibd'));
     expect(await bench.probe({ ...probe, at: at('lacking'), level: 'restored' })).toMatchObject({ outcome: 'fail' });
     expect(readdirSync(at('data', 'scratch'))).toEqual([]);
   });
 
-  it('warns of a data file that has lost its table', async () => {
+  it('warns about an orphaned data file', async () => {
     rmSync(join(unpack('nameless'), 'ferry', 'piers.frm'));
     const { proof } = await proveOnce({}, at('nameless'));
     expect(proof.outcome).toBe('warn');
@@ -91,13 +91,13 @@ describe('a backup of mariabackup', () => {
   it.each([
     ['without the files of InnoDB', "--exclude='ib*' --exclude=backup-my.cnf .", 'MariaDB or MySQL data directory'],
     ['of one database', 'ferry', 'MariaDB or MySQL table files'],
-  ])('is not proven as a tar %s', async (name, members, title) => {
+  ])('is not verified as a tar %s', async (name, members, title) => {
     execFileSync('sh', ['-c', `tar -cf "$0.tar" -C "$0" ${members}`, unpack(name)]);
     const { proof } = await proveOnce({}, at(`${name}.tar`));
     expect([proof.outcome, proof.tree?.parts.map((part) => part.title)]).toEqual(['unknown', [title]]);
   });
 
-  it('is not judged with the programs of another series', async () => {
+  it('is not tested with programs from another release series', async () => {
     const info = join(unpack('older'), 'xtrabackup_info');
     writeFileSync(info, readFileSync(info, 'utf8').replace(/^server_version = \d+\.\d+/mu, 'server_version = 10.2'));
     const found = await bench.probe({ ...probe, at: at('older'), level: 'restored' });

@@ -43,8 +43,8 @@ afterAll(() => {
   bench.remove();
 });
 
-describe('a dump of MongoDB', () => {
-  it('is intact by the CRC-64 in its archive, checked against another implementation', async () => {
+describe('a MongoDB dump', () => {
+  it("passes its archive's CRC-64, cross-checked against another implementation", async () => {
     expect(crc64(Buffer.from('123456789'))).toBe(0x995dc9bbdf1939fan);
     for (const name of ['a.archive', 'a.archive.gz']) {
       const found = await bench.probe({ ...probe, at: name, level: 'intact' });
@@ -62,7 +62,7 @@ describe('a dump of MongoDB', () => {
     }
   });
 
-  it('as a folder is intact by gzip alone', async () => {
+  it('as a folder relies on gzip for its integrity check', async () => {
     expect(await bench.probe({ ...probe, at: 'packed', level: 'intact' })).toMatchObject({
       outcome: 'pass',
       evidence: { level: 'intact', collections: 3, documents: 41 },
@@ -77,7 +77,7 @@ describe('a dump of MongoDB', () => {
     });
   });
 
-  it('with time series, a view, users and an oplog is whole, and is not without the documents of one', async () => {
+  it('with time series, a view, users and an oplog is complete, unless documents are missing', async () => {
     const more: Collections = {
       ...collections,
       'kredete.weather': [{ _id: 1, control: { version: 1 } }],
@@ -120,7 +120,7 @@ describe('a dump of MongoDB', () => {
     });
   });
 
-  it('is the newest of several, as folders and as archives', async () => {
+  it('is the latest of several, as folders and as archives', async () => {
     mkdirSync(at('many'));
     cpSync(at('packed'), at('many', '2026-04-24'), { recursive: true });
     cpSync(at('packed'), at('many', '2026-04-25'), { recursive: true });
@@ -227,7 +227,7 @@ describe('a dump of MongoDB', () => {
     expect(found.outcome).toBe('fail');
   });
 
-  it('against a file of sums that disagrees fails, and one that agrees makes a bare folder intact', async () => {
+  it('fails on a checksum file mismatch, and a match marks an uncompressed folder as intact', async () => {
     const lines = execFileSync('sh', ['-c', 'find plain -type f | xargs sha256sum'], {
       cwd: bench.folder,
       encoding: 'utf8',
@@ -256,8 +256,8 @@ describe('a dump of MongoDB', () => {
   });
 });
 
-describe('a document of BSON', () => {
-  it('is found whatever the chunks it comes in', () => {
+describe('a BSON document', () => {
+  it('is parsed regardless of chunk boundaries', () => {
     const documents = (collections['kredete.users'] ?? []).map(bson);
     const bytes = Buffer.concat(documents);
     fc.assert(
@@ -275,7 +275,7 @@ describe('a document of BSON', () => {
     );
   });
 
-  it('that is damaged is refused in words, and brings nothing down', () => {
+  it('that is corrupt is rejected with a clear error, without a crash', () => {
     const document = bson({
       _id: 1,
       name: 'keeper',

@@ -59,7 +59,7 @@ afterAll(async () => {
   bench.remove();
 });
 
-describe('a restored dump of mariadb-dump', () => {
+describe('a restored mariadb-dump file', () => {
   it('warns of lost text, absent routines, and values that MySQL refuses', async () => {
     const text = source.dump(['--default-character-set=utf8', 'harbour']).toString();
     writeFileSync(at('a.sql'), text.replace(/^-- Server version.*$/mu, '-- Server version\t8.4.2'));
@@ -80,7 +80,7 @@ describe('a restored dump of mariadb-dump', () => {
     expect(outcome).toBe('warn');
   });
 
-  it('warns of rows whose parent came too late for it, and of bytes that were taken for text', async () => {
+  it('warns about orphaned rows, and about binary data that was treated as text', async () => {
     source.sql(`CREATE DATABASE pier; USE pier; CREATE TABLE crews (a int, b int, token blob, PRIMARY KEY (a, b));
       INSERT INTO crews SELECT seq, 1, unhex(sha2(seq, 256)) FROM seq_1_to_20;
       CREATE TABLE shifts (a int, b int, note blob, FOREIGN KEY (a, b) REFERENCES crews (a, b));
@@ -97,13 +97,13 @@ describe('a restored dump of mariadb-dump', () => {
     expect(outcome).toBe('warn');
   });
 
-  it('of the database mysql alone has no data of an application', async () => {
+  it('of only the mysql database has no application data', async () => {
     writeFileSync(at('c.sql'), source.dump(['mysql']));
     expect(await proveCounting(bench, 'mysqldump', 'c.sql')).toMatchObject({ outcome: 'warn', hasRows: false });
   });
 });
 
-describe('a folder of mydumper', () => {
+describe('a mydumper folder', () => {
   const changed = (from: string, change: () => void): string => {
     rmSync(at('changed'), { recursive: true, force: true });
     cpSync(at(from), at('changed'), { recursive: true });
@@ -112,14 +112,14 @@ describe('a folder of mydumper', () => {
   };
   const listed = (name: string) => bench.probe({ kind: 'backup', engine: 'mydumper', at: name, level: 'listed' });
 
-  it('comes back with all databases, views and routines, and its triggers do not run', async () => {
+  it('is restored with all databases, views and routines, without firing its triggers', async () => {
     const assert = [{ query: "SELECT count(*) FROM first_lamps WHERE tidy(' a') = 'a'", number: { equals: 2 } }];
     const found = await proveCounting(bench, 'mydumper', 'packed', { assert });
     expect(found.summary).toMatch(/as expected\. It contains 3 tables with 303 rows/u);
     expect(found).toMatchObject({ outcome: 'pass', rows: { lamps: 300, sums: 1, 'quay/ships': 2 } });
   });
 
-  it.each(['plain', 'packed'])('is no longer a pass when any file is cut or emptied: %s', async (from) => {
+  it.each(['plain', 'packed'])('does not pass if any file is truncated or emptied: %s', async (from) => {
     expect((await listed(from)).outcome).toBe('pass');
     for (const name of readdirSync(at(from))) {
       const { size } = statSync(at(`${from}/${name}`));
@@ -137,7 +137,7 @@ describe('a folder of mydumper', () => {
       expect((await listed(changed('plain', change))).evidence['fault']).toBe('cut-off');
   });
 
-  it('warns when the file of rows is gone from a table that has had rows', async () => {
+  it('warns if the data file is missing for a table that had rows', async () => {
     const name = changed('plain', () => rmSync(at('changed/quay.ships.sql')));
     const found = await proveCounting(bench, 'mydumper', name);
     expect([found.outcome, found.summary]).toEqual(['warn', expect.stringContaining('are now empty: `quay`.`ships`.')]);

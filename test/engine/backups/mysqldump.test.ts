@@ -91,8 +91,8 @@ afterAll(async () => {
   bench.remove();
 });
 
-describe('a dump of MariaDB', () => {
-  it('climbs to key-proven, with the evidence of every rung', async () => {
+describe('a MariaDB dump', () => {
+  it('reaches the level key-proven, with evidence for every level', async () => {
     const found = await bench.probe({ ...probe, at: 'a.sql.gz', level: 'key-proven', assert: [TENANTS], key: PROOF });
     expect(found.summary).toBe(`a.sql.gz is ${TEXTS.keyOpensContent}.`);
     expect(found).toMatchObject({
@@ -104,7 +104,7 @@ describe('a dump of MariaDB', () => {
     );
   });
 
-  it('answers with rows, NULL and blobs told apart, through views whose definer it does not hold', async () => {
+  it('returns rows with NULL and blobs distinguished, through views with a missing definer', async () => {
     write(
       'ghost.sql',
       Buffer.from(
@@ -131,7 +131,7 @@ describe('a dump of MariaDB', () => {
     expect(existsSync(at('owned'))).toBe(false);
   });
 
-  it('is intact by the checksum of its compression, or by one from outside, and only by these', async () => {
+  it('counts as intact only with a compression checksum or an external one', async () => {
     const level = async (name: string): Promise<unknown> =>
       (await bench.probe({ ...probe, at: name, level: 'intact' })).evidence['level'];
     expect([await level('a.sql.gz'), await level('a.sql.zst'), await level('a.sql')]).toEqual([
@@ -181,7 +181,7 @@ describe('a dump of MariaDB', () => {
     expect(found.outcome).toBe('fail');
   });
 
-  it('that breaks off inside a statement cannot be restored, whatever its last line says', async () => {
+  it('that is truncated inside a statement fails to restore, whatever its last line says', async () => {
     const text = readFileSync(at('a.sql'), 'latin1');
     write(
       'torn.sql',
@@ -195,7 +195,7 @@ describe('a dump of MariaDB', () => {
     expect(found.summary).toContain('the restore failed');
   });
 
-  it('with a view of a view restores on a laptop without their accounts, and brings none that it names', async () => {
+  it('with nested views restores without their definer accounts, and creates none that it names', async () => {
     source.sql(
       "USE kravn; CREATE USER `o'hara`@`10.%`; GRANT ALL ON *.* TO `o'hara`@`10.%`; CREATE DEFINER=`o'hara`@`10.%` VIEW below AS SELECT id FROM tenants; CREATE DEFINER=`o'hara`@`10.%` VIEW above AS SELECT id FROM below;",
     );
@@ -214,7 +214,7 @@ describe('a dump of MariaDB', () => {
     expect(found.summary).toContain(TEXTS.contentAsExpected);
   });
 
-  it('without comments is whole when it gives back the settings that it kept', async () => {
+  it('without comments is complete if it ends by restoring the saved session settings', async () => {
     const text = write('bare.sql', source.dump(['--skip-comments', 'kravn']));
     expect(await bench.probe({ ...probe, at: text, level: 'restored' })).toMatchObject({ outcome: 'pass' });
     const bytes = readFileSync(at(text));
@@ -237,7 +237,7 @@ describe('a dump of MariaDB', () => {
     ).toMatchObject({ outcome: 'warn' });
   });
 
-  it('of rows alone is not at fault when their tables are missing', async () => {
+  it('with data only is not at fault if the tables are missing', async () => {
     const found = await bench.probe({
       ...probe,
       at: write('rows.sql', source.dump(['--no-create-info', 'kravn'])),
@@ -246,7 +246,7 @@ describe('a dump of MariaDB', () => {
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'incomplete' } });
   });
 
-  it('with commands of the client runs none of them', async () => {
+  it('with client commands runs none of them', async () => {
     const text = readFileSync(at('a.sql'), 'latin1');
     write(
       'evil.sql',
@@ -301,7 +301,7 @@ describe('a dump of MariaDB', () => {
     expect(missing.outcome).toBe('fail');
   });
 
-  it('fails with a rotated key, although everything else holds', async () => {
+  it('fails with a rotated key, although everything else passes', async () => {
     const rotated = makeBench({ master_key: 'a key from after the rotation' });
     const found = await rotated.probe({
       ...probe,
@@ -314,7 +314,7 @@ describe('a dump of MariaDB', () => {
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'asserted', fault: 'wrong-key' } });
   });
 
-  it('that needs MySQL itself says so: it is not the dump that failed', async () => {
+  it('that requires MySQL reports that instead of failing', async () => {
     write('mysql8.sql', MYSQL8.replace('DEFAULT NULL', 'DEFAULT (uuid_to_bin(uuid()))'));
     const found = await bench.probe({ ...probe, at: 'mysql8.sql', level: 'restored' });
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'server-missing' } });
@@ -325,7 +325,7 @@ describe('a dump of MariaDB', () => {
     expect(mariaDbLaptopFault('ERROR 1064 (42000): You have an error in your SQL syntax')).toBeNull();
   });
 
-  it('of MySQL 8 restores without what only concerns its own server', async () => {
+  it('from MySQL 8 restores without its server-specific statements', async () => {
     write('mysql8-all.sql', MYSQL8);
     const timers = process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length;
     const found = await bench.probe({
@@ -348,7 +348,7 @@ describe('a dump of MariaDB', () => {
     expect(process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length).toBeLessThanOrEqual(timers);
   });
 
-  it('cannot change the server, which could write its log into any file', async () => {
+  it('cannot change server settings, which could redirect the log to any file', async () => {
     const attack = `CREATE DEFINER=root@localhost PROCEDURE log() SET GLOBAL general_log_file = '${at('owned')}';\nCALL log();\nSET GLOBAL general_log = ON;\n`;
     write(
       'log.sql',
@@ -366,7 +366,7 @@ describe('a dump of MariaDB', () => {
 });
 
 describe('a dump of several databases', () => {
-  it('asks which one, and brings its accounts without locking us out', async () => {
+  it('asks which database to use, and loads its accounts without locking out the test', async () => {
     source.sql(
       "CREATE DATABASE other; CREATE TABLE other.t(a int); CREATE USER keeper@localhost IDENTIFIED BY 'x'; SET PASSWORD FOR root@localhost = PASSWORD('locked out');",
     );
@@ -398,7 +398,7 @@ describe('a dump of several databases', () => {
     expect(wrong.outcome).toBe('fail');
   });
 
-  it('of one database that the dump makes itself needs no name', async () => {
+  it('needs no name if it creates only one database', async () => {
     write('named.sql', source.dump(['--databases', 'kravn']));
     expect(await bench.probe({ ...probe, at: 'named.sql', level: 'asserted', assert: [TENANTS] })).toMatchObject({
       outcome: 'pass',
@@ -407,7 +407,7 @@ describe('a dump of several databases', () => {
 });
 
 describe('a scratch MariaDB', () => {
-  it('is found beyond the PATH, where the server of a distribution lies', () => {
+  it('is found outside the PATH, where distributions install the server', () => {
     expect(requireMariaDb({ PATH: '/nowhere' }).server).toMatch(/\/s?bin\/mariadbd$/u);
   });
 

@@ -40,7 +40,7 @@ function put(name: string, bytes: string | Buffer, hoursAgo: number): string {
   return path;
 }
 
-describe('of several copies', () => {
+describe('among several backups', () => {
   it.each([
     'wiki.sql.gz.in_progress',
     'wiki.in-progress.sql.gz',
@@ -51,7 +51,7 @@ describe('of several copies', () => {
     'wiki.sql.gz.incomplete',
     'wiki.sql.gz.1a2B3c',
     '.wiki.sql.gz.Xy12Zz',
-  ])('%s is not judged: its writer has not finished', async (name) => {
+  ])('%s is skipped as unfinished', async (name) => {
     const whole = gzipSync(dump(3));
     const path = put('wiki.sql.gz', whole, 3);
     put(name, whole.subarray(0, 60), 1);
@@ -60,7 +60,7 @@ describe('of several copies', () => {
     if (!name.startsWith('.')) expect(found.summary).toContain(`${name} is newer but incomplete`);
   });
 
-  it('one that is written right now stands aside, and one that was cut off before does not', async () => {
+  it('one that is still being written is skipped, but an earlier truncated one is not', async () => {
     const path = put('monday.sql.gz', gzipSync(dump(3, { rows: 500 })), 3);
     const torn = gzipSync(dump(0, { rows: 500 })).subarray(0, 900);
     const other = put('tuesday.sql.gz', torn, 0);
@@ -81,7 +81,7 @@ describe('of several copies', () => {
     expect(growing).toMatchObject({ outcome: 'pass', evidence: { path } });
   });
 
-  it('the newest is the one with the newest content, not the one that was copied last', async () => {
+  it('the latest is determined by content, not by when it was copied', async () => {
     const path = put('wiki-b.sql', dump(5), 5);
     put('wiki-a.sql', dump(700), 0);
     expect(await bench.probe({ ...probe, rpo: '12h' })).toMatchObject({
@@ -90,7 +90,7 @@ describe('of several copies', () => {
     });
   });
 
-  it('names stand before the times of files, which copying changed', async () => {
+  it('file names take precedence over modification times, which copying changes', async () => {
     for (const [name, hours] of [
       ['wiki-2026-04-20.tgz', 0],
       ['wiki-2026-04-22.tgz', 1],
@@ -106,7 +106,7 @@ describe('of several copies', () => {
     expect(old.summary).toContain('according to its name');
   });
 
-  it('warns of a link to a copy that is not there, and of a copy that nobody finished', async () => {
+  it('warns about a dangling link and an abandoned partial backup', async () => {
     put('wiki-2026-04-20.sql', dump(50), 50);
     expect((await bench.probe(probe)).outcome).toBe('pass');
     symlinkSync('wiki-2026-04-21.sql', join(bench.folder, 'nightly', 'latest.sql'));
@@ -129,7 +129,7 @@ describe('of several copies', () => {
     expect((await bench.probe(nights)).outcome).toBe('pass');
   });
 
-  it('a folder means what lies directly in it, also through a link', async () => {
+  it('a folder selects its direct children, also through a link', async () => {
     mkdirSync(join(bench.folder, 'nightly', 'old'));
     put('old/wiki.sql', dump(1), 1);
     expect((await bench.probe(probe)).evidence['fault']).toBe('missing');
@@ -138,7 +138,7 @@ describe('of several copies', () => {
     expect(await bench.probe(probe)).toMatchObject({ outcome: 'pass', evidence: { path } });
   });
 
-  it('only an unfinished one is none, and is named', async () => {
+  it('a lone unfinished backup is reported and not counted', async () => {
     put('wiki.sql.part', dump(0), 0);
     const found = await bench.probe(probe);
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault: 'missing' } });
@@ -167,7 +167,7 @@ describe('one file', () => {
     expect(found.summary).toMatch(/29 d 4 h old.*according to the dump footer/u);
   });
 
-  it('with two dumps is whole when both are', async () => {
+  it('with two dumps is complete if both are', async () => {
     expect(await judge('both.sql.gz', gzipSync(dump(1) + dump(1)))).toMatch(/^pass/u);
     expect(
       await judge('first.sql.gz', Buffer.concat([gzipSync(dump(1, { end: false })), gzipSync(dump(1))])),
@@ -189,7 +189,7 @@ describe('one file', () => {
     ).toMatch(/^pass/u);
   });
 
-  it('that holds something else is named for what it holds', async () => {
+  it('with unexpected content is reported by its actual type', async () => {
     expect(
       await judge(
         'lost.sql',

@@ -16,7 +16,7 @@ const LARGE = randomBytes(6 * 1024 * 1024);
 it.each([
   ['plain', LARGE],
   ['gzip', gzipSync(LARGE, { level: 0 })],
-])('a %s backup that is given up unread is closed', async (name, bytes) => {
+])('closes a %s backup that is abandoned without being read', async (name, bytes) => {
   const path = join(bench.folder, name);
   writeFileSync(path, bytes);
   const { content } = await openContent(path, bench.context());

@@ -138,13 +138,13 @@ describe('a pgBackRest repository', () => {
     expect(found).toMatchObject({ outcome: 'pass', evidence: { level: 'asserted', stanza: 'ampora', type: 'full' } });
   });
 
-  it('restored to its end holds what the accident left, and the assertion says so', async () => {
+  it('restored to its end contains the damage from the accident, which the assertion reports', async () => {
     const found = await bench.probe({ ...probe, at: repository(), level: 'asserted', assert: counted({ min: 1 }) });
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'restored' } });
     expect(found.summary).toContain('found 0');
   });
 
-  it('is recognised by `prove`, which does not take the emptied table for a backup', async () => {
+  it('is recognised by `prove`, which does not pass the emptied table', async () => {
     const prove = (passphrase: string) => proveOnce({ KEY: passphrase }, repository(), '--passphrase-env', 'KEY');
     await expect(prove('another passphrase')).rejects.toThrow(TEXTS.passphraseIncorrect);
     expect((await prove(PASSPHRASE)).proof).toMatchObject({
@@ -154,7 +154,7 @@ describe('a pgBackRest repository', () => {
     });
   });
 
-  it('tells whether an escrowed key opens it', async () => {
+  it('reports whether an escrowed key decrypts it', async () => {
     expect((await tryEscrowedKey(PASSPHRASE, [repository()])).at(-1)).toMatchObject({
       verdict: 'opens',
       name: expect.stringMatching(/F in repo, ampora$/u),
@@ -180,7 +180,7 @@ describe('a pgBackRest repository', () => {
     expect(found.summary).toMatch(/after the last archived WAL record\. The WAL archive covers \d/u);
   });
 
-  it('with one flipped byte is damaged', async () => {
+  it('with one flipped byte is corrupt', async () => {
     cpSync(repository(), repository('bad'), { recursive: true });
     run('chmod', ['-R', 'u+rwX,go+rX', repository()]);
     const files = readdirSync(join(repository('bad'), 'backup', 'ampora'), { recursive: true, withFileTypes: true })
@@ -220,7 +220,7 @@ describe('a pgBackRest repository', () => {
     });
   });
 
-  it('that a newer pgBackRest wrote is not called damaged', async () => {
+  it('from a newer pgBackRest is not reported as corrupt', async () => {
     run('cp', ['-r', repository(), repository('newer')]);
     for (const list of ['backup.info', 'backup.info.copy']) {
       const text = backrest(`--repo1-path=${repository('newer')}`, 'repo-get', `backup/ampora/${list}`);
@@ -280,7 +280,7 @@ describe('a pgBackRest repository', () => {
     });
   });
 
-  it('restores tablespaces aside, never to where they were, and leaves nothing', () => {
+  it('remaps tablespaces away from their original paths, and leaves nothing behind', () => {
     expect(existsSync(join(home, 'tablespace'))).toBe(false);
     expect(readdirSync(join(bench.folder, 'data', 'scratch'))).toEqual([]);
   });

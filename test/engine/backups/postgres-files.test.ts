@@ -122,16 +122,16 @@ archiver=on\nimmediate_checkpoint=true\ncompression=gzip\npath_prefix=${programs
 }, 180_000);
 afterAll(() => bench.remove());
 
-describe('data files of PostgreSQL', () => {
+describe('PostgreSQL data files', () => {
   const probe = { kind: 'backup', engine: 'postgres-files' } as const;
 
-  it('as tar archives come back with their tablespace', async () => {
+  it('as tar archives are restored with their tablespace', async () => {
     const { proof } = await proveOnce({}, at('tars'));
     expect(proof).toMatchObject({ outcome: 'pass', backup: { engine: 'postgres-files' } });
     expect(rowsOf(proof)).toEqual({ parcels: 500, routes: 3, vans: 7 });
   });
 
-  it('as plain files are intact by their manifest', async () => {
+  it('as plain files are verified against their manifest', async () => {
     const found = await bench.probe({ ...probe, at: at('plain'), level: 'intact' });
     expect(found).toMatchObject({ outcome: 'pass', evidence: { dated_by: 'pg_control' } });
   });
@@ -155,7 +155,7 @@ describe('data files of PostgreSQL', () => {
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'seen', fault: 'damaged' } });
   });
 
-  it('without a manifest fail by the checksum of a page', async () => {
+  it('without a manifest fail on a bad page checksum', async () => {
     const copy = copyOf('plain');
     rmSync(join(copy, 'backup_manifest'));
     replace(join(copy, parcelsFile), flip(5000));
@@ -164,7 +164,7 @@ describe('data files of PostgreSQL', () => {
     expect(found.summary).toContain(parcelsFile);
   });
 
-  it('without a manifest warn of an emptied table, and fail for an index with a page of zeros, which its checksums do not show', async () => {
+  it('without a manifest warn of an emptied table, and fail for a zeroed index page that checksums miss', async () => {
     const copy = copyOf('plain');
     rmSync(join(copy, 'backup_manifest'));
     replace(join(copy, routesFile), () => Buffer.alloc(0));
@@ -175,20 +175,20 @@ describe('data files of PostgreSQL', () => {
     expect(found).toMatchObject({ outcome: 'fail', summary: expect.stringMatching(/parcels_pkey in depot.*REINDEX/u) });
   });
 
-  it('of a running server, inside an archive, come back with a warning', async () => {
+  it('archived from a running server are restored with a warning', async () => {
     const { proof } = await proveOnce({}, at('volume.tar'));
     expect(proof.outcome).toBe('warn');
     expect(proof.summary).toContain('copied while the server was running');
     expect(rowsOf(proof)).toMatchObject({ parcels: 500 });
   });
 
-  it('are not proven with a tablespace that lies outside of them', async () => {
+  it('are not verified with an external tablespace', async () => {
     const found = await bench.probe({ ...probe, at: at('live'), level: 'restored' });
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'linked-folder' } });
   });
 });
 
-describe('a backup of Barman', () => {
+describe('a Barman backup', () => {
   const probe = { kind: 'backup', engine: 'barman' } as const;
 
   it('is recovered to the end of its archive', async () => {
@@ -235,7 +235,7 @@ describe('a backup of Barman', () => {
     expect(readdirSync(at('annex-2'))).toEqual([]);
   });
 
-  it('counts the data loss from its last commit, whatever the times of its files are', async () => {
+  it('measures the data loss from its last commit, regardless of file times', async () => {
     const server = copyOf('barman/depot');
     const info = join(server, 'base', readdirSync(join(server, 'base'))[0] ?? '', 'backup.info');
     replace(info, (bytes) => Buffer.from(bytes.toString().replace(/^end_time=\d{4}/mu, 'end_time=2001')));
@@ -250,8 +250,8 @@ describe('a backup of Barman', () => {
   });
 });
 
-describe('a backup of WAL-G', () => {
-  it('is never proven, and fails without its WAL', async () => {
+describe('a WAL-G backup', () => {
+  it('is never verified, and fails without its WAL', async () => {
     const segment = later[0] ?? '';
     for (const folder of ['basebackups_005', 'wal_005']) mkdirSync(at('wal-g', folder), { recursive: true });
     writeFileSync(at('wal-g', 'basebackups_005', `base_${segment}_backup_stop_sentinel.json`), '{}');
@@ -261,7 +261,7 @@ describe('a backup of WAL-G', () => {
   });
 });
 
-it('no proof has used the settings of a backup, or left anything behind', () => {
+it("no restore test used a backup's settings, or left anything behind", () => {
   expect(['acted', 'annex'].filter((name) => existsSync(at(name)))).toEqual([]);
   expect(readdirSync(join(bench.folder, 'data', 'scratch'))).toEqual([]);
 });

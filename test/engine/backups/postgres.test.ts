@@ -57,8 +57,8 @@ afterAll(async () => {
   bench.remove();
 });
 
-describe('a custom dump', () => {
-  it('climbs to key-proven, with the evidence of every rung', async () => {
+describe('a custom-format dump', () => {
+  it('reaches the level key-proven, with evidence for every level', async () => {
     const found = await bench.probe({
       kind: 'backup',
       engine: 'postgres-custom',
@@ -93,13 +93,13 @@ describe('a custom dump', () => {
     expect(found.summary).toContain('cannot be fully read');
   });
 
-  it('stops at listed when it is not compressed, and says why', async () => {
+  it('stops at the level listed if uncompressed, and says why', async () => {
     const found = await bench.probe({ kind: 'backup', engine: 'postgres-custom', at: 'raw.dump', level: 'intact' });
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'listed' } });
     expect(found.summary).toContain('the dump is not compressed');
   });
 
-  it('reaches asserted uncompressed too, and says that intact was not proven', async () => {
+  it('reaches the level asserted if uncompressed, and reports integrity as not verified', async () => {
     const found = await bench.probe({
       kind: 'backup',
       engine: 'postgres-custom',
@@ -111,7 +111,7 @@ describe('a custom dump', () => {
     expect(found.summary).toContain('unverified levels: intact');
   });
 
-  it('is intact uncompressed with a checksum from outside, and is not once a byte is flipped', async () => {
+  it('is intact if uncompressed with an external checksum, until a byte is flipped', async () => {
     const bytes = readFileSync(at('raw.dump'));
     write('SHA256SUMS', Buffer.from(`${createHash('sha256').update(bytes).digest('hex')}  raw.dump\n`));
     const probe = {
@@ -141,7 +141,7 @@ describe('a custom dump', () => {
     expect(found.summary).toMatch(/Tenants: expected .*501.*, found 500/u);
   });
 
-  it('fails when a query asks for a table that is not there', async () => {
+  it('fails if a query refers to a missing table', async () => {
     const found = await bench.probe({
       kind: 'backup',
       engine: 'postgres-custom',
@@ -153,7 +153,7 @@ describe('a custom dump', () => {
     expect(found.summary).toContain('relation "invoices" does not exist');
   });
 
-  it('fails with a rotated key, although everything else holds', async () => {
+  it('fails with a rotated key, although everything else passes', async () => {
     const rotated = makeBench({ master_key: 'a key from after the rotation' });
     const found = await rotated.probe({
       kind: 'backup',
@@ -167,7 +167,7 @@ describe('a custom dump', () => {
     expect(found).toMatchObject({ outcome: 'fail', evidence: { level: 'asserted', fault: 'wrong-key' } });
   });
 
-  it('fails key-proven when there is no sealed value to try', async () => {
+  it('fails key-proven if there is no encrypted value to test', async () => {
     const found = await bench.probe({
       kind: 'backup',
       engine: 'postgres-custom',
@@ -179,7 +179,7 @@ describe('a custom dump', () => {
     expect(found.summary).toContain('the key was not tested');
   });
 
-  it('leaves the key open when the secret is not available', async () => {
+  it('leaves the key not verified if the secret is unavailable', async () => {
     const without = makeBench();
     const probe = {
       kind: 'backup',
@@ -223,7 +223,7 @@ describe('a custom dump', () => {
     expect(found.outcome).toBe('fail');
   });
 
-  it('written by a new pg_dump than is known here is not called bad', async () => {
+  it('from a newer, unknown pg_dump is not reported as corrupt', async () => {
     const bytes = readFileSync(at('a.dump'));
     bytes[6] = 99;
     write('newer.dump', bytes);
@@ -243,22 +243,25 @@ describe('a custom dump', () => {
 });
 
 describe('a plain dump', () => {
-  it.each(['a.sql', 'a.sql.gz', 'a.sql.zst'])('restores with roles that it only names: %s', async (name) => {
-    const found = await bench.probe({
-      kind: 'backup',
-      engine: 'postgres-plain',
-      at: name,
-      level: 'asserted',
-      assert: [
-        TENANTS,
-        { query: 'SELECT secret FROM credentials ORDER BY id LIMIT 2', stdout: { equals: `${SEALED}\n\\N` } },
-      ],
-    });
-    expect(found.summary).toContain('is restorable');
-    expect(found).toMatchObject({ outcome: 'pass', evidence: { level: 'asserted' } });
-  });
+  it.each(['a.sql', 'a.sql.gz', 'a.sql.zst'])(
+    'restores with roles that it refers to but does not create: %s',
+    async (name) => {
+      const found = await bench.probe({
+        kind: 'backup',
+        engine: 'postgres-plain',
+        at: name,
+        level: 'asserted',
+        assert: [
+          TENANTS,
+          { query: 'SELECT secret FROM credentials ORDER BY id LIMIT 2', stdout: { equals: `${SEALED}\n\\N` } },
+        ],
+      });
+      expect(found.summary).toContain('is restorable');
+      expect(found).toMatchObject({ outcome: 'pass', evidence: { level: 'asserted' } });
+    },
+  );
 
-  it('is intact by the checksum of its compression, and only by that', async () => {
+  it('counts as intact only with a compression checksum', async () => {
     const level = async (name: string): Promise<unknown> =>
       (await bench.probe({ kind: 'backup', engine: 'postgres-plain', at: name, level: 'intact' })).evidence['level'];
     expect([
@@ -294,7 +297,7 @@ describe('a plain dump', () => {
     }
   });
 
-  it('cut off at a line fails, since its last line is missing', async () => {
+  it('truncated at a line boundary fails, because its last line is missing', async () => {
     const text = readFileSync(at('a.sql'), 'utf8');
     write('cut.sql', Buffer.from(text.slice(0, text.indexOf('tenant number 400'))));
     const found = await bench.probe({ kind: 'backup', engine: 'postgres-plain', at: 'cut.sql', level: 'listed' });
@@ -311,7 +314,7 @@ describe('a plain dump', () => {
     expect(readdirSync(bench.folder)).not.toContain('owned');
   });
 
-  it('that holds an error does not restore', async () => {
+  it('that contains an error does not restore', async () => {
     const text = readFileSync(at('a.sql'), 'utf8');
     write(
       'wrong.sql',
@@ -337,7 +340,7 @@ describe('a dump of all databases', () => {
     );
   const probe = { kind: 'backup', engine: 'postgres-dumpall', at: 'all.sql.gz' } as const;
 
-  it('restores with its roles, and the one database is asked', async () => {
+  it('restores with its roles, and its only database is queried', async () => {
     write('all.sql', all());
     write('all.sql.gz', execFileSync('gzip', ['-c', at('all.sql')]));
     const found = await bench.probe({
@@ -367,14 +370,14 @@ describe('a dump of all databases', () => {
     });
   });
 
-  it('that is cut off, or of one database only, fails', async () => {
+  it('fails if it is truncated or is a single-database dump', async () => {
     const text = all();
     write('cut.sql', text.subarray(0, text.length - 60));
     expect((await bench.probe({ ...probe, at: 'cut.sql', level: 'listed' })).evidence['fault']).toBe('cut-off');
     expect((await bench.probe({ ...probe, at: 'a.sql', level: 'listed' })).summary).toContain('not a pg_dumpall dump');
   });
 
-  it('serves a check of one database, unless it holds none', async () => {
+  it('satisfies a single-database check, unless it contains no database', async () => {
     write('all.sql', all());
     expect(
       await bench.probe({
@@ -397,10 +400,10 @@ describe('a dump of all databases', () => {
   });
 });
 
-describe('a sealed dump', () => {
+describe('an encrypted dump', () => {
   const cipher = { secret: 'master_key', answer: { kind: 'openssl-enc', kdf: 'pbkdf2' } } as const;
 
-  it('is opened, restored and asserted, and its plain text does not stay', async () => {
+  it('is decrypted, restored and checked, and leaves no plaintext behind', async () => {
     execFileSync('openssl', [
       'enc',
       '-aes-256-cbc',
@@ -424,7 +427,7 @@ describe('a sealed dump', () => {
     expect(readdirSync('/dev/shm').filter((name) => name.startsWith(`bs-tmp-${process.pid}-`))).toEqual([]);
   });
 
-  it('that another key sealed fails at once', async () => {
+  it('fails immediately with the wrong key', async () => {
     execFileSync('openssl', [
       'enc',
       '-aes-256-cbc',
@@ -449,10 +452,10 @@ describe('a sealed dump', () => {
   });
 });
 
-describe('age and place', () => {
+describe('backup age and location', () => {
   const probe = { kind: 'backup', engine: 'postgres-custom', at: 'a.dump', level: 'listed' } as const;
 
-  it('decide after the proof: an old backup fails, however well it restores', async () => {
+  it('are checked after the restore test: an old backup fails even if it restores', async () => {
     expect(await bench.probe({ ...probe, rpo: '24h' }, { clock: clockAhead(86_000) })).toMatchObject({
       outcome: 'pass',
     });
@@ -461,7 +464,7 @@ describe('age and place', () => {
     expect(found.summary).toContain('1 d old; the limit is 1 d');
   });
 
-  it('take the newest of a folder and judge schedule and keeping', async () => {
+  it('select the latest backup in a folder, and check schedule and retention', async () => {
     const other = makeBench();
     for (const [name, days] of [
       ['mon.dump', 3],
@@ -488,7 +491,7 @@ describe('age and place', () => {
     other.remove();
   });
 
-  it('that are missing fail, and those in S3 need keys to it', async () => {
+  it('fail for a missing backup, and need credentials for S3', async () => {
     expect(await bench.probe({ ...probe, at: 'nothing-*.dump' })).toMatchObject({
       outcome: 'fail',
       evidence: { level: null },
@@ -504,8 +507,8 @@ describe('age and place', () => {
   });
 });
 
-describe('a laptop without a fitting PostgreSQL', () => {
-  it('says so and what to install: it is not the backup that failed', () => {
+describe('a laptop without a compatible PostgreSQL', () => {
+  it('reports what to install instead of failing the backup', () => {
     expect(() => requirePostgres(bench.context().env, 99)).toThrow(`PostgreSQL 99 ${TEXTS.notInstalled}`);
   });
 });

@@ -48,7 +48,7 @@ const raisesAlarm = (before: CountedCopy, now: CountedCopy): boolean =>
 const INVOICES = files('site/up/#.pdf', 60);
 const CODE = files('site/lib/#.php', 5000);
 
-describe('the night after 60 readable invoices among 5,000 source files', () => {
+describe('the backup after one with 60 readable invoices among 5,000 source files', () => {
   it.each([
     ['encrypted in place', [files('site/up/#.pdf', 60, noise)]],
     ['a third encrypted', [files('site/up/#.pdf', 20, noise), INVOICES.slice(20)]],

@@ -54,19 +54,19 @@ afterAll(async () => {
   bench.remove();
 });
 
-describe('a backup behind SFTP', () => {
-  it('is proven in its newest copy', async () => {
+describe('a backup over SFTP', () => {
+  it('is verified at its latest restore point', async () => {
     const { proof } = await proveOnce(env, `${sftp}/shop`);
     expect(proof).toMatchObject({ outcome: 'pass', evidence: { path: `${sftp}/shop/shop-2026-01-02.db` } });
     expect(rowsOf(proof)).toEqual({ lamps: ITEMS });
   });
 
-  it('fails when it is cut or not there', async () => {
+  it('fails if it is truncated or missing', async () => {
     expect((await check(`${sftp}/cut/*.db`)).evidence['fault']).toBe('cut-off');
     expect((await check(`${sftp}/gone`)).evidence['fault']).toBe('missing');
   });
 
-  it('is unknown for a strange server, a strange key, and an address with a password', async () => {
+  it('is not verified with an unknown host, an unknown key, or a password in the URL', async () => {
     mkdirSync(at('other/.ssh'), { recursive: true });
     writeFileSync(at('other/.ssh/known_hosts'), '');
     const found = [
@@ -80,7 +80,7 @@ describe('a backup behind SFTP', () => {
 });
 
 describe('on a remote', () => {
-  it('an escrowed key is tried', async () => {
+  it('an escrowed key is tested', async () => {
     const passphrase = 'seven grey herons';
     mkdirSync(at('nas/sealed'));
     const files = ['-in', 'nas/shop/shop-2026-01-02.db', '-out', 'nas/sealed/shop-2026-01-02.db.enc'];
@@ -91,7 +91,7 @@ describe('on a remote', () => {
     });
   });
 
-  it.each(['restic', 'borg'])('a repository of %s is proven down to its rows', async (kind) => {
+  it.each(['restic', 'borg'])('a %s repository is verified down to its rows', async (kind) => {
     mkdirSync(at(kind));
     copyFileSync(at('nas/shop/shop-2026-01-02.db'), at(kind, 'shop.db'));
     if (kind === 'restic') backUpWithRestic(at(kind), at('nas/restic'));
@@ -105,7 +105,7 @@ describe('on a remote', () => {
     expect([proof.outcome, rowsOf(proof)['lamps']], proof.summary).toEqual(['pass', ITEMS]);
   });
 
-  it('of the rclone configuration, a backup is proven', async () => {
+  it('from the rclone configuration, a backup is verified', async () => {
     writeFileSync(at('rclone.conf'), `[dav]\ntype = webdav\nurl = http://127.0.0.1:${await serve('webdav')}\n`);
     const { proof } = await proveOnce({ ...env, RCLONE_CONFIG: at('rclone.conf') }, 'rclone://dav/shop');
     expect([proof.outcome, rowsOf(proof)]).toEqual(['pass', { lamps: ITEMS }]);

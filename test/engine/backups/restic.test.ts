@@ -71,7 +71,7 @@ function spoilt(name: string, folder: string, spoil: (bytes: Buffer) => Buffer |
 }
 
 describe('a restic repository', () => {
-  it('climbs to key-proven, read whole and compared as it is restored', async () => {
+  it('reaches the level key-proven, with a full read and a verified restore', async () => {
     const found = await bench.probe({
       ...probe,
       level: 'key-proven',
@@ -111,7 +111,7 @@ describe('a restic repository', () => {
     expect(projected).toBe(Math.round((took * 2 ** 30) / (size ?? 0)));
   });
 
-  it('has its password in no argument and in no finding', async () => {
+  it('does not leak its password into arguments or findings', async () => {
     const seen: string[] = [];
     const { runTool } = bench.context();
     const found = await bench.probe(
@@ -128,7 +128,7 @@ describe('a restic repository', () => {
     expect(`${seen.join('')}${JSON.stringify(found)}`).not.toContain(PASSWORD);
   });
 
-  it('gives the snapshot that is asked for, or the newest of a tag or a host', async () => {
+  it('uses the requested snapshot, or the latest for a tag or host', async () => {
     expect(await bench.probe({ ...probe, level: 'listed', stanza: 'nightly' })).toMatchObject({
       outcome: 'pass',
       evidence: { snapshots: 1 },
@@ -178,7 +178,7 @@ describe('a restic repository', () => {
 
   // restic retries the missing bytes for almost a minute.
   it.runIf(isLongRun)(
-    'with all packs cut fails; no network is blamed',
+    'fails if all packs are truncated, without blaming the network',
     async () => {
       cpSync(at('repo'), at('all-cut'), { recursive: true });
       for (const { path, size } of listFiles(at('all-cut', 'data'))) {
@@ -192,7 +192,7 @@ describe('a restic repository', () => {
     300_000,
   );
 
-  it('with another password, or one from after a rotation, does not open', async () => {
+  it('does not open with a wrong or rotated password', async () => {
     const other = makeBench({ restic_password: 'not the password' });
     const found = await other.probe({ ...probe, at: at('repo'), level: 'restored' });
     expect(found.summary).toContain('the password in secret restic_password is incorrect');
@@ -207,7 +207,7 @@ describe('a restic repository', () => {
     other.remove();
   });
 
-  it('with a key from after the rotation opens, and its sealed value does not', async () => {
+  it('opens, but its encrypted value does not decrypt with a rotated master key', async () => {
     const rotated = makeBench({ restic_password: PASSWORD, master_key: 'a key from after the rotation' });
     expect(
       await rotated.probe({ ...probe, at: at('repo'), level: 'key-proven', assert: [tenants()], key: proof() }),
@@ -215,7 +215,7 @@ describe('a restic repository', () => {
     rotated.remove();
   });
 
-  it('of no snapshot, or of a snapshot without a file, is empty', async () => {
+  it('is empty without a snapshot, or with a snapshot that has no files', async () => {
     restic(PASSWORD, '-q', '-r', at('bare'), 'init');
     expect(await bench.probe({ ...probe, at: 'bare', level: 'listed' })).toMatchObject({
       outcome: 'fail',
@@ -227,7 +227,7 @@ describe('a restic repository', () => {
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault: 'empty' } });
   });
 
-  it('that is not there, or whose config has no byte, fails', async () => {
+  it('fails if it is missing or its config is empty', async () => {
     expect(await bench.probe({ ...probe, at: 'nowhere', level: 'seen' })).toMatchObject({
       outcome: 'fail',
       evidence: { fault: 'missing' },
@@ -241,7 +241,7 @@ describe('a restic repository', () => {
     });
   });
 
-  it('cannot be told of without the password, without restic, or with sums', async () => {
+  it('is not verified without the password, without restic, or with a checksum file', async () => {
     const none = makeBench();
     expect(await none.probe({ ...probe, at: at('repo'), level: 'seen' })).toMatchObject({
       outcome: 'unknown',
@@ -262,7 +262,7 @@ describe('a restic repository', () => {
     });
   });
 
-  it('that is too old fails, proven as far as it is', async () => {
+  it('that is too old fails, and keeps the level that it reached', async () => {
     expect(
       await bench.probe({ ...probe, level: 'intact', max_age: '26h' }, { clock: clockAhead(27 * 3600) }),
     ).toMatchObject({ outcome: 'fail', evidence: { level: 'intact', fault: 'too-old' } });

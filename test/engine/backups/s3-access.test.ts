@@ -73,7 +73,7 @@ describe('an object in S3', () => {
   });
 
   it.each(['cold', 'coming', 'lapsed', 'asleep'])(
-    'that lies in an archive cannot be restored now (%s)',
+    'in an archive storage class cannot be restored immediately (%s)',
     async (bucket) => {
       const object = { kind: 's3-object', url: `s3://${bucket}/night.tar`, endpoint } as const;
       const backup = await bench.probe(
@@ -90,7 +90,7 @@ describe('an object in S3', () => {
   );
 });
 
-describe('the keys to S3', () => {
+describe('S3 credentials', () => {
   it('come from a helper program or a login that a profile names', async () => {
     const helper = join(bench.folder, 'helper');
     writeFileSync(
@@ -144,11 +144,11 @@ describe('a request to S3', () => {
       'bucket.vpce-0a1b-c2d3.s3.eu-west-1.vpce.amazonaws.com/kit/a',
     ],
     ['https://store.example.org:9000/s3', 'store.example.org/s3/kit/a'],
-  ])('to %s goes there', async (given, wanted) => {
+  ])('to %s uses that endpoint', async (given, wanted) => {
     expect(await sentTo({ endpoint: given, credentials: undefined }, keys)).toBe(wanted);
   });
 
-  it('goes where the services of a profile say', async () => {
+  it("uses the endpoint from the profile's services section", async () => {
     writeFileSync(
       join(bench.folder, 'stores'),
       '[profile far]\naws_access_key_id = A\naws_secret_access_key = geheim-geheim\nservices = far\ns3 =\n  addressing_style = virtual\n[services far]\ndynamodb =\n  endpoint_url = https://no.example\ns3 =\n  endpoint_url = https://far.example\n',

@@ -29,7 +29,7 @@ function check(endpoint: string, env: Record<string, string> = {}): Promise<Prob
 }
 
 describe('an object store', () => {
-  it('that has a region of its own says so, and is read with --region', async () => {
+  it('in another region reports it, and is read with --region', async () => {
     const endpoint = await serve(({ headers }, response) => {
       if (headers.authorization?.includes('/garage/s3/') === true) response.end(LISTING);
       else response.writeHead(400).end('<Error><Code>AuthorizationHeaderMalformed</Code></Error>');
@@ -57,7 +57,7 @@ describe('an object store', () => {
     expect([...asked]).toEqual(['store']);
   });
 
-  it('that stops working ends the restic that waits for it', async () => {
+  it('that stops working terminates the waiting restic process', async () => {
     let asked = 0;
     const endpoint = await serve(({ headers }, response) => {
       const isOurs = headers['user-agent']?.includes('aws-sdk-js') === true;
@@ -75,7 +75,7 @@ describe('an object store', () => {
   it.runIf(isLongRun).each<[string, RequestListener]>([
     ['at once', () => {}],
     ['in its answer', (_request, response) => void response.write(LISTING.slice(0, 40))],
-  ])('that falls silent %s is given up', { timeout: 150_000 }, async (_, listener) => {
+  ])('that stops responding %s times out', { timeout: 150_000 }, async (_, listener) => {
     expect(await check(await serve(listener))).toMatchObject({
       outcome: 'unknown',
       evidence: { reason: 'unreachable' },

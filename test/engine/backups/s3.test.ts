@@ -105,7 +105,7 @@ describe('a backup in a real object store', () => {
     expect((await probe({ at: 's3://kit/orphan/' })).outcome).toBe('fail');
   });
 
-  it('of tar is fetched, compared with the store, restored and asked; what that took is told', async () => {
+  it('of tar is downloaded, compared with the store, restored, queried and timed', async () => {
     const found = await probe({
       level: 'key-proven',
       assert: [{ query: 'size **', number: { min: 3_000_000 } }],
@@ -148,7 +148,7 @@ describe('a backup in a real object store', () => {
   it.each([
     ['letters', ['aa', 'ab', 'ac']],
     ['digits', ['001', '002', '003']],
-  ])('in pieces with %s is joined, and fails without one of them', async (folder, counters) => {
+  ])('split with %s is reassembled, and fails if a piece is missing', async (folder, counters) => {
     const size = 1_200_000;
     for (const [index, counter] of counters.entries())
       await put(`${folder}/site.tgz.${counter}`, archive.subarray(index * size, (index + 1) * size));
@@ -159,7 +159,7 @@ describe('a backup in a real object store', () => {
     expect(await probe(check)).toMatchObject({ outcome: 'fail', evidence: { fault: 'cut-off' } });
   });
 
-  it('of PostgreSQL and of SQLite climbs as one on this laptop', async () => {
+  it('of PostgreSQL or SQLite reaches the same levels as a local one', async () => {
     const source = await startSource(bench, SQL);
     try {
       await put('pg/custom/ampora.dump', source.dump(['-Fc']));
@@ -198,7 +198,7 @@ describe('a backup in a real object store', () => {
     }
   });
 
-  it.runIf(isLongRun)('of MariaDB climbs as one on this laptop', async () => {
+  it.runIf(isLongRun)('of MariaDB reaches the same levels as a local one', async () => {
     const source = await startMariaDbSource();
     try {
       source.sql(`CREATE DATABASE kravn; USE kravn; ${SQL}`);
@@ -211,7 +211,7 @@ describe('a backup in a real object store', () => {
     ).toMatchObject({ outcome: 'pass', evidence: { level: 'key-proven' } });
   });
 
-  it('of Velero is the newest folder of a schedule, fetched alone', async () => {
+  it('of Velero downloads only the latest folder of a schedule', async () => {
     const object = {
       apiVersion: 'v1',
       kind: 'Secret',
@@ -279,7 +279,7 @@ describe('a backup in a real object store', () => {
     });
   });
 
-  it('of restic is read by restic itself, with the same keys', async () => {
+  it('of restic is read by restic itself, with the same credentials', async () => {
     const restic = (...args: string[]): void =>
       void execFileSync(
         'restic',
@@ -390,7 +390,7 @@ describe('a backup in a real object store', () => {
     expect(Number(listed.evidence['fetched_bytes'])).toBeLessThan(Number(found.evidence['fetched_bytes']) / 4);
   });
 
-  it('whose sums file disagrees, or whose bytes were damaged before they were stored, fails', async () => {
+  it('fails on a checksum file mismatch, or if it was corrupt before the upload', async () => {
     writeFileSync(at('SHA256SUMS'), `${'0'.repeat(64)}  files_1.tar.gz\n`);
     expect(await probe({ sums: 'SHA256SUMS' })).toMatchObject({
       outcome: 'fail',
@@ -405,7 +405,7 @@ describe('a backup in a real object store', () => {
     expect(await probe({ at: 's3://kit/nothing/' })).toMatchObject({ outcome: 'fail', evidence: { fault: 'missing' } });
   });
 
-  it('in a bucket that is not there fails; a store that does not let us in or does not answer is unknown', async () => {
+  it('fails for a missing bucket, and is not verified if the store denies access or is unreachable', async () => {
     const gone = await probe({ at: 's3://nowhere/tar/' });
     expect(gone.summary).toContain('Bucket nowhere was not found');
     expect(gone).toMatchObject({ outcome: 'fail', evidence: { fault: 'missing' } });
@@ -452,7 +452,7 @@ describe('a backup in a real object store', () => {
     expect(await probe({ at: 's3://history/tar/' })).toMatchObject({ outcome: 'pass' });
   });
 
-  it('that is too old says so, and is not fetched to be only seen', async () => {
+  it('that is too old is reported, and is not downloaded for the level seen', async () => {
     expect(await probe({ level: 'seen', max_age: '1h' }, { clock: clockAhead(7_200) })).toMatchObject({
       outcome: 'fail',
       evidence: { fault: 'too-old', level: 'seen' },
@@ -460,7 +460,7 @@ describe('a backup in a real object store', () => {
     expect((await probe({ level: 'seen' })).evidence['fetch_ms']).toBeUndefined();
   });
 
-  describe('over a line that fails', () => {
+  describe('over an unreliable connection', () => {
     let line: FaultyProxy;
     beforeAll(async () => {
       line = await startFaultyProxy(store.port);
@@ -469,7 +469,7 @@ describe('a backup in a real object store', () => {
       await line.stop();
     });
 
-    it('goes on where it broke', async () => {
+    it('resumes an interrupted download', async () => {
       line.breakAfter(2_000_000);
       expect(await probe({ endpoint: line.endpoint })).toMatchObject({
         outcome: 'pass',
@@ -478,7 +478,7 @@ describe('a backup in a real object store', () => {
       line.breakAfter(Infinity);
     });
 
-    it('with a bit turned over on the way is not what the store recorded', async () => {
+    it("detects a bit flipped in transit against the store's checksum", async () => {
       line.spoil(archive.subarray(archive.length >> 1, (archive.length >> 1) + 16));
       const found = await probe({ endpoint: line.endpoint });
       line.spoil(null);
@@ -487,7 +487,7 @@ describe('a backup in a real object store', () => {
     });
   });
 
-  it('leaves nothing behind but what was fetched in part', () => {
+  it('leaves only partial downloads behind', () => {
     expect(readdirSync(at('data', 'scratch')).filter((name) => name !== 'fetched-in-part')).toEqual([]);
     expect(readdirSync(tmpdir()).filter((name) => name.startsWith(`bs-tmp-${process.pid}-`))).toEqual([]);
   });

@@ -31,7 +31,7 @@ beforeAll(() => {
 afterAll(() => bench.remove());
 
 describe('an SQLite database as SQL text', () => {
-  it('comes back with its triggers and virtual tables, also through gzip, and leaves nothing', async () => {
+  it('is restored with triggers and virtual tables, also from gzip, and leaves nothing behind', async () => {
     expect(await prove('sound.sql.gz', gzipSync(dump))).toMatchObject({
       outcome: 'pass',
       rows: { lamps: 400, lit: 0, words_content: 2 },
@@ -50,7 +50,7 @@ describe('an SQLite database as SQL text', () => {
     ['in a statement', () => dump.slice(0, 50_000), 'cut-off'],
     ['between two statements', () => dump.replace(/COMMIT;\n$/u, ''), 'cut-off'],
     ['by a fault of the original', () => dump.replace(/COMMIT;\n$/u, 'ROLLBACK; -- due to errors\n'), 'damaged'],
-  ])('fails when it is ended %s', async (_, text, fault) => {
+  ])('fails if it ends %s', async (_, text, fault) => {
     expect(await prove('ended.sql', text())).toMatchObject({ outcome: 'fail', evidence: { fault } });
   });
 

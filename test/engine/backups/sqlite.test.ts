@@ -53,7 +53,7 @@ beforeAll(() => {
 afterAll(() => bench.remove());
 
 describe('an SQLite backup', () => {
-  it('climbs to key-proven; intact cannot be proven by the file itself', async () => {
+  it('reaches the level key-proven, although the file alone cannot establish integrity', async () => {
     const found = await bench.probe({
       ...probe,
       at: 'backup.db',
@@ -68,7 +68,7 @@ describe('an SQLite backup', () => {
     });
   });
 
-  it('says on the rung what its queries found', async () => {
+  it('shows its query results in the evidence for the level', async () => {
     const count = (title: string) => ({ title, query: 'SELECT count(*) FROM keepers', number: { min: 300 } });
     const found = await bench.probe({
       ...probe,
@@ -85,7 +85,7 @@ describe('an SQLite backup', () => {
     );
   });
 
-  it('is intact with a checksum from outside', async () => {
+  it('is intact with an external checksum', async () => {
     const sha256 = createHash('sha256')
       .update(readFileSync(at('backup.db')))
       .digest('hex');
@@ -111,7 +111,7 @@ describe('an SQLite backup', () => {
     expect(existsSync(at('snapshot.db-shm'))).toBe(false);
   });
 
-  it('taken in the middle of a transaction is rolled back with its journal, and touches no file that the journal names', async () => {
+  it('taken mid-transaction is rolled back without touching any file that its journal names', async () => {
     const database = new Database(at('busy.db'));
     database.pragma('cache_size = 5');
     database.exec('CREATE TABLE log(id INTEGER PRIMARY KEY, line TEXT)');
@@ -156,7 +156,7 @@ describe('an SQLite backup', () => {
     expect(existsSync(at('data/victim'))).toBe(true);
   });
 
-  it('is judged by its pages, not by rules and functions that only its application has', async () => {
+  it('is checked by its pages, without application-defined rules and functions', async () => {
     const database = new Database(at('rules.db'));
     database.function('slug', { deterministic: true }, (text) => String(text).toLowerCase());
     database.exec(`PRAGMA foreign_keys = OFF; CREATE TABLE ports(id INTEGER PRIMARY KEY, name TEXT COLLATE NOCASE UNIQUE, code TEXT CHECK (slug(code) <> ''));
@@ -182,7 +182,7 @@ describe('an SQLite backup', () => {
     ).toMatchObject({ outcome: 'unknown', evidence: { reason: 'unsupported' } });
   });
 
-  it('whose rows refer to none passes with a warning', async () => {
+  it('with orphaned rows passes with a warning', async () => {
     const database = new Database(at('orphans.db'));
     database.exec(
       'PRAGMA foreign_keys = OFF; CREATE TABLE a(id INTEGER PRIMARY KEY); CREATE TABLE b(a REFERENCES a(id)); INSERT INTO b VALUES (1), (2)',
@@ -193,7 +193,7 @@ describe('an SQLite backup', () => {
     expect(found.summary).toContain('Table b has 2 orphaned rows');
   });
 
-  it('that is encrypted is said to be, and never called damaged', async () => {
+  it('that is encrypted is reported as encrypted, never as corrupt', async () => {
     writeFileSync(at('cipher.db'), randomBytes(16_384));
     expect(await bench.probe({ ...probe, at: 'cipher.db', level: 'listed' })).toMatchObject({
       outcome: 'unknown',
@@ -201,7 +201,7 @@ describe('an SQLite backup', () => {
     });
   });
 
-  it('with damaged pages does not pass its integrity check', async () => {
+  it('with corrupt pages fails its integrity check', async () => {
     const bytes = readFileSync(at('backup.db'));
     for (let page = 1; page * 4096 < bytes.length; page++) bytes.fill(0xff, page * 4096 + 2, page * 4096 + 60);
     writeFileSync(at('damaged.db'), bytes);
@@ -256,7 +256,7 @@ describe('an SQLite backup', () => {
     expect(found.summary).toContain('no table');
   });
 
-  it('refuses a query that returns nothing, and none can write elsewhere', async () => {
+  it('rejects a query without a result, and no query can write to other files', async () => {
     const found = await bench.probe({
       ...probe,
       at: 'backup.db',
@@ -267,7 +267,7 @@ describe('an SQLite backup', () => {
     expect(existsSync(at('elsewhere.db'))).toBe(false);
   });
 
-  it('sealed with age is intact by its seal, and opens only with its identity', async () => {
+  it('encrypted with age is authenticated as intact, and decrypts only with its identity', async () => {
     const keygen = (): string => execFileSync('age-keygen', { stdio: ['ignore', 'pipe', 'ignore'] }).toString();
     const ours = keygen();
     const theirs = keygen();

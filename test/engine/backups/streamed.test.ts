@@ -69,7 +69,7 @@ beforeAll(() => {
 });
 afterAll(() => bench.remove());
 
-describe('a streamed proof', () => {
+describe('a streamed restore test', () => {
   it.each([
     { engine: 'tar', at: 'site.tar.gz' },
     { engine: 'zip', at: 'site.zip' },
@@ -77,7 +77,7 @@ describe('a streamed proof', () => {
     { engine: 'folder', at: '2026-01-01' },
     { engine: 'restic', at: 'restic', cipher: { secret: 'key' } },
     { engine: 'borg', at: 'borg' },
-  ])('of $engine writes no upload unasked, gives every file, and proves the parts', async (given) => {
+  ])('of $engine extracts uploads only on request, provides every file, and verifies the parts', async (given) => {
     const seen: Record<string, string>[] = [];
     const found = await prove(given, { streamsFiles: true }, async (files) => {
       seen.push(digestsIn(await files.onDisk([])));
@@ -103,7 +103,7 @@ describe('a streamed proof', () => {
   });
 
   it.each(['gnu', 'posix --sparse-version=0.0', 'posix --sparse-version=0.1', 'posix --sparse-version=1.0'])(
-    'puts the pieces of a sparse file at their places: %s',
+    'writes the segments of a sparse file at the right offsets: %s',
     async (format) => {
       write('holes/disk', '');
       for (let piece = 1; piece < 40; piece++) {
@@ -134,7 +134,7 @@ describe('a streamed proof', () => {
       [{ name: '.env' }, { name: 'b', type: 'link', linkname: '.env' }, { name: '.env' }],
     ],
     ['a pipe and an absolute name', 'pass', [{ name: 'pipe', type: 'fifo' }, { name: '/srv/a' }]],
-  ])('of a tar with %s ends as its restore does', async (_name, outcome, headers) => {
+  ])('of a tar with %s has the same result as a full restore', async (_name, outcome, headers) => {
     const archive = pack();
     for (const [index, header] of [{ name: 'first' }, ...headers].entries())
       archive.entry(header, 'type' in header ? '' : noise(index));
@@ -162,7 +162,7 @@ describe('a streamed proof', () => {
     });
   });
 
-  it('is unknown when the backup is replaced before a second pass', async () => {
+  it('is inconclusive if the backup is replaced before a second pass', async () => {
     run('tar', '-cf', at('replaced.tar'), 'uploads');
     const found = await prove({ at: 'replaced.tar' }, { streamsFiles: true }, async (files) => {
       run('tar', '-cf', at('replaced.tar'), 'state');
@@ -171,7 +171,7 @@ describe('a streamed proof', () => {
     expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'changed' } });
   });
 
-  it.runIf(mayMount)('proves a backup that is larger than the free disk, also for a check of a runbook', async () => {
+  it.runIf(mayMount)('verifies a backup larger than the free disk space, also in a runbook check', async () => {
     write('large/uploads/film', randomBytes(24_000_000));
     write('large/version', '2.4\n');
     execFileSync('tar', ['-cf', at('large.tar'), '-C', at('large'), '.']);
@@ -191,7 +191,7 @@ describe('a streamed proof', () => {
     }
   });
 
-  it('is what `prove` does, and says so; `--full-size` restores', async () => {
+  it('is the reported default of `prove`, and `--full-size` restores instead', async () => {
     const here = commandFolder();
     try {
       const { stdout } = await here.run('prove', at('site.tar.gz'));

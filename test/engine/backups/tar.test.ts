@@ -63,8 +63,8 @@ afterAll(() => {
   bench.remove();
 });
 
-describe('an archive of tar', () => {
-  it.each(['a.tar.gz', 'a.tar.zst', 'a.tar.xz'])('climbs to key-proven: %s', async (name) => {
+describe('a tar archive', () => {
+  it.each(['a.tar.gz', 'a.tar.zst', 'a.tar.xz'])('reaches the level key-proven: %s', async (name) => {
     const found = await bench.probe({
       ...probe,
       at: name,
@@ -89,7 +89,7 @@ describe('an archive of tar', () => {
     expect(JSON.stringify(found)).not.toContain('lantern');
   });
 
-  it('says what its restore took, and what that of the whole would take', async () => {
+  it('reports its restore time, and estimates the time at full size', async () => {
     const { rungs = [], ...measured } = factsOf(
       (await bench.probe({ ...probe, at: 'a.tar.gz', level: 'restored', full_size: '10GiB' })).evidence,
     );
@@ -113,7 +113,7 @@ describe('an archive of tar', () => {
     expect(whole).toMatchObject({ full_size: read('a.tar.gz').length, projected_ms: whole.restore_ms });
   });
 
-  it('answers questions to its files, and follows no link', async () => {
+  it('evaluates assertions on its files without following links', async () => {
     const ask = async (query: string) =>
       (await bench.probe({ ...probe, at: 'a.tar', level: 'asserted', assert: [{ query, stdout: { equals: '' } }] }))
         .summary;
@@ -136,7 +136,7 @@ describe('an archive of tar', () => {
       expect(await ask(query), query).toContain(why);
   });
 
-  it('is intact by a checksum of its own or from outside, and only by these', async () => {
+  it('counts as intact only with a built-in or external checksum', async () => {
     const level = async (name: string, more: object = {}): Promise<unknown> =>
       (await bench.probe({ ...probe, at: name, level: 'intact', ...more })).evidence['level'];
     expect([await level('a.tar.gz'), await level('a.tar.xz'), await level('a.tar')]).toEqual([
@@ -221,7 +221,7 @@ describe('an archive of tar', () => {
     },
   );
 
-  it('that was joined from two restores both, and names its newest file', async () => {
+  it('concatenated from two restores both, and names its latest file', async () => {
     execFileSync('tar', [
       '--mtime=2026-04-01T00:00:00Z',
       '-cf',
@@ -245,7 +245,7 @@ describe('an archive of tar', () => {
     });
   });
 
-  it('whose compression is not opened here is unknown', async () => {
+  it('with an unsupported compression is not verified', async () => {
     expect(
       await bench.probe({ ...probe, at: write('a.7z', Buffer.from('377abcaf271c0004', 'hex')), level: 'restored' }),
     ).toMatchObject({ outcome: 'unknown', evidence: { reason: 'unsupported' } });
@@ -257,7 +257,7 @@ describe('an archive of tar', () => {
     ).toMatchObject({ outcome: 'unknown', evidence: { reason: 'tool-missing' } });
   });
 
-  it('with a member that would land elsewhere is refused, and nothing lands there', async () => {
+  it('with a path traversal is rejected, and nothing is written outside', async () => {
     const archive = pack();
     archive.entry({ name: '../../owned' }, 'owned');
     archive.entry({ name: 'innocent' }, 'x');
@@ -270,7 +270,7 @@ describe('an archive of tar', () => {
     expect(existsSync(at('data/owned'))).toBe(false);
   });
 
-  it('through a link inside it reaches nothing outside', async () => {
+  it('cannot escape the folder through a link', async () => {
     const archive = pack();
     archive.entry({ name: 'out', type: 'symlink', linkname: bench.folder });
     archive.entry({ name: 'out/owned' }, 'owned');
@@ -283,7 +283,7 @@ describe('an archive of tar', () => {
     expect(existsSync(at('owned'))).toBe(false);
   });
 
-  it('with another number of files, or a key from after the rotation, fails by its content', async () => {
+  it('fails its content checks with a wrong file count or a rotated key', async () => {
     const few = await bench.probe({
       ...probe,
       at: 'a.tar.gz',
@@ -303,7 +303,7 @@ describe('an archive of tar', () => {
     expect(wrong).toMatchObject({ outcome: 'fail', evidence: { level: 'asserted', fault: 'wrong-key' } });
   });
 
-  it('that is too old says so, proven or not', async () => {
+  it('that is too old is reported as such, verified or not', async () => {
     expect(
       await bench.probe(
         { ...probe, at: 'a.tar.gz', level: 'restored', max_age: '26h' },

@@ -6,7 +6,7 @@ import { trackProgress } from '../../../electron/engine/backups/core/track-progr
 import { makeBench } from '../../support/probe.ts';
 import { verifyBackup } from '../../../electron/engine/backups/verify/verify-backup.ts';
 
-it('the progress of a proof goes up its levels, also when the restore reads the file again', async () => {
+it('restore test progress advances by level, even if the restore rereads the file', async () => {
   const bench = makeBench();
   onTestFinished(() => bench.remove());
   writeFileSync(join(bench.folder, 'a'), 'a');

@@ -64,8 +64,8 @@ function spoilt(name: string, spoil: (folder: string, file: (part: string) => st
   return folder;
 }
 
-describe('a backup of Velero', () => {
-  it('is found by the time that it completed, and is intact with all that its list names', async () => {
+describe('a Velero backup', () => {
+  it('is selected by completion time, and is intact if it has every listed resource', async () => {
     const found = await bench.probe(
       { ...probe, at: 'store', level: 'intact', schedule: 'daily', keeps: { daily: 3 }, max_age: '26h' },
       NOW,
@@ -102,7 +102,7 @@ describe('a backup of Velero', () => {
     }
   });
 
-  it('is never called restored without a cluster, however far its objects hold', async () => {
+  it('is never reported as restored without a cluster, even if its objects pass', async () => {
     const found = await bench.probe(
       { ...probe, at: 'store', level: 'key-proven', assert: [DEPLOYMENTS], key: PROOF },
       NOW,
@@ -125,7 +125,7 @@ describe('a backup of Velero', () => {
     });
   });
 
-  it('fails by its objects without a cluster, too', async () => {
+  it('fails its object checks even without a cluster', async () => {
     const few = await bench.probe(
       { ...probe, at: 'store', level: 'asserted', assert: [{ ...DEPLOYMENTS, number: { min: 13 } }] },
       NOW,
@@ -230,7 +230,7 @@ describe('a backup of Velero', () => {
     expect(found).toMatchObject({ outcome: 'fail', evidence: { fault } });
   });
 
-  it('with a sums file that disagrees, or does not list a file, fails', async () => {
+  it('fails if the checksum file does not match or omits a file', async () => {
     const folder = at('store', 'backups', 'nightly-20260424010000');
     const lines = execFileSync('sh', ['-c', 'sha256sum *'], { cwd: folder, encoding: 'utf8' });
     const sums = (text: string): string => {

@@ -46,7 +46,7 @@ describe('zip and 7z', () => {
     expect((await here.run('prove', name)).status).toBe(5);
   });
 
-  it('takes the password of a check from its secret, and is unknown without it or without 7-Zip', async () => {
+  it("reads a check's password from its secret, and is not verified without it or without 7-Zip", async () => {
     pack('7zz', 'a', '-snl', `-p${PASSPHRASE}`, at('check.7z'));
     const probe = { kind: 'backup', engine: '7z', at: at('check.7z'), level: 'restored' } as const;
     expect(await bench.probe({ ...probe, cipher: { secret: 'archive_key' } })).toMatchObject({ outcome: 'pass' });
@@ -84,7 +84,7 @@ describe('a split file', () => {
     expect(rowsOf(proof)).toMatchObject({ lamps: ITEMS });
   });
 
-  it.each(['00', '01', '02'])('fails without its piece %s, in a proof and in a check', async (piece) => {
+  it.each(['00', '01', '02'])('fails without piece %s, in a restore test and in a check', async (piece) => {
     rmSync(`${split(`gap${piece}x`, '.part-', '-n3', '-d')}${piece}`);
     expect((await proveIn(here, `gap${piece}x`)).proof).toMatchObject({ evidence: { fault: 'cut-off' } });
     const probe = { kind: 'backup', engine: 'tar', at: at(`gap${piece}x`), level: 'restored' } as const;
@@ -97,7 +97,7 @@ describe('a split file', () => {
     expect(await splitOf(`${prefix}aa`)).toMatchObject([{ fault: { fault: 'cut-off' } }]);
   });
 
-  it('is not seen in numbered copies', async () => {
+  it('is not confused with numbered backups', async () => {
     for (const day of ['01', '02', '04']) writeFileSync(at(`day.tar.gz.${day}`), readFileSync(at('app.tar.gz')));
     expect(await splitOf(at('day.tar.gz.01'))).toEqual([undefined]);
   });

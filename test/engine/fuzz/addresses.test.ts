@@ -19,7 +19,7 @@ const mistyped = (...samples: string[]): fc.Arbitrary<string> =>
   fc.oneof(...samples.map((sample) => damagedText(sample, [...':/@=,.-[]%$;9'])));
 const ROUNDS = { rounds: 200 };
 
-describe('a mistyped address is refused, or means the same when it is printed and read again', () => {
+describe('a mistyped address is rejected, or round-trips unchanged', () => {
   it('of a host', () =>
     fuzz(mistyped('ssh://root@shop.example.com:2222', 'a@[2001:db8::1]:22'), ROUNDS, (text) => {
       const parsed = parseHostAddress(text);
@@ -72,7 +72,7 @@ it('a mistyped connection string gives usable values, or none', () =>
     (text) => expectNoStrayValue(parseDatabaseAddress(text)),
   ));
 
-it('a connection string has no port if it is not a whole number', () =>
+it('a connection string has no port if the port is not an integer', () =>
   expect(parseDatabaseAddress('host=db port=1e400 dbname=shop')?.port).toBeNull());
 
 it('a mistyped restore target is understood or refused', () =>
@@ -81,7 +81,7 @@ it('a mistyped restore target is understood or refused', () =>
     if (target.kind === 'server') expect(target.address.database).toMatch(/^\w[\w$-]*$/u);
   }));
 
-it('a mistyped restore point is a time that can be stored, or has a problem', () => {
+it('a mistyped restore point gives a storable time or an error', () => {
   const now = Date.UTC(2026, 9, 1);
   const samples = ['2026-04-25 16:30:07.5 +02:00', '1 week 10 min ago', '25 Apr 2026 2:30 pm UTC', '1777127400'];
   return fuzz(mistyped(...samples, '2026-04-25 14:30:00 CEST'), { rounds: 300 }, (text) => {

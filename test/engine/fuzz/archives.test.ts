@@ -13,8 +13,8 @@ import { mongoArchive } from '../../support/mongo-dump.ts';
 
 const chunkSizes = fc.constantFrom(7, 100, 512, 65_536);
 
-describe('damaged BSON', () => {
-  it('is refused as a document, unless it ends where it says', () => {
+describe('corrupt BSON', () => {
+  it('is rejected as a document unless it matches its declared length', () => {
     const document = serialize({
       _id: new ObjectId('0123456789abcdef01234567'),
       name: 'keeper',
@@ -30,7 +30,7 @@ describe('damaged BSON', () => {
     });
   });
 
-  it('is refused as an archive of mongodump if a terminator splits its list of collections', () => {
+  it('is rejected as a mongodump archive if a terminator splits its collection list', () => {
     const archive = mongoArchive({ 'harbour.lamps': [{ _id: 1 }], 'harbour.ships': [{ _id: 1 }] });
     const afterDocument = (start: number): number => start + archive.readInt32LE(start);
     const second = afterDocument(afterDocument(4));
@@ -38,7 +38,7 @@ describe('damaged BSON', () => {
     expect(() => new MongoArchive().push(split)).toThrow('the list of collections ends too early');
   });
 
-  it('is whole as an archive of mongodump only with all its documents', () => {
+  it('is a complete mongodump archive only with all its documents', () => {
     const archive = mongoArchive({
       'harbour.lamps': [1, 2, 3].map((_id) => ({ _id, name: `lamp ${_id}` })),
       'harbour.ships': [1, 2].map((_id) => ({ _id, name: `ship ${_id}` })),
@@ -52,7 +52,7 @@ describe('damaged BSON', () => {
   });
 });
 
-describe('a damaged tar archive', async () => {
+describe('a corrupt tar archive', async () => {
   const writer = pack();
   const mtime = new Date('2026-01-01');
   writer.entry({ name: 'quay/', type: 'directory', mtime });
@@ -86,14 +86,14 @@ describe('a damaged tar archive', async () => {
     return bytes;
   }
 
-  it('has an end only with all its files', async () => {
+  it('is complete only with all its files', async () => {
     expect(await read(archive, 100)).toEqual([600, 5]);
     await fuzz(fc.tuple(damaged(archive), chunkSizes), { rounds: 200, refusals: [TarFault] }, async ([bytes, size]) => {
       expect((await read(bytes, size)) ?? [600, 5]).toEqual([600, 5]);
     });
   });
 
-  it('gives as many bytes as it says, whatever stands in headers whose checksums hold', () => {
+  it('yields the declared number of bytes for any header with a valid checksum', () => {
     const headers = [...chunksOf(archive, 512)].flatMap((block, at) => (block.includes('ustar') ? [at * 512] : []));
     const withFields = fc
       .tuple(

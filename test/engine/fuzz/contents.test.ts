@@ -114,7 +114,7 @@ it('sampled rows give valid digests without their values, whatever the server an
   });
 });
 
-describe('a corrupt value never proves a wrong secret right', () => {
+describe('a corrupt value never validates a wrong secret', () => {
   it.each(ENCRYPTED_VALUES)('if it was made by %s', (_, column, key, value) => {
     const scheme = schemeOfColumn(column, value);
     const schemes = [scheme ?? expect.fail(), SCHEMES.unknown];

@@ -54,7 +54,7 @@ async function read(path: string, bytes?: Buffer): Promise<void> {
   await readToEnd(archive.items);
 }
 
-describe('a dump in directory format is not whole', () => {
+describe('a directory-format dump is incomplete', () => {
   const folder = join(bench.folder, 'harbour');
   const file = (name: string): string => join(folder, name);
   beforeEach(() => {
@@ -71,7 +71,7 @@ describe('a dump in directory format is not whole', () => {
     await expect(read(folder)).rejects.toThrow(words);
   });
 
-  it('when rows that are not compressed end early', async () => {
+  it('when uncompressed rows are truncated', async () => {
     const rows = gunzipSync(readFileSync(file('3348.dat.gz')));
     rmSync(file('3348.dat.gz'));
     writeFileSync(file('3348.dat'), rows);
@@ -96,14 +96,14 @@ describe('a dump in directory format is not whole', () => {
 });
 
 describe('a dump in custom format', () => {
-  it('is not whole when it ends before its large objects', async () => {
+  it('is incomplete if it ends before its large objects', async () => {
     const dump = readFileSync(join(SAMPLES, 'harbour.dump'));
     // The block type and the entry ID precede the object's OID.
     const end = dump.lastIndexOf(Buffer.from([0, 4711 % 256, 4711 >> 8, 0, 0])) - 6;
     await expect(read('', dump.subarray(0, end))).rejects.toThrow('large object 4711 is missing');
   });
 
-  it('is not held in memory as far as a damaged length says', async () => {
+  it('does not buffer up to a corrupt length field', async () => {
     const halfGigabyte = Buffer.from([0, 0, 0, 0, 0x20]);
     const block = new ArchiveBytes(
       streamOf(Buffer.concat([halfGigabyte, Buffer.alloc(1024 * 1024)]), 65_536),
@@ -112,13 +112,13 @@ describe('a dump in custom format', () => {
   });
 });
 
-it('lines of SQL are counted once, also with a command of psql inside a statement', () => {
+it('SQL lines are counted once, even with a psql meta-command inside a statement', () => {
   const splitter = new SqlSplitter();
   const pieces = [...chunksOf(Buffer.from('SELECT\n\\x\n1;\nSELECT 2;\n'), 3)].flatMap((chunk) => splitter.push(chunk));
   expect(pieces.at(-1)).toMatchObject({ type: 'statement', line: 4 });
 });
 
-it('BSON that is shorter than a length is refused in words', () => {
+it('BSON shorter than its length field is rejected with a clear error', () => {
   expect(() => readDocument(Buffer.alloc(3))).toThrow(BsonFault);
 });
 
@@ -128,12 +128,12 @@ it.each([
   ['[{"a":1}{"a":3}]', false],
   ['{"a":1}x', false],
   ['\ufeff[ {"a":1},\r\n\t{"a":3} ]\n', true],
-])('what stands between the entries of a manifest counts: %j', async (text, isWhole) => {
+])('text between manifest entries is validated: %j', async (text, isWhole) => {
   const readIn = (folder: string) => readManifest(join(folder, 'a.json'), () => {}, new AbortController().signal);
   expect(await inFolder({ 'a.json': text }, readIn)).toBe(isWhole);
 });
 
-it('a stream of mariabackup is damaged when the place of a chunk is, which no checksum covers', () => {
+it('a mariabackup stream with a bad chunk offset is corrupt, although no checksum covers it', () => {
   const stream = readSample('files.xb');
   stream[stream.indexOf('lamps.txt') + 'lamps.txt'.length + 8] = 1;
   const reading = inFolder({ stream }, (folder) => readXbstream(join(folder, 'stream'), bench.context(), () => {}));
@@ -158,13 +158,13 @@ it.each(['-10000', '1e400', '2.5'])('%s is neither a size nor a version of Barma
   expect(await inFolder(files, listBackups)).toMatchObject([{ size: 0, major: null }]);
 });
 
-it('a backup that states a day which does not exist is dated as if it stated none', () => {
+it('a backup with an invalid date is treated as undated', () => {
   const about = { name: 'shop-2026-10-01.sql', fileMs: Date.parse('2026-11-01') };
   const stated = { at: Date.parse('2026-13-01T02:00:00'), by: 'its last line', local: true };
   expect(dateBackup({ ...about, stated })).toEqual(dateBackup(about));
 });
 
-it('a file in a zip keeps its size when its name has a sign that ends a line', () =>
+it('a zip entry keeps its size if its name contains a line terminator', () =>
   inFolder({ 'a\rb': 'lamp', 'c\u2028d': 'ferry' }, async (cwd) => {
     execFileSync('zip', ['-r', 'all.zip', '.'], { cwd });
     const listing = await listArchive(
@@ -174,7 +174,7 @@ it('a file in a zip keeps its size when its name has a sign that ends a line', (
     expect(listing).toMatchObject({ files: 2, bytes: 9 });
   }));
 
-it('a file in a zip is a file also when its writer, as Python does, has given it no type', async () => {
+it('a zip entry without a file type, as Python writes it, is treated as a file', async () => {
   const path = join(bench.folder, 'python.zip');
   execFileSync(PYTHON, [
     '-c',
@@ -193,7 +193,7 @@ it('no example for a field of a system file shows "undefined"', () => {
 it.each([
   ['its type', 10],
   ['the mark that it has data', -21],
-])('a dump is damaged when the entry of its large objects has lost %s', async (_what, offset) => {
+])('a dump is corrupt if its large objects entry lacks %s', async (_what, offset) => {
   const toc = readFileSync(new URL('../../fixtures/pg-dump/harbour/toc.dat', import.meta.url));
   toc[toc.indexOf('BLOBS') + offset] = 0;
   await expect(inFolder({ 'toc.dat': toc }, (folder) => openArchive(folder, null, bench.context()))).rejects.toThrow(
@@ -240,7 +240,7 @@ it('a host lists no path with a NUL, and no socket without a port', () => {
   expect(new HostFacts('tcp 0100007F\n').listeners).toEqual([]);
 });
 
-it('a restore point cannot be further back than a date can', () => {
+it('a restore point cannot be earlier than the minimum date', () => {
   expect(parseRecoveryTime('999999999999 weeks ago', Date.UTC(2026, 9, 1))).toHaveProperty('problem');
 });
 

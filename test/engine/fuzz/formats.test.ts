@@ -59,7 +59,7 @@ async function inspect(engine: BackupEngine, path: string): Promise<BackupInspec
 /** Matches if only comments follow the last semicolon. */
 const WHOLE_LAST_STATEMENT = /;(?:\s|(?:--|#|\\)[^\n]*(?:\n|$)|\/\*[^;]*?\*\/)*$/u;
 
-describe('a damaged backup with checksums', () => {
+describe('a corrupt backup with checksums', () => {
   it.each([
     ['redis', 'dump.rdb'],
     ['etcd', 'etcd.db'],
@@ -103,11 +103,11 @@ describe('a damaged backup with checksums', () => {
   });
 });
 
-describe('damaged SQL text', () => {
+describe('corrupt SQL text', () => {
   const hasHeadOf = (sample: Buffer, bytes: Buffer): boolean =>
     bytes.indexOf(sample.subarray(0, sample.indexOf('CREATE TABLE'))) === 0;
 
-  it('of MariaDB is whole only with its last line, if it has its first', async () => {
+  it('from MariaDB that has its first line is complete only with its last line', async () => {
     const sample = readSample('mariadb.sql');
     expect((await inspect('mysqldump', write('dump.sql', sample))).listed.ok).toBe(true);
     await fuzz(damaged(sample, SQL_WORDS), { rounds: 40, refusals }, async (bytes) => {
@@ -121,7 +121,7 @@ describe('damaged SQL text', () => {
     ['adminer-postgres', 'postgres-plain', /-- \d{4}-/u],
     ['gitea-mysql', 'mysqldump', WHOLE_LAST_STATEMENT],
     ['gitea-postgres', 'postgres-plain', WHOLE_LAST_STATEMENT],
-  ] as const)('of %s is whole only with the mark of an end, if it has its first line', async (name, engine, end) => {
+  ] as const)('from %s that has its first line is complete only with an end marker', async (name, engine, end) => {
     const sample = readFileSync(new URL(`../backups/sql-exports/${name}.sql`, import.meta.url));
     expect((await inspect(engine, write('export.sql', sample))).listed.ok).toBe(true);
     await fuzz(damaged(sample, SQL_WORDS), { rounds: 20, refusals }, async (bytes) => {
@@ -133,13 +133,13 @@ describe('damaged SQL text', () => {
   it.each([
     ['gitea-mysql', 'mysqldump'],
     ['gitea-postgres', 'postgres-plain'],
-  ] as const)('of %s is truncated if it ends at a slash in a value', async (name, engine) => {
+  ] as const)('from %s is truncated if it ends at a slash in a value', async (name, engine) => {
     const sample = readFileSync(new URL(`../backups/sql-exports/${name}.sql`, import.meta.url));
     const cut = Buffer.concat([sample, Buffer.from("INSERT INTO webhook VALUES (1,'https://")]);
     expect((await inspect(engine, write('export.sql', cut))).listed).toMatchObject({ ok: false, fault: 'cut-off' });
   });
 
-  it('of SQLite is whole only with its last line, if it has its first', () => {
+  it('from SQLite that has its first line is complete only with its last line', () => {
     const sample = readSample('sqlite.sql');
     expect(readSqliteText(write('dump.sql', sample))).toBe(1);
     return fuzz(damaged(sample, SQL_WORDS), { rounds: 60, refusals: [FaultError] }, (bytes) => {
@@ -148,7 +148,7 @@ describe('damaged SQL text', () => {
     });
   });
 
-  it('of SQLite is split without loss, and never so that SQLite sees two statements in one', () => {
+  it('from SQLite is split losslessly, never with two statements in one piece', () => {
     const database = new Database(':memory:').exec('CREATE TABLE lamps(id, note)');
     return fuzz(damaged(readSample('sqlite.sql'), SQL_WORDS), { rounds: 100 }, (bytes) => {
       const statements = [...splitSqliteText(write('split.sql', bytes))];
@@ -158,7 +158,7 @@ describe('damaged SQL text', () => {
     }).finally(() => database.close());
   });
 
-  it('of mydumper is whole only when each file ends with a statement', async () => {
+  it('from mydumper is complete only if each file ends with a statement', async () => {
     const names = readdirSync(new URL('../../fixtures/fuzz/mydumper', import.meta.url)).map(
       (name) => `mydumper/${name}`,
     );
@@ -176,7 +176,7 @@ describe('damaged SQL text', () => {
   });
 });
 
-it('a damaged page of etcd is read to an end, or refused', () => {
+it('a corrupt etcd page is read without hanging, or rejected', () => {
   const sample = readSample('etcd.db');
   // Only use the start of each page, because the rest is mostly empty.
   const heads = Array.from(
@@ -196,7 +196,7 @@ it('a damaged page of etcd is read to an end, or refused', () => {
   });
 });
 
-it('a damaged stream of mariabackup gives only its own bytes, at their own places', async () => {
+it('a corrupt mariabackup stream yields only its own bytes, at their original offsets', async () => {
   const read = async (bytes: Buffer): Promise<string[]> => {
     const chunks: string[] = [];
     await readXbstream(write('files.xb', bytes), bench.context(), (_, at, chunk) =>
@@ -214,7 +214,7 @@ it('a damaged stream of mariabackup gives only its own bytes, at their own place
   );
 });
 
-it('a log of SQLite has lost commits when a byte before its last frame is changed', async () => {
+it('an SQLite WAL has lost commits if a byte before its last frame is changed', async () => {
   const sample = readSample('sqlite.db-wal');
   const lastFrame = -(24 + 512);
   const hasLost = (bytes: Buffer) => hasLostCommits(write('wal', bytes), new AbortController().signal);
@@ -226,7 +226,7 @@ it('a log of SQLite has lost commits when a byte before its last frame is change
   });
 });
 
-it.each(['gnu', '0.1', '1.0'])('a damaged sparse file in a tar (%s) gives whole places inside its size', (form) => {
+it.each(['gnu', '0.1', '1.0'])('a corrupt sparse file in a tar (%s) yields integer offsets within its size', (form) => {
   const sample = readSample(`sparse-${form}.tar`);
   // Target the digits of the sparse map, because they are a small part of the archive and must keep their length.
   const digits = [...sample.toString('latin1').matchAll(/\d/gu)].map(({ index }) => index);

@@ -23,7 +23,7 @@ const JSON_MARKS = ['"', '{', '[', ',', 'null', '0', '-1', '../', '\\'];
 const json = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
 const AT = '2026-11-20T09:12:33.000Z';
 
-describe('a corrupt file of a kit', () => {
+describe('a corrupt kit file', () => {
   it('names no secret outside its folder', () => {
     const sample = json({
       format: 1,
@@ -101,7 +101,7 @@ describe('a corrupt file of a kit', () => {
   });
 });
 
-describe('a corrupt file of the user', () => {
+describe('a corrupt user file', () => {
   it('gives only lines for the wanted host', () => {
     const sample = Buffer.from(
       '*.example.com,!nas.example.com ssh-rsa AAAA\n@revoked nas.example.com,db ssh-ed25519 BBBB c\n|1|c2FsdA==|aGFzaA== ssh-rsa CCCC\n',
@@ -113,7 +113,7 @@ describe('a corrupt file of the user', () => {
     });
   });
 
-  it('gives remotes that can be written and read again, also if they refer to each other', () => {
+  it('gives remotes that round-trip, even with circular references', () => {
     const sample = Buffer.from(
       '[a]\ntype = crypt\nremote = b:x\n[b]\ntype = union\nupstreams = a:y c:z\n[d]\ntype = local\n',
     );

@@ -32,7 +32,7 @@ async function passOn(login: Buffer): Promise<Buffer> {
   return buffer(database);
 }
 
-it('a damaged login for MySQL reaches the server as one whole packet for root, or not at all', async () => {
+it('a corrupt MySQL login reaches the server as one complete packet for root, or not at all', async () => {
   expect((await passOn(LOGIN)).toString('latin1', 36)).toBe('root\0\0orders\0mysql_native_password\0');
   expect(await passOn(packet('\0'.repeat(8)))).toHaveLength(0);
   expect(await passOn(Buffer.alloc(9))).toHaveLength(0);

@@ -13,8 +13,8 @@ import { findChain } from '../../../electron/engine/backups/formats/litestream/r
 import { ManifestCheck } from '../../../electron/engine/backups/formats/postgres-files/backup-manifest.ts';
 import { damaged, fuzz, inFolder, oneDamaged } from '../../support/fuzz.ts';
 
-describe('a damaged manifest', () => {
-  it('of PostgreSQL is taken only with the files that it listed', async () => {
+describe('a corrupt manifest', () => {
+  it('of PostgreSQL is accepted only with its original file list', async () => {
     const head = '{ "PostgreSQL-Backup-Manifest-Version": 1,\n"Files": [\n{ "Path": "PG_VERSION", "Size": 3 }\n],\n';
     const sample = Buffer.from(`${head}"Manifest-Checksum": "${hash('sha256', head)}"}\n`);
     const count = (manifest: Buffer) =>
@@ -52,7 +52,7 @@ describe('a damaged manifest', () => {
   });
 });
 
-it('a data folder of PostgreSQL with a damaged version, label or pg_control gives facts that can be used, or none', () => {
+it('a PostgreSQL data folder with a corrupt version, label or pg_control gives valid metadata or none', () => {
   const control = Buffer.alloc(8192);
   Buffer.from(new Uint32Array([1300, 202_209_061, 6, 0, 1_790_000_000]).buffer).copy(control, 8);
   const files: [string, Buffer][] = [
@@ -74,7 +74,7 @@ it('a data folder of PostgreSQL with a damaged version, label or pg_control give
   });
 });
 
-describe('a chain of files in which one name has another character', () => {
+describe('a chain of files with one character changed in a name', () => {
   /** Never changes the last name, because a missing file at the end of a chain cannot be detected. */
   const renamed = (names: readonly string[]): fc.Arbitrary<string[]> =>
     fc
@@ -92,7 +92,7 @@ describe('a chain of files in which one name has another character', () => {
       .filter((changed) => changed.join() !== names.join());
   const filesOf = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, 'data']));
 
-  it('has a gap in the WAL of PostgreSQL', () => {
+  it('has a gap in the PostgreSQL WAL', () => {
     const first = '0000000100000000000000FE';
     const last = '000000010000000100000001';
     const names = [first, '0000000100000000000000FF', '000000010000000100000000', last];
@@ -106,7 +106,7 @@ describe('a chain of files in which one name has another character', () => {
     return fuzz(renamed(names), { rounds: 100 }, (changed) => expect(findGap(changed)).not.toBeNull());
   });
 
-  it('is refused by the reader of Duplicity', async () => {
+  it('is rejected by the Duplicity reader', async () => {
     const full = '20261001T020000Z';
     const next = '20261002T020000Z';
     const names = [`full.${full}`, `inc.${full}.to.${next}`].flatMap((set) => [

@@ -29,7 +29,7 @@ afterAll(() => bench.remove());
 const withSystem = (text: string, system: Buffer | null) =>
   parseRunbook(Buffer.from(text), 'own.runbook.md', (file) => (file === 'system.yaml' ? system : null));
 
-it.each(['postgres', 'wordpress', 'compose'])('a damaged system file is judged in words: %s', (name) => {
+it.each(['postgres', 'wordpress', 'compose'])('a corrupt system file gives readable errors: %s', (name) => {
   const { text, system } = readTemplate(name);
   expect(withSystem(text, Buffer.from(system)).runbook).not.toBeNull();
   const names = (system.match(/(?<=^ {2})\w+(?=:)/gmu) ?? []).flatMap((one) => [one, `'{{${one}}}'`]);
@@ -47,7 +47,7 @@ it.each(['postgres', 'wordpress', 'compose'])('a damaged system file is judged i
 const withPlainBlanks = (scenario: object): string =>
   JSON.stringify(scenario, (_, value: unknown) => (typeof value === 'string' ? value.replace(/\s+/gu, ' ') : value), 1);
 
-it('a damaged scenario is refused, or can be filled and is the same after it was saved', () => {
+it('a corrupt scenario is rejected, or can be filled in and round-trips through a save', () => {
   const whole = readFileSync(new URL('../../../runbooks/scenarios/ransomware.scenario.md', import.meta.url), 'utf8');
   const sample = whole
     .split(/^(?=## \d)/mu)
@@ -80,7 +80,7 @@ it('a damaged scenario is refused, or can be filled and is the same after it was
   });
 });
 
-it('a damaged Compose file is read or refused', () => {
+it('a corrupt Compose file is parsed or rejected', () => {
   const sample = `x-base: &base { restart: always }
 services:
   web:
@@ -107,7 +107,7 @@ services:
 });
 
 describe('a .env', () => {
-  it('gives back any value that stands in quotes', () => {
+  it('round-trips any quoted value', () => {
     const values = fc.string({ unit: fc.constantFrom(...'an"$#= \né', '\\\\', '\\n', '\nB=') });
     return fuzz(values, { rounds: 100 }, (value) => {
       const text = `A='${value}' # one\r\nexport C="${value.replace(/["\\$]/gu, '\\$&')}"\n`;
@@ -115,7 +115,7 @@ describe('a .env', () => {
     });
   });
 
-  it('keeps the key that stands before any damage', () =>
+  it('keeps a key that precedes the corruption', () =>
     fuzz(damaged(Buffer.from('A=1 # one\nexport B="two\\n"\nC=\'3\n4\'\n'), [...'"\'\\=#']), { rounds: 100 }, (bytes) =>
       expect(parseEnvFile(Buffer.concat([Buffer.from('APP_KEY=base64:c2VjcmV0=\n'), bytes])).get('APP_KEY')).toBe(
         'base64:c2VjcmV0=',
@@ -123,7 +123,7 @@ describe('a .env', () => {
     ));
 });
 
-it('a damaged page with logins is imported as a valid runbook with its system file, or refused', () => {
+it('a corrupt page with logins is imported as a valid runbook and system file, or rejected', () => {
   const sample =
     '# Wiki\n\n## Restore\n\n```sh\nssh -p 2222 -J gate.example root@db.example\ncd /srv\nsystemctl stop wiki\nexit\nssh web.example\ntar -xf "$COPY"\n```\n';
   const file = join(bench.folder, 'wiki.md');

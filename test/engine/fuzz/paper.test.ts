@@ -21,7 +21,7 @@ function expectComplaint(words: string): void {
   expect(words, 'it quotes the paper').not.toMatch(/(?:[\da-f] ?){12}/iu);
 }
 
-describe('a key on paper with typos is the same key, or is refused without a quote', () => {
+describe('a mistyped recovery key gives the same key, or is rejected without being echoed', () => {
   it('Borg', () => {
     const sample = readSample('borg-paper.txt');
     const sound = openBorgKey(sample);
@@ -69,7 +69,7 @@ it('a typed sheet with typos gives only lines that were printed', () => {
   });
 });
 
-it('a damaged scan is the same picture, or is refused', () => {
+it('a corrupt scan gives the same image, or is rejected', () => {
   const sample = readSample('../scans/1-bit.png');
   const sound = hash('sha256', readPng(sample).data);
   return fuzz(damaged(sample), { rounds: 40, refusals: [EngineError] }, (bytes) =>

@@ -40,7 +40,7 @@ async function rowsOf(path: string, bytes: Buffer | null): Promise<string | null
   return isPlain || archive.entries.filter(({ copy }) => copy.length > 0).length !== 2 ? null : rows;
 }
 
-describe('a damaged dump of pg_dump', () => {
+describe('a corrupt pg_dump file', () => {
   it('in custom format is read to its end only with all its rows', async () => {
     const rows = await rowsOf('', sample('harbour.dump'));
     expect(rows).toMatch(/north[^]*a large object/u);
@@ -49,7 +49,7 @@ describe('a damaged dump of pg_dump', () => {
     });
   });
 
-  it('in tar format is read to its end only with as many bytes of rows', async () => {
+  it('in tar format is read to its end only with the original amount of row data', async () => {
     const rows = await rowsOf('', sample('harbour.tar'));
     expect(rows).toMatch(/north[^]*a large object/u);
     await fuzz(damaged(sample('harbour.tar'), ['toc.dat']), { rounds: 60, refusals }, async (bytes) => {
@@ -109,7 +109,7 @@ describe('a damaged dump of pg_dump', () => {
     });
   });
 
-  it('as SQL is never whole when it ends early', () => {
+  it('as SQL is never complete if truncated', () => {
     const whole = sample('harbour.sql');
     const ends = fc.integer({ min: whole.indexOf('SET '), max: whole.indexOf('dump complete') });
     return fuzz(ends, { rounds: 100 }, async (end) => {

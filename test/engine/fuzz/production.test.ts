@@ -274,13 +274,13 @@ describe('a certificate', async () => {
       pem.replace(block, block.replace(/\n[^-]+/u, `\n${der.toString('base64').replace(/.{1,64}/gu, '$&\n')}`)),
     );
 
-  it('is judged when it, its issuer or its key is corrupt', async () => {
+  it('gets a verdict if it, its issuer or its key is corrupt', async () => {
     expect(await judge('/etc/tls/server.pem', pem)).toEqual(['pass', 'pass']);
     const inputs = fc.oneof(...[leaf, authority, key].map(damagedPem));
     await fuzz(inputs, { rounds: 60, refusals: [InconclusiveError] }, (text) => judge('/etc/tls/server.pem', text));
   });
 
-  it("is judged whatever Traefik's acme.json says", async () => {
+  it("gets a verdict whatever Traefik's acme.json contains", async () => {
     const stored = { domain: { main: 'shop.example.com' }, certificate: btoa(leaf + authority), key: btoa(key) };
     const sample = { resolver: { Certificates: [stored] } };
     expect(await judge('/acme.json', JSON.stringify(sample))).toEqual(['pass', 'pass']);

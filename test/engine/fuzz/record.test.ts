@@ -18,7 +18,7 @@ import { damaged, fuzz, oneDamaged } from '../../support/fuzz.ts';
 
 const WORDS = ['\n\n', '— ', '+', '=', '"', '{', '[', '\\', '../'];
 
-describe('a damaged note', () => {
+describe('a corrupt signed note', () => {
   const signer = signerFromSeed('harbour', Buffer.alloc(32, 1));
   const other = signerFromSeed('quay', Buffer.alloc(32, 2));
   const text = 'blackstart/sample/v1\n7\n\nnaïve\n';
@@ -29,7 +29,7 @@ describe('a damaged note', () => {
       expect(openNote(note, [parseVerifier(signer.vkey)]).text).toBe(text);
     }));
 
-  it('is good for the verifier only with the text that was signed', () => {
+  it('passes the verifier only with the text that was signed', () => {
     const key = readPublicKey(signer.vkey);
     if (key === null) throw new Error('broken sample');
     return fuzz(notes, { rounds: 300 }, (note) => {
@@ -38,7 +38,7 @@ describe('a damaged note', () => {
     });
   });
 
-  it('is not checked with a damaged key', () =>
+  it('does not verify with a corrupt key', () =>
     fuzz(damaged(Buffer.from(signer.vkey), WORDS), { rounds: 200, refusals: [EngineError] }, (vkey) => {
       readPublicKey(vkey.toString());
       expect(parseVerifier(vkey.toString()).publicKey).toBe(parseVerifier(signer.vkey).publicKey);
@@ -52,7 +52,7 @@ function zipOf(files: ReadonlyMap<string, Buffer>): Promise<Buffer> {
   return buffer(zip.outputStream);
 }
 
-describe('a damaged bundle is verified only when its files are whole', async () => {
+describe('a corrupt bundle verifies only if its files are intact', async () => {
   const sample = fileURLToPath(new URL('../../fixtures/evidence.zip', import.meta.url));
   const files = await unzip(sample);
   const folder = mkdtempSync(join(tmpdir(), 'fuzz-'));

@@ -22,19 +22,19 @@ function judge(bytes: Buffer): void {
   }
 }
 
-describe('a damaged runbook is judged in words, with a place in its file', () => {
+describe('a corrupt runbook gives a readable error with a file position', () => {
   it('if it ends at the start of a block', () => judge(Buffer.from(`${RUNBOOK}\n### Last\n\n\`\`\`yaml step`)));
 
   it('with any bytes changed', () => fuzz(damaged(Buffer.from(RUNBOOK), WORDS), { rounds: 25 }, judge));
 
-  it('with a block that is still YAML, and has a value of another kind', () =>
+  it('with a valid YAML block that has a value of the wrong type', () =>
     fuzz(withOtherValue(RUNBOOK, NAMES), { rounds: 30 }, judge));
 });
 
-describe('a damaged template', () => {
+describe('a corrupt template', () => {
   const samples = ['pg://{{host}}:{{scratch.pg.port}}/{{{{x}}', '--key={{secret_file:key}} {{run_dir}}/{{a}}{{b}}'];
 
-  it('is refused, or its parts spell it again and every name is filled', () =>
+  it('is rejected, or round-trips through its parts with every variable substituted', () =>
     fuzz(
       oneDamaged(samples.map((sample) => Buffer.from(sample)).entries(), ['{{', '}}', '{', '}', '.', ':']),
       { rounds: 300, refusals: [EngineError] },

@@ -107,7 +107,7 @@ function withChecksum(values: readonly number[]): Buffer {
   return Buffer.from(all.map((value) => SLIP39_WORDS[value]).join(' '));
 }
 
-describe('a set with one damaged share gives the right key or none', () => {
+describe('a set with one corrupt share gives the right key or none', () => {
   it('Vault', () => fuzzSet(hashicorpVault, { shares: VAULT, secret: SECRET, threshold: 2 }, 300));
 
   it('ssss', () => fuzzSet(ssss(true), { shares: SSSS, secret: SECRET, threshold: 2 }, 150));
@@ -126,7 +126,7 @@ describe('a set with one damaged share gives the right key or none', () => {
 
   it('SLIP-39', () => fuzzSet(slip39, slip39Vector(17), 100));
 
-  it('SLIP-39, also when its checksum holds', () => {
+  it('SLIP-39, even with a valid checksum', () => {
     const vector = slip39Vector(17);
     const values = vector.shares.map((share) =>
       share

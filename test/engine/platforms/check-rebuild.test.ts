@@ -55,7 +55,7 @@ async function check(stdout: string, more: Partial<CheckRequest> = {}) {
   return { ...result, failures, failed: failures.map(({ about }) => about) };
 }
 
-describe('the check of a target', () => {
+describe('the target check', () => {
   it('passes on an empty host, and follows its address', async () => {
     const { findings, is_occupied, addresses, target_address } = await check(EMPTY_HOST);
     expect(findings.filter(({ outcome }) => outcome !== 'pass').map(({ about }) => about)).toEqual(['software']);
@@ -172,7 +172,7 @@ describe('the check of a target', () => {
     expect(await warns(EMPTY_HOST)).toBe(false);
   });
 
-  it('does not call a host empty whose inspection was cut off', async () => {
+  it('does not report a host as empty if its inspection was interrupted', async () => {
     expect(await check(EMPTY_HOST.slice(0, 60))).toMatchObject({ is_occupied: true, failed: ['login'] });
   });
 
@@ -245,7 +245,7 @@ it.each([
   ['<title>Shop</title><div class="page-content install">', true],
   ['<title>Installation guide for the storm lantern</title>', false],
   ['<title>Teapots</title> Setup takes a minute.', false],
-])('tells an installer from a page with data: %s', (html, expected) => {
+])('distinguishes an installer from a page with data: %s', (html, expected) => {
   expect(isInstallerPage(html)).toBe(expected);
 });
 

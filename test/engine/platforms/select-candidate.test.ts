@@ -22,7 +22,7 @@ it('finds a service by the name of any of its units, and pauses the workers of a
   });
 });
 
-it('does not take the proxy for the system if the account has no access to the containers', () => {
+it('does not mistake the proxy for the system if the account cannot access the containers', () => {
   const denied = new EngineError('refused', 'The account has no access to Docker.', { hint: 'Use sudo.' });
   const found = { candidates: [service('nginx')], problems: [denied] };
   for (const wanted of [[], ['shop']]) expect(() => selectCandidate(found, wanted, 'shop')).toThrow(denied);

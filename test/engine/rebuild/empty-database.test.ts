@@ -6,7 +6,7 @@ import { startMariaDbSource } from '../../support/mariadb.ts';
 import { startSource } from '../../support/postgres.ts';
 import { makeBench } from '../../support/probe.ts';
 
-it("does not take an extension's table for recovered data", async () => {
+it("does not count an extension's table as recovered data", async () => {
   const bench = makeBench();
   onTestFinished(() => bench.remove());
   const { server } = await startSource(

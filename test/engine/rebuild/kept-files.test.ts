@@ -35,7 +35,7 @@ async function createTarget() {
   return { ...host, at, write, readKept };
 }
 
-it('keeps each file that differs privately, also across a retry and a second rebuild', async () => {
+it('keeps a private copy of each differing file, also across a retry and a second rebuild', async () => {
   const { at, write, perform, handOver, readKept } = await createTarget();
   write('.env', 'rotated key');
   write(ODD, 'edited');

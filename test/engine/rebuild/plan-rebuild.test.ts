@@ -74,7 +74,7 @@ describe('the planned runbooks', () => {
       expect(lintDraft(parse(files, verb).draft ?? expect.fail(), new Date())).toEqual([]);
   });
 
-  it('speak of the program of a systemd service', () => {
+  it('refer to the program of a systemd service', () => {
     const lists = { units: [], accounts: [], groups: [], packages: [], other_packages: [] };
     const runtime = { kind: 'systemd' as const, version: '252', package_manager: null, ...lists };
     const request = { deployment: { ...deployment, runtime }, host: 'server', restores: [], hasHealthCheck: true };
@@ -97,7 +97,7 @@ describe('the list of rebuild steps', () => {
   const text = files['shop-rebuild.runbook.md'] ?? '';
   const edited = (to: string | null) => ({ ...files, 'shop-rebuild.runbook.md': to ?? '' });
 
-  it('reads in a minute', () => {
+  it('is short enough to read in a minute', () => {
     expect(text.trimEnd().split('\n').length).toBeLessThan(60);
     expect(text.split(/\s+/u).length).toBeLessThan(250);
   });

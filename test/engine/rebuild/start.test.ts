@@ -38,7 +38,7 @@ it('fails the start if a service has no image, or if there is nothing to start',
   expect(await onEmptyHost({ image: null }, ['web'])).toEqual({});
 });
 
-it('takes the services of a Compose file as running, except those that others wait for to exit', async () => {
+it('treats the services of a Compose file as running, except one-shot dependencies', async () => {
   const file = join(new CheckedSystem().backups, 'compose.yaml');
   const web = { image: 'shop:1', depends_on: { seed: { condition: 'service_completed_successfully' } } };
   writeFileSync(file, JSON.stringify({ services: { web, seed: { image: 'shop:1' } } }));

@@ -71,7 +71,7 @@ const ENGINE_USERS = [
 
 // The rebuild tests rehearse with Docker and systemd, as root.
 it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(0, 1))(
-  'runs a project on an empty $engine for $user, cut off from its machine',
+  'runs a project on an empty $engine for $user, isolated from its machine',
   SLOW,
   async ({ user, ...options }) => {
     const server = await startServer(options);

@@ -63,7 +63,7 @@ function startInTerminal(...argv: string[]) {
   return { stop: (signal: NodeJS.Signals) => (child.kill(signal), ended) };
 }
 
-it('lets commands and the night work, and shows what they did', async () => {
+it('allows commands and the nightly run, and shows their results', async () => {
   await good('people', 'enroll', 'Mara Lind', '--role', 'operator', '--passphrase-env', 'WORDS');
   await keepBackup();
   await good('prove', '--all');
@@ -78,7 +78,7 @@ it('lets commands and the night work, and shows what they did', async () => {
   expect(await call('record.verify', {})).toMatchObject({ ok: true });
 });
 
-it('holds up commands while a run is under way in it, and no longer afterwards', async () => {
+it('blocks commands only while the window has a run in progress', async () => {
   await keepBackup();
   const { run } = await call('run.start', { id: waitsForPerson(), mode: 'rehearsal', params: {} });
   const refused = await cli.start('outage', 'mark', 'dns', '--by', 'Mara Lind', '--json');
@@ -88,7 +88,7 @@ it('holds up commands while a run is under way in it, and no longer afterwards',
   await expect.poll(async () => (await cli.start('prove', '--all')).status).toBe(0);
 });
 
-it('starts a run while a terminal proves a backup', async () => {
+it('starts a run while a terminal tests a backup', async () => {
   const dump = 'CREATE TABLE public.pages (id integer);\nSELECT pg_catalog.pg_sleep(200);';
   const slow = cli.write(
     'slow.sql',
@@ -104,7 +104,7 @@ it('starts a run while a terminal proves a backup', async () => {
   expect(await call('record.verify', {})).toMatchObject({ ok: true });
 });
 
-it('watches a run of a terminal without touching it, and may take it up when that is killed', async () => {
+it("follows a terminal's run read-only, and can resume it if the terminal is killed", async () => {
   const begun = join(cli.folder, 'begun');
   const done = join(cli.folder, 'never');
   const wait = `kind: run\nrun: [sh, -c, "touch ${begun}; while [ -e ${begun} ] && [ ! -e ${done} ]; do sleep 1; done"]`;

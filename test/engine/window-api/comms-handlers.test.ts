@@ -55,8 +55,8 @@ const message = (run: string, path: string, more: object = {}): object => ({
   ...more,
 });
 
-describe('a message that is taken along', () => {
-  it('of a rehearsal is marked, in its subject as well, though somebody took the marks out', async () => {
+describe('an exported message', () => {
+  it('from a rehearsal is marked in body and subject, even if the marks were deleted', async () => {
     const { run, call, file } = await begin('rehearsal');
     expect(await call('comms.write', message(run, file('a.eml')))).toEqual({
       path: file('a.eml'),
@@ -78,7 +78,7 @@ describe('a message that is taken along', () => {
     );
   });
 
-  it('of a tabletop shows no way to reach anybody, whatever a person typed', async () => {
+  it('from a tabletop hides all contact details, including typed ones', async () => {
     const { run, call, file } = await begin('tabletop');
     for (const format of ['eml', 'txt']) {
       await call('comms.write', message(run, file(`b.${format}`), { format }));
@@ -91,7 +91,7 @@ describe('a message that is taken along', () => {
     );
   });
 
-  it('is refused for an audience, a step or a run that is not there, and where the disk takes nothing', async () => {
+  it('fails for an unknown audience, step or run, or if it cannot be written', async () => {
     const { run, call, file } = await begin('rehearsal');
     await expect(call('comms.write', message(run, file('c.eml'), { audience: 'crowd' }))).rejects.toThrow(
       /has no audience "crowd"/u,
@@ -108,7 +108,7 @@ describe('a message that is taken along', () => {
 });
 
 describe('contacts', () => {
-  it('of an audience are those of the file beside the runbook', async () => {
+  it('of an audience come from the file next to the runbook', async () => {
     const { run, call } = await begin('rehearsal');
     expect(await call('comms.contacts', { run, audience: 'board' })).toMatchObject({
       problem: null,
@@ -119,7 +119,7 @@ describe('contacts', () => {
     });
   });
 
-  it('on paper need a runbook that names some', async () => {
+  it('can be printed only for a runbook that has some', async () => {
     const { call } = await begin('rehearsal');
     await expect(call('contacts.tree', {})).rejects.toThrow('No runbook uses a contacts file.');
     expect(await call('contacts.view', {})).toEqual({ books: [] });

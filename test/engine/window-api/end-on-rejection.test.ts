@@ -10,7 +10,7 @@ const run = (program: string): { status: number | null; stdout: string; stderr: 
 const FORGOTTEN =
   'void Promise.reject(new Error("nobody hears this")); setTimeout(() => process.stdout.write("went on"), 200);';
 
-it('a failed promise that nobody hears ends the engine, and says what it was', () => {
+it('an unhandled rejection stops the engine, and is reported', () => {
   expect(run(FORGOTTEN)).toMatchObject({ status: 0, stdout: 'went on' });
   const source = JSON.stringify(
     new URL('../../../electron/engine/window-api/end-on-rejection.ts', import.meta.url).href,

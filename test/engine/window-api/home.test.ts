@@ -53,7 +53,7 @@ async function placesWithExamples(): Promise<string[]> {
   );
 }
 
-it('counts the examples only while they are asked for', async () => {
+it('counts the examples only while they are shown', async () => {
   expect(await placesWithExamples()).toEqual(['runbook list']);
   await here.run('examples', 'show');
   expect((await here.run('examples', 'status', '--json')).json()).toEqual({ hidden: false });
@@ -64,7 +64,7 @@ it('counts the examples only while they are asked for', async () => {
   expect((await call('home.view', {})).open_runs.map(({ id }) => id)).toEqual([run]);
 });
 
-it('tells own systems from examples, and open action items from gaps that runbooks name', async () => {
+it('distinguishes user systems from examples, and open action items from known gaps', async () => {
   await here.run('examples', 'show');
   await call('finding.raise', { runbook: 'wiki-restore', title: 'The key came late', severity: 'low', by: 'Kim Lee' });
   const { systems, findings } = await call('home.view', {});
@@ -110,7 +110,7 @@ it('names a linked runbook that is gone, and does not count it as having errors'
     .toMatchObject({ headline: 'Your systems cannot be loaded', missing_paths: [{ path }], invalid_runbooks: 0 });
 });
 
-it('hears of a person who is enrolled', async () => {
+it('updates when a person is enrolled', async () => {
   const events: string[] = [];
   engine.subscribe(({ event }) => events.push(event));
   await call('people.enroll', { name: 'Kim Lee', roles: ['operator'], passphrase: 'four words of a kind' });

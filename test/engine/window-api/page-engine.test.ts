@@ -38,7 +38,7 @@ const call = <M extends MethodName>(method: M, params: MethodParams<M>): Promise
   callEngine(engine, method, params);
 
 describe('a page that has just connected', () => {
-  it('is greeted with what Home says', async () => {
+  it('receives the Home data in the greeting', async () => {
     const { home } = await engine.greeting();
     expect(home?.examples.all.map(({ system }) => system)).toContain('ampora');
     expect(home).toEqual(await call('home.view', {}));
@@ -46,7 +46,7 @@ describe('a page that has just connected', () => {
 });
 
 describe('the demo', () => {
-  it('is made once, however many ask for it at the same time, and read as nothing until it is there', async () => {
+  it('is created once for concurrent requests, and reads as empty until then', async () => {
     const [first, second, readiness] = await Promise.all([
       call('run.prepare', { id: 'first-drill', mode: 'rehearsal', params: {} }),
       call('run.prepare', { id: 'first-drill', mode: 'rehearsal', params: {} }),
@@ -79,10 +79,10 @@ describe('the demo', () => {
   });
 });
 
-describe('a person’s word for a check', () => {
+describe('an attestation for a check', () => {
   const word = { id: 'live-lab', check: 'envelope', note: 'its seal is whole' };
 
-  it('counts from whom the runbook asks, and not from somebody who is enrolled for other things', async () => {
+  it('is accepted only from a person with the role that the runbook requires', async () => {
     await call('people.enroll', { name: 'Kim Lee', roles: ['dba'], passphrase: 'four words of a kind' });
     await call('people.enroll', { name: 'Ada Keeper', roles: ['harbour-master'], passphrase: 'four words of a kind' });
     await expect(call('readiness.attest', { ...word, by: 'Kim Lee' })).rejects.toThrow(
@@ -96,7 +96,7 @@ describe('a person’s word for a check', () => {
   });
 });
 
-describe('a secret that a person gave for checks', () => {
+describe('a secret entered for checks', () => {
   const KEY = 'seven grey herons at the weir';
   const book = (): string => join(dataDir, 'books');
   const give = (value = KEY): Promise<MethodResult<'readiness.secret'>> =>
@@ -125,7 +125,7 @@ describe('a secret that a person gave for checks', () => {
     return judged;
   }
 
-  it('serves one round after the other, until a person has it forgotten', async () => {
+  it('is reused across check runs until it is cleared', async () => {
     expect(await give()).toEqual({ held: ['vault_key'] });
     expect([await round(), await round()]).toEqual(['pass', 'pass']);
     expect(await call('readiness.secrets', { id: 'live-lab' })).toEqual({ held: ['vault_key'] });
@@ -135,7 +135,7 @@ describe('a secret that a person gave for checks', () => {
     expect(filesWith(dataDir, KEY)).toEqual([]);
   });
 
-  it('gives way to a newer one, and is gone when that is refused', async () => {
+  it('is replaced by a newer one, and is cleared if that one is rejected', async () => {
     await give('another key, of another day');
     expect(await round()).toBe('fail');
     await give();
@@ -147,7 +147,7 @@ describe('a secret that a person gave for checks', () => {
     });
   });
 
-  it('is held as long as a window is there', async () => {
+  it('is kept while a window is open', async () => {
     const first = engine.subscribe(() => undefined);
     const second = engine.subscribe(() => undefined);
     await give();

@@ -38,8 +38,8 @@ function openAnswers() {
   };
 }
 
-describe('the page’s calls about the record', () => {
-  it('hold a paper against it, as words or as a file', async () => {
+describe('the page’s audit log requests', () => {
+  it('verify a printed checkpoint, from words or a file', async () => {
     const { root, real, answers } = openAnswers();
     const { note, words, size } = real.journal.checkpoint('test');
     writeFileSync(join(root, 'checkpoint.note'), note);
@@ -55,7 +55,7 @@ describe('the page’s calls about the record', () => {
     expect(await callHandler(answers, 'record.match', { text: `999 ${words}` })).toMatchObject({ answer: 'newer' });
   });
 
-  it('give a checkpoint as a signed page that has the same words', async () => {
+  it('export a checkpoint as a signed document with the same words', async () => {
     const { root, answers } = openAnswers();
     const { html, size, words } = answers['record.checkpoint']();
     expect(html).toContain(`${size} ${words}`);
@@ -86,7 +86,7 @@ describe('the page’s calls about the record', () => {
     await expect(callHandler(answers, method, params)).rejects.toThrow(expect.objectContaining({ code }));
   });
 
-  it('list what came from other laptops: nothing yet', async () => {
+  it('list imports from other laptops, initially none', async () => {
     expect(await callHandler(openAnswers().answers, 'record.imported', {})).toEqual({ runs: [] });
   });
 });

@@ -42,7 +42,7 @@ async function openPage(dataDir: string): Promise<Page> {
   };
 }
 
-it('tries again what failed in the terminal, without another word', async () => {
+it('retries a step that failed in the terminal, without further input', async () => {
   const lab = openLab();
   const crate = join(lab.folder, 'crate');
   await lab.drive(step('open', `kind: run\nrun: [cat, '${crate}']`) + step('count', 'kind: run\nrun: [ls, /]'));
@@ -71,7 +71,7 @@ it('takes a decision that the terminal waited for', async () => {
   await vi.waitUntil(async () => (await page.view()).state === 'succeeded', { timeout: 60_000 });
 });
 
-it('asks who operates a live one before anything else, and takes no wrong passphrase', async () => {
+it('asks for the operator of a live run first, and rejects a wrong passphrase', async () => {
   const lab = openLab();
   await lab.people.enroll({ name: 'Ines Moreau', roles: ['operator'], passphrase: 'nine boats in the fog' });
   await lab.drive(step('road', 'kind: manual\nconfirm: The road is open.'), { mode: 'live', operator: 'ines-moreau' });
@@ -93,7 +93,7 @@ it('asks who operates a live one before anything else, and takes no wrong passph
   await vi.waitUntil(async () => (await page.view()).state === 'succeeded', { timeout: 60_000 });
 });
 
-it('asks what a step did whose terminal was killed, and no longer about a process that has ended since', async () => {
+it('asks for the outcome of a step whose terminal was killed, and ignores a process that has exited', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'bs-killed-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const dataDir = join(folder, 'data');

@@ -58,7 +58,7 @@ function connect(given: Partial<Handlers> = {}, greeting: () => Promise<Greeting
 const echo: Partial<Handlers> = { 'app.echo': ({ text }) => ({ text }) };
 
 describe('a page calls the engine', () => {
-  it('gets the answer under the id of its call', async () => {
+  it('gets the response with its request ID', async () => {
     const page = connect(echo);
     page.send({ id: 7, method: 'app.echo', params: { text: 'hello' } });
     await expect.poll(() => page.posted).toEqual([{ id: 7, result: { text: 'hello' } }]);
@@ -81,7 +81,7 @@ describe('a page calls the engine', () => {
   });
 
   it.each([null, 7, 'x', [], { id: '1', method: 'app.echo' }, { method: 'app.echo' }])(
-    'is not heard when its frame is %j',
+    'is ignored if its frame is %j',
     async (frame) => {
       const page = connect(echo);
       page.send(frame);
@@ -90,7 +90,7 @@ describe('a page calls the engine', () => {
     },
   );
 
-  it('that calls a million times is told so and the engine still answers the next', async () => {
+  it('is throttled after a million calls, and the engine still answers the next one', async () => {
     let finish: () => void = () => undefined;
     const held = new Promise<void>((resolve) => {
       finish = resolve;
@@ -133,7 +133,7 @@ describe('events to a page', () => {
       )
       .parse(posted);
 
-  it('travel in one batch, adjoining output joined', async () => {
+  it('are sent in one batch, with adjacent output merged', async () => {
     const page = connect();
     page.emit({ event: 'home.changed' });
     page.emit(output(0, 10));
@@ -145,7 +145,7 @@ describe('events to a page', () => {
     expect(batch?.events[0]?.bytes).toHaveLength(15);
   });
 
-  it('leave out the older part of a flood and say where they begin', async () => {
+  it('drop the older part of a flood, and report the start offset', async () => {
     const page = connect();
     for (let n = 0; n < 64; n += 1) page.emit(output(n * 65_536, 65_536));
     await expect.poll(() => page.posted.length).toBe(1);
@@ -154,12 +154,12 @@ describe('events to a page', () => {
     expect(event?.offset).toBe(64 * 65_536 - 262_144);
   });
 
-  it('begin with the greeting, also when nothing can be said', async () => {
+  it('start with the greeting, even if it has no data', async () => {
     const page = connect({}, async () => Promise.reject(new EngineError('disk', TEXTS.diskFull)));
     await expect.poll(() => page.posted).toEqual([{ events: [{ event: 'greeting', home: null }] }]);
   });
 
-  it('end when the page is gone', () => {
+  it('stop when the page disconnects', () => {
     const page = connect();
     page.gone.abort();
     expect(page.listeners.size).toBe(0);

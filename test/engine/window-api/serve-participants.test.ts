@@ -37,8 +37,8 @@ const PLAN = {
   end: { at: 'H+1:00' },
 };
 
-describe('what participants are shown', () => {
-  it('is the situation, the clock, the step and the injects that came, and nothing else', async () => {
+describe('the participant view', () => {
+  it('has only the situation, the clock, the step and the fired injects', async () => {
     const lab = openLab({ clock: setClock() });
     const live = await lab.runs.start(
       { id: lab.write(BODY, 'lost: [dns]\ntargets: { rto: 4h }'), mode: 'tabletop', params: {} },
@@ -103,7 +103,7 @@ describe('what participants are shown', () => {
     });
   });
 
-  it('is sent at once and after each change of that run; what the page says is read by nobody', async () => {
+  it('is sent immediately and after each change to the run, and input from the page is ignored', async () => {
     const sent: unknown[] = [];
     const heard: ((frame: unknown) => void)[] = [];
     let tell: (event: { event: string; run?: string }) => void = () => undefined;

@@ -10,6 +10,6 @@ it('each part of an entry leads to a screen that highlights this entry and this 
     }
 });
 
-it('the start of a rehearsal is no recovery', () => {
+it('starting a rehearsal does not count as a recovery', () => {
   expect(entryOf({ screen: 'start', runbook: 'wiki', mode: 'rehearsal', from: { screen: 'home' } })).toBe('exercises');
 });

@@ -31,7 +31,7 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (parts: readonly Uint8Array[]): string => parts.map((part) => new TextDecoder().decode(part)).join('');
 
 describe('the output queue', () => {
-  it('writes many small chunks as one a frame', () => {
+  it('batches small chunks into one write per frame', () => {
     const { queue, written, frame } = harness();
     for (let i = 0; i < 1_000; i += 1) queue.push(bytes('line\n'));
     expect(written).toHaveLength(0);
@@ -40,7 +40,7 @@ describe('the output queue', () => {
     expect(text(written)).toBe('line\n'.repeat(1_000));
   });
 
-  it('waits until the terminal has taken a write before the next', () => {
+  it('waits for the terminal to finish a write before the next', () => {
     const { queue, written, frame, taken } = harness();
     queue.push(bytes('a'));
     frame();
@@ -52,7 +52,7 @@ describe('the output queue', () => {
     expect(text(written)).toBe('ab');
   });
 
-  it('bounds one write, and loses nothing by it', () => {
+  it('limits the size of a write without losing data', () => {
     const { queue, written, frame, taken } = harness();
     const whole = 'x'.repeat(300 * 1024);
     queue.push(bytes(whole));
@@ -64,7 +64,7 @@ describe('the output queue', () => {
     expect(text(written)).toBe(whole);
   });
 
-  it('gives up the oldest of a flood, says how much, and keeps the newest', () => {
+  it('drops the oldest output in a flood, reports how much, and keeps the latest', () => {
     const { queue, written, frame, taken } = harness();
     for (let i = 0; i < 64; i += 1) queue.push(bytes(String(i).padEnd(64 * 1024, '.')));
     for (let i = 0; i < 32; i += 1) {
@@ -78,7 +78,7 @@ describe('the output queue', () => {
     expect(shown.length).toBeLessThan(1.1 * 1024 * 1024);
   });
 
-  it('writes nothing after its end', () => {
+  it('writes nothing after it is closed', () => {
     const { queue, written, frame } = harness();
     queue.push(bytes('a'));
     queue.end();

@@ -35,8 +35,8 @@ const ELEMENTS = new Set([
 const elementsOf = (markup: string): string[] =>
   [...markup.matchAll(/<\/?([a-zA-Z][^\s/>]*)/gu)].map((match) => match[1] ?? '');
 
-describe('prose of a runbook', () => {
-  it('shows headings of thought as Markdown means them', () => {
+describe('runbook prose', () => {
+  it('renders Markdown emphasis, lists and code', () => {
     expect(html('Look at **each** of these:\n\n- one\n- `two`')).toBe(
       '<div class="prose"><p>Look at <strong>each</strong> of these:</p>\n<ul>\n<li>one</li>\n<li><code>two</code></li>\n</ul></div>',
     );
@@ -55,23 +55,23 @@ describe('prose of a runbook', () => {
     ['a style', '<style>body{display:none}</style>'],
     ['a form', '<form action=//x><input name=a></form>'],
     ['a picture by reference', '![a][b]\n\n[b]: https://example.invalid/x.png'],
-  ])('makes %s mere text', (_name, text) => {
+  ])('renders %s as plain text', (_name, text) => {
     expect(elementsOf(html(text)).filter((name) => !ELEMENTS.has(name))).toEqual([]);
     expect(html(text)).not.toMatch(/<[^>]+\s(?:on\w+|src|href|style)=/u);
   });
 
-  it('shows where a link points, and leads nowhere', () => {
+  it("shows a link's URL without making it clickable", () => {
     const shown = html('[the wiki](https://example.invalid/a) and [x](javascript:alert(1))');
     expect(shown).not.toContain('href');
     expect(shown).not.toContain('<a');
     expect(shown).toContain('https://example.invalid/a');
   });
 
-  it('writes out a character that reorders the line', () => {
+  it('escapes a bidi control character', () => {
     expect(html('run `rm \u202Efdp`')).toContain('‹U+202E›');
   });
 
-  it('holds only elements of the list, whatever the file says', () => {
+  it('contains only allowlisted elements, for any input', () => {
     const piece = fc.oneof(
       fc.string(),
       fc.constantFrom(

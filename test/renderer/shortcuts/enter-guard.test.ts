@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EnterGuard } from '../../../renderer/src/shortcuts/enter-guard.ts';
 
-describe('the guard of the primary action', () => {
-  it('lets Enter through once an action has stood for half a second', () => {
+describe('the primary action guard', () => {
+  it('accepts Enter once an action has been shown for half a second', () => {
     const guard = new EnterGuard();
     guard.setAction('step 1', 0);
     expect(guard.acceptsEnter(499, false)).toBe(false);
@@ -11,7 +11,7 @@ describe('the guard of the primary action', () => {
     expect(guard.acceptsEnter(500, false)).toBe(true);
   });
 
-  it('ignores the repetitions of a held key', () => {
+  it('ignores key repeat', () => {
     const guard = new EnterGuard();
     guard.setAction('step 1', 0);
     expect(guard.acceptsEnter(1_000, false)).toBe(true);
@@ -28,7 +28,7 @@ describe('the guard of the primary action', () => {
     expect(guard.acceptsEnter(9_100, false)).toBe(true);
   });
 
-  it('needs no key-up that the window could not see', () => {
+  it('does not wait for a key-up that the window missed', () => {
     const guard = new EnterGuard();
     guard.setAction('a', 0);
     guard.acceptsEnter(1_000, false);
@@ -42,7 +42,7 @@ describe('the guard of the primary action', () => {
     expect(guard.acceptsEnter(10_000, false)).toBe(false);
   });
 
-  it('never runs two actions in one holding of the key, whatever happens meanwhile', () => {
+  it('never runs two actions while the key is held, whatever happens meanwhile', () => {
     const happening = fc.oneof(
       fc.record({ kind: fc.constant('press' as const), repeated: fc.boolean() }),
       fc.record({ kind: fc.constant('present' as const), id: fc.integer({ min: 0, max: 5 }) }),

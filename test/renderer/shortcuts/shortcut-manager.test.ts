@@ -77,8 +77,8 @@ function desk(): {
   };
 }
 
-describe('the key desk', () => {
-  it('runs a single letter, but not while a field has the focus', () => {
+describe('the shortcut manager', () => {
+  it('handles a single-letter shortcut, but not while a field has focus', () => {
     const { desk: keys, log, screen, bind } = desk();
     bind(screen, 'n');
     expect(keys.handleKeyDown(press('n'), 'none')).toBe(true);
@@ -89,7 +89,7 @@ describe('the key desk', () => {
     expect(log).toEqual(['n', 'n']);
   });
 
-  it('leaves the arrow keys to choices and to what scrolls, and only those', () => {
+  it('leaves the arrow keys only to selection controls and scrollable areas', () => {
     const { desk: keys, log, screen, bind } = desk();
     bind(screen, 'ArrowDown');
     bind(screen, 'n');
@@ -99,7 +99,7 @@ describe('the key desk', () => {
     expect(log).toEqual(['n', 'ArrowDown']);
   });
 
-  it('takes Escape also in a field', () => {
+  it('handles Escape even in a field', () => {
     const { desk: keys, log, screen, bind } = desk();
     expect(keys.handleKeyDown(press('Escape'), 'line')).toBe(false);
     bind(screen, 'Escape');
@@ -107,7 +107,7 @@ describe('the key desk', () => {
     expect(log).toEqual(['Escape']);
   });
 
-  it('takes a key with Ctrl also in a field', () => {
+  it('handles a Ctrl shortcut even in a field', () => {
     const { desk: keys, log, screen, bind } = desk();
     bind(screen, 'k', { ctrl: true });
     expect(keys.handleKeyDown(press('k'), 'none')).toBe(false);
@@ -115,7 +115,7 @@ describe('the key desk', () => {
     expect(log).toEqual(['k']);
   });
 
-  it('asks only the topmost layer', () => {
+  it('dispatches only to the topmost layer', () => {
     const { desk: keys, log, screen, bind, primary, pass } = desk();
     bind(screen, 's');
     primary(screen, 'run step 7');
@@ -148,7 +148,7 @@ describe('the key desk', () => {
     expect(log).toEqual(['primary step 1', 'primary step 2']);
   });
 
-  it('runs no disabled primary action, and guards it anew once it is enabled', () => {
+  it('ignores a disabled primary action, and resets the guard once it is enabled', () => {
     const { desk: keys, log, screen, primary, pass } = desk();
     primary(screen, 'approve', true);
     pass(1_000);
@@ -163,7 +163,7 @@ describe('the key desk', () => {
     expect(log).toEqual(['primary approve']);
   });
 
-  it('carries out, a moment later, an Enter that came right after the letter that made the action ready', () => {
+  it('defers an Enter pressed right after the shortcut that enabled the action', () => {
     const { desk: keys, log, screen, primary, pass } = desk();
     primary(screen, 'abort', true);
     pass(1_000);
@@ -182,7 +182,7 @@ describe('the key desk', () => {
     expect(log).toEqual(['primary abort']);
   });
 
-  it('forgets such an Enter when the action means something else by then', () => {
+  it('drops a deferred Enter if the action has changed', () => {
     const { desk: keys, log, screen, primary, pass } = desk();
     pass(1_000);
     keys.handleKeyDown(press('t'), 'line');
@@ -194,7 +194,7 @@ describe('the key desk', () => {
     expect(log).toEqual([]);
   });
 
-  it('never runs a second step by an Enter that follows the first too fast', () => {
+  it('never runs a second step on a rapid double Enter', () => {
     const { desk: keys, log, screen, primary, pass } = desk();
     primary(screen, 'step 1');
     pass(1_000);
@@ -208,13 +208,13 @@ describe('the key desk', () => {
     expect(log).toEqual(['primary step 1']);
   });
 
-  it('leaves Enter to a focused button once, and takes its repetitions away', () => {
+  it('passes Enter to a focused button once, and suppresses key repeat', () => {
     const { desk: keys } = desk();
     expect(keys.handleKeyDown(press('Enter'), 'native')).toBe(false);
     expect(keys.handleKeyDown(press('Enter', { repeat: true }), 'native')).toBe(true);
   });
 
-  it('breaks lines in a text field, and sends it with Ctrl', () => {
+  it('inserts a newline in a text field, and submits with Ctrl', () => {
     const { desk: keys, log, screen, primary, pass } = desk();
     primary(screen, 'note');
     pass(1_000);
@@ -224,7 +224,7 @@ describe('the key desk', () => {
     expect(log).toEqual(['primary note']);
   });
 
-  it('does nothing while a word is being composed', () => {
+  it('does nothing during IME composition', () => {
     const { desk: keys, log, screen, primary, pass } = desk();
     primary(screen, 'note');
     pass(1_000);

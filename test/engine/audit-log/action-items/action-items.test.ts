@@ -78,7 +78,7 @@ function fault(work: () => unknown): EngineError {
 }
 
 describe('a finding', () => {
-  it('is raised of a run, by name, and gets an id from its title', async () => {
+  it('is raised for a run by a named person, and gets an ID from its title', async () => {
     const { findings, run, lab } = await openOffice();
     const made = findings.raise({ ...LATE, run });
     expect(made).toMatchObject({
@@ -95,7 +95,7 @@ describe('a finding', () => {
     expect(await verifyRecord(lab.dataDir)).toMatchObject({ ok: true });
   });
 
-  it('moves on by name and reason; what was said before stays', async () => {
+  it('is updated with a name and reason, and keeps its history', async () => {
     const { findings, run } = await openOffice();
     const { id } = findings.raise({ ...LATE, run });
     findings.change({ id, by: 'Priya Raman', reason: 'begun', set: { status: 'in-work' } });
@@ -142,7 +142,7 @@ describe('a finding', () => {
     expect(findings.change({ ...close, id: low.id }).closed).toBe(true);
   });
 
-  it('is retested only by a run that ended well', async () => {
+  it('is retested only by a successful run', async () => {
     const { findings, run, lab } = await openOffice();
     const { id } = findings.raise({ ...LATE, run });
     const { run: failed } = await lab.drive(step('fail', 'kind: run\nbudget: 1m\nrun: [sh, -c, "exit 3"]'), {
@@ -162,7 +162,7 @@ describe('a finding', () => {
     ).toBe('Quarterly drill');
   });
 
-  it('needs a name, a reason, something that changes, and a place', async () => {
+  it('needs a name, a reason, an actual change, and a run or runbook', async () => {
     const { findings, run, lab } = await openOffice();
     const { id } = findings.raise({ ...LATE, run });
     const entries = lab.journal.head.size;
@@ -179,7 +179,7 @@ describe('a finding', () => {
     expect(lab.journal.head.size).toBe(entries);
   });
 
-  it('is not changed by somebody whose enrolment was revoked', async () => {
+  it('cannot be changed by a revoked person', async () => {
     const { findings, run, lab } = await openOffice();
     await lab.people.enroll({ name: 'Rita Gone', roles: ['witness'], passphrase: 'four quiet words here' });
     await lab.people.revoke('rita-gone');
@@ -188,7 +188,7 @@ describe('a finding', () => {
 });
 
 describe('the improvement plan', () => {
-  it('lists by date, says in words what is overdue, and puts what is closed at the end', async () => {
+  it('sorts by date, labels overdue items, and lists closed ones last', async () => {
     const { findings, run, clock, lab } = await openOffice();
     findings.raise({ ...LATE, run });
     findings.raise({ title: 'No date yet', severity: 'low', by: 'Ruth Adeyemi', run });
@@ -212,7 +212,7 @@ describe('the improvement plan', () => {
     ).toEqual(all.map(({ id }) => id));
   });
 
-  it('takes in a gap that the runbook names, once somebody speaks of it', async () => {
+  it("includes a runbook's known gap once somebody updates it", async () => {
     const { findings, clock } = await openOffice();
     clock.day = '2026-07-02';
     expect(
@@ -228,7 +228,7 @@ describe('the improvement plan', () => {
     );
   });
 
-  it('takes in what a report said of findings, with its words', async () => {
+  it('includes the findings from a report verbatim', async () => {
     const { findings, run, lab } = await openOffice();
     const reports = new ReportManager(
       { reader: lab.journal, dataDir: lab.dataDir, clock: systemClock(), device: lab.journal.device.vkey },
@@ -257,7 +257,7 @@ describe('the improvement plan', () => {
 });
 
 describe('the report', () => {
-  it('holds findings as they stood at its revision; what becomes of them later does not make it old', async () => {
+  it('shows findings as of its revision, and is not outdated by later changes to them', async () => {
     const { findings, run, lab } = await openOffice();
     for (const [name, role] of [
       ['Jonas Weidmann', 'operator'],
@@ -310,7 +310,7 @@ describe('the report', () => {
 });
 
 describe('a hot wash', () => {
-  it('is said at the end of a run, by name, and corrected without erasing', async () => {
+  it('is recorded with a name after a run, and keeps its history when corrected', async () => {
     const { findings, run } = await openOffice();
     expect(findings.hotWash(run)).toBeNull();
     findings.recordHotWash(run, 'Ruth Adeyemi', { planned: 'A restore in an hour' });
@@ -322,7 +322,7 @@ describe('a hot wash', () => {
     expect(fault(() => findings.recordHotWash('nothing', 'Ruth Adeyemi', { why: 'x' })).code).toBe('not-found');
   });
 
-  it('is not said of a run that is under way', async () => {
+  it('is rejected for a run in progress', async () => {
     const { findings, lab } = await openOffice();
     const { run } = await lab.drive(step('ask', 'kind: manual\nbudget: 1m\nconfirm: Is it there?'), {
       operator: 'jonas-weidmann',
@@ -332,7 +332,7 @@ describe('a hot wash', () => {
     );
   });
 
-  it('is read from a file of answers, which asks for nothing else', () => {
+  it('is read from an answers file that needs no other fields', () => {
     expect(parseYamlOrThrow(HotWash, 'went_well: |\n  All of it\n  and more\n', 'w.yaml')).toEqual({
       went_well: 'All of it\nand more',
     });

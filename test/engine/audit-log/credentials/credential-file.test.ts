@@ -63,8 +63,8 @@ async function sealText(text: string, workFactor = 10): Promise<void> {
   writeFileSync(path, await encrypter.encrypt(text));
 }
 
-describe('the vault', () => {
-  it('keeps, replaces and forgets, for its owner alone, and a later start finds it again', async () => {
+describe('the credential file', () => {
+  it('stores, replaces and deletes entries, is owner-only, and persists across restarts', async () => {
     const vault = await open();
     expect(vault.state()).toEqual({ kind: 'open' });
     expect(await vault.write('blackstart', 'pg', bytes('hunter22'))).toEqual({ kind: 'done' });
@@ -84,7 +84,7 @@ describe('the vault', () => {
     expect(readdirSync(data)).toEqual(['vault.age']);
   });
 
-  it('is read by the age program alone, on any machine', async () => {
+  it('can be decrypted with only the age CLI, on any machine', async () => {
     const vault = openCredentialFile(data);
     await vault.unlock(bytes(PASSPHRASE));
     await vault.write('blackstart', 'pg', bytes(MARKER));
@@ -96,7 +96,7 @@ describe('the vault', () => {
     await expect(openedByAge(path, 'another passphrase')).rejects.toThrow('incorrect passphrase');
   });
 
-  it('reads what the age program wrote', async () => {
+  it('can be written by the age CLI', async () => {
     writeFileSync(
       join(data, 'plain'),
       JSON.stringify({
@@ -116,7 +116,7 @@ describe('the vault', () => {
     expect(await textOf(await open(), 'pg')).toBe(MARKER);
   });
 
-  it('takes a passphrase in whatever form a keyboard composes it', async () => {
+  it('accepts a passphrase in any Unicode normalisation form', async () => {
     await (await open('vier gr\u00fcne Reiher')).write('blackstart', 'pg', bytes(MARKER));
     expect(await textOf(await open('vier gru\u0308ne Reiher'), 'pg')).toBe(MARKER);
     expect(await openedByAge(path, 'vier gr\u00fcne Reiher')).toMatchObject({ entries: {} });
@@ -141,7 +141,7 @@ describe('the vault', () => {
     expect(asking.state()).toEqual({ kind: 'locked' });
   });
 
-  it('is nothing, and nobody is asked, where there is no file', async () => {
+  it('is empty and does not prompt if it does not exist', async () => {
     const vault = openCredentialFile(data, async () => Promise.reject(new Error('nobody should be asked')));
     expect([vault.state(), await vault.read('blackstart', 'pg'), await vault.remove('blackstart', 'pg')]).toEqual([
       { kind: 'none' },
@@ -150,7 +150,7 @@ describe('the vault', () => {
     ]);
   });
 
-  it('refuses another passphrase, and a short one for a new vault', async () => {
+  it('rejects a wrong passphrase, and a short one for a new file', async () => {
     await expect(open('seven77')).rejects.toThrow('at least 8 characters');
     await (await open()).write('blackstart', 'pg', bytes(MARKER));
     await expect(open('not the passphrase')).rejects.toMatchObject({
@@ -160,7 +160,7 @@ describe('the vault', () => {
     await expect(open('short')).rejects.toThrow('Incorrect passphrase');
   });
 
-  it('overwrites the passphrases that it is given', async () => {
+  it('wipes the passphrase buffers that it is given', async () => {
     const given = bytes(PASSPHRASE);
     await openCredentialFile(data).unlock(given);
     expect(given.every((byte) => byte === 0)).toBe(true);
@@ -169,7 +169,7 @@ describe('the vault', () => {
     expect(long.every((byte) => byte === 0)).toBe(true);
   });
 
-  it('gets another passphrase, and the old one opens it no more', async () => {
+  it('rejects the old passphrase after a change', async () => {
     const vault = await open();
     await vault.write('blackstart', 'pg', bytes(MARKER));
     await vault.changePassphrase(bytes('beyond the breakwater'));
@@ -189,7 +189,7 @@ describe('the vault', () => {
     expect([await textOf(one, 'second'), await textOf(other, 'first')]).toEqual(['value-2', 'value-1']);
   });
 
-  it('keeps every one of many changes that are made at once', async () => {
+  it('loses none of many concurrent changes', async () => {
     const vault = await open();
     await Promise.all(['a', 'b', 'c'].map(async (name) => vault.write('blackstart', name, bytes(`value-${name}`))));
     const later = await open();
@@ -201,7 +201,7 @@ describe('the vault', () => {
   });
 });
 
-describe('a vault that is not as it was', () => {
+describe('a modified credential file', () => {
   it.each([
     ['its first byte', 0],
     ['its salt', 60],
@@ -209,7 +209,7 @@ describe('a vault that is not as it was', () => {
     ['its header’s end', -200],
     ['its content', -20],
     ['its last byte', -1],
-  ])('is refused or taken for another’s, never read: %s', async (_, at) => {
+  ])('is rejected as corrupt or as having another passphrase, and never read: %s', async (_, at) => {
     await (await open()).write('blackstart', 'pg', bytes(MARKER));
     const sealed = readFileSync(path);
     const place = at < 0 ? sealed.length + at : at;
@@ -233,7 +233,7 @@ describe('a vault that is not as it was', () => {
     ['empty', () => Buffer.alloc(0), 'not an age file'],
     ['something else', () => Buffer.from('{"blackstart/pg":"plain"}'), 'not an age file'],
     ['followed by more', (sealed: Buffer) => Buffer.concat([sealed, Buffer.from('x')]), 'modified or truncated'],
-  ])('is refused with its place and what to do: %s', async (_, change, why) => {
+  ])('is rejected with its path and a fix: %s', async (_, change, why) => {
     await (await open()).write('blackstart', 'pg', bytes(MARKER));
     writeFileSync(path, change(readFileSync(path)));
     await expect(open()).rejects.toMatchObject({
@@ -249,7 +249,7 @@ describe('a vault that is not as it was', () => {
     ['no entries', '{"format":"blackstart/vault/v1"}'],
     ['an entry that is none', `{"format":"blackstart/vault/v1","entries":{"a/b":"${MARKER}"}}`],
     ['base64 that is none', '{"format":"blackstart/vault/v1","entries":{"a/b":{"base64":"*"}}}'],
-  ])('holds something else than credentials, and nothing of it is echoed: %s', async (_, text) => {
+  ])('is not echoed if it contains something other than credentials: %s', async (_, text) => {
     await sealText(text);
     const vault = openCredentialFile(data);
     await expect(vault.unlock(bytes(PASSPHRASE))).rejects.toMatchObject({
@@ -258,7 +258,7 @@ describe('a vault that is not as it was', () => {
     expect(vault.state()).toMatchObject({ kind: 'broken' });
   });
 
-  it('asks for too much work, is too large, is a folder, or cannot be read', async () => {
+  it('is rejected if its work factor is excessive, or it is too large, a folder or unreadable', async () => {
     await sealText('{}', 10);
     writeFileSync(path, readFileSync(path).toString('latin1').replace(/ 10\n/u, ' 21\n'), 'latin1');
     await expect(open()).rejects.toThrow('its work factor (21) exceeds the limit of 20');
@@ -278,7 +278,7 @@ describe('a vault that is not as it was', () => {
     await expect(open()).rejects.toThrow('not encrypted with only a passphrase');
   });
 
-  it('cannot be written: the old one stays', async () => {
+  it('keeps its old contents if a write fails', async () => {
     const vault = await open();
     await vault.write('blackstart', 'pg', bytes('value-1'));
     const sealed = readFileSync(path);
@@ -292,8 +292,8 @@ describe('a vault that is not as it was', () => {
   });
 });
 
-describe('a vault whose writer dies', () => {
-  it('is the old one or the new one, wherever it was cut off, and leaves nothing readable behind', async () => {
+describe('a credential file whose writer crashes', () => {
+  it('is the old or the new version at any crash point, and leaves no plaintext behind', async () => {
     const folder = diskFolder('vault-kill-');
     try {
       const outcomes: string[] = [];

@@ -66,7 +66,7 @@ describe('a secret', () => {
     ['one final newline', false, 'value\n\n', 'value\n'],
     ['a final newline of Windows', false, 'value1\r\n', 'value1'],
     ['nothing of a binary one', true, 'value1\n', 'value1\n'],
-  ])('loses %s', async (_, binary, given, kept) => {
+  ])('is stripped of %s', async (_, binary, given, kept) => {
     writeFileSync(join(folder, 'key'), given);
     expect(valueOf(await obtain({ sources: [{ file: 'key' }], binary }))).toBe(kept);
   });
@@ -77,7 +77,7 @@ describe('a secret', () => {
     expect(valueOf(await obtain({ sources: [{ env: 'KEY' }] }, { env: {} }))).toBe('from-env');
   });
 
-  it('of which no source has a copy is missing, with a reason for each', async () => {
+  it('that no source provides is reported as missing, with a reason per source', async () => {
     writeFileSync(join(folder, 'large'), '');
     truncateSync(join(folder, 'large'), 2_000_000);
     const obtained = await obtain(
@@ -107,13 +107,13 @@ describe('a secret', () => {
     ]);
   });
 
-  it('that no person may be asked for says so', async () => {
+  it('reports that prompting for it is not allowed', async () => {
     expect(await obtain({ sources: [{ file: 'gone' }] })).toMatchObject({ kind: 'missing', prompt: false });
   });
 });
 
-describe('a secret that is given', () => {
-  it('is taken over and overwritten where it came from', () => {
+describe('a supplied secret', () => {
+  it('is copied, and the source buffer is wiped', () => {
     const given = Buffer.from('typed-in\n');
     expect(storeSecret('key', { sources: ['prompt'] }, given, 'prompt', store)).toMatchObject({
       source: 'prompt',
@@ -123,14 +123,14 @@ describe('a secret that is given', () => {
     expect(given.every((byte) => byte === 0)).toBe(true);
   });
 
-  it('may not go into an environment when it is an escrowed key', () => {
+  it('cannot be passed in the environment if it is an escrowed key', () => {
     expect(
       storeSecret('key', { sources: [{ escrow: 'master' }, 'prompt'] }, Buffer.from('typed-in'), 'prompt', store)
         .mayUseEnv,
     ).toBe(false);
   });
 
-  it('must have the fingerprint that the runbook names; another is not kept', () => {
+  it('is discarded unless it matches the fingerprint in the runbook', () => {
     const right = secretFingerprint(createSecretStore().put('key', Buffer.from('the-right-one'), 'test'));
     expect(() =>
       storeSecret('key', { sources: ['prompt'], fingerprint: right }, Buffer.from('a-wrong-one'), 'prompt', store),
@@ -156,7 +156,7 @@ describe('a source', () => {
     keychain: { read: async (): Promise<KeychainResult> => ({ kind: 'absent-or-locked' }) },
   };
 
-  it('that is an escrow gives the key that a quorum made, or says why not, and goes on to the next', async () => {
+  it('that is an escrow returns the reconstructed key, or gives a reason and falls back to the next', async () => {
     const access = {
       obtain: async (key: string): Promise<SecretSourceResult> =>
         key === 'master'
@@ -180,7 +180,7 @@ describe('a source', () => {
     });
   });
 
-  it('in a file may lie in the home folder', async () => {
+  it('that is a file may be in the home folder', async () => {
     writeFileSync(join(folder, '.token'), 'hvs.token');
     const elsewhere = { ...context, folder: '/nowhere', processEnv: { HOME: folder } };
     expect(await readSecretSource({ file: '~/.token' }, elsewhere)).toMatchObject({ kind: 'found' });

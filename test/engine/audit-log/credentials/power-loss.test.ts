@@ -51,7 +51,7 @@ describe('the credential file after a power cut at any instant', { timeout: 1_20
   });
   afterAll(() => rmSync(root, { recursive: true }));
 
-  it('is as it was acknowledged, or has the whole next change', async () => {
+  it('has the acknowledged state, or the complete next change', async () => {
     expect(await cuts.findLoss(40, holdsCredentials)).toBeNull();
   });
 
@@ -67,7 +67,7 @@ describe('the credential file after a power cut at any instant', { timeout: 1_20
     expect(loss).toBeNull();
   });
 
-  it('control: is damaged without the sync of the file, and old without that of its folder', async () => {
+  it('control: is corrupt without the file sync, and stale without the folder sync', async () => {
     expect(await cuts.findLossWithoutSyncs(/\.tmp$/u, holdsCredentials)).toMatch(/is invalid/u);
     expect(await cuts.findLossWithoutSyncs(/^data$/u, holdsCredentials)).toMatch(/change is lost/u);
   });

@@ -36,7 +36,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('a secret as a file', () => {
-  it('is readable by its owner alone, lies in memory where there is such a folder, and goes away', () => {
+  it('is owner-only, is stored on a RAM disk if available, and is removed', () => {
     const delivered = writeSecretFile(secret, folder);
     expect(readFileSync(delivered.path, 'utf8')).toBe(VALUE);
     expect(statSync(delivered.path).mode & 0o777).toBe(0o600);
@@ -47,7 +47,7 @@ describe('a secret as a file', () => {
     expect(existsSync(dirname(delivered.path))).toBe(false);
   });
 
-  it('is gone although the tool put a link or a folder in its place', () => {
+  it('is removed even if the tool replaced it with a link or a folder', () => {
     const delivered = writeSecretFile(secret, folder);
     const other = join(folder, 'other');
     writeFileSync(other, 'not to be overwritten');
@@ -59,8 +59,8 @@ describe('a secret as a file', () => {
   });
 });
 
-describe('what a crash left', () => {
-  it('is removed at the next start, but nothing of a living owner and nothing else', () => {
+describe('a file left by a crash', () => {
+  it('is removed at the next start, unlike unrelated files and those of a running process', () => {
     const living = writeSecretFile(secret, folder);
     const dead = join(folder, 'blackstart-secret-999999-12345-AbCdEf');
     mkdirSync(dead);
@@ -75,7 +75,7 @@ describe('what a crash left', () => {
 });
 
 describe('a secret in an environment', () => {
-  it('is refused for an escrowed key, and for bytes that no variable holds', () => {
+  it('is refused for an escrowed key, and for bytes that a variable cannot contain', () => {
     const store = createSecretStore();
     expect(secretForEnvironment(secret)).toBe(VALUE);
     expect(() => secretForEnvironment(store.put('key', Buffer.from('escrowed'), 'test', { mayUseEnv: false }))).toThrow(
@@ -105,7 +105,7 @@ describe('a marker key', () => {
     'key=$(cat); echo "got ${#key}: $key"; printf %s "$key" | base64 -w0; printf %s "$key" | od -An -tx1 -v | tr -d " \\n"; cat /proc/$$/cmdline >&2';
 
   it.each(['file', 'environment', 'stdin'])(
-    'reaches the tool by %s, and is afterwards in no argument, no output and no file',
+    'reaches the tool by %s, and leaks into no argument, output or file',
     async (way) => {
       const store = createSecretStore();
       store.put('master_key', Buffer.from(VALUE), 'test');

@@ -17,7 +17,7 @@ afterEach(() => rmSync(dir, { recursive: true }));
 const sha256 = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 
 describe('a blob', () => {
-  it('lies under its digest and is read back whole or in part', () => {
+  it('is stored under its digest, and read back in full or in part', () => {
     const bytes = Buffer.from('restored 31 tables\n');
     const stored = blobs.put(bytes);
     expect(stored).toEqual({ sha256: sha256(bytes), size: 19 });
@@ -28,14 +28,14 @@ describe('a blob', () => {
     expect(blobs.size(stored.sha256)).toBe(19);
   });
 
-  it('that was cut short is written anew', () => {
+  it('that was truncated is rewritten', () => {
     const stored = blobs.put(Buffer.from('whole'));
     writeFileSync(blobs.path(stored.sha256), 'who');
     blobs.put(Buffer.from('whole'));
     expect(Buffer.from(blobs.read(stored.sha256)).toString()).toBe('whole');
   });
 
-  it('that is missing is not found, and a name that is no digest is never a path', () => {
+  it('that is missing is not found, and an invalid digest is never used as a path', () => {
     expect(() => blobs.read('0'.repeat(64))).toThrow(expect.objectContaining({ code: 'not-found' }));
     expect(() => blobs.size('0'.repeat(64))).toThrow(expect.objectContaining({ code: 'not-found' }));
     for (const name of ['../../etc/passwd', 'A'.repeat(64), ''])
@@ -44,7 +44,7 @@ describe('a blob', () => {
 });
 
 describe('a sink', () => {
-  it('stores what came, in order, whatever the sizes of the pieces', async () => {
+  it('stores its input in order, for any chunk size', async () => {
     const sink = blobs.sink();
     const pieces = Array.from({ length: 400 }, (_, index) => Buffer.alloc((index * 7919) % 40_000, index));
     const reused = Buffer.alloc(40_000);
@@ -59,11 +59,11 @@ describe('a sink', () => {
     expect(readdirSync(join(dir, 'blobs/tmp'))).toEqual([]);
   });
 
-  it('of nothing is the empty blob', async () => {
+  it('without input gives the empty blob', async () => {
     expect(await blobs.sink().finish()).toEqual({ sha256: sha256(Buffer.alloc(0)), size: 0 });
   });
 
-  it('holds a flood back until the disk has caught up', async () => {
+  it('applies backpressure until the disk catches up', async () => {
     const sink = blobs.sink();
     for (let megabyte = 0; megabyte < 40; megabyte += 1) sink.write(Buffer.alloc(1024 * 1024, megabyte));
     let isReady = false;
@@ -76,7 +76,7 @@ describe('a sink', () => {
     expect((await sink.finish()).size).toBe(40 * 1024 * 1024);
   });
 
-  it('says at its end that the disk failed, and leaves nothing half-written', async () => {
+  it('reports a disk error on close, and leaves no partial file', async () => {
     const sink = blobs.sink();
     sink.write(Buffer.from('x'));
     mkdirSync(join(dir, 'blobs', sha256(Buffer.from('x')).slice(0, 2)), { recursive: true });

@@ -24,8 +24,8 @@ const value: fc.Arbitrary<EventValue> = fc.letrec<{ value: EventValue }>((tie) =
   ),
 })).value;
 
-describe('the canonical spelling', () => {
-  it('of anything an event may hold is the one that the verifier accepts, and reads back as it was', () => {
+describe('the canonical encoding', () => {
+  it('of any event data is accepted by the verifier, and round-trips', () => {
     fc.assert(
       fc.property(value, (said) => {
         const read = readStrictJson(Buffer.from(canonicalJson(said)));
@@ -35,7 +35,7 @@ describe('the canonical spelling', () => {
     );
   });
 
-  it('does not depend on the order in which fields were set, and sorts numbers in names as text', () => {
+  it('does not depend on field order, and sorts numeric keys as strings', () => {
     expect(canonicalJson({ b: 1, a: { '10': 1, '9': 2 } })).toBe('{"a":{"10":1,"9":2},"b":1}');
     expect(readStrictJson(Buffer.from('{"a":{"10":1,"9":2},"b":1}'))).toHaveProperty('value');
     expect(readStrictJson(Buffer.from('{"a":{"9":2,"10":1},"b":1}'))).toEqual({ fault: 'not-canonical' });
@@ -57,7 +57,7 @@ describe('the canonical spelling', () => {
     expect(() => canonicalJson(said)).toThrow(Error);
   });
 
-  it('ends at 16 KiB and at 32 levels', () => {
+  it('is limited to 16 KiB and 32 levels', () => {
     expect(canonicalBytes('x'.repeat(16 * 1024 - 2))).toHaveLength(16 * 1024);
     expect(() => canonicalBytes('x'.repeat(16 * 1024 - 1))).toThrow(expect.objectContaining({ code: 'refused' }));
     let deep: EventValue = 1;
@@ -92,7 +92,7 @@ describe('the Merkle tree', () => {
     }
   });
 
-  it('grows on from any frontier', () => {
+  it('can be extended from any frontier', () => {
     fc.assert(
       fc.property(fc.nat(70), fc.nat(70), (first, more) => {
         const whole = new MerkleFrontier();
@@ -105,12 +105,12 @@ describe('the Merkle tree', () => {
     );
   });
 
-  it('cannot have a frontier of the wrong shape', () => {
+  it('rejects a malformed frontier', () => {
     expect(() => new MerkleFrontier(3, ['aa'])).toThrow(/3 leaves/u);
   });
 });
 
-it('a root has twelve words, as the BIP-39 list spells its first bits', () => {
+it('encodes the first bits of a root as twelve BIP-39 words', () => {
   // Two published BIP-39 test vectors, each with 128 bits of entropy and the matching 4-bit checksum.
   expect(hashToWords(`${'0'.repeat(32)}3${'0'.repeat(31)}`)).toBe(`${'abandon '.repeat(11)}about`);
   expect(hashToWords(`${'7f'.repeat(16)}8${'0'.repeat(31)}`)).toBe(

@@ -77,7 +77,7 @@ async function readBack(dir: string): Promise<string[]> {
   return present;
 }
 
-describe('when the disk fails at one call after the other', () => {
+describe('when the disk fails at each call in turn', () => {
   it.each([
     [
       'ENOSPC at writes',
@@ -88,7 +88,7 @@ describe('when the disk fails at one call after the other', () => {
     ['EIO at syncs', 'fsync:error=EIO', /^failed disk /u],
     ['EIO at truncations', 'ftruncate:error=EIO', /^failed disk /u],
   ])(
-    'what was acknowledged is what is there, and the operator is told: %s',
+    'exactly the acknowledged entries are stored, and the error is reported: %s',
     async (name, fault, told) => {
       let failures = 0;
       for (let first = 1; first <= STRIDE; first += 1) {
@@ -114,7 +114,7 @@ describe('when the disk fails at one call after the other', () => {
     ['ENOSPC at writes', 'pwrite64:error=ENOSPC', 33],
     ['EIO at syncs', 'fsync:error=EIO', 20],
   ])(
-    'the very first start is tried again and works: %s',
+    'the first start succeeds on retry: %s',
     async (name, fault, calls) => {
       for (let call = 1; call <= calls; call += isLong ? 1 : 3) {
         const dir = join(root, `start-${name.replaceAll(' ', '-')}-${call}`);
@@ -131,7 +131,7 @@ describe('when the disk fails at one call after the other', () => {
     ['gives only errors', 'pwrite64:error=EIO'],
     ['cannot sync any more', 'fsync:error=EIO'],
   ])(
-    'for good, nothing acknowledged is lost: it %s',
+    'and never recovers, nothing acknowledged is lost: it %s',
     async (name, fault) => {
       for (const from of isLong ? [9, 10, 11, 12, 25, 40] : [12, 30]) {
         const dir = join(root, `${name.replaceAll(' ', '-')}-${from}`);
@@ -161,7 +161,7 @@ describe('when the disk fails at one call after the other', () => {
 const mayMount = process.platform === 'linux' && process.getuid?.() === 0;
 
 describe.skipIf(!mayMount)('on a disk that is really full', () => {
-  it('an append is refused in plain words, and works again in the same process when there is room', async () => {
+  it('an append fails with a clear error, and succeeds in the same process once space is freed', async () => {
     const disk = join(root, 'small');
     mkdirSync(disk);
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=640k', 'tmpfs', disk]);

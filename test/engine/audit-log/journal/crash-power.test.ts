@@ -74,7 +74,7 @@ function readRows(path: string): number {
 }
 
 describe('after a power cut at any instant', () => {
-  it('every acknowledged event is there, the chain holds, and nothing is called tampered with', async () => {
+  it('every acknowledged event survives, the chain verifies, and no tampering is reported', async () => {
     const operations = trace('journal', 'writer', '14', '0');
     expect(operations.filter(({ kind }) => kind === 'said').length).toBeGreaterThan(35);
     const lost: string[] = [];
@@ -94,7 +94,7 @@ describe('after a power cut at any instant', () => {
     expect({ lost, alarms }).toEqual({ lost: [], alarms: [] });
   }, 1_200_000);
 
-  it('a journal with weaker promises loses some: so these images have teeth', async () => {
+  it('control: a journal with weaker durability loses events', async () => {
     const losses = {
       'WAL, synchronous=FULL (ours)': await controlLosses('wal-full', 'wal', 'full'),
       'WAL, synchronous=NORMAL': await controlLosses('wal-normal', 'wal', 'normal'),

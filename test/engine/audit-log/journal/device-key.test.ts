@@ -97,8 +97,8 @@ async function wrappedRecord(): Promise<void> {
   journal.close();
 }
 
-describe('a device key under a passphrase', () => {
-  it('is wrapped with the record saying who did it, and the file holds the key no more', async () => {
+describe('a passphrase-protected device key', () => {
+  it('is wrapped, logs who did it, and is no longer stored in plaintext', async () => {
     const journal = open();
     const [, before = ''] = sealed().split('\n');
     const secret = Buffer.from(before.split('+').slice(4).join('+'), 'base64').subarray(1);
@@ -117,7 +117,7 @@ describe('a device key under a passphrase', () => {
     await expectWhole();
   });
 
-  it('is locked at the next start: everything is recorded, nothing is signed, and it says so once', async () => {
+  it('is locked at the next start: entries are logged unsigned, and the lock is reported once', async () => {
     await wrappedRecord();
     const journal = open();
     expect(toDeviceKeyView(journal.device).words).toBe(
@@ -140,7 +140,7 @@ describe('a device key under a passphrase', () => {
     await expectWhole();
   });
 
-  it('stays locked with another passphrase, and one start later the right one signs all that waited', async () => {
+  it('stays locked with a wrong passphrase, and signs the backlog when unlocked after a restart', async () => {
     await wrappedRecord();
     const first = open();
     first.append({ type: 'run.noted', run: null, actor: 'engine', data: {} });
@@ -162,7 +162,7 @@ describe('a device key under a passphrase', () => {
     expect(describeDeviceKeyForReport(dir, journal, [{ seq: 1 }, { seq: 2 }])).toBe(TEXTS.wrappedByPassphrase);
   });
 
-  it('vouches for a run under way as soon as it is open, never before', async () => {
+  it('certifies a run in progress as soon as it is unlocked, and not before', async () => {
     await wrappedRecord();
     const journal = open();
     journal.startRunKey('r1');
@@ -180,7 +180,7 @@ describe('a device key under a passphrase', () => {
     await expectWhole();
   });
 
-  it('writes nothing about a lock that kept nobody from anything', async () => {
+  it('logs no lock event if the lock blocked nothing', async () => {
     await wrappedRecord();
     const journal = open();
     journal.append({ type: 'run.noted', run: null, actor: 'engine', data: {} });
@@ -189,7 +189,7 @@ describe('a device key under a passphrase', () => {
     expect(typesOf(journal)).not.toContain('device.unlocked');
   });
 
-  it('gets another passphrase, or none, only with the one that it has', async () => {
+  it('needs the current passphrase to change or remove it', async () => {
     const journal = open();
     await protect(journal);
     await expect(protect(journal, 'a new long passphrase')).rejects.toMatchObject({
@@ -218,7 +218,7 @@ describe('a device key under a passphrase', () => {
     await expectWhole();
   });
 
-  it('refuses a short passphrase, and a keyring that is not there, and is as it was', async () => {
+  it('rejects a short passphrase and a missing keyring, and stays unchanged', async () => {
     const journal = open();
     const before = sealed();
     await expect(protect(journal, 'seven77')).rejects.toMatchObject({ code: 'refused' });
@@ -232,7 +232,7 @@ describe('a device key under a passphrase', () => {
     expect(typesOf(journal).slice(-2)).toEqual(['device.protecting', 'device.protect-failed']);
   });
 
-  it('leaves another name of its old file alone', async () => {
+  it('does not touch another link to its old file', async () => {
     const journal = open();
     linkSync(join(keys(), 'device.sealed'), join(dir, 'a-copy'));
     const before = sealed();
@@ -253,7 +253,7 @@ describe('a wrapped key that was tampered with', () => {
     ['its seal', /"sealed":"(.)/u],
     ['its nonce', /"nonce":"(.)/u],
     ['its salt', /"salt":"(.)/u],
-  ])('stays locked, and the record goes on: %s', async (_, place) => {
+  ])('stays locked while logging continues: %s', async (_, place) => {
     await wrappedRecord();
     const text = sealed();
     const at = (place.exec(text)?.index ?? 0) + (place.exec(text)?.[0].length ?? 1) - 1;
@@ -268,7 +268,7 @@ describe('a wrapped key that was tampered with', () => {
     await expectWhole();
   });
 
-  it('is refused when it names another key, is no wrapping, or is far too long', async () => {
+  it('is rejected if it names another key, is malformed, or is far too long', async () => {
     await wrappedRecord();
     const text = sealed();
     const other = mkdtempSync(join(tmpdir(), 'other-'));
@@ -286,7 +286,7 @@ describe('a wrapped key that was tampered with', () => {
     }
   });
 
-  it('lets nobody go on with a damaged record unsigned, and lets them with the key', async () => {
+  it('must be unlocked before a corrupt audit log can be continued', async () => {
     const journal = open();
     for (let n = 0; n < 5; n += 1) journal.append({ type: 'run.noted', run: null, actor: 'engine', data: { n } });
     await protect(journal);
@@ -309,9 +309,9 @@ describe('a wrapped key that was tampered with', () => {
   });
 });
 
-describe.skipIf(!hasStrace)('a change of guards that is cut off', () => {
+describe.skipIf(!hasStrace)('an interrupted change of key protection', () => {
   it.runIf(isLongRun)(
-    'leaves the old guards or the new ones, never none, wherever the power goes',
+    'leaves the old or the new protection, never none, after a power cut at any point',
     async () => {
       const folder = diskFolder('device-kill-');
       const fresh = join(folder, 'fresh');
@@ -385,7 +385,7 @@ describe.skipIf(!hasStrace)('a change of guards that is cut off', () => {
 });
 
 describe.skipIf(!hasKeyring)('a device key in a real keyring', () => {
-  it('opens by itself while the keyring is open, is locked with it, and by the passphrase opens without it', () => {
+  it('unlocks and locks with the keyring, and unlocks with the passphrase without it', () => {
     const session = keyringSession();
     const deed = (state: Parameters<typeof session.ask>[0], ...argv: string[]): unknown =>
       session.ask(state, 'protect-key', [dir, ...argv]);
@@ -413,7 +413,7 @@ describe.skipIf(!hasKeyring)('a device key in a real keyring', () => {
     }
   });
 
-  it('leaves no entry of an earlier guard in the keyring', () => {
+  it('leaves no stale entry in the keyring', () => {
     const session = keyringSession();
     try {
       openJournal({ dataDir: dir, clock }).close();

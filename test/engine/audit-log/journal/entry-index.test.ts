@@ -122,12 +122,12 @@ beforeEach(() => cpSync(join(root, 'grown'), dir, { recursive: true }));
 afterEach(() => rmSync(dir, { recursive: true }));
 afterAll(() => rmSync(root, { recursive: true }));
 
-describe('the index of entries', () => {
-  it('is not kept for a small record', () => {
+describe('the entry index', () => {
+  it('is not built for a small audit log', () => {
     expect(readdirSync(join(root, 'young'))).not.toContain('index');
   });
 
-  it('answers as the journal does, also beside a writer that goes on', () => {
+  it('returns the same results as the journal, even with a concurrent writer', () => {
     const journal = open();
     withReader((reader) => {
       expectTrueAnswers(reader);
@@ -147,7 +147,7 @@ describe('the index of entries', () => {
     journal.close();
   });
 
-  it('knows what a version without an index has added', () => {
+  it('picks up entries appended by a version without an index', () => {
     const before = readFileSync(indexFile());
     write(dir, 50, false);
     expect(readFileSync(indexFile()).equals(before)).toBe(true);
@@ -157,7 +157,7 @@ describe('the index of entries', () => {
   it.each([
     ['shorter', 0],
     ['written on since', INDEX_EVERY_ENTRIES + 10],
-  ])('is ignored beside a journal that was put back and is %s', (_, added) => {
+  ])('is ignored for a journal that was restored and is %s', (_, added) => {
     const index = readFileSync(indexFile());
     rmSync(dir, { recursive: true });
     cpSync(join(root, 'young'), dir, { recursive: true });
@@ -177,7 +177,7 @@ describe('the index of entries', () => {
       'of another form',
       () => forgeIndexFile(dir, 'entries', (json) => json.replace('"type test.a",[', '"type test.a",["x",')),
     ],
-  ])('is made again when it is %s', (_, spoil) => {
+  ])('is rebuilt if it is %s', (_, spoil) => {
     const whole = readFileSync(indexFile(), 'utf8');
     spoil();
     withReader(askAndSave);
@@ -191,7 +191,7 @@ describe('the index of entries', () => {
     expect(existsSync(indexFile())).toBe(false);
   });
 
-  it('is dropped when a person accepts damage', () => {
+  it('is dropped when a person accepts corruption', () => {
     alter(`UPDATE entry SET bytes = CAST(replace(CAST(bytes AS TEXT), 'test.b', 'test.a') AS BLOB) WHERE seq < 500`);
     rmSync(join(dir, 'checkpoints', 'frontier'));
     const journal = openJournal({
@@ -208,14 +208,14 @@ describe('the index of entries', () => {
 describe('an index that cannot be written', () => {
   beforeEach(() => rmSync(join(dir, 'index'), { recursive: true }));
 
-  it('fails nothing when a file is in its way', () => {
+  it('causes no error if a file blocks its path', () => {
     writeFileSync(join(dir, 'index'), 'mine');
     write(dir, 1, true);
     withReader(askAndSave);
     expect(readFileSync(join(dir, 'index'), 'utf8')).toBe('mine');
   });
 
-  it.skipIf(!mayMount)('fails nothing on a full disk, and leaves nothing there', () => {
+  it.skipIf(!mayMount)('causes no error on a full disk, and leaves no partial file', () => {
     const disk = mountSmallDisk();
     onTestFinished(() => disk.unmount());
     const dataDir = join(disk.path, 'data');
@@ -235,7 +235,7 @@ describe('an index that cannot be written', () => {
 });
 
 describe('a forged index', () => {
-  it('hides entries, but audit-log verify names it, and it is found before evidence is signed', async () => {
+  it('hides entries, but is detected by audit-log verify and before evidence is signed', async () => {
     const verified = await verifyRecord(dir);
     const verify = () => callCommand({ env: {}, cwd: root }, 'record', 'verify', '--data-dir', dir);
     expect(await verify()).toMatchObject({ status: 0 });

@@ -80,7 +80,7 @@ it('accepts a change that a host or a new backup confirms', () => {
   expect(offset()).toBeNull();
 });
 
-it('does not believe one host while another has the same time as this laptop', () => {
+it("does not trust one host while another agrees with this laptop's clock", () => {
   const { compare, offset } = openLaptop();
   compare('db1', 0);
   compare('db2', DAY_MS);

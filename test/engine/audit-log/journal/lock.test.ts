@@ -31,14 +31,14 @@ function refusal(): EngineError {
 }
 
 describe('the lock on a data folder', () => {
-  it('is held once, and names who holds it', () => {
+  it('is exclusive, and names its holder', () => {
     const lock = lockDataFolder(dir);
     expect(refusal()).toMatchObject({ code: 'locked', message: expect.stringContaining(`PID ${process.pid}`) });
     lock.release();
     lockDataFolder(dir).release();
   });
 
-  it('still says locked when the note about the holder is gone', () => {
+  it('is still reported as held if the holder information is missing', () => {
     const lock = lockDataFolder(dir);
     rmSync(join(dir, 'lock.pid'));
     expect(refusal().message).toMatch(/^The data folder .* is locked by another Blackstart process\.$/u);
@@ -65,7 +65,7 @@ describe('the lock on a data folder', () => {
     lockDataFolder(dir).release();
   });
 
-  it('is waited for while it is held for a moment, and refused as soon as a run holds it', async () => {
+  it('is awaited if held briefly, and refused at once if a run holds it', async () => {
     const window = new FolderLock(dir);
     const command = new FolderLock(dir);
     onTestFinished(() => [window, command].forEach((lock) => lock.close()));
@@ -81,7 +81,7 @@ describe('the lock on a data folder', () => {
     expect([window.isHeld, command.isHeld]).toEqual([false, true]);
   });
 
-  it('keeps out a released version, which expects to write alone, and stays out while one writes', () => {
+  it('is mutually exclusive with a released single-writer version', () => {
     const released = new Database(join(dir, 'lock'), { timeout: 0 });
     onTestFinished(() => void released.close());
     const window = new FolderLock(dir);
@@ -96,7 +96,7 @@ describe('the lock on a data folder', () => {
     expect(refusal()).toMatchObject({ code: 'refused', message: expect.stringMatching(/lock file .* is corrupt/u) });
   });
 
-  it('cannot be taken where a folder cannot be made', () => {
+  it('fails if the folder cannot be created', () => {
     writeFileSync(join(dir, 'file'), '');
     dir = join(dir, 'file');
     expect(refusal().code).toBe('disk');

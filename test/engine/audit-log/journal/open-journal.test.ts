@@ -67,7 +67,7 @@ function rows(): Buffer[] {
 }
 
 describe('a new data folder', () => {
-  it('begins with the device key, for its owner alone', () => {
+  it('starts with the device key, and is owner-only', () => {
     const journal = open();
     const [first] = [...journal.events()];
     expect(first).toMatchObject({
@@ -108,7 +108,7 @@ describe('appending', () => {
     expect(rows().map((bytes) => JSON.parse(bytes.toString()).seq)).toEqual([1, 2, 3]);
   });
 
-  it('writes nothing of a batch that holds one bad event', () => {
+  it('writes nothing from a batch with one invalid event', () => {
     const journal = open();
     const before = journal.head;
     expect(() => journal.appendAll([said(1), { ...said(2), data: { n: 1.5 } }])).toThrow(/only integers/u);
@@ -131,7 +131,7 @@ describe('appending', () => {
     expect(named.size).toBe(20_000);
   });
 
-  it('tells subscribers of every event once and in order, also when one of them appends', () => {
+  it('notifies subscribers of every event once and in order, even if one of them appends', () => {
     const journal = open();
     const seen: number[] = [];
     const alsoSeen: number[] = [];
@@ -158,7 +158,7 @@ describe('appending', () => {
     expect([...journal.events({ after: 1500 })].map((event) => event.seq)).toEqual([1501, 1502]);
   });
 
-  it('is over when the journal is closed', () => {
+  it('fails after the journal is closed', () => {
     const journal = open();
     journal.close();
     expect(() => journal.append(said(1))).toThrow('The journal is closed.');
@@ -166,7 +166,7 @@ describe('appending', () => {
     openJournal({ dataDir: dir, clock }).close();
   });
 
-  it('may go on while somebody is in the middle of reading', () => {
+  it('works during a read', () => {
     const journal = open();
     journal.append(said(1));
     const reading = journal.events();
@@ -176,7 +176,7 @@ describe('appending', () => {
 });
 
 describe('the clocks', () => {
-  it('say so when someone sets the wall clock, before the next event', () => {
+  it('log a wall clock change before the next event', () => {
     const journal = open();
     clock.pass(10_000);
     journal.append(said(1));
@@ -193,7 +193,7 @@ describe('the clocks', () => {
     });
   });
 
-  it('let two seconds of drift pass', () => {
+  it('tolerate two seconds of drift', () => {
     const journal = open();
     clock.setWall(clock.now() + 2000);
     expect(journal.append(said(1)).seq).toBe(2);
@@ -201,7 +201,7 @@ describe('the clocks', () => {
     expect(journal.append(said(2)).seq).toBe(4);
   });
 
-  it('say so when a new boot begins in the past, and nothing when it begins later', () => {
+  it('log a boot that starts in the past, but not one that starts later', () => {
     const journal = open();
     journal.append(said(1));
     clock.reboot('boot-2');
@@ -225,7 +225,7 @@ describe('the clocks', () => {
 });
 
 describe('checkpoints', () => {
-  it('sign the root with the device key and put twelve words to it', () => {
+  it('sign the root with the device key, and encode it as twelve words', () => {
     const journal = open();
     const { note, size, hash, words } = journal.checkpoint('a test');
     expect(readFileSync(join(dir, `checkpoints/${size}.note`), 'utf8')).toBe(note);
@@ -254,7 +254,7 @@ describe('checkpoints', () => {
     expect(readdirSync(join(dir, 'keys')).sort()).toEqual(['device.sealed', 'device.vkey']);
   });
 
-  it('end the key of a run that gets a new one', () => {
+  it("retire a run's key when the run gets a new one", () => {
     const journal = open();
     journal.startRunKey('r1');
     journal.startRunKey('r1');
@@ -265,7 +265,7 @@ describe('checkpoints', () => {
     ]);
   });
 
-  it('come by themselves after fifteen minutes with new entries', () => {
+  it('are created automatically after fifteen minutes with new entries', () => {
     const journal = open();
     clock.pass(15 * 60_000 - 1);
     journal.append(said(1));
@@ -299,7 +299,7 @@ describe('checkpoints', () => {
   });
 });
 
-describe('a record that was changed while nobody looked', () => {
+describe('an audit log that was modified externally', () => {
   function tamper(sql: string): void {
     const db = new Database(join(dir, 'journal.sqlite'));
     db.unsafeMode().exec(sql);
@@ -338,19 +338,19 @@ describe('a record that was changed while nobody looked', () => {
     });
   });
 
-  it('is not written to when the whole database is gone', () => {
+  it('is not written to if the database is missing', () => {
     madeRecord();
     rmSync(join(dir, 'journal.sqlite'));
     expect(failure(open).message).toMatch(/expected 7 entries but found 0/u);
   });
 
-  it('is not written to when a stranger signed the newest checkpoint', () => {
+  it('is not written to if an unknown key signed the latest checkpoint', () => {
     madeRecord();
     writeFileSync(join(dir, 'checkpoints/9.note'), readFileSync(join(dir, 'checkpoints/5.note')));
     expect(failure(open).message).toMatch(/9\.note is not a valid checkpoint/u);
   });
 
-  it('goes on when a person accepts that, and says so for ever', () => {
+  it('continues once a person accepts the change, and reports it permanently', () => {
     madeRecord();
     tamper('DELETE FROM entry WHERE seq > 6');
     const journal = open({ acceptDamage: { actor: 'person/amara', reason: 'the disk died' } });
@@ -371,7 +371,7 @@ describe('a record that was changed while nobody looked', () => {
       'a changed entry after the checkpoint',
       `UPDATE entry SET bytes = CAST(replace(CAST(bytes AS TEXT), '"n":4', '"n":6') AS BLOB) WHERE seq = 6`,
     ],
-  ])('is written to at every later start once a person went on with it: %s', (_, sql) => {
+  ])('stays writable at later starts once the change is accepted: %s', (_, sql) => {
     madeRecord();
     tamper(sql);
     rmSync(join(dir, 'checkpoints/frontier'));
@@ -388,7 +388,7 @@ describe('a record that was changed while nobody looked', () => {
     );
   });
 
-  it('is refused again when it was changed once more after a person went on with it', () => {
+  it('is refused again if it is modified after the change was accepted', () => {
     madeRecord();
     tamper('DELETE FROM entry WHERE seq > 3');
     acceptDamage({ dataDir: dir, clock, actor: 'person/amara', reason: 'the disk died' });
@@ -399,7 +399,7 @@ describe('a record that was changed while nobody looked', () => {
     expect(failure(open)).toMatchObject({ code: 'bad' });
   });
 
-  it('is not gone on with for an entry that nobody signed', () => {
+  it('does not continue on an unsigned acceptance entry', () => {
     madeRecord();
     const [last] = [...openJournalReader(dir).events()].slice(-1);
     if (last === undefined) throw new Error('an empty record');
@@ -435,7 +435,7 @@ describe('a record that was changed while nobody looked', () => {
     expect(failure(() => openJournalReader(dir)).message).toMatch(message);
   });
 
-  it('is not opened when it is no database', () => {
+  it('is not opened if it is not a database', () => {
     madeRecord();
     writeFileSync(join(dir, 'journal.sqlite'), 'x'.repeat(10_000));
     expect(failure(open)).toMatchObject({
@@ -446,7 +446,7 @@ describe('a record that was changed while nobody looked', () => {
 });
 
 describe('the device key', () => {
-  it('is missed when only its public half is there', () => {
+  it('is reported as missing if only the public key exists', () => {
     open().close();
     rmSync(join(dir, 'keys/device.sealed'));
     expect(failure(open)).toMatchObject({
@@ -455,7 +455,7 @@ describe('the device key', () => {
     });
   });
 
-  it('is refused when its halves do not match or the file is of another kind', () => {
+  it('is rejected if the key pair does not match or the file has the wrong type', () => {
     open().close();
     appendFileSync(join(dir, 'keys/device.vkey'), 'x');
     expect(failure(open).message).toMatch(/public key .* does not match/u);
@@ -483,7 +483,7 @@ describe('a reader', () => {
     expect(['journal.sqlite', 'journal.sqlite-wal'].map((name) => readFileSync(join(dir, name)))).toEqual(before);
   });
 
-  it('reads a copy where SQLite cannot share its index of the WAL', () => {
+  it('reads a copy if SQLite cannot share its WAL index', () => {
     const journal = open();
     journal.append(said(1));
     cpSync(dir, `${dir}-image`, { recursive: true });
@@ -495,7 +495,7 @@ describe('a reader', () => {
     rmSync(`${dir}-image`, { recursive: true });
   });
 
-  it('says so when there is no journal', () => {
+  it('reports a missing journal', () => {
     expect(failure(() => openJournalReader(dir)).code).toBe('not-found');
   });
 });

@@ -42,7 +42,7 @@ it('keeps every acknowledged entry of three processes in one chain that verifies
   expect(await verifyRecordInChild(dataDir, { anchors: [] }, process.execPath)).toMatchObject({ ok: true });
 });
 
-it('shows the entries of another process from the next look on, and reports each once', () => {
+it("shows another process's entries on the next read, and reports each once", () => {
   const window = openShared();
   const night = openShared();
   const heard: unknown[] = [];

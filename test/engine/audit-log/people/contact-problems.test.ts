@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findEmailProblem, findPhoneProblem } from '../../../../electron/engine/audit-log/people/contact-problems.ts';
 
-describe('a number', () => {
+describe('a phone number', () => {
   it.each([
     '+44 1632 960101',
     '+44 (0)1632 960101',
@@ -16,7 +16,7 @@ describe('a number', () => {
     '+49.711.2345678',
     '+44\u00a01632\u2011960101',
     '+358 9 1234567 / 12',
-  ])('can be dialled: %s', (number) => {
+  ])('is valid for dialling: %s', (number) => {
     expect(findPhoneProblem(number)).toBeNull();
   });
 
@@ -34,7 +34,7 @@ describe('a number', () => {
     ['+44 1632 960101 960102 960103', '24 digits'],
     ['0711+2345', '"+"'],
     ['1-800-FLOWERS', 'letter F'],
-  ])('cannot: %s', (number, why) => {
+  ])('is invalid: %s', (number, why) => {
     expect(findPhoneProblem(number)).toContain(why);
   });
 });
@@ -47,7 +47,7 @@ describe('an address', () => {
     'ann@example.org, kim@example.org',
     'zoë@müller.example',
     'on_call@ampora.invalid',
-  ])('can be written to: %s', (address) => {
+  ])('is valid for email: %s', (address) => {
     expect(findEmailProblem(address)).toBeNull();
   });
 
@@ -61,7 +61,7 @@ describe('an address', () => {
     ['@example.org', 'incomplete'],
     ['***@example.org', 'incomplete'],
     ['ann.@example.org', 'mailbox'],
-  ])('cannot: %s', (address, why) => {
+  ])('is invalid: %s', (address, why) => {
     expect(findEmailProblem(address)).toContain(why);
   });
 });

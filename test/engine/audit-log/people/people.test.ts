@@ -88,7 +88,7 @@ db.commit()
     ['that was signed by somebody else than it says', 'entry["data"]["by"] = "anna-late"'],
     ['that was given to somebody else', 'entry["data"]["id"] = "anna-late"'],
     ['that says nothing', 'entry["data"]["note"] = ""'],
-  ])('%s gives no right', async (_, change) => {
+  ])('%s grants no right to approve', async (_, change) => {
     const outage = await endorsed();
     expect(mayApprove(people.all(), 'jonas-weidmann', outage)).toBe(true);
     alter(change);
@@ -96,7 +96,7 @@ db.commit()
     expect(mayApprove(people.all(), 'jonas-weidmann', outage)).toBe(false);
   });
 
-  it('that nobody touched keeps giving it', async () => {
+  it('that is unmodified stays valid', async () => {
     const outage = await endorsed();
     alter('pass');
     expect(mayApprove(people.all(), 'jonas-weidmann', outage)).toBe(true);
@@ -118,7 +118,7 @@ describe('enrolment', () => {
     expect(people.list()).toEqual([person]);
   });
 
-  it('keeps neither the passphrase nor the open key in the journal', async () => {
+  it('stores neither the passphrase nor the unencrypted key in the journal', async () => {
     await people.enroll(helena);
     const signer = await people.unlock('helena-brandt', helena.passphrase);
     expect(signer.vkey).toBe(people.find('helena-brandt')?.vkey);
@@ -142,19 +142,19 @@ describe('enrolment', () => {
     await expect(people.enroll(helena)).resolves.toMatchObject({ revoked_at: null });
   });
 
-  it('writes names of any alphabet’s accents as plain ids', () => {
+  it('converts accented names to plain IDs', () => {
     expect(personId('Tomás Ferreira-Ångström')).toBe('tomas-ferreira-angstrom');
   });
 });
 
 describe('a passphrase', () => {
-  it('opens the key whether or not a blank was left behind its end', async () => {
+  it('unlocks the key with or without a trailing space', async () => {
     const { id } = await people.enroll({ ...helena, passphrase: `${helena.passphrase} ` });
     for (const end of ['', ' ', ' \n'])
       await expect(people.unlock(id, helena.passphrase + end)).resolves.toMatchObject({ name: `person/${id}` });
   });
 
-  it('opens the key of its owner alone', async () => {
+  it("unlocks only its owner's key", async () => {
     await people.enroll(helena);
     await people.enroll(jonas);
     await expect(people.unlock('helena-brandt', jonas.passphrase)).rejects.toThrow(
@@ -162,25 +162,25 @@ describe('a passphrase', () => {
     );
   });
 
-  it('opens nothing after a revocation', async () => {
+  it('unlocks nothing after a revocation', async () => {
     await people.enroll(helena);
     await people.revoke('helena-brandt');
     await expect(people.unlock('helena-brandt', helena.passphrase)).rejects.toThrow('was revoked');
   });
 
-  it('of nobody is a clear error', async () => {
+  it('for an unknown person gives a clear error', async () => {
     await expect(people.unlock('nobody', 'whatever it is')).rejects.toThrow('"nobody" is not enrolled');
     await expect(people.revoke('nobody')).rejects.toThrow('is not enrolled');
   });
 });
 
 describe('the right to approve', () => {
-  it('is held by who was enrolled before the outage', async () => {
+  it('is granted to people enrolled before the outage', async () => {
     await people.enroll(helena);
     expect(mayApprove(readPeople(journal), 'helena-brandt', new Date(now + HOUR).toISOString())).toBe(true);
   });
 
-  it('is not held by who was enrolled after it, until an earlier person vouches', async () => {
+  it('is withheld from people enrolled later, until an earlier person endorses them', async () => {
     await people.enroll(helena);
     const outage = new Date(now + HOUR).toISOString();
     now += 2 * HOUR;
@@ -190,7 +190,7 @@ describe('the right to approve', () => {
     expect(mayApprove(readPeople(journal), 'jonas-weidmann', outage)).toBe(true);
   });
 
-  it('goes with the enrolment of the one who vouched', async () => {
+  it("ends with the endorser's enrolment", async () => {
     await people.enroll(helena);
     const outage = new Date(now + HOUR).toISOString();
     now += 2 * HOUR;
@@ -224,7 +224,7 @@ describe('a signed approval', () => {
     at: '2026-09-01T01:00:00.000Z',
   };
 
-  it('holds for exactly what was said, by whom it was said', async () => {
+  it('is valid only for the exact statement and signer', async () => {
     const { vkey } = await people.enroll(helena);
     const note = signApproval(statement, await people.unlock('helena-brandt', helena.passphrase));
     expect(isApprovalSigned(statement, Buffer.from(note), vkey)).toBe(true);

@@ -33,8 +33,8 @@ function step(id: string, more = ''): string {
 const of = (book: Runbook, on: string): [string, string | null][] =>
   dependentsOf(book, on).map(({ id, otherwise }) => [id, otherwise]);
 
-describe('what leans on a thing that can die', () => {
-  it('is every step, check and secret that needs it alive', () => {
+describe('the dependency list of a service', () => {
+  it('includes every step, check and secret that needs it', () => {
     const book = runbook(
       step('fetch', 'needs_alive: [store]') + step('light'),
       'secrets: { oil: { sources: [{ env: OIL, needs_alive: [store] }] } }\n',
@@ -47,7 +47,7 @@ describe('what leans on a thing that can die', () => {
     expect(listDependencies(book).sort()).toEqual(['market', 'store']);
   });
 
-  it('says the other way: a hand, another program, another step, another source', () => {
+  it('names the fallback: a manual action, or another program, step or source', () => {
     const book = runbook(
       step('call', 'alternate: { when_dead: [store], manual: Ask the neighbour. }') +
         step('fetch', 'needs_alive: [store], alternate: { when_dead: [store], step: carry }') +
@@ -70,7 +70,7 @@ describe('what leans on a thing that can die', () => {
     ]);
   });
 
-  it('leaves out what a live run leaves out', () => {
+  it('omits what a live run skips', () => {
     const book = runbook(
       step('scratch', 'needs_alive: [store], teardown: true, verify: [{ file: /tmp/none, exists: false }]') +
         step('practice', 'needs_alive: [store], modes: { live: skip }') +
@@ -80,27 +80,27 @@ describe('what leans on a thing that can die', () => {
   });
 });
 
-describe('a dead dependency', () => {
-  it('strands the recovery where something vital has no other way', () => {
+describe('a dependency that is down', () => {
+  it('blocks the recovery if something required has no fallback', () => {
     const [store] = findDownDependencies(runbook(step('light')), ['store']);
     expect(store).toMatchObject({ on: 'store', because: 'marked' });
     expect(store === undefined ? null : blocksRecovery(store)).toBe(true);
   });
 
-  it('does not when only a warning needs it, or when there is another way', () => {
+  it('does not block if only a warning needs it, or there is a fallback', () => {
     const book = runbook(
       step('fetch', 'needs_alive: [market], alternate: { when_dead: [market], manual: Guess the price. }'),
     );
     expect(findDownDependencies(book, ['market']).map(blocksRecovery)).toEqual([false]);
   });
 
-  it('is a circle where the scenario itself has lost it', () => {
+  it('is circular if the scenario itself declares it lost', () => {
     expect(findDownDependencies(runbook(step('light'), 'lost: [store]\n'), [])).toMatchObject([
       { on: 'store', because: 'scenario' },
     ]);
   });
 
-  it('is none where nothing leans on what is dead', () => {
+  it('is ignored if nothing depends on it', () => {
     expect(findDownDependencies(runbook(step('light')), ['moon'])).toEqual([]);
   });
 });

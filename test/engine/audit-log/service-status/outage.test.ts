@@ -63,8 +63,8 @@ async function checkKit(): Promise<void> {
   });
 }
 
-describe('the outage switchboard', () => {
-  it('turns a check red whose thing is dead, whatever it found before, and back again', async () => {
+describe('service status', () => {
+  it('fails a check while its dependency is down, regardless of its last result', async () => {
     await checkKit();
     expect(data.readiness.view(book())).toMatchObject({ state: 'READY', dependencies: [] });
     saveOutageStatus(data.journal, [book()], ['store'], 'Priya Raman');
@@ -83,7 +83,7 @@ describe('the outage switchboard', () => {
     expect(data.readiness.view(book())).toMatchObject({ state: 'READY', checks: [{ outcome: 'pass' }] });
   });
 
-  it('does not run a check against what is dead', async () => {
+  it('does not run a check against a service that is down', async () => {
     saveOutageStatus(data.journal, [book()], ['store'], 'Priya Raman');
     await checkKit();
     saveOutageStatus(data.journal, [book()], [], 'Priya Raman');
@@ -93,7 +93,7 @@ describe('the outage switchboard', () => {
     });
   });
 
-  it('lets an override stand: somebody answers for it', () => {
+  it('keeps an override in effect', () => {
     data.readiness.override(book(), 'kit', {
       by: 'Priya Raman',
       reason: 'It lies on the table.',
@@ -102,7 +102,7 @@ describe('the outage switchboard', () => {
     expect(data.readiness.view(book()).checks).toMatchObject([{ outcome: 'overridden' }]);
   });
 
-  it('is not alarmed by what has another way', async () => {
+  it('raises no alarm if there is a fallback', async () => {
     await checkKit();
     saveOutageStatus(data.journal, [book()], ['road'], 'Priya Raman');
     expect(data.readiness.view(book())).toMatchObject({
@@ -111,7 +111,7 @@ describe('the outage switchboard', () => {
     });
   });
 
-  it('is known to a live run that begins, beside what its scenario has lost; a rehearsal has a world of its own', async () => {
+  it("applies to a new live run along with the scenario's losses, but not to a rehearsal", async () => {
     await checkKit();
     await data.people.enroll({ name: 'Priya Raman', roles: ['operator'], passphrase: 'copper lantern harbour tide' });
     saveOutageStatus(data.journal, [book()], ['road'], 'Priya Raman');
@@ -127,7 +127,7 @@ describe('the outage switchboard', () => {
     expect(readOutageStatus(data.journal).dead).toEqual(['road']);
   });
 
-  it('is told the same to a reader of the folder', () => {
+  it('is the same for a read-only process', () => {
     saveOutageStatus(data.journal, [book()], ['store', 'road', 'store'], ' Priya Raman ');
     const reader = readDataFolder(options);
     expect(reader.outage()).toMatchObject({ dead: ['road', 'store'], marked: { by: 'Priya Raman' } });
@@ -135,7 +135,7 @@ describe('the outage switchboard', () => {
     reader.close();
   });
 
-  it('lists the dead first, with what leans on them, and what nothing leans on any more', () => {
+  it('lists down services first with their dependents, and includes those no longer used', () => {
     saveOutageStatus(data.journal, [book()], ['road', 'tower'], 'Priya Raman');
     const view = createServiceStatusView([book()], readOutageStatus(data.journal));
     expect(view.lifelines.map(({ id, dead, runbooks }) => [id, dead, runbooks.length])).toEqual([
@@ -145,7 +145,7 @@ describe('the outage switchboard', () => {
     ]);
   });
 
-  it('refuses a name that no runbook knows, and says what was meant', () => {
+  it('rejects an unknown service name, and suggests a match', () => {
     expect(() => {
       saveOutageStatus(data.journal, [book()], ['stor'], 'Priya Raman');
     }).toThrow(`${TEXTS.noRunbookDepends} stor.`);

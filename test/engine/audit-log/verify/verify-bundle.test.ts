@@ -51,7 +51,7 @@ function build(name: string): void {
 }
 
 describe('a bundle made by another program', () => {
-  it('is verified when it is right, here and by its own script', async () => {
+  it('passes both verifiers if valid', async () => {
     build('good');
     expect(await verifyBundle(file)).toMatchObject({
       ok: true,
@@ -113,7 +113,7 @@ describe('a bundle made by another program', () => {
     ['cut', ['bundle.unreadable']],
     ['not-a-zip', ['bundle.other']],
     ['seal-wrong', ['bundle.seal']],
-  ])('is not verified when it is wrong: %s', async (name, expected) => {
+  ])('fails verification if invalid: %s', async (name, expected) => {
     build(name);
     const found = await verifyBundle(file);
     expect(kinds(found)).toEqual(expect.arrayContaining(expected));
@@ -209,7 +209,7 @@ describe('a bundle made by our writer', () => {
     expect(readFileSync(join(unpacked, 'journal.ndjson'), 'utf8')).not.toContain('another client');
   });
 
-  it('does not satisfy the script when the key of another device is expected', async () => {
+  it("fails the script if another device's key is expected", async () => {
     await exportBundle(journal, { run: 'r1', file, reports: [report] });
     writeFileSync(join(root, 'other.vkey'), 'PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW\n');
     expect(runScript(file, join(root, 'other.vkey'))).toMatchObject({
@@ -218,7 +218,7 @@ describe('a bundle made by our writer', () => {
     });
   });
 
-  it('shows every single-bit flip', async () => {
+  it('detects every single-bit flip', async () => {
     await exportBundle(journal, { run: 'r1', file, reports: [report] });
     const place = join(root, 'alone');
     mkdirSync(place);
@@ -235,7 +235,7 @@ describe('a bundle made by our writer', () => {
     expect(passed).toEqual([]);
   }, 3_600_000);
 
-  it('is replaced whole or not at all', async () => {
+  it('is replaced atomically', async () => {
     writeFileSync(file, 'an older one');
     rmSync(journal.blobs.path(createHash('sha256').update('31 tables\n').digest('hex')));
     await expect(exportBundle(journal, { run: 'r1', file, reports: [report] })).rejects.toMatchObject({
@@ -264,12 +264,12 @@ it.each([
   ['a folder', (path: string) => void mkdirSync(path)],
   ['a named pipe', (path: string) => void execFileSync('mkfifo', [path])],
   ['an empty file', (path: string) => writeFileSync(path, '')],
-])('%s is no bundle, and nobody waits for it', async (_, make) => {
+])('%s is rejected as a bundle without blocking', async (_, make) => {
   make(file);
   expect(await verifyBundle(file)).toMatchObject({ ok: false, problems: [{ kind: 'bundle.other' }] });
 });
 
-it('a bundle that is not there cannot be verified', async () => {
+it('a missing bundle cannot be verified', async () => {
   await expect(verifyBundle(file)).rejects.toMatchObject({ code: 'not-found' });
 });
 

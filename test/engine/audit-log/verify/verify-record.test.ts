@@ -32,9 +32,9 @@ function kinds(verification: RecordVerification): string[] {
   return [...new Set(verification.problems.map((problem) => problem.kind))].sort();
 }
 
-describe('a record made by another program', () => {
+describe('an audit log written by another program', () => {
   it.each(['good', 'clock-back-explained', 'clock-back-across-boots-explained'])(
-    'is verified when it is right: %s',
+    'verifies if valid: %s',
     async (name) => {
       const found = await verifyRecord(dir, { anchors: build(name) });
       expect(found).toMatchObject({ ok: true, problems: [], checkpoints: 2 });
@@ -89,7 +89,7 @@ describe('a record made by another program', () => {
     ['attachment-missing', ['blob.missing']],
     ['blob-changed', ['blob.digest']],
     ['blob-longer', ['blob.size']],
-  ])('is not verified when it is wrong: %s', async (name, expected) => {
+  ])('fails verification if invalid: %s', async (name, expected) => {
     const found = await verifyRecord(dir, { anchors: build(name) });
     expect(kinds(found)).toEqual(expected);
     expect(found.ok).toBe(false);
@@ -114,7 +114,7 @@ function snapshot(folder: string): [string, string, number][] {
     });
 }
 
-describe('a record made by our writer', () => {
+describe('an audit log written by Blackstart', () => {
   function write(entries: number): { words: string; size: number } {
     const journal = openJournal({ dataDir: dir, clock: setClock() });
     journal.startRunKey('r1');
@@ -132,14 +132,14 @@ describe('a record made by our writer', () => {
     return checkpoint;
   }
 
-  it('is verified, and so are its words on paper', async () => {
+  it('verifies, and so do its printed checkpoint words', async () => {
     const { words, size } = write(7);
     const paper = join(root, 'paper.txt');
     writeFileSync(paper, `  ${size}\n${words.toUpperCase().replaceAll(' ', '\n')}\n`);
     expect(await verifyRecord(dir, { anchors: [paper] })).toMatchObject({ ok: true, entries: 11, checkpoints: 1 });
   });
 
-  it('is verified while the writer goes on, from another process, and the writer keeps its lock', async () => {
+  it('is verified from another process during writes, and the writer keeps its lock', async () => {
     const journal = openJournal({ dataDir: dir, clock: setClock() });
     journal.append({ type: 'step.intent', run: 'r1', actor: 'engine', data: {} });
     journal.checkpoint('x');
@@ -159,7 +159,7 @@ describe('a record made by our writer', () => {
     expect(kinds(await verifyRecord(join(root, 'copy')))).toContain('head.ahead');
   });
 
-  it('is not verified with the anchor of another one', async () => {
+  it("fails verification against another log's anchor", async () => {
     write(3);
     execFileSync(PYTHON, [BUILDER, join(root, 'other'), 'good']);
     expect(kinds(await verifyRecord(dir, { anchors: [join(root, 'anchor.note')] }))).toEqual(
@@ -168,22 +168,22 @@ describe('a record made by our writer', () => {
   });
 });
 
-describe('what cannot be verified at all', () => {
-  it('is a folder without a record, or an anchor that is not there', async () => {
+describe('a verification error', () => {
+  it('is reported for a missing audit log or anchor', async () => {
     await expect(verifyRecord(dir)).rejects.toMatchObject({ code: 'not-found' });
     await expect(verifyRecordInChild(dir)).rejects.toMatchObject({ code: 'not-found' });
     build('good');
     await expect(verifyRecord(dir, { anchors: [join(root, 'none')] })).rejects.toMatchObject({ code: 'not-found' });
   });
 
-  it('is said when the verifying program cannot run', async () => {
+  it('is reported if the verifier cannot run', async () => {
     await expect(verifyRecordInChild(dir, {}, '/nonexistent/node')).rejects.toMatchObject({
       code: 'internal',
       message: expect.stringMatching(/failed to run/u),
     });
   });
 
-  it('is an anchor that is no note', async () => {
+  it('is reported for an anchor that is not a signed note', async () => {
     build('good');
     writeFileSync(join(root, 'odd.txt'), 'my cat\n');
     expect(kinds(await verifyRecord(dir, { anchors: [join(root, 'odd.txt')] }))).toEqual(['anchor.unreadable']);

@@ -41,7 +41,7 @@ afterEach(() => {
 });
 
 describe('a second laptop as a witness', () => {
-  it('signs with the time, in a form that any C2SP reader checks, and keeps what it saw', async () => {
+  it('adds a timestamped C2SP cosignature, and stores the checkpoint it saw', async () => {
     const { note, size, hash } = here.checkpoint('test');
     const seen = await cosignCheckpoint(witness(), { note, trusted: trusted() });
     expect(seen).toMatchObject({ origin: here.device.name, size, hash, by: second.device.name });
@@ -120,8 +120,8 @@ describe('a second laptop as a witness', () => {
   });
 });
 
-describe('the record that was witnessed', () => {
-  it('keeps a signature of a witness whose key it knows, and of no other', async () => {
+describe('a witnessed audit log', () => {
+  it('stores signatures only from witnesses with a known key', async () => {
     const { note } = here.checkpoint('test');
     const seen = await cosignCheckpoint(witness(), { note, trusted: trusted() });
     const dataDir = join(root, 'here');
@@ -131,7 +131,7 @@ describe('the record that was witnessed', () => {
     expect(listWitnesses(here)).toEqual([{ name: second.device.name, size: 2, at: expect.any(String) }]);
   });
 
-  it('does not keep what does not match, and tells a forged witness', async () => {
+  it('rejects a mismatch, and detects a forged witness', async () => {
     const { note } = here.checkpoint('test');
     const seen = await cosignCheckpoint(witness(), { note, trusted: trusted() });
     const forged = seen.note.replace(

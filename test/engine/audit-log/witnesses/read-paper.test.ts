@@ -30,9 +30,9 @@ function png(headers: Buffer[], rows: Buffer): Buffer {
   return Buffer.concat([start, ...headers, chunk('IDAT', deflateSync(rows)), chunk('IEND', Buffer.alloc(0))]);
 }
 
-describe('a file that was kept elsewhere', () => {
+describe('an external checkpoint file', () => {
   it.each(['grey', 'rgb', 'palette', 'grey-alpha', 'rgba', '1-bit', '16-bit', 'interlaced'])(
-    'is read from a picture of its code in %s',
+    'is read from an image of its QR code in %s',
     (kind) => {
       expect(readPrintedCheckpoint(scan(kind))).toBe(NOTE);
     },
@@ -42,7 +42,7 @@ describe('a file that was kept elsewhere', () => {
     expect(readPrintedCheckpoint(Buffer.concat([scan('grey'), Buffer.from('trailer')]))).toBe(NOTE);
   });
 
-  it('is read from a note and from a line of words as it stands', () => {
+  it('is read verbatim from a signed note or a line of words', () => {
     expect(readPrintedCheckpoint(Buffer.from(NOTE))).toBe(NOTE);
   });
 
@@ -58,12 +58,12 @@ describe('a file that was kept elsewhere', () => {
     );
   });
 
-  it('of more pixels than a paper has is not unpacked, also when a second header says so', () => {
+  it('is not decoded above the pixel limit, even if a second header declares the size', () => {
     for (const headers of [[header(60_000)], [header(1), header(60_000)]])
       expect(() => readPng(png(headers, Buffer.alloc(2)))).toThrow('too large');
   });
 
-  it('is not unpacked beyond the size that it names', () => {
+  it('is not decompressed beyond its declared size', () => {
     expect(readPng(png([header(1)], Buffer.alloc(2))).width).toBe(1);
     expect(() => readPng(png([header(1)], Buffer.alloc(1_000_000)))).toThrow(
       expect.objectContaining({ code: 'refused', cause: expect.objectContaining({ code: 'ERR_BUFFER_TOO_LARGE' }) }),

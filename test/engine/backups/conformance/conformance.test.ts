@@ -125,11 +125,11 @@ function testSample(engine: string, sample: Sample): void {
     return proofs;
   }
 
-  it('is proven when sound', async () => {
+  it('is verified if intact', async () => {
     expect((await expectSound(made)).map(({ backup }) => backup.engine)).toEqual([engine]);
   });
 
-  it('is restored into a folder, and nothing of a damaged one is', async () => {
+  it('is restored into a folder, and nothing is restored if it is corrupt', async () => {
     const restore = (folder: string, to: string) =>
       here.run('restore', folder, '--to', to, '--json', '--passphrase-env', 'PASSPHRASE');
     const before = fingerprint(made);

@@ -40,7 +40,7 @@ const actionsFor = (into: LoadTarget['into'], mode: LoadTarget['mode']): StepAct
 const textOf = ({ run = [], pipe = [run] }: StepAction): string => pipe.flat().join(' ');
 
 describe('plan', () => {
-  it('leads through every level to the commands that run against the server', () => {
+  it('covers every nesting level, down to the commands that run on the server', () => {
     const path = pathOf(
       { ...WHOLE, owned: OWNED },
       level('tar', 'night.tgz', ['gzip']),
@@ -58,7 +58,7 @@ describe('plan', () => {
     ]);
   });
 
-  it('takes one table through a spare server, and creates no database that exists', () => {
+  it('restores one table through a temporary server, and does not create an existing database', () => {
     const path = pathOf({ ...WHOLE, file: 'orders.sql', table: 'orders' }, level('mysqldump', 'shop.sql'));
     const lines = printPlan(plan(path, to('mysql://kim@/live?socket=/run/s'), true));
     expect(lines.slice(lines.indexOf('# On the target server:') + 1)).toEqual([

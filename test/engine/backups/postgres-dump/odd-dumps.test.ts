@@ -110,7 +110,7 @@ describe('a dump that tries to run a program', () => {
     expect(existsSync(marker)).toBe(false);
   });
 
-  it('is told from one that only mentions it', async () => {
+  it('is distinguished from one that only mentions it', async () => {
     const mentions = `DO $$ BEGIN IF false THEN ${copy}; END IF; INSERT INTO public.notes VALUES ($q$; ${copy}$q$); END $$;`;
     expect(await prove(withSql(`${checked} ${mentions}`))).toMatchObject({ outcome: 'pass', rows: { notes: 2 } });
   });

@@ -80,7 +80,7 @@ function archive(version: number, compression: Compression, rows: string): Buffe
   ]);
 }
 
-describe('an archive of pg_dump', () => {
+describe('a pg_dump archive', () => {
   const bench = makeBench();
   afterAll(() => bench.remove());
   const rows = `${'a lamp by the quay\n'.repeat(20_000)}\\.\n\n\n`;
@@ -124,7 +124,7 @@ describe('an archive of pg_dump', () => {
     expect(found.madeAt).toEqual(new Date(2026, 1, 9, 14, 30, 5));
   });
 
-  it('that lacks its data, or is followed by another one, is damaged', async () => {
+  it('that lacks its data, or is followed by another one, is corrupt', async () => {
     const whole = archive(16, 'gzip', rows);
     expect(await read(Buffer.concat([whole, Buffer.from('more')]))).toMatchObject({ extraBytes: 4 });
     await expect(read(Buffer.concat([whole, Buffer.from('done\n'), whole]))).rejects.toThrow('two dumps');

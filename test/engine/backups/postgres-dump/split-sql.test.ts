@@ -42,7 +42,7 @@ COPY empty FROM stdin;
 SELECT 'last'`;
 
 describe('the text of a dump', () => {
-  it('is cut as psql would cut it, however it comes in', () => {
+  it('is split as psql would split it, regardless of chunk boundaries', () => {
     const whole = split(DUMP);
     expect(whole).toEqual([
       "1 comment: -- a lamp's dump",
@@ -64,7 +64,7 @@ describe('the text of a dump', () => {
     for (const size of [1, 2, 3, 7, 64]) expect(split(DUMP, size)).toEqual(whole);
   });
 
-  it('of an old server has escapes in plain texts', () => {
+  it('from an old server has escapes in ordinary string literals', () => {
     expect(split(String.raw`SET standard_conforming_strings = off; SELECT 'a\'; b'; SELECT 1;`)).toHaveLength(3);
   });
 });
@@ -112,11 +112,11 @@ describe('a very long statement', () => {
   }
 
   // Copying the entire buffer for each chunk would move 130 GB.
-  it('is read in time that grows with its length', { timeout: 20_000 }, () => {
+  it('is parsed in linear time', { timeout: 20_000 }, () => {
     expect(pushLong("INSERT '", 2048, "'; SELECT 1;")).toEqual([2 ** 27 + 9, 8]);
   });
 
-  it.each(["SELECT '", '-- '])('that is no INSERT has a named limit: %s', (beginning) => {
+  it.each(["SELECT '", '-- '])('other than INSERT has an explicit limit: %s', (beginning) => {
     expect(pushLong(beginning, 1000, "';\nSELECT 1;").at(-1)).toBe(8);
     expect(() => pushLong(beginning, 1100, '')).toThrow(expect.objectContaining({ reason: 'too-large' }));
     expect(() => pushLong(`${beginning}\0`, 1100, '')).toThrow(expect.objectContaining({ fault: 'damaged' }));
@@ -127,7 +127,7 @@ describe('a very long statement', () => {
     expect(split(text, 50_000)).toEqual(split(text));
   });
 
-  it('is refused as soon as it is longer than PostgreSQL takes', () => {
+  it("is rejected as soon as it exceeds PostgreSQL's limit", () => {
     const splitter = new SqlSplitter();
     splitter.push(Buffer.from('\n'));
     const gigabyte = Buffer.alloc(2 ** 30 + 1);

@@ -50,8 +50,8 @@ afterAll(async () => {
   bench.remove();
 });
 
-describe('a restored dump of PostgreSQL', () => {
-  it('that is whole passes, and names a locale that this laptop lacks', async () => {
+describe('a restored PostgreSQL dump', () => {
+  it('passes if complete, and names a locale that this laptop lacks', async () => {
     // pg_dump 18 does not quote this identifier.
     const text = source
       .dump(['--create'])
@@ -73,13 +73,13 @@ describe('a restored dump of PostgreSQL', () => {
     expect(found).toMatchObject({ outcome: 'warn', rows: { lamps: 7 } });
   });
 
-  it('is a warning without an extension that only an index needs', async () => {
+  it('gets a warning without an extension that only an index needs', async () => {
     const found = await prove(without('pg_trgm'));
     expect(found.summary).toContain('does not have the PostgreSQL extension lantern_fuel');
     expect(found).toMatchObject({ outcome: 'warn', rows: { lamps: 300, labels: 2 } });
   });
 
-  it('is unknown without an extension that a table needs, and counts the other tables', async () => {
+  it('is not verified without an extension that a table needs, and counts the other tables', async () => {
     const assert = [{ query: 'SELECT count(*) FROM labels', number: { min: 1 } }];
     const found = await proveCounting(bench, 'postgres-plain', write(without('hstore')), { assert });
     expect(found.summary).toContain('1 table (labels) could not be restored');
@@ -100,8 +100,8 @@ describe('a restored dump of PostgreSQL', () => {
   });
 });
 
-describe('a dump of a whole server', () => {
-  it('in several files is sound with its roles and its empty database postgres, warns of the dump of an empty table, and no other may be empty', async () => {
+describe('a full server dump', () => {
+  it('in several files allows only roles and default databases to be empty; an empty table warns', async () => {
     const { programs, host, user } = source.server;
     const dump = (program: string, ...words: string[]) =>
       execFileSync(join(programs.folder, program), ['-h', host, '-U', user, ...words]);
@@ -134,7 +134,7 @@ describe('a dump of a whole server', () => {
     });
   });
 
-  it('has all its databases counted, and is empty only where a person names an empty one', async () => {
+  it('has all its databases counted, and is empty only if an empty one is selected', async () => {
     const { server } = source;
     await server.query('CREATE DATABASE unused');
     await server.query('CREATE TABLE ships AS SELECT generate_series(1, 5000) AS id', 'postgres');

@@ -43,7 +43,7 @@ async function until(holds: () => boolean): Promise<void> {
 }
 
 describe('a scratch server', () => {
-  it('answers on a private socket only, and leaves nothing when stopped, once or twice', async () => {
+  it('listens only on a private socket, and cleans up when stopped once or twice', async () => {
     const server = await startScratchPostgres(bench.context(), { database: 'lanterns' });
     expect(await server.query("SELECT current_database(), current_setting('listen_addresses'), NULL, 'ä'")).toBe(
       'lanterns\t\t\\N\tä',
@@ -61,14 +61,14 @@ describe('a scratch server', () => {
     expect(serversIn(dirname(server.host))).toEqual([]);
   });
 
-  it('stands beside another one', async () => {
+  it('runs alongside another one', async () => {
     const both = await Promise.all([startScratchPostgres(bench.context()), startScratchPostgres(bench.context())]);
     expect(await Promise.all(both.map((server) => server.query('SELECT 1')))).toEqual(['1', '1']);
     await Promise.all(both.map((server) => server.stop()));
     expect(ownFolders()).toEqual([]);
   });
 
-  it('is gone when its start is cancelled', async () => {
+  it('is removed if its start is cancelled', async () => {
     const stop = new AbortController();
     const start = startScratchPostgres(bench.context({ signal: stop.signal }));
     await until(() => ownFolders().length > 0);
@@ -98,7 +98,7 @@ describe('a scratch server', () => {
     await until(() => serversIn(folder).length === 0);
   });
 
-  it('sweeps nothing that a living process owns', async () => {
+  it('does not clean up anything that a running process owns', async () => {
     const server = await startScratchPostgres(bench.context());
     removeLeftoverScratchFolders();
     expect(await server.query('SELECT 1')).toBe('1');
@@ -124,7 +124,7 @@ describe('a restore', () => {
     expect(readdirSync(join(bench.folder, 'data', 'scratch'))).toEqual([]);
   });
 
-  it('that needs an extension which is not here does not blame the backup', async () => {
+  it('that needs a missing extension does not blame the backup', async () => {
     const source = await startSource(bench, 'CREATE EXTENSION hstore; CREATE TABLE t(a hstore)');
     writeFileSync(
       join(bench.folder, 'a.sql'),
@@ -136,7 +136,7 @@ describe('a restore', () => {
     ).toMatchObject({ outcome: 'unknown', evidence: { reason: 'extension-missing', extension: 'lantern_fuel' } });
   });
 
-  it('asks the database that a dump with --create makes itself', async () => {
+  it('queries the database that a --create dump creates', async () => {
     const source = await startSource(bench, 'CREATE TABLE t AS SELECT 7 AS seven');
     writeFileSync(join(bench.folder, 'a.sql'), source.dump(['--create']));
     await source.server.stop();
@@ -184,7 +184,7 @@ describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a ful
     });
   });
 
-  it('is never filled by a restore: room stays for the record', async () => {
+  it('is never caused by a restore, which reserves space for the audit log', async () => {
     const source = await startSource(
       bench,
       'CREATE TABLE t AS SELECT g, repeat(md5(g::text), 20) FROM generate_series(1, 400000) g',
@@ -211,7 +211,7 @@ describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a ful
     });
   });
 
-  it('when a sealed SQLite backup is copied is said as such', async () => {
+  it('is reported as such while an encrypted SQLite backup is copied', async () => {
     writeFileSync(
       join(bench.folder, 'a.db'),
       Buffer.concat([Buffer.from('SQLite format 3\0'), Buffer.alloc(20_000_000)]),

@@ -80,8 +80,8 @@ beforeEach(() => {
 afterEach(() => cli.remove());
 afterAll(() => void channel.close());
 
-describe('a server that is added', () => {
-  it('comes from an address, knows its folder, and brings only its own programs', async () => {
+describe('an added server', () => {
+  it('is downloaded from a URL, locates its folder, and provides only its own programs', async () => {
     const { folder } = await add(90, { from: address('moved') });
     expect(readFileSync(join(folder, 'bin/postgres'), 'utf8')).toBe(programIn(folder));
     expect(readdirSync(join(folder, 'bin'))).toEqual(['initdb', 'postgres', 'psql']);

@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => bench.remove());
 
-it('the kit board names the server that a checked dump needs, and says that it is missing', async () => {
+it('the kit summary reports the missing server that a checked dump needs', async () => {
   const lines = ['PostgreSQL database dump', 'Dumped from database version 99.1'].map((line) => `--\n-- ${line}\n--\n`);
   const dump = `${lines.join('\n')}\nCREATE TABLE t (n int);\n\n--\n-- PostgreSQL database dump complete\n--\n`;
   writeFileSync(join(bench.folder, 'a.sql'), dump);
@@ -49,7 +49,7 @@ describe.runIf(findMongoDb({ PATH: process.env['PATH'] ?? '' }) !== null)(
   () => {
     const probe = { kind: 'backup', engine: 'mongodump', at: 'dump', level: 'asserted' } as const;
 
-    it('a dump is restored and asked, and a missing collection is not an empty one', async () => {
+    it('a dump is restored and queried, and a missing collection is not treated as empty', async () => {
       const orders = ['2020', '2021', '2999'].map((year, _id) => ({ _id, year, at: new Date(year) }));
       writeFileSync(join(bench.folder, 'dump'), gzipSync(mongoArchive({ 'shop.old orders': orders })));
       const assert = [
@@ -64,7 +64,7 @@ describe.runIf(findMongoDb({ PATH: process.env['PATH'] ?? '' }) !== null)(
       });
     });
 
-    it('a dump with a key twice fails, and the key is not shown', async () => {
+    it('a dump with a duplicate key fails without showing the key', async () => {
       writeMongoFolder(join(bench.folder, 'dump'), { 'shop.users': [{ _id: 'kim@home' }, { _id: 'kim@home' }] }, true);
       const found = await bench.probe({ ...probe, level: 'restored' });
       expect(found).toMatchObject({ outcome: 'fail', summary: expect.stringContaining('duplicate key') });

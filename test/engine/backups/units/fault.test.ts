@@ -38,7 +38,7 @@ describe.each(['shop.dump', 'shop-empty.dump', 'cut off.dump', 'archive (GLACIER
       expect(await check(name, content, more)).toMatchObject({ outcome: 'fail', evidence: { fault } });
     });
 
-    it('is unproven when the checksum file has no entry for it, and damaged when the entry is another', async () => {
+    it('is not verified without an entry in the checksum file, and corrupt on a mismatch', async () => {
       for (const [listed, fault] of [
         ['other.dump', 'unproven'],
         [name, 'damaged'],
@@ -53,7 +53,7 @@ describe.each(['shop.dump', 'shop-empty.dump', 'cut off.dump', 'archive (GLACIER
   },
 );
 
-describe('what a damaged file contains', () => {
+describe('the content of a corrupt file', () => {
   it.each([
     ['rows at its beginning', '7\tAda Okafor\t91000\n'],
     ['rows that begin like our own words', 'the message of Ada Okafor\n'],

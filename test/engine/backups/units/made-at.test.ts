@@ -27,7 +27,7 @@ describe('the time in a name', () => {
   });
 });
 
-describe('a backup was made', () => {
+describe('a backup is dated', () => {
   const fileMs = Date.parse('2026-12-17T03:01:00Z');
   const stated = (hours: number, seconds = 0): { at: number; by: string; local: true } => ({
     at: fileMs + hours * HOUR + seconds * 1000,
@@ -35,14 +35,14 @@ describe('a backup was made', () => {
     local: true,
   });
 
-  it('when it says so itself, whatever its name and its file say', () => {
+  it('by its embedded timestamp, regardless of its name and mtime', () => {
     const at = Date.parse('2025-02-03T02:00:01Z');
     expect(
       dateBackup({ name: 'wiki-2026-12-17.sql', fileMs, stated: { at, by: 'its last line', local: true } }),
     ).toMatchObject({ at, by: 'its last line', source: 'content', isOtherThanFile: true });
   });
 
-  it("by its file's time, and says so, where that time was taken", () => {
+  it('by its mtime as a fallback, which is reported', () => {
     expect(dateBackup({ name: '', fileMs, stated: stated(6) })).toMatchObject({
       at: fileMs,
       by: expect.stringMatching(/^its file's time/u),
@@ -52,13 +52,13 @@ describe('a backup was made', () => {
     );
   });
 
-  it('within the day of its name, so that a copy at dawn does not pass the next backup', () => {
+  it('within the day in its name, so that a late copy does not sort after the next backup', () => {
     const copied = dateBackup({ name: 'wiki-2026-12-16.sql', fileMs: local('2026-12-17T04:30') });
     expect(copied.at).toBeLessThan(dateBackup({ name: 'wiki-2026-12-17.sql', fileMs: local('2026-12-17T00:10') }).at);
     expect(copied.atLatest).toBe(local('2026-12-17T04:30'));
   });
 
-  it("at a time without a zone that its file's time may explain", () => {
+  it('by a timestamp without a zone, using its mtime to resolve it', () => {
     expect(dateBackup({ name: '', fileMs, stated: stated(0, -20) })).toMatchObject({
       at: fileMs - 20_000,
       atLatest: fileMs - 20_000,
@@ -77,7 +77,7 @@ describe('a backup was made', () => {
     });
   });
 
-  it('else as its name says, unless its file is older than that', () => {
+  it('otherwise by its name, unless its mtime is older', () => {
     const weekLater = local('2026-12-24T12:00');
     expect(dateBackup({ name: 'wiki-2026-12-17T03-00.sql', fileMs: weekLater })).toMatchObject({
       at: local('2026-12-17T03:00'),

@@ -21,21 +21,21 @@ beforeAll(() => {
 });
 afterAll(() => bench.remove());
 
-it('fails a wrong key and a backup that is cut off', async () => {
+it('fails for a wrong key or a truncated backup', async () => {
   expect(await open({})).toMatchObject({ ok: true });
   expect(await open({ secret: 'wrong' })).toMatchObject({ ok: false });
   expect(await open({ from: 'cut' })).toMatchObject({ ok: false });
 });
 
-it('blames neither when gpg cannot write', async () => {
+it('blames neither key nor backup if gpg cannot write', async () => {
   await expect(open({ to: 'gone/plain' })).rejects.toMatchObject(UNKNOWN);
 });
 
-it('blames neither when gpg runs out of time', async () => {
+it('blames neither key nor backup if gpg times out', async () => {
   const hurried = bench.context({ runTool: (request) => runTool({ ...request, timeoutMs: 100 }) });
   await expect(open({ from: 'stalled' }, hurried)).rejects.toMatchObject(UNKNOWN);
 });
 
-it('blames neither for an encryption that Blackstart cannot open', async () => {
+it('blames neither key nor backup for an unsupported encryption', async () => {
   await expect(open({ kind: 'fernet' })).rejects.toMatchObject(UNKNOWN);
 });

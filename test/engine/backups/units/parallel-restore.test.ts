@@ -44,12 +44,12 @@ async function prove(
 }
 
 describe('a dump that is large enough for several sessions', () => {
-  it.each(['custom', 'directory'])('comes back whole, in its order and encoding: %s', async (format) => {
+  it.each(['custom', 'directory'])('is restored completely, with its order and encoding: %s', async (format) => {
     source.dump([`--format=${format}`, '-Z0', '--encoding=LATIN1', '-f', join(bench.folder, format)]);
     expect(await prove(format)).toMatchObject({ outcome: 'pass' });
   });
 
-  it('comes back whole from plain SQL', async () => {
+  it('is restored completely from plain SQL', async () => {
     source.dump(['--encoding=LATIN1', '-f', join(bench.folder, 'plain.sql')]);
     expect(await prove('plain.sql', 'postgres-plain')).toMatchObject({ outcome: 'pass' });
   });

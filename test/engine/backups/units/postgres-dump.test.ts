@@ -60,23 +60,23 @@ afterAll(async () => {
   bench.remove();
 });
 
-describe('a dump of a whole application', () => {
+describe('a full application dump', () => {
   it.each([
     ['postgres-plain', 'a.sql'],
     ['postgres-custom', 'folder'],
-  ] as const)('restores without its machine: %s, %s', async (engine, name) => {
+  ] as const)('restores without its original host: %s, %s', async (engine, name) => {
     const found = await bench.probe({ kind: 'backup', engine, at: name, level: 'asserted', assert: HOLDS });
     expect(found.summary).toContain(`is restorable, and ${TEXTS.contentAsExpected}`);
   });
 
-  it('says itself when it was made', async () => {
+  it('provides its own creation time', async () => {
     for (const name of ['a.sql', 'a.tar']) {
       const { madeAt } = await inspectDump(at(name), 'database', bench.context());
       expect(Math.abs(Date.now() - (madeAt?.at ?? 0))).toBeLessThan(600_000);
     }
   });
 
-  it('fails wherever it is cut off, but not whole, and when one of its files is missing', async () => {
+  it('passes if complete, and fails if truncated at any point or missing a file', async () => {
     const listed = async (name: string): Promise<string> =>
       (await bench.probe({ kind: 'backup', engine: 'postgres-custom', at: name, level: 'listed' })).outcome;
     for (const name of ['a.sql', 'a.tar']) {
@@ -93,7 +93,7 @@ describe('a dump of a whole application', () => {
     expect(await listed('folder')).toBe('fail');
   });
 
-  it('that is cut off and followed by another one fails', async () => {
+  it('fails if it is truncated and followed by another dump', async () => {
     const text = source.dump([]).toString();
     writeFileSync(at('two.sql'), text.slice(0, text.indexOf(';20')) + text);
     const found = await bench.probe({ kind: 'backup', engine: 'postgres-plain', at: 'two.sql', level: 'listed' });
@@ -101,13 +101,13 @@ describe('a dump of a whole application', () => {
   });
 });
 
-describe('what a dump says of itself', () => {
+describe('dump metadata', () => {
   const listed = async (text: string) => {
     writeFileSync(at('said.sql'), text);
     return bench.probe({ kind: 'backup', engine: 'postgres-plain', at: 'said.sql', level: 'listed' });
   };
 
-  it('counts only between its statements, not among its rows', async () => {
+  it('is read only between statements, not from row data', async () => {
     await source.server.query(
       "CREATE TABLE quay.notes (a text, b text); INSERT INTO quay.notes VALUES ('-- PostgreSQL database dump', ''), ('-- PostgreSQL database dump complete', '')",
     );
@@ -117,7 +117,7 @@ describe('what a dump says of itself', () => {
     expect(await listed(text)).toMatchObject({ outcome: 'pass' });
   });
 
-  it('ends with the key that it began with, where pg_dump writes one', async () => {
+  it('ends with its opening key, if pg_dump writes one', async () => {
     const text =
       '--\n-- PostgreSQL database dump\n--\n\n\\restrict lamp\n\nCREATE TABLE a (b int);\n\n--\n-- PostgreSQL database dump complete\n--\n\n';
     expect(await listed(`${text}\\unrestrict lamp\n`)).toMatchObject({ outcome: 'pass' });
@@ -128,7 +128,7 @@ describe('what a dump says of itself', () => {
       expect((await listed(text + end)).evidence['fault']).toBe('cut-off');
   });
 
-  it('may stand behind a message of another program, which is named', async () => {
+  it('may follow a message from another program, which is reported', async () => {
     const text = source.dump([]).toString();
     const found = await listed(`Defaulted container "db" out of: db, metrics\n${text}`);
     expect(found).toMatchObject({
@@ -142,13 +142,13 @@ describe('what a dump says of itself', () => {
   });
 });
 
-describe('a file that is no dump', () => {
+describe('a file that is not a dump', () => {
   it.each([
     ['pg_dump: error: connection to server failed: FATAL:  role "lamp" does not exist\n', 'role "lamp" does not exist'],
     ['<!DOCTYPE html><html><title>504 Gateway Time-out</title></html>', '504 Gateway Time-out'],
     ['\ufeff-- PostgreSQL database dump\r\n', 'UTF-16'],
     ['-- MySQL dump 10.13\n\nCREATE TABLE a (b int);\n', 'a mysqldump file'],
-  ])('is named by what it holds: %s', async (text, expected) => {
+  ])('is identified by its content: %s', async (text, expected) => {
     writeFileSync(at('other.sql'), text, expected === 'UTF-16' ? 'utf16le' : 'utf8');
     const found = await bench.probe({ kind: 'backup', engine: 'postgres-plain', at: 'other.sql', level: 'listed' });
     expect(found).toMatchObject({ outcome: 'fail', summary: expect.stringContaining(expected) });
@@ -186,7 +186,7 @@ describe('a restored dump', () => {
     }
   });
 
-  it('can run no program, write no file and gain no right', async () => {
+  it('cannot run programs, write files or gain privileges', async () => {
     const server = await startScratchPostgres(bench.context(), { user: 'keeper', database: 'harbour' });
     const cluster = await ScratchCluster.open(server, new AbortController().signal);
     const runner = new StatementRunner(cluster);
@@ -220,7 +220,7 @@ describe('a restored dump', () => {
     }
   });
 
-  it('of another version or with a locale that is missing here is no bad backup', async () => {
+  it('is not failed for a version mismatch or a missing locale', async () => {
     const restored = async (sql: string): Promise<unknown> => {
       const server = await startScratchPostgres(bench.context(), { user: 'keeper', database: 'harbour' });
       try {

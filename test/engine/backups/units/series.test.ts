@@ -13,7 +13,7 @@ it.each([
   ['shop.sql.2.gz', 'shop.sql.*.gz', 'shop'],
   ['shard-002.sql', 'shard-002.sql', 'shard-002'],
   ['tenant-100101.sql', 'tenant-100101.sql', 'tenant-100101'],
-])('%s is a copy of %s', (name, pattern, backup) => {
+])('%s belongs to the series %s', (name, pattern, backup) => {
   expect([seriesPattern(name), backupName(name)]).toEqual([pattern, backup]);
 });
 

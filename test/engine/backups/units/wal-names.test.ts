@@ -9,7 +9,7 @@ const named = (short: string): string =>
     .join('');
 const own = { first: named('1/0/FD'), last: named('1/0/FE') };
 
-describe('a gap in the names of an archive', () => {
+describe('a gap in WAL segment names', () => {
   it.each([
     ['nothing is missing', '1/0/FD 1/0/FE 1/0/FF 1/1/0', true, false],
     ['only what came before the backup is missing', '1/0/3 1/0/FD 1/0/FE', true, false],
@@ -23,7 +23,7 @@ describe('a gap in the names of an archive', () => {
     expect(findWalGap(segments.split(' ').map(named), own, isToTheEnd) !== null).toBe(isGap);
   });
 
-  it('is not filled by a label or by a part of a segment', () => {
+  it('is not filled by a backup label or a partial segment', () => {
     const endings = ['', '.gz', '-3f1a.zst', '.00000028.backup', '.partial', '.partial-3f1a.gz'];
     expect(endings.map((ending) => segmentOf(`${own.first}${ending}`) !== null)).toEqual([
       true,

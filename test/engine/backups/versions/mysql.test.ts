@@ -72,7 +72,7 @@ for (const series of isLongRun ? ALL_SERIES : ALL_SERIES.slice(-1))
       expect(proof.summary).toContain(`kit add mysql@${series}`);
     });
 
-    it('is the way of a restore into MySQL', async () => {
+    it('is used for a restore into MySQL', async () => {
       const socket = join(source.options, '../sock');
       const result = await restoreIn(place, 'nas', '--to', `mysql://root@/again?socket=${socket}`);
       expect(result.outcome, result.summary).toBe('pass');

@@ -61,17 +61,17 @@ describe('a capture', () => {
     ['abc', { regex: 'a(d)?', type: 'string' }, 'its capture group is empty'],
     ['abc', { regex: '(', type: 'string' }, 'could not be evaluated'],
     [`${'a'.repeat(60)}!`, { regex: '^(a+)+$', type: 'string' }, 'timed out after 1 second'],
-  ])('of %j as %o is a problem in words', async (text, spec, words) => {
+  ])('of %j as %o gives a clear error', async (text, spec, words) => {
     expect(await captured(text, spec)).toMatchObject({ problem: expect.stringContaining(words) });
   });
 
-  it('of an output that is too large is a problem', async () => {
+  it('of oversized output is an error', async () => {
     expect(await captured('x', { stdout: true, type: 'string' }, true)).toMatchObject({
       problem: expect.stringContaining('too large'),
     });
   });
 
-  it('that holds a mask may not be used in an argv', () => {
+  it('that contains a masked secret cannot be used in argv', () => {
     expect(parseCapturedValue('user:‹masked:pg_password›@host', 'string')).toMatchObject({ usableInArgv: false });
     expect(parseCapturedValue('user@host', 'string')).toMatchObject({ usableInArgv: true });
   });

@@ -45,7 +45,7 @@ function judged(
   });
 }
 
-describe('the output as a text', () => {
+describe('the output as text', () => {
   it.each([
     [{ equals: 'ok' }, 'ok\n', true],
     [{ equals: 'ok' }, 'ok\r\n', true],
@@ -72,7 +72,7 @@ describe('the output as a text', () => {
     expect(await judged({ stderr: test }, { err: out })).toMatchObject({ ok });
   });
 
-  it('is told in plain words, expected and actual', async () => {
+  it('is reported with expected and actual values', async () => {
     expect(await judged({ stdout: { equals: 'ok' }, title: 'The service answers' }, { out: 'down\n' })).toEqual({
       ok: false,
       title: 'The service answers',
@@ -82,7 +82,7 @@ describe('the output as a text', () => {
     expect((await judged({ stdout: { not_matches: 'error' } }, { out: 'an error' })).actual).toBe('a match: "error"');
   });
 
-  it('fails when it is too large, whatever is asked of it', async () => {
+  it('fails every assertion if it is too large', async () => {
     const printed = { out: 'x'.repeat(16 * 1024 * 1024), truncated: true };
     for (const assertion of [{ stdout: { contains: 'x' } }, { json: '', exists: true }, { number: { min: 1 } }]) {
       expect(await judged(assertion, printed)).toMatchObject({
@@ -92,7 +92,7 @@ describe('the output as a text', () => {
     }
   });
 
-  it('is cut, masked and neutralised in what people read', async () => {
+  it('is truncated, masked and sanitised for display', async () => {
     const store = createSecretStore();
     store.put('key', Buffer.from('hunter22'), 'test');
     const redactor = createRedactor(store.all());
@@ -103,12 +103,12 @@ describe('the output as a text', () => {
     expect(result.actual).not.toContain('\x1b');
   });
 
-  it('hangs nobody with a pattern that never ends', async () => {
+  it('times out on a catastrophic regular expression', async () => {
     const result = await judged({ stdout: { matches: '^(a+)+$' } }, { out: `${'a'.repeat(60)}!` });
     expect(result).toMatchObject({ ok: false, actual: expect.stringContaining('timed out after 1 second') });
   });
 
-  it('fails for a pattern that is none', async () => {
+  it('fails for an invalid regular expression', async () => {
     expect(await judged({ stdout: { matches: '(' } }, { out: '(' })).toMatchObject({
       ok: false,
       actual: expect.stringContaining('could not be evaluated'),
@@ -153,7 +153,7 @@ describe('the output as JSON', () => {
     });
   });
 
-  it('says when only the kind of value differs', async () => {
+  it('reports when only the type differs', async () => {
     expect((await judged({ json: '/a/b~1c/2', equals: 3 }, { out })).actual).toBe('"3" (a string, not a number)');
   });
 });
@@ -178,7 +178,7 @@ describe('the output as a number', () => {
 });
 
 describe('a file', () => {
-  it('is judged by its presence, size, age and digest', async () => {
+  it('is checked for existence, size, age and digest', async () => {
     const path = join(folder, 'dump');
     writeFileSync(path, 'x'.repeat(2048));
     utimesSync(path, NOW / 1000 - 3600, NOW / 1000 - 3600);
@@ -199,7 +199,7 @@ describe('a file', () => {
     });
   });
 
-  it('that is not there, or is a folder, or lies behind a file', async () => {
+  it('is handled if it is missing, a folder, or below a non-directory', async () => {
     mkdirSync(join(folder, 'dir'));
     writeFileSync(join(folder, 'plain'), '');
     expect(await judged({ file: 'gone', exists: true })).toMatchObject({ ok: false, actual: 'no such file' });
@@ -218,7 +218,7 @@ describe('a file', () => {
 });
 
 describe('another program', () => {
-  it('must exit with 0, and its output is what is judged', async () => {
+  it('must exit with 0, and its output is evaluated', async () => {
     const expectation = {
       run: ['sh', '-c', 'echo 41; echo warning >&2'],
       expect: [{ number: { min: 41 } }, { stderr: { contains: 'warning' } }],
@@ -233,7 +233,7 @@ describe('another program', () => {
     });
   });
 
-  it('that fails tells its reason and last words', async () => {
+  it('that fails is reported with the reason and its last output', async () => {
     expect(await judged({ run: ['sh', '-c', 'echo gone wrong >&2; exit 3'] })).toMatchObject({
       ok: false,
       actual: 'sh exited with code 3: gone wrong',
@@ -247,7 +247,7 @@ describe('another program', () => {
 });
 
 describe('several assertions', () => {
-  it('are all judged, in order', async () => {
+  it('are all evaluated, in order', async () => {
     const context = {
       stdout: { text: 'a', truncated: false },
       stderr: { text: '', truncated: false },
@@ -263,7 +263,7 @@ describe('several assertions', () => {
 
 describe('a query', () => {
   const redactor = createRedactor([]);
-  it('is judged by its answer', async () => {
+  it('is evaluated by its result', async () => {
     expect(await judgeQueryAssertion({ query: 'q', number: { min: 41 } }, '41', redactor)).toEqual({
       ok: true,
       expected: 'the numeric result is at least 41',
@@ -284,7 +284,7 @@ describe('a query', () => {
   });
 });
 
-describe('an expectation in words', () => {
+describe('the description of an expectation', () => {
   it.each([
     [{ stdout: { equals: 'a', not_matches: 'b' } }, 'the output is "a" and does not match /b/'],
     [{ stdout: { version: '>=2.4' } }, 'the output contains a version matching >=2.4'],

@@ -5,20 +5,20 @@ import { evaluateExpression, type ValueTypes } from '../../../../electron/engine
 const ENDLESS = /^(a+)+$/u;
 const VICTIM = `${'a'.repeat(60)}!`;
 
-describe('work with a limit', () => {
-  it('gives its value, also when such work is done inside of it', () => {
+describe('a time-limited call', () => {
+  it('returns its value, also when nested', () => {
     expect(runWithTimeLimit(() => runWithTimeLimit(() => ENDLESS.test('aa')))).toEqual({
       done: true,
       value: { done: true, value: true },
     });
   });
 
-  it('is ended in the middle of a regular expression, and the next one works', () => {
+  it('is interrupted inside a regular expression, and the next call works', () => {
     expect(runWithTimeLimit(() => ENDLESS.test(VICTIM), 50)).toEqual({ done: false });
     expect(runWithTimeLimit(() => 7, 50)).toEqual({ done: true, value: 7 });
   });
 
-  it('hands on what is thrown', () => {
+  it('rethrows the error', () => {
     expect(() =>
       runWithTimeLimit(() => {
         throw new RangeError('odd');
@@ -27,10 +27,10 @@ describe('work with a limit', () => {
   });
 });
 
-describe('a condition of a runbook', () => {
+describe('a runbook condition', () => {
   const types: ValueTypes = new Map([['x', 'string']]);
 
-  it('that never ends is a fault, not the end of the engine', () => {
+  it('that never terminates is an error, and does not hang the engine', () => {
     expect(evaluateExpression('x.matches("^(a+)+$")', types, { x: VICTIM })).toEqual({
       kind: 'fault',
       message: expect.stringContaining('timed out after 1 second'),
@@ -39,7 +39,7 @@ describe('a condition of a runbook', () => {
   });
 });
 
-it('does not blame quick work for a stall of the laptop', () => {
+it('does not time out fast work when the laptop stalls', () => {
   const stallsMs = [60_000, 0];
   const work = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, stallsMs.shift());
   expect(runWithTimeLimit(work).done).toBe(true);

@@ -3,8 +3,8 @@ import { removeFinalNewline } from '../../../../electron/engine/base/files/final
 
 const text = (written: string): string => Buffer.from(removeFinalNewline(Buffer.from(written))).toString();
 
-describe('one final newline', () => {
-  it('is dropped, of Unix and of Windows, and no more than one', () => {
+describe('a trailing newline', () => {
+  it('is stripped once, as LF or CRLF', () => {
     expect(['key\n', 'key\r\n', 'key', 'key\n\n', 'key\r', '\n', ''].map(text)).toEqual([
       'key',
       'key',

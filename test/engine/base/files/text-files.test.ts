@@ -9,7 +9,7 @@ import { readTextFile } from '../../../../electron/engine/base/files/read-text-f
 const WORDS = 'name: Zoë\nphone: "0711 25"\n';
 const wide = (text: string): Buffer => Buffer.from(text, 'utf16le');
 
-describe('text as people save it', () => {
+describe('text in various encodings', () => {
   it.each([
     ['as it is', Buffer.from(WORDS), 'UTF-8'],
     ['with a byte-order mark', Buffer.from(`\ufeff${WORDS}`), 'UTF-8'],
@@ -50,13 +50,13 @@ describe('text as people save it', () => {
       { line: 1, column: 1 },
     ],
     ['a dump', Buffer.from('PGDMP\u0001rest'), /PostgreSQL dump/u, { line: 1, column: 1 }],
-  ])('is refused by name: %s', (_, bytes, message, place) => {
+  ])('is rejected with the name of its format: %s', (_, bytes, message, place) => {
     const decoded = decodeText(bytes);
     expect(decoded).toMatchObject({ ok: false, fault: place });
     expect(decoded.ok ? '' : decoded.fault.message).toMatch(message);
   });
 
-  it('keeps spaces and marks that mean nothing out of numbers', () => {
+  it('has no-break spaces normalised and invisible characters removed from numbers', () => {
     expect(normalizeCharacters('\ufeff0711\u00a025\u00ad7\u200b1')).toBe('0711 2571');
   });
 });
@@ -67,7 +67,7 @@ describe('a text file', () => {
     rmSync(folder, { recursive: true });
   });
 
-  it('gives its own bytes beside its text', () => {
+  it('returns its raw bytes along with its text', () => {
     const path = join(folder, 'a.yaml');
     const bytes = Buffer.from(`\ufeff${WORDS}`);
     writeFileSync(path, bytes);
@@ -78,7 +78,7 @@ describe('a text file', () => {
     expect(() => readTextFile(join(folder, 'b.yaml'), { largest: 8 })).toThrow(/File not found/u);
   });
 
-  it.runIf(process.platform === 'linux')('is read to its end when it states no size', () => {
+  it.runIf(process.platform === 'linux')('is read to the end if it reports no size', () => {
     expect(readTextFile('/proc/self/status', { largest: 64 * 1024 }).text).toMatch(/^Name:/u);
   });
 });

@@ -18,22 +18,22 @@ const SAVED: [string, Buffer][] = [
   ['in UTF-16, the other way round', Buffer.from(`\ufeff${TYPED}`, 'utf16le').swap16()],
 ];
 
-describe('a passphrase out of a file', () => {
-  it.each(SAVED)('is what a person types: %s', (_way, bytes) => {
+describe('a passphrase from a file', () => {
+  it.each(SAVED)('matches the typed passphrase: %s', (_way, bytes) => {
     expect(normalizePassphrase(bytes, 'The passphrase').toString()).toBe(TYPED);
     expect(passphraseVariants(bytes, 'NFKC')[0]?.toString()).toBe(TYPED);
     expect(passphraseVariants(bytes, null).some((one) => one.equals(bytes))).toBe(true); // Existing data may be encrypted with the raw bytes.
     expect(Buffer.from(normalizeSecret(bytes)).toString()).toBe(TYPED);
   });
 
-  it('opens whichever way its letters are made up, and out of an old Windows file', () => {
+  it('works in any Unicode normalisation form, and from a legacy Windows file', () => {
     const forms = passphraseVariants(Buffer.from(TYPED.normalize('NFD')), null).map((one) => one.toString());
     expect(forms).toContain(TYPED.normalize('NFC'));
     expect(passphraseVariants(Buffer.from(TYPED, 'latin1'), 'NFKC')[0]?.toString()).toBe(TYPED);
     expect(passphraseVariants(Buffer.from('plain'), null)).toHaveLength(1);
   });
 
-  it('is refused where nobody could type it again', () => {
+  it('is rejected if it could not be typed', () => {
     expect(() => normalizePassphrase(Buffer.from(TYPED, 'latin1'), 'The new passphrase')).toThrow(
       'The new passphrase cannot be typed at a prompt in its saved form. The file is encoded as Windows-1252',
     );
@@ -45,7 +45,7 @@ describe('a passphrase out of a file', () => {
       expect(() => normalizePassphrase(bytes, 'The new passphrase')).toThrow('cannot be typed at a prompt');
   });
 
-  it('has no blanks at its end, which nobody sees', () => {
+  it('has trailing whitespace trimmed', () => {
     for (const end of ['\n\n', '\r\n   \r\n', ' \n']) {
       const saved = Buffer.from(`${TYPED}${end}`);
       expect(normalizePassphrase(saved, 'The new passphrase').toString()).toBe(TYPED);
@@ -55,10 +55,10 @@ describe('a passphrase out of a file', () => {
 });
 
 /** Version 0.1.0 encrypted these with the raw bytes of Windows files, including byte order marks and line endings. */
-describe('what was sealed with the bytes of a file', () => {
+describe("a key encrypted with a file's raw bytes", () => {
   const seed = Buffer.alloc(32, 7);
 
-  it('opens with the same file: a person’s key', async () => {
+  it('decrypts with the same file: a person’s key', async () => {
     const sealed = {
       kdf: 'scrypt-17-8-1' as const,
       salt: 'aUqsIsrcLOTI09UjeYDWWg',
@@ -69,7 +69,7 @@ describe('what was sealed with the bytes of a file', () => {
     expect(await openWithPassphrase(sealed, Buffer.from('another horse'), 'kim')).toBeNull();
   });
 
-  it('opens with the same file: the key of a laptop', async () => {
+  it('decrypts with the same file: the device key', async () => {
     const vkey = 'device/old+00218775+AepKbGPinFIKvvVQexMuxfmVR3auvr57kkIe6mkURtIs';
     const wrap = {
       by: 'passphrase' as const,
@@ -87,7 +87,7 @@ describe('what was sealed with the bytes of a file', () => {
   });
 });
 
-it('a key of random bytes stays as it is, whatever its bytes look like', () => {
+it('a binary key is never modified, whatever its bytes look like', () => {
   // Use deterministic bytes, because a few random keys in a million decode as valid Chinese text after a byte order
   // mark.
   const bytesOf = (seed: number): Buffer => hash('sha256', String(seed), 'buffer');

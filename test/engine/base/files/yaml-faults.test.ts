@@ -25,7 +25,7 @@ function faultIn(text: string): string {
   return `${first?.line ?? 0}: ${first?.message ?? ''} ${first?.fix ?? ''}`;
 }
 
-describe('a text that YAML reads otherwise', () => {
+describe('a string that YAML would misread', () => {
   it.each([
     ['text: Gate #12 was shut\n', '1: "#12 was shut" is parsed as a comment', "'Gate #12 was shut'"],
     ['count: 1\ntext: #ops\n', '2: "#ops" is parsed as a comment', "'#ops'"],
@@ -74,7 +74,7 @@ describe('a text that YAML reads otherwise', () => {
     ['count: 1,200 rows\n', '1: count must be a number', 'count: 1200'],
     ['Text: a\n', '1: Unknown field Text', 'Did you mean text?'],
     ['late\n', '1: The YAML must be a mapping', 'text: some text'],
-  ])('is told with its line and what to write: %j', (text, says, fix) => {
+  ])('is reported with its line and a fix: %j', (text, says, fix) => {
     expect(faultIn(text)).toContain(says);
     expect(faultIn(text)).toContain(fix);
   });
@@ -93,7 +93,7 @@ describe('a text that YAML reads otherwise', () => {
     ['text: !!str 12\n', '12'],
     ['```yaml\ntext: a\n```\n', 'a'],
     ['text: Ann 👩‍💻\n', 'Ann 👩‍💻'],
-  ])('is taken where nothing is lost: %j', (text, value) => {
+  ])('is accepted if nothing is lost: %j', (text, value) => {
     expect(parseYamlOrThrow(Sample, text, 'a.yaml')).toEqual({ text: value });
   });
 
@@ -109,7 +109,7 @@ describe('a text that YAML reads otherwise', () => {
   });
 });
 
-describe('a value that its field does not take', () => {
+describe('an invalid field value', () => {
   const Fields = z.strictObject({
     within: Duration.optional(),
     keeps: Period.optional(),
@@ -137,20 +137,20 @@ describe('a value that its field does not take', () => {
     ['id: Wiki Restore', 'id: wiki-restore'],
     ['name: last-dump', 'name: last_dump'],
     ['kind: command', 'Did you mean run?'],
-  ])('is shown as it was meant: %s', (text, meant) => {
+  ])('gets a suggested correction: %s', (text, meant) => {
     const read = checkYaml(Fields, text);
     expect(read.ok ? null : read.faults[0]?.fix).toBe(meant.endsWith('?') ? meant : `Example: ${meant}`);
     const [field = ''] = meant.split(' or ');
     expect(meant.endsWith('?') || checkYaml(Fields, field).ok).toBe(true);
   });
 
-  it('keeps no letter that only looks like a Latin one', () => {
+  it('gets a suggestion without homoglyphs', () => {
     const read = checkYaml(Fields, 'id: w\u0456ki');
     expect(read.ok ? null : read.faults[0]?.fix).toBe('Retype the value using ASCII letters.');
   });
 });
 
-describe('what a word processor makes of a command', () => {
+describe('word processor punctuation in a command', () => {
   const rules = (text: string): [string, string, string][] =>
     parseBlock(text, { contentLine: 1, indent: 0 }).findings.map(({ rule, severity, fix }) => [rule, severity, fix]);
 
@@ -164,7 +164,7 @@ describe('what a word processor makes of a command', () => {
     ["run: [bash, -c, 'ls –l /srv']", 'error', 'ls -l /srv'],
     ['verify: [{ stdout: { contains: “12” } }]', 'warning', '"12"'],
     ['path: /srv/a\u202fb', 'warning', '/srv/a b'],
-  ])('is told: %s', (text, severity, meant) => {
+  ])('is reported: %s', (text, severity, meant) => {
     expect(rules(text)).toEqual([['word-character', severity, `Use: ${meant}`]]);
   });
 
@@ -173,12 +173,12 @@ describe('what a word processor makes of a command', () => {
     'title: Ann’s turn',
     "run: [notify, 'Ann’s turn – at last']",
     "verify: [{ stderr: { contains: 'cannot open ‘x’' } }]",
-  ])('is right in a sentence, and as programs print it: %s', (text) => {
+  ])('is accepted in prose and in program output: %s', (text) => {
     expect(rules(text)).toEqual([]);
   });
 });
 
-describe('the example of a field', () => {
+describe("a field's example value", () => {
   /** Yields the path of every field in a JSON Schema. */
   function* pathsOf(schema: unknown, path: readonly (string | number)[]): Generator<(string | number)[]> {
     if (typeof schema !== 'object' || schema === null || path.length > 4) return;
@@ -191,7 +191,7 @@ describe('the example of a field', () => {
     for (const one of [anyOf, oneOf].flat()) yield* pathsOf(one, path);
   }
 
-  it('is taken by the schema that asked for it', () => {
+  it("is valid under the field's schema", () => {
     const refused = Object.entries({
       ...BLOCKS,
       front: FrontMatter,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 
-it("the machine's clock tells wall time, time since boot, and one boot", () => {
+it('the system clock provides wall time, uptime and a stable boot ID', () => {
   const clock = systemClock();
   expect(Math.abs(clock.now() - Date.now())).toBeLessThan(5000);
   const before = clock.uptime();
@@ -11,7 +11,7 @@ it("the machine's clock tells wall time, time since boot, and one boot", () => {
   expect(systemClock().bootId()).toBe(clock.bootId());
 });
 
-it('its sleep ends at the time or at the signal, and never rejects', async () => {
+it('sleep resolves on timeout or abort, and never rejects', async () => {
   const clock = systemClock();
   await clock.sleep(1);
   const stop = new AbortController();

@@ -10,7 +10,7 @@ describe('the data folder', () => {
     expect(findDataDir('/from/option', { ...linux, env })).toBe(resolve('/from/option'));
     expect(findDataDir(undefined, { ...linux, env })).toBe(resolve('/from/env'));
   });
-  it("counts a relative path from the caller's folder", () => {
+  it("resolves a relative path against the caller's folder", () => {
     expect(findDataDir('kit', linux)).toBe(resolve('/somewhere/kit'));
   });
   it.each([
@@ -20,7 +20,7 @@ describe('the data folder', () => {
     ['linux', { BLACKSTART_DATA: '' }, '/home/op/.local/share/blackstart'],
     ['darwin', {}, '/home/op/Library/Application Support/Blackstart'],
     ['win32', { LOCALAPPDATA: 'C:\\Users\\op\\AppData\\Local' }, 'C:\\Users\\op\\AppData\\Local\\Blackstart'],
-  ] as const)("is the platform's own otherwise (%s %o)", (platform, env, expected) => {
+  ] as const)('falls back to the platform default (%s %o)', (platform, env, expected) => {
     expect(findDataDir(undefined, { ...linux, platform, env })).toBe(expected);
   });
 });

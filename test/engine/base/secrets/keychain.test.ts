@@ -21,8 +21,8 @@ function ask(state: SessionState, ...requests: string[]): unknown {
   return session.ask(state, 'keychain-answers', requests, keytar === null ? {} : { KEYTAR: keytar });
 }
 
-describe.skipIf(!hasKeyring)('the keychain of the system', () => {
-  it('keeps an entry, replaces it, knows an absent one, and forgets', () => {
+describe.skipIf(!hasKeyring)('the system keychain', () => {
+  it('stores, replaces and deletes an entry, and reports a missing one', () => {
     expect(
       ask(
         'unlocked',
@@ -38,19 +38,19 @@ describe.skipIf(!hasKeyring)('the keychain of the system', () => {
     ).toEqual(['done', `found ${TEXT}`, 'done', 'found another', 'absent', 'nothing', 'done', 'absent']);
   });
 
-  it('keeps bytes that are no text', () => {
+  it('stores binary data', () => {
     expect(ask('unlocked', 'keyring write raw %00%C3%BF%01binary', 'keyring read raw')).toEqual([
       'done',
       'found \u0000\u00ff\u0001binary',
     ]);
   });
 
-  it('gives in a later session what an earlier one wrote', () => {
+  it('persists entries across sessions', () => {
     ask('unlocked', `keyring write pg ${TEXT}`);
     expect(ask('unlocked', 'keyring read pg')).toEqual([`found ${TEXT}`]);
   });
 
-  it('tells that it is locked, whatever is asked of it', () => {
+  it('reports that it is locked on every operation', () => {
     ask('unlocked', `keyring write pg ${TEXT}`);
     expect(ask('locked', 'keyring read pg', 'keyring write pg other', 'keyring remove pg')).toEqual([
       'locked',
@@ -60,7 +60,7 @@ describe.skipIf(!hasKeyring)('the keychain of the system', () => {
     expect(ask('unlocked', 'keyring read pg')).toEqual([`found ${TEXT}`]);
   });
 
-  it.each(['no-daemon', 'no-bus'] as const)('tells that there is none to ask: %s', (state) => {
+  it.each(['no-daemon', 'no-bus'] as const)('reports that it is unavailable: %s', (state) => {
     expect(
       ask(state, 'keyring read pg', 'keyring write pg other', 'keyring remove pg', 'both read pg', 'both write pg x'),
     ).toEqual([
@@ -92,14 +92,14 @@ describe.skipIf(!hasKeyring)('the keychain of the system', () => {
 });
 
 describe.skipIf(!hasKeyring)('the state of the keychain', () => {
-  it('is open, locked, or that there is none', () => {
+  it('is open, locked or unavailable', () => {
     expect(ask('no-bus', 'both state')).toEqual(['unavailable']);
     expect(ask('no-daemon', 'both state')).toEqual(['unavailable']);
     expect(ask('unlocked', 'both state', 'both state')).toEqual(['open', 'open']);
     expect(ask('locked', 'both state')).toEqual(['locked']);
   });
 
-  it('is told by keytar where the default library is not installed', () => {
+  it('comes from keytar if the default library is not installed', () => {
     const by = (state: SessionState): unknown =>
       session.ask(state, 'keychain-answers', ['both state', 'otherwise write pg value-1', 'both read pg'], {
         ...(keytar === null ? {} : { KEYTAR: keytar }),
@@ -115,7 +115,7 @@ describe.skipIf(!hasKeyring)('the state of the keychain', () => {
 });
 
 describe.skipIf(!hasKeyring || keytar === null)('keytar as the backend', () => {
-  it('keeps, replaces and forgets text, and says so when bytes are none', () => {
+  it('stores, replaces and deletes text, and rejects binary data', () => {
     expect(
       ask(
         'unlocked',
@@ -130,7 +130,7 @@ describe.skipIf(!hasKeyring || keytar === null)('keytar as the backend', () => {
     ).toEqual(['done', 'found value-1', 'done', 'found value-2', 'done', 'nothing', 'unavailable']);
   });
 
-  it('does not tell a locked keychain from an absent entry, and survives both', () => {
+  it('cannot distinguish a locked keychain from a missing entry, and handles both', () => {
     ask('unlocked', 'keytar write pg value-1');
     expect(ask('locked', 'keytar read pg', 'keytar read none', 'keytar write pg other')).toEqual([
       'absent-or-locked',
@@ -141,8 +141,8 @@ describe.skipIf(!hasKeyring || keytar === null)('keytar as the backend', () => {
   });
 });
 
-describe.skipIf(!hasKeyring || keytar === null)('one keyring by both libraries', () => {
-  it('finds with either what the other wrote', () => {
+describe.skipIf(!hasKeyring || keytar === null)('a keyring shared by both libraries', () => {
+  it('lets each read what the other wrote', () => {
     expect(
       ask(
         'unlocked',
@@ -182,7 +182,7 @@ describe.skipIf(!hasKeyring || keytar === null)('one keyring by both libraries',
     ).toEqual(['open', 'done', 'done', 'done', 'absent', 'absent']);
   });
 
-  it('tells locked from absent although keytar does not', () => {
+  it('distinguishes locked from missing, although keytar does not', () => {
     ask('unlocked', 'keytar write pg value-1');
     expect(ask('locked', 'both read pg', 'otherwise read pg', 'otherwise write pg x')).toEqual([
       'absent-or-locked',

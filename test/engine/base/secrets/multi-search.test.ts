@@ -13,7 +13,7 @@ function tryEveryPlace(patterns: readonly string[], text: string, from: number):
   return null;
 }
 
-it('finds what a look at every place finds, wherever the samples fall', () => {
+it('finds the same matches as a brute-force search, at any alignment', () => {
   const patterns = fc.uniqueArray(letters(4, 16), { minLength: 1, maxLength: 4 });
   fc.assert(
     fc.property(patterns, letters(0, 30), letters(0, 4), fc.nat(12), fc.nat(6), (wanted, before, after, from, cut) => {

@@ -74,7 +74,7 @@ describe('a secret in the output is masked', () => {
     ['base64 behind something else', ['sh', '-c', '{ printf 0123456789; cat; } | base64']],
     ['openssl', ['openssl', 'base64', '-e']],
     ['xxd -p', ['sh', '-c', 'od -An -v -tx1 | tr -d " \\n" | fold -w 60']],
-  ])('folded into lines, as %s prints it', async (_, argv) => {
+  ])('when line-wrapped as %s prints it', async (_, argv) => {
     const key = 'Zq8#'.repeat(8) + 'mP2$kL5vN9xR3tY7'.repeat(6);
     const store = createSecretStore();
     const redactor = createRedactor([store.put('s0', Buffer.from(key), 'test')]);
@@ -84,7 +84,7 @@ describe('a secret in the output is masked', () => {
     expect(stdout.text).toContain('‹masked:s0›');
   });
 
-  it('with the line ends that a terminal makes, and line by line', () => {
+  it('with terminal line endings, and line by line', () => {
     const key = '-----BEGIN KEY-----\nMC4CAQAwBQYDK2VwBCIEIA\nq83vEjRWeJCrze8SNFZ4kA\n-----END KEY-----\n';
     const masked = mask(redactorFor(key), [
       Buffer.from(`a ${key.replaceAll('\n', '\r\n')} b\n   MC4CAQAwBQYDK2VwBCIEIA\n-----BEGIN KEY-----\n`),
@@ -98,7 +98,7 @@ describe('a secret in the output is masked', () => {
     expect(masked.toString()).toBe('\t‹masked:s0›\t');
   });
 
-  it('by the longest form where one secret begins another', () => {
+  it('by the longest match if one secret is a prefix of another', () => {
     expect(redactorFor('hunter22', 'hunter22-and-more').text('hunter22-and-more hunter22-an')).toBe(
       '‹masked:s1› ‹masked:s0›-an',
     );
@@ -112,7 +112,7 @@ describe('masking a stream', () => {
     fc.string({ maxLength: 20 }).map((text) => new TextEncoder().encode(text)),
   );
 
-  it('gives the same bytes however it is cut into chunks, and none of the forms', () => {
+  it('gives the same output for any chunking, and leaks no encoding of the secret', () => {
     fc.assert(
       fc.property(
         fc.array(word, { minLength: 1, maxLength: 3 }),
@@ -159,7 +159,7 @@ describe('masking a stream', () => {
     expect(bytes.join('')).toBe('‹masked:s0›!');
   });
 
-  it('hands over the beginning of a secret that never came to its end', () => {
+  it('flushes an incomplete prefix of a secret at the end', () => {
     expect(mask(redactorFor(SECRET), [Buffer.from('p@ss/w')]).toString()).toBe('p@ss/w');
   });
 });
@@ -172,12 +172,12 @@ describe('a secret that is too short', () => {
 });
 
 describe('a mask', () => {
-  it('is known again in a text', () => {
+  it('is recognised in a string', () => {
     expect(containsMask(redactorFor(SECRET).text(`a${SECRET}b`))).toBe(true);
     expect(containsMask('‹masked›')).toBe(false);
   });
 
-  it('covers what a tool prints, on both streams and on a terminal, in words for the operator too', async () => {
+  it('applies to stdout, stderr, terminal output and operator messages', async () => {
     for (const tty of [undefined, { columns: 80, rows: 24 }]) {
       const output = memorySink();
       const script = `printf 'a%sb' hunter22; printf 'c%sd' hunter22 >&2; exit 3`;

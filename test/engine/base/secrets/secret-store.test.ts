@@ -8,7 +8,7 @@ import {
 import { createSecretStore } from '../../../../electron/engine/base/secrets/secret-store.ts';
 
 describe('a secret in memory', () => {
-  it('is a copy; what was given is overwritten', () => {
+  it('is a copy, and the source buffer is wiped', () => {
     const given = Buffer.from('hunter22');
     const secret = createSecretStore().put('key', given, 'prompt');
     expect(given.equals(Buffer.alloc(8))).toBe(true);
@@ -16,7 +16,7 @@ describe('a secret in memory', () => {
     expect(secret).toMatchObject({ name: 'key', length: 8, source: 'prompt', mayUseEnv: true });
   });
 
-  it('is overwritten when it is forgotten, and cannot be read again', () => {
+  it('is wiped when it is discarded, and cannot be read again', () => {
     const store = createSecretStore();
     const secret = store.put('key', Buffer.from('hunter22'), 'prompt');
     const live = secret.bytes();
@@ -27,7 +27,7 @@ describe('a secret in memory', () => {
     expect(store.all()).toEqual([]);
   });
 
-  it('takes the place of the one before it, which is forgotten', () => {
+  it('replaces and discards the previous one', () => {
     const store = createSecretStore();
     const before = store.put('key', Buffer.from('hunter22'), 'prompt');
     store.put('key', Buffer.from('hunter23'), 'prompt');
@@ -35,7 +35,7 @@ describe('a secret in memory', () => {
     expect(store.all()).toHaveLength(1);
   });
 
-  it('shows in no dump of its handle', () => {
+  it('does not appear in any dump of its handle', () => {
     const secret = createSecretStore().put('key', Buffer.from('hunter22'), 'prompt');
     expect(`${inspect(secret, { depth: 9, showHidden: true })}${JSON.stringify(secret)}`).not.toContain('hunter22');
   });
@@ -57,7 +57,7 @@ describe('a fingerprint', () => {
     expect(matchesFingerprint(secret, secretFingerprint(secret).slice(7).toUpperCase())).toBe(true);
   });
 
-  it('of another value is told without the value or its own fingerprint', () => {
+  it('mismatch is reported without the value or its actual fingerprint', () => {
     expect(matchesFingerprint(secret, right)).toBe(false);
     expect(matchesFingerprint(secret, 'sha256:00')).toBe(false);
     expect(() => requireFingerprint(secret, right)).toThrow(/^The secret key from file \/kit\/key does not match/u);

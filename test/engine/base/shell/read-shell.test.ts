@@ -6,8 +6,8 @@ import { destructiveEffectOfLine } from '../../../../electron/engine/runbooks/fo
 const destroys = (script: string, shell = ['sh', '-c']): boolean =>
   destructiveEffectOfLine([...shell, script]) !== null;
 
-describe('the shell reader', () => {
-  it('gives words without their quotes, and the file that a pipe or a group writes', () => {
+describe('the shell parser', () => {
+  it('returns unquoted words, and the output file of a pipeline or group', () => {
     const script = `A='b c' pg_dump "sh"op\\ 1 2>err | gzip >"$OUT".gz; { tar c .; } >> all.tar 2>&1`;
     expect([...readShell(script)].map(({ words, output }) => [words, output])).toEqual([
       [['A=b c', 'pg_dump', 'shop 1'], '$OUT.gz'],
@@ -16,7 +16,7 @@ describe('the shell reader', () => {
     ]);
   });
 
-  it('tells what is written from what is nested or guessed', () => {
+  it('distinguishes top-level commands from nested or guessed ones', () => {
     expect([...readShell('echo $(date) > x')]).toMatchObject([
       { words: ['echo', '$(date)'], output: 'x', found: 'written' },
       { words: ['date'], output: null, found: 'nested' },
@@ -24,7 +24,7 @@ describe('the shell reader', () => {
     expect(new Set([...readShell('pg_dump shop > x; if')].map(({ found }) => found))).toEqual(new Set(['guessed']));
   });
 
-  it('reads any text', () => {
+  it('accepts any input', () => {
     const pieces = fc.constantFrom(...'$( ) ` " \' \\ { } ${ $(( <<E E <<< > | ; & \n if do case x'.split(' '), ' ');
     fc.assert(fc.property(fc.array(pieces), (all) => void [...readShell(all.join(''))]));
   });
@@ -71,9 +71,9 @@ describe('a destructive command in a script', () => {
     'dropdb --help',
     'psql <<EOF\nSELECT 1;\nEOF',
     'echo "please delete this" | mail ops',
-  ])('is not seen where there is none: %s', (script) => expect(destroys(script)).toBe(false));
+  ])('is not falsely detected: %s', (script) => expect(destroys(script)).toBe(false));
 
-  it('is found in the languages of Windows, and on the far side of ssh', () => {
+  it('is found in Windows shells and in remote ssh commands', () => {
     expect(destroys('C:\\pg\\bin\\dropdb.exe shop', ['cmd', '/c'])).toBe(true);
     expect(destroys('if ($true) {\n dropdb shop }', ['pwsh', '-Command'])).toBe(true);
     expect(destroys('cd /srv && (rm -r data)', ['ssh', 'db'])).toBe(true);

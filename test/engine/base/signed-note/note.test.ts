@@ -55,7 +55,7 @@ describe('the published vectors of Go sumdb/note', () => {
   });
 });
 
-describe('a note that is not right is refused', () => {
+describe('an invalid note is rejected', () => {
   const good = `${TEXT}\n${PETER_LINE}`;
   it.each([
     ['text after the signatures', `${good}and pay Mallory\n`, /invalid signature line/u],
@@ -78,7 +78,7 @@ describe('a note that is not right is refused', () => {
     expect(refusal(() => openNote(Buffer.concat([Buffer.from([0xff]), Buffer.from(good)]), [peter]))).toMatch(/UTF-8/u);
   });
 
-  it('a wrong signature of one known key, though another one holds', () => {
+  it('an invalid signature from one known key, although another is valid', () => {
     const wrong = `${TEXT.replace('answer', 'problem')}\n${ENOCH_LINE}`;
     const note = signNote(wrong.slice(0, wrong.indexOf('\n\n') + 1), [parseSigningKey(PETER_SKEY)]) + ENOCH_LINE;
     expect(refusal(() => openNote(note, [peter, enoch]))).toMatch(/EnochRoot is invalid/u);
@@ -122,11 +122,11 @@ describe('keys', () => {
     'x',
     `${PETER_VKEY}+`,
     'a+00000000+Ag==',
-  ])('in a damaged vkey are refused: %s', (vkey) => {
+  ])('in a corrupt vkey are rejected: %s', (vkey) => {
     refusal(() => parseVerifier(vkey));
   });
 
-  it('survive a key file, and a damaged key file is refused without repeating it', () => {
+  it('round-trip through a key file, and a corrupt file is rejected without being echoed', () => {
     const seed = generateSeed();
     const text = formatSigningKey('person/amara', seed);
     expect(parseSigningKey(`${text}\n`).vkey).toBe(signerFromSeed('person/amara', seed).vkey);
@@ -142,7 +142,7 @@ describe('a witness cosignature', () => {
   const device = generateSigner('device/laptop');
   const verifiers = [parseVerifier(device.vkey), parseVerifier(witness.cosignerVkey)];
 
-  it('carries the time at which it was given', () => {
+  it('includes its timestamp', () => {
     const note = cosignNote(signNote('x\n', [device]), witness, 1_790_000_000);
     const opened = openNote(note, verifiers, { require: 2 });
     expect(opened.signedBy.map(({ name, time }) => [name, time])).toEqual([
@@ -151,7 +151,7 @@ describe('a witness cosignature', () => {
     ]);
   });
 
-  it('with another time is refused', () => {
+  it('with an altered timestamp is rejected', () => {
     const note = cosignNote(signNote('x\n', [device]), witness, 1_790_000_000);
     const line = note.trimEnd().slice(note.lastIndexOf(' ') + 1);
     const bytes = Buffer.from(line, 'base64');
@@ -161,14 +161,14 @@ describe('a witness cosignature', () => {
     );
   });
 
-  it('is not taken for a plain signature of the same key', () => {
+  it('is not accepted as a plain signature of the same key', () => {
     const note = cosignNote(signNote('x\n', [device]), witness, 1);
     expect(openNote(note, [parseVerifier(device.vkey), parseVerifier(witness.vkey)]).signedBy).toHaveLength(1);
   });
 });
 
 describe('signing', () => {
-  it('refuses text without a last newline, with control characters, or without a signer', () => {
+  it('rejects text without a trailing newline, with control characters, or without a signer', () => {
     const signer = generateSigner('device/laptop');
     refusal(() => signNote('x', [signer]));
     refusal(() => signNote('x\t\n', [signer]));

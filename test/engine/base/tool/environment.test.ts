@@ -24,7 +24,7 @@ const HOSTILE = [
 ];
 
 describe('the environment that tools inherit', () => {
-  it('is a short list and what the runbook passes on', () => {
+  it('is a short allowlist plus what the runbook passes through', () => {
     const env = toolEnvironment(
       {
         PATH: '/usr/bin',
@@ -54,7 +54,7 @@ describe('the environment that tools inherit', () => {
     });
   });
 
-  it.each(HOSTILE)('never holds %s', (name) => {
+  it.each(HOSTILE)('never contains %s', (name) => {
     expect(toolEnvironment({ PATH: '/usr/bin', [name]: '/tmp/evil.so' }, [])).toEqual({ PATH: '/usr/bin' });
     expect(canInjectCode(name)).toBe(true);
     expect(() => toolEnvironment({ [name]: 'x' }, [name])).toThrow(`The variable ${name} cannot be passed to tools`);
@@ -89,14 +89,14 @@ describe('looking up a program', () => {
     return join(folder, name);
   }
 
-  it('takes the first on the PATH that may be run', () => {
+  it('returns the first executable on the PATH', () => {
     const path = place('tool', 0o755);
     expect(findProgram('tool', { PATH: `/usr/bin:${folder}` }, '/')).toEqual({ path });
     expect(findProgram(path, {}, '/')).toEqual({ path });
     expect(findProgram('./tool', { PATH: '' }, folder)).toEqual({ path });
   });
 
-  it('goes on after one that may not be run, and tells of it when there is no other', () => {
+  it('skips a non-executable file, and reports it if there is no other match', () => {
     place('env', 0o644);
     expect(findProgram('env', { PATH: `${folder}:/usr/bin` }, '/')).toEqual({ path: '/usr/bin/env' });
     place('only-here', 0o644);
@@ -119,7 +119,7 @@ describe('looking up a program', () => {
     });
   });
 
-  it('refuses a bare name on Windows that stands for a batch file', () => {
+  it('rejects a bare name that resolves to a batch file on Windows', () => {
     place('deploy.cmd', 0o755);
     expect(findProgram('deploy', { PATH: folder }, '/', 'win32')).toMatchObject({
       problem: expect.stringContaining('Run the underlying program directly'),

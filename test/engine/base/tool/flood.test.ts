@@ -29,7 +29,7 @@ function countingSink(): OutputSink & { peak: () => number } {
 }
 
 describe('a flood of output', () => {
-  it('on one line stays flat in memory, is whole, and loses its secret', { timeout: 1_800_000 }, async () => {
+  it('on one line uses constant memory, is complete, and has its secret masked', { timeout: 1_800_000 }, async () => {
     const store = createSecretStore();
     store.put('key', Buffer.from('hunter22-hunter22'), 'test');
     const output = countingSink();
@@ -60,7 +60,7 @@ describe('a flood of output', () => {
     expect(output.peak() - before).toBeLessThan(HEADROOM);
   });
 
-  it('arrives unchanged at a store that takes its time over each chunk', async () => {
+  it('reaches a slow store unchanged', async () => {
     const bytes = randomBytes(2 * MEGABYTE);
     const stored = createHash('sha256');
     const output: OutputSink = {
@@ -72,7 +72,7 @@ describe('a flood of output', () => {
     expect(outcome.output.sha256).toBe(hash('sha256', bytes));
   });
 
-  it('waits for a store that is behind instead of filling the memory', async () => {
+  it('applies backpressure instead of filling the memory', async () => {
     const gate: { open: (() => void)[] } = { open: [] };
     let size = 0;
     const output: OutputSink = {

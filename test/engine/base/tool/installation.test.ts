@@ -38,7 +38,7 @@ async function start(launcher: string, argv: readonly string[]): Promise<ToolOut
 }
 
 describe('the launcher of this installation', () => {
-  it('is there for every system: a batch file on Windows, a shell script elsewhere', () => {
+  it('exists for every platform: a batch file on Windows, a shell script elsewhere', () => {
     const [windows, linux, mac] = (['win32', 'linux', 'darwin'] as const).map(
       (platform) => findInstallation(undefined, platform).launcher,
     );
@@ -48,7 +48,7 @@ describe('the launcher of this installation', () => {
     for (const launcher of [windows, linux]) expect(existsSync(launcher ?? '')).toBe(true);
   });
 
-  it('on Windows starts the same program in the same places as elsewhere, with lines that Windows reads', () => {
+  it('on Windows starts the same program from the same paths, with CRLF line endings', () => {
     const text = readFileSync(findInstallation(undefined, 'win32').launcher, 'utf8');
     expect(text.split('\r\n').join('')).not.toContain('\n');
     for (const part of [

@@ -46,7 +46,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
     it.each([
       ['without a terminal', {}],
       ['on a terminal', { tty }],
-    ])('leaves nobody behind, however disobedient its children are, %s', async (_, more) => {
+    ])('leaves no process behind, even if its children ignore signals, %s', async (_, more) => {
       const { marker, alive, outcome } = await killWhenReady([fixtureProgram('disobedient.sh')], 300, {
         ...more,
         options,
@@ -56,7 +56,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       expect(pidsWithMarker(marker)).toEqual([]);
     });
 
-    it('ends a pipe of disobedient tools', async () => {
+    it('kills a pipeline of tools that ignore signals', async () => {
       const { marker, outcome } = await killWhenReady([], 300, {
         options,
         stages: [[fixtureProgram('disobedient.sh')], ['cat']],
@@ -65,7 +65,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       expect(pidsWithMarker(marker)).toEqual([]);
     });
 
-    it('is given time to end in good order', async () => {
+    it('is given time to exit gracefully', async () => {
       const { outcome } = await killWhenReady([fixtureProgram('obedient.sh')], 120_000, { options });
       expect(outcome).toMatchObject({ how: 'killed', ok: false, stages: [{ exitCode: 0 }] });
       expect(outcome.stdout.text).toContain('cleaned up');
@@ -74,7 +74,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
   });
 
   describe('a tool that takes too long', () => {
-    it('is stopped when its time is up', async () => {
+    it('is stopped at its timeout', async () => {
       const request = toolRequest(['sh', '-c', 'sleep 600 & sleep 600'], { timeoutMs: 200 });
       const outcome = await createRunTool({ ...options, graceMs: 300 })(request);
       expect(outcome).toMatchObject({
@@ -99,8 +99,8 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
   });
 });
 
-describe('survivors of a crash', () => {
-  it('are found by marker and by pid with start time, and can be ended', async () => {
+describe('processes that survive a crash', () => {
+  it('are found by marker and by PID with start time, and can be killed', async () => {
     const marker = newMarker();
     const child = spawn('/bin/sh', ['-c', 'setsid sleep 600 & exec sleep 600'], {
       detached: true,
@@ -123,7 +123,7 @@ describe('survivors of a crash', () => {
     expect(pidsWithMarker(marker)).toEqual([]);
   });
 
-  it('are not confused with a process that got the same pid later', async () => {
+  it('are not confused with a process that reused the PID', async () => {
     const marker = newMarker();
     const child = spawn('/bin/sleep', ['600'], { detached: true, stdio: 'ignore', env: {} });
     const pid = child.pid ?? 0;
@@ -132,7 +132,7 @@ describe('survivors of a crash', () => {
     process.kill(pid, 'SIGKILL');
   });
 
-  it('do not count when they have ended and nobody has reaped them', async () => {
+  it('do not include zombies', async () => {
     // The parent execs a program that never reaps its children, so the child remains a zombie.
     const parent = spawn('/bin/sh', ['-c', 'sleep 0 & exec sleep 600'], {
       detached: true,
@@ -151,7 +151,7 @@ describe('survivors of a crash', () => {
     process.kill(pid, 'SIGKILL');
   });
 
-  it('carry the pid and start time that the journal was told', async () => {
+  it('have the PID and start time recorded in the journal', async () => {
     const told: ToolProcess[] = [];
     await createRunTool()(
       toolRequest([], { stages: [['sleep', '0.1'], ['cat']], onSpawn: (process) => void told.push(process) }),

@@ -10,14 +10,14 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(parent, { recursive: true }));
 
-describe('a folder of a process', () => {
-  it('is its owner’s alone and no orphan while the owner lives', () => {
+describe('a process-owned folder', () => {
+  it('is owner-only, and not orphaned while its process runs', () => {
     const folder = makeOwnedFolder(parent, 'thing');
     expect(statSync(folder).mode & 0o777).toBe(0o700);
     expect(orphanedFolders(parent, 'thing')).toEqual([]);
   });
 
-  it('is an orphan when its owner has ended, or its pid is another’s now', () => {
+  it('is orphaned once its process has exited or its PID is reused', () => {
     const ended = join(parent, 'thing-999999-1-AbCdEf');
     const reused = join(parent, `thing-${process.pid}-1-AbCdEf`);
     for (const folder of [ended, reused, join(parent, 'thing-other'), join(parent, 'else-999999-1-AbCdEf')])
@@ -26,7 +26,7 @@ describe('a folder of a process', () => {
     expect(orphanedFolders(parent, 'thing').sort()).toEqual([ended, reused].sort());
   });
 
-  it('is looked for in vain where there is no such parent', () => {
+  it('is not found if the parent folder does not exist', () => {
     expect(existsSync(join(parent, 'gone'))).toBe(false);
     expect(orphanedFolders(join(parent, 'gone'), 'thing')).toEqual([]);
   });

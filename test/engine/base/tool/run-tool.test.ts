@@ -34,8 +34,8 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
   const runTool = createRunTool(options);
   beforeAll(async () => whenReady(options));
 
-  describe('a tool that ends', () => {
-    it('tells exit code, output and the whole path of its program', async () => {
+  describe('a tool that exits', () => {
+    it('reports its exit code, output and full program path', async () => {
       const output = memorySink();
       const outcome = await runTool(toolRequest(['sh', '-c', 'echo out; echo err >&2; exit 3'], { output }));
       expect(outcome).toMatchObject({
@@ -51,7 +51,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       expect(outcome.output.size).toBe(8);
     });
 
-    it('is judged by the exit codes that are allowed', async () => {
+    it('is checked against the allowed exit codes', async () => {
       expect(await runTool(toolRequest(['sh', '-c', 'exit 3'], { okExitCodes: [0, 3] }))).toMatchObject({
         ok: true,
         reason: null,
@@ -62,7 +62,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       });
     });
 
-    it('by a signal has the exit code 128 + its number', async () => {
+    it('on a signal has exit code 128 + the signal number', async () => {
       const outcome = await runTool(toolRequest(['sh', '-c', 'kill -SEGV $$']));
       expect(outcome).toMatchObject({
         how: 'exited',
@@ -81,7 +81,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       expect(outcome).toMatchObject({ ok: true, stdout: { text: 'given' }, stderr: { text: 'err\n' } });
     });
 
-    it('may open /dev/stdin when everything was written long ago', async () => {
+    it('may open /dev/stdin long after its input was written', async () => {
       const late = ['sh', '-c', 'sleep 0.3; cat /dev/stdin'];
       expect(await runTool(toolRequest(late, { stdin: { bytes: Buffer.from('given') } }))).toMatchObject({
         ok: true,
@@ -93,7 +93,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       });
     });
 
-    it('ends the step although a child still holds its output', async () => {
+    it('ends the step although a child keeps its output open', async () => {
       const request = toolRequest(['sh', '-c', 'sleep 600 & echo bye']);
       const outcome = await createRunTool({ ...options, drainMs: 100 })(request);
       expect(outcome).toMatchObject({ how: 'exited', ok: true, stdout: { text: 'bye\n' } });
@@ -102,7 +102,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       process.kill(left ?? 0, 'SIGKILL');
     });
 
-    it('leaves a service alive that goes on printing after the step', async () => {
+    it('leaves a service running that keeps printing after the step', async () => {
       const own = mkdtempSync(join(folder, 'service-'));
       const go = join(own, 'go');
       const mark = join(own, 'mark');
@@ -135,7 +135,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       });
     });
 
-    it('is whole when it is larger than any pipe', async () => {
+    it('is complete even if it exceeds the pipe buffer', async () => {
       expect(await runTool(toolRequest(['wc', '-c'], { stdin: { bytes: Buffer.alloc(3_000_000) } }))).toMatchObject({
         ok: true,
         stdout: { text: '3000000\n' },
@@ -156,8 +156,8 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
     });
   });
 
-  describe('a pipe of tools', () => {
-    it('counts every exit code', async () => {
+  describe('a pipeline', () => {
+    it('checks every exit code', async () => {
       const outcome = await runTool(
         toolRequest([], { stages: [['sh', '-c', 'echo a; exit 2'], ['cat'], ['sh', '-c', 'cat; exit 5']] }),
       );
@@ -169,7 +169,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       expect(outcome.stages.map((stage) => stage.exitCode)).toEqual([2, 0, 5]);
     });
 
-    it('tells of an early stage that was ended by SIGPIPE', async () => {
+    it('reports an early stage that was killed by SIGPIPE', async () => {
       const outcome = await runTool(toolRequest([], { stages: [['yes'], ['head', '-n', '1']] }));
       expect(outcome).toMatchObject({
         ok: false,
@@ -181,7 +181,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       ).toMatchObject({ ok: true });
     });
 
-    it('carries the stderr of all stages, and bytes unchanged', async () => {
+    it('collects stderr from all stages, and passes bytes unchanged', async () => {
       const bytes = Buffer.from(Array.from({ length: 200_000 }, (_, index) => (index * 7) % 256));
       const file = join(folder, 'copy');
       const outcome = await runTool(
@@ -199,7 +199,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       expect(readFileSync(file).equals(bytes)).toBe(true);
     });
 
-    it('passes bytes on where there are no named pipes', async () => {
+    it('forwards bytes if named pipes are unavailable', async () => {
       const started = await startOverSockets(
         [
           { program: '/bin/sh', arguments: ['-c', 'cat; echo one >&2'] },
@@ -223,7 +223,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       expect(existsSync(mark)).toBe(false);
     });
 
-    it('ends the stages that run when a later one cannot start', async () => {
+    it('stops the running stages if a later one cannot start', async () => {
       const request = toolRequest([], {
         stages: [
           ['sleep', '600'],
@@ -236,7 +236,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
   });
 
   describe('arguments', () => {
-    it('stay literal, whatever a shell would make of them', async () => {
+    it('are passed literally, without shell expansion', async () => {
       const hostile = [
         '$(touch pwned)',
         '; touch pwned',
@@ -268,7 +268,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
     it.each([
       ['without a terminal', {}],
       ['on a terminal', { tty: { columns: 80, rows: 24 } }],
-    ])('of 2 MB are refused in plain words, %s', async (_, more) => {
+    ])('of 2 MB are rejected with a clear error, %s', async (_, more) => {
       const outcome = await runTool(toolRequest(['echo', 'x'.repeat(2_000_000)], more));
       expect(outcome).toMatchObject({ how: 'not-started', ok: false, stages: [{ exitCode: null }] });
       expect(outcome.reason).toContain('2000001 bytes');
@@ -295,7 +295,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       expect(outcome.output.size).toBe(0);
     });
 
-    it('for want of the interpreter in its first line says so', async () => {
+    it('because its shebang interpreter is missing reports that', async () => {
       const script = program('script', '#!/no/such/interpreter\n');
       expect(await runTool(toolRequest([script]))).toMatchObject({
         how: 'not-started',
@@ -320,7 +320,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
   });
 
   describe('the environment of a tool', () => {
-    it('is what was asked for and the marker, nothing inherited', async () => {
+    it('has only the requested variables and the marker, and inherits nothing', async () => {
       const request = toolRequest(['env'], { env: { PATH: '/usr/bin', GREETING: 'hello' } });
       const { stdout } = await runTool(request);
       expect(stdout.text.trim().split('\n').sort()).toEqual([
@@ -330,7 +330,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       ]);
     });
 
-    it('never makes a tool of the working folder out of a bare name', async () => {
+    it('never resolves a bare name to the working folder', async () => {
       program('ls', '#!/bin/sh\necho shadowed\n');
       const outcome = await runTool(toolRequest(['ls'], { cwd: folder, env: { PATH: `:.:${folder}:/usr/bin:/bin` } }));
       expect(outcome.stages[0]?.program).toBe('/usr/bin/ls');
@@ -339,7 +339,7 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
   });
 
   describe('a terminal', () => {
-    it('is a real one, and takes what the operator types', async () => {
+    it('is a real PTY, and accepts operator input', async () => {
       const output = memorySink();
       let tool: ToolProcess | null = null;
       const outcome = await runTool(
@@ -366,14 +366,14 @@ describe.each(SPAWN_MODES)('%s:', (_, options) => {
       expect(outcome.stdout.text).toContain('hello Priya');
     });
 
-    it('tells a signal as an exit code', async () => {
+    it('reports a signal as an exit code', async () => {
       expect(
         await runTool(toolRequest(['sh', '-c', 'kill -KILL $$'], { tty: { columns: 80, rows: 24 } })),
       ).toMatchObject({ stages: [{ exitCode: 137, signal: 'SIGKILL' }] });
     });
   });
 
-  describe('what goes wrong on our side', () => {
+  describe('an engine-side error', () => {
     it('stops the tool and is thrown when its output cannot be stored', async () => {
       const request = toolRequest(['sh', '-c', 'echo line; exec sleep 600'], {
         output: {

@@ -29,7 +29,7 @@ async function ready(): Promise<{ spawner: Spawner; pid: number }> {
 const gone = (pid: number) => expect.poll(() => readProcess(pid)).toBeNull();
 
 describe('a program that the spawner started', () => {
-  it('is its child, leads a session of its own and has no descriptor more than a child of the engine', async () => {
+  it('is its child and a session leader, with no more descriptors than a child of the engine', async () => {
     const { pid } = await ready();
     const request = {
       stages: [['sh', '-c', 'cut -d " " -f 4,6 /proc/$$/stat; echo $$; ls /proc/$$/fd']],
@@ -45,7 +45,7 @@ describe('a program that the spawner started', () => {
     expect(descriptors).toEqual(usual);
   });
 
-  it('reads from what was opened, though its name is gone or another process reads something else there', async () => {
+  it('reads the opened file, even if its path is deleted or resolves differently in another process', async () => {
     await ready();
     const file = join(folder, 'input');
     writeFileSync(file, 'still here');
@@ -75,7 +75,7 @@ describe('a program that the spawner started', () => {
 });
 
 describe('a spawner that is killed', () => {
-  it('leaves its program running, whose end is seen and whose exit code is not', async () => {
+  it('leaves its program running, whose exit is detected without an exit code', async () => {
     const { pid } = await ready();
     let killed = false;
     const orphaned = await runTool(
@@ -95,7 +95,7 @@ describe('a spawner that is killed', () => {
     });
   });
 
-  it('keeps nobody from stopping its program, and another takes its place', async () => {
+  it('does not prevent stopping its program, and is replaced', async () => {
     const { spawner, pid } = await ready();
     const stop = new AbortController();
     const request = toolRequest(['sh', '-c', 'echo ready; exec sleep 600'], {
@@ -113,7 +113,7 @@ describe('a spawner that is killed', () => {
     expect(await runTool(toolRequest(['echo', 'again']))).toMatchObject({ ok: true, stdout: { text: 'again\n' } });
   });
 
-  it('over a start leaves a step that was not started, and nothing of it', async () => {
+  it('during a spawn leaves the step not started, with no stray process', async () => {
     const { pid } = await ready();
     process.kill(pid, 'SIGSTOP');
     const request = toolRequest(['sleep', '600']);
@@ -130,14 +130,14 @@ describe('a spawner that is killed', () => {
 });
 
 describe('the spawner', () => {
-  it('heeds no interrupt, since the engine decides when it ends', async () => {
+  it('ignores interrupts, because the engine controls its lifetime', async () => {
     const { spawner, pid } = await ready();
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.kill(pid, signal);
     expect(await runTool(toolRequest(['echo', 'on']))).toMatchObject({ ok: true });
     expect(spawnerIn(node)).toBe(spawner);
   });
 
-  it('ends with an engine that is killed, and its programs do not', async () => {
+  it('exits when the engine is killed, but its programs keep running', async () => {
     const told = join(folder, 'pids');
     const places = ['spawner', 'run-tool'].map((name) =>
       JSON.stringify(new URL(`../../../../electron/engine/base/tool/${name}.ts`, import.meta.url).href),
@@ -162,7 +162,7 @@ describe('the spawner', () => {
     process.kill(tool, 'SIGKILL');
   });
 
-  it('does not keep an engine alive that has nothing to do', async () => {
+  it('does not keep an idle engine alive', async () => {
     const code = `import { spawnerIn } from ${JSON.stringify(new URL('../../../../electron/engine/base/tool/spawner.ts', import.meta.url).href)}; spawnerIn(process.execPath);`;
     const engine = spawn(node, ['--disable-warning=ExperimentalWarning', '--input-type=module', '-e', code], {
       stdio: 'inherit',
@@ -171,7 +171,7 @@ describe('the spawner', () => {
     expect(await once(engine, 'exit')).toEqual([0, null]);
   });
 
-  it('is done without where none can be started', async () => {
+  it('is bypassed if it cannot be started', async () => {
     const told: ToolProcess[] = [];
     const without = createRunTool({ node: join(folder, 'no-node') });
     for (const word of ['one', 'two'])

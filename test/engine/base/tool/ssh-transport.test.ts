@@ -59,7 +59,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     lab.close();
   });
 
-  it('gets its arguments as written, prints nothing of the login shell, and logs in once', async () => {
+  it('gets its arguments verbatim, omits login shell output, and logs in once', async () => {
     const words = ['', ' a  b ', "it's", '"$HOME" `id` $(id)', '\\n\\', 'one\ntwo', '*', '-n', '!!', 'größe 🙂', '%s'];
     const outcome = await run(['printf', '[%s]', ...words]);
     expect([outcome.stdout.text, outcome.stderr.text]).toEqual([words.map((word) => `[${word}]`).join(''), '']);
@@ -67,7 +67,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect([host.logins(), existsSync(inHome('greeted'))]).toEqual([1, true]);
   });
 
-  it('carries any bytes through a pipe, there and back', async () => {
+  it('round-trips binary data through a pipe', async () => {
     const bytes = randomBytes(isLongRun ? 100_000_000 : 3_000_000);
     const outcome = await run([], { stages: [there('cat'), ['cat'], there('sha256sum')], stdin: { bytes } });
     expect(outcome.stdout.text).toBe(`${createHash('sha256').update(bytes).digest('hex')}  -\n`);
@@ -87,7 +87,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect(outcome.stdout.text).toBe(`${sent.digest('hex')}  -\n`);
   });
 
-  it('tells the exit status 255 from a host that cannot be reached', async () => {
+  it('distinguishes exit status 255 from an unreachable host', async () => {
     const own = await run(['sh', '-c', 'exit 255']);
     expect([own.how, own.stages[0]?.exitCode, own.ssh]).toEqual(['exited', 255, undefined]);
     const asNobody = there('true').with(-2, 'no-such-account@127.0.0.1');
@@ -123,7 +123,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect(words.filter((word) => word.startsWith('/') && existsSync(word))).toEqual([]);
   });
 
-  it('ends the program with its children, also one that has left its session', async () => {
+  it('kills the program and its children, including one that left its session', async () => {
     const stop = new AbortController();
     const mark = `CHILD_OF=${lab.folder}`;
     const script = '(setsid sleep 600 &); sleep 600 & touch ~/waits; wait';
@@ -135,7 +135,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect(pidsWithEnv(mark)).toEqual([]);
   });
 
-  it('kills a program that ignores the end of its time', async () => {
+  it('kills a program that ignores the timeout signal', async () => {
     const mark = `STUBBORN=${lab.folder}`;
     const outcome = await run(['env', mark, 'sh', '-c', 'trap "" TERM; touch ~/deaf; sleep 600'], { timeoutMs: 3000 });
     expect([outcome.how, outcome.ssh, existsSync(inHome('deaf')), pidsWithEnv(mark)]).toEqual([
@@ -146,7 +146,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     ]);
   });
 
-  it('calls a lost connection unknown, and starts no second copy while the first runs', async () => {
+  it('has an unknown outcome after a lost connection, and is not restarted while it still runs', async () => {
     const words = ['sh', '-c', 'echo once >>~/copies; until [ -e ~/go ]; do sleep 0.1; done'];
     const exclusive = lab.folder;
     const running = run(words, { exclusive });
@@ -159,7 +159,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect(readFileSync(inHome('copies'), 'utf8')).toBe('once\nonce\n');
   });
 
-  it('never shows the program an end of an input that was cut off', async () => {
+  it('never sends EOF to the program for truncated input', async () => {
     const mark = `READER=${lab.folder}`;
     const reader = there(
       'env',
@@ -184,7 +184,7 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect(outcome.stdout.text).toContain('got yes');
   });
 
-  it("logs in by the agent and a host's nickname, and lets no setting accept a changed key", async () => {
+  it('logs in with the agent and a host alias, and rejects a changed key regardless of settings', async () => {
     const socket = join(lab.folder, 'agent');
     const agent = lab.start('ssh-agent', '-D', '-a', socket);
     await vi.waitUntil(() => existsSync(socket), 30_000);

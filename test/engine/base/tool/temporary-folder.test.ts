@@ -18,8 +18,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(parent, { recursive: true, force: true }));
 
-describe('folders of checks', () => {
-  it('of a living owner stay, those of a dead one go with what is in them', async () => {
+describe('temporary check folders', () => {
+  it('are kept while their process runs, and removed with their contents after it exits', async () => {
     const ours = createTemporaryFolder(parent);
     const child = spawn('sleep', ['60']);
     await once(child, 'spawn');
@@ -34,13 +34,13 @@ describe('folders of checks', () => {
     expect([existsSync(ours), existsSync(theirs)]).toEqual([true, false]);
   });
 
-  it('are not taken for those of another process that got the same number', () => {
+  it('are not attributed to a process that reused the PID', () => {
     const reused = join(parent, `bs-tmp-${process.pid}-1-abcdef`);
     mkdirSync(reused);
     expect(removeLeftoverFolders(parent)).toBe(process.platform === 'linux' ? 1 : 0);
   });
 
-  it('of other names are left alone, also files and a parent that is not there', () => {
+  it('are cleaned up without touching other folders or files, or failing on a missing parent', () => {
     mkdirSync(join(parent, 'bs-tmp-notes'));
     mkdirSync(join(parent, 'other'));
     writeFileSync(join(parent, 'bs-tmp-999999999-1-file'), '');
@@ -48,7 +48,7 @@ describe('folders of checks', () => {
     expect(removeLeftoverFolders(join(parent, 'nowhere'))).toBe(0);
   });
 
-  it('go as a whole, also for an ordinary account that may not look into what it restored', ({ skip }) => {
+  it('are fully removed, even by an unprivileged account that cannot read the restored files', ({ skip }) => {
     const account = serverAccount();
     const left = join(parent, 'restored');
     mkdirSync(join(left, 'closed'), { recursive: true });
@@ -67,7 +67,7 @@ describe('folders of checks', () => {
     expect(existsSync(left)).toBe(false);
   });
 
-  it('for secrets are for their owner alone, and in memory where there is room', () => {
+  it('for secrets are owner-only, and in memory if there is space', () => {
     const folder = createPrivateTemporaryFolder(parent, 1000);
     expect(execFileSync('stat', ['-c', '%a', folder]).toString().trim()).toBe('700');
     expect(createPrivateTemporaryFolder(parent, 2 ** 60).startsWith(parent)).toBe(true);

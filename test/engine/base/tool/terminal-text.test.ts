@@ -14,7 +14,7 @@ describe('output as plain text', () => {
     ['C1 controls', 'a\u009b31mb\u009d0;title\u009cc\u0085d', 'abcd'],
     ['charset and keypad sequences', '\x1b(0a\x1b=b\x1bcc', 'abc'],
     ['bells, backspaces and NULs', 'a\x07b\x08c\x00d\x7f', 'abcd'],
-  ])('loses %s', (_, text, plain) => {
+  ])('is stripped of %s', (_, text, plain) => {
     expect(plainText(text)).toBe(plain);
     expect(plainText(Buffer.from(text))).toBe(plain);
   });
@@ -28,7 +28,7 @@ describe('output as plain text', () => {
     expect(plainText('10%\r20%\r\ndone\r\n')).toBe('10%\n20%\ndone\n');
   });
 
-  it('shows controls that reorder text instead of obeying them', () => {
+  it('shows bidi control characters instead of applying them', () => {
     expect(plainText('rm \u202efdp.exe')).toBe('rm \ufffdfdp.exe');
   });
 
@@ -48,7 +48,7 @@ describe('output as plain text', () => {
     ).toBe('€\ufffdA\ufffd');
   });
 
-  it('is the same however the bytes are cut, and holds no control but tab and newline', () => {
+  it('is the same for any chunking, and has no control characters except tab and newline', () => {
     const piece = fc.oneof(
       fc.constantFrom('\x1b[31m', '\x1b]8;;u\x07', '\x1b', '\u009b', '\r', '\n', '\x1b]', '\x1b\\', 'é', '👍'),
       fc.string({ maxLength: 5 }),

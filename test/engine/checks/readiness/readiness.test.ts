@@ -99,7 +99,7 @@ describe('the state of a runbook', () => {
     ]);
   });
 
-  it('is ready once every blocker holds, the attested one included', async () => {
+  it('is ready once every blocker passes, including the attested one', async () => {
     expect((await readiness.check(runbook, run())).state).toBe('NEEDS_VERIFICATION');
     const report = readiness.attest(runbook, 'sealed', { by: 'Ada', note: 'seal 4711' });
     expect(report.state).toBe('READY');
@@ -153,7 +153,7 @@ describe('the state of a runbook', () => {
     expect(readiness.view(runbook).state).toBe('NEEDS_VERIFICATION');
   });
 
-  it('without any blocker needs verification for ever, and says why', async () => {
+  it('always needs verification if it has no blocker, and says why', async () => {
     const harmless = write(
       '```yaml check\n{ id: notes, title: Notes, kind: file, path: notes.txt, severity: warning, expires: 1d }\n```\n',
     );
@@ -183,7 +183,7 @@ describe('the state of a runbook', () => {
     expect(mixtures.map(readinessStateOf)).toEqual(['READY', 'NOT_READY', 'NOT_READY']);
   });
 
-  it('follows the rule of the specification for every mixture', () => {
+  it('follows the specification for every combination', () => {
     const one = fc.record({
       severity: fc.constantFrom('blocker', 'warning'),
       outcome: fc.constantFrom<CheckOutcome>('pass', 'warn', 'fail', 'unknown', 'overridden'),
@@ -248,7 +248,7 @@ describe('an override', () => {
     expect(readiness.view(runbook).state).toBe('NOT_READY');
   });
 
-  it('of a check that does not exist is refused with the ones that do', () => {
+  it('of an unknown check is rejected with a list of valid ones', () => {
     expect(() => readiness.override(runbook, 'rope', { by: 'Ada', reason: 'x' })).toThrow('has no check "rope"');
   });
 });
@@ -263,7 +263,7 @@ describe('an attestation', () => {
     expect(outcomes(await readiness.check(runbook, run()))['sealed']).toBe('unknown');
   });
 
-  it('is taken from people with the role that the check asks for, and from nobody else', async () => {
+  it('is accepted only from people with the required role', async () => {
     const people = createPeople(journal);
     await people.enroll({ name: 'Ada', roles: ['operator'], passphrase: 'seven grey herons' });
     await people.enroll({ name: 'Robin Vale', roles: ['custodian'], passphrase: 'a lamp by the door' });
@@ -293,7 +293,7 @@ describe('an attestation', () => {
 });
 
 describe('running checks', () => {
-  it('journals the start before and the result after, and another process folds the same state', async () => {
+  it('logs the start and the result, and another process derives the same state', async () => {
     await readiness.check(runbook, run({ only: ['kit'] }));
     const events = [...journal.events({ types: ['check.started', 'check.result'] })];
     expect(events.map((event) => [event.type, event.data['check'], event.data['sha256']])).toEqual([
@@ -306,7 +306,7 @@ describe('running checks', () => {
     expect(changes.at(-1)).toEqual(readiness.view(runbook));
   });
 
-  it('cancels them: they are unknown, and nothing of them stays', async () => {
+  it('leaves cancelled checks unknown, and cleans up after them', async () => {
     const slow = write(
       '```yaml check\n{ id: slow, title: Slow, kind: command, run: [sleep, "60"], verify: [{ stdout: { equals: x } }], severity: blocker, expires: 1d }\n```\n',
     );
@@ -324,7 +324,7 @@ describe('running checks', () => {
     });
   });
 
-  it('turns what cannot be told into unknown with its reason, never into a pass', async () => {
+  it('reports an inconclusive check as unknown with a reason, never as a pass', async () => {
     const odd = write(
       '```yaml check\n{ id: shares, title: Shares, kind: escrow, key: k, severity: blocker, expires: 1d }\n```\n```yaml check\n{ id: bucket, title: Bucket, kind: s3-object, url: "s3://b/k", severity: warning, expires: 1d }\n```\n',
     );
@@ -335,7 +335,7 @@ describe('running checks', () => {
     ]);
   });
 
-  it('makes a check unknown whose needs are marked dead', async () => {
+  it('marks a check as unknown if its dependencies are down', async () => {
     const needy = write(
       '```yaml check\n{ id: kit, title: Kit, kind: file, path: kit.txt, severity: blocker, expires: 1d, needs_alive: [dns] }\n```\n',
     );
@@ -346,7 +346,7 @@ describe('running checks', () => {
     expect((await readiness.check(needy, run())).checks[0]?.outcome).toBe('pass');
   });
 
-  it('makes a check unknown whose values are missing or make no sense', async () => {
+  it('marks a check as unknown if its parameters are missing or invalid', async () => {
     const missing = await readiness.check(
       runbook,
       run({
@@ -368,7 +368,7 @@ describe('running checks', () => {
     expect(senseless.checks[0]).toMatchObject({ outcome: 'unknown', evidence: { reason: 'not-filled' } });
   });
 
-  it('tells its progress with the time that is left, and not too often', async () => {
+  it('reports throttled progress with the time remaining', async () => {
     writeFileSync(join(folder, 'large'), Buffer.alloc(300 * 2 ** 20));
     const large = write(
       `\`\`\`yaml check\n{ id: large, title: Large, kind: file, path: large, sha256: "${'0'.repeat(64)}", severity: blocker, expires: 1d }\n\`\`\`\n`,
@@ -391,7 +391,7 @@ describe('running checks', () => {
     expect(progress.at(-1)).toMatchObject({ done: 300 * 2 ** 20, eta_s: 0 });
   });
 
-  it('stops them all when the record cannot be written, and says that', async () => {
+  it('stops all checks with an error if the audit log cannot be written', async () => {
     const failing = createReadinessChecks({
       clock,
       runTool,
@@ -434,7 +434,7 @@ describe('running checks', () => {
     journal = openJournal({ dataDir: join(folder, 'data'), clock });
   });
 
-  it('passes tools what the runbook lets through, and puts the toolbox first', async () => {
+  it("passes the runbook's allowed variables to tools, and puts the toolbox first", async () => {
     process.env['LANTERN_COLOUR'] = 'green';
     const own = createReadinessChecks({
       clock,
@@ -453,7 +453,7 @@ describe('running checks', () => {
     expect(report.checks[0]?.outcome).toBe('pass');
   });
 
-  it('stores long evidence aside and keeps its beginning', async () => {
+  it('stores long evidence separately, and keeps an excerpt', async () => {
     const many = Array.from(
       { length: 200 },
       () => '{ stdout: { contains: "lamp, and a long word to fill the room of the event" } }',

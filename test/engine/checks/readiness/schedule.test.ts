@@ -51,11 +51,11 @@ describe('a schedule', () => {
     ['Mon..Fri *-*-* 02:00', 3 * DAY],
     ['*-*-* 02:00:00', DAY],
     ['0 2 * * * root /usr/local/bin/backup --all', DAY],
-  ])('is understood: %s', (text, seconds) => {
+  ])('is parsed: %s', (text, seconds) => {
     expect(parseSchedule(text)).toEqual({ kind: 'every', seconds });
   });
 
-  it.each(['continuous', 'on demand'])('may have no times: %s', (text) => {
+  it.each(['continuous', 'on demand'])('may have no fixed interval: %s', (text) => {
     expect(judgeBackupSchedule({ schedule: text }, [ago(90 * DAY)], NOW)).toEqual({
       evidence: { schedule: text },
       warnings: [],
@@ -74,21 +74,21 @@ describe('a schedule', () => {
     'first Sunday of the month',
     'H 2 * * *',
     '0 0 31 2 *',
-  ])('that is not understood is never guessed, and says so: %s', (text) => {
+  ])('that cannot be parsed is reported, never guessed: %s', (text) => {
     expect(judgeBackupSchedule({ schedule: text }, [ago(100)], NOW).warnings).toEqual([
       `The backup schedule (${text}) could not be parsed, so Blackstart cannot tell whether the backup is overdue.`,
     ]);
   });
 
-  it('lets a copy be late by its own run time, and no more', () => {
+  it('allows a backup to be late by at most its own run time', () => {
     const warnings = (age: number): string[] => judgeBackupSchedule({ schedule: 'every 4h' }, [ago(age)], NOW).warnings;
     expect(warnings(4 * HOUR + 1800)).toEqual([]);
     expect(warnings(5 * HOUR + 1)).toEqual(['The backup is behind schedule (every 4h): the latest is 5 h old.']);
   });
 });
 
-describe('keeping', () => {
-  it('counts the periods that have a copy', () => {
+describe('retention', () => {
+  it('counts the periods that have a backup', () => {
     const days = (count: number): number[] => Array.from({ length: count }, (_, index) => ago(index * DAY + 100));
     expect(judgeBackupSchedule({ keeps: { daily: 7 } }, days(7), NOW).warnings).toEqual([]);
     expect(judgeBackupSchedule({ keeps: { daily: 7, weekly: 2 } }, days(5), NOW).warnings).toEqual([
@@ -97,14 +97,14 @@ describe('keeping', () => {
     ]);
   });
 
-  it('for a span wants copies that go back so far', () => {
+  it('for a duration requires backups that go back that far', () => {
     expect(judgeBackupSchedule({ keeps: { for: '14d' } }, [ago(100), ago(14 * DAY)], NOW).warnings).toEqual([]);
     expect(judgeBackupSchedule({ keeps: { for: '14d' } }, [ago(100), ago(3 * DAY)], NOW).warnings).toEqual([
       'Backups go back only 3 d; the expected retention is 14 d.',
     ]);
   });
 
-  it('says nothing on one copy alone', () => {
+  it('gives no verdict on a single backup', () => {
     expect(judgeBackupSchedule({ keeps: { daily: 7 } }, [ago(100)], NOW)).toEqual({
       evidence: { keeps: 'daily 7', copies: 1 },
       warnings: [],
@@ -113,7 +113,7 @@ describe('keeping', () => {
 });
 
 describe('an age', () => {
-  it('is judged to the second, on the calendar for months', () => {
+  it('is checked to the second, using calendar months', () => {
     expect(judgeAge('It', ago(HOUR), NOW, '1h')).toEqual({ ok: true });
     expect(judgeAge('It', ago(HOUR + 1), NOW, '1h')).toMatchObject({ ok: false, reason: 'too-old' });
     expect(judgeAge('It', Date.parse('2026-03-25T12:00:00Z'), NOW, '1mo')).toEqual({ ok: true });
@@ -135,7 +135,7 @@ describe('an age', () => {
     );
   });
 
-  it('from the future is a fault of a clock', () => {
+  it('in the future is a clock error', () => {
     expect(judgeAge('It', ago(-119), NOW, '1h')).toEqual({ ok: true });
     expect(judgeAge('It', ago(-3600), NOW, '1h')).toMatchObject({ ok: false, reason: 'from-the-future' });
   });

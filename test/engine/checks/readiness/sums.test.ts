@@ -71,8 +71,8 @@ const FORMS: [string, string | Buffer][] = [
   ['a line for each night', `${digest('sha256', 'yesterday')}  store/oil.img\n${sha256}  store/oil.img\n`],
 ];
 
-describe('a file of checksums', () => {
-  it('finds a file although blanks stand around its name, and one whose name ends with a blank', async () => {
+describe('a checksum file', () => {
+  it('matches a name padded with spaces, and a name that ends in a space', async () => {
     writeFileSync(join(bench.folder, 'store/wick.img '), CONTENT);
     writeFileSync(join(bench.folder, 'sums'), `${sha256}   store/oil.img \t\n${sha256}  store/wick.img \n`);
     expect(await bench.probe({ kind: 'dir', path: 'store', sums: 'sums' })).toMatchObject({
@@ -81,7 +81,7 @@ describe('a file of checksums', () => {
     });
   });
 
-  it.each(FORMS)('is read as written by %s, and a changed file is seen', async (_name, sums) => {
+  it.each(FORMS)('is parsed as written by %s, and detects a changed file', async (_name, sums) => {
     expect(await judge(sums)).toBe('pass: oil.img exists: 12 bytes, checksum matches.');
     writeFileSync(join(bench.folder, 'store/oil.img'), CONTENT.replace('l', 'L'));
     expect(await judge(sums)).toMatch(
@@ -89,7 +89,7 @@ describe('a file of checksums', () => {
     );
   });
 
-  it('says what a weak checksum leaves open', async () => {
+  it('reports the limits of a weak checksum', async () => {
     expect(await judge(`${digest('md5')}  oil.img\n`)).toMatch(/^warn: .* MD5 detects corruption but not tampering/u);
     expect(await judge(`SHA1(oil.img)= ${digest('sha1')}\n`)).toMatch(
       /^warn: .* SHA-1 detects corruption but not tampering/u,
@@ -98,7 +98,7 @@ describe('a file of checksums', () => {
     expect(await judge(`${digest('md5')}  oil.img\n${sha256}  oil.img\n`)).toMatch(/^pass: /u);
   });
 
-  it('that cannot be used is never the fault of the file', async () => {
+  it('that is unusable is never blamed on the checked file', async () => {
     for (const sums of [
       `SM3(oil.img)= ${sha256}\n`,
       `${digest('sha256', 'one')}\n${digest('sha256', 'other')}\n`,
@@ -115,7 +115,7 @@ describe('a file of checksums', () => {
     expect(await judge(sums, 'lists/sums')).toMatch(/^fail: oil\.img is corrupt or was modified/u);
   });
 
-  it('of a whole folder holds where the folder was moved from Windows', async () => {
+  it('for a folder still matches after the folder is moved from Windows', async () => {
     writeFileSync(join(bench.folder, 'store/wick.img'), 'wick');
     const sums = (wick: string): void =>
       writeFileSync(

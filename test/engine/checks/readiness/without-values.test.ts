@@ -22,7 +22,7 @@ it.each([
   expect(postgresMessageWithoutValues(fault)).toBe(shown);
 });
 
-it('MariaDB: a value with a quote in it is left out whole', () => {
+it('MariaDB: fully redacts a value that contains a quote', () => {
   expect(mysqlMessageWithoutValues("ERROR 1062 (23000) at line 9: Duplicate entry 'O'Hara' for key 'name'")).toBe(
     'ERROR 1062 (23000) at line 9: Duplicate entry …',
   );

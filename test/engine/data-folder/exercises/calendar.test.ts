@@ -30,8 +30,8 @@ const book = (front: Partial<FrontMatter>): Runbook =>
 const run = (part: Partial<RunSummary>): RunSummary =>
   stubRunSummary({ runbook: { id: 'harbour-loss', sha256: 'a'.repeat(64) }, ...part });
 
-describe('the calendar of drills', () => {
-  it('says when each is due and what it proves', () => {
+describe('the exercise schedule', () => {
+  it('shows when each exercise is due and what it verifies', () => {
     expect(createExerciseCalendar([book({ drills: [quarterly] })], [], NOW).drills).toEqual([
       {
         runbook: 'harbour-loss',
@@ -51,7 +51,7 @@ describe('the calendar of drills', () => {
     ]);
   });
 
-  it('keeps drills that an event asks for apart, with when they were last held', () => {
+  it('lists event-driven exercises separately, with their last date', () => {
     const { drills, after_events } = createExerciseCalendar(
       [book({ drills: [{ kind: 'restore-test', title: 'After a rotation', after: 'rotation' }] })],
       [run({ mode: 'rehearsal', finished_at: '2026-05-02T00:00:00.000Z' })],
@@ -63,7 +63,7 @@ describe('the calendar of drills', () => {
     ]);
   });
 
-  it('goes on from date to date until the horizon; a late one can be held today, and the next is a period from now', () => {
+  it('repeats up to the horizon, and moves an overdue exercise to today and the next a period later', () => {
     const { drills } = createExerciseCalendar([book({ drills: [quarterly] })], [], NOW);
     expect(listExerciseDates(drills, NOW, Date.parse('2026-12-31T00:00:00Z')).map(({ at }) => at.slice(0, 10))).toEqual(
       ['2026-05-01', '2026-09-01', '2026-12-01'],
@@ -71,7 +71,7 @@ describe('the calendar of drills', () => {
   });
 });
 
-describe('what drills achieved', () => {
+describe('an exercise result', () => {
   it('is met only when every measured time is within its target', () => {
     const results = createExerciseCalendar(
       [book({})],
@@ -117,7 +117,7 @@ describe('what drills achieved', () => {
     expect(createExerciseCalendar([book({})], others, NOW).results).toEqual([]);
   });
 
-  it('takes in what the runbook’s history tells, beside its own verdict', () => {
+  it('includes the runbook’s history alongside its own verdict', () => {
     const history = [
       { test: 'Full DR exercise', date: '2026-01-15', rto: '4h30m', rpo: '10m', status: 'pass', note: 'with help' },
     ];
@@ -149,7 +149,7 @@ describe('the calendar file', () => {
   );
   const ics = renderExerciseCalendar(dates, NOW);
 
-  it('holds an all-day event for each date, with what the drill proves', () => {
+  it('has an all-day event for each date, with what the exercise verifies', () => {
     expect(ics.match(/^BEGIN:VEVENT\r?$/gmu)).toHaveLength(2);
     expect(ics).toContain('DTSTART;VALUE=DATE:20260901');
     expect(ics).toMatch(/^BEGIN:VCALENDAR\r\n[^]*\r\nEND:VCALENDAR\r\n$/u);
@@ -159,7 +159,7 @@ describe('the calendar file', () => {
     );
   });
 
-  it('is the same text for the same dates, so that a second import makes no second event', () => {
+  it('is deterministic, so that a second import creates no duplicates', () => {
     expect(renderExerciseCalendar(dates, NOW)).toBe(ics);
   });
 });

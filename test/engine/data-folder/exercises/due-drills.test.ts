@@ -17,7 +17,7 @@ function run(
 
 const quarterly = { kind: 'rehearsal', title: 'Quarterly drill', every: '3mo' } as const;
 
-describe('when a drill is due', () => {
+describe("an exercise's due date", () => {
   it('is one calendar period after the review when it was never held', () => {
     expect(listDueExercises([stubRunbook('a', { drills: [quarterly] })], [], AT('2026-03-01T00:00:00Z'))).toEqual([
       {
@@ -38,7 +38,7 @@ describe('when a drill is due', () => {
     ]);
   });
 
-  it('is one period after the newest finished run of a mode that counts', () => {
+  it('is one period after the latest finished run in a qualifying mode', () => {
     const runs = [
       run('a', 'rehearsal', 'succeeded', '2026-05-10T12:00:00.000Z'),
       run('a', 'rehearsal', 'succeeded', '2026-02-10T12:00:00.000Z'),
@@ -70,7 +70,7 @@ describe('when a drill is due', () => {
     ).toBeNull();
   });
 
-  it('is moved by a scenario only for a system of its story, and not for a drill with a goal of its own', () => {
+  it('is moved by a scenario only for its systems, and not for an exercise with its own goal', () => {
     const yearly = { kind: 'tabletop', title: 'Yearly', every: '1y' } as const;
     const book = stubRunbook('a', {
       drills: [yearly, { ...yearly, title: 'Zones', objective: 'Move DNS' }, quarterly],
@@ -99,7 +99,7 @@ describe('when a drill is due', () => {
     ]);
   });
 
-  it('takes a test of that name from the history of the runbook', () => {
+  it("uses a test of the same name from the runbook's history", () => {
     const front = { drills: [quarterly], history: [{ test: 'Quarterly drill', date: '2026-02-28', status: 'pass' }] };
     expect(listDueExercises([stubRunbook('a', front)], [], AT('2026-03-01T00:00:00Z'))[0]).toMatchObject({
       at: '2026-05-28T00:00:00.000Z',
@@ -107,7 +107,7 @@ describe('when a drill is due', () => {
     });
   });
 
-  it('leaves out drills that follow an event', () => {
+  it('is omitted for event-driven exercises', () => {
     expect(
       listDueExercises(
         [stubRunbook('a', { drills: [{ kind: 'restore-test', title: 'After a deployment', after: 'deployment' }] })],
@@ -143,7 +143,7 @@ describe('a runbook whose rehearsal runs on an emulation', () => {
     return createExerciseCalendar([stubRunbook('a', front)], [{ ...finished, rto }], now);
   };
 
-  it('still owes the drill after a rehearsal, which meets no target', () => {
+  it('still has the exercise due after a rehearsal, which meets no target', () => {
     const { drills, results } = after('rehearsal');
     expect(drills[0]).toMatchObject({ last: null, overdue_days: 32, rehearsal_emulates: 'AWS' });
     expect(results).toMatchObject([{ status: 'unmeasured', rto_s: null, note: 'Emulated, not counted' }]);
@@ -162,7 +162,7 @@ describe('a runbook whose rehearsal runs on an emulation', () => {
   });
 });
 
-it('counts as debt what is past its date, by minutes too', () => {
+it('counts an exercise as overdue even by minutes', () => {
   const drills = listDueExercises(
     [stubRunbook('a', { drills: [quarterly] }), stubRunbook('b', { drills: [{ ...quarterly, every: '1y' }] })],
     [],

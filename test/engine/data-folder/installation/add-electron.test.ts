@@ -44,7 +44,7 @@ it('pins the files that Electron publishes for the version in package.json', () 
   expect(() => requirePinnedElectron('sunos-x64')).toThrow('window is not supported on this platform');
 });
 
-it('gives an installation from npm its window, with programs and links as they were', async () => {
+it('adds Electron to an npm installation, preserving executables and links', async () => {
   const { request, pinned } = await standInElectron();
   const installation = { ...findInstallation(), kind: 'npm' as const, root: join(request.from, 'lib', 'blackstart') };
   const place = { installation, programsDir: request.programsDir, env: {} };
@@ -55,7 +55,7 @@ it('gives an installation from npm its window, with programs and links as they w
   expect(existsSync(join(request.from, 'saved', pinned.path))).toBe(true);
 });
 
-it('adds nothing of a file with another digest', async () => {
+it('installs nothing from a file with the wrong digest', async () => {
   const { request, pinned } = await standInElectron();
   await expect(addElectron({ ...pinned, sha256: '0'.repeat(64) }, request)).rejects.toMatchObject({ code: 'refused' });
   expect(existsSync(request.programsDir)).toBe(false);

@@ -94,7 +94,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-it('takes a newer version over, records that, and goes back to each earlier one', async () => {
+it('upgrades to a newer version, logs it, and rolls back to each earlier one', async () => {
   await importKitWith('1.9.0');
   const second = await updateProgram(change);
   await importKitWith('1.10.0');
@@ -114,7 +114,7 @@ it('takes a newer version over, records that, and goes back to each earlier one'
   ]);
 });
 
-it('lets a newer version that is installed later run itself, and the installed one when the chosen one is gone', async () => {
+it('runs a newer version installed later, and the installed one if the selected one is missing', async () => {
   await importKitWith('2.0.0');
   const { root } = await updateProgram(change);
   expect(startedBy(standInProgram('2.0.1'))).toBe('2.0.1');
@@ -137,7 +137,7 @@ it('refuses an archive that was changed after the import', async () => {
   await expect(updateProgram(change)).rejects.toThrow(TEXTS.changedAfterSigning);
 });
 
-it('takes an older version only with a reason, and only if it knows the events of the record', async () => {
+it("downgrades only with a reason, and only to a version that supports the audit log's events", async () => {
   await importKitWith('0.9.0', { unknownEvent: 'kit.imported' });
   await expect(updateProgram(change)).rejects.toThrow('older than 1.0.0');
   await expect(updateProgram(change, 'A fault')).rejects.toThrow('"kit.imported"');
@@ -146,7 +146,7 @@ it('takes an older version only with a reason, and only if it knows the events o
   expect(startedBy(installed)).toBe('0.9.1');
 });
 
-it('does not go back once the record has an event that the earlier version does not know', async () => {
+it('does not roll back once the audit log has an event unknown to the earlier version', async () => {
   await importKitWith('2.0.0');
   const running = await updateProgram(change);
   change.journal.append({ type: 'outage.marked', run: null, actor: 'engine', data: {} });

@@ -57,7 +57,7 @@ const holdsRegister = (image: Image): Promise<void> =>
     expect(await readBack.read({ label: 'typed', bytes })).toMatchObject({ x, result: 'match' });
   });
 
-describe('an escrow that is half made when the power is cut', { timeout: 1_200_000 }, () => {
+describe('an escrow interrupted by a power cut', { timeout: 1_200_000 }, () => {
   let root: string;
   let cuts: PowerCuts;
   beforeAll(() => {
@@ -67,11 +67,11 @@ describe('an escrow that is half made when the power is cut', { timeout: 1_200_0
   });
   afterAll(() => rmSync(root, { recursive: true }));
 
-  it('has the sheets that were saved, a record of them, and no secret in the data folder', async () => {
+  it('keeps the saved sheets and their log entries, with no secret in the data folder', async () => {
     expect(await cuts.findLoss(10, holdsSheets)).toBeNull();
   });
 
-  it('is enrolled with its custodians and backups or not at all, says that it is unfinished, and goes on', async () => {
+  it('is enrolled atomically with its custodians and backups, is shown as unfinished, and resumes', async () => {
     expect(await cuts.findLossBetweenCommits(holdsRegister)).toBeNull();
     if (isLongRun) expect(await cuts.findLoss(2, holdsRegister)).toBeNull();
   });

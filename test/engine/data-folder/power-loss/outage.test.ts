@@ -54,7 +54,7 @@ const holdsOutage = (image: Image): Promise<void> =>
     expect(front.params?.['colour']?.default, 'the value is not kept').toBe('green');
   });
 
-describe('an outage after a power cut at any instant', { timeout: 1_200_000 }, () => {
+describe('an incident after a power cut at any instant', { timeout: 1_200_000 }, () => {
   let root: string;
   let cuts: PowerCuts;
   beforeAll(() => {
@@ -63,12 +63,12 @@ describe('an outage after a power cut at any instant', { timeout: 1_200_000 }, (
   });
   afterAll(() => rmSync(root, { recursive: true }));
 
-  it('has each changed value and each command that had an effect; how an interrupted one ended is unknown', async () => {
+  it('keeps each parameter change and effective command; an interrupted one has an unknown outcome', async () => {
     expect(await cuts.findLossBetweenCommits(holdsUnplanned)).toBeNull();
     if (isLongRun) expect(await cuts.findLoss(4, holdsUnplanned)).toBeNull();
   });
 
-  it('is closed with all its open work, or can be closed again, and the runbook keeps each thing once', async () => {
+  it('is closed with all its open items or can be closed again, without duplicates in the runbook', async () => {
     expect(await cuts.findLossBetweenCommits(holdsOutage)).toBeNull();
     if (isLongRun) expect(await cuts.findLoss(10, holdsOutage)).toBeNull();
   });

@@ -63,11 +63,11 @@ describe('a system after a power cut at any instant', { timeout: 1_200_000 }, ()
   });
   afterAll(() => rmSync(root, { recursive: true }));
 
-  it('has whole files, and no runbook without the files that it needs', async () => {
+  it('has intact files, and no runbook without the files that it needs', async () => {
     expect(await cuts.findLoss(20, holdsOwnFiles)).toBeNull();
   });
 
-  it('is in use with all of an edit or none, and takes the edit again', async () => {
+  it('applies an edit atomically, and accepts the edit again', async () => {
     expect(await cuts.findLoss(4, holdsAddedSystem)).toBeNull();
   });
 

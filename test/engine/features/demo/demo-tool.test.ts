@@ -32,7 +32,7 @@ afterAll(() => {
 });
 
 describe('the command line of the demo tools', () => {
-  it('names the tools that there are', async () => {
+  it('lists the available tools', async () => {
     await expect(demoTool('repair')).rejects.toSatisfy(
       (error) =>
         error instanceof EngineError && error.code === 'usage' && (error.hint ?? '').includes('restore, query'),
@@ -44,10 +44,10 @@ describe('the command line of the demo tools', () => {
       message: 'Demo tool query requires --sql.',
     });
   });
-  it('refuses options that it does not know', async () => {
+  it('rejects unknown options', async () => {
     await expect(demoTool('query', '--sqll', 'x')).rejects.toMatchObject({ code: 'usage' });
   });
-  it('refuses a moment that is none', async () => {
+  it('rejects an invalid timestamp', async () => {
     await expect(
       demoTool(
         'make-database',
@@ -92,7 +92,7 @@ describe('restoring', () => {
 });
 
 describe('the master key', () => {
-  it('opens the same credential when its file was saved on Windows', async () => {
+  it('decrypts the same credential if its file was saved on Windows', async () => {
     const saved = material.path('work/windows.key');
     writeFileSync(saved, `${readFileSync(material.masterKey, 'utf8').trimEnd()}\r\n`);
     const open = (file: string) =>
@@ -108,14 +108,14 @@ describe('reading the restored database', () => {
       '1\t\\N\ttwo\t\\xff\n2\tx\t\\N\t\\N\n',
     );
   });
-  it('cannot be made to change it', async () => {
+  it('is read-only', async () => {
     await expect(queryDatabase(database, 'DELETE FROM orders')).rejects.toMatchObject({ code: 'bad' });
     expect(await queryDatabase(database, 'SELECT count(*) FROM orders')).toBe('500\n');
   });
-  it('says when there is none', async () => {
+  it('reports a missing database', async () => {
     await expect(queryDatabase(`${database}.none`, 'SELECT 1')).rejects.toMatchObject({ code: 'not-found' });
   });
-  it('refuses a credential under another key', async () => {
+  it('rejects a credential encrypted with another key', async () => {
     const other = material.path('work/other.key');
     writeFileSync(other, 'not the key of that time\n');
     await expect(
@@ -141,7 +141,7 @@ describe('reading the restored database', () => {
       bytes: 6,
     });
   });
-  it('opens what was sealed, and refuses a text that is not sealed', () => {
+  it('decrypts an encrypted value, and rejects plaintext', () => {
     const key = Buffer.from('a key of some length');
     expect(openValue(sealValue('api-key-1', key), key).toString()).toBe('api-key-1');
     expect(() => openValue('plain text', key)).toThrow('not encrypted');
@@ -162,7 +162,7 @@ describe('unpacking an image', () => {
     }
     expect(readdirSync(material.path('work'))).not.toContain('unpacked-damaged');
   });
-  it('refuses a path that leads outside', async () => {
+  it('rejects a path traversal', async () => {
     const evil = material.path('work/evil-image');
     mkdirSync(evil);
     await writeOciLayout(evil, { tag: 'v1', files: { '../outside': 'x' }, entrypoint: [] });
@@ -234,7 +234,7 @@ describe('the service', () => {
     await demoTool('unpack', '--image', material.path('image'), '--to', material.path('work/image'));
   });
 
-  it('answers over HTTPS from the restored database, and is gone after stop', async () => {
+  it('serves the restored database over HTTPS, and exits on stop', async () => {
     const running = await serve();
     const { port } = Where.parse(JSON.parse(running.first));
     expect(await demoTool('where', '--state', state)).toBe(running.first);
@@ -257,7 +257,7 @@ describe('the service', () => {
     await expect(demoTool('where', '--state', state)).rejects.toMatchObject({ code: 'not-found' });
   });
 
-  it('is not stopped by anybody who does not hold its token', async () => {
+  it('cannot be stopped without its token', async () => {
     const running = await serve();
     const { port } = Where.parse(JSON.parse(running.first));
     const status = await new Promise<number | undefined>((resolve, reject) => {
@@ -283,7 +283,7 @@ describe('the service', () => {
     await stop();
   });
 
-  it('does not call itself ready under another key', async () => {
+  it('does not report ready with the wrong key', async () => {
     const other = material.path('work/other.key');
     writeFileSync(other, 'not the key of that time\n');
     const { port } = Where.parse(JSON.parse((await serve({ masterKey: other })).first));

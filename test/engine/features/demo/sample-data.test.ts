@@ -28,7 +28,7 @@ function digestOfTree(folder: string): string {
 }
 
 describe('the sample data of the demo', () => {
-  it('lies in a data folder of its own', () => {
+  it('is stored in a separate data folder', () => {
     expect(demoDataDir('/data')).toBe(join('/data', 'first-drill'));
   });
 
@@ -66,7 +66,7 @@ describe('the sample data of the demo', () => {
     rmSync(to);
   });
 
-  it('holds a backup of the day before as well', async () => {
+  it("includes the previous day's backup", async () => {
     const to = material.path('restored.sqlite');
     await demoTool(
       'restore',
@@ -83,7 +83,7 @@ describe('the sample data of the demo', () => {
     rmSync(to);
   });
 
-  it('has sums that match its files', () => {
+  it('has checksums that match its files', () => {
     for (const line of material.text('backup/SHA256SUMS').trim().split('\n')) {
       const [digest, name = ''] = line.split('  ');
       expect(
@@ -94,7 +94,7 @@ describe('the sample data of the demo', () => {
     }
   });
 
-  it('has a canary that the master key opens', () => {
+  it('has a canary that the master key decrypts', () => {
     expect(
       openValue(
         material.text('kit/canary.txt'),
@@ -103,7 +103,7 @@ describe('the sample data of the demo', () => {
     ).toBe('Demo shop canary');
   });
 
-  it('has a certificate for shop.example and 127.0.0.1 that its CA signed and its key fits', () => {
+  it('has a CA-signed certificate for shop.example and 127.0.0.1 with a matching key', () => {
     const certificate = new X509Certificate(material.text('tls/server.crt'));
     expect(certificate.checkHost('shop.example')).toBe('shop.example');
     expect(certificate.checkIP('127.0.0.1')).toBe('127.0.0.1');
@@ -118,7 +118,7 @@ describe('the sample data of the demo', () => {
 });
 
 describe('the master key of the demo', () => {
-  it('lies nowhere in one piece, and any three of five shares make it', async () => {
+  it('is stored only as shares, and any three of the five reconstruct it', async () => {
     const key = readFileSync(material.masterKey, 'utf8').trim();
     expect(await rebuiltKey(material.path('custodians'))).toBe(key);
     expect(filesWith(material.path('.'), key)).toEqual([]);
@@ -126,13 +126,13 @@ describe('the master key of the demo', () => {
 });
 
 describe('preparing the demo again', () => {
-  it('makes nothing when the material is there', async () => {
+  it('does nothing if the sample data exists', async () => {
     const before = digestOfTree(material.path('.'));
     expect(await prepareSampleData(sampleOptions(material.dataDir, { now: NOW + HOUR_MS }))).toBe(false);
     expect(digestOfTree(material.path('.'))).toBe(before);
   });
 
-  it('leaves damaged material as it is, however old, so that readiness can say so', async () => {
+  it('keeps corrupt sample data of any age, so that readiness can report it', async () => {
     const damaged = await makeMaterial();
     const backup = damaged.path('backup/shop-latest.sqlite.age');
     const bytes = readFileSync(backup);
@@ -144,7 +144,7 @@ describe('preparing the demo again', () => {
     rmSync(damaged.dataDir, { recursive: true });
   });
 
-  it('makes a whole but old set anew, since the service has gone on running', async () => {
+  it('regenerates sample data that is intact but stale', async () => {
     const old = await makeMaterial();
     utimesSync(old.path('SHA256SUMS'), new Date(NOW), new Date(NOW));
     expect(await prepareSampleData(sampleOptions(old.dataDir, { now: NOW + 13 * HOUR_MS }))).toBe(true);
@@ -152,7 +152,7 @@ describe('preparing the demo again', () => {
     rmSync(old.dataDir, { recursive: true });
   });
 
-  it('makes everything anew when asked to', async () => {
+  it('regenerates everything on request', async () => {
     const some = await makeMaterial();
     const key = await rebuiltKey(some.path('custodians'));
     expect(await prepareSampleData(sampleOptions(some.dataDir, { fresh: true }))).toBe(true);
@@ -160,7 +160,7 @@ describe('preparing the demo again', () => {
     rmSync(some.dataDir, { recursive: true });
   });
 
-  it('clears away what an interrupted attempt left, and begins again', async () => {
+  it('cleans up after an interrupted attempt, and starts over', async () => {
     const some = await makeMaterial();
     rmSync(some.path('.'), { recursive: true });
     mkdirSync(join(some.dataDir, 'shop.new-0123456789ab', 'kit'), { recursive: true });
@@ -170,7 +170,7 @@ describe('preparing the demo again', () => {
     rmSync(some.dataDir, { recursive: true });
   });
 
-  it('leaves no half-made material when the maker fails', async () => {
+  it('leaves no partial data if the generator fails', async () => {
     const some = await makeMaterial();
     const failing = sampleOptions(some.dataDir, {
       fresh: true,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { withTimeLimit } from '../../../../electron/engine/features/nightly/time-limit.ts';
 import { steppedClock } from '../../../support/stepped-clock.ts';
 
-it('cancels a night at its limit, and gives a result although the proof never ends', async () => {
+it('cancels a nightly run at its time limit, and returns a result although the test hangs', async () => {
   const clock = steppedClock();
   const signals: AbortSignal[] = [];
   const night = withTimeLimit(
@@ -18,7 +18,7 @@ it('cancels a night at its limit, and gives a result although the proof never en
   expect(summary).toContain('timed out after');
 });
 
-it('lets a night without a limit go on for days, until it is stopped', async () => {
+it('lets a nightly run without a limit continue for days, until it is stopped', async () => {
   const clock = steppedClock();
   const stop = new AbortController();
   const signals: AbortSignal[] = [];

@@ -6,7 +6,7 @@ import { planTimer } from '../../../../electron/engine/features/nightly/timer-fi
 const PLACE = { name: 'nightly', home: '/h', configDir: '/h/.config', dataDir: "/h/Kim's 5%", uid: 501 };
 const JOB = { at: '4:08', argv: ['/opt/black start', 'R&D "$x" 5%\\'], path: '/bin' };
 
-describe('the files of a timer', () => {
+describe('scheduler file generation', () => {
   it.each([
     ['systemd', String.raw`"/opt/black start" "R&D \"$$x\" 5%%\\"`, '*-*-* 04:08:00'],
     [
@@ -23,7 +23,7 @@ describe('the files of a timer', () => {
     expect(written).toContain(time);
   });
 
-  it.runIf(process.platform !== 'win32')('writes a property list that the parser of Python reads back', () => {
+  it.runIf(process.platform !== 'win32')('writes a property list that Python can parse', () => {
     const argv = [...JOB.argv, '<été>'];
     const input = planTimer('launchd', PLACE, { ...JOB, argv }).files[0]?.text;
     const script = 'import json, plistlib, sys; print(json.dumps(plistlib.loads(sys.stdin.buffer.read())))';

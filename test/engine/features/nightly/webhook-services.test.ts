@@ -39,7 +39,7 @@ function compose(text: string, outcome = NIGHT.outcome) {
   return request;
 }
 
-describe('the request for a webhook', () => {
+describe('a webhook request', () => {
   it.each([
     [CHECK, 'pass', CHECK],
     [CHECK, 'warn', `${CHECK}/fail`],
@@ -52,7 +52,7 @@ describe('the request for a webhook', () => {
     expect(compose(address, outcome).address.href).toBe(pinged);
   });
 
-  it('gives ntfy a message that is no attachment, with the failure first', () => {
+  it('sends ntfy an inline message, with the failure first', () => {
     const { address, body } = compose('https://ntfy.sh/topic?auth=abc&priority=max');
     const title = 'Backup FAILED (Blackstart on büro)';
     expect(Object.fromEntries(address.searchParams)).toMatchObject({ auth: 'abc', priority: 'max', title });
@@ -61,13 +61,13 @@ describe('the request for a webhook', () => {
     expect(body).toMatch(/- and \d+ more\n\nFor details/u);
   });
 
-  it('gives Slack no markup', () => {
+  it('sends Slack no markup', () => {
     const Body = z.object({ text: z.string().max(40_000), mrkdwn: z.literal(false) });
     const { text } = Body.parse(JSON.parse(compose('https://hooks.slack.com/services/T/B/x').body));
     expect(text).toContain('&lt;!channel&gt; @everyone ``` [R&amp;D]');
   });
 
-  it('gives Discord one code block that mentions nobody, and waits for it', () => {
+  it('sends Discord one code block without mentions, and waits for confirmation', () => {
     const { address, body } = compose('https://discord.com/api/webhooks/1/x/slack?thread_id=2');
     const Body = z.strictObject({ content: z.string().max(2000), allowed_mentions: z.object({ parse: z.tuple([]) }) });
     expect(Body.parse(JSON.parse(body)).content).toMatch(/^```\nBackup FAILED[^`]+@everyone[^`]+```$/u);
@@ -75,7 +75,7 @@ describe('the request for a webhook', () => {
   });
 
   it.each([FLOW, 'https://prod-1.westeurope.logic.azure.com/workflows/1', 'https://a.webhook.office.com/webhookb2/1'])(
-    'gives Teams at %s a card without Markdown',
+    'sends Teams at %s a card without Markdown',
     (address) => {
       const inlines = z.tuple([z.object({ type: z.literal('TextRun'), text: z.string().min(1) })]);
       const content = z.object({ type: z.literal('AdaptiveCard'), body: z.array(z.looseObject({ inlines })) });
@@ -93,7 +93,7 @@ describe('the request for a webhook', () => {
     'https://hooks.slack.com/triggers/T/1/x',
     'https://ntfy.sh/topic?tpl=yes',
     FLOW,
-  ])('keeps the whole JSON for %s', (text) => {
+  ])('keeps the full JSON for %s', (text) => {
     const { address, body } = compose(text);
     expect(address).toEqual(new URL(text));
     expect(JSON.parse(body)).toMatchObject({ ...NIGHT, backups: NIGHT.backups.map(({ runbook }) => ({ runbook })) });

@@ -134,7 +134,7 @@ describe('a restore in place', () => {
     expect(flatSteps(steps.procedures[0])).toMatchObject([{ commands: [], isGap: true }]);
   });
 
-  it('takes the copy of a Borg repository from where the operator says', () => {
+  it('reads a Borg repository from the location that the operator gives', () => {
     const backups = { files: { at: '/home/kim/repo', engine: 'borg', only: '.' } };
     printed({ backups, places: { files: { folder: '/srv' } } }, [restore]);
     const steps = flatSteps(stepsIn(at('shop'), cli.data, () => true).procedures[0]);

@@ -9,7 +9,7 @@ import { commandFolder } from '../../../support/command-folder.ts';
 import { storeSnapshot } from '../../../support/snapshots.ts';
 import { sampleShop, sampleShopFiles } from '../../rebuild/sample-shop.ts';
 
-it('generates the steps again only if something that they depend on has changed', async () => {
+it('regenerates the steps only if their inputs have changed', async () => {
   const here = commandFolder();
   const reading = await sampleShop();
   onTestFinished(() => here.remove());

@@ -59,7 +59,7 @@ it('runs independent systems in parallel, and a dependent one later but to the s
   expect(conductor.list()).toMatchObject([{ what: 'The server is gone', operator: { id: 'kim' }, state: 'open' }]);
 });
 
-it('holds only the dependents of a failure, until the operator starts them with a reason', async () => {
+it('blocks only the dependents of a failure, until the operator starts them with a reason', async () => {
   const { cli, open } = createThree();
   cli.write('login.fail', '');
   const { conductor, member, recovered } = await open();

@@ -74,7 +74,7 @@ it('is only ready when every target has answered and passed', () => {
   expect(judge({ old_sites: [{ site: 'old', state: 'answers', text: '' }] })).toBe('warning');
 });
 
-it('takes turns for one key, also after a failure, and lets cancelled work leave the queue', async () => {
+it('serialises work per key, even after a failure, and dequeues cancelled work', async () => {
   const takeTurn = createTurns();
   const begun = new Array<string>();
   const first = Promise.withResolvers<void>();

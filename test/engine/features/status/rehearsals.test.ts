@@ -73,7 +73,7 @@ describe('a rehearsal', () => {
     expect(showsSystemFault(step)).toBe(blames);
   });
 
-  it('is repeated at night after the health check has changed, and a week before it expires', async () => {
+  it('is repeated by the nightly run after a health check change, and a week before it expires', async () => {
     const shop = new CheckedSystem();
     const { id } = await shop.snapshot(await sampleReading());
     const coverage = { ...REBUILT, snapshot: id, procedure: original.system?.procedure ?? expect.fail('no procedure') };

@@ -96,7 +96,7 @@ it('reports a key that only this laptop has, and not one on a drive or in escrow
   ]);
 });
 
-it('lists a shared place once for all systems, worst first', () => {
+it('lists a shared location once for all systems, worst first', () => {
   const rows = Object.entries({ shop: 'nas/shop', login: 'smb/login', wiki: 'server/wiki' }).map(([system, at]) => ({
     single_points: pointsOf([{ at }], {}, system),
   }));

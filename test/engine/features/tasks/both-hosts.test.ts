@@ -44,7 +44,7 @@ it('the terminal lists the runbooks of the data folder, unless folders are named
   expect((await cli.run('runbook', 'list', '--runbooks', 'own')).stdout).toBe('');
 });
 
-it('a relative default is the file beside the runbook, and a given path starts at the caller', async () => {
+it("resolves a relative default against the runbook, and a given path against the caller's folder", async () => {
   const check =
     "## Before\n\n```yaml check\nid: there\ntitle: It is there\nkind: file\nseverity: blocker\nexpires: 1d\npath: '{{dump}}'\n```\n\n";
   cli.write('own/wiki.runbook.md', wikiRunbook(check + STEPS, 'params:\n  dump: { type: file, default: wiki.sql }\n'));
@@ -62,14 +62,14 @@ it('a relative default is the file beside the runbook, and a given path starts a
   expect(await ready()).toBe('pass');
 });
 
-it('a kit that the key of this laptop signs in the terminal is recorded', async () => {
+it('logs a kit that is signed with the device key in the terminal', async () => {
   cli.write('nas/notes.txt', 'part of the kit');
   expect((await cli.run('kit', 'sign', 'nas', '--number', '7')).status).toBe(0);
   const events = await withFolder(({ journal }) => [...journal.events({ types: ['kit.signing'] })]);
   expect(events).toMatchObject([{ data: { folder: join(cli.folder, 'nas'), number: 7 } }]);
 });
 
-it('the search for an emptied table finds the first copy without its rows', async () => {
+it('the search for an emptied table finds the first backup without its rows', async () => {
   for (const day of [1, 2, 3, 4]) {
     const path = join(cli.folder, 'nas', `wiki-2026-01-0${day}.db`);
     new Database(path)

@@ -63,7 +63,7 @@ async function opened(format: KeyFormat, bytes: Buffer, passphrase: string | nul
   return key;
 }
 
-describe('the file of a whole key', () => {
+describe('an unsplit key file', () => {
   it.each<[string, KeyFormat]>([
     ['rsa.pem', 'pkcs8'],
     ['rsa1.pem', 'pkcs8'],
@@ -93,8 +93,8 @@ describe('the file of a whole key', () => {
   });
 });
 
-describe('a private key of openssl', () => {
-  it('is the same one in every spelling, locked or not', async () => {
+describe('an openssl private key', () => {
+  it('is the same in every encoding, encrypted or not', async () => {
     const { material, facts } = await opened('pkcs8', file('rsa.pem'));
     expect(facts).toMatchObject({
       algorithm: 'RSA 2048',
@@ -121,7 +121,7 @@ describe('a private key of openssl', () => {
     expect((await opened('pkcs8', file(name))).facts.algorithm).toBe(algorithm);
   });
 
-  it('is refused with a wrong passphrase, without one, and when it is none', async () => {
+  it('is rejected with a wrong or missing passphrase, or if it is not a key', async () => {
     expect(await open('pkcs8', file('rsa-locked.pem'))).toBe('the key is encrypted and requires a passphrase');
     expect(await open('pkcs8', file('rsa-locked.pem'), 'falsch')).toContain('the passphrase is incorrect, or the key');
     expect(await open('pkcs8', file('rsa-locked.der'), 'falsch')).toContain(`or ${TEXTS.passphraseIncorrect}`);
@@ -132,7 +132,7 @@ describe('a private key of openssl', () => {
     expect(await open('pkcs8', Buffer.alloc(2 * 1024 * 1024))).toContain('too large for a key');
   });
 
-  it('with a flipped bit is refused, or another key', async () => {
+  it('with a flipped bit is rejected, or read as a different key', async () => {
     const { material } = await opened('pkcs8', file('ed.pem'));
     const der = sh('openssl pkcs8 -topk8 -nocrypt -in ed.pem -outform DER');
     const same: number[] = [];
@@ -144,7 +144,7 @@ describe('a private key of openssl', () => {
     expect(same).toEqual([32]); // This bit is the PKCS#8 version, and both versions are accepted.
   });
 
-  it("whose public numbers are somebody else's is refused", async () => {
+  it('with mismatched public components is rejected', async () => {
     const mine = jwkOf('ec.pem');
     const theirs = jwkOf('ec2.pem');
     expect(typeof (await open('jwk', Buffer.from(JSON.stringify(mine))))).toBe('object');
@@ -164,7 +164,7 @@ function jwkOf(name: string): Record<string, string> {
 }
 
 describe('a PKCS#12 file', () => {
-  it('is refused with a wrong password, without one, damaged, or without a key', async () => {
+  it('is rejected with a wrong or missing password, if corrupt, or without a key', async () => {
     expect(await open('pkcs12', file('new.p12'), 'falsch')).toContain('the PKCS#12 file is corrupt');
     expect(await open('pkcs12', file('new.p12'))).toContain('requires a passphrase');
     expect(await open('pkcs12', file('new.p12').subarray(0, 300), 'geheim')).toContain('not a PKCS#12');
@@ -175,7 +175,7 @@ describe('a PKCS#12 file', () => {
 });
 
 /** Valid keys in the formats that other tools currently write. */
-describe('a sound key', () => {
+describe('a valid key', () => {
   beforeAll(() => {
     sh(`openssl genpkey -algorithm RSA-PSS -pkeyopt rsa_keygen_bits:2048 -pkeyopt rsa_pss_keygen_md:sha384 -out pss.pem
         openssl ecparam -name prime256v1 -param_enc explicit -genkey -noout -out explicit.pem
@@ -216,14 +216,14 @@ describe('a sound key', () => {
     expect((await opened(format, file(name), passphrase)).facts.algorithm).toBe(algorithm);
   });
 
-  it.each(['rsa', 'ecdsa', 'ed25519'])('of OpenSSH belongs to its own public line alone: %s', async (kind) => {
+  it.each(['rsa', 'ecdsa', 'ed25519'])('from OpenSSH matches only its own public key: %s', async (kind) => {
     const answer = KnownAnswer.parse({ kind: 'public-key-match' });
     const proof = (name: string) => proveSamples(answer, file(`ssh-${kind}`), [toSample(file(name))], 0);
     expect(await proof(`ssh-${kind}.pub`)).toMatchObject({ verdict: 'opens', strength: 'authenticated' });
     expect((await proof('rsa.pub')).verdict).toBe('refused');
   });
 
-  it('that only the program age can use is no wrong key', async () => {
+  it('that only the age CLI supports is not reported as wrong', async () => {
     for (const secret of [file('ssh-ed25519'), Buffer.from('AGE-PLUGIN-YUBIKEY-1QQQQ')])
       expect(
         await proveSamples(
@@ -235,7 +235,7 @@ describe('a sound key', () => {
       ).toMatchObject({ verdict: 'cannot-tell' });
   });
 
-  it('of PKCS#12 opens under PBMAC1, as OpenSSL writes it from 3.4 on, with its own password alone', async () => {
+  it('in PKCS#12 with PBMAC1, from OpenSSL 3.4 or later, opens only with its password', async () => {
     const modern = withPbmac1(file('nomac.p12'), 'geheim');
     expect((await opened('pkcs12', modern, 'geheim\n')).facts.algorithm).toBe('RSA 2048');
     expect(await open('pkcs12', modern, 'falsch')).toContain('the PKCS#12 file is corrupt');
@@ -297,7 +297,7 @@ describe('a JWK', () => {
     ).toBe(true);
   });
 
-  it('is refused without a private half, damaged, or when it is none', async () => {
+  it('is rejected if it is public-only, corrupt or not a JWK', async () => {
     const { kty, crv, x, y } = jwkOf('ec.pem');
     expect(await open('jwk', Buffer.from(JSON.stringify({ kty, crv, x, y })))).toContain(
       'expected a private JWK but found a public one',
@@ -322,7 +322,7 @@ describe('an age identity', () => {
     expect((await opened('age', bare)).material.equals(key.material)).toBe(true);
   });
 
-  it('that age sealed with a passphrase opens with that one alone, armored or not', async () => {
+  it('encrypted by age opens only with its passphrase, armored or not', async () => {
     const { Encrypter, armor } = await import('age-encryption');
     const encrypter = new Encrypter();
     encrypter.setScryptWorkFactor(10);
@@ -338,7 +338,7 @@ describe('an age identity', () => {
     );
   });
 
-  it('is refused after any altered character, and when it is of a plugin or none', async () => {
+  it('is rejected if any character is altered, or if it is a plugin identity or invalid', async () => {
     const line =
       file('age.txt')
         .toString()
@@ -354,7 +354,7 @@ describe('an age identity', () => {
     expect(await open('age', Buffer.from('# nothing\n'))).toContain('no age identity');
   });
 
-  it('opens what age sealed for it, and no other does', async () => {
+  it('decrypts a file encrypted to it, and no other identity does', async () => {
     sh('age -r "$(cat age.pub)" -o sealed.age rsa.crt');
     const answer = KnownAnswer.parse({ kind: 'age', file: 'sealed.age' });
     const trials = [{ id: 'canary', answer, samples: [readSample(at('sealed.age'), answer)] }];
@@ -368,8 +368,8 @@ describe('an age identity', () => {
   });
 });
 
-describe('the vectors of age (C2SP CCTV)', () => {
-  it('are opened or refused as they say', async () => {
+describe('the age test vectors (C2SP CCTV)', () => {
+  it('are decrypted or rejected as specified', async () => {
     const vectors: Record<string, unknown> = { ...(await import('cctv-age')) };
     const wrong: string[] = [];
     let judged = 0;
@@ -416,7 +416,7 @@ describe('an OpenPGP key', () => {
     sh(`gpgconf --homedir ${at('g')} --kill all`);
   });
 
-  it('of gpg opens in both spellings, and has its fingerprint', async () => {
+  it('from gpg opens in both encodings, and has its fingerprint', async () => {
     const key = await opened('openpgp', file('open.asc'));
     expect(key.facts).toMatchObject({
       algorithm: 'OpenPGP EdDSA ed25519',
@@ -431,7 +431,7 @@ describe('an OpenPGP key', () => {
     expect(await open('openpgp', file('locked.gpg'))).toContain('the key is passphrase-protected');
   });
 
-  it('is refused when it is a public one, none, or gpg is missing', async () => {
+  it('is rejected if it is public or invalid, or if gpg is missing', async () => {
     expect(await open('openpgp', file('public.asc'))).toContain('but found an OpenPGP public key');
     expect(await open('openpgp', Buffer.from('hello'))).toContain('not an OpenPGP secret key');
     expect(await openKey('openpgp', { bytes: file('open.gpg'), passphrase: null, programs: folder })).toContain(
@@ -439,7 +439,7 @@ describe('an OpenPGP key', () => {
     );
   });
 
-  it('opens a message that gpg made for it, in the child', async () => {
+  it('decrypts a gpg message in the child process', async () => {
     const answer = KnownAnswer.parse({ kind: 'openpgp', file: 'message.gpg' });
     const samples = [readSample(at('message.gpg'), answer)];
     expect(
@@ -454,7 +454,7 @@ describe('an OpenPGP key', () => {
   });
 });
 
-it('a message by RFC 9580, which gpg does not read, is not called damaged', () => {
+it('an RFC 9580 message, which gpg cannot read, is not reported as corrupt', () => {
   // A passphrase-encrypted session key (version 6), followed by the encrypted data (version 2).
   const message = Buffer.concat([
     Buffer.from([0xc3, 30, 6]),
@@ -469,7 +469,7 @@ it('a message by RFC 9580, which gpg does not read, is not called damaged', () =
   });
 });
 
-describe('a key without a form', () => {
+describe('a raw key', () => {
   it('is its bytes, its digits, or its text without the final newline', async () => {
     const bytes = randomBytes(32);
     expect((await opened('raw', bytes)).material.equals(bytes)).toBe(true);
@@ -491,7 +491,7 @@ describe('a key without a form', () => {
     expect(await open(format, Buffer.from(text))).toContain(expected);
   });
 
-  it('is the same one as Notepad and PowerShell save it, and in groups', async () => {
+  it('is the same when saved by Notepad or PowerShell, or typed in groups', async () => {
     for (const text of [
       Buffer.from('\uFEFFone'),
       Buffer.from('\uFEFFone\r\n', 'utf16le'),
@@ -501,7 +501,7 @@ describe('a key without a form', () => {
     expect((await opened('hex', Buffer.from('\uFEFF00 AB-l0:fO'))).material.toString('hex')).toBe('00ab10f0');
   });
 
-  it('is unproven without a commitment, unless a sample says otherwise', async () => {
+  it('is not verified without a commitment, unless a sample confirms it', async () => {
     expect(await proveKey({ format: 'raw', bytes: randomBytes(32) }, {})).toMatchObject({
       ok: false,
       key: { state: 'unproven' },
@@ -509,14 +509,14 @@ describe('a key without a form', () => {
   });
 });
 
-describe('a key that a key service wrapped', () => {
+describe('a KMS-wrapped key', () => {
   const facts = {
     arn: 'arn:aws:kms:eu-central-1:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab',
     keyVersion: '3',
     lastUnwrappedAt: '2026-10-01',
   };
 
-  it('is recorded with what is known, and says that it cannot be verified offline', async () => {
+  it('is recorded with its metadata, and reported as not verifiable offline', async () => {
     expect(describeKmsKey(Buffer.from('blob'), facts)).toMatchObject({
       arn: facts.arn,
       key_version: '3',
@@ -554,7 +554,7 @@ describe('a CBC sample with an authentication code', () => {
     ]);
   }
 
-  it('of openssl opens with its key, and with no altered bit', async () => {
+  it('from openssl decrypts with its key, and fails if any bit is altered', async () => {
     const answer = KnownAnswer.parse({ kind: 'cbc-hmac', key: { encoding: 'raw' } });
     const sample = sealed();
     expect(await proveSamples(answer, key, [toSample(sample)], 0)).toMatchObject({
@@ -578,8 +578,8 @@ describe('a CBC sample with an authentication code', () => {
   });
 });
 
-describe('a sample that a command judges', () => {
-  it('is opened by the key alone, in the child', async () => {
+describe('a sample that a command verifies', () => {
+  it('is decrypted only with the right key, in the child process', async () => {
     writeFileSync(at('vault.sh'), '#!/bin/sh\nread -r key || :; test "$key" = "open sesame"\n', { mode: 0o755 });
     const answer = KnownAnswer.parse({ kind: 'command', run: [at('vault.sh')], stdin: 'secret' });
     const trials = [{ id: 'vault', answer, samples: [toSample(Buffer.from('vault.sh'))] }];

@@ -84,8 +84,8 @@ function escrowChildren(): Seen[] {
     });
 }
 
-describe.runIf(process.platform === 'linux')('the escrow child', () => {
-  it('holds key and shares neither in its arguments nor in its environment, leaves no core dump, and ends', async () => {
+describe.runIf(process.platform === 'linux')('the escrow child process', () => {
+  it('keeps key and shares out of its arguments and environment, leaves no core dump, and exits', async () => {
     const { set, secrets } = await marked();
     const asked = enrollShares({ ...set, method: 'scrypt' });
     const seen: Seen[] = [];
@@ -105,7 +105,7 @@ describe.runIf(process.platform === 'linux')('the escrow child', () => {
     expect(escrowChildren()).toEqual([]);
   });
 
-  it('ends when the question is withdrawn', async () => {
+  it('exits when the request is cancelled', async () => {
     const { set } = await marked();
     const stop = new AbortController();
     const asked = enrollShares({ ...set, method: 'scrypt' }, { signal: stop.signal });
@@ -115,13 +115,13 @@ describe.runIf(process.platform === 'linux')('the escrow child', () => {
     while (escrowChildren().length > 0) await systemClock().sleep(10);
   });
 
-  it('that gives no answer is a fault, never a verdict', async () => {
+  it('that returns no response is an error, never a verdict', async () => {
     const { set } = await marked();
     await expect(proveKey(set, {}, { nodePath: '/bin/false' })).rejects.toThrow('exited without a result');
     await expect(proveKey(set, {}, { nodePath: '/bin/true' })).rejects.toThrow('exited without a result');
   });
 
-  it('says nothing of what it was given when the question itself is broken', async () => {
+  it('does not echo its input if the request is malformed', async () => {
     const { secrets } = await marked();
     const [key = Buffer.alloc(0)] = secrets;
     for (const input of [
@@ -159,7 +159,7 @@ describe.runIf(process.platform === 'linux')('the escrow child', () => {
 });
 
 describe('verdicts and errors', () => {
-  it('hold neither key nor share, not even of what was pasted into the wrong field', async () => {
+  it('contain no key or share, even one pasted into the wrong field', async () => {
     const { set, secrets } = await marked();
     const enrolled = await enrollShares({ ...set, method: 'sha256' });
     const question = {

@@ -78,7 +78,7 @@ async function examined(set: ShareSet, asked: Partial<LoadedKeyCheck>): Promise<
 }
 
 describe('enrolment', () => {
-  it('fixes a commitment of every share and of the key, all public', () => {
+  it('records a public commitment for every share and for the key', () => {
     expect(enrolled).toMatchObject({ scheme: 'vault', threshold: 3, facts: { bytes: 64 } });
     expect(enrolled.shares.map((share) => share.commitment.method)).toEqual(Array(5).fill('sha256'));
     expect(new Set(enrolled.shares.map((share) => share.commitment.salt)).size).toBe(5);
@@ -109,7 +109,7 @@ describe('enrolment', () => {
     );
   });
 
-  it('takes scrypt for everything that a person may have made up', () => {
+  it('uses scrypt for any secret that a person may have chosen', () => {
     expect(commitmentMethodFor(randomBytes(16))).toBe('sha256');
     expect(commitmentMethodFor(Buffer.from(randomBytes(16).toString('hex')))).toBe('sha256');
     for (const text of [
@@ -129,7 +129,7 @@ describe('enrolment', () => {
     ).rejects.toThrow('use scrypt');
   });
 
-  it('refuses shares that are faulty, do not agree, or need another number than was said, and names the file', async () => {
+  it('rejects invalid or inconsistent shares and a wrong threshold, and names the file', async () => {
     const bad = vaults.map((share, at) => (at === 1 ? corruptVaultShare(share) : share));
     await expect(enrollShares({ ...setOf('vault', bad), method: null })).rejects.toMatchObject({
       code: 'refused',
@@ -171,7 +171,7 @@ describe('enrolment', () => {
     });
   });
 
-  it('takes the only share of a Vault that was set up with one as the key itself, whatever it ends with', async () => {
+  it('treats the share of a single-share Vault as the key itself, whatever it ends with', async () => {
     const key = Buffer.concat([randomBytes(31), Buffer.alloc(1)]);
     const only = setOf('vault', [Buffer.from(`Unseal Key 1: ${key.toString('base64')}`)], 1);
     const made = await enrollShares({ ...only, method: null });
@@ -183,7 +183,7 @@ describe('enrolment', () => {
     ).toMatchObject({ ok: false, shares: [{ commitment: 'mismatch' }] });
   });
 
-  it('takes a SLIP-39 key of one share', async () => {
+  it('accepts a single-share SLIP-39 key', async () => {
     const [shares = []] = slip39Shares(randomBytes(16), [[1, 1]]);
     expect(await enrollShares({ ...setOf('slip39', shares, 1), method: null })).toMatchObject({
       threshold: 1,
@@ -191,15 +191,15 @@ describe('enrolment', () => {
     });
   });
 
-  it('can be told as words', () => {
+  it('can be shown as words', () => {
     expect(commitmentToWords('00'.repeat(32))).toBe('abandon abandon abandon abandon abandon abandon abandon abandon');
     expect(commitmentToWords('ff'.repeat(32))).toBe('zoo zoo zoo zoo zoo zoo zoo theme');
     expect(commitmentToWords(`${'00'.repeat(10)}${'ff'.repeat(22)}`)).toBe(commitmentToWords('00'.repeat(32)));
   });
 });
 
-describe('L1, one custodian alone', () => {
-  it('matches the enrolled share, written in any way', async () => {
+describe('L1, a single custodian', () => {
+  it('matches the enrolled share in any notation', async () => {
     const hex = Buffer.from(Buffer.from(vaults[3]?.toString() ?? '', 'base64').toString('hex'));
     expect(await verifyShares(setOf('vault', [vaults[0] ?? hex, hex]), commitments())).toMatchObject([
       { commitment: 'match', matched: 0, fault: null },
@@ -207,7 +207,7 @@ describe('L1, one custodian alone', () => {
     ]);
   });
 
-  it('tells an altered share, one of nobody, and what is no share', async () => {
+  it('detects an altered share, an unknown share and invalid input', async () => {
     const foreign = Buffer.concat([
       randomBytes(64),
       Buffer.from([[1, 2, 3, 4, 5, 6].find((x) => !enrolled.shares.some((share) => share.x === x)) ?? 7]),
@@ -227,7 +227,7 @@ describe('L1, one custodian alone', () => {
     ]);
   });
 
-  it('says of which generation a share is', async () => {
+  it('reports the generation of a share', async () => {
     const others = await enrollShares({
       ...setOf('vault', await vaultShares(Buffer.from(SECRET), 5, 3)),
       method: null,
@@ -247,7 +247,7 @@ describe('L1, one custodian alone', () => {
     );
   });
 
-  it('works for the shares of a made-up password, whose commitments are dear', async () => {
+  it('works for shares of a user-chosen password, whose commitments use scrypt', async () => {
     const shares = ssssShares('swordfish', 3, 2);
     const known = await enrollShares({ ...setOf('ssss', shares, 2), method: null });
     expect(known.shares[0]?.commitment.method).toBe('scrypt');
@@ -260,7 +260,7 @@ describe('L1, one custodian alone', () => {
 });
 
 describe('L3, a quorum', () => {
-  it('rebuilds the committed key, in a child of its own', async () => {
+  it('reconstructs the committed key in a separate child process', async () => {
     const verdict = await proveKey(setOf('vault', vaults.slice(2)), {
       shareCommitments: commitments(),
       keyCommitment: enrolled.key,
@@ -275,7 +275,7 @@ describe('L3, a quorum', () => {
     });
   });
 
-  it('leaves out the share that is not the enrolled one, and still rebuilds', async () => {
+  it('excludes a share that does not match its enrolment, and still reconstructs the key', async () => {
     const shares = vaults.map((share, at) => (at === 0 ? corruptVaultShare(share) : share));
     const verdict = await examined(setOf('vault', shares), {
       shareCommitments: commitments(),
@@ -302,7 +302,7 @@ describe('L3, a quorum', () => {
     });
   });
 
-  it('takes shares that were never enrolled where it has to, and the key vouches for them', async () => {
+  it('uses unenrolled shares if necessary, and validates them against the key', async () => {
     const some = commitments().slice(0, 2);
     expect(
       await examined(setOf('vault', vaults.slice(1, 4)), { shareCommitments: some, keyCommitment: enrolled.key }),
@@ -331,7 +331,7 @@ describe('L3, a quorum', () => {
     ).toMatchObject({ ok: false, key: { state: 'mismatch' } });
   });
 
-  it('without a commitment is unproven, whatever it makes', async () => {
+  it('is never verified without a commitment', async () => {
     expect(await examined(setOf('vault', vaults.slice(0, 3)), {})).toMatchObject({
       ok: false,
       level: null,
@@ -359,7 +359,7 @@ describe('L3, a quorum', () => {
     ],
     ['ten megabytes', () => [vaults[0], vaults[1], Buffer.alloc(10 * 1024 * 1024, 0x41)], '1 of 3 shares are unusable'],
     ['a share that is cut off', () => [vaults[0], vaults[1], vaults[2]?.subarray(0, 41)], '1 of 3 shares are unusable'],
-  ])('makes no key of %s', async (_name, shares, detail) => {
+  ])('reconstructs no key from %s', async (_name, shares, detail) => {
     const verdict = await examined(
       setOf(
         'vault',
@@ -371,14 +371,14 @@ describe('L3, a quorum', () => {
     expect(verdict.detail).toContain(detail);
   });
 
-  it('of two splittings makes no committed key', async () => {
+  it('mixed from two splits does not reconstruct the committed key', async () => {
     const others = await vaultShares(randomBytes(64), 5, 3);
     expect(
       await examined(setOf('vault', [...vaults.slice(0, 2), ...others.slice(0, 1)]), { keyCommitment: enrolled.key }),
     ).toMatchObject({ ok: false, key: { state: 'mismatch' }, level: null });
   });
 
-  it('of an altered share makes no committed key, wherever the bit is', async () => {
+  it('with an altered share does not reconstruct the committed key, whichever bit is flipped', async () => {
     const wrong: number[] = [];
     for (let bit = 3; bit < 8 * 86; bit += isLongRun ? 97 : 331) {
       const verdict = await examined(
@@ -392,7 +392,7 @@ describe('L3, a quorum', () => {
 });
 
 describe('L3 in the other schemes', () => {
-  it('ssss: exactly as many as needed are taken, and a wrong diffusion is found', async () => {
+  it('ssss: uses exactly the threshold number of shares, and detects a wrong diffusion setting', async () => {
     const shares = ssssShares('correct horse battery staple', 5, 3);
     const key = commitKey(Buffer.from('correct horse battery staple'));
     expect(await examined(setOf('ssss', shares), { keyCommitment: key })).toMatchObject({
@@ -445,7 +445,7 @@ describe('L3 in the other schemes', () => {
     ).toMatchObject({ code: 'checksum' });
   });
 
-  it('horcrux: the file itself is the key, and another body is found', async () => {
+  it('horcrux: the file itself is the key, and a different body is detected', async () => {
     const parts = horcruxParts();
     const known = await enrollShares({ ...setOf('horcrux', parts, null), method: null });
     expect(known).toMatchObject({ threshold: 3, facts: { bytes: 32 } });
@@ -462,7 +462,7 @@ describe('L3 in the other schemes', () => {
   });
 });
 
-describe('L4, the rebuilt key on samples', () => {
+describe('L4, the reconstructed key on samples', () => {
   const answer = KnownAnswer.parse({
     kind: 'aead',
     alg: 'aes-256-gcm',
@@ -479,7 +479,7 @@ describe('L4, the rebuilt key on samples', () => {
     samples: [toSample(Buffer.from(sealedSample(key)))],
   });
 
-  it('opens them without leaving the child', async () => {
+  it('decrypts them without leaving the child process', async () => {
     const verdict = await proveKey(setOf('vault', vaults.slice(0, 3)), {
       shareCommitments: commitments(),
       keyCommitment: enrolled.key,
@@ -497,7 +497,7 @@ describe('L4, the rebuilt key on samples', () => {
     ]);
   });
 
-  it('tells that the newest backup was sealed with another key', async () => {
+  it('reports that the latest backup was encrypted with another key', async () => {
     const verdict = await examined(setOf('vault', vaults.slice(0, 3)), {
       keyCommitment: enrolled.key,
       trials: [sampled('oldest', SECRET), sampled('newest', 'another key, rotated silently')],
@@ -506,7 +506,7 @@ describe('L4, the rebuilt key on samples', () => {
     expect(verdict.proofs.map(({ proof }) => proof.verdict)).toEqual(['opens', 'refused']);
   });
 
-  it('proves a key that was never committed to, where the sample is authenticated', async () => {
+  it('verifies a key without a commitment if the sample is authenticated', async () => {
     expect(await examined(setOf('vault', vaults.slice(0, 3)), { trials: [sampled('newest', SECRET)] })).toMatchObject({
       ok: true,
       level: 'L4',
@@ -517,7 +517,7 @@ describe('L4, the rebuilt key on samples', () => {
     ).toMatchObject({ ok: false, key: { state: 'unproven' } });
   });
 
-  it('reads what a known answer names', () => {
+  it('reads the samples that a known answer refers to', () => {
     const path = join(folder, 'canary');
     writeFileSync(path, sealedSample(SECRET));
     expect(

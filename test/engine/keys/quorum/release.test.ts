@@ -40,7 +40,7 @@ const setOf = (given: readonly Buffer[]): ShareSet => ({
 const altered = (): Buffer[] => [...shares.slice(0, 2), corruptVaultShare(shares[2] ?? Buffer.alloc(0))];
 
 describe('a key obtained by a quorum', () => {
-  it('goes into a memory handle when it is the committed one', async () => {
+  it('is stored in a memory handle if it matches the commitment', async () => {
     const { verdict, key } = await obtainKey(setOf(shares.slice(1, 4)), { keyCommitment: enrolled.key });
     expect(verdict).toMatchObject({ ok: true, level: 'L3' });
     const store = createSecretStore();
@@ -51,14 +51,14 @@ describe('a key obtained by a quorum', () => {
     store.forgetAll();
   });
 
-  it('that nothing proves is given only to a caller who says so', async () => {
+  it('that is not verified is released only if the caller opts in', async () => {
     expect((await obtainKey(setOf(shares.slice(0, 3)), {})).key).toBeNull();
     const accepted = await obtainKey(setOf(shares.slice(0, 3)), {}, { acceptUnproven: true });
     expect(accepted.verdict).toMatchObject({ ok: false, key: { state: 'unproven' } });
     expect(Buffer.from(accepted.key ?? []).equals(SECRET)).toBe(true);
   });
 
-  it('that is another one is never given, whatever the caller says', async () => {
+  it('that does not match is never released, whatever the caller requests', async () => {
     const { verdict, key } = await obtainKey(
       setOf(altered()),
       { keyCommitment: enrolled.key },
@@ -70,7 +70,7 @@ describe('a key obtained by a quorum', () => {
 });
 
 describe('a key combined into a file', () => {
-  it('is written with mode 0600, and holds the key alone', async () => {
+  it('is written with mode 0600, and contains only the key', async () => {
     const path = join(folder, 'key');
     const { written } = await combineToFile(setOf(shares.slice(0, 3)), { keyCommitment: enrolled.key }, { path });
     expect(written).toEqual({ path, bytes: 32 });
@@ -96,7 +96,7 @@ describe('a key combined into a file', () => {
     expect(existsSync(join(folder, 'elsewhere'))).toBe(false);
   });
 
-  it('is refused in words where it cannot be written', async () => {
+  it('fails with a clear error if it cannot be written', async () => {
     mkdirSync(join(folder, 'dir'));
     await expect(
       combineToFile(setOf(shares.slice(0, 3)), { keyCommitment: enrolled.key }, { path: join(folder, 'none', 'key') }),
@@ -106,7 +106,7 @@ describe('a key combined into a file', () => {
     ).rejects.toThrow('already exists');
   });
 
-  it('that is refuted or unproven leaves no file', async () => {
+  it('that is wrong or not verified leaves no file', async () => {
     const path = join(folder, 'wrong');
     expect(
       (await combineToFile(setOf(altered()), { keyCommitment: enrolled.key }, { path, acceptUnproven: true })).written,
@@ -116,7 +116,7 @@ describe('a key combined into a file', () => {
     expect(existsSync(path)).toBe(false);
   });
 
-  it('in an emergency takes all shares of ssss that there are, and exactly as many as make the key', async () => {
+  it('in an emergency accepts all available ssss shares, and uses exactly the threshold number', async () => {
     const path = join(folder, 'emergency');
     const all = ssssShares('correct horse battery staple', 5, 3);
     const { written, verdict } = await combineToFile(

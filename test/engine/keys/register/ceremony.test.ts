@@ -79,7 +79,7 @@ const enter = (ceremony: string, index: number, of = index) =>
   call('escrow.ceremony.share', { ceremony, x: numbers[of] ?? 0, bytes: Uint8Array.from(shares[index] ?? []) });
 
 describe('a ceremony', { timeout: LONG }, () => {
-  it("records nothing against a custodian in whose place another's share was entered", async () => {
+  it("logs no failure for a custodian if another person's share was entered instead", async () => {
     const { id } = await start('L1');
     await enter(id, 2, 1);
     await call('escrow.ceremony.finish', { ceremony: id });
@@ -88,7 +88,7 @@ describe('a ceremony', { timeout: LONG }, () => {
     expect(record.deviations.at(-1)).toContain('another share was entered');
   });
 
-  it('goes from the bags over the shares and the quorum to a record that both sign, and echoes nothing', async () => {
+  it('covers bags, shares and quorum, ends in a record that both sign, and echoes nothing', async () => {
     const { id, network } = await start('L3');
     expect(network.how).toContain('routes');
     await call('escrow.ceremony.bag', {
@@ -164,7 +164,7 @@ describe('a ceremony', { timeout: LONG }, () => {
     expect((await call('escrow.ceremony.abort', { ceremony: id, reason: 'over' })).ceremony).toBeNull();
   });
 
-  it('keeps no share for L1, and refuses a pasted text that is none without keeping it', async () => {
+  it('retains no share for L1, and rejects and discards pasted text that is not a share', async () => {
     const { id } = await start('L1');
     const pasted = Buffer.from('correct horse battery staple, in the wrong field');
     const after = await call('escrow.ceremony.share', {
@@ -180,7 +180,7 @@ describe('a ceremony', { timeout: LONG }, () => {
     expect(await call('escrow.record', { id })).toMatchObject({ level: 'L1', quorum: null });
   });
 
-  it('is refused without the witnesses that the key’s rule wants, or with the operator as one', async () => {
+  it('is refused without the witnesses that the key’s policy requires, or with the operator as one', async () => {
     const asked = { key: 'vault-key', purpose: 'routine', goal: 'L1', operator: 'kim-lee' } as const;
     await expect(call('escrow.ceremony.start', { ...asked, witnesses: [] })).rejects.toThrow('requires 1 witness');
     await expect(call('escrow.ceremony.start', { ...asked, witnesses: ['kim-lee'] })).rejects.toThrow('be a witness');

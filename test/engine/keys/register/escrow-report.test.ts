@@ -76,7 +76,7 @@ function record(more: Partial<VerificationRecord>): VerificationRecord {
   };
 }
 
-describe('the report of a verification', () => {
+describe('a verification report', () => {
   it.each<[string, Partial<VerificationRecord>, RegExp]>([
     ['every share, the quorum and the backups', {}, /Verified.*A quorum rebuilds the key\./u],
     [
@@ -86,12 +86,12 @@ describe('the report of a verification', () => {
     ],
     ['a key that does not open a backup', { ok: false, proofs: [proof('refused')] }, /Failed/u],
     ['no quorum', { ok: false, quorum: null, proofs: [] }, /Not verified/u],
-  ])('says first what it is worth: %s', (_, more, words) => {
+  ])('starts with its verdict: %s', (_, more, words) => {
     expect(renderVerificationReport(record(more), [], 'md').replaceAll('\n', ' ')).toMatch(words);
     expect(htmlOf(verificationReportPaper(record(more), [])).replace(/<[^>]+>/gu, ' ')).toMatch(words);
   });
 
-  it('is a row a share and a row a sample in a spreadsheet, which computes none of them', () => {
+  it('exports one spreadsheet row per share and per sample, with formulas escaped', () => {
     const rows = renderVerificationReport(record({}), [], 'csv').trim().split('\r\n');
     expect(rows).toHaveLength(4);
     expect(rows[3]).toContain('daily latest: =cmd,opens');

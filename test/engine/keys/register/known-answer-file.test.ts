@@ -14,12 +14,12 @@ function refusal(text: string, path: string | null = null): EngineError {
 }
 
 describe('a known answer', () => {
-  it('is read on its own and under the name that it has in a runbook', () => {
+  it('is parsed standalone or under its runbook field name', () => {
     expect(parseKnownAnswer('kind: age\n', null)).toEqual({ kind: 'age', identity: 'identity' });
     expect(parseKnownAnswer('answer:\n  kind: age\n', null)).toEqual(parseKnownAnswer('{kind: age}', null));
   });
 
-  it('is refused with the line and the column of what is wrong', () => {
+  it('is rejected with the line and column of the error', () => {
     expect(refusal('kind: aead\nalg: aes-255-gcm\n')).toMatchObject({ code: 'refused', at: { line: 2, column: 6 } });
     expect(refusal('answer:\n  kind: age\n  identify: passphrase\n', '/kit/a.yaml')).toMatchObject({
       at: { file: '/kit/a.yaml', line: 3, column: 3 },
@@ -30,7 +30,7 @@ describe('a known answer', () => {
     expect(refusal('kind: aead\nkey:\n  kdf: md4\nalg: aes-256-gcm\n').at).toEqual({ line: 3, column: 8 });
   });
 
-  it('that lacks something is refused at the mapping that lacks it, and says the line in its words as well', () => {
+  it('with a missing field is rejected at that mapping, with the line number in the message', () => {
     const missing = refusal('\nanswer:\n  kind: aead\n');
     expect(missing.at).toEqual({ line: 3, column: 3 });
     expect(missing.message).toMatch(/^The backup encryption definition is invalid\. Line 3: answer\.alg is required/u);

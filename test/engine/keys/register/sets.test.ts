@@ -88,8 +88,8 @@ describe('choosing a key in the window', () => {
   });
 });
 
-describe('a set of backups', () => {
-  it('is defined, changed in place, and removed with everything that was seen of it', async () => {
+describe('a backup set', () => {
+  it('is created, updated, and removed with all its results', async () => {
     expect((await set()).keys[0]?.sets).toMatchObject([
       { id: 'daily', title: 'daily', definition: { samples: join(folder, '*.enc'), oldest: null } },
     ]);
@@ -106,7 +106,7 @@ describe('a set of backups', () => {
     expect((await call('escrow.view', {})).keys[0]?.sets).toEqual([]);
   });
 
-  it('is refused in the words of the command line', async () => {
+  it('is rejected with the same messages as on the command line', async () => {
     await engine.close();
     const answer = join(folder, 'a.yaml');
     const good = join(folder, 'b.yaml');
@@ -144,7 +144,7 @@ describe('a set of backups', () => {
     await expect(set({ samples: 'here/*.enc' })).rejects.toThrow('is not an absolute path');
   });
 
-  it('shows what its samples are today: the oldest and the newest of the pattern, unless a file is named', async () => {
+  it('shows its current samples: the oldest and latest match, unless a file is named', async () => {
     const first = file('b.enc', '2026-01-01');
     file('a.enc', '2026-02-01');
     const last = file('c.enc', '2026-03-01');

@@ -140,7 +140,7 @@ beforeEach(() => {
   enrol(BEGIN);
 });
 
-describe('a key that is held whole', () => {
+describe('an unsplit key', () => {
   const whole = { key: 'w', version: 1, generation: 1 };
   const ofWhole = (wall: string): EscrowKeyView | undefined =>
     escrowView(registerState, Date.parse(wall), []).keys.find(({ key }) => key === 'w');
@@ -186,7 +186,7 @@ describe('a key that is held whole', () => {
     );
   }
 
-  it('is due as one item, and is off the list when it was brought whole, also by the command line', () => {
+  it('is due as one item, and is cleared once verified, also from the command line', () => {
     expect(ofWhole('2026-02-01T00:00:00Z')?.due.filter(({ level }) => level === 'L3')).toMatchObject([
       { x: 1, what: 'The whole key: verify that it is unchanged', at: '2026-07-10T09:00:00.000Z' },
     ]);
@@ -200,7 +200,7 @@ describe('a key that is held whole', () => {
     ]);
   });
 
-  it('says so when its every version is retired', () => {
+  it('reports when all its versions are retired', () => {
     say('2026-03-01T00:00:00Z', toEscrowEvent('escrow.retired', { key: 'w', version: 1, reason: 'r', by: 'x' }));
     expect(ofWhole('2026-03-02T00:00:00Z')).toMatchObject({
       state: 'good',
@@ -209,7 +209,7 @@ describe('a key that is held whole', () => {
     });
   });
 
-  it('that was another one is red, and said once', () => {
+  it('that did not match is red, and reported once', () => {
     brought('2026-02-01T09:00:00.000Z', false);
     const view = ofWhole('2026-02-02T00:00:00Z');
     expect(view?.state).toBe('bad');
@@ -220,7 +220,7 @@ describe('a key that is held whole', () => {
 });
 
 describe('shares', () => {
-  it('are due half a year after they were seen, then overdue and red', () => {
+  it('are due six months after their last check, then overdue and red', () => {
     expect(viewAt('2026-02-01T00:00:00Z').due.find(({ x }) => x === 1)).toMatchObject({
       level: 'L1',
       at: '2026-07-10T09:00:00.000Z',
@@ -232,7 +232,7 @@ describe('shares', () => {
     });
   });
 
-  it('make a warning at exactly as many as are needed, and red below', () => {
+  it('cause a warning at exactly the threshold, and are red below it', () => {
     looked('2026-02-01T00:00:00Z', 'a', [
       [1, 'no-match'],
       [2, 'no-match'],
@@ -255,7 +255,7 @@ describe('shares', () => {
     expect(viewAt('2026-02-06T00:00:00Z').versions[0]?.quorum.state).toBe('good');
   });
 
-  it('of somebody away are verified and cannot be reached, until the day after they are back', () => {
+  it('of an absent custodian are verified but unreachable until the day after their return', () => {
     say(
       BEGIN,
       ...NAMES.slice(0, 3).map((custodian) =>
@@ -271,7 +271,7 @@ describe('shares', () => {
     expect(viewAt('2026-02-11T00:00:00Z').versions[0]?.quorum).toMatchObject({ quorums: 10, state: 'good' });
   });
 
-  it('of somebody who left no longer count, and the key is to be split anew; enough of them make it red', () => {
+  it('of a former custodian no longer count and require a re-split; enough of them turn the key red', () => {
     say(BEGIN, toEscrowEvent('escrow.custodian-revoked', { custodian: 'Mei', reason: 'left', by: 'x' }));
     const one = viewAt('2026-01-11T00:00:00Z');
     expect(one.alarms).toContainEqual(expect.objectContaining({ kind: 'custodian-left', severity: 'warning' }));
@@ -287,7 +287,7 @@ describe('shares', () => {
     );
   });
 
-  it('that change hands make quorum and backups due within a month', () => {
+  it('that change custodian make the quorum and backup tests due within a month', () => {
     opened('2026-01-12T00:00:00Z', 1, [
       ['oldest', 'opens'],
       ['newest', 'opens'],
@@ -319,7 +319,7 @@ describe('shares', () => {
 });
 
 describe('the matrix', () => {
-  it('goes from untried over one sample to proven, and to overdue after a year', () => {
+  it('goes from untested to one sample to verified, and is overdue after a year', () => {
     expect(viewAt('2026-02-01T00:00:00Z').alarms.map(({ kind }) => kind)).toContain('never-proven');
     opened('2026-02-01T00:00:00Z', 1, [['newest', 'opens']]);
     expect(viewAt('2026-02-02T00:00:00Z').matrix[0]).toMatchObject({ level: 'L4', state: 'warning' });
@@ -332,7 +332,7 @@ describe('the matrix', () => {
     expect(viewAt('2027-02-02T00:00:00Z').matrix[0]).toMatchObject({ state: 'bad' });
   });
 
-  it('alarms when no escrowed version opens the newest backup, and only warns when the next version does', () => {
+  it('alarms if no escrowed version decrypts the latest backup, and only warns if the next one does', () => {
     opened('2026-02-01T00:00:00Z', 1, [
       ['oldest', 'opens'],
       ['newest', 'refused'],
@@ -351,7 +351,7 @@ describe('the matrix', () => {
     expect(alarms).toMatchObject([{ severity: 'warning' }]);
   });
 
-  it('alarms when the newest backup names another key than the escrowed one', () => {
+  it('alarms if the latest backup names a key other than the escrowed one', () => {
     enrol('2026-02-03T00:00:00.000Z', { version: 2, why: 'rotation' });
     say(
       '2026-02-04T00:00:00.000Z',
@@ -404,8 +404,8 @@ describe('generations', () => {
   });
 });
 
-describe('what is due', () => {
-  it('goes into a calendar, one event a thing, with ids that stay', () => {
+describe('the list of due items', () => {
+  it('is exported as a calendar with one event per item and stable IDs', () => {
     const { due } = viewAt('2026-02-01T00:00:00Z');
     const now = Date.parse('2026-02-01T00:00:00Z');
     const text = escrowCalendar(due, now);
@@ -417,7 +417,7 @@ describe('what is due', () => {
 });
 
 describe('counting quorums', () => {
-  it('never loses itself in large numbers', () => {
+  it('saturates instead of overflowing on large numbers', () => {
     expect([binomial(5, 3), binomial(2, 3), binomial(10, 5), binomial(255, 127)]).toEqual([
       10,
       0,

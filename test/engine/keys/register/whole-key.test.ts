@@ -67,8 +67,8 @@ const start = (goal: 'L1' | 'L3' | 'L4') =>
 const enter = (ceremony: string, bytes: Uint8Array<ArrayBuffer>, passphrase?: Uint8Array<ArrayBuffer>) =>
   call('escrow.ceremony.share', { ceremony, x: 1, bytes, ...(passphrase === undefined ? {} : { passphrase }) });
 
-describe('a key that is held whole', { timeout: LONG }, () => {
-  it('goes from its bag over one entry to the oldest and the newest backup, a new bag and the record', async () => {
+describe('an unsplit key', { timeout: LONG }, () => {
+  it('is unsealed, entered once, tested on the oldest and latest backups, resealed and logged', async () => {
     await enrol('age', 'id.txt');
     await call('escrow.set', {
       key: 'tide',
@@ -128,7 +128,7 @@ describe('a key that is held whole', { timeout: LONG }, () => {
     expect(filesWith(join(folder, 'data'), secret)).toEqual([]);
   });
 
-  it('that is locked opens with its passphrase alone, and is called unreadable without', async () => {
+  it('that is encrypted opens only with its passphrase, and is otherwise reported as unreadable', async () => {
     await enrol('pkcs8', 'locked.pem', LOCK);
     const { id } = await start('L3');
     expect(await enter(id, bytesOf('locked.pem'))).toMatchObject({
@@ -141,7 +141,7 @@ describe('a key that is held whole', { timeout: LONG }, () => {
     expect(await enter(id, bytesOf('ed.pem'))).toMatchObject({ shares: [{ result: 'match' }] }); // The same key, without a passphrase.
   });
 
-  it('has no share to look at by itself, and no ceremony where a key service keeps it', async () => {
+  it('has no single-share check, and no ceremony if it is stored in a KMS', async () => {
     await enrol('age', 'id.txt');
     await expect(start('L1')).rejects.toThrow('was not split (age');
     await engine.close();

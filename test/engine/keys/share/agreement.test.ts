@@ -66,7 +66,7 @@ function bySubsets(word: Word, t: number): number[] | null {
 }
 
 describe('shares compared with each other', () => {
-  it('name the bad ones as comparing the keys of all subsets does, and never fewer', () => {
+  it('identify at least the bad shares that a brute-force subset comparison finds', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 2, max: 4 }),
@@ -91,26 +91,26 @@ describe('shares compared with each other', () => {
     );
   });
 
-  it('name one bad share of t + 2, wherever it is and whatever it says', () => {
+  it('identify one bad share among t + 2, at any position and with any content', () => {
     for (let at = 0; at < 7; at++) {
       const fit = compareShares(BYTE_FIELD, ...args(damage(splitting(7, 5, 32), [at])), 5);
       expect(fit).toMatchObject({ state: 'disagree', bad: [at], certain: true });
     }
   });
 
-  it('with one more than needed are known to disagree, without a name', () => {
+  it('detect a mismatch among t + 1, but cannot identify the bad share', () => {
     expect(compareShares(BYTE_FIELD, ...args(damage(splitting(6, 5, 32), [2])), 5)).toMatchObject({
       state: 'disagree',
       bad: [],
     });
   });
 
-  it('with no more than needed say nothing', () => {
+  it('are inconclusive at or below the threshold', () => {
     expect(compareShares(BYTE_FIELD, ...args(damage(splitting(5, 5, 32), [2])), 5).state).toBe('cannot-tell');
     expect(compareShares(BYTE_FIELD, ...args(splitting(3, 5, 32)), 5).state).toBe('cannot-tell');
   });
 
-  it('name more bad ones than half of the spare as likely, not as certain', () => {
+  it('report bad shares as likely, not certain, if they exceed half of the spare ones', () => {
     expect(compareShares(BYTE_FIELD, ...args(damage(splitting(10, 5, 32), [0, 4])), 5)).toMatchObject({
       bad: [0, 4],
       certain: true,
@@ -125,7 +125,7 @@ describe('shares compared with each other', () => {
     });
   });
 
-  it('damaged in different places each are all named', () => {
+  it('are all identified if each is corrupt at a different offset', () => {
     const word = splitting(7, 5, 32);
     const columns = word.columns.map((column, place) =>
       column.map((value, at) => ((place === 3 && at === 1) || (place === 9 && at === 5) ? value ^ 1 : value)),
@@ -133,12 +133,12 @@ describe('shares compared with each other', () => {
     expect(compareShares(BYTE_FIELD, word.points, columns, 5)).toMatchObject({ bad: [1, 5], certain: false });
   });
 
-  it('whose number is 0, as SLIP-39 begins to count, are judged like all others', () => {
+  it('support index 0, where SLIP-39 starts counting', () => {
     for (let at = 0; at < 5; at++)
       expect(compareShares(BYTE_FIELD, ...args(damage(splitting(5, 3, 16, 0), [at])), 3)).toMatchObject({ bad: [at] });
   });
 
-  it('of 255 are judged', () => {
+  it('support a set of 255', () => {
     const word = damage(splitting(255, 100, 32), [3, 77, 254]);
     expect(compareShares(BYTE_FIELD, word.points, word.columns, 100)).toMatchObject({
       bad: [3, 77, 254],
@@ -146,7 +146,7 @@ describe('shares compared with each other', () => {
     });
   });
 
-  it('over 1024 bits are judged', () => {
+  it('support a 1024-bit field', () => {
     const field = binaryField(1024, pentanomial(1024));
     const random = (): bigint => BigInt(`0x${randomBytes(128).toString('hex')}`);
     const terms = Array.from({ length: 5 }, random);
@@ -160,7 +160,7 @@ describe('shares compared with each other', () => {
     }
   });
 
-  it('tell how many make the key when there are more', () => {
+  it('reveal the threshold if there are extra shares', () => {
     for (const t of [2, 3, 5, 8]) {
       expect(inferThreshold(BYTE_FIELD, ...args(splitting(9, t, 16)))).toBe(t);
       expect(inferThreshold(BYTE_FIELD, ...args(splitting(t, t, 16)))).toBeNull();
@@ -171,7 +171,7 @@ describe('shares compared with each other', () => {
 
 const args = (word: Word): [number[], number[][]] => [word.points, word.columns];
 
-describe('a field', () => {
+describe('a finite field', () => {
   const laws = <T>(field: FiniteField<T>, element: fc.Arbitrary<T>): void => {
     fc.assert(
       fc.property(element, element, element, (a, b, c) => {

@@ -97,7 +97,7 @@ async function outcome(kind: Set5, shares: readonly Buffer[], altered: number, s
 const BIT_STEP = isLongRun ? 1 : 5;
 
 describe.each(SETS)('one bit of a share flipped: $name', (kind) => {
-  it('never gives another key, and blames nobody else', async () => {
+  it('never gives a wrong key, and blames no other share', async () => {
     const shares = await kind.shares();
     const secret = await withScheme(
       { scheme: kind.scheme, diffusion: kind.diffusion, threshold: null },

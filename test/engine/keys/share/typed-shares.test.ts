@@ -133,8 +133,8 @@ const KINDS: { scheme: ShareScheme; ways: Record<string, Way>; share: () => Prom
   { scheme: 'slip39', ways: SLIP39, share: async () => String(slip39Shares(randomBytes(16), [[3, 5]])[0]?.[2]) },
 ];
 
-describe.each(KINDS)('a share of $scheme that is unchanged', ({ scheme: name, ways, share: make }) => {
-  it('matches however it was written down, and never when one character of it is another', async () => {
+describe.each(KINDS)('an unmodified $scheme share', ({ scheme: name, ways, share: make }) => {
+  it('matches in any notation, and never if one character differs', async () => {
     const share = (await make()).trim();
     const verdicts = withScheme({ scheme: name, diffusion: true, threshold: null }, (scheme) => {
       const enrolled = scheme.parse(Buffer.from(share));
@@ -189,7 +189,7 @@ describe('a share that is still encrypted for its custodian', () => {
     ['armored by age', armor('AGE ENCRYPTED FILE')],
     ['by openssl enc', Buffer.concat([Buffer.from('Salted__'), randomBytes(64)])],
     ['by openssl cms', armor('CMS')],
-  ])('is no share yet: %s', (_way, bytes) => {
+  ])('is not accepted as a share: %s', (_way, bytes) => {
     const found = hashicorpVault.parse(Buffer.from(bytes));
     expect(isShareFault(found) ? found : 'read').toMatchObject({
       code: 'sealed',

@@ -80,7 +80,7 @@ async function expectBothGiveBack(key: Buffer, isWrapped: boolean): Promise<void
 
 const text = (length: number): Buffer => Buffer.from(randomBytes(length).map((byte) => 0x21 + (byte % 94)));
 
-describe('three of five sheets give the key back, with and without Blackstart', () => {
+describe('three of five sheets reconstruct the key, with and without Blackstart', () => {
   it.each([
     ['one letter', Buffer.from('a'), false],
     ['an odd length', text(41), false],
@@ -99,7 +99,7 @@ describe('three of five sheets give the key back, with and without Blackstart', 
       await expectBothGiveBack(Buffer.concat([Buffer.of(0), randomBytes(length)]), true);
   });
 
-  it('says that the wrapped key is missing, and does not take the identity for the key', async () => {
+  it('reports a missing wrapped key, and does not mistake the identity for the key', async () => {
     const shares = (await sheetsOf(text(200))).slice(0, 3).map(({ tables }) => tables[0]?.code ?? '');
     expect(await byBlackstart(shares, true)).toContain('the wrapped key is missing');
   });
@@ -123,7 +123,7 @@ describe('a typed sheet', async () => {
   const read = (...typed: string[]) => readSheet(Buffer.from(typed.join('\n')));
   const rows = lines.map(({ label, groups, check }) => `${label} ${groups} ${check}`);
 
-  it('has check groups that sha256sum confirms, and no name as markup', () => {
+  it('has check groups that sha256sum confirms, and escapes markup in names', () => {
     const command = /printf \w+ \| sha256sum/u.exec(page)?.[0] ?? 'false';
     expect(execFileSync('sh', ['-c', command], { encoding: 'utf8' }).slice(0, 4)).toBe(lines[0]?.check);
     expect(page).not.toContain('<backups>');
@@ -153,7 +153,7 @@ describe('a typed sheet', async () => {
 });
 
 describe('a photo of a printed sheet', () => {
-  it.each([11, ...(isLongRun ? [-33, 90, 172] : [])])('is read when it is turned by %d degrees', async (degrees) => {
+  it.each([11, ...(isLongRun ? [-33, 90, 172] : [])])('is read when rotated by %d degrees', async (degrees) => {
     const { shares, wrapped } = await splitKey(Buffer.from('Schlüssel für alle'), 3, 5, env);
     const sheet = sheetContent(FACTS, 1, { share: shares[0] ?? '', wrapped });
     const codes = readPicture(photograph(sheetAsPdf(sheet).bytes(), 1, join(folder, 'photo.jpg'), degrees));

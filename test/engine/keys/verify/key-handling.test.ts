@@ -53,8 +53,8 @@ function keyChildren(): Seen[] {
     });
 }
 
-describe.runIf(process.platform === 'linux')('the key child', () => {
-  it('holds the key neither in its arguments nor in its environment, and leaves no core dump', async () => {
+describe.runIf(process.platform === 'linux')('the key child process', () => {
+  it('keeps the key out of its arguments and environment, and leaves no core dump', async () => {
     const before = new Set(keyChildren().map((child) => child.pid));
     const proof = proveKnownAnswer({ answer: SLOW, secret: Buffer.from(MARKER), samples: [SAMPLE], now: 0 });
     const seen: Seen[] = [];
@@ -80,7 +80,7 @@ describe.runIf(process.platform === 'linux')('the key child', () => {
     expect(found(JSON.stringify(verdict))).toBe(false);
   });
 
-  it('ends when the question is withdrawn', async () => {
+  it('exits when the request is cancelled', async () => {
     const before = new Set(keyChildren().map((child) => child.pid));
     const stop = new AbortController();
     const proof = proveKnownAnswer(
@@ -94,7 +94,7 @@ describe.runIf(process.platform === 'linux')('the key child', () => {
     while (born()) await systemClock().sleep(10);
   });
 
-  it('that does not answer is a fault, never a verdict', async () => {
+  it('that does not respond is an error, never a verdict', async () => {
     await expect(
       proveKnownAnswer(
         { answer: SLOW, secret: Buffer.from(MARKER), samples: [SAMPLE], now: 0 },

@@ -83,7 +83,7 @@ const hex = (
 ): AnswerInput => ({ kind: 'aead', alg, encoding: 'hex', key, ...more });
 
 describe('an AEAD sample', () => {
-  it('opens with the key that sealed it, in a child process of its own', async () => {
+  it('decrypts with the right key, in a separate child process', async () => {
     expect(await proof(KRAVN, SECRET, [SEALED.kravn])).toMatchObject({
       verdict: 'opens',
       strength: 'authenticated',
@@ -110,12 +110,12 @@ describe('an AEAD sample', () => {
       hex('aes-128-gcm', { kdf: 'pbkdf2', digest: 'sha512', salt: 'salt', iterations: 1000 }),
       SEALED.pbkdf2,
     ],
-  ] satisfies [string, AnswerInput, string][])('made by another library opens: %s', async (_name, answer, sample) => {
+  ] satisfies [string, AnswerInput, string][])('from another library decrypts: %s', async (_name, answer, sample) => {
     expect(await verdict(answer, SECRET, sample)).toBe('opens authenticated');
     expect(await verdict(answer, `${SECRET}r`, sample)).toBe('refused none');
   });
 
-  it('opens by the published vector of AES-256-GCM (test case 14)', async () => {
+  it('decrypts the published AES-256-GCM vector (test case 14)', async () => {
     const sample = `${'00'.repeat(12)}cea7403d4d606b6e074ec5d3baf39d18d0d1c8a799996bf0265b98b5d48ab919`;
     expect(await verdict(hex('aes-256-gcm', { encoding: 'hex', kdf: 'none' }), '00'.repeat(32), sample)).toBe(
       'opens authenticated',
@@ -135,13 +135,13 @@ describe('an AEAD sample', () => {
     }
   });
 
-  it('is refused when cut off anywhere, when empty, and when another prefix stands before it', async () => {
+  it('is rejected if it is truncated at any point, is empty, or has the wrong prefix', async () => {
     for (let length = 0; length < SEALED.kravn.length; length++)
       expect(await verdict(KRAVN, SECRET, SEALED.kravn.slice(0, length))).toBe('refused none');
     expect(await verdict(KRAVN, SECRET, SEALED.kravn.replace('enc:v1:', 'enc:v2:'))).toBe('refused none');
   });
 
-  it('opens with the recorded digest of its plain text only', async () => {
+  it('passes only if its plaintext matches the recorded digest', async () => {
     const digest = (plain: string): string => createHash('sha256').update(plain).digest('hex');
     expect(await verdict({ ...KRAVN, plain_sha256: digest('canary: the lantern burns') }, SECRET, SEALED.kravn)).toBe(
       'opens authenticated',
@@ -151,13 +151,13 @@ describe('an AEAD sample', () => {
     );
   });
 
-  it('proves nothing with a tag so short that chance would do', async () => {
+  it('verifies nothing if its tag is short enough to match by chance', async () => {
     expect(
       await verdict(hex('aes-256-gcm', { kdf: 'sha256' }, { layout: 'nonce:12,ct,tag:4' }), SECRET, SEALED.withAad),
     ).toBe('cannot-tell none');
   });
 
-  it('never opens with any other secret', async () => {
+  it('never decrypts with any other secret', async () => {
     await fc.assert(
       fc.asyncProperty(fc.uint8Array({ maxLength: 80 }), async (other) => {
         fc.pre(Buffer.from(other).toString('latin1') !== SECRET);
@@ -169,14 +169,14 @@ describe('an AEAD sample', () => {
 });
 
 describe('several samples', () => {
-  it('must all open', async () => {
+  it('must all decrypt', async () => {
     const flipped = SEALED.kravn.replace('AAECAw', 'AAECAx');
     const found = await proof(KRAVN, SECRET, [SEALED.kravn, SEALED.kravn, flipped]);
     expect(found).toMatchObject({ verdict: 'refused', strength: 'none', samples: 3, opened: 2 });
     expect(found.detail).toContain('1 of 3 samples were not decrypted');
   });
 
-  it('are no proof when there are none', async () => {
+  it('verify nothing if the list is empty', async () => {
     expect(await proof(KRAVN, SECRET, [])).toMatchObject({ verdict: 'refused', samples: 0, opened: 0 });
   });
 });
@@ -187,7 +187,7 @@ describe('a Fernet token', () => {
   const OTHER = 'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=';
   const TOKEN = 'gAAAAAAdwJ6wAAECAwQFBgcICQoLDA0ODy021cpGVWKZ_eEwCGM4BLLF_5CV9dOPmrhuVUPgJobwOz7JcbmrR64jVmpU4IwqDA==';
 
-  it('opens with its key, alone or in a list, and within its time to live', async () => {
+  it('decrypts with its key, alone or in a list, within its TTL', async () => {
     expect(await verdict({ kind: 'fernet' }, KEY, TOKEN)).toBe('opens authenticated');
     expect(await verdict({ kind: 'fernet', ttl: '60s' }, `${OTHER},${KEY}`, `${TOKEN}\n`)).toBe('opens authenticated');
   });
@@ -239,7 +239,7 @@ describe('a Fernet token', () => {
   });
 });
 
-describe('a file of the real openssl', () => {
+describe('a file encrypted by openssl', () => {
   const openssl = (args: string[], input: Buffer): Buffer =>
     execFileSync('openssl', ['enc', ...args, '-pass', `pass:${SECRET}`], {
       input,
@@ -286,7 +286,7 @@ describe('a file of the real openssl', () => {
     ).toBe('opens structural');
   });
 
-  it('never opens with 2,000 wrong passphrases, of which padding alone would let several pass', async () => {
+  it('rejects 2,000 wrong passphrases, several of which would pass the padding check', async () => {
     const answer: AnswerInput = { kind: 'openssl-enc', kdf: 'bytes-to-key', digest: 'sha256', magic: 'gzip' };
     const sealed = openssl(['-aes-256-cbc', '-md', 'sha256'], gzip);
     let paddingPassed = 0;
@@ -303,7 +303,7 @@ describe('a file of the real openssl', () => {
     expect(paddingPassed).toBeGreaterThan(0);
   });
 
-  it('cannot be judged when its plain text has no known form and no magic is named', async () => {
+  it('cannot be verified if its plaintext format is unknown and no magic bytes are given', async () => {
     const noise = Buffer.from(Array.from({ length: 64 }, (_, index) => (index * 151 + 3) & 0xff));
     const sealed = openssl(['-aes-256-cbc', '-pbkdf2'], noise);
     expect(await verdict({ kind: 'openssl-enc' }, SECRET, sealed)).toBe('cannot-tell none');
@@ -315,7 +315,7 @@ describe('a file of the real openssl', () => {
     ).toBe('opens structural');
   });
 
-  it('is refused when cut off, empty, or not of openssl', async () => {
+  it('is rejected if it is truncated, empty or not in openssl format', async () => {
     const answer: AnswerInput = { kind: 'openssl-enc', magic: 'gzip' };
     const sealed = openssl(['-aes-256-cbc', '-pbkdf2'], gzip);
     for (const length of [0, 7, 16, 17, 31, 32, sealed.length - 16, sealed.length - 1])
@@ -323,7 +323,7 @@ describe('a file of the real openssl', () => {
     expect(await verdict(answer, SECRET, gzip)).toBe('refused none');
   });
 
-  it('of 5 MB is judged by its beginning and its end', async () => {
+  it('of 5 MB is verified by its first and last bytes', async () => {
     const path = join(folder, 'large.enc');
     const large = Buffer.concat([gzip, Buffer.alloc(5_000_000, 200)]);
     writeFileSync(path, openssl(['-aes-256-cbc', '-pbkdf2'], large));
@@ -337,7 +337,7 @@ describe('a file of the real openssl', () => {
     expect(await judge(SECRET)).toBe('refused');
   });
 
-  it('of 3 MB in base64 is read whole, judged and decrypted', async () => {
+  it('of 3 MB in base64 is read in full, verified and decrypted', async () => {
     const path = join(folder, 'large.b64');
     const to = join(folder, 'large');
     const large = Buffer.concat([gzip, Buffer.alloc(3_000_000, 200)]);
@@ -359,7 +359,7 @@ describe('a file of the real openssl', () => {
     ).toContain('specified encoding');
   });
 
-  it('is decrypted as a whole, or leaves nothing behind', async () => {
+  it('is decrypted completely, or leaves nothing behind', async () => {
     const from = join(folder, 'dump.enc');
     const to = join(folder, 'dump');
     writeFileSync(from, openssl(['-aes-256-cbc', '-pbkdf2'], gzip));
@@ -375,7 +375,7 @@ describe('a file of the real openssl', () => {
   });
 });
 
-describe('a file of the real age', () => {
+describe('a file encrypted by age', () => {
   const run = (program: string, args: string[], input?: Buffer): Buffer =>
     execFileSync(program, args, {
       maxBuffer: 2 ** 26,
@@ -390,7 +390,7 @@ describe('a file of the real age', () => {
   const theirs = keygen();
   const seal = (plain: Buffer, more: string[] = []): Buffer => run('age', ['-r', ours.recipient, ...more], plain);
 
-  it('opens with the identity file it was made for, armored or not', async () => {
+  it("decrypts with the recipient's identity file, armored or not", async () => {
     expect(await verdict({ kind: 'age' }, ours.secret, seal(Buffer.from('canary')))).toBe('opens authenticated');
     expect(await verdict({ kind: 'age' }, ours.secret, seal(Buffer.from('canary'), ['-a']))).toBe(
       'opens authenticated',
@@ -410,13 +410,13 @@ describe('a file of the real age', () => {
     ).toBe('refused none');
   });
 
-  it('is refused when cut off anywhere', async () => {
+  it('is rejected if truncated at any point', async () => {
     const sealed = seal(Buffer.from('canary'));
     for (let length = 0; length < sealed.length; length += 7)
       expect(await verdict({ kind: 'age' }, ours.secret, sealed.subarray(0, length))).toBe('refused none');
   });
 
-  it('of 3 MB is judged by its header alone', async () => {
+  it('of 3 MB is verified by its header only', async () => {
     const path = join(folder, 'large.age');
     writeFileSync(path, seal(Buffer.alloc(3_000_000, 1)));
     const answer = KnownAnswer.parse({ kind: 'age' });
@@ -430,7 +430,7 @@ describe('a file of the real age', () => {
     ).toBe('refused');
   });
 
-  it('of 3 MB in armor is read whole, judged and decrypted', async () => {
+  it('of 3 MB with armor is read in full, verified and decrypted', async () => {
     const path = join(folder, 'armored.age');
     const to = join(folder, 'armored');
     const plain = Buffer.alloc(3_000_000, 7);
@@ -450,7 +450,7 @@ describe('a file of the real age', () => {
     expect(readFileSync(to).equals(plain)).toBe(true);
   });
 
-  it('is decrypted as a whole by streaming', async () => {
+  it('is decrypted completely as a stream', async () => {
     const from = join(folder, 'stream.age');
     const to = join(folder, 'stream');
     const plain = Buffer.alloc(1_000_000, 42);
@@ -491,7 +491,7 @@ describe('a private key', () => {
     };
   };
 
-  it('belongs to its certificate and to no other', async () => {
+  it('matches only its own certificate', async () => {
     const one = keys();
     const other = keys();
     expect(await verdict({ kind: 'public-key-match' }, one.secret, one.certificate)).toBe('opens authenticated');
@@ -500,14 +500,17 @@ describe('a private key', () => {
   });
 });
 
-describe('what other programs judge', () => {
-  it.each(['openpgp'] as const)('is said to be so by a child without them, never passed: %s', async (kind) => {
-    expect(await verdict({ kind }, SECRET, 'sample')).toBe('cannot-tell none');
-  });
+describe('a sample that needs an external program', () => {
+  it.each(['openpgp'] as const)(
+    'is reported as such and never passed if the child process lacks the program: %s',
+    async (kind) => {
+      expect(await verdict({ kind }, SECRET, 'sample')).toBe('cannot-tell none');
+    },
+  );
 });
 
 describe('deriving a key', () => {
-  it('says why a secret cannot be a key, without any part of it', () => {
+  it('reports why a secret is not a valid key, without leaking any of it', () => {
     const derivation = { encoding: 'hex', kdf: 'none' } as const;
     expect(deriveKey(Buffer.from('zz-secret-zz'), derivation, 32)).toBe('the secret is not valid hex');
     expect(deriveKey(Buffer.from('abcd'), derivation, 32)).toBe('the key is 2 bytes long, but the cipher requires 32');

@@ -39,7 +39,7 @@ async function largeFile(name: string, end: string): Promise<string> {
 }
 
 describe('an armored age file of more than 64 MiB', () => {
-  it('is judged by its header, and by whether its end is there', async () => {
+  it('is verified by its header and end marker', async () => {
     const whole = readSample(await largeFile('whole.asc', '-----END AGE ENCRYPTED FILE-----\n'), ANSWER);
     expect(whole.head.length).toBe(1024 * 1024);
     expect(await proveSamples(ANSWER, Buffer.from(identity), [whole], 0)).toMatchObject({
@@ -56,7 +56,7 @@ describe('an armored age file of more than 64 MiB', () => {
     });
   });
 
-  it('that holds something else is refused', async () => {
+  it('with invalid content is rejected', async () => {
     const path = join(folder, 'odd.asc');
     writeFileSync(path, `-----BEGIN AGE ENCRYPTED FILE-----\nnot base64\n`);
     const file = openSync(path, 'r+');

@@ -24,7 +24,7 @@ const UNITS: Unit[] = parseUnits(fixture('units.txt')).map((unit) => ({
 }));
 const BILLING = UNITS.find(({ name }) => name === 'billing.service') ?? expect.fail();
 
-describe('discovery of services', () => {
+describe('service discovery', () => {
   it("proposes the application with its timer, and none of the system's own units", () => {
     expect(proposeServices(UNITS)).toMatchObject([
       {

@@ -65,7 +65,7 @@ describe('a rebuild of systemd services', () => {
     expect(releasedUnits(units, settings).map(({ name }) => name)).toEqual(['app.service', 'app-queue.service']);
   });
 
-  it("takes over PostgreSQL's port and access rules, and keeps WAL archiving off", () => {
+  it("carries over PostgreSQL's port and access rules, and keeps WAL archiving off", () => {
     const folder = '/etc/postgresql/15/main';
     const main =
       "shared_buffers = 64GB\nmax_connections = 100 # default\narchive_mode = on\narchive_command = 'cp %p /wal/#%f'\n";
@@ -83,7 +83,7 @@ describe('a rebuild of systemd services', () => {
     });
   });
 
-  it("takes over only the server's settings from MariaDB's files", () => {
+  it("carries over only the server settings from MariaDB's files", () => {
     const folder = '/etc/mysql/mariadb.conf.d';
     const text = '[mysqldump]\nmax_allowed_packet = 1G\n[mysqld]\nsql-mode = ANSI\nlog_bin = /mnt/nas/binlog\n';
     expect(

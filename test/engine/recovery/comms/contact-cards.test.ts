@@ -43,7 +43,7 @@ const BOARD = AudienceBlock.parse({
 const book = smallRunbook();
 
 describe('contact cards', () => {
-  it('say when somebody was verified, and that it is stale, never, or still to come', () => {
+  it('show the verification date, and flag a stale, missing or future one', () => {
     const { people, problem, max_age_days } = readAudienceContacts(book, folder(), BOARD, NOW);
     expect([problem, max_age_days]).toEqual([null, 90]);
     expect(people.map(({ name, verified, age_days, stale }) => [name, verified, age_days, stale])).toEqual([
@@ -58,7 +58,7 @@ describe('contact cards', () => {
     );
   });
 
-  it('take the age that the runbook itself allows', () => {
+  it("use the runbook's max age", () => {
     const checked = smallRunbook();
     const check = {
       id: 'list',
@@ -72,7 +72,7 @@ describe('contact cards', () => {
     expect(maxVerificationDays({ ...checked, checks: [{ id: 'list', line: 1, block: check }] })).toBe(30);
   });
 
-  it('say why there are none', () => {
+  it('give a reason if there are none', () => {
     const of = (dir: string, people?: string): string | null =>
       readAudienceContacts(book, dir, { ...BOARD, people }, NOW).problem;
     expect(of(folder())).toBe('The runbook has no contact list for this audience. Use your own list if needed.');
@@ -83,7 +83,7 @@ describe('contact cards', () => {
     expect(of(folder(), 'contacts.yaml#empty')).toMatch(/This group has no contacts/u);
   });
 
-  it('of an exercise show no way to reach anybody', () => {
+  it('hide all contact details in an exercise', () => {
     const shown = JSON.stringify(redactContacts(readAudienceContacts(book, folder(), BOARD, NOW)));
     expect(shown).not.toMatch(/1632|kredete\.example/u);
     expect(shown).toContain('Nkechi Adeyemi');
@@ -91,7 +91,7 @@ describe('contact cards', () => {
 });
 
 describe('contact books', () => {
-  it('list each file once, with the audiences that consist of each group', () => {
+  it('list each file once, with the audiences that use each group', () => {
     const dir = folder();
     const one = { runbook: { ...smallRunbook({ id: 'one' }), audiences: [BOARD] }, folder: dir };
     const two = { runbook: { ...smallRunbook({ id: 'two' }), audiences: [BOARD] }, folder: dir };
@@ -119,8 +119,8 @@ describe('contact books', () => {
   });
 });
 
-describe('the call tree on paper', () => {
-  it('has every number, what is stale, the order of the channels, and a box to tick', () => {
+describe('the printed call tree', () => {
+  it('has every number, stale markers, the channel order and a checkbox', () => {
     const html = htmlOf(
       callTreePaper(
         createContactBooks([{ runbook: { ...book, audiences: [BOARD] }, folder: folder() }], NOW),
@@ -143,7 +143,7 @@ describe('the call tree on paper', () => {
       expect(html).toContain(words);
   });
 
-  it('lets no name become markup, and loads nothing', () => {
+  it('escapes markup in names, and loads no external resources', () => {
     const html = htmlOf(
       callTreePaper(
         createContactBooks([{ runbook: { ...book, audiences: [BOARD] }, folder: folder() }], NOW),

@@ -57,8 +57,8 @@ function words(header: string): string {
     );
 }
 
-describe('a mail', () => {
-  it('is a file by RFC 5322, in UTF-8, that a mail program opens as unsent', async () => {
+describe('an email', () => {
+  it('is an RFC 5322 file in UTF-8 that a mail client opens as unsent', async () => {
     const { headers, text, raw } = await read(MAIL);
     expect(headers.get('subject')).toEqual(['Ampora: 3 of 9 – nächster Stand']);
     expect(headers.get('to')).toEqual(['Zoë Müller <zoe@kredete.example>']);
@@ -83,7 +83,7 @@ describe('a mail', () => {
     ['\u2028', 'a line separator'],
     ['\u0085', 'NEL'],
     ['\0', 'NUL'],
-  ])('lets no header in by %j (%s) in a subject, a name or a run', async (end) => {
+  ])('prevents header injection with %j (%s) in a subject, a name or a run', async (end) => {
     const evil = `Kim${end}Bcc: thief@evil.example${end}${end}<script>`;
     const { headers } = await read({
       ...MAIL,
@@ -108,7 +108,7 @@ describe('a mail', () => {
     expect(headers.get('to')?.[0]).toContain('kim@kredete.example');
   });
 
-  it('writes to addresses alone, and names those who have none', () => {
+  it('uses only email addresses, and lists the contacts without one', () => {
     const people = [
       { name: 'A', email: 'a@b.example' },
       { name: 'B', email: 'b@b.example, thief@evil.example' },
@@ -122,26 +122,26 @@ describe('a mail', () => {
     });
   });
 
-  it('of an exercise addresses nobody and says so in a header', async () => {
+  it('in an exercise has no recipients, and is marked in a header', async () => {
     const { headers, raw } = await read({ ...MAIL, exercise: true });
     expect(headers.get('to')).toBeUndefined();
     expect(headers.get('x-blackstart-exercise')).toEqual(['yes']);
     expect(raw).not.toContain('kredete.example');
   });
 
-  it('never reads a file or an address that its text names', async () => {
+  it('never loads a file or URL that its text refers to', async () => {
     expect((await read({ ...MAIL, text: 'file:///etc/passwd' })).text.trim()).toBe('file:///etc/passwd');
   });
 });
 
 describe('a message as text', () => {
-  it('says to whom, by what, about what, then the words', () => {
+  it('lists the recipients, channel and subject, then the body', () => {
     expect(composePlainText(MAIL, 'Executive team', ['Zoë +44 1632 960303'])).toBe(
       'To: Executive team (Zoë Müller, Kim)\nVia: Zoë +44 1632 960303\nSubject: Ampora: 3 of 9 – nächster Stand\n\nGrüße aus der Halle.\n.\nFrom here on: 東京 ✓\n',
     );
   });
 
-  it('keeps each of its heads on one line', () => {
+  it('keeps each header on one line', () => {
     expect(
       composePlainText({ ...MAIL, subject: 'a\nBcc: b', to: [{ name: 'x\ny', email: null }] }, 'T\nU', []).split(
         '\n\n',

@@ -22,8 +22,8 @@ const part = (runbook: string, more: Partial<PathNode> = {}): PathNode => ({
 const path = (stretches: readonly PathNode[], now: number) =>
   findCriticalPath(stretches, scheduleNodes(stretches, now), OUTAGE);
 
-describe('what decides when the last system is back', () => {
-  it('is the chain of those that waited for each other, not the longest one beside it', () => {
+describe('the critical path', () => {
+  it('is the dependency chain, not the longest independent recovery', () => {
     const parts = path(
       [
         part('dns', { begun: at(0), end: { at: at(20), measured: true } }),
@@ -42,7 +42,7 @@ describe('what decides when the last system is back', () => {
     ]);
   });
 
-  it('forecasts what has not begun from what it waits for', () => {
+  it('forecasts an unstarted system from its dependencies', () => {
     const stretches = [
       part('dns', { begun: at(0), end: { at: at(40), measured: false } }),
       part('shop', { after: ['dns'] }),
@@ -55,7 +55,7 @@ describe('what decides when the last system is back', () => {
     ]);
   });
 
-  it('does not count a dependency that somebody went past', () => {
+  it('ignores an overridden dependency', () => {
     const parts = path(
       [
         part('dns', { begun: at(0), end: { at: at(60), measured: true } }),
@@ -69,14 +69,14 @@ describe('what decides when the last system is back', () => {
     );
   });
 
-  it('is not known while nothing says how long one of them takes', () => {
+  it('is unknown while any duration has no estimate', () => {
     const stretches = [part('dns', { expected: null }), part('shop', { after: ['dns'] })];
     expect(scheduleNodes(stretches, at(0)).get('shop')?.to).toBeNull();
     expect(path(stretches, at(0))).toEqual([]);
     expect(path([], at(0))).toEqual([]);
   });
 
-  it('ends with the last, and each part begins after the one before it was back', () => {
+  it('ends with the last system, and each segment starts after the previous one has recovered', () => {
     const chain = fc.array(
       fc.record({
         begins: fc.integer({ min: 0, max: 200 }),

@@ -80,7 +80,7 @@ describe('an incident', () => {
     expect((await start('mail', { incident: id })).view().outage_at).toBe(now);
   });
 
-  it('is opened with its runbooks, what each is to take, and a forecast of the whole', () => {
+  it('is opened with its runbooks, their expected durations and an overall forecast', () => {
     const { id } = open();
     const view = data.incidents.add(id, { runbooks: ['shop'], after: ['sys-dns'], by: BY });
     expect(view).toMatchObject({
@@ -114,7 +114,7 @@ describe('an incident', () => {
     reader.close();
   });
 
-  it('gives its outage to its runs, blocks what depends on another, and measures each and the whole', async () => {
+  it('passes its outage time to its runs, blocks dependents, and measures each run and the total', async () => {
     const { id } = open();
     data.incidents.add(id, { runbooks: ['shop'], after: ['dns'], by: BY });
     await expect(start('shop', { incident: id })).rejects.toMatchObject({
@@ -159,7 +159,7 @@ describe('an incident', () => {
     expect((await data.record.verify([])).problems).toEqual([]);
   });
 
-  it('lets a run begin early by name and reason, and says so on the run, in the incident and in its report', async () => {
+  it('starts a run early with a name and reason, shown in the run, the incident and its report', async () => {
     const { id } = open(['dns', 'shop', 'mail']);
     data.incidents.add(id, { runbooks: ['shop'], after: ['dns'], by: BY });
     const shop = await start('shop', {
@@ -184,7 +184,7 @@ describe('an incident', () => {
     expect(html).not.toMatch(/<script|src=|href=/u);
   });
 
-  it('judges a missed target, and shows the newest of several runs', async () => {
+  it('reports a missed target, and shows the latest of several runs', async () => {
     const { id } = open(['mail']);
     const first = await start('mail', { incident: id });
     await data.runs.executeCommand(first.id, { do: 'abort', reason: 'wrong disk' });
@@ -199,7 +199,7 @@ describe('an incident', () => {
     expect(data.incidents.report(id).headline).toMatch(/^All 1 system was recovered 40 min/u);
   });
 
-  it('is closed when all is over, else with a reason; then nothing of it changes any more', async () => {
+  it('closes when all runs have ended or with a reason, and is then immutable', async () => {
     const { id } = open();
     const dns = await start('dns', { incident: id });
     expect(() => data.incidents.close(id, { by: BY })).toThrow(
@@ -232,8 +232,8 @@ describe('an incident', () => {
   });
 });
 
-describe('what an incident refuses', () => {
-  it('a nameless one, a live one without its outage, an unknown runbook', () => {
+describe('an incident rejects', () => {
+  it('a missing name, a missing outage time in live mode, and an unknown runbook', () => {
     expect(() => data.incidents.open({ title: ' ', mode: 'rehearsal', by: BY, runbooks: [] })).toThrow(
       expect.objectContaining({ code: 'usage' }),
     );
@@ -248,7 +248,7 @@ describe('what an incident refuses', () => {
     expect(() => data.incidents.show('last')).toThrow(expect.objectContaining({ code: 'not-found' }));
   });
 
-  it('dependencies on itself, in a circle, or on what is not in it', () => {
+  it('self-dependencies, cycles and dependencies on non-members', () => {
     const { id } = open();
     expect(() => data.incidents.add(id, { runbooks: ['dns'], after: ['dns'], by: BY })).toThrow(
       expect.objectContaining({ message: 'dns cannot depend on itself.' }),
@@ -265,7 +265,7 @@ describe('what an incident refuses', () => {
     );
   });
 
-  it('a run of another mode, of a runbook that is not in it, or with another outage', async () => {
+  it('a run with a different mode or outage time, or of a non-member runbook', async () => {
     const { id } = open();
     await expect(start('mail', { incident: id })).rejects.toMatchObject({
       code: 'refused',
@@ -281,7 +281,7 @@ describe('what an incident refuses', () => {
     expect(data.runs.ids()).toEqual([]);
   });
 
-  it('to let go of a runbook whose run has begun; another goes with a reason, and nothing waits for it any more', async () => {
+  it('removing a started runbook; removing another needs a reason and unblocks its dependents', async () => {
     const { id } = open(['dns', 'shop', 'mail']);
     data.incidents.add(id, { runbooks: ['shop'], after: ['dns', 'mail'], by: BY });
     await start('dns', { incident: id });
@@ -304,7 +304,7 @@ describe('what an incident refuses', () => {
     ]);
   });
 
-  it('and takes a new place in the order when it is said', () => {
+  it('but accepts a new position in the recovery order', () => {
     const { id } = open(['dns', 'shop', 'mail']);
     expect(
       data.incidents.add(id, { runbooks: ['mail'], after: [], place: 1, by: BY }).members.map(({ runbook }) => runbook),

@@ -42,7 +42,7 @@ describe('a step whose program this laptop lacks', () => {
     return lab.runs.view(done.live.id).steps[0];
   }
 
-  it('says which program, and what to run elsewhere, with its environment and without its secrets', async () => {
+  it('names the program and the command to run elsewhere, with its environment but no secrets', async () => {
     expect(await lacking()).toMatchObject({
       state: 'failed',
       missing: ['read_gauge_of_nobody'],
@@ -53,7 +53,7 @@ describe('a step whose program this laptop lacks', () => {
     });
   });
 
-  it('names the other way that the runbook has for it, and what has to be dead for that', async () => {
+  it("names the runbook's fallback, and what must be down for it to apply", async () => {
     const lab = openLab();
     const done = await lab.drive(
       step(
@@ -67,15 +67,15 @@ describe('a step whose program this laptop lacks', () => {
     });
   });
 
-  it('has no other way where the runbook names none, and lacks nothing where its program is there', async () => {
+  it('has no fallback unless the runbook defines one, and reports nothing if the program exists', async () => {
     const lab = openLab();
     const done = await lab.drive(step('gauge', 'kind: run\nrun: ["false"]'));
     expect(lab.runs.view(done.live.id).steps[0]).toMatchObject({ missing: [], other_way: null });
   });
 });
 
-describe('output that was pasted', () => {
-  it('is judged, captured from and kept; the record says whose word it is', async () => {
+describe('pasted output', () => {
+  it('is evaluated, captured from and stored, and the audit log names who supplied it', async () => {
     const lab = openLab(GATE);
     const done = await lab.drive(READS + AFTER, { ...FRONT, answers: paste('the lock is full, level 97\n') });
     expect(done).toMatchObject({ state: 'succeeded', exit: 0 });
@@ -91,7 +91,7 @@ describe('output that was pasted', () => {
     expect(view.lookout).toContain('Step 1 (Step gauge): run on another machine and verified from the pasted output');
   });
 
-  it('does not make a step succeed whose assertion does not hold', async () => {
+  it('does not pass a step whose assertion fails', async () => {
     const done = await openLab(GATE).drive(READS + AFTER, { ...FRONT, answers: paste('the lock is empty, level 2\n') });
     expect(done).toMatchObject({ state: 'failed', exit: 1 });
     expect(done.step('gauge')).toMatchObject({
@@ -102,7 +102,7 @@ describe('output that was pasted', () => {
     expect(done.step('after').state).toBe('pending');
   });
 
-  it('does not make a step succeed that ended badly there', async () => {
+  it('does not pass a step that failed on the other machine', async () => {
     const done = await openLab(GATE).drive(READS + AFTER, { ...FRONT, answers: paste('full, level 97\n', 3) });
     expect(done.step('gauge')).toMatchObject({
       state: 'failed',
@@ -112,7 +112,7 @@ describe('output that was pasted', () => {
     });
   });
 
-  it('does not make a step succeed from whose output nothing can be taken', async () => {
+  it('does not pass a step whose capture fails', async () => {
     const done = await openLab(GATE).drive(READS + AFTER, { ...FRONT, answers: paste('full to the brim\n') });
     expect(done.step('gauge')).toMatchObject({
       state: 'failed',
@@ -120,7 +120,7 @@ describe('output that was pasted', () => {
     });
   });
 
-  it('is masked where a secret stands in it', async () => {
+  it('has its secrets masked', async () => {
     const lab = openLab(GATE);
     const done = await lab.drive(READS + AFTER, {
       ...FRONT,

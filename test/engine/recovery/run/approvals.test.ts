@@ -99,7 +99,7 @@ describe('an approval', () => {
     expect(reasons).toEqual(expect.arrayContaining(['run.created', 'step.approved', 'run.finished']));
   });
 
-  it('cannot be passed by: an approval is given, refused, deferred, or gone around', async () => {
+  it('cannot be skipped, only granted, refused, deferred or routed around', async () => {
     const lab = openStaffed();
     const live = await waitingAt(lab, gate);
     for (const how of ['skip', 'override', 'done'] as const)
@@ -142,7 +142,7 @@ describe('an approval', () => {
     ).rejects.toThrow('aborted');
   });
 
-  it('from an answers file is recorded as unattended, and a live run does not take it', async () => {
+  it('from an answers file is logged as unattended, and rejected in a live run', async () => {
     const lab = openStaffed();
     const answers = { approvals: { gate: [{ by: 'Vera Vice', credential_env: 'VERA' }] } };
     const env = { VERA: 'vera vera vera' };
@@ -172,7 +172,7 @@ describe('an approval', () => {
     return live;
   };
 
-  it('by somebody enrolled after the outage does not count in a live run while an earlier person could vouch', async () => {
+  it('by a person enrolled after the outage does not count live while an endorser is available', async () => {
     const lab = openStaffed();
     const earliest = lab.people.all().get('olga-operator')?.enrolled_at ?? '';
     await expect(veraApproves(lab, earliest)).rejects.toThrow('after the incident start');
@@ -193,7 +193,7 @@ describe('an approval', () => {
     ).rejects.toThrow('after the incident start');
   });
 
-  it('counts where everybody was enrolled after the outage, and the record says so', async () => {
+  it('counts if everybody was enrolled after the outage, and the audit log notes that', async () => {
     const lab = openStaffed();
     const live = await veraApproves(lab, '2020-01-01T00:00:00Z');
     await live.whenIdle();
@@ -205,7 +205,7 @@ describe('an approval', () => {
 });
 
 describe('a point of no return', () => {
-  it('asks for the id of the step to be typed', async () => {
+  it('requires the step ID to be typed', async () => {
     const lab = openStaffed();
     const live = await waitingAt(
       lab,
@@ -229,13 +229,13 @@ describe('a point of no return', () => {
     const touched = (lab: RunLab): string[] =>
       globSync('**/{production,scratch}', { cwd: lab.dataDir }).map((path) => basename(path));
 
-    it('runs on the value for rehearsals', async () => {
+    it('uses the rehearsal value', async () => {
       const lab = openLab();
       expect(await lab.drive(body, { front: params(', rehearsal: scratch'), answers })).toMatchObject({ exit: 0 });
       expect(touched(lab)).toEqual(['scratch']);
     });
 
-    it('makes no run without such a value', async () => {
+    it('creates no run without a rehearsal value', async () => {
       const lab = openLab();
       await expect(lab.drive(body, { front: params(''), answers })).rejects.toMatchObject({ code: 'refused' });
       expect(lintPaths([lab.write(body, params(''))], { at: new Date() }).files[0]?.findings).toContainEqual(
@@ -244,7 +244,7 @@ describe('a point of no return', () => {
       expect([lab.runs.list(), touched(lab)]).toEqual([[], []]);
     });
 
-    it('never starts its program without such a value, also in a runbook that got past the linter', async () => {
+    it('never starts its program without a rehearsal value, even if the linter was bypassed', async () => {
       const lab = openLab({
         findRunbook(path) {
           const runbook = loadRunbook(path);
@@ -260,7 +260,7 @@ describe('a point of no return', () => {
 });
 
 describe('a live run', () => {
-  it('needs an enrolled operator, and a word about an unsigned or unready runbook; without it no run is made', async () => {
+  it('is not created without an enrolled operator, and a reason if it is unsigned or not ready', async () => {
     const lab = openStaffed({ signature: 'unsigned', readiness: 'NOT_READY' });
     const path = lab.write(gate, roles);
     const start = (more: Record<string, string>): Promise<unknown> =>
@@ -281,7 +281,7 @@ describe('a live run', () => {
     ]);
   });
 
-  it('takes the operator only with the right passphrase where one is given', async () => {
+  it("verifies the operator's passphrase if one is given", async () => {
     const lab = openStaffed();
     await expect(
       lab.runs.start(
@@ -293,13 +293,13 @@ describe('a live run', () => {
   });
 });
 
-describe('somebody’s word in a run', () => {
+describe('an attestation in a run', () => {
   const check =
     '```yaml check\n{ id: sealed, title: The bag is sealed, kind: attest, statement: The seal is whole., by: [dba], severity: warning, expires: 30d }\n```\n';
   const named = `${check}${step('word', 'kind: check\ncheck: sealed')}`;
   const inline = step('word', 'kind: check\ncheck: { kind: attest, statement: The seal is whole., by: [vp] }');
 
-  it('is asked for by name and inline alike, and taken from an operator who holds the role', async () => {
+  it('is requested for named and inline checks, and accepted from an operator with the role', async () => {
     const lab = openStaffed();
     const live = await waitingAt(lab, named);
     expect(live.view().steps[0]).toMatchObject({
@@ -311,7 +311,7 @@ describe('somebody’s word in a run', () => {
     ).toBe('succeeded');
   });
 
-  it('is not taken from anybody else, on the page and from a file', async () => {
+  it('is rejected from anybody else, in the window or from a file', async () => {
     const lab = openStaffed();
     const live = await waitingAt(lab, inline);
     const refused = 'Step word: Only vp can attest this check. Olga Operator is enrolled as operator, dba.';
@@ -333,12 +333,12 @@ describe('somebody’s word in a run', () => {
   });
 });
 
-describe('a live run of a runbook that wants so many people in a role', () => {
+describe('a live run that requires a minimum number of people in a role', () => {
   const body = step('only', 'kind: run\nrun: ["true"]');
   const wants = (min: string): string => `roles:\n  operator: { min: 1 }\n  dba: { min: ${min} }\n  vp: {}`;
   const live = { mode: 'live', params: {}, operator: 'nils-nobody' } as const;
 
-  it('begins without a word when they are enrolled', async () => {
+  it('starts without a reason if they are enrolled', async () => {
     const lab = openStaffed();
     expect(await lab.drive(body, { ...live, front: wants('2') })).toMatchObject({ exit: 0 });
   });
@@ -358,7 +358,7 @@ describe('a live run of a runbook that wants so many people in a role', () => {
     });
   });
 
-  it('begins with a reason, which stands in view and record', async () => {
+  it('starts with a reason, which appears in the view and the audit log', async () => {
     const lab = openStaffed();
     const done = await lab.drive(body, { ...live, front: wants('3'), proceed_not_ready: 'the third is on a plane' });
     expect(done).toMatchObject({ exit: 0 });
@@ -375,7 +375,7 @@ describe('a live run of a runbook that wants so many people in a role', () => {
     });
   });
 
-  it('counts nobody whose enrolment was revoked, and whoever runs it as operator', async () => {
+  it('does not count revoked people, and counts the person running it as operator', async () => {
     const lab = openStaffed();
     await lab.people.revoke('dan-data');
     await expect(lab.runs.start({ ...live, id: lab.write(body, wants('2')) }, 'auto')).rejects.toThrow(
@@ -386,7 +386,7 @@ describe('a live run of a runbook that wants so many people in a role', () => {
     ).toMatchObject({ exit: 0 });
   });
 
-  it('asks nothing of the kind in a drill', async () => {
+  it('does not apply the minimum in an exercise', async () => {
     expect(await openLab().drive(body, { front: wants('9') })).toMatchObject({ exit: 0 });
   });
 });

@@ -175,7 +175,7 @@ it('leaves a system down that the operator says does not work, although its heal
   expect(data.incidents.markUp('shop', 'Olga').left_down).toBeUndefined();
 });
 
-it('describes the values that a restore only learns as it runs', async () => {
+it('describes the values that a restore only resolves at run time', async () => {
   const folder = makeFolder();
   const system = {
     places: { live: { folder: join(folder, 'live') } },

@@ -22,32 +22,29 @@ async function finish(lab: RunLab, run: string): Promise<void> {
   await expect.poll(() => lab.runs.view(run).state).toBe('succeeded');
 }
 
-describe('a clock that somebody sets', () => {
+describe('a clock change', () => {
   it.each([
     [-365 * 24, 'set back by 365 d'],
     [-1, 'set back by 1 h'],
     [3, 'set forward by 3 h'],
-  ])(
-    'by %i hours stops nothing, and is said on the screen, in the report and to whoever looks later',
-    async (hours, words) => {
-      const clock = setClock();
-      const lab = openLab({ clock });
-      const run = await begin(lab);
-      clock.pass(60_000);
-      clock.setWall(clock.now() + hours * HOUR);
-      await finish(lab, run);
-      expect(lab.runs.view(run).lookout).toEqual([expect.stringContaining(words)]);
-      const events = lab.events(run);
-      const facts = readRunFacts([...events, ...clockEventsDuring(lab.journal, events)], () => null);
-      expect(facts.clock).toEqual([{ at: expect.any(String), what: expect.stringContaining(words) }]);
-      expect(readRunView(lab.journal, 'last', clock, lab.dataDir).lookout).toEqual([expect.stringContaining(words)]);
-      expect(readRunViews(lab.journal, clock, lab.dataDir)[0]?.lookout).toEqual([expect.stringContaining(words)]);
-      await lab.close();
-      expect(await verifyRecord(lab.dataDir)).toMatchObject({ ok: true, problems: [] });
-    },
-  );
+  ])('of %i hours stops nothing, and is shown on screen, in the report and in later views', async (hours, words) => {
+    const clock = setClock();
+    const lab = openLab({ clock });
+    const run = await begin(lab);
+    clock.pass(60_000);
+    clock.setWall(clock.now() + hours * HOUR);
+    await finish(lab, run);
+    expect(lab.runs.view(run).lookout).toEqual([expect.stringContaining(words)]);
+    const events = lab.events(run);
+    const facts = readRunFacts([...events, ...clockEventsDuring(lab.journal, events)], () => null);
+    expect(facts.clock).toEqual([{ at: expect.any(String), what: expect.stringContaining(words) }]);
+    expect(readRunView(lab.journal, 'last', clock, lab.dataDir).lookout).toEqual([expect.stringContaining(words)]);
+    expect(readRunViews(lab.journal, clock, lab.dataDir)[0]?.lookout).toEqual([expect.stringContaining(words)]);
+    await lab.close();
+    expect(await verifyRecord(lab.dataDir)).toMatchObject({ ok: true, problems: [] });
+  });
 
-  it('changes no step time: those are counted since the start of the laptop', async () => {
+  it('does not affect step durations, which use the monotonic clock', async () => {
     const clock = setClock();
     const lab = openLab({ clock });
     const run = await begin(lab);
@@ -57,7 +54,7 @@ describe('a clock that somebody sets', () => {
     expect(lab.runs.view(run).steps[0]?.human_s).toBeCloseTo(600, 0);
   });
 
-  it('before or after a run is not that run’s affair', async () => {
+  it('before or after a run is not reported for that run', async () => {
     const clock = setClock();
     const lab = openLab({ clock });
     clock.setWall(clock.now() - HOUR);
@@ -70,7 +67,7 @@ describe('a clock that somebody sets', () => {
   });
 });
 
-describe('a laptop that starts again in the past', () => {
+describe('a laptop that reboots with an earlier time', () => {
   it('resumes the run and says so', async () => {
     const clock = setClock();
     const first = openLab({ clock });
@@ -89,7 +86,7 @@ describe('a laptop that starts again in the past', () => {
 });
 
 describe('a laptop that was asleep', () => {
-  it('counts the hours that it slept, since the outage went on; and finds no fault with its clock', async () => {
+  it('counts the sleep as outage time, and reports no clock error', async () => {
     const clock = setClock();
     const lab = openLab({ clock });
     const run = await begin(lab);

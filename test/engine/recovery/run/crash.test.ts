@@ -119,7 +119,7 @@ describe('after the engine was killed', () => {
     if (alive !== undefined) process.kill(alive.pid, 'SIGKILL');
   });
 
-  it('an unattended retry of a drill ends what is left, and only then starts again', async () => {
+  it('an unattended retry of an exercise kills leftover processes before it restarts', async () => {
     const { folder, book } = newFolder(
       step(
         'once',
@@ -136,7 +136,7 @@ describe('after the engine was killed', () => {
     expect(findSurvivors({ processes: [], marker: `${live.id}/` })).toEqual([]);
   });
 
-  it('abort ends what is left as well', async () => {
+  it('abort also kills leftover processes', async () => {
     const { folder, book } = newFolder(step('long', 'kind: run\nrun: [sleep, "300"]'));
     const carrier = carry(folder, book);
     await carrier.until((line) => line.includes('step.process long'));
@@ -169,7 +169,7 @@ describe('after the engine was killed', () => {
     ).toEqual(['skipped', 'succeeded']);
   });
 
-  it('a retry that was due is done, and does not ask anybody', async () => {
+  it('a pending retry runs without a prompt', async () => {
     const { folder, book } = newFolder(
       step(
         'flaky',

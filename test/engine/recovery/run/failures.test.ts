@@ -29,7 +29,7 @@ describe('a step that fails', () => {
     ['skip', 'skipped'],
     ['override', 'overridden'],
     ['done', 'succeeded'],
-  ])('%s: the next step goes on, and the record keeps who said so and why', async (what, state) => {
+  ])('%s: the next step runs, and the audit log records who decided and why', async (what, state) => {
     const lab = openLab();
     const done = await lab.drive(breaks + after, { answers: say(what) });
     expect(done.run.steps.map((one) => one.state)).toEqual([state, 'succeeded']);
@@ -41,13 +41,13 @@ describe('a step that fails', () => {
     expect(event?.data).toMatchObject({ by: 'Kim', reason: 'because' });
   });
 
-  it('done by hand is told apart from what was measured', async () => {
+  it('done manually is distinguished from a measured result', async () => {
     const lab = openLab();
     const done = await lab.drive(breaks + after, { answers: say('done') });
     expect(lab.runs.view(done.live.id).steps.map(({ by_hand }) => by_hand ?? false)).toEqual([true, false]);
   });
 
-  it('done by hand is judged on what can be seen without its output; what cannot is named', async () => {
+  it('done manually is checked by assertions that need no output, and the others are listed', async () => {
     const lab = openLab();
     const body =
       step(
@@ -87,7 +87,7 @@ verify:
     );
   });
 
-  it("done by hand with nothing but its output to judge stays a person's word", async () => {
+  it('done manually with only output assertions remains an attestation', async () => {
     const lab = openLab();
     const done = await lab.drive(
       step('breaks', 'kind: run\nrun: ["false"]\nverify: [{ number: { min: 1 } }]') + after,
@@ -103,7 +103,7 @@ verify:
     );
   });
 
-  it('done by hand in a tabletop judges nothing: nothing runs there', async () => {
+  it('done manually in a tabletop is not checked, because nothing runs', async () => {
     const touch = 'verify: [{ run: [touch, "{{data_dir}}/touched"] }]';
     const lab = openLab();
     const simulated = `${step('breaks', `kind: run\nrun: ["true"]\n${touch}`)}\`\`\`yaml inject\nid: lost\nat: manual\ntitle: It is lost\naffects: [breaks]\noutcome: fail\n\`\`\`\n`;
@@ -118,7 +118,7 @@ verify:
     expect(existsSync(join(lab.dataDir, 'touched'))).toBe(false);
   });
 
-  it('retry: tries again, as often as the answers say, and never repeats an answer', async () => {
+  it('retry: retries as often as the answers specify, and never reuses an answer', async () => {
     const body =
       step(
         'breaks',
@@ -138,14 +138,14 @@ verify:
     expect(once.step('breaks')).toMatchObject({ state: 'failed', attempts: 2 });
   });
 
-  it('retries by its own rule, waits between the attempts, and halts after the last', async () => {
+  it('follows its retry policy, waits between attempts, and halts after the last', async () => {
     const done = await openLab().drive(step('breaks', 'kind: run\nrun: ["false"]\non_fail: { retry: 2, delay: 1s }'));
     expect(done.step('breaks')).toMatchObject({ state: 'failed', attempts: 3 });
     const first = Date.parse(done.step('breaks').started_at ?? '');
     expect(Date.parse(done.step('breaks').finished_at ?? '') - first).toBeGreaterThanOrEqual(2000);
   });
 
-  it('defer: what does not need it goes on, what needs it waits, and at the end it is asked again', async () => {
+  it('defer: independent steps continue, dependent ones wait, and it is offered again at the end', async () => {
     const lanes =
       breaks +
       step('needs-it', 'kind: run\nneeds: [breaks]\nrun: ["true"]') +
@@ -167,7 +167,7 @@ verify:
     expect(settled.exit).toBe(0);
   });
 
-  it('goto: goes forward, past what lies between', async () => {
+  it('goto: jumps forward, and skips the steps in between', async () => {
     const done = await openLab().drive(breaks + after + step('last', 'kind: run\nrun: ["true"]'), {
       answers: say('goto', 'last'),
     });
@@ -191,7 +191,7 @@ verify:
     await expect(lab.runs.resume(done.live.id, { pace: 'auto' })).rejects.toThrow('has ended');
   });
 
-  it('undo is offered and taken back only when asked; the step is a question again', async () => {
+  it('undo is offered and runs only on request, and the step then prompts again', async () => {
     const lab = openLab();
     const path = lab.write(
       step('make', 'kind: run\nrun: [touch, "{{run_dir}}/made"]\nundo: { run: [rm, "{{run_dir}}/made"] }') +
@@ -219,7 +219,7 @@ verify:
 });
 
 describe('time', () => {
-  it('ends a tool that takes too long, with the children that ignore TERM', async () => {
+  it('kills a tool that times out, including children that ignore TERM', async () => {
     const lab = openLab();
     const done = await lab.drive(
       step(
@@ -234,7 +234,7 @@ describe('time', () => {
     expect(living).toEqual([]);
   });
 
-  it('says that a tool has gone quiet, once, and lets it go on', async () => {
+  it('warns once that a tool has no output, and lets it continue', async () => {
     const lab = openLab();
     const done = await lab.drive(
       step('quiet', 'kind: run\nquiet_alarm: 1s\nrun: [sh, -c, "echo a; sleep 2.6; echo b"]'),
@@ -270,7 +270,7 @@ describe('time', () => {
     ]);
   });
 
-  it('an interrupt ends what runs, starts nothing more, and leaves the run to be resumed', async () => {
+  it('an interrupt stops running steps, starts no more, and leaves the run resumable', async () => {
     const lab = openLab();
     const live = await lab.runs.start(
       {
@@ -297,7 +297,7 @@ describe('time', () => {
     expect(again.state()).toBe('succeeded');
   });
 
-  it('stops one step when asked, and asks what now', async () => {
+  it('stops one step on request, and prompts for the next action', async () => {
     const lab = openLab();
     const live = await lab.runs.start(
       {

@@ -75,12 +75,12 @@ async function holds(run: string): Promise<void> {
   expect((await verifyRecord(lab.dataDir)).problems).toEqual([]);
 }
 
-describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () => {
+describe.skipIf(!mayMount)('a disk that fills up during a run', () => {
   const body = (): string =>
     step('long', `kind: run\nrun: ${gated('long')}\nverify:\n  - { stdout: { equals: done } }`) +
     step('after', 'kind: run\nrun: ["true"]');
 
-  it('is told in plain words, shown while it lasts, and the run goes on by itself when there is room again', async () => {
+  it('is reported while it is full, and the run resumes automatically once space is freed', async () => {
     const live = await lab.runs.start({ id: lab.write(body()), mode: 'rehearsal', params: {} }, 'auto');
     await until(() => existsSync(flag('long-runs')) && acknowledged.some(({ type }) => type === 'step.process'));
     disk.fill();
@@ -108,7 +108,7 @@ describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () =>
     await holds(live.id);
   });
 
-  it('does not end a tool whose output finds no room: what it did stands, and the record says what is missing', async () => {
+  it('does not kill a tool whose output cannot be stored, and the audit log notes the gap', async () => {
     const flood =
       step(
         'flood',
@@ -135,7 +135,7 @@ describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () =>
     await holds(live.id);
   });
 
-  it('uses up no answer of an unattended run', async () => {
+  it('consumes no answer of an unattended run', async () => {
     const asking =
       step('long', `kind: run\nrun: ${gated('long')}`) +
       step(
@@ -153,7 +153,7 @@ describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () =>
     await holds(live.id);
   });
 
-  it('does not hold up an end that a person asks for; the run is resumed where it was', async () => {
+  it('does not block a requested stop, and the run resumes where it left off', async () => {
     const live = await lab.runs.start({ id: lab.write(body()), mode: 'rehearsal', params: {} }, 'auto');
     await until(() => existsSync(flag('long-runs')) && acknowledged.some(({ type }) => type === 'step.process'));
     disk.fill();
@@ -170,8 +170,8 @@ describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () =>
   });
 });
 
-describe.skipIf(!mayMountImage)('a disk that fails under a run and turns read-only', () => {
-  it('is told; once it is repaired, what was acknowledged is there and the run is resumed', async () => {
+describe.skipIf(!mayMountImage)('a disk that fails during a run and becomes read-only', () => {
+  it('is reported, and after the repair acknowledged entries are intact and the run resumes', async () => {
     const failing = mountFailingDisk();
     try {
       mkdirSync(join(failing.path, 'books'));
@@ -213,8 +213,8 @@ describe.skipIf(!mayMountImage)('a disk that fails under a run and turns read-on
   });
 });
 
-describe.skipIf(!mayMount)('a disk that is full when a run should begin', () => {
-  it('says so, and lets the run begin when there is room', async () => {
+describe.skipIf(!mayMount)('a disk that is full at the start of a run', () => {
+  it('is reported, and the run can start once space is freed', async () => {
     const id = lab.write(step('only', 'kind: run\nrun: ["true"]'));
     disk.fill();
     const refused = await lab.runs

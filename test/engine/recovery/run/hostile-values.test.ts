@@ -32,7 +32,7 @@ function outputOf(lab: RunLab, done: Done, id: string): string {
   return Buffer.from(lab.journal.blobs.read(named.sha256)).toString();
 }
 
-describe('a hostile value of a parameter', () => {
+describe('a hostile parameter value', () => {
   it.each([
     '$(touch pwned)',
     '; touch pwned',
@@ -48,7 +48,7 @@ describe('a hostile value of a parameter', () => {
     '{{{{x}}',
     '\'"',
     '\\',
-  ])('%s reaches the program as it is', async (x) => {
+  ])('%s reaches the program verbatim', async (x) => {
     const lab = openLab();
     const done = await lab.drive(SHOW, { front, params: { x } });
     expect(done.state, done.why).toBe('succeeded');
@@ -67,13 +67,13 @@ describe('a hostile value of a parameter', () => {
     },
   );
 
-  it('of 2 MB fails its step in plain words', async () => {
+  it('of 2 MB fails its step with a clear error', async () => {
     const done = await openLab().drive(SHOW, { front, params: { x: 'x'.repeat(2_000_000) } });
     expect(done.step('show').state).toBe('failed');
     expect(done.step('show').reason).toMatch(/bytes/u);
   });
 
-  it('that climbs out of its folder creates no run', async () => {
+  it('with a path traversal creates no run', async () => {
     const lab = openLab();
     await expect(
       lab.drive(SHOW, { front: 'params:\n  x: { type: file, required: true }', params: { x: '../../etc/passwd' } }),
@@ -81,7 +81,7 @@ describe('a hostile value of a parameter', () => {
   });
 });
 
-describe('a value that holds a command of a database client', () => {
+describe('a parameter that contains a database client command', () => {
   it.each([
     ['psql', ['-c', '{{x}}'], '\\! touch pwned'],
     ['psql', ['-c', ' {{x}}'], '\\! touch pwned'],
@@ -116,7 +116,7 @@ describe('a value that holds a command of a database client', () => {
     expect(existsSync(mark)).toBe(false);
   });
 
-  it('is data where it cannot be one, and what the runbook itself writes stays', async () => {
+  it("is treated as data where it cannot run, and the runbook's own commands are kept", async () => {
     const lab = openLab();
     const { PATH, mark } = withProgram(lab, 'psql');
     const again = openLab({ processEnv: { PATH } });
@@ -130,8 +130,8 @@ describe('a value that holds a command of a database client', () => {
   });
 });
 
-describe('hostile surroundings of a run', () => {
-  it('never reach a tool: loaders, another PATH, a tool of the same name in the folder it works in', async () => {
+describe('hostile environment settings', () => {
+  it('never reach a tool: loaders, another PATH, or a same-named tool in the working folder', async () => {
     const hostile = {
       LD_PRELOAD: '/tmp/evil.so',
       NODE_OPTIONS: '--require=/tmp/evil.js',

@@ -12,7 +12,7 @@ import { TEXTS } from '../../../support/texts.ts';
 useCheapScryptStandIn();
 
 describe('a run step', () => {
-  it('succeeds when its program exits with 0 and what must hold holds', async () => {
+  it('succeeds if its program exits with 0 and its assertions pass', async () => {
     const done = await openLab().drive(
       step(
         'hello',
@@ -24,7 +24,7 @@ describe('a run step', () => {
     expect(done.step('hello').assertions.map(({ ok }) => ok)).toEqual([true, true]);
   });
 
-  it('fails although its program exits with 0 when an assertion does not hold', async () => {
+  it('fails on a failed assertion, even if its program exits with 0', async () => {
     const done = await openLab().drive(
       step('rows', 'kind: run\nrun: [echo, "3"]\nverify:\n  - { number: { min: 41 } }'),
     );
@@ -33,24 +33,24 @@ describe('a run step', () => {
     expect(done.step('rows').reason).toContain('at least 41');
   });
 
-  it('shows every exit code of a pipe, and the first one counts as much as the last', async () => {
+  it('shows and checks the exit code of every pipeline stage', async () => {
     const done = await openLab().drive(step('pipe', 'kind: run\npipe: [["sh", "-c", "echo x; exit 3"], [cat]]'));
     expect(done.step('pipe')).toMatchObject({ state: 'failed', exit_codes: [3, 0] });
   });
 
-  it('accepts the exit codes that it names', async () => {
+  it('accepts its configured exit codes', async () => {
     expect(
       (await openLab().drive(step('diff', 'kind: run\nrun: [sh, -c, "exit 1"]\nok_exit_codes: [0, 1]'))).step('diff'),
     ).toMatchObject({ state: 'succeeded', exit_codes: [1] });
   });
 
-  it('says which program is missing, and counts no exit code', async () => {
+  it('names a missing program, and records no exit code', async () => {
     const done = await openLab().drive(step('gone', 'kind: run\nrun: [no-such-program-here]'));
     expect(done.step('gone')).toMatchObject({ state: 'failed', exit_codes: [] });
     expect(done.step('gone').reason).toContain('no-such-program-here');
   });
 
-  it('says a signal as 128 + its number', async () => {
+  it('reports a signal as 128 + its number', async () => {
     expect(
       (await openLab().drive(step('dies', 'kind: run\nrun: [sh, -c, "kill -9 $$"]'))).step('dies').exit_codes,
     ).toEqual([137]);
@@ -70,7 +70,7 @@ describe('a run step', () => {
     expect(done.step('say').state).toBe('succeeded');
   });
 
-  it('hands a capture to later steps and to conditions', async () => {
+  it('passes a capture to later steps and to conditions', async () => {
     const done = await openLab().drive(
       step(
         'measure',
@@ -84,7 +84,7 @@ describe('a run step', () => {
     expect(done.step('unused').reason).toContain('lag > 10');
   });
 
-  it('fails when what it should capture is not there', async () => {
+  it('fails if its capture finds nothing', async () => {
     const done = await openLab().drive(
       step('measure', 'kind: run\nrun: [echo, nothing]\ncapture: { lag: { regex: "lag=(\\\\d+)", type: int } }'),
     );
@@ -92,7 +92,7 @@ describe('a run step', () => {
     expect(done.step('measure').reason).toContain('lag');
   });
 
-  it('halts where a condition asks for a name that has no value', async () => {
+  it('halts if a condition refers to an unset variable', async () => {
     const done = await openLab().drive(
       step(
         'measure',
@@ -123,7 +123,7 @@ describe('a run step', () => {
     expect(done.state, done.why).toBe('succeeded');
   });
 
-  it('inherits only what env_pass and the short list name', async () => {
+  it('inherits only env_pass and the default allowlist', async () => {
     const done = await openLab({ processEnv: { ...process.env, KUBECONFIG: '/kit/kube', AWS_PROFILE: 'prod' } }).drive(
       step(
         'env',
@@ -144,7 +144,7 @@ describe('a run step', () => {
     expect(done.step('slow'), done.why).toMatchObject({ state: 'succeeded' });
   });
 
-  it('fails when the condition does not come true in time', async () => {
+  it('fails if the condition times out', async () => {
     const done = await openLab().drive(
       step(
         'never',
@@ -155,7 +155,7 @@ describe('a run step', () => {
     expect(done.step('never').reason).toContain('Timed out after 1s');
   });
 
-  it('says once what its condition finds while it waits', async () => {
+  it("reports its condition's result once while it waits", async () => {
     const lab = openLab();
     const asks = 'wait_until: { run: [sh, -c, "echo role is missing >&2; exit 2"], every: 1s, within: 8s }';
     const done = await lab.drive(step('works', `kind: wait\n${asks}`));
@@ -163,7 +163,7 @@ describe('a run step', () => {
     expect(told).toEqual([expect.stringMatching(/^Condition not met yet.*role is missing/su)]);
   });
 
-  it('gives a tool that asks for one a real terminal', async () => {
+  it('allocates a real terminal for a tool that requests one', async () => {
     expect(
       (
         await openLab().drive(
@@ -190,7 +190,7 @@ describe('a run step', () => {
     expect(lab.runs.readOutput(done.live.id, 'say', 0, 100)).toMatchObject({ size: 4 });
   });
 
-  it('runs a service beside the run, and ends it with everything it started', async () => {
+  it('runs a background service, and stops it with all its children', async () => {
     const lab = openLab();
     const done = await lab.drive(
       step(
@@ -213,7 +213,7 @@ describe('a run step', () => {
     ]);
   });
 
-  it('leaves the service of a live run running, and says how to stop it; what only served the run ends with it', async () => {
+  it("leaves a live run's service running with stop instructions, and stops helper services", async () => {
     const lab = openLab();
     await lab.people.enroll({ name: 'Olga', roles: ['operator'], passphrase: 'olga passes here' });
     const serve = (name: string, more: string): string =>
@@ -239,7 +239,7 @@ describe('a run step', () => {
     process.kill(-pidOf('wiki'));
   });
 
-  it('keeps what its service said before it was up, and what it says afterwards', async () => {
+  it("keeps its service's output from before and after startup", async () => {
     const lab = openLab();
     const go = join(lab.folder, 'go');
     const path = lab.write(
@@ -268,7 +268,7 @@ describe('a run step', () => {
     expect(said(10, 3)).toEqual([10, 'ser', 17]);
   });
 
-  it('fails when its service ends at once', async () => {
+  it('fails if its service exits immediately', async () => {
     const done = await openLab().drive(
       step('serve', 'kind: run\nrun: [sh, -c, "exit 4"]\nbackground: { stop: ["true"] }'),
     );
@@ -289,7 +289,7 @@ describe('the other kinds', () => {
     expect(done.exit).toBe(1);
   });
 
-  it('manual: waits for a person, and takes a confirmation only with its whole checklist', async () => {
+  it('manual: waits for a person, and accepts a confirmation only with a complete checklist', async () => {
     const lab = openLab();
     const body = step('cable', 'kind: manual\nconfirm: The cable is in.\nchecklist: [one, two]\nevidence: note');
     const waiting = await lab.drive(body);
@@ -305,7 +305,7 @@ describe('the other kinds', () => {
     ).toMatchObject({ exit: 0 });
   });
 
-  it('manual: what must hold is checked after the confirmation', async () => {
+  it('manual: checks the assertions after the confirmation', async () => {
     const done = await openLab().drive(
       step('put', 'kind: manual\nconfirm: The file is there.\nverify: [{ file: "{{run_dir}}/nowhere", exists: true }]'),
       { answers: { confirmations: { put: {} } } },
@@ -313,7 +313,7 @@ describe('the other kinds', () => {
     expect(done.step('put')).toMatchObject({ state: 'failed', assertions: [{ ok: false }] });
   });
 
-  it('decide: a branch goes forward, and what lies between is not executed', async () => {
+  it('decide: a branch jumps forward, and skips the steps in between', async () => {
     const done = await openLab().drive(
       step(
         'where',
@@ -333,7 +333,7 @@ describe('the other kinds', () => {
     expect(done.state).toBe('succeeded');
   });
 
-  it('decide: is never "done by hand", which would leave out what depends on it; it can be skipped', async () => {
+  it('decide: can be skipped but not marked as done manually, which would omit dependent steps', async () => {
     const lab = openLab();
     const done = await lab.drive(
       step('where', 'kind: decide\nquestion: Where to?\nas: target\noptions: { vm: { label: A VM } }'),
@@ -347,7 +347,7 @@ describe('the other kinds', () => {
     await say('skip');
   });
 
-  it('wait: lets time pass', async () => {
+  it('wait: waits for a duration', async () => {
     const done = await openLab().drive(step('pause', 'kind: wait\nfor: 1s'));
     expect(done.step('pause')).toMatchObject({ state: 'succeeded' });
     expect(done.step('pause').tool_s).toBeGreaterThanOrEqual(0.9);
@@ -366,7 +366,7 @@ describe('the other kinds', () => {
     ).toBe('succeeded');
   });
 
-  it('wait: the record names what it looked with, filled', async () => {
+  it('wait: logs the polling command with its parameters filled in', async () => {
     const body = step(
       'until',
       'kind: wait\nwait_until: { run: [sh, -c, "test -s $0", "{{secret_file:pin}}", "{{harbour}}"], every: 1s, within: 5s }',
@@ -379,7 +379,7 @@ describe('the other kinds', () => {
     ]);
   });
 
-  it('check and secret: what must hold besides is judged as well', async () => {
+  it('check and secret: additional assertions are evaluated too', async () => {
     const lab = openLab();
     const check = (verify: string): string =>
       step('have', `kind: check\ncheck: { kind: dir, path: "{{data_dir}}" }\nverify: [${verify}]`);
@@ -418,7 +418,7 @@ describe('the other kinds', () => {
     expect(lab.runs.view(done.live.id).messages[0]).toMatchObject({ audience: 'executives', channel: 'phone' });
   });
 
-  it('notify: the draft says where the run stands, from a template beside the runbook', async () => {
+  it('notify: the draft shows the run status, using a template next to the runbook', async () => {
     const lab = openLab();
     writeFileSync(join(lab.folder, 'books', 'first.txt'), '{{title}}: {{progress}}, next at {{next_update}}, {{who}}');
     const path = lab.write(
@@ -433,7 +433,7 @@ describe('the other kinds', () => {
     });
   });
 
-  it('notify: knows every word that the linter lets a message use, and never fills a value again', async () => {
+  it('notify: supports every variable that the linter allows, and never expands a value twice', async () => {
     const clock = setClock(Date.parse('2026-03-01T03:00:00.000Z'));
     const lab = openLab({ clock });
     const template = MESSAGE_VARIABLES.map((name) => `${name}={{${name}}}`).join(';');
@@ -484,7 +484,7 @@ describe('the other kinds', () => {
     });
   });
 
-  it('notify: of several templates it takes the one that fits what the audience has heard, or that the step names', async () => {
+  it("notify: selects the template by the audience's earlier messages, or as the step specifies", async () => {
     const lab = openLab();
     const tell = (id: string, more = ''): string => step(id, `kind: notify\naudience: executives\n${more}`);
     const audience =
@@ -540,7 +540,7 @@ describe('the other kinds', () => {
   });
 
   it.each(['"{{real}}"', '/the/production'])(
-    'call: a rehearsal is not led to production by the value %s',
+    'call: the parameter value %s cannot point a rehearsal at production',
     async (given) => {
       const lab = openLab();
       lab.write(
@@ -562,7 +562,7 @@ describe('the other kinds', () => {
     },
   );
 
-  it('call: with a program in its place the runbook does not start', async () => {
+  it('call: the runbook does not start if a program replaces the call', async () => {
     const lab = openLab();
     lab.write(step('greet', 'kind: run\nrun: [echo, hello]'), '', 'child');
     await expect(
@@ -573,7 +573,7 @@ describe('the other kinds', () => {
     expect(lab.runs.list()).toEqual([]);
   });
 
-  it('call: at the table a value that nothing captured is left as it is written', async () => {
+  it('call: a tabletop leaves an uncaptured variable unexpanded', async () => {
     const lab = openLab();
     lab.write(
       step('greet', 'kind: run\nrun: [echo, "hello {{who}}"]'),
@@ -591,14 +591,14 @@ describe('the other kinds', () => {
     ]);
   });
 
-  it('call: refuses runbooks that call each other in a circle', async () => {
+  it('call: rejects circular calls', async () => {
     const lab = openLab();
     lab.write(step('back', 'kind: call\nrunbook: book'), '', 'child');
     await expect(lab.drive(step('sub', 'kind: call\nrunbook: child'))).rejects.toThrow('circular call');
     expect(lab.runs.list()).toEqual([]);
   });
 
-  it('call: of one that is skipped every step says so, also within a further call', async () => {
+  it('call: marks every step of a skipped call as skipped, including nested calls', async () => {
     const lab = openLab();
     lab.write(step('deep', 'kind: run\nrun: ["false"]'), '', 'grandchild');
     lab.write(step('one', 'kind: run\nrun: ["false"]') + step('two', 'kind: call\nrunbook: grandchild'), '', 'child');
@@ -615,7 +615,7 @@ describe('the other kinds', () => {
     ]);
   });
 
-  it('call: what fails inside halts there, and what follows outside waits', async () => {
+  it("call: a failure halts the called runbook, and the caller's next steps wait", async () => {
     const lab = openLab();
     lab.write(step('breaks', 'kind: run\nrun: ["false"]'), '', 'child');
     const done = await lab.drive(step('sub', 'kind: call\nrunbook: child') + step('after', 'kind: run\nrun: ["true"]'));
@@ -624,8 +624,8 @@ describe('the other kinds', () => {
   });
 });
 
-describe('what a tool prints', () => {
-  it('is shown with the time at which it came, and a new attempt begins in silence', async () => {
+describe('tool output', () => {
+  it('is shown with its timestamp, and is cleared for a new attempt', async () => {
     const lab = openLab();
     const file = join(lab.folder, 'go');
     const path = lab.write(

@@ -24,7 +24,7 @@ function minutesOf(...blocks: unknown[]): number {
   return ((forecastLongestPath(runState, runState.createdAt).finish ?? 0) - runState.createdAt.wall) / 60_000;
 }
 
-it('counts the longer way of an open decision and then the chosen one, in the run and in the list of runs', async () => {
+it('counts the longer branch of an open decision, then the chosen one, in the run and the run list', async () => {
   const lab = openLab();
   const { live } = await lab.drive(
     step('way', 'kind: decide\nas: way\nquestion: Which?\noptions: { a: { label: A }, b: { label: B } }') +
@@ -41,7 +41,7 @@ it('counts the longer way of an open decision and then the chosen one, in the ru
   expect(hours()).toEqual([1, 1]);
 });
 
-it('is not misled by a way that only looks long while a second decision on it is open', () => {
+it('does not overestimate a branch that contains a second open decision', () => {
   expect(
     minutesOf(
       decide('one'),
@@ -53,12 +53,12 @@ it('is not misled by a way that only looks long while a second decision on it is
   ).toBe(30);
 });
 
-it('leaves out what an option jumps over', () => {
+it('excludes the steps that an option skips', () => {
   const options = { a: { label: 'A' }, b: { label: 'B', goto: 'second' } };
   expect(minutesOf(decide('way', { options }), work('first', 10), work('second', 30, 'way == "b"'))).toBe(30);
 });
 
-it('is late rather than early where there are too many ways to try', () => {
+it('overestimates if there are too many branches to evaluate', () => {
   const blocks = Array.from({ length: 30 }, (_, n) => [
     decide(`d${n}`),
     work(`a${n}`, 2, `d${n} == "a"`),

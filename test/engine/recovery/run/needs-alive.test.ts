@@ -21,8 +21,8 @@ async function begun(
   return { lab, live };
 }
 
-describe('a step that needs something alive', () => {
-  it('is blocked while it is dead, says by what, and holds up nothing else', async () => {
+describe('a step that depends on a service', () => {
+  it('is blocked while the service is down, names it, and blocks nothing else', async () => {
     const { live } = await begun(LOGIN + OTHER, 'lost: [identity-provider]');
     expect(live.view()).toMatchObject({
       state: 'waiting',
@@ -39,7 +39,7 @@ describe('a step that needs something alive', () => {
     expect(live.view().spans.filter(({ what }) => what === 'blocked')).toMatchObject([{ step: 'login', to: null }]);
   });
 
-  it('goes on by itself as soon as all that it needs is alive again', async () => {
+  it('continues automatically once all its dependencies are up', async () => {
     const { lab, live } = await begun(LOGIN, 'lost: [identity-provider, dns]');
     expect((await lab.runs.executeCommand(live.id, { do: 'mark-dead', names: ['dns'] })).steps[0]).toMatchObject({
       state: 'waiting',
@@ -49,14 +49,14 @@ describe('a step that needs something alive', () => {
     expect(live.view()).toMatchObject({ state: 'succeeded', steps: [{ state: 'succeeded', attempts: 1 }] });
   });
 
-  it('is asked again, and stays blocked, when somebody says "go on" too early', async () => {
+  it('stays blocked and prompts again if it is resumed too early', async () => {
     const { lab, live } = await begun(LOGIN, 'lost: [dns]');
     await lab.runs.executeCommand(live.id, { do: 'unblock', step: 'login' });
     await live.whenIdle();
     expect(live.view().steps[0]).toMatchObject({ state: 'waiting', reason: 'Requires dns, which is down' });
   });
 
-  it.each(['override', 'skip', 'done'] as const)('can be settled with a name and a reason: %s', async (how) => {
+  it.each(['override', 'skip', 'done'] as const)('can be resolved with a name and a reason: %s', async (how) => {
     const { lab, live } = await begun(LOGIN, 'lost: [dns]');
     await expect(lab.runs.executeCommand(live.id, { do: how, step: 'login', reason: ' ' })).rejects.toThrow(
       'A reason is required',
@@ -70,7 +70,7 @@ describe('a step that needs something alive', () => {
     expect(live.view()).toMatchObject({ state: 'succeeded' });
   });
 
-  it('is left to a person by a run with nobody there, and settled as the answers say', async () => {
+  it('waits for a person in an unattended run, or is resolved by the answers file', async () => {
     const lab = openLab();
     const alone = await lab.drive(LOGIN + OTHER, { front: 'lost: [dns]' });
     expect(alone).toMatchObject({
@@ -85,7 +85,7 @@ describe('a step that needs something alive', () => {
     expect(done.step('login')).toMatchObject({ state: 'skipped', reason: 'no single sign-on today' });
   });
 
-  it('goes its other way where it has one', async () => {
+  it('uses its fallback if it has one', async () => {
     const done = await openLab().drive(
       step('login', 'kind: run\nneeds_alive: [dns]\nrun: ["false"]\nalternate: { when_dead: [dns], run: ["true"] }'),
       { front: 'lost: [dns]' },
@@ -93,7 +93,7 @@ describe('a step that needs something alive', () => {
     expect(done.step('login')).toMatchObject({ state: 'succeeded', exit_codes: [0] });
   });
 
-  it('in a rehearsal does not need what its replacement does not use', async () => {
+  it('in a rehearsal ignores dependencies that its replacement does not use', async () => {
     const done = await openLab().drive(
       step('login', 'kind: run\nneeds_alive: [dns]\nrun: ["false"]\nmodes: { rehearsal: { run: ["true"] } }'),
       { front: 'lost: [dns]' },
@@ -101,7 +101,7 @@ describe('a step that needs something alive', () => {
     expect(done.step('login').state).toBe('succeeded');
   });
 
-  it('counts what the check that it names needs', async () => {
+  it('inherits the dependencies of its check', async () => {
     const check =
       '```yaml check\n{ id: there, title: There, kind: file, path: /etc/hostname, needs_alive: [dns], severity: warning, expires: 1d }\n```\n';
     expect(
@@ -109,13 +109,13 @@ describe('a step that needs something alive', () => {
     ).toMatchObject({ state: 'waiting', reason: 'Requires dns, which is down' });
   });
 
-  it('is blocked on paper as well', async () => {
+  it('is also blocked in a tabletop', async () => {
     const { live } = await begun(LOGIN, 'lost: [dns]', 'tabletop');
     expect(live.view().steps[0]).toMatchObject({ state: 'waiting', waiting_for: 'third-party' });
   });
 });
 
-describe('what a drill plays as dead', () => {
+describe('a simulated outage in an exercise', () => {
   const CHECK =
     '\n```yaml check\n{ id: power, title: Power, kind: file, path: /etc/passwd, severity: blocker, expires: 1d, needs_alive: [grid] }\n```\n';
   const BODY =
@@ -132,7 +132,7 @@ describe('what a drill plays as dead', () => {
   const front = (file: string): string =>
     `secrets:\n  word: { sources: [{ env: WORD, needs_alive: [idp] }, { file: ${file} }] }`;
 
-  it('sends steps, secrets and checks their other way, and is in the record', async () => {
+  it('switches steps, secrets and checks to their fallbacks, and is logged', async () => {
     const lab = openLab({ processEnv: { ...process.env, WORD: 'from the provider' } });
     const file = join(lab.folder, 'word');
     writeFileSync(file, 'from the envelope');
@@ -158,7 +158,7 @@ describe('what a drill plays as dead', () => {
     });
   });
 
-  it('is known to called runbooks, and to a tabletop', async () => {
+  it('applies to called runbooks and to a tabletop', async () => {
     const lab = openLab();
     lab.write(
       step('inner', 'kind: run\nneeds_alive: [dns]\nrun: ["false"]\nalternate: { when_dead: [dns], run: ["true"] }'),
@@ -172,7 +172,7 @@ describe('what a drill plays as dead', () => {
     ).toEqual(['dns']);
   });
 
-  it('must be something that it leans on, and is not for a live run', async () => {
+  it('must name a dependency, and is not allowed in a live run', async () => {
     const lab = openLab();
     await expect(lab.drive(LOGIN, { dead: ['identity-provder'] })).rejects.toMatchObject({
       code: 'not-found',

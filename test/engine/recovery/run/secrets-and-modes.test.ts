@@ -21,7 +21,7 @@ function allBytes(lab: RunLab): Buffer {
 }
 
 describe('secrets', () => {
-  it('reach a tool as a file, in its environment and on stdin, and stay out of everything that is kept', async () => {
+  it('reach a tool as a file, in its environment or on stdin, and are never stored', async () => {
     const lab = openLab();
     writeFileSync(join(lab.folder, 'books', 'pw.txt'), `${SECRET}\n`);
     const done = await lab.drive(
@@ -57,7 +57,7 @@ describe('secrets', () => {
     });
   });
 
-  it('are asked of a person when no source has them', async () => {
+  it('are prompted for if no source has them', async () => {
     const lab = openLab();
     const body =
       step('get', 'kind: secret\nsecret: pg_password') +
@@ -74,7 +74,7 @@ describe('secrets', () => {
     expect(allBytes(lab).includes(SECRET)).toBe(false);
   });
 
-  it('are asked of a person by the step that uses them, whatever its kind', async () => {
+  it('are prompted for by any kind of step that uses them', async () => {
     const lab = openLab();
     const probe = 'check:\n  kind: known-answer\n  secret: pg_password\n  answer: { kind: fernet, file: canary.txt }';
     const named =
@@ -106,7 +106,7 @@ describe('secrets', () => {
     expect(done.why).toContain('6 bytes');
   });
 
-  it('come from a program into the handle only', async () => {
+  it('from a program are stored only in the handle', async () => {
     const lab = openLab();
     const done = await lab.drive(
       step('make', 'kind: secret\nsecret: fresh\nrun: [sh, -c, "printf the-; printf generated-key"]') +
@@ -134,7 +134,7 @@ describe('secrets', () => {
     expect(done.state, done.why).toBe('succeeded');
   });
 
-  it('of another fingerprint halt the step', async () => {
+  it('with the wrong fingerprint halt the step', async () => {
     const lab = openLab();
     writeFileSync(join(lab.folder, 'books', 'pw.txt'), SECRET);
     const done = await lab.drive(step('get', 'kind: secret\nsecret: pg_password'), {
@@ -163,7 +163,7 @@ describe('modes', () => {
   const scratch =
     'params:\n  target: { type: string, default: /production, rehearsal: "{{scratch.dir.path}}" }\nscratch:\n  dir: { kind: directory }';
 
-  it('a rehearsal works on scratch resources, which are gone afterwards and looked for', async () => {
+  it('a rehearsal uses scratch resources, removes them, and verifies the removal', async () => {
     const lab = openLab();
     const done = await lab.drive(
       step('write', 'kind: run\nrun: [touch, "{{target}}/file"]') +
@@ -177,7 +177,7 @@ describe('modes', () => {
     expect(readdirSync(join(lab.dataDir, 'scratch'))).toEqual([]);
   });
 
-  it.skipIf(!mayMount)('a rehearsal that leaves something behind is not green, and says what', async () => {
+  it.skipIf(!mayMount)('a rehearsal with leftover resources does not pass, and lists them', async () => {
     const lab = openLab();
     const held = join(lab.dataDir, 'scratch');
     try {
@@ -198,7 +198,7 @@ describe('modes', () => {
     }
   });
 
-  it('leaves out of the teardown what a decision would have made that nobody took', async () => {
+  it('skips teardown steps that depend on a decision that was never made', async () => {
     const lab = openLab();
     const done = await lab.drive(
       step('breaks', 'kind: run\nrun: ["false"]') +
@@ -236,7 +236,7 @@ describe('modes', () => {
   });
 
   it.each(['succeeded', 'failed', 'aborted'])(
-    'tears down at the end what a called runbook made, when the run %s',
+    "tears down a called runbook's resources at the end, when the run %s",
     async (how) => {
       const lab = openLab();
       lab.write(
@@ -261,7 +261,7 @@ describe('modes', () => {
     },
   );
 
-  it('a live run leaves teardown steps out', async () => {
+  it('a live run skips teardown steps', async () => {
     const lab = openLab();
     await lab.people.enroll({ name: 'Op', roles: ['operator'], passphrase: 'long enough' });
     const done = await lab.drive(
@@ -284,7 +284,7 @@ describe('modes', () => {
     expect(lab.runs.view(done.live.id).steps.every(({ simulated }) => simulated)).toBe(true);
   });
 
-  it('a branch that was not taken is out of the forecast at once, before its steps are reached', async () => {
+  it('an untaken branch is removed from the forecast before its steps are reached', async () => {
     const lab = openLab();
     const body =
       step(
@@ -303,7 +303,7 @@ describe('modes', () => {
     expect(minutes()).toBe(15);
   });
 
-  it('says before a step that it will be simulated, and what is expected with its values', async () => {
+  it('announces a simulated step in advance, with its expectations and their values', async () => {
     const lab = openLab();
     const path = lab.write(
       step('real', 'kind: run\nrun: ["true"]\nverify: [{ title: "At least {{least}}", number: { min: 1 } }]') +
@@ -321,7 +321,7 @@ describe('modes', () => {
     ]);
   });
 
-  it('a tabletop inject decides how a check comes out', async () => {
+  it("a tabletop inject determines a check's result", async () => {
     const lab = openLab();
     const body = `${step('have', 'kind: check\ncheck: key-proof')}\n\`\`\`yaml check\n{ id: key-proof, title: Key, kind: file, path: key, severity: blocker, expires: 7d }\n\`\`\`\n\n\`\`\`yaml inject\nid: rotated\nat: manual\ntitle: The key was rotated\naffects: [key-proof]\noutcome: fail\n\`\`\`\n`;
     const live = await lab.runs.start({ id: lab.write(body), mode: 'tabletop', params: {} }, 'step');
@@ -337,7 +337,7 @@ describe('modes', () => {
     });
   });
 
-  it('a mode can put another program in the place of the real one, or leave the step out', async () => {
+  it("a mode can replace a step's program, or skip the step", async () => {
     const done = await openLab().drive(
       step(
         'real',
@@ -352,7 +352,7 @@ describe('modes', () => {
     ).toEqual(['succeeded', 'skipped', 'succeeded']);
   });
 
-  it('an alternate takes over what is dead', async () => {
+  it('an alternate is used if a dependency is down', async () => {
     const body = step(
       'ask',
       'kind: run\nrun: ["false"]\nalternate: { when_dead: [vault], run: [echo, from paper] }\nverify: [{ stdout: { equals: from paper } }]',
@@ -361,7 +361,7 @@ describe('modes', () => {
     expect((await openLab().drive(body, { front: 'lost: [dns]' })).state).toBe('failed');
   });
 
-  it('a check is done by hand, in the words of its alternate, while what it needs is dead', async () => {
+  it("a check becomes manual, with its alternate's instructions, while its dependency is down", async () => {
     const body = step(
       'have',
       'kind: check\ncheck: { kind: file, path: /nowhere }\nalternate: { when_dead: [kit], manual: "Ask {{who}} for it." }',
@@ -376,7 +376,7 @@ describe('modes', () => {
     expect(alive.live.view().steps[0]).toMatchObject({ state: 'failed', asks: null });
   });
 
-  it('a program is done by hand while what it needs is dead, and what can be seen without its output is judged', async () => {
+  it('a run step becomes manual while its dependency is down, and non-output assertions still run', async () => {
     const body = step(
       'ask',
       'kind: run\nrun: ["false"]\nalternate: { when_dead: [vault], manual: Read it off the paper. }\nverify: [{ stdout: { equals: x } }, { file: "{{run_dir}}", exists: true }]',
@@ -404,7 +404,7 @@ describe('modes', () => {
     expect(done.state, done.why).toBe('succeeded');
   });
 
-  it('a step stands in for another one only while something is dead', async () => {
+  it('a step replaces another only while a dependency is down', async () => {
     const body =
       step('ask', 'kind: run\nrun: [echo, vault]\nalternate: { when_dead: [vault], step: paper }') +
       step('paper', 'kind: run\nrun: [echo, paper]');
@@ -414,7 +414,7 @@ describe('modes', () => {
     expect(alive.run.steps.map(({ state }) => state)).toEqual(['succeeded', 'skipped']);
   });
 
-  it('scratch resources are shown by their values wherever a template named them, also when they are gone', async () => {
+  it('scratch resources are shown with their resolved values in templates, even after removal', async () => {
     const lab = openLab();
     const done = await lab.drive(
       step(
@@ -433,7 +433,7 @@ describe('modes', () => {
     });
   });
 
-  it('conditions see the port of a scratch server, and others do not stumble over it', async () => {
+  it("conditions can use a scratch server's port, which does not break other conditions", async () => {
     const lab = openLab();
     const front =
       'params:\n  port: { type: int, default: 5432, rehearsal: "{{scratch.pg.port}}" }\n  target: { type: string, default: vm }\nscratch:\n  pg: { kind: postgres }';
@@ -450,7 +450,7 @@ describe('modes', () => {
     expect([done.step('aside').state, done.step('then').state]).toEqual(['skipped', 'succeeded']);
   });
 
-  it('a scratch PostgreSQL answers during the rehearsal and is gone afterwards', async () => {
+  it('a scratch PostgreSQL runs during the rehearsal, and is removed afterwards', async () => {
     const lab = openLab();
     const done = await lab.drive(
       step(

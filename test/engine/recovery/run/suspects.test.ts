@@ -73,7 +73,7 @@ const ranked = (
 const restore = (fields: string): string => step('restore', `kind: run\n${fields}\n${SUSPECTS}`) + SYMPTOMS;
 const server = (): string => `-h, ${source.server.host}, -p, "${source.server.port}", -U, ${source.server.user}`;
 
-describe('a failed restore in a run has its cause on top, with the line that says it', () => {
+describe('a failed restore in a run lists its cause first, with the matching output line', () => {
   it.each<[string, () => string, string, RegExp]>([
     [
       'a custom dump that ends in the middle',
@@ -134,7 +134,7 @@ describe('a failed restore in a run has its cause on top, with the line that say
     expect(others.map(({ evidence }) => evidence)).toEqual([[], [], [], []]);
   });
 
-  it('and keeps the order of the runbook where nothing speaks for any', async () => {
+  it("and keeps the runbook's order without evidence for any cause", async () => {
     const done = await openLab().drive(restore('run: ["false"]'));
     expect(ranked(done, 'restore').map(({ symptom }) => symptom)).toEqual([
       'tired-operator',
@@ -145,7 +145,7 @@ describe('a failed restore in a run has its cause on top, with the line that say
     ]);
   });
 
-  it('until it is tried again and the restore holds', async () => {
+  it('until a retry of the restore succeeds', async () => {
     const lab = openLab();
     const dump = write('late.dump', read('a.dump').subarray(0, -20_000));
     const live = await lab.runs.start(
@@ -168,12 +168,12 @@ describe('a failed restore in a run has its cause on top, with the line that say
   });
 });
 
-describe('what a backup check found', () => {
+describe('the result of a backup check', () => {
   const CHECK = (path: string): string =>
     step('look', `kind: check\ncheck: { kind: backup, engine: tar, at: ${path}, level: restored }\n${SUSPECTS}`);
   const passOn = { answers: { failures: { look: [{ do: 'override', reason: 'it is all we have', by: 'Kim' }] } } };
 
-  it('ranks the suspects of its own step', async () => {
+  it('ranks the likely causes of its own step', async () => {
     const done = await openLab().drive(CHECK(write('own.tar.gz', flipped(read('a.tar.gz'), 30_000))) + SYMPTOMS);
     expect(ranked(done, 'look')[0]).toMatchObject({
       symptom: 'bit-rot',
@@ -181,7 +181,7 @@ describe('what a backup check found', () => {
     });
   });
 
-  it('speaks for the suspects of a step after it that says nothing of its own', async () => {
+  it('ranks the causes of a later step that has no evidence of its own', async () => {
     const done = await openLab().drive(
       CHECK(write('before.tar.gz', read('a.tar.gz').subarray(0, 30_000))) + restore('run: ["false"]'),
       passOn,
@@ -192,7 +192,7 @@ describe('what a backup check found', () => {
     });
   });
 
-  it('gives way to what the restore itself said', async () => {
+  it("is overridden by the restore's own error", async () => {
     const done = await openLab().drive(
       CHECK(write('other.tar.gz', read('a.tar.gz').subarray(0, 30_000))) +
         restore(
@@ -203,7 +203,7 @@ describe('what a backup check found', () => {
     expect(ranked(done, 'restore')[0]?.symptom).toBe('rotated-key');
   });
 
-  it('before the run speaks as well, of the check that has a suspect in common first, until that check holds', async () => {
+  it('from before the run counts until the check passes, with checks that share a cause first', async () => {
     const faults = [
       { check: 'other', kind: 'wrong-key' as const, words: 'Other: another key' },
       { check: 'newest', kind: 'damaged' as const, words: 'Newest: its checksum does not hold' },
@@ -223,7 +223,7 @@ describe('what a backup check found', () => {
   });
 });
 
-it('a fault is read from what data programs say, and of other programs nothing is made of finding nothing', () => {
+it("diagnoses a backup fault from data tools, but not from other programs' empty results", () => {
   const found = (program: string): unknown =>
     diagnoseBackupFault([[program]], [], { endedWell: true, reason: 'expected at least 1, found 0', measured: '0' });
   expect(found('curl')).toBeNull();

@@ -4,13 +4,13 @@ import { openLab, step } from '../../../support/run-lab.ts';
 import { setClock } from '../../../support/set-clock.ts';
 
 describe('hours', () => {
-  it('pass in a wait step, and count as time of the tools', async () => {
+  it('elapse in a wait step, and count as automated time', async () => {
     const done = await openLab({ clock: setClock() }).drive(step('soak', 'kind: wait\nfor: 40d'));
     expect(done.step('soak')).toMatchObject({ state: 'succeeded', tool_s: 40 * 86_400 });
     expect(done.run.clocks.tool_s).toBe(40 * 86_400);
   });
 
-  it('of retries and polls are those that the runbook says', async () => {
+  it('of retries and polls follow the runbook', async () => {
     const lab = openLab({ clock: setClock() });
     const done = await lab.drive(
       step(
@@ -25,7 +25,7 @@ describe('hours', () => {
     expect(took / 3_600_000).toBeCloseTo(4, 1);
   });
 
-  it('decide when an inject of a tabletop comes', async () => {
+  it('determine when a tabletop inject fires', async () => {
     const lab = openLab({ clock: setClock() });
     const body = `${step('a', 'kind: manual\nconfirm: x')}\n\`\`\`yaml inject\nid: late\nat: H+1:30\ntitle: The dump is cut off\n\`\`\`\n\n\`\`\`yaml inject\nid: by-hand\nat: manual\ntitle: By hand\n\`\`\`\n`;
     const live = await lab.runs.start({ id: lab.write(body), mode: 'tabletop', params: {} }, 'step');
@@ -39,7 +39,7 @@ describe('hours', () => {
     );
   });
 
-  it('between outage and recovery are the RTO, from the newest row to the outage the RPO', async () => {
+  it('from outage to recovery give the RTO, and from the latest row to the outage the RPO', async () => {
     const clock = setClock(Date.parse('2026-03-01T03:00:00.000Z'));
     const lab = openLab({ clock });
     const done = await lab.drive(

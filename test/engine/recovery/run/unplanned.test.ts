@@ -114,7 +114,7 @@ async function bundleProblemsOf(data: DataFolder, run: string): Promise<{ own: s
 }
 const NO_PROBLEMS = { own: [], python: [] };
 
-describe('a changed value', () => {
+describe('a changed parameter', () => {
   it.each([
     ['of its step', step('paint', `${PAINT}\napprove: { by: [vp] }`), 'paint'],
     ['of a step before', GATE + step('paint', PAINT), 'gate'],
@@ -147,7 +147,7 @@ describe('a changed value', () => {
     expect(changed.state).toBe('succeeded');
   });
 
-  it('is refused where it decides whether an approval is asked for', async () => {
+  it('is rejected if it determines whether an approval is required', async () => {
     const run = await begin(
       await laptop(step('gate', 'kind: approve\nby: [vp]\nwhen: careful') + step('paint', PAINT)),
     );
@@ -158,14 +158,14 @@ describe('a changed value', () => {
     expect(run.view()).toMatchObject({ changed_values: [], steps: [{ waiting_for: 'approval' }, {}] });
   });
 
-  it('is refused where it would have sent the run another way', async () => {
+  it('is rejected if it would have changed the branch taken', async () => {
     const way = (id: string, when: string): string => step(id, `kind: run\nrun: ["true"]\nwhen: ${when}`);
     const run = await begin(await laptop(way('blue', 'colour == "blue"') + ASK + way('other', 'colour != "blue"')));
     await expect(run.send({ ...GREEN, value: 'blue' })).rejects.toThrow('It determined whether step 1 runs');
     expect((await run.send(GREEN)).changed_values).toHaveLength(1);
   });
 
-  it('holds after a handover and after a takeover, like the commands that were run', async () => {
+  it('persists after a handover and a takeover, like the commands that were run', async () => {
     const body = ASK + step('paint', PAINT);
     const first = await laptop(body);
     const run = await begin(first);
@@ -201,7 +201,7 @@ describe('a changed value', () => {
   });
 });
 
-describe('an unplanned command', () => {
+describe('an ad-hoc command', () => {
   it.each([TOUCH, TERMINAL])(
     'is refused in a rehearsal, from an answers file, and for everybody but the operator (%#)',
     async (order) => {
@@ -221,7 +221,7 @@ describe('an unplanned command', () => {
     },
   );
 
-  it('is marked in the report if an approval was open', async () => {
+  it('is flagged in the report if an approval was pending', async () => {
     const data = await laptop(GATE + ASK);
     const run = await begin(data);
     await run.send(TOUCH);
@@ -237,7 +237,7 @@ describe('an unplanned command', () => {
   });
 });
 
-describe('an unplanned terminal', { timeout: 60_000 }, () => {
+describe('an ad-hoc terminal', { timeout: 60_000 }, () => {
   async function openTerminal({ runs }: DataFolder, id: string) {
     const step = terminalName((await runs.executeCommand(id, TERMINAL)).commands.length);
     const shown = (): string => Buffer.from(runs.readOutput(id, step, 0, 100_000).bytes).toString();
@@ -246,7 +246,7 @@ describe('an unplanned terminal', { timeout: 60_000 }, () => {
     return { step, shows, type: (text: string) => runs.executeCommand(id, { do: 'input', step, text }) };
   }
 
-  it('is in the record first, takes keys that the record never gets, masks secrets, and can be kept', async () => {
+  it('is logged before it opens, never logs keystrokes, masks secrets, and can be saved', async () => {
     const data = await laptop(ASK);
     const run = await begin(data);
     await run.send({ ...TOUCH, text: 'printf %s "$PASSWORD" >word', password: 'xq-open-sesame' });
@@ -268,7 +268,7 @@ describe('an unplanned terminal', { timeout: 60_000 }, () => {
     expect(await bundleProblemsOf(data, run.id)).toEqual(NO_PROBLEMS);
   });
 
-  it('is marked by an approval that opens later, and ends at a handover and with the run', async () => {
+  it('is flagged by a later pending approval, and closes at a handover or the end of the run', async () => {
     const data = await laptop(ASK + GATE);
     const OTTO = { person: 'otto-other', passphrase: 'otto otto otto' };
     await data.people.enroll({ name: 'Otto Other', roles: ['operator'], passphrase: OTTO.passphrase });
@@ -304,7 +304,7 @@ describe('an unplanned terminal', { timeout: 60_000 }, () => {
   });
 });
 
-it('holds only the end of a long output once later ones have taken its room', async () => {
+it('keeps only the tail of a long output once later ones need the space', async () => {
   const data = await laptop(ASK);
   const run = await begin(data);
   for (const size of [10, 700_000, 700_000, 10]) await run.send({ ...TOUCH, text: `yes | head -c ${size}` });
@@ -344,7 +344,7 @@ it('both verifiers name the same entries that break the rules for commands and a
   expect([own.length, python]).toEqual([5, own]);
 });
 
-it('both verifiers refuse a command in a rehearsal, and nothing else of a bundle that was made while another run went on', async () => {
+it('both verifiers reject a command in a rehearsal, but accept a bundle made during another run', async () => {
   const data = await laptop(ASK);
   await (await begin(data)).send(TOUCH);
   const rehearsal = await begin(data, 'rehearsal');
@@ -354,7 +354,7 @@ it('both verifiers refuse a command in a rehearsal, and nothing else of a bundle
   expect(await bundleProblemsOf(data, rehearsal.id)).toEqual({ own: notLive, python: notLive });
 });
 
-it('a status update is the notification of an audience, if one of its contacts was told', async () => {
+it('a status update counts as notifying an audience if it reached one of its contacts', async () => {
   const audience = (id: string, when: string): string =>
     `\`\`\`yaml audience\n{ id: ${id}, channels: [phone], ${when}, people: 'contacts.yaml#${id}' }\n\`\`\`\n\n`;
   const data = await laptop(ASK + audience('board', 'within: 30m') + audience('press', 'within: 1h'));
@@ -373,7 +373,7 @@ it('a status update is the notification of an audience, if one of its contacts w
   ]);
 });
 
-it('a second attempt joins the outage, keeps its time, and stands in its one report', async () => {
+it('a second attempt joins the incident, keeps its time, and appears in the same report', async () => {
   const data = await laptop(step('paint', PAINT));
   const request = { id: 'book', mode: 'live', operator: OLGA.person, acknowledge_unsigned: 'A test' } as const;
   const attempt = async (colour: string, outage_at: string): Promise<Going> => {
@@ -399,7 +399,7 @@ it('a second attempt joins the outage, keeps its time, and stands in its one rep
   expect(data.incidents.list()).toMatchObject([{ id, state: 'closed' }]);
 });
 
-it('does not add a step again that an interrupted closing in an earlier release added', async () => {
+it('does not duplicate a step that an earlier release added in an interrupted close', async () => {
   const data = await laptop(ASK);
   const reasons = { acknowledge_unsigned: 'A test', proceed_not_ready: 'A test' };
   const live = await data.runs.start(

@@ -77,7 +77,7 @@ function tableOf(lab: RunLab, clock: SteppedClock, live: LiveRun): Table {
 }
 
 describe('the exercise clock', () => {
-  it('stands until it is started, and then runs apart from the real one', async () => {
+  it('is stopped until it is started, then runs independently of real time', async () => {
     const table = await open();
     await table.clock.pass(90 * MIN);
     expect(table.view().clock).toMatchObject({ state: 'planned', h_ms: 0 });
@@ -91,7 +91,7 @@ describe('the exercise clock', () => {
     });
   });
 
-  it('is held and goes on, at the speed from before', async () => {
+  it('pauses and resumes at its previous speed', async () => {
     const table = await open();
     await table.do({ act: 'start' }, { act: 'speed', speed: 4000 });
     await table.clock.pass(2 * MIN);
@@ -116,7 +116,7 @@ describe('the exercise clock', () => {
     });
   });
 
-  it('jumps forward only, and timed injects on the way come at their time, in order', async () => {
+  it('only jumps forward, and fires intervening injects in order at their scheduled times', async () => {
     const table = await open();
     await table.do({ act: 'start' }, { act: 'hold' }, { act: 'jump', to_ms: 60 * MIN });
     expect(table.fired()).toEqual(['first', 'rotated']);
@@ -125,7 +125,7 @@ describe('the exercise clock', () => {
     await expect(table.do({ act: 'jump', to_ms: 30 * MIN })).rejects.toThrow('can only move forward');
   });
 
-  it('measures the recovery time, not the real time that the table took', async () => {
+  it('measures the recovery time, not the real duration of the exercise', async () => {
     const table = await open();
     await table.do(
       { act: 'withdraw', inject: 'rotated', reason: 'Not today' },
@@ -143,7 +143,7 @@ describe('the exercise clock', () => {
     });
   });
 
-  it('stands where it was last seen while nobody carries the run', async () => {
+  it('stays at its last value while no process is executing the run', async () => {
     const table = await open();
     await table.do({ act: 'start' });
     await table.clock.pass(5 * MIN);
@@ -158,7 +158,7 @@ describe('the exercise clock', () => {
 });
 
 describe('an inject', () => {
-  it('comes at its time by itself, and forces what it affects', async () => {
+  it('fires automatically on time, and forces the outcome of what it affects', async () => {
     const table = await open();
     await table.do({ act: 'start' });
     await table.clock.pass(9 * MIN);
@@ -178,7 +178,7 @@ describe('an inject', () => {
     ]);
   });
 
-  it('can be fired by hand while the clock is held, early and out of order, and does not come again', async () => {
+  it('can be fired manually while paused, early and out of order, and does not fire again', async () => {
     const table = await open();
     await table.do({ act: 'start' });
     await table.clock.pass(2 * MIN);
@@ -193,7 +193,7 @@ describe('an inject', () => {
     await expect(table.do({ act: 'fire', inject: 'rotated' })).rejects.toThrow('already');
   });
 
-  it('comes late when it is moved, and by hand when it is made so', async () => {
+  it('can be postponed or switched to manual', async () => {
     const table = await open();
     await table.do(
       { act: 'start' },
@@ -208,7 +208,7 @@ describe('an inject', () => {
     await expect(table.do({ act: 'move', inject: 'rotated', to_ms: MIN })).rejects.toThrow('is in the past');
   });
 
-  it('that is withdrawn does not come, and forces nothing any more when it had come', async () => {
+  it('that is withdrawn does not fire, or loses its effect if it already has', async () => {
     const table = await open();
     await table.do(
       { act: 'start' },
@@ -226,7 +226,7 @@ describe('an inject', () => {
     await expect(table.do({ act: 'withdraw', inject: 'by-hand', reason: ' ' })).rejects.toThrow('A reason is required');
   });
 
-  it('marks what it kills as dead, and makes a role unreachable', async () => {
+  it('marks services as down, and makes a role unreachable', async () => {
     const table = await open();
     await table.do(
       { act: 'person', name: 'Helena Brandt', role: 'vp', presence: 'here' },
@@ -265,14 +265,14 @@ describe('an inject', () => {
   it.each([
     ['hold', 'has not started'],
     ['fire', 'Inject "nothing" not found'],
-  ] as const)('that cannot be is refused in plain words (%s)', async (act, words) => {
+  ] as const)('that is invalid is rejected with a clear error (%s)', async (act, words) => {
     const table = await open();
     await expect(table.do(act === 'hold' ? { act } : { act, inject: 'nothing' })).rejects.toThrow(words);
   });
 });
 
 describe('the score', () => {
-  it('gives whole points in time, half for late or partly, none for missed', async () => {
+  it('gives full points if on time, half if late or partial, and none if missed', async () => {
     const table = await open();
     await table.do(
       { act: 'start' },
@@ -317,7 +317,7 @@ describe('the score', () => {
     await expect(table.do({ act: 'score', verdict: 'met', ...what })).rejects.toThrow(words);
   });
 
-  it('of nothing at all passes nobody', async () => {
+  it('does not pass if there is nothing to score', async () => {
     const table = await open(step('a', 'kind: run\nrun: ["false"]'));
     await table.do({ act: 'start' }, { act: 'end' });
     await table.live.whenIdle();
@@ -337,7 +337,7 @@ describe('plan, notes and ratings', () => {
     observers: ['Ruth'],
   };
 
-  it('are journaled with both times, and drawn from the runbook until somebody plans', async () => {
+  it('are logged with both times, and default to the runbook until a plan is entered', async () => {
     const table = await open(
       BODY,
       'targets: { rto: 4h }\ndrills:\n  - { kind: tabletop, title: Keys at the table, duration: 2h, objective: Find the key, success: [Nobody guesses] }',
@@ -419,7 +419,7 @@ describe('plan, notes and ratings', () => {
     expect(itemsOf(table).map(({ title }) => title)).toEqual(titles);
   });
 
-  it('of which no two objectives share an id, and which fit an entry of the record', async () => {
+  it('need unique objective IDs, and must fit in an audit log entry', async () => {
     const table = await open();
     await expect(
       table.do({ act: 'plan', plan: { ...PLAN, objectives: [...PLAN.objectives, ...PLAN.objectives] } }),
@@ -429,7 +429,7 @@ describe('plan, notes and ratings', () => {
     ).rejects.toThrow('too long');
   });
 
-  it('are taken over from an earlier exercise, people and added injects with them', async () => {
+  it('are copied from an earlier exercise, with its participants and added injects', async () => {
     const clock = steppedClock();
     const lab = openLab({ clock });
     const path = lab.write(BODY, 'targets: { rto: 4h }');
@@ -461,10 +461,10 @@ describe('plan, notes and ratings', () => {
   });
 });
 
-describe('people at the table', () => {
+describe('tabletop participants', () => {
   const GATED = `${step('gate', 'kind: approve\nby: [vp, cto]')}${inject('vp-gone', 'manual', 'absent: [vp]')}`;
 
-  it('approve by name; who is absent, of another role or the operator cannot', async () => {
+  it('approve by name, unless they are absent, lack the role or are the operator', async () => {
     const table = await open(GATED, 'roles: { vp: { approves: true }, cto: { approves: true } }');
     await table.do(
       { act: 'person', name: 'Helena Brandt', role: 'vp', presence: 'here' },
@@ -488,7 +488,7 @@ describe('people at the table', () => {
     });
   });
 
-  it('are not asked where nobody sits there', async () => {
+  it('are not asked for approval if there are none', async () => {
     const table = await open(GATED, 'roles: { vp: { approves: true }, cto: { approves: true } }');
     await table.do({ act: 'start' });
     expect(table.live.view().steps[0]).toMatchObject({ waiting_for: 'start' });
@@ -496,7 +496,7 @@ describe('people at the table', () => {
 });
 
 describe('the end', () => {
-  it('is the facilitator’s: the run stays open when the steps are over', async () => {
+  it('is up to the facilitator: the run stays open after the last step', async () => {
     const table = await open(step('a', 'kind: run\nrun: ["false"]'));
     await table.do({ act: 'start' });
     await table.lab.runs.executeCommand(table.live.id, { do: 'start', step: 'a' });
@@ -511,7 +511,7 @@ describe('the end', () => {
     await expect(table.do({ act: 'note', kind: 'answer', text: 'late' })).rejects.toThrow('has ended');
   });
 
-  it('leaves what was not reached as such, and measures no recovery then', async () => {
+  it('leaves unreached steps as they are, and then measures no recovery time', async () => {
     const table = await open();
     await table.do({ act: 'start' }, { act: 'end' });
     await table.live.whenIdle();
@@ -523,7 +523,7 @@ describe('the end', () => {
     expect(view.rto.achieved_s).toBeNull();
   });
 
-  it('comes at once in a real emergency, and is no exercise that was held', async () => {
+  it('is immediate in a real emergency, and the exercise does not count as held', async () => {
     const table = await open();
     await table.do({ act: 'start' });
     await table.clock.pass(7 * MIN);
@@ -541,7 +541,7 @@ describe('the end', () => {
     expect(view.injects).toEqual([]);
   });
 
-  it('belongs to a tabletop alone', async () => {
+  it('applies only to a tabletop', async () => {
     const lab = openLab({ clock: steppedClock() });
     const live = await lab.runs.start(
       { id: lab.write(step('a', 'kind: manual\nconfirm: x')), mode: 'rehearsal', params: {} },
@@ -557,7 +557,7 @@ describe('injects that are tied to steps', () => {
   const simulate = (table: Table, path: string) =>
     table.lab.runs.executeCommand(table.live.id, { do: 'start', step: path });
 
-  it('come before the step that they affect, however early the table gets there', async () => {
+  it('fire before the step that they affect, however early it is reached', async () => {
     const table = await open();
     await table.do({ act: 'start' });
     await table.clock.pass(2 * MIN);
@@ -567,7 +567,7 @@ describe('injects that are tied to steps', () => {
     expect(table.live.view().steps[0]).toMatchObject({ state: 'failed', reason: 'Inject: Inject rotated' });
   });
 
-  it('come once when two parallel steps bring them', async () => {
+  it('fire once if two parallel steps trigger them', async () => {
     const same = 'kind: run\nrun: ["false"]\nbudget: 1m';
     const body = step('one', same) + step('two', `${same}\nneeds: []`);
     const table = await open(body + inject('both', 'H+1:00', 'affects: [one, two]\noutcome: fail'));
@@ -576,7 +576,7 @@ describe('injects that are tied to steps', () => {
     expect(table.fired()).toEqual(['both']);
   });
 
-  it('come after their step, unless the facilitator gave them a time', async () => {
+  it('fire after their step, unless the facilitator scheduled them', async () => {
     const table = await open(BODY + inject('tied', 'manual', 'after: have') + inject('moved', 'manual', 'after: have'));
     await table.do(
       { act: 'move', inject: 'rotated', to_ms: 50 * MIN },
@@ -597,7 +597,7 @@ describe('injects that are tied to steps', () => {
 });
 
 describe('an edited inject', () => {
-  it('comes with its new words at its new time, and cannot be edited after that', async () => {
+  it('fires with its new text at its new time, and cannot be edited afterwards', async () => {
     const table = await open();
     const edited = { id: 'first', at: 'H+0:03', title: 'The insurer calls', questions: ['Who answers?'] };
     await table.do({ act: 'edit', inject: edited }, { act: 'start' });
@@ -606,7 +606,7 @@ describe('an edited inject', () => {
     await expect(table.do({ act: 'edit', inject: edited })).rejects.toThrow('already announced');
   });
 
-  it('loses nothing on its way through the view', async () => {
+  it('round-trips through the view', async () => {
     const table = await open();
     const whole: ExerciseInject = {
       id: 'own-1',
@@ -631,7 +631,7 @@ describe('an edited inject', () => {
 });
 
 describe('the debrief', () => {
-  it('keeps injects back until the facilitator returns to them', async () => {
+  it('holds injects until the facilitator returns to them', async () => {
     const table = await open();
     await table.do({ act: 'start' }, { act: 'debrief', open: true });
     await table.clock.pass(15 * MIN);
@@ -642,8 +642,8 @@ describe('the debrief', () => {
   });
 });
 
-describe('the papers', () => {
-  it('are there before the start, and the handout has nothing that is for the facilitator', async () => {
+describe('the documents', () => {
+  it('are available before the start, and the handout has no facilitator-only content', async () => {
     const secrets =
       'see: Shown <b>heading</b>\nquestions: [Who calls +49 30 901820?]\nhints: [SECRET-HINT]\nnote: SECRET-NOTE';
     const table = await open(BODY + inject('early', 'H+0:01', secrets));

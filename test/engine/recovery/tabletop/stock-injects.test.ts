@@ -17,7 +17,7 @@ import { openLab, step } from '../../../support/run-lab.ts';
 const shipped = readStockInjects([join(ROOT, 'runbooks')]);
 
 describe('the stock library', () => {
-  it('has the ten that every facilitator needs, each with what a good answer holds', () => {
+  it('has the ten standard injects, each with an expected response', () => {
     expect(shipped.map(({ id }) => id).sort()).toEqual([
       'stock-certificate-expired',
       'stock-clock-wrong',
@@ -59,11 +59,11 @@ describe('the stock library', () => {
       'duplicate inject ID',
     ],
     [`# ${'x'.repeat(SIZE_LIMITS.runbook)}`, 'limit for a runbook is 2097152'],
-  ])('with a mistake is refused with its place', (text, words) => {
+  ])('with an error is rejected with its location', (text, words) => {
     expect(() => parseStockInjects(Buffer.from(text), '/lib/injects.md')).toThrow(new RegExp(words, 'u'));
   });
 
-  it('gives an exercise injects that find what they force by the kind of its checks', async () => {
+  it('provides injects that match the checks to force by kind', async () => {
     const lab = openLab({ stock: () => shipped });
     const body = `${step('have', 'kind: check\ncheck: dump')}\`\`\`yaml check\n{ id: dump, title: The dump restores, kind: backup, engine: sqlite, at: x.sqlite, level: restored, severity: blocker, expires: 1d }\n\`\`\`\n\n`;
     const live = await lab.runs.start({ id: lab.write(body), mode: 'tabletop', params: {} }, 'step');
@@ -86,7 +86,7 @@ describe('the stock library', () => {
     );
   });
 
-  it('names no way to reach anybody', () => {
+  it('contains no contact details', () => {
     expect(readFileSync(join(ROOT, 'runbooks', STOCK_FILE), 'utf8')).not.toMatch(/tel:|mailto:|\+\d{6}/u);
   });
 });

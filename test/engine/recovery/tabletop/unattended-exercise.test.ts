@@ -17,7 +17,7 @@ const THREE =
 const TARGET = 'targets: { rto: 2h }';
 
 describe('an unattended tabletop', () => {
-  it('needs only the values that choose its way, and shows the others by their names, with an example', async () => {
+  it('needs only the parameters that select a branch, and shows the others by name with an example', async () => {
     const front = 'params: { least: { type: int, required: true }, site: { type: string, required: true } }';
     const body = step(
       'count',
@@ -31,7 +31,7 @@ describe('an unattended tabletop', () => {
     expect(done.live.view().steps[0]?.expected).toEqual([expect.stringContaining('at least ‹least, e.g. 100›')]);
   });
 
-  it('spends the budget of each step on its clock, and no time at all on the real one', async () => {
+  it("advances the exercise clock by each step's budget, without waiting in real time", async () => {
     const clock = setClock();
     const done = await openLab({ clock }).drive(THREE, { mode: 'tabletop', front: TARGET });
     expect(done.state, done.why).toBe('succeeded');
@@ -48,7 +48,7 @@ describe('an unattended tabletop', () => {
     });
   });
 
-  it('lets timed injects come between the steps, at their time, and force what is under way then', async () => {
+  it('fires timed injects on schedule between steps, and applies them to the current step', async () => {
     const body =
       THREE +
       inject('early', 'H+0:10', 'affects: [two]\noutcome: fail') +
@@ -78,7 +78,7 @@ describe('an unattended tabletop', () => {
     expect(done.run.rto.achieved_s).toBe(120 * 60); // Includes the retry; no step restored the service.
   });
 
-  it('fires, moves and withdraws as the answers say, and scores what came', async () => {
+  it('fires, moves and withdraws injects as the answers specify, and scores those that fired', async () => {
     const body =
       THREE +
       inject('a', 'H+0:10', EXPECT) +
@@ -120,7 +120,7 @@ describe('an unattended tabletop', () => {
     });
   });
 
-  it('waits for an approval that nobody who is there can give', async () => {
+  it('waits for an approval that no participant can give', async () => {
     const body = step('gate', 'kind: approve\nby: [vp]\nbudget: 5m');
     const front = 'roles: { vp: { approves: true } }';
     const people = (absent?: string): unknown => ({
@@ -143,7 +143,7 @@ describe('an unattended tabletop', () => {
     ]);
   });
 
-  it('walks lanes side by side on its clock', async () => {
+  it('runs lanes in parallel on the exercise clock', async () => {
     const body =
       step('left', 'kind: run\nrun: ["false"]\nbudget: 40m\nneeds: []') +
       step('right', 'kind: run\nrun: ["false"]\nbudget: 30m\nneeds: []') +
@@ -163,7 +163,7 @@ describe('an unattended tabletop', () => {
     [{ scores: { nothing: [] } }, 'no inject "nothing"'],
     [{ stock: [{ id: 'stock-nothing' }] }, 'Inject "stock-nothing" not found'],
     [{ reuse: 'nobody' }, 'Run "nobody" not found'],
-  ])('refuses answers that do not fit: %j', async (exercise, words) => {
+  ])('rejects invalid answers: %j', async (exercise, words) => {
     await expect(
       openLab({ clock: setClock() }).drive(THREE + inject('a', 'H+0:10'), { mode: 'tabletop', answers: { exercise } }),
     ).rejects.toThrow(words);

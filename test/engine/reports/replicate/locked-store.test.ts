@@ -28,7 +28,7 @@ import { startFaultyProxy, openObjectStore, type ObjectStore } from '../../../su
 
 const DAY = 86_400_000;
 
-describe('a record in a locked bucket of a real store', { timeout: 120_000 }, () => {
+describe('an audit log in a real Object Lock bucket', { timeout: 120_000 }, () => {
   let store: ObjectStore;
   let journal: Journal;
   let folder: string;
@@ -88,7 +88,7 @@ describe('a record in a locked bucket of a real store', { timeout: 120_000 }, ()
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('is whole, one version an object, and locked in COMPLIANCE for as long as was asked', async () => {
+  it('is complete, with one version per object, and locked in COMPLIANCE for the requested period', async () => {
     const done = await go('records', { retain: '90d' });
     expect(done).toMatchObject({ state: 'done', problems: [] });
     const found = await versions('records');
@@ -100,7 +100,7 @@ describe('a record in a locked bucket of a real store', { timeout: 120_000 }, ()
       ).toBe('COMPLIANCE');
   });
 
-  it('cannot be deleted, shortened or weakened there, not even with the right to bypass', async () => {
+  it('cannot be deleted or have its lock shortened or weakened, even with bypass permission', async () => {
     const [version] = (await versions('records')).filter(({ Key }) => Key?.includes('/journal/'));
     const at = { Bucket: 'records', Key: version?.Key, VersionId: version?.VersionId };
     expect(await refused(store.client.send(new DeleteObjectCommand(at)))).toBe('AccessDenied');
@@ -119,7 +119,7 @@ describe('a record in a locked bucket of a real store', { timeout: 120_000 }, ()
     expect((await versions('records')).some(({ VersionId }) => VersionId === version?.VersionId)).toBe(true);
   });
 
-  it('can be read and checked there without Blackstart: the lines give the root that the checkpoint signs', async () => {
+  it('can be verified without Blackstart: its lines hash to the root that the checkpoint signs', async () => {
     const done = await go('records');
     const tree = new MerkleFrontier();
     const segments = (await versions('records'))
@@ -154,7 +154,7 @@ describe('a record in a locked bucket of a real store', { timeout: 120_000 }, ()
     ]);
   });
 
-  it('is completed after a cut, without a second version of anything', async () => {
+  it('is completed after an interruption, without duplicate versions', async () => {
     for (const after of [1, 2, 1]) {
       const stop = new AbortController();
       await expect(
@@ -182,7 +182,7 @@ describe('a record in a locked bucket of a real store', { timeout: 120_000 }, ()
     expect(new Set(names).size).toBe(names.length);
   });
 
-  it('is completed over a network that breaks and comes back', async () => {
+  it('is completed over an intermittent network', async () => {
     const line = await startFaultyProxy(store.port);
     line.breakAfter(700);
     await expect(go('broken', { endpoint: line.endpoint })).rejects.toThrow(/is unreachable|timed out/u);
@@ -191,12 +191,12 @@ describe('a record in a locked bucket of a real store', { timeout: 120_000 }, ()
     await line.stop();
   });
 
-  it('keeps to the bucket’s own retention where that is longer', async () => {
+  it('uses the bucket’s default retention if that is longer', async () => {
     const { locked_until } = await go('years', { retain: '1d' });
     expect(Date.parse(locked_until ?? '')).toBeGreaterThan(Date.now() + 2999 * DAY);
   });
 
-  it('names what somebody wrote over it or hid, while the first version stays', async () => {
+  it('reports overwritten or hidden objects, and keeps the first version', async () => {
     await go('spoilt');
     const all = (await versions('spoilt')).filter(({ Key }) => Key?.includes('/blobs/'));
     await store.client.send(
@@ -215,7 +215,7 @@ describe('a record in a locked bucket of a real store', { timeout: 120_000 }, ()
     );
   });
 
-  it('goes nowhere without a lock, without the bucket, or with wrong keys', async () => {
+  it('is not uploaded without Object Lock, without the bucket, or with wrong credentials', async () => {
     await expect(go('open')).rejects.toThrow('Object Lock is not enabled');
     expect(await versions('open')).toEqual([]);
     await expect(go('nowhere')).rejects.toThrow('The bucket does not exist');

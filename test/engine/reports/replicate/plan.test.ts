@@ -28,8 +28,8 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-describe('the plan of a copy', () => {
-  it('covers every entry once, whatever was copied before and wherever that was cut', () => {
+describe('the replication plan', () => {
+  it('covers every entry once, wherever earlier uploads were interrupted', () => {
     const { size } = journal.head;
     fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 1, max: size }), { maxLength: 6 }), (cuts) => {
@@ -49,7 +49,7 @@ describe('the plan of a copy', () => {
     );
   });
 
-  it('names each object by what is in it', async () => {
+  it('names each object by its content', async () => {
     for (const object of planCopy(journal, folder, journal.head.size, []).groups.flat()) {
       const { sha256 } = await computeDigests(object);
       expect(object.sha256).toBe(sha256);
@@ -58,7 +58,7 @@ describe('the plan of a copy', () => {
     }
   });
 
-  it('sends what is larger than a gibibyte in parts, which are its bytes in order', async () => {
+  it('splits anything over 1 GiB into ordered parts', async () => {
     const { sha256, size } = journal.blobs.put(randomBytes(100));
     journal.append({ type: 'test.output', run: null, actor: 'engine', data: { output: { sha256, size } } });
     truncateSync(journal.blobs.path(sha256), 2.5 * 2 ** 30); // A sparse file is enough, since only the size is used.
@@ -81,15 +81,15 @@ describe('the plan of a copy', () => {
   });
 });
 
-describe('names in the bucket', () => {
-  it('are read back as they were written', () => {
+describe('object keys', () => {
+  it('round-trip', () => {
     const segment = { from: 1, to: 83, sha256: 'a'.repeat(64) };
     expect(parseSegmentKey(segmentKey(segment))).toEqual(segment);
     for (const odd of ['journal/1-2.ndjson', `journal/${segmentKey(segment)}`, 'blobs/aa', `${segmentKey(segment)}x`])
       expect(parseSegmentKey(odd)).toBeNull();
   });
 
-  it('keep laptops apart and hold nothing that a store or a shell minds', () => {
+  it('are distinct per laptop, and safe for object stores and shells', () => {
     expect(deviceFolder('device/0badcafe+1234abcd+AAAA/BBB=')).toBe('0badcafe-1234abcd/');
     expect([prefixFolder(''), prefixFolder('/a/b/'), prefixFolder('a')]).toEqual(['', 'a/b/', 'a/']);
   });

@@ -45,7 +45,7 @@ function findMissing(objects: readonly StoredObject[]): string[] {
   ];
 }
 
-describe('a copy in a bucket after a power cut', { timeout: 1_200_000 }, () => {
+describe('a replica in a bucket after a power cut', { timeout: 1_200_000 }, () => {
   let root: string;
   let cuts: PowerCuts;
   let store: S3StandIn;
@@ -73,7 +73,7 @@ describe('a copy in a bucket after a power cut', { timeout: 1_200_000 }, () => {
       expect(findMissing(store.versions)).toEqual([]);
     });
 
-  it('is of use as it lies, and the next copy completes it: between any two requests, and at any instant', async () => {
+  it('is usable and is completed by the next replication, whenever the power was cut', async () => {
     expect(await cuts.findLoss(4, isCompleted)).toBeNull();
   });
 
@@ -84,7 +84,7 @@ describe('a copy in a bucket after a power cut', { timeout: 1_200_000 }, () => {
     expect(await cuts.findLossWithoutSyncs(/^data\/blobs/u, isCompleted)).toMatch(/the copy is damaged/u);
   });
 
-  it('control: lacks something when an object comes before those that it needs', async () => {
+  it('control: is incomplete if an object is uploaded before its dependencies', async () => {
     const loss = await cuts.findLoss(0, async (image) => {
       expect(findMissing(objectsAtCut(image).toReversed().slice(0, 1)), 'the bucket lacks something').toEqual([]);
     });

@@ -67,7 +67,7 @@ async function fault(work: Promise<unknown>): Promise<EngineError> {
 }
 
 describe('a replication', () => {
-  it('copies every entry, output and checkpoint under COMPLIANCE, and says up to which entry', async () => {
+  it('uploads every entry, output and checkpoint under COMPLIANCE, and reports the last entry', async () => {
     const done = await go();
     expect(done).toMatchObject({
       state: 'done',
@@ -93,7 +93,7 @@ describe('a replication', () => {
     ).toBe(true);
   });
 
-  it('is announced in the journal before anything is asked of the store, and its end after', async () => {
+  it('is logged before the first request to the store, and again at its end', async () => {
     await go();
     const types = [...journal.events()].map(({ type }) => type);
     expect(types.indexOf('replication.started')).toBeLessThan(types.indexOf('replication.done'));
@@ -101,7 +101,7 @@ describe('a replication', () => {
     expect(JSON.stringify([...journal.events()])).not.toContain('AKIDOFNOBODY');
   });
 
-  it('sends only what is new the next time, and never the same name twice', async () => {
+  it('is incremental, and never uploads the same key twice', async () => {
     const first = await go();
     write(2);
     const second = await go();
@@ -114,7 +114,7 @@ describe('a replication', () => {
     ]);
   });
 
-  it('goes on where it ended, at whatever object it was cut off', { timeout: 120_000 }, async () => {
+  it('resumes after an interruption at any object', { timeout: 120_000 }, async () => {
     const plain = await go({ to: 's3://other/laptops' });
     const objects = plain.objects ?? 0;
     const size = store.versions.length;
@@ -145,7 +145,7 @@ describe('a replication', () => {
     expect(readReplications(journal).filter(({ state }) => state === 'failed')).toHaveLength(objects);
   });
 
-  it('says that the network is not there, and goes on when it returns', async () => {
+  it('reports that the network is down, and resumes when it is back', async () => {
     store.refusal = '503 SlowDown';
     const away = await fault(go());
     expect(away).toMatchObject({ code: 'not-found' });
@@ -157,7 +157,7 @@ describe('a replication', () => {
     expect(readReplications(journal).map(({ state }) => state)).toEqual(['done', 'failed', 'failed']);
   });
 
-  it('sends an object again when the connection breaks under it', async () => {
+  it('retries an object if the connection drops', async () => {
     store.cutAt = 4;
     expect((await go()).state).toBe('done');
     expect(new Set(keys()).size).toBe(keys().length);
@@ -167,7 +167,7 @@ describe('a replication', () => {
     ['403 AccessDenied', 'refused'],
     ['403 InvalidAccessKeyId', 'refused'],
     ['404 NoSuchBucket', 'not-found'],
-  ])('puts %s into words', async (refusal, code) => {
+  ])('gives a clear error for %s', async (refusal, code) => {
     store.refusal = refusal;
     const thrown = await fault(go());
     expect(thrown.code).toBe(code);
@@ -186,7 +186,7 @@ describe('a replication', () => {
     expect(store.versions).toEqual([]);
   });
 
-  it('waits for a person where no credentials are at hand', async () => {
+  it('waits for input if no credentials are available', async () => {
     host = { ...host, env: { HOME: '/nonexistent' } };
     expect((await fault(go())).code).toBe('waiting');
     expect(store.requests).toEqual([]);
@@ -222,7 +222,7 @@ describe('a replication', () => {
   );
 });
 
-describe('what the check afterwards finds', () => {
+describe('verification after replication', () => {
   const problems = async (): Promise<string> => (await go()).problems.join('\n');
   const first = (start: string): S3StandIn['versions'][number] => {
     const found = store.versions.find(({ key }) => key.includes(`/${start}`));
@@ -233,22 +233,22 @@ describe('what the check afterwards finds', () => {
     await go();
   });
 
-  it('is an object whose content is another', async () => {
+  it('detects an object with different content', async () => {
     const blob = first('blobs/');
     blob.body = Buffer.from(blob.body).fill(0);
     expect(await problems()).toContain('does not match the local audit log');
     expect(readReplications(journal)[0]?.state).toBe('differs');
   });
-  it('is an object that somebody wrote again', async () => {
+  it('detects an overwritten object', async () => {
     const blob = first('blobs/');
     store.versions.push({ ...blob, id: 'later', body: Buffer.alloc(64), at: store.versions.length });
     expect(await problems()).toContain('was overwritten with different content');
   });
-  it('is a delete marker, which hides and does not delete', async () => {
+  it('detects a delete marker, which hides an object without deleting it', async () => {
     store.versions.push({ ...first('blobs/'), id: 'marker', marker: true, at: store.versions.length });
     expect(await problems()).toContain('is hidden by a delete marker');
   });
-  it('is a lock that is weaker, over, or not there', async () => {
+  it('detects a weaker, expired or missing lock', async () => {
     first('blobs/').lock = { mode: 'GOVERNANCE', until: '2099-01-01T00:00:00Z' };
     first('device.vkey').lock = null;
     first('checkpoints/').lock = { mode: 'COMPLIANCE', until: '2020-01-01T00:00:00Z' };
@@ -256,7 +256,7 @@ describe('what the check afterwards finds', () => {
     for (const words of ['can bypass', 'is not locked']) expect(found).toContain(words);
     expect(found).toContain('expired at 2020-01-01');
   });
-  it('is an output that is damaged or gone on this laptop', async () => {
+  it('detects an output that is corrupt or missing on this laptop', async () => {
     write(2);
     const [gone, damaged] = [...journal.events({ types: ['test.output'] })]
       .slice(-2)
@@ -269,8 +269,8 @@ describe('what the check afterwards finds', () => {
   });
 });
 
-describe('a record that is not the one in the bucket', () => {
-  it('is told, and nothing is written', async () => {
+describe('an audit log that differs from the one in the bucket', () => {
+  it('is reported, and nothing is written', async () => {
     await go();
     const segment = store.versions.find(({ key }) => key.includes('/journal/'));
     if (segment === undefined) throw new Error('no segment');
@@ -287,7 +287,7 @@ describe('a record that is not the one in the bucket', () => {
 });
 
 describe('progress', () => {
-  it('tells what, how much and of how much', async () => {
+  it('reports the item, the amount done and the total', async () => {
     const told: ReplicationProgress[] = [];
     const { objects } = await go({}, { onProgress: (progress) => told.push(progress) });
     expect(told.at(-1)).toEqual({ doing: 'verifying', done: objects, total: objects });
@@ -298,7 +298,7 @@ describe('progress', () => {
     });
   });
 
-  it('reads credentials from a file that is named', async () => {
+  it('reads credentials from a given file', async () => {
     writeFileSync(
       join(folder, 'store.ini'),
       `[default]\naws_access_key_id = AKID\naws_secret_access_key = ${SECRET}\n`,

@@ -22,7 +22,7 @@ const rows = (evidence: Parameters<typeof check>[2]): ReturnType<typeof backupRo
   );
 
 describe('the backups of a report', () => {
-  it('hold a repository that has no checksum and no size of its own', () => {
+  it('include a repository without a checksum or size', () => {
     expect(rows(PGBACKREST)).toEqual([
       {
         check: 'repo',
@@ -37,13 +37,13 @@ describe('the backups of a report', () => {
     ]);
   });
 
-  it('hold one whose age nobody could tell, and do not guess when it was taken', () => {
+  it('include one of unknown age, without guessing its date', () => {
     expect(rows({ ...PGBACKREST, age_s: null, label: null })).toMatchObject([
       { id: 'repo', taken_at: null, level: 'key-proven' },
     ]);
   });
 
-  it('hold nothing of a check that named neither a place nor a rung', () => {
+  it('omit a check that reported neither a location nor a level', () => {
     expect(rows({ sha256: 'ab' })).toEqual([]);
     expect(rows({})).toEqual([]);
   });

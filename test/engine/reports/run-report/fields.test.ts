@@ -206,7 +206,7 @@ const json: unknown = JSON.parse(renderReport(full, 'json'));
 const html = visibleText(renderReport(full, 'html'));
 const markdown = renderReport(full, 'md').replace(/\\(?=[\\`*_[\]<>|#&~!$])/gu, '');
 
-describe('a run of which everything is known has each field', () => {
+describe('a run with complete data has every field', () => {
   it.each(FIELDS)('%s: %s, in the JSON, the HTML and the Markdown', (group, _field, path, seen) => {
     const value = at(json, path);
     expect(value, path).not.toBeUndefined();
@@ -225,7 +225,7 @@ describe('a run of which everything is known has each field', () => {
     ]);
   });
 
-  it('holds its own schema, so that no format can say what the JSON does not', () => {
+  it('matches its schema, so that no format can show more than the JSON', () => {
     expect(Report.parse(json)).toEqual(full);
   });
 
@@ -274,7 +274,7 @@ function cells(line: string): string[] {
   );
 }
 
-describe('a run of which nothing is known says so, and makes nothing up', () => {
+describe('a run without data shows its fields as unknown, and invents nothing', () => {
   const bare = bareReport();
   const seen = visibleText(renderReport(bare, 'html'));
   const told = renderReport(bare, 'md');
@@ -365,15 +365,15 @@ describe('a run of which nothing is known says so, and makes nothing up', () => 
     expect(partOf(told, group).replaceAll('\\', '')).toContain(sentence);
   });
 
-  it('is not judged, since no target was set', () => {
+  it('has no verdict, because no target was set', () => {
     expect(seen).toMatch(/Not assessed\n+Rehearsed\. The runbook does not define an RTO/u);
   });
 });
 
-describe('each type of report says what it is', () => {
+describe('each report states its type', () => {
   const opening = (html_: string): string => visibleText(html_).slice(0, 400);
 
-  it('a restore test, because somebody said so or because the runbook is held as nothing else', () => {
+  it("a restore test, whether set explicitly or implied by the runbook's exercises", () => {
     const said = { ...fullReport(), identity: { ...fullReport().identity, type: 'restore test' as const } };
     expect(opening(renderReport(said, 'html'))).toMatch(/RESTORE TEST[\s\S]*Restore test on 2026-09-15/u);
   });

@@ -51,11 +51,11 @@ describe('a signed report after a power cut at any instant', { timeout: 1_200_00
   });
   afterAll(() => rmSync(root, { recursive: true }));
 
-  it('has every acknowledged signature, takes the others, and verifies', async () => {
+  it('has every acknowledged signature, accepts the remaining ones, and verifies', async () => {
     expect(await cuts.findLoss(8, holdsSignatures)).toBeNull();
   });
 
-  it('is whole in the file that it was written to, also while a newer one replaces it', async () => {
+  it('is intact in its output file, even while a newer one replaces it', async () => {
     expect(await cuts.findLoss(8, holdsFile)).toBeNull();
   });
 

@@ -38,7 +38,7 @@ describe('the report says first whether the target was met', () => {
     );
   });
 
-  it('does not call a rehearsal met that left something behind', () => {
+  it('does not report a rehearsal with leftover resources as met', () => {
     const { results } = report({
       mode: 'rehearsal',
       steps: [stepView({ id: 'restore', number: 1 })],
@@ -52,7 +52,7 @@ describe('the report says first whether the target was met', () => {
     });
   });
 
-  it('names a window that was missed among what was not as written', () => {
+  it('lists a missed time window as a deviation', () => {
     const late = stepView({
       id: 'dns',
       number: 1,
@@ -71,11 +71,11 @@ describe('the report says first whether the target was met', () => {
     );
   });
 
-  it('counts what was not done as the runbook says', () => {
+  it('counts deviations from the runbook', () => {
     expect(report().results.verdict).toContain('1 step deviated from the runbook.');
   });
 
-  it('counts what failed, was done by hand or was overridden, and says so beside the assertions that hold', () => {
+  it('counts failed, manual and overridden steps next to the passed assertions', () => {
     const steps = [
       stepView({ id: 'a', number: 1, state: 'failed' }),
       stepView({ id: 'b', number: 2, by_hand: true }),
@@ -87,7 +87,7 @@ describe('the report says first whether the target was met', () => {
     expect(renderReport(report({ steps }), 'html')).toContain('× But 2 steps failed');
   });
 
-  it('says of a rehearsal how much of the procedure its time is without, and nothing of the kind of a live recovery', () => {
+  it("says how many steps a rehearsal's time excludes, and omits that for a live recovery", () => {
     const steps = [
       stepView({ id: 'build', number: 1, simulated: true }),
       stepView({ id: 'agree', number: 2, kind: 'approve', simulated: true }),
@@ -99,7 +99,7 @@ describe('the report says first whether the target was met', () => {
     expect(report({ mode: 'live', steps }).results.verdict).not.toContain('take longer');
   });
 
-  it.each(['html', 'md'] as const)('never says in %s that all steps ran beside a simulated one', (format) => {
+  it.each(['html', 'md'] as const)('never claims in %s that all steps ran if one was simulated', (format) => {
     const restore = stepView({ id: 'restore', number: 1 });
     const claims = /All steps were executed|All steps followed the runbook|No exclusions/gu;
     expect(new Set(renderReport(report({ steps: [restore] }), format).match(claims)).size).toBe(3);
@@ -122,7 +122,7 @@ describe('the report says first whether the target was met', () => {
   });
 });
 
-describe('the report tells a runbook that was not called as one thing', () => {
+describe('the report collapses a runbook that was not called', () => {
   const why = 'Not needed: damage == "cluster" is false';
   const steps = [
     stepView({ id: 'choose', number: 1 }),
@@ -147,20 +147,20 @@ describe('the report tells a runbook that was not called as one thing', () => {
     ),
   ];
 
-  it('leaves out the call with the number of its steps, and says why once', () => {
+  it('shows the skipped call with its step count, and gives the reason once', () => {
     expect(report({ steps }).scope.exclusions).toEqual([{ what: 'Rebuild the cluster (2 steps)', reason: why }]);
     for (const format of ['html', 'md'] as const)
       expect(renderReport(report({ steps }), format)).not.toContain('Inner install');
   });
 
-  it('keeps each of its steps in the record, and shows those of a call that was made', () => {
+  it('keeps each of its steps in the data, and shows the steps of an executed call', () => {
     expect(report({ steps }).execution).toHaveLength(4);
     const made = steps.map((step) => ({ ...step, state: 'succeeded' as const }));
     expect(renderReport(report({ steps: made }), 'html')).toContain('Inner install');
   });
 });
 
-describe('the report keeps what was not as written', () => {
+describe('the report records deviations', () => {
   const created = {
     mode: 'live',
     runbook: { id: 'ampora-total-loss', sha256: 'cd'.repeat(32) },
@@ -204,7 +204,7 @@ describe('the report keeps what was not as written', () => {
     expect(execution[0]?.executor).toBe('Mara Okafor');
   });
 
-  it('calls a step that ran and was overridden a failure, not one that did not run', () => {
+  it('reports an overridden step that ran as failed, not as skipped', () => {
     const [ran, never] = report({
       steps: [
         stepView({ id: 'a', number: 1, state: 'overridden', attempts: 1, reason: 'seen' }),
@@ -217,18 +217,18 @@ describe('the report keeps what was not as written', () => {
 });
 
 describe('the formats', () => {
-  it('writes JSON that its own schema reads back', () => {
+  it('writes JSON that matches its schema', () => {
     const made = report();
     expect(Report.parse(JSON.parse(renderReport(made, 'json')))).toEqual(made);
   });
 
-  it('writes one CSV row a step, with quotes where a cell needs them', () => {
+  it('writes one CSV row per step, quoted where needed', () => {
     const rows = renderReport(report(), 'csv').trim().split('\r\n');
     expect(rows).toHaveLength(3);
     expect(rows[0]?.split(',')[0]).toBe('number');
   });
 
-  it('keeps a spreadsheet from computing a cell that begins like a formula', () => {
+  it('escapes cells that a spreadsheet would evaluate as formulas', () => {
     const made = report({ steps: [stepView({ id: 'restore', number: 1, title: '=HYPERLINK("http://x")' })] });
     expect(renderReport(made, 'csv')).not.toMatch(/(?:^|,)"?=/mu);
   });

@@ -99,7 +99,7 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
   let report: Report;
   let device: Signer;
   // The lab is closed when this test ends, so the files and verification context are saved for the following tests.
-  it('is signed over a record that holds', async () => {
+  it('is signed over a valid audit log', async () => {
     const office = await openOffice();
     for (const [name, role] of PEOPLE) await office.sign(name.toLowerCase().replace(' ', '-'), role);
     report = office.report();
@@ -119,20 +119,20 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
     expect(report.approval.revision).toMatchObject({ number: 1, issued_at: expect.any(String) });
   });
 
-  it.each(['html', 'json'] as const)('holds as %s, with every signature known', (format) => {
+  it.each(['html', 'json'] as const)('verifies as %s, with every signer recognised', (format) => {
     const found = verifyReport({ html, json }[format], known);
     expect(found).toMatchObject({ ok: true, problems: [], revision: 1, device: { known: true } });
     expect(found.signatures).toHaveLength(3);
     expect(found.signatures.every(({ holds, known: is }) => holds && is)).toBe(true);
   });
 
-  it('holds in words that this version never writes', () => {
+  it('verifies with wording that this version never writes', () => {
     const reworded = renderReport(report, 'html').replaceAll('Signatures on this revision', 'Who signed');
     expect(reworded).not.toBe(renderReport(report, 'html'));
     expect(kindsOf(signFile('html', reworded, device), known)).toEqual([]);
   });
 
-  it.each(['html', 'json'] as const)('does not hold as %s without the signature of its laptop', (format) => {
+  it.each(['html', 'json'] as const)('fails verification as %s without the device signature', (format) => {
     const { content } = splitSignedFile(format, { html, json }[format].toString()) ?? expect.fail('it is not signed');
     const stranger = generateSigner(device.name);
     expect(kindsOf(content, known)).toEqual(['file.unsigned']);
@@ -140,35 +140,38 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
       expect(kindsOf(signFile(format, content, stranger), here)).toEqual(['file.other-key']);
   });
 
-  it.each(['html', 'json'] as const)('does not hold as %s when it is dressed as a report of a release', (format) => {
-    const released = z
-      .object({ renderReport: z.custom<typeof renderReport>() })
-      .parse(createRequire(import.meta.url)('../../../../assets/report-drawings/85f2703.cjs'));
-    const { files_signed: _, ...integrity } = report.integrity;
-    expect(kindsOf(released.renderReport({ ...report, integrity }, format), NOBODY)).toContain('signature.other');
-    expect(verifyReport(Buffer.from(released.renderReport(report, format)), NOBODY).ok).toBe(false);
-  });
+  it.each(['html', 'json'] as const)(
+    'fails verification as %s if disguised as a report from an earlier release',
+    (format) => {
+      const released = z
+        .object({ renderReport: z.custom<typeof renderReport>() })
+        .parse(createRequire(import.meta.url)('../../../../assets/report-drawings/85f2703.cjs'));
+      const { files_signed: _, ...integrity } = report.integrity;
+      expect(kindsOf(released.renderReport({ ...report, integrity }, format), NOBODY)).toContain('signature.other');
+      expect(verifyReport(Buffer.from(released.renderReport(report, format)), NOBODY).ok).toBe(false);
+    },
+  );
 
-  it('does not hold with text after the signature, or with its JSON spelled in another way', () => {
+  it('fails verification with text after the signature, or with non-canonical JSON', () => {
     expect(kindsOf(`${html.toString()}<p>Approved</p>`, known)).toEqual(['file.unsigned']);
     expect(kindsOf(JSON.stringify(JSON.parse(json.toString())), known)).toEqual(['file.unsigned']);
   });
 
-  it('holds on a laptop that knows nobody, which says that it knows nobody', () => {
+  it("verifies on a laptop without the signers' keys, which reports them as unknown", () => {
     const found = verifyReport(html, NOBODY);
     expect(found.ok).toBe(true);
     expect(found.signatures.map(({ known: is }) => is)).toEqual([false, false, false]);
     expect(found.device?.known).toBe(false);
   });
 
-  it('is over the digest of its canonical bytes, which any JSON library gives', () => {
+  it('is signed over the digest of its canonical bytes, which any JSON library can reproduce', () => {
     const value: Report = JSON.parse(json.toString('utf8'));
     const bare = { ...value, approval: { ...value.approval, signatures: [], compliance: null } };
     expect(verifyReport(json, known).sha256).toBe(createHash('sha256').update(toCanonicalJson(bare)).digest('hex'));
     expect(report.approval.signatures[0]?.note).toContain(`\nsha256 ${reportDigest(report)}\n`);
   });
 
-  it.each(['html', 'json'] as const)('shows one changed byte anywhere in the %s', (format) => {
+  it.each(['html', 'json'] as const)('detects one changed byte anywhere in the %s', (format) => {
     const whole = format === 'html' ? html : json;
     // The two embedded fonts make up most of the HTML, so choose half of the offsets outside them.
     const after = Math.max(0, whole.lastIndexOf('format("woff2")'));
@@ -272,7 +275,7 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
       },
       'signature.other',
     ],
-  ])('does not hold with %s changed, though the laptop signed a new file of it', (_what, change, kind) => {
+  ])('fails verification with %s changed, even if the device re-signed the file', (_what, change, kind) => {
     const forged: Report = structuredClone(report);
     change(forged);
     for (const format of ['html', 'json'] as const) {
@@ -287,20 +290,20 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
     }
   });
 
-  it('does not hold with a field that no report has', () => {
+  it('fails verification with an unknown field', () => {
     const more: Record<string, unknown> = JSON.parse(json.toString('utf8'));
     more['aside'] = 'and the CEO was there';
     expect(verifyReport(Buffer.from(`${JSON.stringify(more, null, 2)}\n`), known)).toMatchObject({ ok: false });
   });
 
-  it('does not hold when its signer’s key is not the one that was enrolled', () => {
+  it('fails verification if the signer’s key is not the enrolled one', () => {
     const others = new Map(known.people).set('ruth-adeyemi', ['person/ruth-adeyemi+00000000+AA==']);
     expect(verifyReport(json, { ...known, people: others }).problems.map(({ kind }) => kind)).toEqual([
       'signature.other-key',
     ]);
   });
 
-  it('does not hold when the record issued another digest under its number', () => {
+  it('fails verification if the audit log has another digest for its number', () => {
     expect(verifyReport(json, { ...known, issued: () => 'ab'.repeat(32) }).problems.map(({ kind }) => kind)).toEqual([
       'report.other',
     ]);
@@ -311,11 +314,11 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
     ['JSON', '{"a":1}'],
     ['HTML', '<!doctype html><html></html>'],
     ['nothing', ''],
-  ])('is told from %s, which is no report', (_what, text) => {
+  ])('is distinguished from %s, which is not a report', (_what, text) => {
     expect(() => verifyReport(Buffer.from(text), known)).toThrow(expect.objectContaining({ code: 'refused' }));
   });
 
-  it('is told from a PDF, with the way to go', () => {
+  it('is distinguished from a PDF, with a hint on what to do', () => {
     expect(() => verifyReport(Buffer.from([0x25, 0x50, 0x44, 0x46, 0xff, 0xfe, 0x80]), known)).toThrow(
       expect.objectContaining({ code: 'refused', hint: expect.stringContaining('PDF') }),
     );
@@ -323,7 +326,7 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
 });
 
 describe('the files of a signed report', () => {
-  it.each(['md', 'csv'] as const)('%s holds by its recorded digest, also after another signature', async (format) => {
+  it.each(['md', 'csv'] as const)('%s verifies by its logged digest, even after another signature', async (format) => {
     const { reader, run, ...office } = await openOffice();
     await office.sign('ruth-adeyemi', 'witness');
     const { text } = reader.fileOfRun(run, format);
@@ -365,7 +368,7 @@ describe('who may sign', () => {
     expect(office.reports.status(office.lab.runs.view(office.run)).issued).toBeNull();
   });
 
-  it('not somebody whose enrolment was revoked, and not with another’s passphrase; neither leaves a trace', async () => {
+  it('not a revoked person, and not with another person’s passphrase; neither attempt is logged', async () => {
     const office = await openOffice();
     const { size } = office.lab.journal.head;
     await expect(office.sign('ruth-adeyemi', 'witness', 'not the passphrase')).rejects.toThrow(TEXTS.notThePassphrase);
@@ -386,14 +389,14 @@ describe('who may sign', () => {
     );
   });
 
-  it('not while the run is under way', async () => {
+  it('not while the run is in progress', async () => {
     const lab = openLab();
     await lab.people.enroll({ name: 'Jonas Weidmann', roles: ['operator'], passphrase: PASS });
     const { run } = await lab.drive(step('ask', 'kind: manual\nconfirm: Is it up?'), { operator: 'jonas-weidmann' });
     await expect(officeOf(lab, run.id).sign('jonas-weidmann', 'operator')).rejects.toThrow('cannot be signed yet');
   });
 
-  it('an enrolled operator where the record names none, and nobody else as operator', async () => {
+  it('an enrolled operator if the audit log names none, and nobody else as operator', async () => {
     const lab = openLab();
     for (const [name, role] of PEOPLE) await lab.people.enroll({ name, roles: [role], passphrase: PASS });
     const { run } = await lab.drive(BOOK, {});
@@ -405,7 +408,7 @@ describe('who may sign', () => {
     expect(office.report().approval.signatures).toMatchObject([{ role: 'operator', name: 'Jonas Weidmann' }]);
   });
 
-  it('the roles that the runbook lets sign, besides the three and their other names', async () => {
+  it("the runbook's signing roles, in addition to the three standard roles and their aliases", async () => {
     const lab = openLab();
     await lab.people.enroll({ name: 'Dora Base', roles: ['dba'], passphrase: PASS });
     const { run } = await lab.drive(BOOK, {
@@ -426,8 +429,8 @@ describe('who may sign', () => {
   });
 });
 
-describe('what a person adds', () => {
-  it('makes a new revision after a signature; the old signatures stay with theirs', async () => {
+describe('an addition to a report', () => {
+  it('creates a new revision after signing, and old signatures stay with their revision', async () => {
     const office = await openOffice();
     const view = (): ReturnType<typeof office.lab.runs.view> => office.lab.runs.view(office.run);
     office.reports.complete(view(), { by: 'Ruth Adeyemi', facts: { retention: '7 years' } });
@@ -470,7 +473,7 @@ describe('what a person adds', () => {
     expect(() => office.report(3)).toThrow(expect.objectContaining({ code: 'not-found' }));
   });
 
-  it('is not taken of nothing, of an operator as witness, of somebody revoked, or of a live run as a restore test', async () => {
+  it('is rejected if empty, with the operator as witness, a revoked person or a live restore test', async () => {
     const office = await openOffice();
     const view = office.lab.runs.view(office.run);
     const refused = (words: string): unknown =>
@@ -528,7 +531,7 @@ describe('the canonical text', () => {
   it.each([
     ['half a surrogate pair', '\ud800'],
     ['a number that JSON has not', Number.NaN],
-  ])('does not take %s', (_what, value) => {
+  ])('rejects %s', (_what, value) => {
     expect(() => toCanonicalJson({ value })).toThrow(expect.objectContaining({ code: 'refused' }));
   });
 

@@ -12,7 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-it('keeps a private file private, and leaves nothing beside it', () => {
+it('preserves private file permissions, and leaves no temporary file', () => {
   const file = join(folder, 'report.html');
   writeFileSync(file, 'old', { mode: 0o600 });
   writeReport(file, 'new');
@@ -26,7 +26,7 @@ it('writes through a link', () => {
   expect(readFileSync(join(folder, 'report.html'), 'utf8')).toBe('new');
 });
 
-it.runIf(mayMount)('writes into a file that is mounted by itself, as in a container', () => {
+it.runIf(mayMount)('writes to a bind-mounted file, as in a container', () => {
   const outside = join(folder, 'outside');
   const inside = join(folder, 'inside');
   for (const file of [outside, inside]) writeFileSync(file, 'old');
@@ -39,7 +39,7 @@ it.runIf(mayMount)('writes into a file that is mounted by itself, as in a contai
   expect(readFileSync(outside, 'utf8')).toBe('new');
 });
 
-it.runIf(mayMount)('leaves the old report when the disk has no room for the new one', () => {
+it.runIf(mayMount)('keeps the old report if the disk is full', () => {
   const disk = mountSmallDisk();
   try {
     const file = join(disk.path, 'report.html');

@@ -110,21 +110,21 @@ it.each([
   '## Rollback',
   '## Rollback\n### Database',
   `${sh('ssh db1')}Now log in to db2.\n\nSome words.${sh('exit')}`,
-])('never runs on this laptop what follows %j', (before) => {
+])('never runs commands locally after %j', (before) => {
   const { steps, notes, text } = imported(`${before}\n${sh('rm -rf data')}`);
   expect(steps.commands).toBe(0);
   expect(notes.map(({ kind }) => kind)).toContain('by-hand');
   expect(text).toContain('rm -rf data');
 });
 
-it('is back on this laptop after exit, without the folder of the other machine', () => {
+it('runs locally again after exit, without the remote working folder', () => {
   expect(imported(sh('cd /here\nssh db1\ncd /there\nexit') + sh('ssh db1 uptime')).blocks).toMatchObject([
     { kind: 'manual' },
     { run: ['ssh', 'db1', 'uptime'], cwd: '/here' },
   ]);
 });
 
-it('leaves the steps of a job for other nodes to a person', () => {
+it('imports job steps for other nodes as manual steps', () => {
   expect(
     imported('name: x\nnodefilters: {filter: db1}\nsequence: {commands: [{exec: reboot}]}', 'job.yaml').steps.commands,
   ).toBe(0);
@@ -186,11 +186,11 @@ it.each([
   'const secret = process.env.SECRET;',
   'def connect(password: str):',
   'sed -i "s/password=.*/password=$NEW/" app.ini',
-])('sees no password in %j', (text) => {
+])('detects no password in %j', (text) => {
   expect(findSecrets(text)).toEqual([]);
 });
 
-it('shows the corrected command beside a known mistake, also in a step by hand', () => {
+it('shows the corrected command next to a known mistake, also in a manual step', () => {
   for (const before of ['', sh('ssh db1')])
     expect(imported(before + sh('psql -f /all.sql wiki')).text).toContain('psql -v ON_ERROR_STOP=1 -f /all.sql wiki');
 });

@@ -15,7 +15,7 @@ it('keeps the description of a secure option', () => {
   expect(JSON.stringify(pieces)).toContain('Ask the desk');
 });
 
-it('says that comments of the file are left out, but not of those that stay in a script', () => {
+it('warns about dropped comments, but not about those kept in a script', () => {
   expect(notesOf(job('exec: date', '  # Stop the app first\n'))).toContain('Comments in the file were not imported');
   expect(notesOf(job('script: |\n        # Stop the app first\n        date'))).toBe('');
 });
@@ -25,7 +25,7 @@ it('lists the attributes of an element with text', () => {
   expect(notesOf(xml)).toContain('retry, retry.delay');
 });
 
-it('leaves a command to a person where a shell would take the backslash before an option', () => {
+it('makes a command manual if a shell would consume the backslash before an option', () => {
   const command = String.raw`sqlcmd -S .\@option.instance@`;
   expect(readRundeck(job(`exec: ${command}`)).pieces).toContainEqual(
     expect.objectContaining({ text: command, byHand: expect.stringContaining('backslash') }),

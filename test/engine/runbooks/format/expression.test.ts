@@ -33,27 +33,27 @@ describe('a condition', () => {
     expect(evaluateExpression(text, TYPES, values)).toEqual({ kind: 'value', value });
   });
 
-  it('is unset when a name that decides has no value', () => {
+  it('is unset if a deciding variable has no value', () => {
     expect(evaluateExpression('ok', TYPES, {})).toEqual({ kind: 'unset', name: 'ok' });
     expect(evaluateExpression('target == "vm" && ok', TYPES, { target: 'vm' })).toEqual({ kind: 'unset', name: 'ok' });
     expect(evaluateExpression('n > 1', TYPES, { target: 'vm' })).toEqual({ kind: 'unset', name: 'n' });
   });
 
-  it('is decided without a name that cannot change it', () => {
+  it('is evaluated without a variable that cannot affect the result', () => {
     expect(evaluateExpression('target == "kubernetes" && ok', TYPES, { target: 'vm' })).toEqual({
       kind: 'value',
       value: false,
     });
   });
 
-  it('is decided although a value that it does not ask for cannot be read', () => {
+  it('is evaluated even if an unused parameter cannot be parsed', () => {
     expect(evaluateExpression('target == "vm"', TYPES, { target: 'vm', n: '{{scratch.pg.port}}' })).toEqual({
       kind: 'value',
       value: true,
     });
   });
 
-  it('says what does not fit its type', () => {
+  it('reports type errors', () => {
     expect(evaluateExpression('n > 1', TYPES, { n: 'many' })).toMatchObject({
       kind: 'fault',
       message: expect.stringContaining('not a valid int'),
@@ -64,7 +64,7 @@ describe('a condition', () => {
     expect(evaluateExpression('1 / 0 == n', TYPES, { n: '1' })).toMatchObject({ kind: 'fault' });
   });
 
-  it('is checked with its place before anything runs', () => {
+  it('is validated before anything runs, with the error position', () => {
     expect(checkExpression('ok && gone', TYPES)).toMatchObject({
       ok: false,
       offset: 6,
@@ -80,14 +80,14 @@ describe('a condition', () => {
     expect(checkExpression(`${'('.repeat(100)}ok${')'.repeat(100)}`, TYPES)).toMatchObject({ ok: false });
   });
 
-  it('reaches nothing but its values', () => {
+  it('can access only its variables', () => {
     for (const text of ['constructor == 1', '__proto__ == 1', 'target.constructor == 1', 'process.exit() == 1'])
       expect(checkExpression(text, TYPES).ok).toBe(false);
   });
 });
 
-describe('reading a time', () => {
-  it('knows the three formats of a parameter', () => {
+describe('parsing a time', () => {
+  it('supports the three parameter formats', () => {
     for (const text of ['2026-04-25T14:30:00Z', '2026-04-25 14:30:00+00', '2026-04-25 16:30:00+02:00', '1777127400'])
       expect(parseInstant(text)?.toISOString()).toBe('2026-04-25T14:30:00.000Z');
     expect(parseInstant('2026-02-30T00:00:00Z')).toBeNull();

@@ -244,8 +244,8 @@ function first(sample: Parameters<typeof parse>[0]) {
   return parse(sample).findings[0];
 }
 
-describe('a value that no program could be given', () => {
-  it.each(['\\ud800', '\\udfff', 'a\\ud83d'])('half of a character, %s, is refused wherever it stands', (half) => {
+describe('a value that cannot be passed to a program', () => {
+  it.each(['\\ud800', '\\udfff', 'a\\ud83d'])('a lone surrogate, %s, is rejected anywhere', (half) => {
     expect(first({ body: step('a', `run: [echo, "${half}"]`) })).toMatchObject({
       rule: 'control-character',
       line: 21,
@@ -255,12 +255,12 @@ describe('a value that no program could be given', () => {
     expect(rulesOf({ body: step('a', `"${half}": 1`) })).toContain('control-character');
   });
 
-  it('a whole one of the same make is a letter like any other', () => {
+  it('a complete surrogate pair is accepted', () => {
     expect(rulesOf({ body: step('a', 'run: [echo, "\\U0001F511"]') })).toEqual([]);
   });
 });
 
-describe('a value of the wrong make is told in words that lead on', () => {
+describe('a value of the wrong type gets an actionable error', () => {
   it.each([
     ['ok_exit_codes: [1e400]', 'ok_exit_codes.0 must be a number, not a non-finite number.', 'Example:'],
     ['ok_exit_codes: [99999999999999999999]', 'ok_exit_codes.0 must be at most 255.', 'Example:'],
@@ -331,7 +331,7 @@ describe('a value of the wrong make is told in words that lead on', () => {
     expect(first('')).toMatchObject({ rule: 'front-matter', message: 'The file does not start with front matter.' });
   });
 
-  it('a check without its level, an inject at no time', () => {
+  it('a check without a level, and an inject without a valid time', () => {
     expect(
       parse({
         body: block(
@@ -345,7 +345,7 @@ describe('a value of the wrong make is told in words that lead on', () => {
     ]);
   });
 
-  it('a circle of hundreds of steps is named by its beginning', () => {
+  it('a cycle of hundreds of steps is reported by its first steps', () => {
     const { findings } = quickly(() =>
       parse({ body: Array.from({ length: 400 }, (_, n) => step(`s${n}`, `needs: [s${(n + 1) % 400}]`)).join('') }),
     );
@@ -370,13 +370,13 @@ describe('a parameter that could never be used', () => {
     ['{ type: string, default: "a\\nb" }', 'line break'],
     ['{ type: host, rehearsal: a b }', 'must be a host name'],
     ['{ type: string, pattern: "^(a+)+$", default: "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!" }', 'timed out'],
-  ])('%s is an error of the runbook', (spec, why) => {
+  ])('%s is a runbook error', (spec, why) => {
     expect(parse({ front: `params: { p: ${spec} }` }).findings).toMatchObject([
       { rule: 'param-value', severity: 'error', line: 10, message: expect.stringContaining(why) },
     ]);
   });
 
-  it('does not speak of what only the start of a run can know', () => {
+  it('is not reported if that can only be known at run start', () => {
     expect(
       rulesOf({
         front:
@@ -386,7 +386,7 @@ describe('a parameter that could never be used', () => {
   });
 });
 
-describe('a runbook of many small attacks is read in the time of a harmless one', () => {
+describe('a runbook with many small attacks parses as fast as a harmless one', () => {
   it.each([
     ['links', `${'[a]: <x>\n'.repeat(1900)}\n${'[a][a]'.repeat(20_000)}`],
     ['emphasis', '*_'.repeat(60_000)],
@@ -405,7 +405,7 @@ describe('a runbook of many small attacks is read in the time of a harmless one'
     expect(quickly(() => parse({ body: `${body}\n\n${step('a')}` })).runbook).not.toBeNull();
   });
 
-  it('conditions that never end', () => {
+  it('non-terminating conditions', () => {
     const slow = "when: \"'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!'.matches('^(a+)+$') || x\"";
     const front = `targets: { rto: 1h }\nparams: { ${['x', 'y', 'z', 'u', 'v'].map((name) => `${name}: { type: bool, default: true }`).join(', ')} }`;
     const { draft } = parse({
@@ -421,14 +421,14 @@ describe('a runbook of many small attacks is read in the time of a harmless one'
   });
 });
 
-describe('a file that is no runbook file', () => {
+describe('a file that is not a runbook', () => {
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'hostile-books-'));
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it('a named pipe, a device, a folder and a huge file are refused at once, and the others are still judged', () => {
+  it('a named pipe, device, folder or huge file is rejected at once, and the others are still checked', () => {
     execFileSync('mkfifo', [join(folder, 'pipe.runbook.md')]);
     mkdirSync(join(folder, 'folder.runbook.md'));
     writeFileSync(join(folder, 'huge.runbook.md'), '');

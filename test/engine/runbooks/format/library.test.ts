@@ -43,7 +43,7 @@ describe('the library', () => {
     expect(findRunbook('two/site.runbook.md', [], { base: dir }).runbook.front.id).toBe('site');
   });
 
-  it('says what is not there, and what was meant', () => {
+  it('reports an unknown runbook, and suggests a match', () => {
     expect(() => findRunbook('sitte', folders())).toThrow('Runbook sitte was not found.');
     try {
       findRunbook('sitte', folders());
@@ -54,11 +54,11 @@ describe('the library', () => {
     expect(() => listRunbooks([join(dir, 'gone')])).toThrow('is not a folder');
   });
 
-  it('refuses a broken one with the place of its error', () => {
+  it('rejects an invalid runbook with the error location', () => {
     expect(() => findRunbook('broken', folders())).toThrow('[quote-it]');
   });
 
-  it('keeps the first of two with one id', () => {
+  it('keeps the first of two with the same ID', () => {
     writeFileSync(join(dir, 'two/other.runbook.md'), text('loss'));
     const entries = listRunbooks(folders());
     expect(entries.map(entryError)).toEqual([
@@ -76,7 +76,7 @@ describe('the library', () => {
     expect(listRunbooks([join(dir, 'one')]).map(({ id }) => id)).toEqual(['loss', 'broken']);
   });
 
-  it('knows whether somebody trusted vouches for them', () => {
+  it('reports whether a trusted key has signed them', () => {
     const release = generateSigner('release');
     const verifiers = [parseVerifier(release.vkey)];
     signRunbooks(join(dir, 'one'), [release], 3);

@@ -736,13 +736,13 @@ const FRONT =
   'roles: {boss: {approves: true}}\nlost: [dns]\nparams: {name: {type: string, default: x}}\nsecrets: {key: {sources: [prompt]}}\n';
 
 describe('the linter', () => {
-  it.each(RULES)('%s: finds %j and lets its good twin pass', (rule, bad, good) => {
+  it.each(RULES)('%s: reports %j, and accepts the corrected version', (rule, bad, good) => {
     const front = FRONT;
     expect(warnings({ front, body: bad })).toContain(rule);
     expect(warnings({ front, body: good })).not.toContain(rule);
   });
 
-  it('finds nothing in a step that is as it should be', () => {
+  it('reports nothing for a valid step', () => {
     expect(
       warnings({
         front: FRONT,
@@ -790,12 +790,12 @@ describe('the linter', () => {
   });
 });
 
-describe('the plan as a whole', () => {
+describe('the overall plan', () => {
   const rto = (body: string, front = 'targets: {rto: 1h}\n'): string[] =>
     warnings({ front, body }).filter((rule) => rule === 'budget-over-rto');
   const timed = (id: string, budget: string, extra = ''): string => step(id, `budget: ${budget}\n${extra}`);
 
-  it('adds budgets along the longest way, not over lanes', () => {
+  it('sums budgets along the critical path, not across lanes', () => {
     expect(rto(timed('a', '40m') + timed('b', '40m'))).toEqual(['budget-over-rto']);
     expect(rto(timed('a', '40m') + timed('b', '40m', 'needs: []'))).toEqual([]);
     expect(rto(timed('a', '30m') + timed('b', '30m'))).toEqual([]);
@@ -805,7 +805,7 @@ describe('the plan as a whole', () => {
     expect(rto(timed('a', '50m', 'restores_service: true') + timed('b', '50m'))).toEqual([]);
   });
 
-  it('never adds branches that exclude each other', () => {
+  it('never sums mutually exclusive branches', () => {
     const decide = (options: string): string =>
       step('d', `kind: decide\nbudget: 5m\nquestion: Q\nas: q\noptions: ${options}`);
     expect(
@@ -828,7 +828,7 @@ describe('the plan as a whole', () => {
     ).toEqual([]);
   });
 
-  it('compares a phase with the steps in it', () => {
+  it('compares a stage with its steps', () => {
     expect(warnings({ body: block('phase', 'budget: 10m') + timed('a', '8m') + timed('b', '8m') })).toEqual([
       'phase-over-budget',
     ]);
@@ -869,7 +869,7 @@ describe('the plan as a whole', () => {
     ]);
   });
 
-  it('wants the time of pgbackrest in its own format', () => {
+  it("requires pgbackrest's own time format", () => {
     const body = run(['pgbackrest', 'restore', '--type=time', '--target={{t}}'], ok);
     expect(warnings({ front: 'params: {t: {type: datetime}}\n', body })).toContain('pgbackrest-target');
     expect(warnings({ front: 'params: {t: {type: datetime, format: postgres}}\n', body })).not.toContain(
@@ -878,7 +878,7 @@ describe('the plan as a whole', () => {
   });
 });
 
-it('lets a script run whose digest readiness compares', () => {
+it('allows a script whose digest a readiness check verifies', () => {
   const body = run(['/kit/scripts/smoke.sh'], ok);
   const pinned = (fields: string): string =>
     `\n\`\`\`yaml check\nid: pinned\ntitle: The script is the approved one\nseverity: blocker\nexpires: 30d\n${fields}\n\`\`\`\n`;
@@ -901,7 +901,7 @@ describe('linting files', () => {
   const named = (id: string, body: string): string => compose({ body }).replace('id: sample', `id: ${id}`);
   const call = (id: string, extra = ''): string => step('a', `kind: call\nbudget: 1m\nrunbook: ${id}\n${extra}`);
 
-  it('reports path, id, digest and findings, with their sums', () => {
+  it('reports path, ID, digest and findings, with totals', () => {
     const dir = folder({
       'a.runbook.md': named('a', step('x', 'budget: 5')),
       'b.runbook.md': named('b', step('x')),
@@ -917,7 +917,7 @@ describe('linting files', () => {
     expect(report.files[1]?.sha256).toMatch(/^[0-9a-f]{64}$/u);
   });
 
-  it('says what is not there', () => {
+  it('reports a missing file', () => {
     expect(() => lintPaths(['/no/such'], { at: AT })).toThrow('/no/such does not exist.');
   });
 
@@ -954,7 +954,7 @@ describe('linting files', () => {
     ]);
   });
 
-  it('lets no call give a real value where the called runbook has one for rehearsals', () => {
+  it('rejects a call that passes a live value where the called runbook has a rehearsal value', () => {
     const calling = (id: string, params: string, given: string): string =>
       compose({ front: params, body: call('wipe', `params: {host: ${given}, name: other}`) }).replace(
         'id: sample',
@@ -1049,7 +1049,7 @@ describe('linting files', () => {
     ]);
   });
 
-  it('finds what a called runbook needs of the things that are lost', () => {
+  it("finds a called runbook's dependencies on lost services", () => {
     const check = block(
       'check',
       '{id: c, title: C, kind: power, severity: blocker, expires: 1d, needs_alive: [cluster]}',
@@ -1085,7 +1085,7 @@ describe('linting files', () => {
     });
   });
 
-  it('looks up contacts and files of messages', () => {
+  it('resolves contacts and message templates', () => {
     const audience = (people: string): string => block('audience', `id: x\nchannels: [phone]\npeople: ${people}`);
     const dir = folder({
       'contacts.yaml': 'bosses: [{name: A}]\n',

@@ -56,7 +56,7 @@ function plant(body: string, signers = [release]): void {
 }
 
 describe('a signed folder of runbooks', () => {
-  it('is verified, and hands out the bytes that were verified', () => {
+  it('is verified, and returns the verified bytes', () => {
     expect(signRunbooks(dir, [release], 7)).toEqual({ path: join(dir, 'MANIFEST'), files: 3 });
     expect(readFileSync(join(dir, 'MANIFEST'), 'utf8').split('\n\n')[0]).toBe(
       `blackstart/runbooks/v1\nversion 7\n${lines.join('').trimEnd()}`,
@@ -67,7 +67,7 @@ describe('a signed folder of runbooks', () => {
     expect(Buffer.from(verified.files.get('b.runbook.md') ?? []).toString()).toBe('runbook b\n');
   });
 
-  it('can be signed anew with a higher version only', () => {
+  it('can be re-signed only with a higher version', () => {
     signRunbooks(dir, [release], 7);
     expect(existingManifestVersion(dir)).toBe(7);
     expect(() => signRunbooks(dir, [release], 7)).toThrow('Version 7 is not higher than the current version (7).');
@@ -243,7 +243,7 @@ describe('a hostile bundle is refused', () => {
     }
   });
 
-  it('lies about a size, another order, another header, no version', () => {
+  it('wrong size, wrong order, wrong header, missing version', () => {
     plant([lines[0]?.replace(' 10 ', ' 11 '), lines[1], lines[2]].join(''));
     expect(verify).toThrow('was modified');
     plant([lines[1], lines[0], lines[2]].join(''));

@@ -54,7 +54,7 @@ describe('a parameter', () => {
     ['{ type: url }', 's3://bucket/prefix'],
     ['{ type: string, leading_dash: true }', '-1h'],
     ["{ type: string, pattern: '^[a-z]+$' }", 'abc'],
-  ])('%s takes %s as it is', (spec, text) => {
+  ])('%s accepts %s unchanged', (spec, text) => {
     expect(resolve(spec, text)).toMatchObject({ value: text, problem: null });
   });
 
@@ -83,16 +83,16 @@ describe('a parameter', () => {
     expect(resolve('{ type: file }', '-x').problem).toContain('must not start with "-"');
   });
 
-  it('never smuggles an ssh option', () => {
+  it('cannot inject an ssh option', () => {
     for (const type of ['string', 'host', 'url', 'file', 'directory'])
       expect(resolve(`{ type: ${type} }`, '-oProxyCommand=reboot').problem).toContain('must not start with "-"');
   });
 
-  it('never smuggles a tar checkpoint', () => {
+  it('cannot inject a tar checkpoint', () => {
     expect(resolve('{ type: string }', '--checkpoint-action=exec=sh').problem).toContain('must not start with "-"');
   });
 
-  it('holds neither newline nor NUL', () => {
+  it('cannot contain a newline or NUL', () => {
     expect(resolve('{ type: string }', 'a\nb').problem).toContain('line break');
     expect(resolve('{ type: string }', 'a\rb').problem).toContain('line break');
     expect(resolve('{ type: string }', 'a\0b').problem).toContain('NUL');
@@ -103,7 +103,7 @@ describe('a parameter', () => {
     expect(resolve('{ type: string }', '{{data_dir}}')).toMatchObject({ value: '{{data_dir}}', problem: null });
   });
 
-  it('does not climb out of a folder', () => {
+  it('cannot escape a folder', () => {
     expect(resolve('{ type: file }', '../../etc/passwd').problem).toContain('".."');
     expect(resolve('{ type: directory }', '/tmp/../etc').problem).toContain('".."');
   });
@@ -135,7 +135,7 @@ describe('a time', () => {
   });
 
   it.each(['2026-04-25 14:30:00 UTC', '202604251430', '25 Apr 2026 14:30'])(
-    'may be written as people and Blackstart write it: %s',
+    "accepts common formats and Blackstart's own: %s",
     (given) => {
       expect(resolve('{ type: datetime, format: postgres }', given)).toMatchObject({
         value: '2026-04-25 14:30:00+00',
@@ -151,7 +151,7 @@ describe('a time', () => {
     },
   );
 
-  it('survives its own format', () => {
+  it('round-trips through its format', () => {
     fc.assert(
       fc.property(
         fc.date({ min: new Date('1980-01-01'), max: new Date('2286-01-01'), noInvalidDate: true }),
@@ -167,7 +167,7 @@ describe('a time', () => {
 });
 
 describe('a file', () => {
-  it('is the newest that matches, to be confirmed', () => {
+  it('is the latest match, subject to confirmation', () => {
     const found = resolve("{ type: file, glob: '{{data_dir}}/backups/*.dump', pick: newest, confirm: true }");
     expect(found).toMatchObject({ value: join(dir, 'backups/new.dump'), confirm: ['p'] });
     expect(found.question?.candidates.map((path) => path.slice(dir.length + 9))).toEqual([
@@ -192,7 +192,7 @@ describe('a file', () => {
     expect(resolve('{ type: file }', 'gone').problem).toContain('does not exist');
   });
 
-  it('need not exist at a table', () => {
+  it('need not exist in a tabletop', () => {
     expect(resolve('{ type: file, glob: backups/*.gz, pick: newest }', undefined, 'tabletop')).toMatchObject({
       value: 'backups/*.gz',
       problem: null,
@@ -209,7 +209,7 @@ describe('a mode', () => {
   });
 });
 
-describe('resolving all of them', () => {
+describe('resolving all parameters', () => {
   const front =
     'params:\n  a: { type: string, required: true, prompt: First }\n  b: { type: int, default: 3 }\n  c: { type: string }\n';
   const book = parse({ front, body: '' }).runbook;
@@ -231,7 +231,7 @@ describe('resolving all of them', () => {
     expect(Object.isFrozen(values)).toBe(true);
   });
 
-  it('refuses a name that is not there, with the one that was meant', () => {
+  it('rejects an unknown name, and suggests a match', () => {
     expect(() => resolveParams(book, { aa: 'x' }, 'live', { builtIns: {} })).toThrow(
       'The runbook has no parameter aa.',
     );

@@ -16,7 +16,7 @@ function runbook(sample: Parameters<typeof parse>[0]) {
   return parsed.runbook;
 }
 
-describe('reading a runbook', () => {
+describe('parsing a runbook', () => {
   it('reads every block and every field of the format without a finding', () => {
     const parsed = parseRunbook(readFileSync(FORMAT), FORMAT);
     expect(parsed.findings).toEqual([]);
@@ -26,7 +26,7 @@ describe('reading a runbook', () => {
     );
   });
 
-  it('takes title, prose, phase and place of a step from the Markdown', () => {
+  it("reads a step's title, prose, stage and position from the Markdown", () => {
     const book = runbook({
       body: `Reading.\n\n### Stop *the* \`app\`\n\nBefore.\n\n${block('step', 'id: a\nkind: run\nrun: [x]')}After.\n\n- [ ] item\n\n## Second phase\n\n${block('phase', 'budget: 30m')}${step('b')}`,
     });
@@ -42,7 +42,7 @@ describe('reading a runbook', () => {
     ]);
   });
 
-  it('knows a file by its SHA-256 and a step by that of its own block', () => {
+  it('identifies a file by its SHA-256, and a step by that of its block', () => {
     const text = compose({ body: step('a') + step('b') });
     const book = runbook(text);
     expect(book.sha256).toBe(createHash('sha256').update(text).digest('hex'));
@@ -54,7 +54,7 @@ describe('reading a runbook', () => {
     expect(edited.steps[1]?.sha256).not.toBe(book.steps[1]?.sha256);
   });
 
-  it('keeps what stands before the first phase, and sections to read', () => {
+  it('keeps the text before the first stage, and prose sections', () => {
     const text = compose({ body: step('a') }).replace(
       '## Phase',
       '# Sample\n\nWords.\n\n## Background\n\n### Why\n\nReasons.\n\n## Phase',
@@ -81,7 +81,7 @@ describe('reading a runbook', () => {
     ]);
   });
 
-  it('fills in what the format says is the default', () => {
+  it("applies the format's defaults", () => {
     const book = runbook({
       front: 'roles: {dba: {}}',
       body: step('a', 'approve: {by: [dba]}') + step('w', 'kind: wait\nwait_until: {run: [x], within: 5m}'),
@@ -90,7 +90,7 @@ describe('reading a runbook', () => {
     expect(book.steps[1]?.block).toMatchObject({ wait_until: { every: '10s' } });
   });
 
-  it('leaves any other fence as plain text, and says so where it looks like a slip', () => {
+  it('treats any other fence as text, and reports a likely typo', () => {
     expect(runbook({ body: `${step('a')}\`\`\`sh\nrm -rf /\n\`\`\`\n\n~~~yaml\nid: x\n~~~\n` }).steps).toHaveLength(1);
     expect(parse({ body: '### A\n\n```yaml stepp\nid: a\n```\n' }).findings).toMatchObject([
       { rule: 'block-word', severity: 'error', fix: 'Did you mean yaml step?' },
@@ -102,7 +102,7 @@ describe('reading a runbook', () => {
     expect(rulesOf({ body: '### A\n\n```yaml step two\nid: a\nkind: run\nrun: [x]\n```\n' })).toEqual(['block-word']);
   });
 
-  it.each(['yaml', 'check', '', 'yaml probe'])('tells a check that would be nothing but text, under "%s"', (info) => {
+  it.each(['yaml', 'check', '', 'yaml probe'])('reports a check that would be ignored as text under "%s"', (info) => {
     const body = `\`\`\`${info}\nid: room\ntitle: Room\nkind: disk\npath: /srv\nfree: 1GB\nseverity: blocker\nexpires: 1d\n\`\`\`\n\n${step('a')}`;
     expect(parse({ body }).findings).toMatchObject([
       { rule: 'block-word', severity: 'error', fix: expect.stringContaining('yaml check') },
@@ -136,7 +136,7 @@ describe('reading a runbook', () => {
     '```yaml\nstep',
     '```\nyaml step',
     '```yaml\n.step',
-  ])('takes a fence that another program wrote anew: %j', (fence) => {
+  ])('accepts a fence that another program reformatted: %j', (fence) => {
     const mark = fence.slice(0, 3);
     const { runbook: book, findings } = parse({ body: `### A\n\n${fence}\n${BLOCK}${mark}\n\n${fence}s\n` });
     expect([
@@ -170,7 +170,7 @@ describe('reading a runbook', () => {
     expect(findings.map((finding) => finding.rule)).toContain(rule);
   });
 
-  it('leaves examples of the format in peace', () => {
+  it('ignores examples of the format', () => {
     const shown = `\`\`\`yaml step\n${BLOCK}\`\`\`\n`;
     for (const around of [`\`\`\`\`markdown\n${shown}\`\`\`\`\n`, `~~~\n${shown}~~~\n`, `<!--\n${shown}-->\n`])
       expect([around, rulesOf({ body: `${step('a')}${around}` })]).toEqual([around, []]);
@@ -187,7 +187,7 @@ describe('reading a runbook', () => {
     expect(rulesOf({ body: `###\n\n${block('step', 'id: a\nkind: run\nrun: [x]')}` })).toEqual(['step-heading']);
   });
 
-  it('refuses a phase block that stands elsewhere, or twice', () => {
+  it('rejects a misplaced or duplicate phase block', () => {
     expect(rulesOf({ body: block('phase', 'budget: 5m') + block('phase', 'budget: 6m') })).toEqual(['phase-block']);
     expect(rulesOf({ body: `### A\n\n${block('phase', 'budget: 5m')}` })).toEqual(['phase-block']);
   });
@@ -199,12 +199,12 @@ describe('reading a runbook', () => {
     expect(rulesOf('---\n---\n')).toEqual(['wrong-type']);
   });
 
-  it('gives the id also of a broken runbook', () => {
+  it('returns the ID even for an invalid runbook', () => {
     expect(parse({ body: step('a', 'nonsense: 1') })).toMatchObject({ runbook: null, id: 'sample' });
   });
 });
 
-describe('the place of an error', () => {
+describe('the error location', () => {
   it('is line and column in the file, not in the block', () => {
     const { findings } = parse({ body: step('a', 'budget: soon\nrun: [tool, 8080]') });
     expect(findings).toMatchObject([
@@ -213,7 +213,7 @@ describe('the place of an error', () => {
     ]);
   });
 
-  it('is the key of an unknown field, with the field that was meant', () => {
+  it('is the key of an unknown field, with a suggested name', () => {
     expect(parse({ body: step('a', 'budgt: 5m') }).findings).toMatchObject([
       { rule: 'unknown-field', line: 22, column: 1, fix: 'Did you mean budget?' },
     ]);
@@ -222,7 +222,7 @@ describe('the place of an error', () => {
     ]);
   });
 
-  it('is the block itself for what is missing', () => {
+  it('is the block itself for a missing field', () => {
     expect(parse({ body: '### A\n\n```yaml step\nkind: run\nrun: [x]\n```\n' }).findings).toMatchObject([
       { rule: 'missing-field', line: 17, column: 1, message: 'id is required.' },
     ]);
@@ -240,7 +240,7 @@ describe('the place of an error', () => {
     ).toMatchObject([{ line: 19, column: 9 }]);
   });
 
-  it('is told for the alternative that was meant', () => {
+  it('refers to the intended alternative', () => {
     expect(parse({ body: step('a', 'verify:\n  - { stdout: { matchs: x } }') }).findings).toMatchObject([
       { rule: 'unknown-field', message: 'Unknown field matchs.' },
     ]);
@@ -262,7 +262,7 @@ describe('the place of an error', () => {
     });
   });
 
-  it('says the first of several in file order', () => {
+  it('is the first of several in file order', () => {
     const { findings } = parse({ body: step('b', 'budget: x') + step('a', 'budget: y') });
     expect(findings.map(({ line }) => line)).toEqual([...findings.map(({ line }) => line)].sort((a, b) => a - b));
   });
@@ -273,7 +273,7 @@ describe('loading a runbook', () => {
     expect(loadRunbook(FORMAT).front.id).toBe('every-block');
   });
 
-  it('refuses with place and fix of the first error', () => {
+  it('fails with the location and fix of the first error', () => {
     const path = new URL('../../../fixtures/runbooks/broken.runbook.md', import.meta.url).pathname;
     const thrown = catching(() => loadRunbook(path));
     expect(thrown).toMatchObject({
@@ -283,7 +283,7 @@ describe('loading a runbook', () => {
     });
   });
 
-  it('says what is not there', () => {
+  it('reports a missing file', () => {
     expect(catching(() => loadRunbook(`${tmpdir()}/no-such.runbook.md`))).toMatchObject({ code: 'not-found' });
     expect(catching(() => loadRunbook(tmpdir()))).toMatchObject({ code: 'refused' });
   });

@@ -34,23 +34,23 @@ function shown(path: string): Runbook {
   return z.object({ runbook: Runbook }).parse(JSON.parse(stdout)).runbook;
 }
 
-describe('runbooks that were read when the program was built', () => {
-  it('are all that ship', () => {
+describe('runbooks parsed at build time', () => {
+  it('include all shipped runbooks', () => {
     expect(Object.values(prepareRunbooks(join(ROOT, 'runbooks'))).map(({ id }) => id)).toContain('first-drill');
   });
 
-  it('are what reading the file gives', () => {
+  it('equal the result of parsing the file', () => {
     expect(shown(SHIPPED)).toEqual(loadRunbook(SHIPPED));
   });
 
-  it('count for the very same bytes only', () => {
+  it('are used only for identical bytes', () => {
     const altered = join(folder, 'first-drill.runbook.md');
     writeFileSync(altered, readFileSync(SHIPPED, 'utf8').replace('recover a web shop', 'recover two web shops'));
     expect(shown(altered)).toEqual(loadRunbook(altered));
     expect(shown(altered).front.title).toContain('two web shops');
   });
 
-  it('do not hold a broken one', () => {
+  it('do not include an invalid one', () => {
     writeFileSync(join(folder, 'broken.runbook.md'), compose({ body: step('a', 'run: [x, 1]') }));
     expect(prepareRunbooks(folder)).toEqual({});
   });

@@ -346,7 +346,7 @@ const GOOD: readonly [what: string, sample: { front?: string; body: string }][] 
   ['kubectl wait --for=delete', { body: step('a', 'run: [kubectl, -n, prod, wait, --for=delete, pod/x]') }],
 ];
 
-describe('a sentence of the format that is broken', () => {
+describe('a format rule violation', () => {
   it.each(BAD)('%s: %s', (rule, _what, sample) => {
     const { runbook, findings } = parse(sample);
     expect(runbook).toBeNull();
@@ -358,16 +358,16 @@ describe('a sentence of the format that is broken', () => {
     expect(found?.fix).toMatch(/[.?]$/u);
   });
 
-  it('is told once', () => {
+  it('is reported once', () => {
     for (const [rule, what, sample] of BAD)
       expect([what, rulesOf(sample).filter((other) => other !== rule && other !== 'duplicate-id')]).toEqual([what, []]);
   });
 
-  it.each(GOOD)('is not found in its good twin: %s', (_what, sample) => {
+  it.each(GOOD)('is not reported for the corrected version: %s', (_what, sample) => {
     expect(parse(sample).findings).toEqual([]);
   });
 
-  it('does not pull a train of unknown names behind a broken block', () => {
+  it('does not cause cascading unknown-name errors after an invalid block', () => {
     const broken = step('a', 'nonsense: 1\ncapture: {lag: {json: /x, type: int}}');
     expect(rulesOf({ body: `${broken}${step('b', 'needs: [a]\nrun: [x, "{{lag}}"]\nwhen: lag > 1')}` })).toEqual([
       'unknown-field',

@@ -6,7 +6,7 @@ import { buildRunbookSchema, formatRunbookSchema } from '../../../../electron/en
 const published = new URL('../../../../runbooks/schema/runbook-v1.schema.json', import.meta.url);
 
 describe('the published schema', () => {
-  it('is what the types say today (make it anew with: blackstart runbook schema)', () => {
+  it('matches the current types (to regenerate it, run: blackstart runbook schema)', () => {
     expect(readFileSync(published, 'utf8') === formatRunbookSchema()).toBe(true);
   });
 
@@ -37,7 +37,7 @@ describe('the published schema', () => {
     expect([...text.matchAll(/"\$ref": "(?!#\/\$defs\/)/gu)]).toEqual([]);
   });
 
-  it('knows every kind of step and check, and closes every mapping', () => {
+  it('covers every kind of step and check, and allows no additional properties', () => {
     const text = formatRunbookSchema();
     for (const kind of ['manual', 'decide', 'notify', 'known-answer', 's3-object', 'attest', 'contacts'])
       expect(text).toContain(`"const": "${kind}"`);

@@ -73,7 +73,7 @@ it.each(['We will call once the wiki is restored.', 'The wiki is being restored.
   },
 );
 
-it('suggests lines for a long runbook, until it names its pace', () => {
+it('suggests stages for a long runbook until it sets its pace', () => {
   const long = Array.from({ length: 8 }, (_, index) => `## Phase ${index}\n\n${step(`s${index}`)}`).join('');
   expect(rulesOf(long)).toContain('pace');
   expect(rulesOf(long, 'pace: steps')).not.toContain('pace');

@@ -12,7 +12,7 @@ import {
 
 const argv = { in: 'argv' } as const;
 
-describe('filling a template', () => {
+describe('expanding a template', () => {
   it('replaces a name inside one element', () => {
     expect(fillTemplate('--host={{pg_host}}:{{port}}', { pg_host: 'db one', port: '5432' }, argv)).toBe(
       '--host=db one:5432',
@@ -34,7 +34,7 @@ describe('filling a template', () => {
       expect(fillTemplate('{{v}}', { v: value }, argv)).toBe(value);
   });
 
-  it('puts any value in its place, unchanged', () => {
+  it('substitutes any value verbatim', () => {
     fc.assert(
       fc.property(
         fc.string().filter((text) => !text.includes('\0')),
@@ -60,7 +60,7 @@ describe('filling a template', () => {
     expect(fillTemplate('--x={{v}}', { v: '-o' }, options)).toBe('--x=-o');
   });
 
-  it('gives the file of a secret to argv and env alone', () => {
+  it('allows a secret file only in argv and env', () => {
     const values = { 'secret_file:key': '/run/key' };
     expect(fillTemplate('{{secret_file:key}}', values, argv)).toBe('/run/key');
     expect(fillTemplate('{{secret_file:key}}', values, { in: 'env' })).toBe('/run/key');
@@ -68,22 +68,22 @@ describe('filling a template', () => {
   });
 });
 
-describe('a text around the file of a secret', () => {
+describe('a template with a secret file', () => {
   const around = (written: string, value: string): string =>
     fillAroundSecretFiles(written, (text) => fillTemplate(text, { v: value }, { in: 'text' }));
 
-  it('is filled, and the file left to whoever starts the program', () => {
+  it('is expanded, and the file is resolved when the program starts', () => {
     expect(around('{{v}}={{secret_file:key}} {{{{x}}', '{{')).toBe('{{={{secret_file:key}} {{x}}');
     expect(secretFilesIn('{{={{secret_file:key}} {{x}}')).toEqual(['key']);
   });
 
-  it('is refused when a value reads as one', () => {
+  it('is rejected if a value contains a secret file placeholder', () => {
     expect(() => around('{{v}}', '{{secret_file:key}}')).toThrow('contains a {{secret_file:…}} template');
   });
 });
 
-describe('reading a template', () => {
-  it('names what it asks for, once each', () => {
+describe('parsing a template', () => {
+  it('lists each variable once', () => {
     expect(variablesIn('{{a}} {{scratch.pg.host}} {{a}} {{secret_file:k}} {{{{b}}')).toEqual([
       'a',
       'scratch.pg.host',
@@ -94,7 +94,7 @@ describe('reading a template', () => {
   });
 
   it.each(['{{ a }}', '{{.Status}}', '{{A}}', '{{', '{{{a}}', '{{a', '{{scratch.pg}}', '{{__proto__}}'])(
-    'finds the fault in %s',
+    'finds the error in %s',
     (text) => {
       const parsed = parseTemplate(`x${text}`);
       expect(parsed).toMatchObject({ ok: false, fault: { offset: 1 } });

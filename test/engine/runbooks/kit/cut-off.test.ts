@@ -54,8 +54,8 @@ const filesOf = (stick: KitStick): [string, string][] =>
     'contacts/wiki/contacts.yaml',
   ].map((path) => [path, readFileSync(join(stick.folder, path), 'utf8')]);
 
-describe('an import that is cut off', () => {
-  it('leaves the old kit or the new one, whole, before and after the next start', async () => {
+describe('an interrupted import', () => {
+  it('leaves the old or the new kit intact, before and after the next start', async () => {
     const ends: string[] = [];
     const points = [
       ...[2, 4, 7, 10, 13, 16, 19, 21, 22, 23, 24, 25].map((n) => `fsync:when=${n}`),

@@ -52,8 +52,8 @@ function bring(more: Partial<KitImportRequest> = {}): Promise<void> {
 
 const told = (): string[] => [...journal.events({ types: KIT_EVENTS })].map(({ type }) => type);
 
-describe('a kit from a stick', () => {
-  it('is put in place as it was signed: bytes, programs that run, times that tell how old a backup is', async () => {
+describe('a kit from a USB drive', () => {
+  it('is installed as signed, with its contents, executable bits and backup timestamps', async () => {
     const made = new Date('2026-11-01T02:00:00Z');
     utimesSync(join(stick.folder, 'wiki/backups/wiki.dump'), made, made);
     await stick.sign(8);
@@ -78,7 +78,7 @@ describe('a kit from a stick', () => {
     expect(countStrayKitEntries(dataDir)).toBe(0);
   });
 
-  it('is recorded before and after, with who, number, root, signer and its whole list, and the record verifies', async () => {
+  it('is logged before and after with person, number, root, signer and file list, and the log verifies', async () => {
     await bring();
     expect(told()).toEqual(['kit.importing', 'kit.imported']);
     expect(readKitState(journal).inPlace).toMatchObject({
@@ -94,7 +94,7 @@ describe('a kit from a stick', () => {
     expect((await verifyRecord(dataDir)).problems).toEqual([]);
   });
 
-  it('takes the place of the kit before, which is gone then', async () => {
+  it('replaces and removes the previous kit', async () => {
     await bring();
     stick.put('toolbox/bell', '#!/bin/sh\necho dong\n');
     stick.take('contacts');
@@ -106,7 +106,7 @@ describe('a kit from a stick', () => {
     expect(readKitState(journal)).toMatchObject({ inPlace: { number: 8 }, former: { number: 7 }, open: null });
   });
 
-  it('can be imported again over one that was damaged', async () => {
+  it('can be reimported over a corrupt one', async () => {
     await bring();
     writeFileSync(join(kitRoot(dataDir), 'toolbox/bell'), 'spoiled');
     await bring();
@@ -114,7 +114,7 @@ describe('a kit from a stick', () => {
     expect(countStrayKitEntries(dataDir)).toBe(0);
   });
 
-  it('says how far it is: bytes up to the last, and how long yet once the pace is known', async () => {
+  it('reports progress in bytes, and the time remaining once the rate is known', async () => {
     let now = 0;
     const seen: { done: number; eta_s: number | null }[] = [];
     stick.put('wiki/backups/wiki.dump', Buffer.alloc(5_000_000, 'dump'));
@@ -148,7 +148,7 @@ describe('an older kit', () => {
     stick.take('MANIFEST');
   });
 
-  it('is refused, since somebody may have put it back, and the newer one stays', async () => {
+  it('is refused as a possible rollback, and the newer one is kept', async () => {
     await stick.sign(6);
     await expect(bring()).rejects.toMatchObject({
       code: 'refused',
@@ -158,14 +158,14 @@ describe('an older kit', () => {
     expect(kitFiles(dataDir)['toolbox/bell']).toContain('ding');
   });
 
-  it('is taken with a reason, which the record keeps', async () => {
+  it('is accepted with a reason, which is logged', async () => {
     await stick.sign(6);
     await bring({ older: 'kit 7 has a broken bell' });
     expect(kitFiles(dataDir)['toolbox/bell']).toContain('old');
     expect(readKitState(journal).inPlace).toMatchObject({ number: 6, older_because: 'kit 7 has a broken bell' });
   });
 
-  it('is not hidden by the same number over other content', async () => {
+  it('is refused if it has the same number but different contents', async () => {
     await stick.sign(7);
     await expect(bring()).rejects.toMatchObject({
       code: 'refused',
@@ -174,7 +174,7 @@ describe('an older kit', () => {
   });
 });
 
-describe('a stick that nobody vouches for', () => {
+describe('an untrusted USB drive', () => {
   beforeEach(() => bring());
 
   const line = (path: string, kind = 'file'): string => `${'0'.repeat(64)} 1 0 ${kind} ${path}`;
@@ -325,7 +325,7 @@ describe('a stick that nobody vouches for', () => {
       { reason: 'not-a-kit' },
     ],
   ];
-  it.each(cases)('is refused with %s, and the kit in place stays whole', async (_what, spoil, said) => {
+  it.each(cases)('is refused with %s, and the installed kit stays intact', async (_what, spoil, said) => {
     const before = kitFiles(dataDir);
     await spoil();
     const expected = typeof said === 'string' ? { message: expect.stringContaining(said) } : said;
@@ -336,7 +336,7 @@ describe('a stick that nobody vouches for', () => {
   });
 });
 
-describe('a stick that changes while it is read', () => {
+describe('a USB drive that changes while it is read', () => {
   beforeEach(async () => {
     await bring();
     stick.put('a-long-one', Buffer.alloc(3_000_000, 'long'));
@@ -402,7 +402,7 @@ describe('a stick that changes while it is read', () => {
     expect(readKitState(journal)).toMatchObject({ inPlace: { number: 7 }, open: null });
   });
 
-  it('can be stopped, and nothing has changed', async () => {
+  it('can be cancelled without changing anything', async () => {
     const stop = new AbortController();
     await expect(
       bring({
@@ -418,7 +418,7 @@ describe('a stick that changes while it is read', () => {
 });
 
 describe('an import', () => {
-  it('wants a folder that holds a kit, and a name for the record', async () => {
+  it('requires a folder with a kit, and a name for the audit log', async () => {
     await expect(bring({ folder: join(root, 'nowhere') })).rejects.toMatchObject({
       code: 'not-found',
       message: expect.stringContaining('is not a folder'),
@@ -436,7 +436,7 @@ describe('an import', () => {
 });
 
 describe.skipIf(!mayMount)('on a disk that is too small', () => {
-  it('is refused beforehand with what it needs, and nothing is written', async () => {
+  it('is refused up front with the required space, and nothing is written', async () => {
     const disk = mountSmallDisk('34m');
     const own = openJournal({ dataDir: join(disk.path, 'data'), clock });
     try {
@@ -460,7 +460,7 @@ describe.skipIf(!mayMount)('on a disk that is too small', () => {
     }
   });
 
-  it('gives up when somebody fills the disk meanwhile: the kit before stays, and the room is given back', async () => {
+  it('aborts if the disk fills up, keeps the previous kit, and frees the space', async () => {
     const disk = mountSmallDisk('60m');
     const small = join(disk.path, 'data');
     const own = openJournal({ dataDir: small, clock });

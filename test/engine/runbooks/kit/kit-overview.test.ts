@@ -51,8 +51,8 @@ function board(checks: CheckResult[], signature = SIGNED): ReturnType<typeof bui
   return buildKitOverview(facts);
 }
 
-describe('the kit board', () => {
-  it('is good until the first thing that blocks a recovery is not proven any more', () => {
+describe('the kit summary', () => {
+  it('is valid until the first blocking check expires', () => {
     expect(
       board([check({ id: 'a', kind: 'tool' }), check({ id: 'b', kind: 'tls', expires_at: '2026-10-02T00:00:00.000Z' })])
         .good_until,
@@ -63,22 +63,22 @@ describe('the kit board', () => {
     ['failed', { outcome: 'fail' as const }],
     ['was never checked', { outcome: 'unknown' as const, checked_at: null, expires_at: null }],
     ['has expired', { expired: true, expires_at: '2026-09-01T00:00:00.000Z' }],
-  ])('is not good while a check that blocks %s', (_what, part) => {
+  ])('is not valid while a blocking check %s', (_what, part) => {
     expect(board([check({ id: 'a', kind: 'tool' }), check({ id: 'b', kind: 'disk', ...part })]).good_until).toBeNull();
   });
 
-  it('is not held up by what only warns', () => {
+  it('is not affected by warnings', () => {
     expect(
       board([check({ id: 'a', kind: 'tool' }), check({ id: 'b', kind: 'disk', severity: 'warning', outcome: 'fail' })])
         .good_until,
     ).toBe('2026-10-11T08:00:00.000Z');
   });
 
-  it('is not good with nothing that blocks, since nothing is proven then', () => {
+  it('is not valid without a blocking check, because nothing is verified', () => {
     expect(board([]).good_until).toBeNull();
   });
 
-  it('puts the checks of one sort in one row, with how many hold and the worst of them', () => {
+  it('groups checks of one kind in a row, with the pass count and the worst result', () => {
     const { itself } = board([
       check({ id: 'a', kind: 'tool' }),
       check({
@@ -114,7 +114,7 @@ describe('the kit board', () => {
     ]);
   });
 
-  it('tells a measurement from a person’s word', () => {
+  it('distinguishes a measurement from an attestation', () => {
     const { itself } = board([check({ id: 'a', kind: 'attest' }), check({ id: 'b', kind: 'power' })]);
     expect(itself.slice(1).map(({ what, state }) => [what, state])).toEqual([
       ['This laptop', 'measured'],
@@ -122,7 +122,7 @@ describe('the kit board', () => {
     ]);
   });
 
-  it('says whether the runbooks are vouched for', () => {
+  it('shows whether the runbooks have a trusted signature', () => {
     expect(board([]).itself[0]).toMatchObject({
       what: 'Runbooks',
       state: 'measured',

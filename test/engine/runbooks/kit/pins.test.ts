@@ -62,7 +62,7 @@ async function check(tool: string): Promise<{ outcome: string; summary: string }
 }
 
 describe('a pinned tool', () => {
-  it('is the very same file, or its check fails', async () => {
+  it('fails its check unless the file is identical', async () => {
     expect(await check('lamp')).toMatchObject({ outcome: 'pass', summary: 'lamp is available.' });
     await pinTools(journal, ['lamp'], env);
     expect(await check('lamp')).toMatchObject({
@@ -76,7 +76,7 @@ describe('a pinned tool', () => {
     });
   });
 
-  it('is pinned anew when it was changed on purpose', async () => {
+  it('is re-pinned after an intended change', async () => {
     await pinTools(journal, ['lamp'], env);
     program('lamp', 'lamp 1.3');
     await pinTools(journal, ['lamp', 'rope'], env);
@@ -84,14 +84,14 @@ describe('a pinned tool', () => {
     expect([...readPinnedTools(journal).keys()]).toEqual(['lamp', 'rope']);
   });
 
-  it('that is not there pins none of the others', async () => {
+  it('that is missing prevents pinning the others', async () => {
     await expect(pinTools(journal, ['lamp', 'ladder'], env)).rejects.toThrow(
       "ladder was not found in the kit's toolbox or on the PATH.",
     );
     expect(readPinnedTools(journal).size).toBe(0);
   });
 
-  it('is named, not pointed at', async () => {
+  it('is specified by name, not by path', async () => {
     await expect(pinTools(journal, ['/usr/bin/lamp'], env)).rejects.toThrow('is not a valid program name');
   });
 });

@@ -51,7 +51,7 @@ describe('a kit import after a power cut at any instant', { timeout: 1_200_000 }
       expect(readTrustedKeys(dataDir, null).map(({ vkey }) => vkey)).toContain(signer.vkey);
     });
 
-  it('leaves the acknowledged kit or the whole next one, as the record says, and nothing beside it', async () => {
+  it('leaves the acknowledged kit or the complete next one, as logged, and no stray files', async () => {
     expect(await cuts.findLoss(30, holdsKit)).toBeNull();
   });
 
@@ -59,7 +59,7 @@ describe('a kit import after a power cut at any instant', { timeout: 1_200_000 }
     ['a file', /wiki\.dump$/u],
     ['a folder in the kit', /wiki\/backups$/u],
     ['the folder with the link', /^data\/kit$/u],
-  ])('control: is damaged without the sync of %s', async (_, path) => {
+  ])('control: is corrupt without the sync of %s', async (_, path) => {
     expect(await cuts.findLossWithoutSyncs(path, holdsKit)).toMatch(/the kit is damaged/u);
   });
 });

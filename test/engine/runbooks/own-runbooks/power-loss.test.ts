@@ -68,14 +68,14 @@ describe('added runbooks after a power cut at any instant', { timeout: 1_200_000
   });
   afterAll(() => rmSync(root, { recursive: true }));
 
-  it('are whole and signed in the version that the record names, without their original', async () => {
+  it('are intact and signed in the logged version, without their original', async () => {
     expect(await cuts.findLoss(40, holdsRunbooks)).toBeNull();
   });
 
   it.each([
     ['a backup', /wiki\.tar$/u],
     ['the folder that holds the copies', /^data\/added$/u],
-  ])('control: are damaged without the sync of %s', async (_, path) => {
+  ])('control: are corrupt without the sync of %s', async (_, path) => {
     expect(await cuts.findLossWithoutSyncs(path, holdsRunbooks)).toMatch(/the copy is damaged/u);
   });
 });

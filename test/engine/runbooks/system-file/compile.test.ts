@@ -42,8 +42,8 @@ const filled = (block: StepBlock | undefined, values: Record<string, string> = {
 const lines = (step: object, values?: Record<string, string>): string[] =>
   filled(sound([step]).steps[0]?.block, values).map((argv) => argv.join(' '));
 
-describe('a command at a place', () => {
-  it('runs in the folder that its step names, also at a folder of this laptop', () => {
+describe('a command on a target', () => {
+  it("runs in its step's working folder, also on a local folder target", () => {
     const step = { kind: 'run', on: 'files', cwd: '/srv/other', run: ['ls'], verify: [{ run: ['pwd'] }] };
     const { steps } = sound([step], { places: { files: { folder: '/srv/files' } } });
     expect(filled(steps[0]?.block).map((argv) => argv.join(' '))).toEqual([
@@ -63,11 +63,11 @@ describe('a command at a place', () => {
     ],
     ['cloud', ['aws', 'rds', 'describe-db-clusters'], 'aws --region=eu-west-1 rds describe-db-clusters'],
     ['cloud', ['aws', 'route53', 'list-hosted-zones'], 'aws --region=us-east-1 route53 list-hosted-zones'],
-  ])('on %s, %j gets the options of the place', (on, run, expected) => {
+  ])("on %s, %j gets the target's options", (on, run, expected) => {
     expect(lines({ kind: 'run', on, run }, { endpoint: '' })).toEqual([expected]);
   });
 
-  it('takes the address that an AWS service has of its own', () => {
+  it("uses an AWS service's own endpoint", () => {
     const places = { cloud: { aws: 'eu-west-1', endpoints: { rds: '{{rds}}', s3: '{{s3}}' } } };
     const values = { rds: { type: 'url', default: '' }, s3: { type: 'url', default: '' } };
     const { steps } = sound(
@@ -79,7 +79,7 @@ describe('a command at a place', () => {
     ).toEqual([['rds'], ['--endpoint-url=https://s3.example', 's3api'], ['ssm']]);
   });
 
-  it('goes through every place that it lies on', () => {
+  it('is routed through every parent target', () => {
     const [argv] = filled(sound([{ kind: 'run', on: 'web', run: ['ls', 'a b'] }]).steps[0]?.block);
     expect(argv?.slice(2)).toEqual([
       '-J',
@@ -91,7 +91,7 @@ describe('a command at a place', () => {
   });
 
   it.each(["it's", '$(touch x) `id`; *', 'a\\b "c"', "'; rm -rf x #", 'Ünï code'])(
-    'gives the shell of a host %s as one word',
+    'passes %s to the remote shell as one argument',
     (name) => {
       const step = { kind: 'run', on: 'server', run: ['printf', '<%s>', '{{name}}', "o'{{name}}"] };
       const line = filled(sound([step]).steps[0]?.block, { name })[0]?.at(-1) ?? '';
@@ -99,24 +99,24 @@ describe('a command at a place', () => {
     },
   );
 
-  it('refuses a value that is a command of psql, also behind ssh', () => {
+  it('rejects a parameter that is a psql meta-command, also over ssh', () => {
     const { steps } = sound([{ kind: 'sql', on: 'db', query: '{{name}}' }]);
     expect(() => filled(steps[0]?.block, { name: '\\! id' })).toThrow(expect.objectContaining({ code: 'refused' }));
   });
 
-  it('leaves in a pipe on this laptop what is no client of the place', () => {
+  it('runs pipeline stages locally unless they are clients of the target', () => {
     const step = { kind: 'run', on: 'inner', pipe: [['gzip', '-dc', 'dump.gz'], ['psql']] };
     expect(lines(step)).toEqual(['gzip -dc dump.gz', expect.stringContaining('exec --stdin postgresql-0 -- psql')]);
   });
 
-  it('is judged by the linter as if it were written out', () => {
+  it('is linted in its compiled form', () => {
     const { draft } = read([{ kind: 'sql', on: 'db', query: 'DROP TABLE orders' }]);
     expect(lintDraft(draft ?? expect.fail(), new Date('2026-10-02')).map(({ rule }) => rule)).toContain(
       'destructive-ungated',
     );
   });
 
-  it('lets one approval cover a row of restores, and nothing after that', () => {
+  it('lets one approval cover consecutive restores, and nothing after them', () => {
     const restore = { kind: 'restore', backup: 'dump', on: 'db' };
     const ungated = (...steps: object[]): number => {
       const { draft } = read(steps, { ...SYSTEM, backups: { dump: { at: '/backups' } } });
@@ -131,7 +131,7 @@ describe('a command at a place', () => {
 });
 
 describe('stop and start', () => {
-  it('note the size of a workload before it is stopped, and start it with that size', () => {
+  it("record a workload's replica count before stopping it, and restore it on start", () => {
     const [stop, start] = sound([
       { id: 'stop', kind: 'stop', on: 'cluster', what: 'deployment/web' },
       { id: 'start', kind: 'start', on: 'cluster', what: 'deployment/web' },
@@ -163,7 +163,7 @@ describe('a rehearsal', () => {
   const ask = (on: string) => ({ kind: 'sql', on, query: 'SELECT 1' });
   const SANDBOX = { ...SYSTEM, rehearsal: { places: { cluster: { kubernetes: 'staging', namespace: 'shop' } } } };
 
-  it('has no command of a live place', () => {
+  it('has no command for a live target', () => {
     const { steps } = sound([ask('db'), ask('inner'), { kind: 'stop', on: 'app', what: 'web' }]);
     expect(steps.map(({ rehearsed }) => rehearsed?.modes?.rehearsal)).toEqual([undefined, undefined, 'simulate']);
     expect(JSON.stringify(steps.slice(0, 2).map(({ rehearsed }) => rehearsed))).not.toMatch(/ssh|kubectl/u);
@@ -185,7 +185,7 @@ describe('a rehearsal', () => {
     expect(steps[1]?.rehearsed?.modes?.rehearsal).toBe('simulate');
   });
 
-  it('does not take a sandbox for a reason to run any destructive program', () => {
+  it('does not allow arbitrary destructive programs just because there is a sandbox', () => {
     const destroy = (run: string[]) =>
       read([{ kind: 'run', on: 'cluster', run }], SANDBOX).findings.map(({ rule }) => rule);
     expect(destroy(['kubectl', 'delete', 'pod/web'])).toEqual([]);
@@ -213,7 +213,7 @@ describe('the system file', () => {
     expect(findings[0]?.message).toMatch(new RegExp(`^In system\\.yaml, line \\d+: .*${words}`, 'u'));
   });
 
-  it('is a part of the digest of its runbooks, and a foreign file of that name is not', () => {
+  it("is included in its runbooks' digest, unlike an unrelated file of the same name", () => {
     const text = Buffer.from(
       runbookText('shop-restore', [{ id: 'one', ...STEP }], { owner: 'ops', reviewed: '2026-10-01' }),
     );
@@ -225,7 +225,7 @@ describe('the system file', () => {
     expect(new Set([null, systemText({}), systemText(SYSTEM)].map(digest)).size).toBe(3);
   });
 
-  it('gives the checks that follow from the steps; what an unusual way needs only warns', () => {
+  it('derives checks from the steps, and only warns about what an uncommon branch needs', () => {
     const { checks } = sound([
       { kind: 'sql', on: 'db', query: 'SELECT 1' },
       { kind: 'run', when: 'rows > 5', run: ['jq', '.'] },
@@ -237,7 +237,7 @@ describe('the system file', () => {
     ]);
   });
 
-  it('gives a part the former steps of its whole, and an own parameter the rehearsal value of the system', () => {
+  it("gives a part its parent's former steps, and a runbook parameter the system's rehearsal value", () => {
     const beside: Record<string, string> = {
       'system.yaml': systemText({ values: { name: 'live' }, rehearsal: { values: { name: 'sandbox' } } }),
       'former.yaml': 'runbooks: {shop-restore: {renamed: {a: one}, removed: [b, c]}, shop-part: {renamed: {c: one}}}',
@@ -285,7 +285,7 @@ describe('the system file', () => {
     expect(lintDraft(draft ?? expect.fail('no draft'), new Date('2026-10-02'))).toEqual([]);
   });
 
-  it('keeps former values, steps and checks in a file beside it', () => {
+  it('keeps former parameters, steps and checks in a separate file', () => {
     const former =
       'renamed_values: {label: name}\nunused_values: {engine: [a, b]}\nchecks: {has-jq: tool-jq}\nrunbooks: {shop-restore: {removed: [old]}}';
     const runbook = sound([{ kind: 'run', run: ['jq', '{{name}}'] }], SYSTEM, { 'former.yaml': former });
@@ -304,7 +304,7 @@ describe('the system file', () => {
     expect(Object.keys(included)).toEqual(['shop.system.yaml', 'shop.former.yaml']);
   });
 
-  it('lets an old name lead to another value in one runbook, unless that runbook uses the name today', () => {
+  it('maps a former name to another parameter per runbook, unless the runbook still uses the name', () => {
     const files = { 'former.yaml': 'runbooks: {shop-restore: {renamed_values: {endpoint: name}}}' };
     const renamedBy = (run: string[]) => sound([{ kind: 'run', run }], SYSTEM, files).system?.renamed;
     expect(renamedBy(['jq', '{{name}}'])).toEqual({ endpoint: 'name' });

@@ -115,7 +115,7 @@ describe('the latest backup', () => {
     expect((await after('images', { server: unasked })).outcome).toBe('unknown');
   });
 
-  it('has the last word on a password if it contains the roles', async () => {
+  it('is authoritative for a password if it contains the roles', async () => {
     const { programs, host, port, user } = source.server;
     const dump = execFileSync(join(programs.folder, 'pg_dumpall'), ['-h', host, '-p', String(port), '-U', user]);
     shop.backUp('shop.dump', Date.now(), (path) => writeFileSync(path, dump));
@@ -128,7 +128,7 @@ describe('the latest backup', () => {
 });
 
 describe('a rebuild', () => {
-  it('asks the restored server before the application starts', async () => {
+  it('queries the restored server before the application starts', async () => {
     const { host, port, user } = source.server;
     const places = { db: { postgres: 'ampora', host, port, user } };
     const probe = probeOfRestoredData(

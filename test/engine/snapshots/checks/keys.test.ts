@@ -135,7 +135,7 @@ describe('the master key', () => {
     expect((await shop.check('keys')).outcome).toBe('fail');
   });
 
-  it("runs a person's command on the values of the query", async () => {
+  it('runs a custom command on the query results', async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
     const run = ['sh', '-c', 'grep -qxF "for $(cat "$0")" samples', '{{secret_file}}'];
     define({ secret: 'APP_KEY', query: 'SELECT payment FROM orders', answer: { kind: 'command', run } });
@@ -239,7 +239,7 @@ describe('the snapshot key', () => {
     expect((await whileKeyIs('locked')).outcome).toBe('unknown');
   });
 
-  it('takes a short secret as unchanged while its file is', async () => {
+  it('treats a short secret as unchanged while its file is unchanged', async () => {
     const reading = (password: string, certificate: string) =>
       withKey(OLD, {
         secrets: { APP_KEY: OLD, PASSWORD: password },
@@ -253,7 +253,7 @@ describe('the snapshot key', () => {
     expect((await whileKeyIs('locked')).outcome).toBe('unknown');
   });
 
-  it('does not take a short secret, which has no hint, as unchanged', async () => {
+  it('does not assume that a short secret, which has no hint, is unchanged', async () => {
     await shop.snapshot(await withKey('short-one'), hoursAgo(30));
     backUp(cardsFor('short-one'));
     expect((await shop.check('keys')).outcome).toBe('pass');

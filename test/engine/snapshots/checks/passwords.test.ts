@@ -27,7 +27,7 @@ describe('a password hash', () => {
       '244124303041240B6E380B6F3615331E050F043C0656587C686A102E4C554C4465492E51634545472F322F71537747474C5470384433757759775868767733416F5743727634',
       'a password that is longer than thirty-two bytes: é',
     ],
-  ])('knows %s', async (title, written, password) => {
+  ])('supports %s', async (title, written, password) => {
     const logins = title.includes('PostgreSQL') ? POSTGRES_LOGINS : MYSQL_LOGINS;
     const hash = written.startsWith('24') ? Buffer.from(written, 'hex').toString('latin1') : written;
     expect([await logins.fits(hash, 'shop', password), await logins.fits(hash, 'shop', `${password}!`)]).toEqual([
@@ -37,7 +37,7 @@ describe('a password hash', () => {
   });
 
   it.each(['SCRAM-SHA-256$2000000000:c2FsdA==$a2V5:a2V5', 'ZIgUREUg5PVgQ6LskhXmO+eZLS0nC8be6HPjYWR4YJY'])(
-    'cannot tell for %s',
+    'is inconclusive for %s',
     async (hash) => {
       for (const logins of [POSTGRES_LOGINS, MYSQL_LOGINS])
         expect(await logins.fits(hash, 'shop', PASSWORD)).toBeNull();

@@ -164,7 +164,7 @@ describe('Backups', () => {
     expect(findUncovered({ data, database_servers: [server] }, targets, []).map(({ name }) => name)).toEqual(uncovered);
   });
 
-  it('does not take the files of a server as covered if none of its databases is known', () => {
+  it("does not count a server's files as covered if none of its databases is known", () => {
     expect(findUncovered({ data: data.slice(2, 3), database_servers: [server] }, [], [])).toHaveLength(1);
   });
 });

@@ -8,7 +8,7 @@ import { sampleFile, sampleReading } from '../../../support/snapshots.ts';
 
 const take = async (): Promise<Snapshot> => new CheckedSystem().snapshot(await sampleReading());
 
-it('holds a result only until its first certificate needs attention', () => {
+it('keeps a result valid only until its first certificate needs attention', () => {
   const dates = ['2027-03-01T00:00:00Z', '2027-01-02T00:00:00Z', '2027-02-01T00:00:00Z'];
   expect(summarize(dates.map((at) => passed('Valid.', { holds_until: at }))).evidence['holds_until']).toBe(dates[1]);
 });

@@ -36,7 +36,7 @@ it('needs the full path if production was not listed', () => {
   expect(match(filesOf(UPLOADS, 'uploads/'), null)?.isMatch).toBe(false);
 });
 
-it('takes neither a folder of the same name nor a deeper copy for the folder', () => {
+it('matches neither a folder of the same name nor a nested copy', () => {
   const other = { files: filesOf({ 'app.ini': 5 }, 'wiki/data/'), madeMs: MADE_MS };
   expect(matchFolder(other, '/data', null)?.isMatch).toBe(false);
   expect(matchFolder(other, '/data', { files: filesOf({ 'shop.db': 9 }, '', 2_000), isComplete: true })).toBeNull();

@@ -67,7 +67,7 @@ describe.runIf(process.platform === 'linux')('requests to a host', () => {
     ]);
   });
 
-  it('stops at an answer that is too large or too slow', async () => {
+  it('aborts a response that is too large or too slow', async () => {
     const ask = (script: string, limits: object) =>
       ProductionHost.use(withDockerStandIn(script), subject, signal, (host) => host.ask('engine', [], limits));
     await expect(ask('exec yes', {})).rejects.toMatchObject({ code: 'refused' });

@@ -123,7 +123,7 @@ describe('snapshots after a power cut at any instant', { timeout: 1_200_000 }, (
     expect([await cuts.findLoss(50, judge), hasCache]).toEqual([null, true]);
   });
 
-  it('take the next refresh, which removes what was left', async () => {
+  it('accept the next refresh, which removes leftovers', async () => {
     expect(await cuts.findLoss(4, takesNextRefresh)).toBeNull();
   });
 

@@ -92,7 +92,7 @@ it('keeps the time of the last match and warns, after an unexpected error or an 
 });
 
 describe('a snapshot', () => {
-  it('gives back its files with their owners and modes, only with its key', async () => {
+  it('returns its files with their owners and modes, only with its key', async () => {
     const files = [
       sampleFile('/srv/shop/conf', '', { kind: 'folder', mode: 0o750, uid: 1502, gid: 33 }),
       sampleFile(`/srv/shop/conf/${'ü$ (x)'.repeat(30)}`, 'long name', { mode: 0o4755, uid: 231_072 }),
@@ -108,7 +108,7 @@ describe('a snapshot', () => {
     await expect(store.open(latest(), 'a passphrase')).rejects.toMatchObject({ code: 'bad' });
   });
 
-  it('leaves no secret in clear, and no hint about a short password', async () => {
+  it('stores no plaintext secret, and no hint about a short password', async () => {
     await take(await sampleReading({ secrets: { APP_KEY: SAMPLE_APP_KEY, DB_PASSWORD: 'hunter2hunter2' } }));
     for (const secret of [SAMPLE_APP_KEY, 'hunter2hunter2']) expect(filesWith(folder.dataDir, secret)).toEqual([]);
     expect(latest().secrets).toContainEqual(expect.objectContaining({ name: 'DB_PASSWORD', hint: '0000' }));
@@ -296,7 +296,7 @@ describe('a refresh', () => {
     expect(await store.images.verify(damaged)).toEqual([]);
   });
 
-  it('notices a snapshot that was edited or damaged', async () => {
+  it('detects an edited or corrupt snapshot', async () => {
     await take(await shopAt('1'));
     const older = latest();
     await take(await shopAt('2'));
@@ -357,7 +357,7 @@ describe('snapshots and backups', () => {
     expect(versionsFor(madeAt)).toEqual(['2', '1']);
   });
 
-  it('takes new packages for an upgrade of the services that were restarted since', () => {
+  it('treats new packages as an upgrade of the services restarted since', () => {
     const workloads = ['web', 'idle'].map((name) => ({ name, role: 'application' as const, image: null }));
     const withPackage = (version: string) => ({ workloads, runtime: { packages: [{ name: 'wiki', version }] } });
     expect(findUpgrade(withPackage('1'), withPackage('1'), { web: 9000 }, 5000)).toBeUndefined();

@@ -96,8 +96,8 @@ function ceremony(part: Partial<CeremonyView>): CeremonyView {
   };
 }
 
-describe('where a ceremony stands', () => {
-  it('goes from the seal to the share, the verdict and the new bag, and back to the share only when somebody wishes it', () => {
+describe('the ceremony state', () => {
+  it('goes from seal to share, verdict and new bag, and returns to the share only on request', () => {
     expect(stageOf(share(1), null)).toBe('seal');
     expect(stageOf(share(1, { state: 'bag' }), null)).toBe('share');
     const verdict = share(1, { state: 'verdict', result: 'no-match' });
@@ -110,7 +110,7 @@ describe('where a ceremony stands', () => {
     expect(stageOf(share(1, { state: 'left-out' }), null)).toBe('over');
   });
 
-  it('opens at the custodian whose bag is open, else at the next in line, and at the end when it is proven', () => {
+  it('opens at the custodian with an open bag, else at the next one, and at the end once verified', () => {
     expect(initialPosition(ceremony({}))).toEqual({ kind: 'share', x: 1 });
     expect(
       initialPosition(ceremony({ shares: [share(1, { state: 'sealed' }), share(2), share(3, { state: 'verdict' })] })),
@@ -119,7 +119,7 @@ describe('where a ceremony stands', () => {
     expect(initialPosition(ceremony({ state: 'signing' }))).toEqual({ kind: 'end' });
   });
 
-  it('never passes over a custodian: whoever was not come to is next, then counted as untouched', () => {
+  it('never skips a custodian: one who was not reached is next, then counted as untouched', () => {
     const shares = [share(1, { state: 'sealed' }), share(2), share(3, { state: 'left-out' }), share(4)];
     expect(nextShare(shares, 1)?.x).toBe(2);
     expect(nextShare(shares, 4)?.x).toBe(2);
@@ -130,14 +130,14 @@ describe('where a ceremony stands', () => {
     ).toEqual([5, 6]);
   });
 
-  it('rebuilds a key from a quorum alone, and never where each share is looked at by itself', () => {
+  it('reconstructs a key only from a quorum, and never in single-share verification', () => {
     expect(canProve(ceremony({ entered: 1 }))).toBe(false);
     expect(canProve(ceremony({ entered: 2 }))).toBe(true);
     expect(canProve(ceremony({ entered: 3, goal: 'L1' }))).toBe(false);
     expect(canProve(ceremony({ entered: 3, state: 'proven' }))).toBe(false);
   });
 
-  it('says every verdict in words of its own, and green for a match alone', () => {
+  it('has a distinct message for every verdict, and is green only for a match', () => {
     const all = ShareResult.options.map((result) => describeShareResult(result, 'Share 2'));
     expect(new Set(all.map(({ title }) => title)).size).toBe(all.length);
     expect(ShareResult.options.filter((result) => describeShareResult(result, '').state.tone === 'green')).toEqual([
@@ -156,8 +156,8 @@ const person = (id: string, name: string, part: Partial<Person> = {}): Person =>
   ...part,
 });
 
-describe('a key that is held whole', () => {
-  it('is entered as a key, and its verdicts speak of one', () => {
+describe('an unsplit key', () => {
+  it('is entered as a key, and its verdicts refer to a key', () => {
     expect(stagesOf(true).map(({ word }) => word)).toEqual([
       'Check the seal',
       'Enter the key',
@@ -253,7 +253,7 @@ describe('who may begin a ceremony', () => {
     expect(eligibleWitnesses(people, view, 1, 'jonas').map(({ id }) => id)).toEqual(['ruth']);
   });
 
-  it('says what is missing: people under dual control, and a reason while the network is on', () => {
+  it('lists what is missing: people for dual control, and a reason while online', () => {
     expect(missingToStartCeremony(form, { witnesses: 1 }, LOOK)).toBeUndefined();
     expect(missingToStartCeremony({ ...form, witnesses: [] }, { witnesses: 1 }, LOOK)).toMatch(/1 more witness/u);
     expect(missingToStartCeremony({ ...form, operator: '' }, { witnesses: 1 }, LOOK)).toMatch(/Select an operator/u);
@@ -266,7 +266,7 @@ describe('who may begin a ceremony', () => {
   });
 });
 
-describe('the words of the register', () => {
+describe("the register's labels", () => {
   const quorum = (reachable: number[], threshold = 3): Parameters<typeof describeQuorum>[0] => ({
     threshold,
     total: 5,
@@ -277,13 +277,13 @@ describe('the words of the register', () => {
     words: '',
   });
 
-  it('say how many are available, and what one more loss does', () => {
+  it('show how many shares are available, and the effect of one more loss', () => {
     expect(describeQuorum(quorum([1, 2, 3]))).toBe('3 of 5 shares available and verified, 3 required: no spare shares');
     expect(describeQuorum(quorum([1, 2]))).toMatch(/1 more share is needed for recovery$/u);
     expect(describeQuorum(quorum([1, 2, 3, 4]))).toMatch(/1 spare share$/u);
   });
 
-  it('tell an overdue proof from one that failed', () => {
+  it('distinguish an overdue verification from a failed one', () => {
     const opened = { which: 'newest', opens: true, at: '2020-01-01T00:00:00Z', strength: 'authenticated' } as const;
     expect(coverageLabel({ level: 'L4', state: 'bad', samples: [opened] }).shape).toBe('stale');
     expect(
@@ -303,7 +303,7 @@ describe('the words of the register', () => {
     expect(coverageLabel({ level: null, state: 'none', samples: [] }).tone).toBe('grey');
   });
 
-  it('say late in days, and never a green word for a share that was not seen', () => {
+  it('show days overdue, and are never green for an unchecked share', () => {
     expect(formatEscrowDueDate('2026-11-12T00:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('9 days overdue');
     expect(formatEscrowDueDate('2026-11-20T20:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('due now');
     expect(formatEscrowDueDate('2026-12-24T00:00:00Z', Date.parse('2026-11-21T00:00:00Z'))).toBe('24 Dec');

@@ -5,14 +5,14 @@ import { ShareBuffer } from '../../../../renderer/src/screens/escrow/ceremony/sh
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
 describe('a share while it is typed', () => {
-  it('holds what was typed, without the blanks between the groups', () => {
+  it('stores the input without the spaces between groups', () => {
     const buffer = new ShareBuffer('characters');
     for (const key of 'AdIL b/14\tH7AX') buffer.type(key);
     expect(buffer.length).toBe(12);
     expect(text(buffer.take())).toBe('AdILb/14H7AX');
   });
 
-  it('keeps the lines of a pasted text, so that the engine can tell a title from the share, and does not count blanks', () => {
+  it('keeps pasted line breaks so that the engine can detect a title, and does not count spaces', () => {
     const buffer = new ShareBuffer('characters');
     buffer.type('Key 3 of 5\nAdIL b/14\n');
     expect(buffer.length).toBe(15);
@@ -20,7 +20,7 @@ describe('a share while it is typed', () => {
     expect(text(buffer.take())).toBe('Key 3 of 5\nAdIL b/1');
   });
 
-  it('keeps nothing once it is taken, and overwrites what is wiped', () => {
+  it('is empty after it is read, and overwrites cleared bytes', () => {
     const buffer = new ShareBuffer('characters');
     buffer.type('secret');
     const taken = buffer.take();
@@ -34,7 +34,7 @@ describe('a share while it is typed', () => {
     expect(text(buffer.take())).toBe('x');
   });
 
-  it('clears the last group, or what is there of it', () => {
+  it('clears the last group, even a partial one', () => {
     const buffer = new ShareBuffer('characters');
     buffer.type('12345678ab');
     buffer.clearGroup();
@@ -61,7 +61,7 @@ describe('a share while it is typed', () => {
     expect(buffer.length).toBe(12);
   });
 
-  it('knows the lines of a printout by their numbers, and ends it at an empty line', () => {
+  it('detects printout lines by their numbers, and stops at an empty line', () => {
     const buffer = new ShareBuffer('lines');
     buffer.type('id: 2 / ab\n 1: 00 04');
     expect(buffer.parts().map((part) => buffer.printedNumber(part))).toEqual(['id', '1']);
@@ -79,7 +79,7 @@ describe('a share while it is typed', () => {
     expect(text(buffer.take()).trim()).toBe('duckling enlarge');
   });
 
-  it('takes characters back whole, whatever was typed', () => {
+  it('deletes complete characters, for any input', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: 'grapheme', maxLength: 40 }),
@@ -96,15 +96,15 @@ describe('a share while it is typed', () => {
     );
   });
 
-  it('does not grow beyond what any share has', () => {
+  it('is limited to the maximum share length', () => {
     const buffer = new ShareBuffer('characters');
     buffer.type('x'.repeat(10_000));
     expect(buffer.length).toBe(4_096);
   });
 });
 
-describe('a key that is held whole, while it is typed or pasted', () => {
-  it('keeps every character, blanks and line ends too, and clears the last four', () => {
+describe('an unsplit key while it is typed or pasted', () => {
+  it('keeps every character, including spaces and newlines, and clears the last four', () => {
     const buffer = new ShareBuffer('text');
     buffer.type(' seven grey\n');
     buffer.type('herons ');
@@ -113,7 +113,7 @@ describe('a key that is held whole, while it is typed or pasted', () => {
     expect(text(buffer.take())).toBe(' seven grey\nhero');
   });
 
-  it('is longer than any share', () => {
+  it('may be longer than any share', () => {
     const buffer = new ShareBuffer('text');
     buffer.type('x'.repeat(20_000));
     expect(buffer.take().length).toBe(20_000);

@@ -30,15 +30,15 @@ const PROSE = [
   'the custodian is travelling until the 4th of December 2026',
 ];
 
-describe('what looks like a share', () => {
-  it.each(VECTORS)('is a share of Vault: %#', (share) => {
+describe('share detection', () => {
+  it.each(VECTORS)('matches a Vault share: %#', (share) => {
     expect(describeShareLike(share)).toBe('a base64-encoded share');
     expect(describeShareLike(`please keep ${share} safe`)).toBe('a base64-encoded share');
     expect(describeShareLike((share.match(/.{1,4}/gu) ?? []).join(' '))).toBe('a share written in groups');
     expect(describeShareLike(Buffer.from(share, 'base64').toString('hex'))).toBe('a hex-encoded share');
   });
 
-  it.runIf(process.platform === 'linux')('is what the real programs print, each of them', async () => {
+  it.runIf(process.platform === 'linux')('matches the output of each real program', async () => {
     const secret = randomBytes(32);
     for (const share of await vaultShares(secret, 5, 3))
       expect(describeShareLike(share.toString('latin1'))).not.toBeNull();
@@ -51,7 +51,7 @@ describe('what looks like a share', () => {
     expect(describeShareLike(horcruxFixture('vault-key_1_of_5.horcrux').toString('latin1'))).toBe('a Horcrux share');
   });
 
-  it('is every published SLIP-39 share', () => {
+  it('matches every published SLIP-39 share', () => {
     const vectors: [string, string[], string][] = JSON.parse(
       readFileSync(new URL('../../../fixtures/escrow/slip39-vectors.json', import.meta.url), 'utf8'),
     );
@@ -60,13 +60,13 @@ describe('what looks like a share', () => {
     expect(shares.filter((share) => describeShareLike(share) === null)).toEqual([]);
   });
 
-  it('is a private key as well', () => {
+  it('also matches a private key', () => {
     expect(describeShareLike('AGE-SECRET-KEY-1QQQ')).toBe('a private key');
     expect(describeShareLike('-----BEGIN PRIVATE KEY-----')).toBe('a private key');
     expect(describeShareLike('-----BEGIN PGP PRIVATE KEY BLOCK-----')).toBe('a private key');
   });
 
-  it.each(PROSE)('is not what people write: %s', (text) => {
+  it.each(PROSE)('does not match ordinary text: %s', (text) => {
     expect(describeShareLike(text)).toBeNull();
   });
 });
@@ -75,7 +75,7 @@ describe('a field for a known answer or a path', () => {
   const [vector = ''] = VECTORS;
   const digest = 'ab'.repeat(32);
 
-  it('takes the digests, salts and public keys that stand in a known answer, also while they are typed', () => {
+  it('accepts the digests, salts and public keys of a known answer, even partly typed', () => {
     for (const text of [
       `kind: aead\nplain_sha256: ${digest}`,
       `{ kind: aead, key: { salt: "${vector}" } }`,
@@ -87,7 +87,7 @@ describe('a field for a known answer or a path', () => {
     }
   });
 
-  it('refuses a share in a known answer all the same', () => {
+  it('still rejects a share in a known answer', () => {
     for (const text of [
       vector,
       `kind: age\nfile: ${vector}`,
@@ -97,7 +97,7 @@ describe('a field for a known answer or a path', () => {
       expect(describeShareLikeIn('answer', text)).not.toBeNull();
   });
 
-  it('takes folders with capitals, and refuses a share that is no path', () => {
+  it('accepts mixed-case folders, and rejects a share that is not a path', () => {
     expect(describeShareLikeIn('path', '/media/BackupDisk2026/KravnProduction/daily/*.dump')).toBeNull();
     expect(describeShareLikeIn('path', 'C:\\Backups\\KravnProduction2026\\daily-*.dump')).toBeNull();
     expect(describeShareLikeIn('path', `/media/${vector.replace('/', '')}`)).not.toBeNull();

@@ -34,8 +34,8 @@ const FINDING: ActionItem = {
 };
 const said = { by: 'Ruth Adeyemi', reason: 'done' };
 
-describe('a form about a finding', () => {
-  it('comes to what is another than before, and an emptied field takes back what was said', () => {
+describe('the finding form', () => {
+  it('returns only changed fields, and null for an emptied one', () => {
     const draft = toActionItemDraft(FINDING);
     expect(changedFields(draft, FINDING)).toEqual({});
     expect(changedFields({ ...draft, owner: ' ', due: '2026-12-01 ', status: 'in-work' }, FINDING)).toEqual({
@@ -45,7 +45,7 @@ describe('a form about a finding', () => {
     });
   });
 
-  it('names the one thing that is missing', () => {
+  it('names the missing field', () => {
     const draft = { ...toActionItemDraft(FINDING), ...said };
     expect(missingInDraft(EMPTY_ACTION_ITEM_DRAFT, null)).toBe('Enter a title.');
     expect(missingInDraft({ ...EMPTY_ACTION_ITEM_DRAFT, title: 'x' }, null)).toBe('Enter your name.');
@@ -56,7 +56,7 @@ describe('a form about a finding', () => {
     expect(actionItemProblems({ ...draft, due: '2026-02-30' }).due).toBe(TEXTS.dateForm);
   });
 
-  it('asks for the retest of what is grave, also when the severity is lowered in the same breath', () => {
+  it('requires a retest for high severity, even if the same edit lowers the severity', () => {
     const closing = { ...toActionItemDraft(FINDING), ...said, status: 'done' };
     expect(missingInDraft(closing, FINDING)).toBe(TEXTS.retestMissing);
     expect(needsReasonWithoutRetest({ ...closing, severity: 'low' }, FINDING)).toBe(true);
@@ -68,7 +68,7 @@ describe('a form about a finding', () => {
 
 describe('a finding on the page', () => {
   const now = Date.parse('2026-10-13T12:00:00Z');
-  it('says in words how late it is', () => {
+  it('shows how long it is overdue', () => {
     expect(formatDueDate({ ...FINDING, overdue_days: 12 }, now)).toBe('1 Oct, 12 days overdue');
     expect(formatDueDate(FINDING, now)).toBe('1 Oct');
     expect(formatDueDate({ ...FINDING, due: null }, now)).toBe('no date');

@@ -96,7 +96,7 @@ describe('a failure', () => {
   const login = member('login', ABORTED);
   const blocked = [member('mail', { lacking: ['shop'] }), member('shop', { lacking: ['login'] })];
 
-  it('holds up its indirect dependents, but not one that was started anyway', () => {
+  it('blocks its indirect dependents, but not one that was started anyway', () => {
     const all = incident(login, ...blocked, member('wiki', { ...RUNNING, lacking: ['login'] }));
     expect(listHeld(all, login).map(({ system }) => system)).toEqual(['mail', 'shop']);
   });

@@ -57,7 +57,7 @@ describe('the secrets that are offered for a check', () => {
   });
   const file = CheckBlock.parse({ id: 'f', title: 'F', kind: 'file', severity: 'blocker', expires: '1d', path: 'x' });
 
-  it('begin with its own', () => {
+  it("start with the check's own secrets", () => {
     expect(sortedSecretNames(['other', 'master', 'identity'], known)).toEqual(['master', 'other', 'identity']);
     expect(sortedSecretNames(['other', 'master', 'identity'], backup)).toEqual(['identity', 'master', 'other']);
     expect(sortedSecretNames(['other', 'master'], file)).toEqual(['other', 'master']);
@@ -65,8 +65,8 @@ describe('the secrets that are offered for a check', () => {
   });
 });
 
-describe('readiness in words', () => {
-  it('counts what holds and names what does not', () => {
+describe('the readiness summary', () => {
+  it('counts the passing checks, and names the others', () => {
     const checks = [
       check({}),
       check({}),
@@ -83,7 +83,7 @@ describe('readiness in words', () => {
     expect(summariseChecks(report([]))).toContain('no checks');
   });
 
-  it('groups checks by what they are about, and loses none', () => {
+  it('groups all checks by topic', () => {
     const groups = groupChecks([
       check({ id: 'a', kind: 'disk' }),
       check({ id: 'b' }),
@@ -96,12 +96,12 @@ describe('readiness in words', () => {
     ]);
   });
 
-  it('says how long everything took the last time, and nothing when it never ran', () => {
+  it('shows the total duration of the last run, and nothing if there was none', () => {
     expect(expectedCheckSeconds([check({}), check({})])).toBe(3);
     expect(expectedCheckSeconds([check({ duration_ms: null })])).toBeNull();
   });
 
-  it('says evidence in sizes and spans', () => {
+  it('formats evidence as sizes and durations', () => {
     expect(
       evidenceRows({
         size: 305_000_000_000,
@@ -122,7 +122,7 @@ describe('readiness in words', () => {
     ]);
   });
 
-  it('says how much, of what, and how long yet', () => {
+  it('shows the amount done, the total and the time remaining', () => {
     expect(
       describeProgress({
         runbook: 'a',
@@ -139,7 +139,7 @@ describe('readiness in words', () => {
     );
   });
 
-  it('does not draw a level that could not be tested as proven, though a higher one is', () => {
+  it('does not show an untestable level as verified, even if a higher one is', () => {
     const rungs = [{ level: 'intact', ok: null, detail: 'no checksum' }];
     expect(ladderLevels(check({ evidence: { level: 'restored', rungs } })).slice(2, 4)).toMatchObject([
       { level: 'intact', state: 'open', detail: 'no checksum' },
@@ -147,7 +147,7 @@ describe('readiness in words', () => {
     ]);
   });
 
-  it('climbs the ladder by what was proven, and marks the rung that did not hold', () => {
+  it('shows the verified levels, and marks the one that failed', () => {
     const rungs = [
       { level: 'seen', ok: true, detail: '305 GB' },
       { level: 'listed', ok: true, detail: '18,204 files' },
@@ -182,7 +182,7 @@ describe('readiness in words', () => {
   });
 });
 
-describe('what a restore took', () => {
+describe('the restore time', () => {
   const restored = {
     restored_bytes: 2_100_000_000,
     restore_ms: 192_000,
@@ -191,7 +191,7 @@ describe('what a restore took', () => {
     projected_ms: 4_388_571,
   };
 
-  it('is said with the projection for the full size, as a share of the RTO', () => {
+  it('is shown with a full-size projection, as a fraction of the RTO', () => {
     expect(restoreRate(check({ evidence: restored }), '4h')).toMatchObject({
       measured: 'Restored 2.1 GB in 3 min 12 s (10.9 MB/s).',
       projected: 'At this rate, 48 GB would take 1 h 13 min',
@@ -203,7 +203,7 @@ describe('what a restore took', () => {
     });
   });
 
-  it('says how many times the RTO it would take, where that is too long', () => {
+  it('is shown as a multiple of the RTO if it exceeds it', () => {
     expect(restoreRate(check({ evidence: restored }), '30m')?.verdict).toEqual({
       within: false,
       words: '2.4 times the 30 min RTO',
@@ -216,12 +216,12 @@ describe('what a restore took', () => {
     });
   });
 
-  it('is nothing while no backup was restored', () => {
+  it('is omitted until a backup has been restored', () => {
     expect(restoreRate(check({ evidence: { size: 5 } }), '4h')).toBeNull();
     expect(restoreRate(check({ evidence: { restore_ms: 'soon' } }), '4h')).toBeNull();
   });
 
-  it('keeps what could not be proven here apart from what did not hold', () => {
+  it('distinguishes not verified from failed', () => {
     const rungs = ladderLevels(
       check({
         outcome: 'unknown',

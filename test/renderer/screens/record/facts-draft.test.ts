@@ -9,8 +9,8 @@ import {
 
 const NOW = Date.UTC(2026, 8, 15, 12);
 
-describe('what is typed into "Add facts to the report"', () => {
-  it('says nothing while nothing is typed', () => {
+describe('the input of "Add facts to the report"', () => {
+  it('yields nothing while empty', () => {
     expect(toReportFacts(EMPTY_FACTS_DRAFT, NOW)).toEqual({});
     expect(factsDraftProblems(EMPTY_FACTS_DRAFT, NOW)).toEqual({});
   });
@@ -22,7 +22,7 @@ describe('what is typed into "Add facts to the report"', () => {
     expect(others).not.toContain('trigger');
   });
 
-  it('becomes facts that the contract takes', () => {
+  it('becomes facts that match the contract', () => {
     const draft = {
       ...EMPTY_FACTS_DRAFT,
       trigger: 'incident',
@@ -58,7 +58,7 @@ describe('what is typed into "Add facts to the report"', () => {
     ['next_due', 'in spring'],
     ['exclusions', 'only what'],
     ['exclusions', ': only why'],
-  ] as const)('is named where it cannot be read: %s "%s"', (field, text) => {
+  ] as const)('is reported if it cannot be parsed: %s "%s"', (field, text) => {
     expect(
       Object.keys(
         factsDraftProblems(
@@ -69,7 +69,7 @@ describe('what is typed into "Add facts to the report"', () => {
     ).toEqual([field]);
   });
 
-  it('wants the regulator’s name and the time together', () => {
+  it('requires the regulator’s name and the time together', () => {
     expect(factsDraftProblems({ ...EMPTY_FACTS_DRAFT, authority: 'BaFin' }, NOW)).toEqual({
       regulator_at: expect.stringContaining('both the regulator and the time'),
     });

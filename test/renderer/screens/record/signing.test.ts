@@ -9,7 +9,7 @@ const role = (name: string, may: typeof KIM, signed: string | null = null) => ({
   signed,
 });
 
-it('a role that nobody holds is not shown as lacking, but the operator always is', () => {
+it('an unassigned role is not shown as missing, except for the operator', () => {
   const roles = [role('operator', []), role('witness', []), role('dba', KIM), role('compliance-officer', [], 'Ada')];
   expect(shownRoles({ over: true, roles }).map(({ title }) => title)).toEqual([
     'operator',

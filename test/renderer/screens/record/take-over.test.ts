@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { parseParamLines } from '../../../../renderer/src/screens/record/TakeOverDialog.tsx';
 
-describe('values for another laptop', () => {
-  it('are one a line, and nothing else', () => {
+describe('parameters for another laptop', () => {
+  it('are accepted only as one per line', () => {
     expect(parseParamLines('backup = /media/kit/a=b.dump\n\npg_host=here\n')).toEqual({
       backup: '/media/kit/a=b.dump',
       pg_host: 'here',

@@ -10,8 +10,8 @@ function offered(step: Partial<Parameters<typeof stepView>[0]>): string[] {
     .sort();
 }
 
-describe('what is offered beside the primary action', () => {
-  it('is everything that settles a failure', () => {
+describe('the list of secondary actions', () => {
+  it('includes every way to resolve a failure', () => {
     expect(offered({ state: 'failed', waiting_for: 'answer', gotos: ['later'] })).toEqual([
       'byHand',
       'defer',
@@ -21,16 +21,16 @@ describe('what is offered beside the primary action', () => {
     ]);
   });
 
-  it('never passes an approval by', () => {
+  it('never bypasses an approval', () => {
     expect(offered({ kind: 'approve', state: 'waiting', waiting_for: 'approval' })).toEqual(['block', 'defer']);
     expect(offered({ kind: 'approve', state: 'failed', waiting_for: 'answer' })).toEqual(['defer']);
   });
 
-  it('leaves a step of unknown outcome to the question what happened', () => {
+  it('leaves a step of unknown outcome to the outcome prompt', () => {
     expect(offered({ state: 'unknown', waiting_for: 'outcome' })).toEqual(['defer']);
   });
 
-  it('does not put off a second time what was deferred, and does not call it failed', () => {
+  it('does not defer a step twice, or treat a deferred step as failed', () => {
     const due = { kind: 'manual', state: 'waiting', waiting_for: 'answer' } as const;
     expect(offered(due)).toEqual(['block', 'byHand', 'override', 'skip']);
     expect(waitingLabel(stepView({ id: 'a', number: 1, ...due }))).toBe('deferred, now due');

@@ -171,14 +171,14 @@ async function everyOrder(faults: number): Promise<{ orders: number; wrong: stri
   }
 }
 
-describe('the output of a step that ends at once', () => {
-  it('is whole and shown once, in whatever order answers and events come', async () => {
+describe('the output of a step that finishes immediately', () => {
+  it('is complete and shown once, for any order of responses and events', async () => {
     const { orders, wrong } = await everyOrder(0);
     expect(wrong.slice(0, 5)).toEqual([]);
     expect(orders).toBeGreaterThan(100);
   });
 
-  it('is whole and shown once when an answer gets lost or the engine is started again in between', async () => {
+  it('is complete and shown once after a lost response or an engine restart', async () => {
     const { orders, wrong } = await everyOrder(1);
     expect(wrong.slice(0, 5)).toEqual([]);
     expect(orders).toBeGreaterThan(1000);

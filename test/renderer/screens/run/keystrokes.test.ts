@@ -22,7 +22,7 @@ function slowDoor(): { sent: string[]; keys: Keystrokes; answer(taken: boolean):
 }
 
 describe('keystrokes for a tool', () => {
-  it('arrive in order and whole, however fast they are typed', async () => {
+  it('arrive complete and in order at any typing speed', async () => {
     const { sent, keys, answer } = slowDoor();
     for (const key of 'Nord') keys.type(key);
     expect(sent).toEqual(['N']);
@@ -33,7 +33,7 @@ describe('keystrokes for a tool', () => {
     expect(sent).toEqual(['N', 'ord', '\r']);
   });
 
-  it('are dropped when the tool is gone, and begin anew with the next', async () => {
+  it('are dropped when the tool exits, and start fresh for the next one', async () => {
     const { sent, keys, answer } = slowDoor();
     keys.type('a');
     keys.type('b');

@@ -15,7 +15,7 @@ const at = (
   );
 };
 
-describe('the one primary action of a run', () => {
+describe("a run's primary action", () => {
   it('runs a step that waits for its start', () => {
     expect(at({ state: 'waiting', waiting_for: 'start' })).toMatchObject({
       kind: 'command',
@@ -45,13 +45,13 @@ describe('the one primary action of a run', () => {
   });
 
   it.each(['decision', 'confirmation', 'attestation', 'secret', 'message'] as const)(
-    'sends the form of a %s',
+    'submits the form of a %s',
     (waiting_for) => {
       expect(at({ state: 'waiting', waiting_for })).toMatchObject({ kind: 'answer' });
     },
   );
 
-  it('offers another try after a failure, and asks first when something of it still runs', () => {
+  it('offers a retry after a failure, and asks first if a process is still running', () => {
     expect(at({ state: 'failed', waiting_for: 'answer' })).toMatchObject({
       kind: 'command',
       label: 'Retry',
@@ -64,7 +64,7 @@ describe('the one primary action of a run', () => {
     ).toMatchObject({ kind: 'dialog', dialog: 'outcome' });
   });
 
-  it('asks for what was deferred by its number, at the end as before', () => {
+  it('offers a deferred step by its number, during the run and at the end', () => {
     expect(at({ state: 'deferred', waiting_for: null })).toMatchObject({
       label: 'Run step 7 now',
       command: { do: 'retry' },
@@ -75,11 +75,11 @@ describe('the one primary action of a run', () => {
     });
   });
 
-  it('asks what happened when nobody knows, and repeats nothing', () => {
+  it('asks for an unknown outcome, and repeats nothing', () => {
     expect(at({ state: 'unknown', waiting_for: 'outcome' })).toMatchObject({ kind: 'dialog', dialog: 'outcome' });
   });
 
-  it('names what is due elsewhere while a tool works', () => {
+  it('shows what is due elsewhere while a tool runs', () => {
     const due = stepView({ id: 'key', number: 8, state: 'waiting', waiting_for: 'secret' });
     expect(at({ state: 'running', waiting_for: null }, [due])).toMatchObject({
       kind: 'look',
@@ -89,7 +89,7 @@ describe('the one primary action of a run', () => {
     expect(at({ state: 'running', waiting_for: null })).toMatchObject({ kind: 'none' });
   });
 
-  it('leads back from a step that is over', () => {
+  it('navigates back from a finished step', () => {
     const current = stepView({ id: 'now', number: 9, state: 'running' });
     expect(at({ state: 'succeeded', waiting_for: null }, [current], { current: 'now' })).toMatchObject({
       kind: 'look',
@@ -104,7 +104,7 @@ describe('the one primary action of a run', () => {
     expect(at({ state: 'succeeded', waiting_for: null }, [], { state: 'succeeded' })).toMatchObject({ kind: 'report' });
   });
 
-  it('always has a way on in a run that nobody works on', () => {
+  it('always offers a next action in an idle run', () => {
     expect(at({ state: 'failed', waiting_for: 'answer' }, [], { resumable: true })).toMatchObject({
       kind: 'command',
       command: { do: 'retry' },
@@ -115,7 +115,7 @@ describe('the one primary action of a run', () => {
     ).toMatchObject({ kind: 'resume' });
   });
 
-  it('changes its name with every attempt and question, so that a held key stops there', () => {
+  it('changes its identity with every attempt and prompt, so that a held key stops there', () => {
     const ids = [
       at({ state: 'waiting', waiting_for: 'start' }),
       at({ state: 'failed', waiting_for: 'answer', attempts: 1 }),

@@ -14,7 +14,7 @@ function joiner(): { join: OutputJoiner; text(): string } {
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 describe('the output joiner', () => {
-  it('puts live pieces that came early behind the stored part, without repeating them', () => {
+  it('appends early live chunks after the stored part, without duplicates', () => {
     const { join, text } = joiner();
     join.live(3, bytes('def'));
     join.live(6, bytes('ghi'));
@@ -22,7 +22,7 @@ describe('the output joiner', () => {
     expect(text()).toBe('abcdefghi');
   });
 
-  it('says where bytes are left out', () => {
+  it('marks omitted bytes', () => {
     const { join, text } = joiner();
     join.begin(0, bytes('abc'));
     join.live(1_203, bytes('xyz'));

@@ -3,11 +3,11 @@ import { colouredPieces, searchOutput, wholeLines } from '../../../../renderer/s
 
 const bytes = new TextEncoder().encode('first\nan Error here\nthird\nlast error');
 
-it('cuts a page to whole lines', () => {
+it('trims a page to complete lines', () => {
   expect(wholeLines(bytes.subarray(2), { start: true, end: true })).toEqual([4, 24]);
 });
 
-it('finds words that lie across the end of a page, with the numbers of their lines', async () => {
+it('finds matches across a page boundary, with their line numbers', async () => {
   const read = (at: number) => Promise.resolve({ bytes: bytes.subarray(at, at + 14), size: bytes.length });
   expect(await searchOutput(read, 'ERROR', new AbortController().signal)).toEqual([
     '2: an Error here',

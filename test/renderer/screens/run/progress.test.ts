@@ -13,7 +13,7 @@ it.each([
     '3 of 4 available',
     0.75,
   ],
-])('reads the newest progress in %j', (output, words, share) => {
+])('reads the latest progress in %j', (output, words, share) => {
   const progress = readProgress(output);
   expect(progress?.words).toBe(words);
   expect((progress?.done ?? 0) / (progress?.total ?? 1)).toBeCloseTo(share, 4);
@@ -24,6 +24,6 @@ it.each([
   ['a total that is still counted', 'Completed 1.0 MiB/~2.0 MiB (1 MiB/s) with ~4 file(s) remaining (calculating...)'],
   ['more than the whole', 'Completed 5.0 MiB/1.0 KiB (1 MiB/s) with 1 file(s) remaining'],
   ['work that is over', `${restored('100.00')}sync path\nsync path\nsync path\n`],
-])('takes %s for no progress', (_, output) => {
+])('does not treat %s as progress', (_, output) => {
   expect(readProgress(output)).toBeNull();
 });

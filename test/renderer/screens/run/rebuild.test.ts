@@ -77,7 +77,7 @@ it('a rehearsal claims only what its steps did', () => {
   expect(listVerifiedFacts(runView({ steps }))).toEqual([REHEARSAL.fact('install')]);
 });
 
-it('speaks of a cluster where the system runs in one', () => {
+it('refers to a cluster if the system runs in one', () => {
   const rebuild = { site: 'cluster', server: null, snapshot: null, handover: null } as const;
   const steps = [stepView({ id: 'install', number: 1, verb: 'install' }), health()];
   expect(readHealth(runView({ mode: 'live', steps, rebuild }))?.note).toContain('on the new cluster');

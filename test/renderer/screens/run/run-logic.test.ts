@@ -24,7 +24,7 @@ describe('the clocks of a run', () => {
     ],
   });
 
-  it('tick between two views, each only while its kind of time is running', () => {
+  it('tick between view updates, each only while its kind of time is running', () => {
     expect(runClocks(open, T0 + 3_600_000, T0 + 3_660_000)).toMatchObject({
       elapsed_s: 3_660,
       left_s: 10_740,
@@ -35,17 +35,17 @@ describe('the clocks of a run', () => {
     });
   });
 
-  it('stand still once service is restored', () => {
+  it('stop once service is restored', () => {
     const back = runClocks({ ...open, restored_at: iso(1_000) }, T0, T0 + 9_000_000);
     expect(back).toMatchObject({ elapsed_s: 1_000, left_s: 13_400, running: false });
   });
 
-  it('count approval and halting as the time of people', () => {
+  it('count approvals and halts as manual time', () => {
     const halted = { ...open, spans: [{ what: 'halted' as const, step: 'a', attempt: 1, from: iso(10), to: null }] };
     expect(runClocks(halted, T0, T0 + 10_000)).toMatchObject({ human_s: 60, tool_s: 100 });
   });
 
-  it('say nothing of a time left without a target', () => {
+  it('show no time remaining without a target', () => {
     expect(runClocks({ ...open, rto: { target_s: null, achieved_s: null, met: null } }, T0, T0)).toMatchObject({
       left_s: null,
       until: null,
@@ -60,7 +60,7 @@ describe('the list of steps', () => {
   ];
   const done = stepView({ id: 'a', number: 1, phase: 'p', state: 'succeeded', tool_s: 60, human_s: 30 });
 
-  it('folds a phase that is over, with its count and time', () => {
+  it('collapses a finished stage, with its count and time', () => {
     expect(
       phaseRows({ phases, steps: [done, stepView({ id: 'b', number: 2, phase: 'd', state: 'running' })] }, 'b'),
     ).toMatchObject([
@@ -69,12 +69,12 @@ describe('the list of steps', () => {
     ]);
   });
 
-  it('keeps a phase open while someone looks into it, or where something was overridden', () => {
+  it('keeps a stage expanded while it is being viewed, or if it has an override', () => {
     expect(phaseRows({ phases, steps: [done] }, 'a')[0]?.folded).toBe(false);
     expect(phaseRows({ phases, steps: [{ ...done, state: 'overridden' }] }, null)[0]?.folded).toBe(false);
   });
 
-  it('loses no step whose phase is unknown', () => {
+  it('keeps a step whose stage is unknown', () => {
     expect(
       phaseRows({ phases, steps: [stepView({ id: 'x', number: 9, phase: 'elsewhere' })] }, null).flatMap(({ steps }) =>
         steps.map(({ id }) => id),
@@ -103,7 +103,7 @@ describe('a verdict', () => {
     });
   });
 
-  it('names the first assertion that does not hold', () => {
+  it('names the first failed assertion', () => {
     expect(
       describeStepResult({
         kind: 'run',
@@ -125,7 +125,7 @@ describe('a verdict', () => {
   });
 });
 
-describe('suspects', () => {
+describe('likely causes', () => {
   const suspect = (
     symptom: string,
     ...stances: ('for' | 'against' | 'ruled-out')[]
@@ -136,7 +136,7 @@ describe('suspects', () => {
     fix: '',
     evidence: stances.map((stance) => ({ stance, text: '' })),
   });
-  it('are ranked by what speaks for them; what is ruled out comes last', () => {
+  it('are ranked by evidence, with ruled-out ones last', () => {
     expect(
       sortSuspects([
         suspect('out', 'ruled-out', 'for', 'for', 'for'),
@@ -153,7 +153,7 @@ describe('suspects', () => {
   });
 });
 
-describe('who may approve', () => {
+describe('an eligible approver', () => {
   const person = (id: string, ...roles: string[]): Person => ({
     id,
     name: id,
@@ -187,7 +187,7 @@ describe('who may approve', () => {
     expect(eligibleApprovers(people, heard, 'op').map(({ id }) => id)).toEqual(['vp']);
   });
 
-  it('may approve after all what they refused before, and whoever had approved is asked again', () => {
+  it('may approve after refusing, and earlier approvers are asked again', () => {
     const said = (by: string, verdict: 'approved' | 'refused') =>
       ({ by, name: by, role: by, at: iso(0), verdict, unattended: false }) as const;
     const refused = { ...gate, approvals: [said('dba', 'approved'), said('vp', 'refused')] };

@@ -47,7 +47,7 @@ describe('the timeline', () => {
     ]);
   });
 
-  it('lets an open stretch grow to now', () => {
+  it('extends an open interval to the current time', () => {
     const early = layoutTimeline(view(), NOON + 30 * 60_000, 1_000).lanes[1]?.bars[0];
     const late = layoutTimeline(view(), NOON + 60 * 60_000, 1_000).lanes[1]?.bars[0];
     expect(late?.width).toBeGreaterThan(early?.width ?? 1);
@@ -82,7 +82,7 @@ describe('the timeline', () => {
     expect(close.marks.map(({ key }) => key)).toContain('target');
   });
 
-  it('shows what was told, and what is due soon as late', () => {
+  it('shows sent notifications, and marks one that is due soon as late', () => {
     const told = layoutTimeline(
       view({
         messages: [
@@ -99,7 +99,7 @@ describe('the timeline', () => {
     ]);
   });
 
-  it('keeps everything inside, and no two labels on one another, at any width and moment', () => {
+  it('stays in bounds without overlapping labels, at any width and time', () => {
     const minutes = fc.integer({ min: 0, max: 600 });
     fc.assert(
       fc.property(

@@ -55,7 +55,7 @@ const SHOWN: readonly (readonly [string, RegExp])[] = [
   ['the source', /Sources.*Certificate rotation.*ADR-051/su],
 ];
 
-describe('the runbook of Ampora, as it is read on screen and on paper', () => {
+describe('the Ampora runbook on screen and in print', () => {
   // Long commands are wrapped with backslashes.
   const text = readAloud('ampora-total-loss.runbook.md').replaceAll(' \\ ', ' ');
 
@@ -70,7 +70,7 @@ it('shows what to do while something is down, and when a check fails', () => {
   expect(text).toContain('Take an older dump from the vault and check that one.');
 });
 
-it('the federated runbook is read with the certificate that peers ask for, and with what the handover keeps', () => {
+it('the federated runbook shows the certificate that peers require, and what the handover keeps', () => {
   const text = readAloud('ampora-federated.runbook.md');
   for (const fact of [
     /shows as Unreachable/u,

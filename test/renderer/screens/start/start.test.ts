@@ -7,7 +7,7 @@ import { parseLocalTime } from '../../../../renderer/src/screens/start/OutageFie
 
 const NOW = Date.parse('2026-09-15T02:36:07Z');
 
-describe('reading a time', () => {
+describe('parsing a time', () => {
   it.each([
     ['2026-09-15 01:12', '2026-09-15T01:12:00.000Z'],
     ['2026-09-15T01:12:30Z', '2026-09-15T01:12:30.000Z'],
@@ -29,7 +29,7 @@ describe('reading a time', () => {
   );
 });
 
-describe('reading a time of the laptop’s own clock', () => {
+describe('parsing a local time', () => {
   it.each([
     ['0:10', new Date(2026, 8, 15, 0, 10).getTime()],
     ['23:50', new Date(2026, 8, 14, 23, 50).getTime()],
@@ -42,7 +42,7 @@ describe('reading a time of the laptop’s own clock', () => {
   });
 });
 
-describe('what a start still lacks', () => {
+describe('missing start input', () => {
   const prepared = (part: Partial<MethodResult<'run.prepare'>> = {}): MethodResult<'run.prepare'> => ({
     questions: [],
     of_places: [],
@@ -69,11 +69,11 @@ describe('what a start still lacks', () => {
     problem: null,
   };
 
-  it('is nothing for a rehearsal that needs nothing', () => {
+  it('is empty for a rehearsal without requirements', () => {
     expect(missingToStart([prepared()], given, nobody, 'rehearsal')).toBeNull();
   });
 
-  it('is named one at a time, in the order of the form', () => {
+  it('is reported one field at a time, in form order', () => {
     const all = prepared({ questions: [question], confirm: ['to'], needs: ['unsigned', 'not-ready', 'operator'] });
     const answered = { ...given, confirmed: true, notReady: 'why', unsigned: 'why' };
     expect(missingToStart([all], answered, nobody, 'live')).toBe(MISSING.enrolment);
@@ -89,14 +89,14 @@ describe('what a start still lacks', () => {
     ]);
   });
 
-  it('is nothing for a prepared value, and the value once it is emptied', () => {
+  it('excludes a prefilled parameter until it is cleared', () => {
     expect(missingToStart([prepared({ questions: [question] })], given, nobody, 'rehearsal')).toBeNull();
     expect(missingToStart([prepared({ questions: [{ ...question, value: ' ' }] })], given, nobody, 'rehearsal')).toBe(
       MISSING.value('Restore to'),
     );
   });
 
-  it('includes a value that the engine does not take, and blanks that are no reason', () => {
+  it('includes a parameter that the engine rejects, and a blank reason', () => {
     expect(
       missingToStart(
         [prepared({ questions: [{ ...question, problem: 'a host name' }] })],

@@ -16,7 +16,7 @@ const points = listRestorePoints(timeline);
 const outage = backupTime(0);
 const select = (at: string) => selectRestorePoint(timeline, at, outage);
 
-it('calls only the last clean restore point so, and no untested one verified', () => {
+it('labels only the last clean restore point as such, and no untested one as verified', () => {
   expect([1, 2, 3].map((age) => judgePoint(timeline, select(backupTime(age))))).toEqual([
     'unclean',
     'last-clean',

@@ -31,7 +31,7 @@ it.each([
   expect(parseTypedExerciseTime(typed)).toBe(minutes === null ? null : minutes * 60_000);
 });
 
-it('the form of an inject gives back what it was given, and drops what was emptied', () => {
+it('the inject form round-trips its input, and drops emptied fields', () => {
   const draft = toInjectDraft(INJECT);
   expect(applyInjectDraft(INJECT, draft)).toEqual(INJECT);
   expect(applyInjectDraft(INJECT, { ...draft, at: '', for: ' ', questions: '\n', expect: [] })).toEqual({
@@ -49,6 +49,6 @@ it.each([
   [{ expect: [{ action: 'Act', within: 'soon', points: '' }] }, INJECT_FORM.limitFormat],
   [{ expect: [{ action: 'Act', within: '', points: 'ten' }] }, INJECT_FORM.pointsFormat],
   [{ questions: 'Why?\n'.repeat(11) }, INJECT_FORM.tooMany],
-])('the form of an inject says what is wrong with %j', (change, missing) => {
+])('the inject form reports the error in %j', (change, missing) => {
   expect(missingInInject(applyInjectDraft(INJECT, { ...toInjectDraft(INJECT), ...change }))).toBe(missing);
 });

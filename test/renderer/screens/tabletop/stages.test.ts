@@ -4,7 +4,7 @@ import { describeSimulatedStep } from '../../../../renderer/src/screens/tabletop
 import { openLab, step } from '../../../support/run-lab.ts';
 import { setClock } from '../../../support/set-clock.ts';
 
-it('lists the stages with the ways not taken apart, and has a sentence for a step without a command', async () => {
+it('lists stages with untaken branches separately, and describes a step without a command', async () => {
   const body = [
     step('north', 'kind: run\nrun: [echo]\nwhen: site == "north"\nbudget: 1m'),
     step('south', 'kind: run\nrun: [echo]\nwhen: site == "south"\nbudget: 1m'),

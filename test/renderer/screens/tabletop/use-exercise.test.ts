@@ -83,7 +83,7 @@ describe('the exercise clock between views', () => {
     [0, 5 * MIN],
     [1000, 6 * MIN],
     [4000, 9 * MIN],
-  ])('goes on at %i thousandths of real speed', (speed, shown) => {
+  ])('advances at %i thousandths of real speed', (speed, shown) => {
     expect(exerciseNow({ h_ms: 5 * MIN, speed }, 1_000_000, 1_000_000 + MIN)).toBe(shown);
     expect(exerciseNow({ h_ms: 5 * MIN, speed }, 1_000_000, 999_000)).toBe(5 * MIN); // The renderer's clock was set back.
   });
@@ -97,14 +97,14 @@ describe('the list of injects', () => {
   const gone = inject('gone', { state: 'withdrawn', withdrawn: { h_ms: 0, at: 'x', by: 'x', reason: 'Too much' } });
   const all = exercise(late, hand, soon, past, gone);
 
-  it('has what comes by itself in order of time, and the rest by hand', () => {
+  it('lists timed injects in order, and the rest as manual', () => {
     expect(timedInjects(all).map(({ id }) => id)).toEqual(['past', 'soon', 'late']);
     expect(manualInjects(all).map(({ id }) => id)).toEqual(['hand', 'gone']);
     expect(nextInject(all)?.id).toBe('soon');
     expect(nextInject(exercise(gone, hand, past))?.id).toBe('hand');
     expect(nextInject({ ...all, in_debrief: true })).toBeUndefined();
   });
-  it('gives a number key to what can still be fired by hand, and to nine at most', () => {
+  it('assigns number keys to at most nine injects that can still be fired manually', () => {
     expect(injectsByNumberKey(all).map((one) => one.inject.id)).toEqual(['hand']);
     expect(injectsByNumberKey(exercise(...Array.from({ length: 12 }, (_, index) => inject(`i${index}`))))).toHaveLength(
       9,
@@ -115,7 +115,7 @@ describe('the list of injects', () => {
     for (const first of [announced, gone, inject('moved', { due_ms: MIN })])
       expect(injectsByNumberKey(exercise(first, hand))).toEqual([{ key: '2', inject: hand }]);
   });
-  it('knows the newest that came', () => {
+  it('identifies the last fired inject', () => {
     expect(latestInject(exercise(past, inject('other', { state: 'fired', fired: fired(5 * MIN, 3, false) })))?.id).toBe(
       'other',
     );
@@ -146,7 +146,7 @@ describe('the list of injects', () => {
       }),
       '1 of 1 met, 10 of 10 points, 1 not scored',
     ],
-  ])('says in a line what an inject does', (one, words) => {
+  ])("summarises an inject's effect in one line", (one, words) => {
     expect(describeInjectEffect(one)).toBe(words);
   });
 });

@@ -64,7 +64,7 @@ describe.each(['gzip', 'zstd', 'xz', 'bzip2', 'lz4'])('a file in %s', (name) => 
     });
   });
 
-  it('is damaged when its second part is, or is cut off, or other bytes follow', async () => {
+  it('is corrupt if its second part is corrupt or truncated, or has trailing bytes', async () => {
     const half = pack(name).length >> 1;
     expect(await open(Buffer.concat([pack(name), flipped(pack(name), half)]))).toMatchObject({ fault: 'damaged' });
     expect(await open(Buffer.concat([pack(name), pack(name).subarray(0, half)]))).toMatchObject({ fault: 'cut-off' });
@@ -74,8 +74,8 @@ describe.each(['gzip', 'zstd', 'xz', 'bzip2', 'lz4'])('a file in %s', (name) => 
   });
 });
 
-describe('what may stand beside the data', () => {
-  it('is padding with zeros after gzip, and frames of zstd that every reader passes over', async () => {
+describe('compressed data', () => {
+  it('may have zero padding after gzip, and skippable zstd frames', async () => {
     expect(await open(Buffer.concat([pack('gzip'), Buffer.alloc(5_000)]))).toMatchObject({ content: TEXT });
     expect(await open(Buffer.concat([pack('gzip'), Buffer.alloc(700), Buffer.from('more')]))).toMatchObject({
       fault: 'damaged',
@@ -88,7 +88,7 @@ describe('what may stand beside the data', () => {
     expect(await open(Buffer.concat([pack('zstd'), skipped.subarray(0, -1)]))).toMatchObject({ fault: 'cut-off' });
   });
 
-  it('counts as unproven when one frame of several has no checksum', async () => {
+  it('is not verified if one of several frames has no checksum', async () => {
     const bare = execFileSync('zstd', ['-q', '-c', '--no-check'], { input: TEXT, maxBuffer: 2 ** 26 });
     expect(await open(Buffer.concat([pack('zstd'), bare]))).toMatchObject({
       checksummed: false,
@@ -97,14 +97,14 @@ describe('what may stand beside the data', () => {
   });
 });
 
-it('in the format before xz is opened too, and proves nothing of its bytes', async () => {
+it('in the legacy lzma format is opened, but its integrity is not verified', async () => {
   const old = execFileSync('xz', ['-c', '--format=lzma'], { input: TEXT, maxBuffer: 2 ** 26 });
   expect(await open(old)).toMatchObject({ content: TEXT, checksummed: false });
   expect(await open(old.subarray(0, -9))).toMatchObject({ fault: 'cut-off' });
 });
 
 describe('a zip', () => {
-  it('gives the one backup in it, through a second compression, and passes over notes beside it', async () => {
+  it('yields its only backup through nested compression, and ignores notes next to it', async () => {
     const bytes = await zip({
       'wiki.sql.gz': pack('gzip'),
       'wiki.sql.gz.md5': Buffer.from('0'),
@@ -115,14 +115,14 @@ describe('a zip', () => {
     expect(await open(flipped(bytes, 2_000))).toMatchObject({ fault: 'damaged' });
   });
 
-  it('with several is not guessed at', async () => {
+  it('with several backups is not resolved by guessing', async () => {
     const several = open(await zip({ 'wiki.sql': TEXT, 'shop.sql': TEXT }));
     await expect(several).rejects.toThrow('several files (wiki.sql, shop.sql)');
     await expect(several).rejects.toBeInstanceOf(InconclusiveError);
   });
 });
 
-it('without the program that opens it, a file is not to blame, and the program is named', async () => {
+it('names a missing decompression program instead of blaming the file', async () => {
   for (const name of ['xz', 'bzip2', 'lz4'])
     await expect(open(pack(name), { PATH: '/nowhere' })).rejects.toMatchObject({
       name: 'InconclusiveError',

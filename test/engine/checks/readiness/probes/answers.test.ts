@@ -102,7 +102,7 @@ describe('http', () => {
     expect(silent.summary).toContain('within 1s');
   });
 
-  it('holds its own authority and client certificate against the server', async () => {
+  it('uses a custom CA and a client certificate', async () => {
     const probe = {
       kind: 'http',
       url: `https://127.0.0.1:${portOf(secure)}/`,
@@ -119,7 +119,7 @@ describe('http', () => {
     expect((await bench.probe({ ...probe, ca: 'none.crt' })).outcome).toBe('unknown');
   });
 
-  it('takes no other kind of address', async () => {
+  it('rejects other URL schemes', async () => {
     expect(await bench.probe({ kind: 'http', url: 'file:///etc/passwd' })).toMatchObject({
       outcome: 'unknown',
       evidence: { reason: 'refused' },
@@ -145,7 +145,7 @@ describe('command', () => {
     expect(found.summary).toMatch(/^Lanterns: expected .*41.*found 40\.$/u);
   });
 
-  it('gives its programs a secret as a file, which is gone afterwards, and tries nothing without it', async () => {
+  it('passes a secret as a temporary file, and does not run without it', async () => {
     const path = join(bench.folder, 'where');
     const copy = ['sh', '-c', `echo "$1" > ${path}; stat -c %a "$1"; cat "$1"`, 'x', '{{secret_file:master_key}}'];
     const found = await bench.probe({
@@ -179,7 +179,7 @@ describe('command', () => {
 });
 
 describe('known-answer', () => {
-  it('passes with the right key and says how strong the proof is', async () => {
+  it('passes with the right key, and reports the strength of the evidence', async () => {
     const found = await bench.probe({ kind: 'known-answer', secret: 'master_key', answer: ANSWER });
     expect(found).toMatchObject({ outcome: 'pass', evidence: { strength: 'authenticated', samples: 1, opened: 1 } });
     expect(JSON.stringify(found)).not.toContain('correct horse');
@@ -261,7 +261,7 @@ describe('known-answer by gpg', () => {
       .filter((line) => line.includes(`bs-tmp-${process.pid}-`) && line.includes('gpg-agent'))
       .join();
 
-  it('opens with the right passphrase only, and not when cut off', async () => {
+  it('decrypts only with the right passphrase, and not if truncated', async () => {
     const at = (name: string): string => join(bench.folder, name);
     writeFileSync(
       at('sealed.gpg'),
@@ -287,7 +287,7 @@ describe('known-answer by gpg', () => {
     expect(agents()).toBe('');
   });
 
-  it('opens with the private key that it was made for', async () => {
+  it("decrypts with the recipient's private key", async () => {
     const ours = home('ours');
     const theirs = home('theirs');
     for (const one of [ours, theirs])
@@ -309,7 +309,7 @@ describe('known-answer by gpg', () => {
 describe('attest', () => {
   const probe = { kind: 'attest', statement: 'The bag is sealed.', by: ['custodian'] } as const;
 
-  it("is unknown without a person's word and passes with it", async () => {
+  it('is unknown without an attestation, and passes with one', async () => {
     expect(await bench.probe(probe)).toMatchObject({
       outcome: 'unknown',
       summary: 'custodian must confirm: The bag is sealed.',

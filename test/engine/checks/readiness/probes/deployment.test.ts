@@ -47,7 +47,7 @@ describe('manifests in a Git bundle', () => {
     expect(found).toMatchObject({ outcome: 'pass', summary: 'The Git bundle is complete: 2 branches and tags.' });
   });
 
-  it('fail with a flipped byte, cut off, incomplete, or without the wanted branch', async () => {
+  it('fail if the bundle is corrupt, truncated, incomplete or lacks the required branch', async () => {
     const bytes = readFileSync(at('deploy.bundle'));
     for (const offset of [bytes.length - 30, bytes.length >> 1, bytes.length - 300]) {
       const bad = Buffer.from(bytes);
@@ -68,7 +68,7 @@ describe('manifests in a Git bundle', () => {
 });
 
 describe('manifests that kustomize renders', () => {
-  it('pass with what they hold, and fail when they do not render or render to nothing', async () => {
+  it('pass and report their contents, and fail if rendering fails or is empty', async () => {
     if (findProgramPath('kubectl', bench.context().env) === null) {
       expect(await bench.probe({ kind: 'manifests', path: '.', how: 'kustomize' })).toMatchObject({
         outcome: 'unknown',
@@ -108,7 +108,7 @@ describe('manifests with checksums', () => {
 });
 
 describe('manifests with checksums and names', () => {
-  it('pass only when the sums list what must be there, and the file itself', async () => {
+  it('pass only if the checksums list the required files and the file itself', async () => {
     mkdirSync(at('chart', 'templates'), { recursive: true });
     const line = (name: string): string => {
       writeFileSync(at('chart', name), name);
@@ -144,7 +144,7 @@ describe('contacts', () => {
   };
   const ADA = '{ name: Ada, role: keeper, phone: "+49 30 1234567", verified: 2026-04-01 }';
 
-  it('pass when everybody can be reached and was verified lately', async () => {
+  it('pass if everybody is reachable and was recently verified', async () => {
     expect(
       await judge(`keepers: [${ADA}]\noffice: [{ name: Bo, email: bo@ampora.example, verified: 20 Apr 2026 }]\n`, {
         max_age: '30d',

@@ -34,7 +34,7 @@ describe('file', () => {
     });
   });
 
-  it('takes the checksum from a file of sums, in GNU and BSD form', async () => {
+  it('reads a checksum file in GNU or BSD format', async () => {
     const sha256 = write('kit.tar', 'rope');
     write('sums', `${sha256} *kit.tar\n`);
     write('bsd', `SHA256 (kit.tar) = ${sha256}\n`);
@@ -61,7 +61,7 @@ describe('file', () => {
     expect(found.summary).toContain(why);
   });
 
-  it('cannot be judged against sums that are missing, empty or garbled', async () => {
+  it('cannot be verified against a missing, empty or malformed checksum file', async () => {
     write('kit.tar', 'rope');
     write('empty', '');
     write('garbled', 'this is no checksum\n');
@@ -72,7 +72,7 @@ describe('file', () => {
       });
   });
 
-  it('from the future says that a clock is wrong', async () => {
+  it('with a future timestamp reports a wrong clock', async () => {
     write('kit.tar', 'rope');
     expect(
       await bench.probe({ kind: 'file', path: 'kit.tar', max_age: '1d' }, { clock: clockAhead(-3600) }),
@@ -81,7 +81,7 @@ describe('file', () => {
 });
 
 describe('dir', () => {
-  it('checks every line of the sums, and names the file that does not hold', async () => {
+  it('checks every line of the checksum file, and names the mismatched file', async () => {
     const one = write('kit/a', 'rope');
     const two = write('kit/b/c', 'lamp');
     write('kit/SHA256SUMS', `${one}  a\n${two}  b/c\n`);
@@ -95,26 +95,26 @@ describe('dir', () => {
     expect((await bench.probe(probe)).summary).toContain('b/c is missing');
   });
 
-  it('does not count the files of a folder that a link leads to', async () => {
+  it('does not count files in a symlinked folder', async () => {
     write('kit/a', 'rope');
     write('elsewhere/b', 'lamp');
     symlinkSync(join(bench.folder, 'elsewhere'), join(bench.folder, 'kit/link'), 'junction');
     expect(await bench.probe({ kind: 'dir', path: 'kit' })).toMatchObject({ evidence: { files: 1, size: 4 } });
   });
 
-  it('reads sums with more lines than a call has arguments', () => {
+  it('reads a checksum file with more lines than the argument limit of a call', () => {
     const digest = write('kit/0', 'rope');
     write('kit/SHA256SUMS', Array.from({ length: 150_000 }, (_, name) => `${digest}  ${name}\n`).join(''));
     expect(readChecksumFile(join(bench.folder, 'kit/SHA256SUMS'))).toHaveLength(150_000);
   });
 
-  it('without any file is no pass', async () => {
+  it('does not pass if empty', async () => {
     mkdirSync(join(bench.folder, 'kit/sub'), { recursive: true });
     expect(await bench.probe({ kind: 'dir', path: 'kit' })).toMatchObject({ outcome: 'fail', evidence: { files: 0 } });
     expect((await bench.probe({ kind: 'dir', path: 'nowhere' })).outcome).toBe('fail');
   });
 
-  it('judges the age of its newest file and its whole size', async () => {
+  it('checks the age of its latest file and its total size', async () => {
     write('kit/a', 'rope');
     expect((await bench.probe({ kind: 'dir', path: 'kit', max_age: '1h' }, { clock: clockAhead(3601) })).outcome).toBe(
       'fail',
@@ -125,7 +125,7 @@ describe('dir', () => {
     expect((await bench.probe({ kind: 'dir', path: 'kit', min_size: '1kB' })).outcome).toBe('fail');
   });
 
-  it('has a digest of its own that any change breaks', async () => {
+  it('has a digest that detects any change', async () => {
     write('kit/a', 'rope');
     const sha256 = createHash('sha256')
       .update(`${createHash('sha256').update('rope').digest('hex')}  a\n`)
@@ -178,7 +178,7 @@ describe('tool', () => {
     expect(found.summary).toContain(why);
   });
 
-  it('takes the version that its own pattern finds', async () => {
+  it('extracts the version with a custom pattern', async () => {
     script('data/toolbox/odd', 'echo "api 1.0 odd-2.3.4-rc.1"');
     expect(
       await bench.probe({ kind: 'tool', tool: 'odd', version_match: 'odd-(\\S+)', version: '>=2.3.4-rc.0' }),
@@ -190,7 +190,7 @@ describe('tool', () => {
 });
 
 describe('disk and memory', () => {
-  it('compare what is free with what is wanted', async () => {
+  it('compare the free amount with the required amount', async () => {
     const { bavail, bsize } = statfsSync(bench.folder);
     expect(await bench.probe({ kind: 'disk', path: bench.folder, free: '1MiB' })).toMatchObject({ outcome: 'pass' });
     expect(

@@ -92,7 +92,7 @@ describe('folders that skopeo wrote', () => {
 });
 
 describe('an OCI layout', () => {
-  it('is whole when every blob has its digest and every layer its content', async () => {
+  it('is intact if every blob and layer matches its digest', async () => {
     expect(digest).toMatch(/^sha256:[0-9a-f]{64}$/u);
     const probe = { kind: 'image', at: 'oci', format: 'oci', digest, platform: 'linux/amd64', tag: 'v1' } as const;
     expect(await bench.probe(probe)).toMatchObject({
@@ -129,7 +129,7 @@ describe('an OCI layout', () => {
     expect(found.summary).toContain(why);
   });
 
-  it('whose layer does not have the content than its config says fails', async () => {
+  it('fails if a layer does not match its config', async () => {
     rmSync(at('forged'), { recursive: true, force: true });
     cpSync(at('oci'), at('forged'), { recursive: true });
     const forge = (from: string, to: Buffer): string => {
@@ -170,7 +170,7 @@ describe('an OCI layout', () => {
 });
 
 /** Layouts as current builders write them, with nested indexes, attached image metadata and multiple platforms. */
-describe('an image of today', () => {
+describe('a modern image', () => {
   const IMAGE = 'application/vnd.oci.image.';
   const put = (layout: string, bytes: Buffer, mediaType: string, more: object = {}): object => {
     mkdirSync(at(layout, 'blobs/sha256'), { recursive: true });
@@ -201,7 +201,7 @@ describe('an image of today', () => {
     writeFileSync(at(layout, 'index.json'), json({ schemaVersion: 2, manifests }));
   };
 
-  it('is whole with all its platforms and without its attestations; each platform can be asked for', async () => {
+  it('is complete with all platforms and no attestations, and each platform can be selected', async () => {
     const skipped = Buffer.alloc(8 + 40);
     skipped.writeUInt32LE(0x184d2a50, 0);
     skipped.writeUInt32LE(40, 4);
@@ -247,7 +247,7 @@ describe('an image of today', () => {
     expect(await bench.probe({ ...probe, platform: 'linux/s390x' })).toMatchObject({ outcome: 'fail' });
   });
 
-  it('that docker save wrote is known by either name, and one whose layer may not be copied cannot be told', async () => {
+  it('from docker save is found by either name, and is not verified with a non-distributable layer', async () => {
     const layer = put('saved', content, `${IMAGE}layer.v1.tar`);
     finish('saved', {
       ...image('saved', 'amd64', layer),
@@ -292,7 +292,7 @@ describe('an image of today', () => {
 });
 
 describe('a docker archive', () => {
-  it('is judged by its config and by the content of its layers', async () => {
+  it('is verified by its config and layer contents', async () => {
     expect(
       await bench.probe({
         kind: 'image',
@@ -327,7 +327,7 @@ describe('a docker archive', () => {
     expect(found.summary).toContain(why);
   });
 
-  it('that is cut off or something else fails', async () => {
+  it('fails if it is truncated or in another format', async () => {
     makeDockerArchive('cut.tar');
     truncateSync(at('cut.tar'), 2000);
     expect((await bench.probe({ kind: 'image', at: 'cut.tar', format: 'docker-archive' })).outcome).toBe('fail');
@@ -335,7 +335,7 @@ describe('a docker archive', () => {
     expect((await bench.probe({ kind: 'image', at: 'text', format: 'docker-archive' })).outcome).toBe('fail');
   });
 
-  it('asked for by a manifest digest is another image, and says which it is', async () => {
+  it('does not match a requested manifest digest, and reports its actual identity', async () => {
     expect((await bench.probe({ kind: 'image', at: 'web.tar', format: 'docker-archive', digest })).summary).toContain(
       'its config digest is',
     );

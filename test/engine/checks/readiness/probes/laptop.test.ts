@@ -62,13 +62,13 @@ describe.runIf(process.platform === 'linux')('power', () => {
 });
 
 describe('clock', () => {
-  it('cannot tell without an independent witness', async () => {
+  it('is unknown without an independent time source', async () => {
     const found = await bench.probe({ kind: 'clock' }, { env: { PATH: '/nonexistent' } });
     expect(['unknown', 'pass']).toContain(found.outcome); // Passes only if the machine has a hardware clock.
     if (found.outcome === 'unknown') expect(found.evidence['reason']).toBe('no-source');
   });
 
-  it('fails when it was set back behind the record, or moved within one boot', async () => {
+  it('fails if it is behind the audit log, or was changed since boot', async () => {
     const clock = setClock();
     const mark = { wall: clock.now(), up: clock.uptime(), boot: clock.bootId() };
     clock.setWall(clock.now() - 3_600_000);
@@ -81,7 +81,7 @@ describe('clock', () => {
     expect(moved.summary).toContain('9 min ahead of the last audit log entry');
   });
 
-  it('believes a time daemon only while it has a source', async () => {
+  it('trusts a time daemon only while it has a source', async () => {
     const tracking = (offset: string, leap: string): string =>
       `4E2F6A01,192.0.2.1,3,1772334000.1,${offset},0.000001,0.00002,1.2,0.01,0.02,0.03,0.04,64.0,${leap}`;
     expect(parseChronyTracking(tracking('0.000123', 'Normal'))).toMatchObject([{ skew_s: 0.000123 }]);
@@ -96,7 +96,7 @@ describe('clock', () => {
     });
   });
 
-  it('compares with the battery clock in whole seconds', () => {
+  it('compares with the hardware clock in whole seconds', () => {
     const folder = sysfs({ 'rtc0/since_epoch': '1000', 'rtc1/name': 'silent' });
     expect(readHardwareClocks(folder, 1_000_900)).toEqual([{ name: 'the hardware clock', skew_s: 0 }]);
     expect(readHardwareClocks(folder, 1_060_000)).toEqual([{ name: 'the hardware clock', skew_s: 60 }]);
@@ -116,14 +116,14 @@ describe.runIf(process.platform === 'linux')('encryption', () => {
     expect((await bench.probe({ kind: 'encryption' })).outcome).toBe(outcome);
   });
 
-  it('cannot be told without the tools', async () => {
+  it('is unknown without the tools', async () => {
     expect(await bench.probe({ kind: 'encryption' }, { env: { PATH: '/nonexistent' } })).toMatchObject({
       outcome: 'unknown',
       evidence: { reason: 'tool-missing' },
     });
   });
 
-  it('answers for this machine, whatever it is', async () => {
+  it('returns a result for the current machine', async () => {
     expect(['pass', 'fail', 'unknown', 'warn']).toContain((await bench.probe({ kind: 'encryption' })).outcome);
   });
 });

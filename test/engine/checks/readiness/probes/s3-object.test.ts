@@ -72,7 +72,7 @@ describe('an object in a real store', () => {
       { credentialsEnv: store.env, ...context },
     );
 
-  it('is there: the newest under a beginning, with all that the store says of it', async () => {
+  it('is found as the latest under a prefix, with all its metadata', async () => {
     const found = await probe({ max_age: '1h', min_size: '1KiB' });
     expect(found.summary).toMatch(/^superset_1\.sql\.gz exists: 4\.9 kB, \d+ s old\.$/u);
     expect(found).toMatchObject({
@@ -91,7 +91,7 @@ describe('an object in a real store', () => {
     });
   });
 
-  it('is found by a beginning of its name and by a pattern', async () => {
+  it('is found by prefix and by pattern', async () => {
     expect((await probe({ url: 's3://plain/pg/keycloak_' })).evidence).toMatchObject({
       key: 'pg/keycloak_2.sql.gz',
       objects: 2,
@@ -121,26 +121,26 @@ describe('an object in a real store', () => {
     expect(found.outcome).toBe('fail');
   });
 
-  it('has the content that it should have, read through and not kept', async () => {
+  it('has its content verified by streaming, without storing it', async () => {
     expect(await probe({ url: 's3://plain/pg/keycloak_1.sql.gz', sha256: `sha256:${sha256}` })).toMatchObject({
       outcome: 'pass',
       evidence: { sha256 },
     });
   });
 
-  it("is too old once its time is over; the store's clock may be wrong, too", async () => {
+  it("is too old after its max age, and the store's clock may be wrong too", async () => {
     expect(await probe({ max_age: '1h' }, { clock: clockAhead(3_700) })).toMatchObject({ outcome: 'fail' });
     expect(await probe({ max_age: '1h' }, { clock: clockAhead(-3_600) })).toMatchObject({ outcome: 'unknown' });
   });
 
-  it('is behind its schedule, or has too few others beside it: that can only warn', async () => {
+  it('only warns about a missed schedule or too few retained objects', async () => {
     const found = await probe({ schedule: '0 */4 * * *', keeps: { for: '90d' } }, { clock: clockAhead(6 * 3_600) });
     expect(found.summary).toContain('behind schedule (0 */4 * * *)');
     expect(found.summary).toContain('Backups go back only 6 h; the expected retention is 90 d.');
     expect(found).toMatchObject({ outcome: 'warn', evidence: { copies: 3, schedule_s: 14_400 } });
   });
 
-  it('is locked in compliance for as long as it should be, and not for longer', async () => {
+  it('passes a compliance lock requirement up to its retention date, but not beyond', async () => {
     const locked = { url: 's3://locked/audit/' };
     const found = await probe({ ...locked, lock: { mode: 'COMPLIANCE', min_left: '364d' } });
     expect(found.summary).toContain('locked');
@@ -156,7 +156,7 @@ describe('an object in a real store', () => {
     expect(short.outcome).toBe('fail');
   });
 
-  it('is locked in governance only, or its lock has ended: both fail', async () => {
+  it('fails with a governance-mode or expired lock', async () => {
     await put('unlocked', 'governed', dump, {
       ObjectLockMode: 'GOVERNANCE',
       ObjectLockRetainUntilDate: new Date(Date.now() + 30 * DAY),
@@ -173,7 +173,7 @@ describe('an object in a real store', () => {
     ).toMatch(/lock on governed expired .* ago/u);
   });
 
-  it('that was deleted is gone, and its versions are said to be there', async () => {
+  it('that was deleted is reported as missing, with its remaining versions', async () => {
     await put('versioned', 'dumps/1', dump);
     await store.client.send(new DeleteObjectCommand({ Bucket: 'versioned', Key: 'dumps/1' }));
     const found = await probe({ url: 's3://versioned/dumps/1' });
@@ -183,7 +183,7 @@ describe('an object in a real store', () => {
     expect(found).toMatchObject({ outcome: 'fail', evidence: { deleted: 1, newest_deleted: 'dumps/1' } });
   });
 
-  it('whose newer neighbour was deleted is not the newest that was written', async () => {
+  it('is not treated as the latest if a newer object was deleted', async () => {
     await put('versioned', 'wal/1', dump);
     await store.client.send(new DeleteObjectCommand({ Bucket: 'versioned', Key: 'wal/0' }));
     expect((await probe({ url: 's3://versioned/wal/' })).outcome).toBe('pass');
@@ -205,7 +205,7 @@ describe('an object in a real store', () => {
     expect(found.outcome).toBe('pass');
   });
 
-  it('with other keys is not shown, and the keys are in no finding', async () => {
+  it('is inaccessible with wrong credentials, which appear in no finding', async () => {
     const wrong = await probe({}, { credentialsEnv: { ...store.env, AWS_SECRET_ACCESS_KEY: 'another-secret-4711' } });
     expect(wrong).toMatchObject({
       outcome: 'unknown',
@@ -221,7 +221,7 @@ describe('an object in a real store', () => {
     );
   });
 
-  it('takes its keys from the vault of this laptop: of its bucket, else of any, and never from a locked one', async () => {
+  it('uses stored credentials for its bucket, then the default ones, and none from a locked store', async () => {
     const vault = openCredentialFile(bench.folder, undefined, 10);
     await vault.unlock(Buffer.from('under the harbour wall'));
     const kept = { keychain: vault, credentialsEnv: { HOME: bench.folder } };
@@ -248,7 +248,7 @@ describe('an object in a real store', () => {
     expect(await probe({}, kept)).toMatchObject({ outcome: 'unknown', evidence: { reason: 'credentials-missing' } });
   });
 
-  it('takes its keys from a secret of the runbook, a file or a profile', async () => {
+  it('reads credentials from a runbook secret, a file or a profile', async () => {
     const nothing = { credentialsEnv: { HOME: bench.folder } };
     const held = makeBench({
       s3_keys: JSON.stringify({ access_key_id: store.keys.id, secret_access_key: store.keys.secret }),
@@ -313,7 +313,7 @@ describe('an object in a real store', () => {
     }
   });
 
-  it("behind TLS is trusted only with the store's own authority", async () => {
+  it("over TLS is trusted only with the store's CA", async () => {
     expect(await probe({ endpoint: store.tlsEndpoint })).toMatchObject({
       outcome: 'unknown',
       evidence: { reason: 'tls' },
@@ -329,7 +329,7 @@ describe('an object in a real store', () => {
     ).toMatchObject({ outcome: 'unknown', evidence: { reason: 'refused' } });
   });
 
-  describe('over a line that breaks', () => {
+  describe('over a connection that drops', () => {
     let line: FaultyProxy;
     beforeAll(async () => {
       line = await startFaultyProxy(store.port);
@@ -338,7 +338,7 @@ describe('an object in a real store', () => {
       await line.stop();
     });
 
-    it('is unknown: unreachable, while the content is read', async () => {
+    it('is reported as unreachable if the read is interrupted', async () => {
       await put('plain', 'large', Buffer.alloc(3_000_000, 7));
       line.breakAfter(1_000_000);
       expect(await probe({ url: 's3://plain/large', endpoint: line.endpoint, sha256: '1'.repeat(64) })).toMatchObject({
@@ -369,7 +369,7 @@ describe('an object in a real store', () => {
   });
 });
 
-describe('an object store that is not there', () => {
+describe('an unavailable object store', () => {
   const keys = { credentialsEnv: { AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b' } };
   const probe = async (more: object) => {
     const bench = makeBench();
@@ -381,7 +381,7 @@ describe('an object store that is not there', () => {
   };
 
   it.each(['http://127.0.0.1:1', 'http://no-such-host.invalid'])(
-    'is unreachable, which says nothing of the object: %s',
+    'is reported as unreachable, with no verdict on the object: %s',
     async (endpoint) => {
       const found = await probe({ endpoint });
       expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'unreachable' } });
@@ -394,7 +394,7 @@ describe('an object store that is not there', () => {
     ['another kind of address', { url: 'https://bucket.example/key' }],
     ['an endpoint of another kind', { endpoint: 'ftp://127.0.0.1' }],
     ['an endpoint with a password', { endpoint: 'http://a:b@127.0.0.1' }],
-  ])('is not even asked with %s', async (_name, more) => {
+  ])('is not contacted with %s', async (_name, more) => {
     expect(await probe(more)).toMatchObject({ outcome: 'unknown', evidence: { reason: 'refused' } });
   });
 
@@ -403,7 +403,7 @@ describe('an object store that is not there', () => {
     [503, 'server-error'],
     [200, 'not-understood'],
     [404, 'not-understood'],
-  ])('but another server that answers %i is no object', async (status, reason) => {
+  ])('is not confused with another server that responds with %i', async (status, reason) => {
     const server = createServer((_request, response) =>
       response.writeHead(status, { 'content-type': 'text/html' }).end("<html><body>Sign in to the hotel's network"),
     ).listen(0, '127.0.0.1');

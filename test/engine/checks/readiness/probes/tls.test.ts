@@ -34,7 +34,7 @@ describe('tls', () => {
     min_validity: '30d',
   } as const;
 
-  it('passes when pair, chain, names and dates hold', async () => {
+  it('passes if the key pair, chain, names and dates are valid', async () => {
     const found = await bench.probe(whole);
     expect(found.outcome).toBe('pass');
     expect(found.summary).toMatch(
@@ -78,7 +78,7 @@ describe('tls', () => {
     expect(found.summary).toContain(why);
   });
 
-  it('does not judge a key of a kind that it cannot read, as the window cannot read some', async () => {
+  it('gives no verdict on an unsupported key type, since the window cannot read some', async () => {
     for (const name of ['server', 'ca']) {
       const { raw, publicKey } = new X509Certificate(read(`${name}.crt`));
       const changed = Buffer.from(raw);
@@ -94,7 +94,7 @@ describe('tls', () => {
     expect((await bench.probe({ kind: 'tls', cert: 'odd-server.crt' })).outcome).toBe('pass');
   });
 
-  it('judges expiry to the second', async () => {
+  it('checks expiry to the second', async () => {
     const certificate = new X509Certificate(read('server.crt'));
     const end = Math.floor(Date.parse(certificate.validTo) / 1000);
     const at = (seconds: number) =>
@@ -107,7 +107,7 @@ describe('tls', () => {
     expect((await at(start)).outcome).toBe('pass');
   });
 
-  it('fails when an issuer on the way expires first', async () => {
+  it('fails if an issuer in the chain expires first', async () => {
     const found = await bench.probe(
       { kind: 'tls', cert: 'bundle.crt', ca: 'ca.crt' },
       { clock: clockAhead(21 * 86_400) },
@@ -116,7 +116,7 @@ describe('tls', () => {
     expect(found.summary).toContain('Issuer "CN=middle" expired');
   });
 
-  it('holds by one valid path, whatever else the bundle of authorities has', async () => {
+  it('passes with one valid path, whatever else the CA bundle contains', async () => {
     renewAuthority(bench.folder, 'expired', { of: 'ca', from: -900, to: -9 });
     for (const order of [
       ['expired.crt', 'ca.crt', 'other-ca.crt'],
@@ -130,7 +130,7 @@ describe('tls', () => {
     expect(late.summary).toContain('Issuer "CN=ca" expired');
   });
 
-  it('ends at an authority that may vouch for the name', async () => {
+  it('requires a CA that is permitted to issue for the name', async () => {
     makeLeaf(bench.folder, 'narrow', {
       by: 'ca',
       authority: true,
@@ -170,7 +170,7 @@ describe('tls', () => {
     expect(rootless.summary).toContain('contains no root');
   });
 
-  it('is read in every form in which certificates are exchanged', async () => {
+  it('reads every certificate exchange format', async () => {
     const openssl = (...args: string[]): Buffer => execFileSync('openssl', args, { cwd: bench.folder });
     write(
       'text.pem',
@@ -198,7 +198,7 @@ describe('tls', () => {
     );
   });
 
-  it('does not take a leaf for an authority', async () => {
+  it('does not accept a leaf certificate as a CA', async () => {
     execFileSync(
       'openssl',
       [
@@ -241,7 +241,7 @@ describe('tls', () => {
     );
   });
 
-  it('says that a locked key cannot be tried', async () => {
+  it('reports that an encrypted key cannot be tested', async () => {
     execFileSync('openssl', ['pkcs8', '-topk8', '-in', 'server.key', '-passout', 'pass:abc', '-out', 'locked.key'], {
       cwd: bench.folder,
     });
@@ -294,7 +294,7 @@ describe('credential', () => {
     ).toContain('expired');
   });
 
-  it('cannot tell of what is fetched online, also where the fetching program is missing', async () => {
+  it('is unknown for credentials fetched online, even if the helper program is missing', async () => {
     write('kube-exec', kubeconfig('{ exec: { command: openssl, apiVersion: v1 } }'));
     write('kube-gone', kubeconfig('{ exec: { command: no-such-tool-4711, apiVersion: v1 } }'));
     expect(await bench.probe({ kind: 'credential', what: 'kubeconfig', path: 'kube-exec' })).toMatchObject({
@@ -311,7 +311,7 @@ describe('credential', () => {
     });
   });
 
-  it('says how far a login to AWS goes, and how to log in again', async () => {
+  it('reports the validity of an AWS login, and how to log in again', async () => {
     const home = { credentialsEnv: { HOME: bench.folder } };
     const login = (name: string, seconds: number, more = {}): void => {
       mkdirSync(join(bench.folder, '.aws/sso/cache'), { recursive: true });
@@ -339,7 +339,7 @@ describe('credential', () => {
     expect(helper.summary).not.toContain('--secret');
   });
 
-  it('finds a profile of AWS, whole and not expired', async () => {
+  it('finds a complete, unexpired AWS profile', async () => {
     write(
       'aws',
       `[default]\naws_access_key_id = AKIA\naws_secret_access_key = geheim-geheim\n\n[dr]\naws_access_key_id=A\naws_secret_access_key=B\naws_session_token=C\nx_security_token_expires = ${new Date(inSeconds(3600) * 1000).toISOString()}\n[half]\naws_access_key_id=A\n[endless]\naws_access_key_id=A\naws_secret_access_key=B\naws_session_token=C\n`,
@@ -355,7 +355,7 @@ describe('credential', () => {
     expect((await bench.probe({ ...probe, profile: 'none' })).summary).toContain('Profile "none" was not found');
   });
 
-  it('fails for files that are missing or something else', async () => {
+  it('fails for missing or invalid files', async () => {
     write('noise', 'users: [1, 2');
     expect((await bench.probe({ kind: 'credential', what: 'kubeconfig', path: 'noise' })).summary).toContain(
       'is not a valid kubeconfig',

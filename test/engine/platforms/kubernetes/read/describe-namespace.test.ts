@@ -34,7 +34,7 @@ it.each([
 ])('parses %s', (text, parts) => expect(parseClusterAddress(text)).toEqual(parts));
 
 describe('objects', () => {
-  it('keeps what people made, without what the cluster assigned', async () => {
+  it('keeps user-defined content, without what the cluster assigned', async () => {
     const headless = liveObject('Service', 'peers', { spec: { clusterIP: 'None', clusterIPs: ['None'] } });
     const { ids, object, reading, runtime, gaps } = await readWith(headless);
     expect(gaps).toEqual([]);
@@ -189,7 +189,7 @@ describe('images', () => {
 });
 
 describe('secrets', () => {
-  it('names the entries of Secrets, and keeps their values out of the clear part', async () => {
+  it('lists the entries of Secrets, and keeps their values out of the unencrypted part', async () => {
     const entries = { key: 'k'.repeat(32), host: 'queue.internal.example.com', username: 'shop' };
     const env = [{ name: 'MASTER_KEY', valueFrom: { secretKeyRef: { name: 'crypto', key: 'key' } } }];
     const items = [
@@ -205,7 +205,7 @@ describe('secrets', () => {
       expect(JSON.stringify(shop.reading.deployment)).not.toContain(value);
   });
 
-  it('judges the certificate that the Ingress serves, and not a better one beside it', async () => {
+  it('checks the certificate that the Ingress serves, not a better one next to it', async () => {
     const cli = commandFolder();
     onTestFinished(() => cli.remove());
     makeAuthority(cli.folder, 'ca');

@@ -110,7 +110,7 @@ describe('the objects of a rebuild', () => {
     ]);
   });
 
-  it("keep back GitOps, ACME and an operator's database", async () => {
+  it("hold back GitOps, ACME and an operator's database", async () => {
     const planned = await planObjects(contextOf());
     expect(planned.find(({ id }) => id === OPERATED)?.phase).toBe('database');
     expect(listPaused(contextOf(), planned, []).map(({ name }) => name)).toEqual([
@@ -243,7 +243,7 @@ it('finds the pods of an Argo Rollout, which must not run on the old site', () =
   expect(['web', 'api'].map((name) => isPodOf(pod, `rollout.argoproj.io/${name}`))).toEqual([true, false]);
 });
 
-describe('the check of a cluster', () => {
+describe('the cluster check', () => {
   const named = (...names: string[]) => names.map((name) => ({ metadata: { name } }));
   const preferred = {
     metadata: { name: 'gp3', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },

@@ -141,7 +141,7 @@ describe('a live rebuild on a cluster', () => {
     expect(lines.filter((line) => !/\{\{db(?:_server)?_address/u.test(line))).toEqual([]);
   });
 
-  it("keeps a person's login for an outside database", () => {
+  it('keeps a user-supplied login for an external database', () => {
     const existing = { cluster, mine: { postgres: 'shop', host: 'db2.example.com', user: 'admin' } };
     const request = { deployment: VARIANTS.server, host: 'cluster', hasHealthCheck: true, existing };
     expect(Object.values(planRebuild({ ...request, restores: restoresOf(VARIANTS.server) }).placeOfItem)).toContain(

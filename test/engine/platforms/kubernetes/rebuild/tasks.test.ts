@@ -174,7 +174,7 @@ describe('external-dns', () => {
   });
 });
 
-it('the cluster of a live rebuild is no sandbox, until a later refresh finds production elsewhere', async () => {
+it('the cluster of a live rebuild is not a sandbox until a refresh finds production elsewhere', async () => {
   const { context, store, snapshot } = await rebuildOf();
   const useAsSandbox = (): Promise<void> => refuseProduction(new Cluster(context), store, 'shop');
   await useAsSandbox();

@@ -3,7 +3,7 @@ import { parseAnswers } from '../../../../../electron/engine/recovery/run/manage
 import { openLab, step } from '../../../../support/run-lab.ts';
 
 describe('an answers file', () => {
-  it('says all that a person would', () => {
+  it('supplies all operator input', () => {
     const text = `decisions: { where: vm }
 confirmations: { cable: { note: done, evidence: photo.jpg, checklist: [true] } }
 approvals: { gate: [{ by: Vera, credential_env: VERA }] }
@@ -48,7 +48,7 @@ notes: { drop: at last }
     ['secrets', { secrets: { pw: { env: 'X' } } }],
     ['overrides', { overrides: { tls: { by: 'k', reason: 'r' } } }],
     ['options', { decisions: { where: 'moon' } }],
-  ])('must fit the runbook: unknown %s are errors, and no run is made', async (_what, answers) => {
+  ])('must match the runbook: unknown %s are errors, and no run is created', async (_what, answers) => {
     const lab = openLab();
     const path = lab.write(body);
     await expect(lab.runs.start({ id: path, mode: 'rehearsal', params: {} }, 'auto', answers)).rejects.toMatchObject({

@@ -13,8 +13,8 @@ const MENDED =
   step('load', 'kind: run\nrun: [ls, /]') +
   step('look', 'kind: run\nrun: ["true"]');
 
-describe('a runbook that is edited while its run is left', () => {
-  it('is told, and counts for the steps that have not run once a person takes it over', async () => {
+describe('a runbook that is edited while its run is paused', () => {
+  it('is reported, and applies to the remaining steps once a person accepts it', async () => {
     const lab = openLab();
     const first = await lab.drive(BROKEN);
     expect(first.step('load').said).toContain('/no-such-dump');
@@ -45,7 +45,7 @@ describe('a runbook that is edited while its run is left', () => {
     expect(lab.runs.view('last').lookout).toContainEqual(expect.stringContaining('chose the new version'));
   });
 
-  it('changes nothing by itself; the record says that the old text was used', async () => {
+  it('is not applied automatically, and the audit log notes that the old version was used', async () => {
     const lab = openLab();
     const first = await lab.drive(BROKEN);
     lab.write(MENDED);
@@ -65,12 +65,12 @@ describe('a runbook that is edited while its run is left', () => {
   });
 });
 
-describe('what a rehearsal had in scratch places that are gone', () => {
+describe("a rehearsal's lost scratch data", () => {
   const front =
     'params:\n  target: { type: string, default: /production, rehearsal: "{{scratch.dir.path}}" }\n  flag: { type: string, default: /production, rehearsal: "{{run_dir}}/flag" }\nscratch:\n  dir: { kind: directory }';
   const retry = { failures: { needs: [{ do: 'retry', reason: 'there now', by: 'Kim' }] } };
 
-  it('is made again before anything goes on', async () => {
+  it('is recreated before the run resumes', async () => {
     const lab = openLab();
     const body =
       step('restore', 'kind: run\nrun: [touch, "{{target}}/users"]') +
@@ -91,7 +91,7 @@ describe('what a rehearsal had in scratch places that are gone', () => {
     expect(done.live.view().lookout).toContainEqual(expect.stringContaining('are repeated: restore'));
   });
 
-  it('so is what a teardown took away that worked elsewhere', async () => {
+  it('is recreated, as is data that a teardown removed elsewhere', async () => {
     const lab = openLab();
     const body =
       step('make', 'kind: run\nrun: [touch, "{{flag}}"]') +

@@ -56,7 +56,7 @@ async function begin(
 }
 
 describe('a handover', () => {
-  it('makes the last operator the first who is offered to sign the report', async () => {
+  it("suggests the last operator first as the report's signer", async () => {
     const { lab, run, send, end } = await begin();
     await send(TURN);
     await end();
@@ -65,7 +65,7 @@ describe('a handover', () => {
     expect(operator?.may.map(({ id }) => id)).toEqual([RUTH.person, JONAS.person]);
   });
 
-  it('makes the other the operator, while a step runs, signed by both over the same words', async () => {
+  it('changes the operator while a step runs, and both sign the same statement', async () => {
     const { lab, run, send, end } = await begin();
     await expect.poll(() => lab.runs.view(run).steps[0]?.pid).not.toBeNull();
     await send(TURN);
@@ -94,7 +94,7 @@ describe('a handover', () => {
     await end();
   });
 
-  it('counts from then on: what the new operator does is theirs, they cannot approve, whoever left can', async () => {
+  it('attributes later actions to the new operator, who cannot approve, while the previous one can', async () => {
     const { lab, run, send, end } = await begin();
     const approve = (who: typeof JONAS): Promise<unknown> => send({ do: 'approve', step: 'gate', ...who });
     const isOperator = /is the operator of this run/u;
@@ -112,7 +112,7 @@ describe('a handover', () => {
     await end();
   });
 
-  it('goes back, and each is in the report of group 4 with whether the signatures hold', async () => {
+  it('can be reversed, and each appears in report group 4 with its signature status', async () => {
     const { lab, run, send, end } = await begin();
     await send(TURN);
     await send({ ...TURN, outgoing: RUTH, incoming: JONAS, worries: 'nothing' });
@@ -144,7 +144,7 @@ describe('a handover', () => {
     expect(buildHandovers('x', { ...facts, handovers: [] }, [], () => null)).toEqual({});
   });
 
-  it('outlives the process: who resumes without a name finds the new operator', async () => {
+  it('survives a restart: a resume without a name uses the new operator', async () => {
     const { lab, run, send } = await begin();
     await send(TURN);
     const live = lab.runs.live(run);
@@ -156,7 +156,7 @@ describe('a handover', () => {
   });
 });
 
-describe('a handover that may not be', () => {
+describe('an invalid handover', () => {
   const refused: [string, Partial<typeof TURN>, RegExp][] = [
     ['to themselves', { incoming: JONAS }, /cannot hand the run over to themselves/u],
     [
@@ -177,7 +177,7 @@ describe('a handover that may not be', () => {
     ['to a stranger', { incoming: { person: 'nobody', passphrase: 'x' } }, /"nobody" is not enrolled/u],
     ['without saying what to watch', { worries: '  ' }, /Describe the concerns/u],
   ];
-  it('is refused with the reason, and leaves no trace: the wrong people, passphrases, words', async () => {
+  it('is rejected with a reason and not logged: wrong people, passphrases or text', async () => {
     const { lab, run, send, end } = await begin();
     for (const [name, change, why] of refused) await expect(send({ ...TURN, ...change }), name).rejects.toThrow(why);
     await lab.people.revoke(RUTH.person);
@@ -187,7 +187,7 @@ describe('a handover that may not be', () => {
     await end();
   });
 
-  it('to somebody who approved a step that is not over is refused', async () => {
+  it('to the approver of an unfinished step is rejected', async () => {
     const { lab, run, send, end } = await begin();
     await expect.poll(() => lab.runs.view(run).steps[1]?.waiting_for).toBe('approval');
     const live = lab.runs.live(run);
@@ -211,7 +211,7 @@ describe('a handover that may not be', () => {
     await end();
   });
 
-  it('of a run that nobody leads by name, or that is over, is refused', async () => {
+  it('of a finished run, or one without a named operator, is rejected', async () => {
     const nameless = await begin('');
     await expect(nameless.send(TURN)).rejects.toThrow(/This run has no named operator/u);
     await nameless.end();

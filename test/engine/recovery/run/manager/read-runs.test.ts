@@ -29,21 +29,21 @@ describe('a run that another version recorded', () => {
     journal.append({ type: 'run.created', run: 'of-tomorrow', actor: 'engine', data: { mode: 'dream' } }),
   );
 
-  it('says so when it is asked for by name', () => {
+  it('is reported as such when requested by name', () => {
     expect(() => new RunIndex(journal).runState('of-tomorrow')).toThrow(
       'recorded by a different version of Blackstart',
     );
   });
 
-  it('hides neither itself from the ids nor the other runs from the list', () => {
+  it('is listed among the IDs, and does not hide other runs', () => {
     expect(new RunIndex(journal).ids()).toEqual(['of-tomorrow']);
     expect(new RunIndex(journal).readableIds()).toEqual([]);
     expect(readRunViews(journal, systemClock(), folder)).toEqual([]);
   });
 });
 
-describe('the shelf of runs', () => {
-  it('says the same of a run that is over, whether it was looked at while it went on or afterwards', async () => {
+describe('the run cache', () => {
+  it('gives the same result for a finished run, whether first read during or after it', async () => {
     const lab = openLab();
     const body =
       step('a', 'kind: run\nrun: [sleep, "0.05"]') +
@@ -63,7 +63,7 @@ describe('the shelf of runs', () => {
     expect(Object.values(again.measuredDurations())).toEqual([expect.any(Number)]);
   });
 
-  it('takes up what came since the last look, and knows a run that went on', async () => {
+  it('picks up new entries since the last read, and detects a run that has progressed', async () => {
     const lab = openLab();
     const shelf = new RunIndex(lab.journal);
     expect(shelf.ids()).toEqual([]);
@@ -75,7 +75,7 @@ describe('the shelf of runs', () => {
     expect([shelf.has(run.id), shelf.has('other'), shelf.resolveId('last')]).toEqual([true, false, run.id]);
   });
 
-  it('leaves out a run whose frozen runbook is gone, says so of it, and shows the others', async () => {
+  it('omits and reports a run whose frozen runbook is missing, and shows the others', async () => {
     const lab = openLab();
     const body = step('a', 'kind: run\nrun: ["true"]');
     const lost = await lab.drive(body);

@@ -14,7 +14,7 @@ it.each([65_521, 3 * MIB])('keeps the last MiB of output that comes in chunks of
   expect(all.subarray(-MIB).equals(part?.bytes ?? Buffer.of())).toBe(true);
 });
 
-it('gives nothing from before its first byte or behind its last', () => {
+it('returns nothing outside the buffered range', () => {
   const recent = new RecentOutput();
   recent.add('run', 'step', 100, Buffer.from('rope'));
   expect(recent.read('run', 'step', 0, 50)).toEqual({ offset: 100, bytes: Buffer.from('rope'), size: 104 });

@@ -6,8 +6,8 @@ import { finish, openLab, step } from '../../../../support/run-lab.ts';
 
 const SECRET = 'correct horse battery';
 
-describe('a run that was left', () => {
-  it('goes on where it waited, with the answers of the second time', async () => {
+describe('a paused run', () => {
+  it('resumes where it stopped, with the new answers', async () => {
     const lab = openLab();
     const first = await lab.drive(
       step('a', 'kind: run\nrun: ["true"]') +
@@ -22,7 +22,7 @@ describe('a run that was left', () => {
     expect(second.run.steps.map(({ attempts }) => attempts)).toEqual([1, 1, 1]);
   });
 
-  it('cannot be commanded before it is resumed, nor resumed under a word that fits no run', async () => {
+  it('rejects commands until it is resumed, and is not resumed by an unknown ID', async () => {
     const lab = openLab();
     const first = await lab.drive(step('ask', 'kind: manual\nconfirm: x'));
     await expect(lab.runs.executeCommand('last', { do: 'confirm', step: 'ask' })).rejects.toThrow('Resume it first');
@@ -47,7 +47,7 @@ describe('a run that was left', () => {
     expect(third, third.why).toMatchObject({ exit: 0 });
   });
 
-  it('starts its services again', async () => {
+  it('restarts its services', async () => {
     const lab = openLab();
     const first = await lab.drive(
       step(
@@ -104,8 +104,8 @@ describe('a run that was left', () => {
   });
 });
 
-describe('what is long', () => {
-  it('goes to blobs: no event outgrows what the journal takes', async () => {
+describe('long text', () => {
+  it("is stored in blobs, so that no event exceeds the journal's limit", async () => {
     const lab = openLab();
     const long = 'x'.repeat(6_000);
     const done = await lab.drive(
@@ -120,7 +120,7 @@ describe('what is long', () => {
     expect(Math.max(...lab.events(done.live.id).map((event) => JSON.stringify(event).length))).toBeLessThan(16_384);
   });
 
-  it('is cut where people write it', async () => {
+  it('is truncated in user input', async () => {
     const lab = openLab();
     const done = await lab.drive(step('breaks', 'kind: run\nrun: ["false"]'), {
       answers: { failures: { breaks: [{ do: 'skip', reason: 'é'.repeat(20_000), by: 'Kim' }] } },

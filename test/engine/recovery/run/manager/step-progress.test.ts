@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { runWithAnswers } from '../../../../../electron/engine/recovery/run/manager/run-with-answers.ts';
 import { openLab, step } from '../../../../support/run-lab.ts';
 
-it('shows one step as the view of the whole run does, at every event', async () => {
+it('shows a step the same way as the full run view, after every event', async () => {
   const { runs, people, folder, write } = openLab();
   const id = write(
     [

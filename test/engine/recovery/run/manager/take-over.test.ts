@@ -105,8 +105,8 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-describe('a run of a dead laptop', () => {
-  it('goes on here: what was done there counts as done there, what was under way is asked, the clock goes on from the outage', async () => {
+describe('a run from a failed laptop', () => {
+  it('resumes with its completed steps, asks about the interrupted one, and keeps the outage time', async () => {
     const first = laptop('first', FRONT);
     const { run, bundle } = await dyingRun(first);
     const second = laptop('second', FRONT);
@@ -155,7 +155,7 @@ describe('a run of a dead laptop', () => {
     expect(done.steps.find(({ id }) => id === 'last')?.assertions).toMatchObject([{ ok: true, actual: '"41 sea"' }]);
   });
 
-  it('is told of with both laptops in its report, its record holds, and so does its own bundle, by both verifiers', async () => {
+  it('names both laptops in its report, and its audit log and bundle pass both verifiers', async () => {
     const first = laptop('first', FRONT);
     const { run, bundle } = await dyingRun(first);
     const second = laptop('second', FRONT);
@@ -239,8 +239,8 @@ describe('a run of a dead laptop', () => {
   });
 });
 
-describe('what cannot be taken over', () => {
-  it('needs a name, a reason, and a word about a laptop that nobody knows', async () => {
+describe('a takeover', () => {
+  it('needs a name, a reason, and an acknowledgement if the laptop is unknown', async () => {
     const first = laptop('first', FRONT);
     const { run, bundle } = await dyingRun(first);
     const second = laptop('second', FRONT);
@@ -263,7 +263,7 @@ describe('what cannot be taken over', () => {
     expect(second.runs.view(live.id).taken_over).toMatchObject({ known: true, stranger: null });
   });
 
-  it('is refused a second time on the same laptop, and when it is over', async () => {
+  it('is refused a second time on the same laptop, and for a finished run', async () => {
     const first = laptop('first', FRONT);
     const { run, bundle } = await dyingRun(first);
     const second = laptop('second', FRONT);
@@ -285,7 +285,7 @@ describe('what cannot be taken over', () => {
     });
   });
 
-  it('is refused from a bundle that was changed since, and from none', async () => {
+  it('is refused from a modified or missing bundle', async () => {
     const { run, bundle } = await dyingRun(laptop('first', FRONT));
     const second = laptop('second', FRONT);
     const { sha256 } = await second.imported.add(bundle);
@@ -300,7 +300,7 @@ describe('what cannot be taken over', () => {
     expect(second.runs.ids()).toEqual([]);
   });
 
-  it('wants the same runbook here, or a word that the one in the bundle will do', async () => {
+  it('needs the same runbook locally, or confirmation to use the one in the bundle', async () => {
     const { run, bundle } = await dyingRun(laptop('first', FRONT));
     for (const [name, front] of [
       ['none', null],
@@ -325,7 +325,7 @@ describe('what cannot be taken over', () => {
     }
   });
 
-  it('asks in live mode for somebody who is enrolled here, and asks for approvals again', async () => {
+  it('needs a locally enrolled operator in live mode, and requests approvals again', async () => {
     const body = step(
       'gate',
       'kind: run\nrun: [echo, gone]\nneeds: []\nbudget: 1m\napprove: { by: [operator], quorum: 1 }\nverify: [{ stdout: { equals: gone } }]',

@@ -220,7 +220,7 @@ function photograph({ finished, order }: RunState): string {
 }
 
 describe('the rules of a run', () => {
-  it('never start a step beside itself, before its needs, or past a gate; and what is over stays over', () => {
+  it('never start a step twice at once, before its needs or past a gate, or reopen a finished one', () => {
     fc.assert(
       fc.property(books, moves, (book, history) => {
         const run = open(book);
@@ -237,7 +237,7 @@ describe('the rules of a run', () => {
     );
   });
 
-  it('reject every command once the run is over, in plain words', () => {
+  it('reject every command with a clear error once the run has ended', () => {
     fc.assert(
       fc.property(books, fc.constantFrom(...DEEDS), (book, move) => {
         const run = open(book);
@@ -251,7 +251,7 @@ describe('the rules of a run', () => {
     );
   });
 
-  it('always come to an end when everybody does their part', () => {
+  it('always terminate if every prompt is answered', () => {
     fc.assert(
       fc.property(books, moves, (book, history) => {
         const run = open(book);
@@ -292,7 +292,7 @@ describe('needs', () => {
       { kind: 'run', id: 'b', run: ['x'] },
     ]);
 
-  it.each(['skip', 'override', 'done'] as const)('are satisfied when a step was settled: %s', (how) => {
+  it.each(['skip', 'override', 'done'] as const)('are satisfied once a step is resolved: %s', (how) => {
     const run = two();
     run.settle();
     run.begins('a');
@@ -317,7 +317,7 @@ describe('needs', () => {
     expect(unknown.settle()).toEqual([]);
   });
 
-  it('keep a second copy from starting while one lives', () => {
+  it('prevent a second instance while one is running', () => {
     const run = two();
     run.settle();
     run.begins('a');

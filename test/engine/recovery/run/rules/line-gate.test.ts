@@ -40,8 +40,8 @@ function resume(paper: SimulatedRun): void {
   paper.take({ type: 'run.resumed', data: { operator: null, pace: 'step', engine: paper.runState.engine } });
 }
 
-describe('a line', () => {
-  it('starts with one command, parallel steps and waits too', () => {
+describe('a stage', () => {
+  it('starts with one command, including its parallel and wait steps', () => {
     const paper = open([{ id: 'a', kind: 'wait', for: '1s' }, run('b', { needs: [] }), run('c')]);
     expect(work(paper)).toEqual([]);
     expect(start(paper, 'a')).toEqual(['a', 'b', 'c']);
@@ -81,14 +81,14 @@ describe('a line', () => {
     expect(work(open([{ ...b, approve: { by: ['head'] } }, c]), { do: 'approve', step: 'b', proof })).toEqual(['b']);
   });
 
-  it('shows the approver all that runs without another key', () => {
+  it('shows the approver everything that will run without further input', () => {
     const gate = stepView({ id: 'gate', number: 1, state: 'waiting' });
     const rest = [...'abcde'].map((id, index) => stepView({ id, number: index + 2, state: 'pending' }));
     const later = stepView({ id: 'later', number: 7, state: 'pending', phase: 'next' });
     expect(approvalScope({ steps: [gate, ...rest, later], pace: 'lines' }, gate).next).toEqual(rest);
   });
 
-  it('goes step by step and back, and the change itself starts nothing', () => {
+  it('switches to single-step mode and back without starting anything', () => {
     const paper = open([run('a'), run('b'), run('c'), run('d')]);
     paper.does({ do: 'start', step: 'a' });
     expect(work(paper, { do: 'pace', pace: 'steps' })).toEqual(['a']);
@@ -102,7 +102,7 @@ describe('a line', () => {
     ['a success', 1],
     ['a failure that a rule tries again', 2],
     ['the decision to try again', 3],
-  ])('starts nothing unasked when the run was cut off after %s', (_, stage) => {
+  ])('starts nothing automatically if the run was interrupted after %s', (_, stage) => {
     const paper = open([run('a', { on_fail: { retry: 1 } }), run('b')]);
     paper.does({ do: 'start', step: 'a' });
     if (stage > 0) {
@@ -123,7 +123,7 @@ describe('a line', () => {
     expect(start(paper, 'a')).toEqual(['a']);
   });
 
-  it('changes nothing without the field, unattended, or at the table', () => {
+  it('has no effect without the field, in an unattended run or in a tabletop', () => {
     const old = open([run('a'), run('b')], { front: {} });
     expect(old.does({ do: 'pace', pace: 'lines' }).ok).toBe(false);
     expect(start(old, 'a')).toEqual(['a']);
@@ -147,7 +147,7 @@ describe('a line', () => {
   });
 });
 
-it('waits at each line, and in a called runbook at a command that a value makes destructive', async () => {
+it("waits at each stage, and at a called runbook's command that a parameter makes destructive", async () => {
   const lab = openLab();
   const echo = (id: string): string => step(id, 'kind: run\nrun: [echo]');
   lab.write(

@@ -54,8 +54,8 @@ const told = (audience = 'executives', channel = 'phone') =>
 const tried = (channel: string) =>
   ({ type: 'comms.tried', data: { audience: 'executives', channel, whom: 'Kim', by: 'Olga' } }) as const;
 
-describe('when an audience is due', () => {
-  it('counts from the start, then from the last message, and says by how much that was late', () => {
+describe("an audience's due time", () => {
+  it('counts from the start, then from the last message, and reports the delay', () => {
     const run = paper([EXECUTIVES]);
     expect(seen(run, 20)[0]).toMatchObject({ due_at: '2026-11-21T10:30:00.000Z', due_in_s: 600, told: [] });
     expect(seen(run, 37)[0]?.due_in_s).toBe(-420);
@@ -68,7 +68,7 @@ describe('when an audience is due', () => {
     });
   });
 
-  it('is once where it is once, and never by itself where news decides', () => {
+  it('occurs once for a one-time notification, and never for continuous updates', () => {
     const run = paper([
       { id: 'regulators', channels: ['phone'], within: '4h' },
       { id: 'team', channels: ['chat'], every: 'continuous' },
@@ -78,13 +78,13 @@ describe('when an audience is due', () => {
     expect(seen(run, 1)[0]?.due_in_s).toBeNull();
   });
 
-  it('is not at all where the condition says so, and stays open where it is not decided', () => {
+  it('is unset if the condition is false, and stays open while it is undecided', () => {
     const run = paper([{ id: 'regulators', channels: ['phone'], within: '4h', when: 'duty == "yes"' }]);
     expect(seen(run, 0, false)[0]).toMatchObject({ due_in_s: null, wanted: false });
     expect(seen(run, 0, null)[0]).toMatchObject({ due_in_s: 4 * 3600, wanted: null, condition: 'duty == "yes"' });
   });
 
-  it('ends with the message that service is back; who need only know of long ones never hears of a short one', () => {
+  it('ends with the recovery announcement, and is unset if the outage is below the threshold', () => {
     const run = paper([EXECUTIVES, { id: 'customers', channels: ['email'], after: '1h' }]);
     at(run, 20);
     run.take({ type: 'run.restored', data: { step: 'b' } });
@@ -94,7 +94,7 @@ describe('when an audience is due', () => {
     expect(seen(run, 23)[0]?.due_in_s).toBeNull();
   });
 
-  it('follows the clock of an exercise: held it stands, at six times the speed it hurries, before the start nothing is due', () => {
+  it('follows the exercise clock when paused or at 6x speed, and is unset before the start', () => {
     const run = paper([EXECUTIVES], { mode: 'tabletop' });
     expect(seen(run, 5)[0]?.due_in_s).toBeNull();
     at(run, 10);
@@ -113,27 +113,27 @@ describe('when an audience is due', () => {
 });
 
 describe('the draft', () => {
-  it('writes a value that is a time as people do', () => {
+  it('formats a time parameter for readers', () => {
     const run = paper([{ ...EXECUTIVES, template: 'Up to {{newest}}, in {{place}}.' }], {
       params: { newest: '2026-11-21T08:10:08.231Z', place: 'Kiel' },
     });
     expect(seen(run, 0)[0]?.draft).toBe('Up to 2026-11-21 08:10:08 UTC, in {{place}}.');
   });
 
-  it('says what is not known, in the words and beside them, and makes nothing up', () => {
+  it('marks unknown facts in the text and next to it, and invents nothing', () => {
     expect(seen(paper([EXECUTIVES]), 0)[0]).toMatchObject({
       draft: 'Paper: 0 of 3 steps finished. Olga, ‹crane: unknown›',
       unknown: ['crane'],
     });
   });
 
-  it('is there for an audience whose runbook gives no text', () => {
+  it('has a default for an audience without a template', () => {
     expect(seen(paper([{ id: 'team', channels: ['chat'] }]), 0)[0]?.draft).toBe(
       `Paper: ${TEXTS.recoveryInProgress}. 0 of 3 steps finished. ETA: not yet available. Next update: when there is new information.`,
     );
   });
 
-  it('tells what is back by the components that have been proven, and the service once it is', () => {
+  it('lists the verified components as restored, and the service once it is restored', () => {
     const front = {
       components: [
         { id: 'db', title: 'The ledger', covered_by: 'a' },
@@ -157,7 +157,7 @@ describe('the draft', () => {
     );
   });
 
-  it('is marked in a rehearsal, and only there and in a tabletop', () => {
+  it('is marked as an exercise only in a rehearsal or a tabletop', () => {
     expect(seen(paper([EXECUTIVES], { mode: 'rehearsal' }), 0)[0]?.draft).toMatch(
       /^EXERCISE EXERCISE EXERCISE\n\nPaper/u,
     );
@@ -165,13 +165,13 @@ describe('the draft', () => {
   });
 });
 
-describe('the channel to take', () => {
+describe('the selected channel', () => {
   const kinds = (run: SimulatedRun): (string | null)[] => {
     const rows = viewChannels(run.runState, AudienceBlock.parse(EXECUTIVES));
     return [rows.find(({ next }) => next)?.kind ?? null, ...rows.map(({ dead }) => dead)];
   };
 
-  it('is the first; one by which nobody was reached gives way to the next, and when all did, to the first again', () => {
+  it('is the first, falls back to the next after a failed attempt, and wraps around', () => {
     const run = paper([EXECUTIVES]);
     expect(kinds(run)[0]).toBe('phone');
     run.take(tried('phone'));
@@ -180,13 +180,13 @@ describe('the channel to take', () => {
     expect(kinds(run)[0]).toBe('phone');
   });
 
-  it('begins anew once somebody was reached', () => {
+  it('resets after a successful contact', () => {
     const run = paper([EXECUTIVES]);
     run.take(tried('phone'), told('executives', 'chat'));
     expect(kinds(run)[0]).toBe('phone');
   });
 
-  it('is never a dead one: by its kind, by another word for it, or by the service that its address names', () => {
+  it('is never one that is down, matched by kind, synonym or the service in its address', () => {
     const run = paper([EXECUTIVES]);
     run.take({ type: 'outage.marked', data: { dead: ['phone', 'slack'], by: 'Olga' } });
     expect(kinds(run)).toEqual(['email', 'phone', 'slack', null]);
@@ -194,7 +194,7 @@ describe('the channel to take', () => {
     expect(kinds(run)).toEqual([null, 'telephony', 'chat', 'mail']);
   });
 
-  it('is recorded with what it passed over', () => {
+  it('is logged with the channels that were skipped', () => {
     const run = paper([EXECUTIVES]);
     run.take({ type: 'outage.marked', data: { dead: ['phone', 'slack'], by: 'Olga' } });
     expect(skippedChannels(viewChannels(run.runState, AudienceBlock.parse(EXECUTIVES)), 'email')).toEqual([
@@ -210,8 +210,8 @@ describe('the channel to take', () => {
   });
 });
 
-describe('what people do about messages', () => {
-  it('is refused for an audience or a channel that is not there, and for nobody who was reached', () => {
+describe('a notification action', () => {
+  it('is rejected for an unknown audience or channel, or without a recipient who was reached', () => {
     const run = paper([EXECUTIVES]);
     expect(
       run.does({ do: 'tell', audience: 'crowd', channel: 'email', reached: 'Kim', text: TEXT, unattended: false }),
@@ -227,8 +227,8 @@ describe('what people do about messages', () => {
   });
 });
 
-describe('words', () => {
-  it('say a cadence as people would', () => {
+describe('notification labels', () => {
+  it('describe the update interval', () => {
     expect(
       [
         { every: '30m' },
@@ -248,7 +248,7 @@ describe('words', () => {
     ]);
   });
 
-  it('say lateness in words', () => {
+  it('describe the delay', () => {
     expect([null, 5, -5, -60, -420, -7300].map(describeLateness)).toEqual([
       null,
       null,

@@ -27,7 +27,7 @@ function finished(paper: SimulatedRun): SimulatedRun {
   return paper;
 }
 
-describe('the document of a run', () => {
+describe('the run document', () => {
   it('has exactly the fields of the command line, and unset is null', () => {
     const document = toRunDocument(view(simulatedRun([run('a', { budget: '5m' })])));
     expect(Object.keys(document)).toEqual([
@@ -79,12 +79,12 @@ describe('the document of a run', () => {
     expect(document.outage_at).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/u);
   });
 
-  it('and the view of the page is what its schema says', () => {
+  it("and the page's view matches its schema", () => {
     const paper = finished(simulatedRun([run('a'), ask('b'), run('c', { needs: [] })]));
     expect(RunView.parse(view(paper))).toMatchObject({ current: 'b' });
   });
 
-  it('a retry that works turns the step and the run good', () => {
+  it('a successful retry clears the failure of the step and the run', () => {
     const paper = simulatedRun([run('a')]);
     paper.settle();
     paper.begins('a');
@@ -104,7 +104,7 @@ describe('the document of a run', () => {
 });
 
 describe('the state of a run', () => {
-  it('is interrupted when the process that carried it is gone, and its step unknown', () => {
+  it('is interrupted if its process has died, and its step is unknown', () => {
     const paper = simulatedRun([run('a')]);
     paper.settle();
     paper.begins('a');
@@ -112,7 +112,7 @@ describe('the state of a run', () => {
     expect(view(paper, false)).toMatchObject({ state: 'interrupted', steps: [{ state: 'unknown' }] });
   });
 
-  it('is what it was when the process left it on purpose', () => {
+  it('is unchanged if the process exited cleanly', () => {
     const waiting = simulatedRun([ask('a')]);
     waiting.settle();
     waiting.take({ type: 'run.parked', data: { why: 'waiting', reason: 'nobody in this group' } });
@@ -127,7 +127,7 @@ describe('the state of a run', () => {
 });
 
 describe('the clocks', () => {
-  it('keep the time of tools, of people and of third parties apart', () => {
+  it('track automated, manual and third-party time separately', () => {
     const paper = simulatedRun([ask('a'), run('b')]);
     paper.settle(); // Waiting since t = 1 s.
     paper.wall += 9_000;
@@ -148,7 +148,7 @@ describe('the clocks', () => {
     ]);
   });
 
-  it('count lanes that run side by side once', () => {
+  it('count parallel lanes once', () => {
     const paper = simulatedRun([run('a'), run('b', { needs: [] })]);
     paper.settle();
     paper.begins('a'); // t = 1 s
@@ -160,7 +160,7 @@ describe('the clocks', () => {
     expect(view(paper).steps.map(({ tool_s }) => tool_s)).toEqual([9, 9]);
   });
 
-  it('stand still while nobody carries the run', () => {
+  it('pause while no process is executing the run', () => {
     const paper = simulatedRun([run('a')]);
     paper.settle();
     paper.begins('a');
@@ -168,7 +168,7 @@ describe('the clocks', () => {
     expect(view(paper, false).clocks.tool_s).toBe(0);
   });
 
-  it('measure by time since boot within a boot, and by the wall across boots', () => {
+  it('use monotonic time within a boot, and wall time across boots', () => {
     expect(elapsedMs({ wall: 1_000, boot: 'b', up: 500 }, { wall: 999_000, boot: 'b', up: 2_500 })).toBe(2_000);
     expect(elapsedMs({ wall: 1_000, boot: 'b', up: 500 }, { wall: 9_000, boot: 'c', up: 10 })).toBe(8_000);
   });
@@ -193,7 +193,7 @@ describe('the clocks', () => {
     expect(measureRto(late.runState).met).toBe(false);
   });
 
-  it('the RPO is what the newest recovered row lacks to the outage', () => {
+  it('the RPO is measured from the latest recovered row to the outage', () => {
     const paper = simulatedRun([run('a')], { front: { targets: { rpo: '15m' } } });
     paper.take({
       type: 'rpo.measured',
@@ -207,7 +207,7 @@ describe('the clocks', () => {
     });
   });
 
-  it('with a copy from after the outage began, the RPO can be missed but not met', () => {
+  it('with a backup from after the outage began, the RPO can be missed but not met', () => {
     const paper = simulatedRun([run('a')], {
       front: { targets: { rpo: '15m' } },
       outageAt: '2026-11-21T09:30:00.000Z',
@@ -244,14 +244,14 @@ describe('the forecast', () => {
     expect((forecastRun(paper.runState, nowOf(paper)).finish ?? 0) - paper.wall).toBe(41 * 60_000);
   });
 
-  it('takes measured times of the same block before budgets', () => {
+  it('prefers measured times of the same block to budgets', () => {
     const plain = simulatedRun(lanes);
     const sha = plain.runState.plan.byPath.get('b')?.sha256 ?? '';
     const paper = simulatedRun(lanes, { measured: { [sha]: 120_000 } });
     expect((forecastRun(paper.runState, nowOf(paper)).finish ?? 0) - paper.wall).toBe(16 * 60_000);
   });
 
-  it('moves on with the clock once a step takes longer than expected, and knows what is over', () => {
+  it('advances with the clock once a step overruns, and accounts for finished steps', () => {
     const paper = simulatedRun(lanes);
     paper.settle();
     paper.begins('a');
@@ -264,7 +264,7 @@ describe('the forecast', () => {
   it.each([
     ['1h', 60],
     ['5m', 10],
-  ])('gives steps without a time what is left of the budget %s of their phase', (phaseBudget, minutes) => {
+  ])("gives steps without an estimate the rest of their stage's budget %s", (phaseBudget, minutes) => {
     const paper = simulatedRun([run('a', { budget: '10m' }), run('b'), run('c'), run('clean', { teardown: true })], {
       phaseBudget,
     });
@@ -273,7 +273,7 @@ describe('the forecast', () => {
     expect(steps.get('c')?.end).toBe(finish);
   });
 
-  it('says how much is left to the target', () => {
+  it('reports the time remaining to the target', () => {
     const paper = simulatedRun(lanes, { front: { targets: { rto: '1h' } } });
     expect(view(paper).slack_s).toBe(19 * 60 - (paper.wall - Date.parse('2026-11-21T10:00:00Z')) / 1000);
   });
@@ -294,7 +294,7 @@ describe('the forecast', () => {
     expect((finish ?? 0) - paper.wall).toBe(42 * 60_000);
   });
 
-  it('does not count a step that is no part of this mode', () => {
+  it('excludes a step that does not run in this mode', () => {
     const paper = simulatedRun([
       run('a', { budget: '10m' }),
       run('build', { budget: '40m', modes: { rehearsal: 'skip' } }),
@@ -341,7 +341,7 @@ describe('the forecast', () => {
 });
 
 describe('lanes', () => {
-  it('go on where a need is the end of one, and open beside it otherwise', () => {
+  it('continue if a step needs the last step of a lane, and otherwise branch off', () => {
     const paper = simulatedRun([
       run('a'),
       run('b'),
@@ -361,11 +361,11 @@ describe('lanes', () => {
   });
 });
 
-describe('lanes of ways that part', () => {
+describe('lanes of diverging branches', () => {
   const lanes = (steps: Parameters<typeof simulatedRun>[0]): string[] =>
     view(simulatedRun(steps)).steps.map(({ id, lane }) => `${id} ${lane}`);
 
-  it('keep the longest way on the main lane, whatever stands before it in the runbook', () => {
+  it('keep the longest branch on the main lane, regardless of runbook order', () => {
     expect(
       lanes([
         run('a'),
@@ -377,7 +377,7 @@ describe('lanes of ways that part', () => {
     ).toEqual(['a 0', 'tell 1', 'tell2 2', 'b 0', 'c 0']);
   });
 
-  it('use a lane again for what comes after its last step', () => {
+  it('reuse a lane after its last step', () => {
     expect(
       lanes([
         run('a'),
@@ -390,7 +390,7 @@ describe('lanes of ways that part', () => {
     ).toEqual(['a 0', 'tell 1', 'b 0', 'c 0', 'side 1', 'd 0']);
   });
 
-  it('use the lanes again that a later step joins', () => {
+  it('reuse the lanes that a later step joins', () => {
     const steps = [
       run('a'),
       run('b', { needs: ['a'] }),
@@ -412,7 +412,7 @@ describe('lanes of ways that part', () => {
 });
 
 describe('size', () => {
-  it('takes twenty thousand events', () => {
+  it('handles twenty thousand events', () => {
     const paper = simulatedRun(Array.from({ length: 200 }, (_, i) => run(`s${i}`)));
     for (let round = 0; round < 50; round += 1) {
       for (let i = 0; i < 200; i += 1) {
@@ -424,7 +424,7 @@ describe('size', () => {
     expect(view(paper).steps).toHaveLength(200);
   });
 
-  it('has no event that takes anything but integers, so that the journal can hold it', () => {
+  it('uses only integers in events, as the journal requires', () => {
     expect(RunEventBody.safeParse({ type: 'step.quiet', data: { step: 'a', silent_ms: 1.5 } }).success).toBe(false);
     expect(RunEventBody.safeParse({ type: 'step.quiet', data: { step: '../a', silent_ms: 1 } }).success).toBe(false);
   });

@@ -24,8 +24,8 @@ function begun(): SimulatedRun {
   return paper;
 }
 
-describe('a window of a step', () => {
-  it('is counted from the outage, and open until it is over or missed', () => {
+describe("a step's time window", () => {
+  it('counts from the outage, and is open until it is met or missed', () => {
     expect(view(simulatedRun(steps)).steps[0]?.due).toEqual({
       after: '2026-11-21T10:02:00.000Z',
       by: '2026-11-21T10:05:00.000Z',
@@ -34,7 +34,7 @@ describe('a window of a step', () => {
     expect(view(simulatedRun(steps)).steps[1]).not.toHaveProperty('due');
   });
 
-  it('is met when the step was over in time, and stays met', () => {
+  it('is met if the step finished in time, and stays met', () => {
     const paper = begun();
     paper.ends('assess', true);
     paper.wall += 60 * MINUTE;
@@ -42,7 +42,7 @@ describe('a window of a step', () => {
     expect(view(paper).lookout).toEqual([]);
   });
 
-  it('is missed as soon as its time is past, which stands where everybody looks', () => {
+  it('is missed as soon as the deadline passes, which is shown prominently', () => {
     const paper = begun();
     paper.wall += 5 * MINUTE;
     expect(view(paper).steps[0]?.due?.met).toBe(false);
@@ -51,7 +51,7 @@ describe('a window of a step', () => {
     expect(view(paper).lookout).toEqual(['Step 1 (assess): was due by 10:05:00 UTC but finished late']);
   });
 
-  it('counts no more for a step that was left out', () => {
+  it('does not apply to a skipped step', () => {
     const paper = begun();
     paper.ends('assess', false);
     paper.does({ do: 'skip', step: 'assess', reason: 'known by then' });

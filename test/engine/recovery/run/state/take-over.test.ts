@@ -71,8 +71,8 @@ const step = (runState: RunState, id: string): StepState => {
 const follows = (runState: RunState): NextActions =>
   findNextActions(runState, { condition: () => ({ value: true }), refusal: () => null });
 
-describe('a run that is taken up on another laptop', () => {
-  it('keeps what is done, and asks how that ended which was under way; its time there ends with the last word from there', () => {
+describe('a run that is taken over on another laptop', () => {
+  it('keeps completed steps, asks how the interrupted one ended, and stops its time at the last event', () => {
     const paper = simulatedRun([run('a'), run('b'), run('c')]);
     paper.settle();
     paper.begins('a');
@@ -106,7 +106,7 @@ describe('a run that is taken up on another laptop', () => {
     });
   });
 
-  it('asks anew for what was waited for, and the RTO counts from the outage', () => {
+  it('repeats pending prompts, and counts the RTO from the outage', () => {
     const paper = simulatedRun([ask('a', { restores_service: true })]);
     paper.settle();
     const runState = takenUp(paper);
@@ -130,7 +130,7 @@ describe('a run that is taken up on another laptop', () => {
     expect(measureRto(runState).achieved_s).toBe(3602);
   });
 
-  it('voids approvals, typed ids and starts of what is not done', () => {
+  it('voids the approvals, typed IDs and starts of unfinished steps', () => {
     const paper = simulatedRun([run('a', { approve: { by: ['vp'], quorum: 1, not_self: true } })], { pace: 'step' });
     paper.settle();
     paper.take({
@@ -144,7 +144,7 @@ describe('a run that is taken up on another laptop', () => {
     expect(follows(runState).events).toMatchObject([{ type: 'step.waiting', data: { for: 'approval' } }]);
   });
 
-  it('tries nothing again and takes nothing back by itself', () => {
+  it('never retries or undoes automatically', () => {
     const paper = simulatedRun(
       [run('a', { on_fail: { retry: 2, delay: '10s' } }), run('b', { needs: [], undo: { run: ['y'] } })],
       { needs: { b: [] } },
@@ -168,7 +168,7 @@ describe('a run that is taken up on another laptop', () => {
     ).toBeGreaterThanOrEqual(60_000); // The run is halted on this laptop.
   });
 
-  it('offers what was deferred once more, and starts a service again only when a person says so', () => {
+  it('offers deferred steps again, and restarts a service only on request', () => {
     const paper = simulatedRun([ask('later'), run('serve', { background: { stop: ['z'] }, needs: [] })], {
       pace: 'step',
       needs: { serve: [] },
@@ -186,7 +186,7 @@ describe('a run that is taken up on another laptop', () => {
     expect(follows(runState).events).toMatchObject([{ type: 'step.waiting', data: { step: 'serve', for: 'start' } }]);
   });
 
-  it('takes nothing in scratch places for granted', () => {
+  it('does not assume that scratch resources still exist', () => {
     const paper = simulatedRun(
       [run('lay', { run: ['touch', '{{scratch.place.path}}/x'] }), run('look', { needs: [] })],
       {
@@ -205,7 +205,7 @@ describe('a run that is taken up on another laptop', () => {
     expect(runState.lookout).toContain('Temporary resources on device/far may still exist');
   });
 
-  it('does not begin with anything but the beginning of the other run', () => {
+  it('must begin with the start event of the original run', () => {
     const paper = simulatedRun([ask('a')]);
     const created = stamp(
       { type: 'run.created' as const, data: { ...paper.runState.created, taken_over: TAKEN } },

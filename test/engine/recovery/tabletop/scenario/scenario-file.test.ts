@@ -24,7 +24,7 @@ function refusalOf(text: string) {
   }
 }
 
-it('reads the example of the manual', () => {
+it('parses the example in the manual', () => {
   const [, text = ''] =
     /```markdown\n([\s\S]*?)```/u.exec(readFileSync(join(ROOT, 'docs', 'exercises.md'), 'utf8')) ?? [];
   expect(parseScenario(text)).toMatchObject({
@@ -43,7 +43,7 @@ it('reads the example of the manual', () => {
   });
 });
 
-it('takes what people write in other ways', () => {
+it('accepts alternative notations', () => {
   const more =
     '<!-- two\nlines -->\n---\n## 0:05: Late\n**For:** legal\n### note\nA\nb\n### Expected\n1. Call (within reason)\n* Wait\n  long\n## by hand: Late\n';
   expect(parseScenario(`${LEAST}${more}`).injects).toEqual([
@@ -83,7 +83,7 @@ it.each([
   expect('message' in refusal ? `${refusal.message} ${refusal.hint ?? ''}` : '').toMatch(words);
 });
 
-it('keeps as text whatever is typed into a text', () => {
+it('keeps any input in a text field as literal text', () => {
   const lines = ['## 5 min: Late', '# A', 'For: me', 'Length: 3', '\\n', '<!-- a', '---', '- item', 'Plain.', '###'];
   const typed = fc.array(fc.constantFrom(...lines), { minLength: 1 }).map((some) => some.join('\n\n'));
   fc.assert(
@@ -95,27 +95,30 @@ it('keeps as text whatever is typed into a text', () => {
   );
 });
 
-describe.each(['ransomware', 'region-lost', 'administrator-gone', 'supplier-down'])('the ready scenario %s', (id) => {
-  const file = findScenario(join(ROOT, 'no-data-folder'), id);
+describe.each(['ransomware', 'region-lost', 'administrator-gone', 'supplier-down'])(
+  'the built-in scenario %s',
+  (id) => {
+    const file = findScenario(join(ROOT, 'no-data-folder'), id);
 
-  it('is a whole hour for all five roles, also on a laptop that knows nothing', () => {
-    const { injects, ...rest } = fillScenario(file.scenario, {});
-    expect(injects).toHaveLength(6);
-    expect(new Set(injects.flatMap((inject) => inject.for))).toEqual(
-      new Set(['IT', 'management', 'legal', 'finance', 'communications']),
-    );
-    for (const inject of injects) {
-      expect(ExerciseInject.parse(inject).questions).toHaveLength(3);
-      expect(expectationsOf(inject).length).toBeGreaterThan(1);
-      expect(inject.note).toMatch(/[.”]$/u);
-      if (/\d+ hours/u.test(inject.note ?? '')) expect(inject.note).toMatch(/Article \d+/u);
-    }
-    expect(JSON.stringify([rest, injects])).not.toContain('{{');
-  });
+    it('fills an hour for all five roles, even on a laptop without data', () => {
+      const { injects, ...rest } = fillScenario(file.scenario, {});
+      expect(injects).toHaveLength(6);
+      expect(new Set(injects.flatMap((inject) => inject.for))).toEqual(
+        new Set(['IT', 'management', 'legal', 'finance', 'communications']),
+      );
+      for (const inject of injects) {
+        expect(ExerciseInject.parse(inject).questions).toHaveLength(3);
+        expect(expectationsOf(inject).length).toBeGreaterThan(1);
+        expect(inject.note).toMatch(/[.”]$/u);
+        if (/\d+ hours/u.test(inject.note ?? '')) expect(inject.note).toMatch(/Article \d+/u);
+      }
+      expect(JSON.stringify([rest, injects])).not.toContain('{{');
+    });
 
-  it('fits into the record with long facts, and is written as it is read', () => {
-    const facts: Facts = Object.fromEntries(FactName.options.map((name) => [name, 'ü'.repeat(200)]));
-    expect(createScenarioExercise(file, { facts, systems: [] }, {}, 0).runbook.injects).toHaveLength(7);
-    expect(parseScenario(writeScenario(file.scenario))).toEqual(file.scenario);
-  });
-});
+    it('fits in the audit log with long facts, and round-trips', () => {
+      const facts: Facts = Object.fromEntries(FactName.options.map((name) => [name, 'ü'.repeat(200)]));
+      expect(createScenarioExercise(file, { facts, systems: [] }, {}, 0).runbook.injects).toHaveLength(7);
+      expect(parseScenario(writeScenario(file.scenario))).toEqual(file.scenario);
+    });
+  },
+);

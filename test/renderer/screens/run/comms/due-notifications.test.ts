@@ -26,8 +26,8 @@ function audience(id: string, due_in_s: number | null, more: Partial<AudienceVie
   };
 }
 
-describe('when somebody is due', () => {
-  it('goes on between two views, the earliest first, and leaves out who hears nothing by itself', () => {
+describe('the notification countdown', () => {
+  it('runs between view updates, sorts by due time, and omits audiences without one', () => {
     const view = { audiences: [audience('board', 300), audience('team', null), audience('partners', -60)] };
     expect(dueNotifications(view, 0, 30_000).map((due) => [due.audience.id, due.in_s])).toEqual([
       ['partners', -90],
@@ -35,14 +35,14 @@ describe('when somebody is due', () => {
     ]);
   });
 
-  it('stands while the clock of an exercise is held, and hurries with it', () => {
+  it('pauses and speeds up with the exercise clock', () => {
     const board = audience('board', 300);
     const at = (speed: number): number | null =>
       secondsUntilDue({ audiences: [board], exercise: { clock: { h_ms: 0, speed } } }, board, 0, 10_000);
     expect([at(0), at(1000), at(6000)]).toEqual([300, 290, 240]);
   });
 
-  it('is said in words, also when it is late', () => {
+  it('has a text label, also when overdue', () => {
     expect([600, 30, -10, -400].map(formatDueIn)).toEqual([
       'in 10 min',
       'in under a minute',
@@ -51,7 +51,7 @@ describe('when somebody is due', () => {
     ]);
   });
 
-  it('says who was told last, by which clock', () => {
+  it('shows who was notified last, and by which clock', () => {
     expect(describeLastNotification(audience('board', 1))).toBe('not notified yet');
     const told = { at: '2026-09-15T01:40:00.000Z', channel: 'phone', reached: 'Kim', late_s: 0 };
     expect(describeLastNotification(audience('board', 1, { told: [told] }))).toBe('notified 01:40 by phone');
@@ -61,8 +61,8 @@ describe('when somebody is due', () => {
   });
 });
 
-describe('what a handover begins with', () => {
-  it('is what the run knows: done, left out, running, halted, who waits to be told', () => {
+describe('the prefilled handover note', () => {
+  it('lists done, skipped, running and halted steps, and pending notifications', () => {
     const view = runView({
       steps: [
         stepView({ id: 'a', number: 1, title: 'Open the vault' }),
@@ -80,7 +80,7 @@ describe('what a handover begins with', () => {
     );
   });
 
-  it('says that nothing is, where nothing is', () => {
+  it('says so if there is nothing to list', () => {
     const view = runView({
       steps: [
         stepView({

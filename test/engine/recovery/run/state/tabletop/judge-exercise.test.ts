@@ -86,7 +86,7 @@ describe('the result of a tabletop', () => {
     expect(judgeExercise({ ...exercise(ratings, null), injects }, false)).toEqual({ outcome, summary });
   });
 
-  it('is none before the end, after an abort, or after a real emergency', () => {
+  it('is unset before the end, after an abort, or after a real emergency', () => {
     const best = exercise(['P'], FULL);
     expect(judgeExercise({ ...best, clock: { state: 'running' }, ended: null }, false).outcome).toBe('unfinished');
     expect(judgeExercise({ ...best, ended: null }, true).outcome).toBe('stopped');
