@@ -125,7 +125,11 @@ async function restoreIn(
     };
   } catch (thrown) {
     const log = scratch?.log() ?? '';
-    await scratch?.requireRunning().finally(() => scratch?.stop());
+    try {
+ await scratch?.requireRunning();
+ } finally {
+ await scratch?.stop();
+ }
     const isRefused =
       thrown instanceof FaultError ||
       thrown instanceof QueryFailed ||

@@ -1,5 +1,6 @@
 /** Searches a dump that SQL cannot query. Such formats store most texts as they are. */
 import { createReadStream } from 'node:fs';
+import type { Duplex } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { isFolder, listFiles } from '../../../base/files/file-access.ts';
 import { readHead } from '../../../backups/core/restored-files.ts';
@@ -8,8 +9,8 @@ import { detectCompression } from '../../../backups/layers/compression.ts';
 function contentOf(file: string, signal: AbortSignal): AsyncIterable<Buffer> {
   const compression = detectCompression(readHead(file) ?? Buffer.alloc(0));
   const stream = createReadStream(file, { signal });
-  if (compression === 'gzip') return stream.compose(createGunzip());
-  return compression === 'zstd' ? stream.compose(createZstdDecompress()) : stream;
+  if (compression === 'gzip') return stream.compose<Duplex>(createGunzip());
+  return compression === 'zstd' ? stream.compose<Duplex>(createZstdDecompress()) : stream;
 }
 
 /** @param path A decrypted file or folder. */
