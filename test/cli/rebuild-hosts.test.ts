@@ -27,7 +27,6 @@ import { rebuildFiles } from '../support/rebuild-files.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../support/snapshots.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
-import { isLongRun } from '../support/property-seed.ts';
 
 const ANYWAY = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
 const ANSWERS = { confirmations: { fence: {}, cutover: {} }, secrets: { snapshot_key: { env: 'KEY' } } };
@@ -46,7 +45,7 @@ async function pinProxy(lab: HostLab, host: Host): Promise<void> {
     echo 'networks: { edge: { external: true } }' >>compose.yaml; grep 'image: nginx@sha256:' compose.yaml`);
 }
 
-const ENGINES = isLongRun ? (['docker', 'podman'] as const) : (['docker'] as const);
+const ENGINES = ['docker', 'podman'] as const;
 
 describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine) => {
   let lab: HostLab;

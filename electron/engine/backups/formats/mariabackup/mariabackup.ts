@@ -126,10 +126,10 @@ async function restoreIn(
   } catch (thrown) {
     const log = scratch?.log() ?? '';
     try {
- await scratch?.requireRunning();
- } finally {
- await scratch?.stop();
- }
+      await scratch?.requireRunning();
+    } finally {
+      await scratch?.stop();
+    }
     const isRefused =
       thrown instanceof FaultError ||
       thrown instanceof QueryFailed ||
