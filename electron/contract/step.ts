@@ -119,6 +119,7 @@ const program = {
 export const StepAction = z.strictObject({
   title: z.string(),
   ...program,
+  /** An action without a command, a stage or a task only evaluates `verify`. */
   run: Argv.optional(),
   pipe: z.array(Argv).min(2).max(16).optional(),
   wait_until: WaitUntil.optional(),

@@ -1,4 +1,5 @@
 /** Compiles a step or check to commands for standard tools, for one mode. */
+import { type Assertion, needsStepOutput } from '../../../contract/assertion.ts';
 import { CheckBlock } from '../../../contract/check.ts';
 import { type StepAction, StepBlock } from '../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep, WrittenStepOf } from '../../../contract/written-step.ts';
@@ -121,9 +122,16 @@ function withActions(
       [step.capture === undefined ? 'modes' : 'capture'],
     );
   const { verify = [], undo = ownUndo, ...rest } = compileResults(step, placer);
-  const last = actions.at(-1);
-  if (last !== undefined && verify.length > 0) last.verify = [...(last.verify ?? []), ...verify];
-  return { ...rest, actions, undo, verify: undefined };
+  return { ...rest, actions: withAssertions(actions, verify), undo, verify: undefined };
+}
+
+/** An action with a condition may be skipped, so it never gets the step's assertions. */
+function withAssertions(actions: StepAction[], assertions: readonly Assertion[]): StepAction[] {
+  const last = actions.findLast(({ only_if: condition }) => condition === undefined);
+  const later = last === actions.at(-1) ? [] : assertions.filter((assertion) => !needsStepOutput(assertion));
+  const attached = assertions.filter((assertion) => !later.includes(assertion));
+  if (last !== undefined && attached.length > 0) last.verify = [...(last.verify ?? []), ...attached];
+  return later.length === 0 ? actions : [...actions, { title: 'Verify the result', verify: later }];
 }
 
 function compileProgram(step: WrittenStepOf<'run' | 'secret'>, placer: StepPlacer): Fields {

@@ -23,8 +23,9 @@ import { executeStageAction, restoreEvents, withoutRows, withStagingFolder } fro
 import { isLeftOut, type RowStep, rowStepsOf } from './row-steps.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput, storeOutput } from './run-helper.ts';
-import { storeAssertions } from './step-result.ts';
+import { describeFailures, storeAssertions } from './step-result.ts';
 import { ConnectionLost } from './ssh-problems.ts';
+import { verifyWithoutOutput } from './verify-without-output.ts';
 
 const CLEAN_UP = 'Remove the incomplete data';
 const CLEAN_UP_MS = 60_000;
@@ -151,8 +152,9 @@ async function executeRow(
     const tried = { number: attempt, prepared };
     const own = stage && (await executeStageAction(context, execution, stage, { attempt, folder, print }));
     const data = own ?? (task && (await executeTaskAction(context, execution, task, { attempt: tried, print })));
+    const perform = onlyVerifies(row.action) ? verifyRow : runRow;
     const judged =
-      data === undefined ? await runRow(context, execution, tried, { output, hides }) : { data, results: [] };
+      data === undefined ? await perform(context, execution, tried, { output, hides }) : { data, results: [] };
     results.push(...underRowName(row.name, judged.results));
     if (!judged.data.ok)
       return { ...judged.data, reason: `${row.name}: ${judged.data.reason ?? 'The command failed.'}` };
@@ -165,6 +167,19 @@ async function executeRow(
   } finally {
     prepared.files.remove();
   }
+}
+
+const onlyVerifies = (action?: StepAction): boolean =>
+  action !== undefined && (action.run ?? action.pipe ?? action.wait_until) === undefined;
+
+async function verifyRow(
+  context: RunContext,
+  { step, signal }: StepExecution,
+  { number: attempt }: Attempt,
+): Promise<{ data: ResultData; results: AssertionResult[] }> {
+  const results = await verifyWithoutOutput(context, step, step.plan.block.verify ?? [], { attempt, signal });
+  const reason = describeFailures(results);
+  return { results, data: { ...emptyResult(step, attempt, 'work'), ok: reason === null, reason } };
 }
 
 function printInto(output: TableOutput, context: RunContext, step: string, text: string): void {
