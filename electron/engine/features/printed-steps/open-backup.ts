@@ -60,6 +60,8 @@ export class BackupOpener {
   readonly shape: BackupShape;
   /** The database to take from a dump of several. */
   readonly database: string | undefined;
+  /** The result of the last call of `unpack`, or empty. */
+  unpacked = '';
   readonly #procedure: Procedure;
   readonly #name: string;
   readonly #backup: Backup;
@@ -138,7 +140,12 @@ export class BackupOpener {
   }
 
   /** Unpacks a level, and returns the folder that has its content. */
-  unpack(list: StepList, { level, places }: OpenLevel, depth: number): string {
+  unpack(list: StepList, opened: OpenLevel, depth: number): string {
+    this.unpacked = this.#unpack(list, opened, depth);
+    return this.unpacked;
+  }
+
+  #unpack(list: StepList, { level, places }: OpenLevel, depth: number): string {
     if (level.engine === 'folder') return places.input.file;
     const folder = `${this.#procedure.runbook.front.system}-${this.#name}${depth === 0 ? '' : `-${depth}`}`;
     if (isDataFolder(level.engine)) return this.#recover(list, { level, places }, folder);

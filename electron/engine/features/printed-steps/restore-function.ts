@@ -72,6 +72,7 @@ function stage(restore: Restore, values: ActionValues, hasOwners: boolean): stri
     DATABASE: opener.database ?? '',
     ALL_DATABASES: String(request.all_databases === true),
     HAS_OWNERS: String(hasOwners),
+    UNPACKED: opener.unpacked,
   }).map(([name, value]) => `${name}=${quote(value)}`);
   const script = procedure.scriptFile(`stage-${request.into}.sh`, staging.script);
   const [onTarget = []] = staging.clients.map((client) => procedure.targets.on(place, [client]).slice(0, -1));

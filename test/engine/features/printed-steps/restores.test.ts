@@ -215,3 +215,16 @@ it('leaves a folder intact for an archive that is cut between two files', async 
   expect(shell('ls live; stat -c %a live')).toBe('link\nzeros\n750');
   expect(shellCheck(at('kit'))).toBe('');
 });
+
+it.each(['site', 'site/uploads'])('follows a link to %s only within the backup', async (only) => {
+  shell('mkdir -p source/real/uploads own/uploads live; touch source/real/uploads/photo own/uploads/private');
+  const linkedTo = (path: string): Buffer => {
+    shell(`ln -sfn ${path} source/site; tar -cf source.tar -C source .`);
+    return readFileSync(at('source.tar'));
+  };
+  const { follow, restore } = await printRestore('files.tar', { folder: at('live') }, { backup: { only } });
+  expect(await follow(linkedTo(at('own')))).toContain('leads out of the backup');
+  expect(shell('ls live')).toBe('');
+  await restore(linkedTo('real'));
+  expect(shell('find live -type f')).toMatch(/photo$/u);
+});
