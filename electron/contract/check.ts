@@ -170,6 +170,7 @@ export const RestoredTarget = z.strictObject({
   /** Tells apart the servers of one host. */
   port: z.int().optional(),
   all_databases: z.literal(true).optional(),
+  has_password: z.literal(true).optional(),
   /** The ids of the data items that the application imports from this folder. */
   imported: z.array(z.string()).optional(),
 });

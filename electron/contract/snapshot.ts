@@ -194,7 +194,9 @@ export const DatabaseServer = z.object({
   /** Set if the server's own scheduler runs jobs, and a rebuild can pause them. */
   has_jobs: z.boolean().optional(),
   /** How an in-memory server keeps its data across a restart. With `none`, it needs no backup. */
-  persistence: z.enum(['none', 'snapshots', 'log']).optional(),
+  persistence: z.enum(['none', 'snapshots', 'log', 'unknown']).optional(),
+  /** Why a rebuild cannot load a dump into it. With `password`, it can if the target has one. */
+  load_obstacle: z.enum(['replica', 'cluster', 'commands', 'tls', 'password']).optional(),
   /** It should have answered, but did not. */
   is_unread: z.literal(true).optional(),
   /** As the server sees it. */

@@ -10,6 +10,8 @@ export interface ServerEngine<T = DatabaseTarget> {
   administrator: string;
   /** True if each database belongs to an account. */
   hasOwners?: true;
+  /** Set if a server that is one data item has named databases. These hold no application's data. */
+  systemDatabases?: readonly string[];
 
   /** Returns the product that an image, a unit, a host name or a version string mentions, or else the engine's default. */
   productOf(text: string): ServerProduct;
@@ -118,6 +120,8 @@ interface Detection {
 export interface DataDirectory {
   /** Matches its usual paths, in a container or on a host. */
   paths: RegExp;
+  /** Names the files without which the server starts empty. */
+  mainFiles: string;
   /**
    * Rates a copy with these file names against a dump in the same backup.
    * @returns null if the server would start from it without its data.
@@ -125,9 +129,11 @@ export interface DataDirectory {
   rate(server: DatabaseServer, files: readonly string[]): 'better' | 'worse' | null;
 }
 
-interface ContainerSettings {
+export interface ContainerSettings {
   environment: ReadonlyMap<string, string>;
   command: readonly string[];
+  /** A pod does not pass its arguments to the commands that run in it. */
+  isPod?: true;
 }
 
 interface Versions {

@@ -7,7 +7,7 @@ import { onTestFinished, vi } from 'vitest';
 import type { DatabaseId, DatabaseTarget } from '../../../electron/contract/databases.ts';
 import { withFile } from '../../../electron/engine/base/files/file-access.ts';
 import { startMariaDbSource } from '../../support/mariadb.ts';
-import { installMongoDb } from '../../support/mongodb.ts';
+import { installMongoDb, installMongosh } from '../../support/mongodb.ts';
 import { startSource } from '../../support/postgres.ts';
 import { makeBench } from '../../support/probe.ts';
 import { freePort } from '../../support/ssh-host.ts';
@@ -97,8 +97,11 @@ export async function startRedis(folder: string, program = 'redis-server', optio
   };
 }
 
-export async function startMongoDb(folder: string, hasAuthentication = true) {
-  const { server, path } = await installMongoDb();
+export async function startMongoDb(folder: string, hasAuthentication = true, shell = 'mongo') {
+  const { server: legacy, tools, path } = await installMongoDb();
+  const server = shell === 'mongosh' ? tools : legacy;
+  // The scripts under test prefer mongosh. The fixture keeps the old shell, which starts much faster.
+  const shells = shell === 'mongosh' ? [await installMongosh()] : [];
   const port = String(await freePort());
   const data = join(folder, `mongodb-${port}`);
   mkdirSync(data);
@@ -108,7 +111,7 @@ export async function startMongoDb(folder: string, hasAuthentication = true) {
     /waiting for connections/iu,
   );
   const env = {
-    PATH: [PATH, path].join(delimiter),
+    PATH: [...shells, PATH, path].join(delimiter),
     HOME: folder,
     BLACKSTART_PORT: port,
     MONGODB_ROOT_PASSWORD: hasAuthentication ? PASSWORD : '',

@@ -3,13 +3,21 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import type { RestoredTarget } from '../../../electron/contract/check.ts';
 import { applies, directTarget, fillArgs } from '../../../electron/engine/backups/commands/load-commands.ts';
 import { mongodb } from '../../../electron/engine/databases/mongodb/engine.ts';
 import { planLoad } from '../../../electron/engine/databases/plan-load.ts';
 import { redis } from '../../../electron/engine/databases/redis/engine.ts';
 import { databaseOf } from '../../../electron/engine/databases/registry.ts';
+import { readLocalProject } from '../../../electron/engine/platforms/compose/read/read-local-project.ts';
+import { BackupSamples } from '../../../electron/engine/snapshots/checks/data/backup-samples.ts';
+import { judgeServerRestores } from '../../../electron/engine/snapshots/checks/judge-server-restores.ts';
+import { mongoArchive } from '../../support/mongo-dump.ts';
+import { installMongoDb } from '../../support/mongodb.ts';
+import { makeBench } from '../../support/probe.ts';
 import { installPrograms, programFolder } from '../../support/conda-programs.ts';
+import { isLongRun } from '../../support/property-seed.ts';
 import { execute, PASSWORD, type RunningDatabase, startMongoDb, startRedis } from './fixtures.ts';
 
 type Reachable = Pick<RunningDatabase, 'target' | 'env'>;
@@ -45,7 +53,39 @@ function load(database: Reachable, dump: Buffer, { name = '*', form = 'archive' 
   }
 }
 
+/** Tests a backup in the test's folder, and returns what Backups says about its restore. */
+async function judgeBackup(services: object, into: RestoredTarget, name: string, only?: string): Promise<string> {
+  const file = join(folder, 'compose.yaml');
+  writeFileSync(file, JSON.stringify({ services, volumes: { store: {} } }));
+  const reading = await readLocalProject(
+    { file, folder: '/srv/shop' },
+    { compose: 'shop', on: 'host' },
+    async () => [],
+  );
+  const bench = makeBench();
+  onTestFinished(() => bench.remove());
+  const backup = { kind: 'backup', at: join(folder, name), only, level: 'restored' } as const;
+  const restore = { system: 'shop', into, check: 'all', backup };
+  const list = () => new BackupSamples().list(restore, undefined, bench.context());
+  const findings = await judgeServerRestores(reading.deployment, { restores: [restore] }, list);
+  return findings.map(({ outcome }) => outcome).join() || 'pass';
+}
+
 describe('Redis', { timeout: 600_000 }, () => {
+  it('fails Backups if only dump.rdb is restored into the volume of a server with appendonly', async () => {
+    const server = await startRedis(folder);
+    server.add('lantern');
+    server.dump();
+    const pack = 'tar -cf part.tar dump.rdb; tar -cf all.tar dump.rdb appendonly*; tar -cf both.tar part.tar all.tar';
+    execute(['sh', '-ec', `cd "$0"; ${pack}`, folder]);
+    const db = { image: 'redis:7', command: 'redis-server --appendonly yes', volumes: ['store:/data'] };
+    const judge = (name: string, only?: string) => judgeBackup({ db }, { kind: 'volume', name: 'store' }, name, only);
+    expect(await judge('dump.rdb')).toBe('fail');
+    expect(await judge('both.tar', 'part.tar/.')).toBe('fail');
+    expect(await judge('both.tar', 'all.tar/.')).toBe('pass');
+    expect(await judge('all.tar', '.')).toBe('pass');
+  });
+
   it.each(['redis', 'valkey'])('%s with appendonly has the keys of a snapshot after a restart', async (product) => {
     const isValkey = product === 'valkey';
     const path = isValkey ? { PATH: await installPrograms('valkey-server=9.1') } : {};
@@ -93,6 +133,15 @@ describe('Redis', { timeout: 600_000 }, () => {
 });
 
 describe('MongoDB', { timeout: 600_000 }, () => {
+  it("finds a client's database in the dump of a server that was not queried", async () => {
+    process.env['PATH'] = [(await installMongoDb()).tools, process.env['PATH']].join(':');
+    writeFileSync(join(folder, 'all.archive'), mongoArchive({ 'shop.items': [{ name: 'lantern' }] }));
+    const services = { db: { image: 'mongo:8' }, web: { image: 'web', environment: { URL: 'mongodb://db/shop' } } };
+    expect(await judgeBackup(services, { kind: 'mongodb', name: 'db', all_databases: true }, 'all.archive')).toBe(
+      'pass',
+    );
+  });
+
   it('leaves no log of the shell behind', () => {
     const standInShell = '#!/bin/sh\ntouch "$HOME/log" && echo "=$HOME/log"';
     writeFileSync(join(folder, 'mongosh'), standInShell, { mode: 0o755 });
@@ -102,8 +151,10 @@ describe('MongoDB', { timeout: 600_000 }, () => {
     expect(existsSync(log)).toBe(false);
   });
 
-  it('initiates a replica set, and replaces all databases and adds the users of a dump', async () => {
-    const [old, fresh] = await Promise.all([startMongoDb(folder), startMongoDb(folder, false)]);
+  const shells = isLongRun ? ['mongo', 'mongosh'] : ['mongo'];
+
+  it.each(shells)('%s initiates a replica set, replaces all databases and adds the users of a dump', async (shell) => {
+    const [old, fresh] = await Promise.all([startMongoDb(folder, true, shell), startMongoDb(folder, false, shell)]);
     const { server } = mongodb;
     old.ask(
       'db.createRole({role: "clerk", privileges: [], roles: ["read"]}); db.createUser({user: "early", pwd: "one", roles: ["clerk"]})',
@@ -111,6 +162,8 @@ describe('MongoDB', { timeout: 600_000 }, () => {
     const reading = server.parse('localhost', execute(['sh', '-c', server.readScript], old.env).toString());
     if (reading === null) throw new Error('The server was not read.');
     old.ask('db.createUser({user: "late", pwd: "two", roles: []}); db.items.insertOne({})');
+    expect(reading.server.version).toMatch(shell === 'mongosh' ? /^8\./u : /^4\./u);
+    expect(execute(['sh', '-c', server.readScript, 'tables', 'shop'], old.env).toString()).toBe('items\n');
 
     expect(execute(wrap(fresh, server.stateCommand(fresh.target, true)), fresh.env).toString()).toBe('t\n');
     const statements = server.prepare(

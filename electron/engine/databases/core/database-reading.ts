@@ -6,7 +6,7 @@ export interface ExpectedServer {
   engine: DatabaseServer['engine'];
   administrator?: string | undefined;
   databases: readonly string[];
-  facts?: Partial<Pick<DatabaseServer, 'port' | 'persistence' | 'data_directory' | 'is_unread'>>;
+  facts?: Partial<Pick<DatabaseServer, 'port' | 'persistence' | 'data_directory' | 'is_unread' | 'load_obstacle'>>;
 }
 
 /** Everything that a snapshot holds about one database server. */

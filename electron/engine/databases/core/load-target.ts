@@ -10,7 +10,7 @@ import type { StepAction } from '../../../contract/step.ts';
  * - `add` loads into an existing database.
  * - `all-databases` loads a dump that creates its own databases.
  */
-export type LoadMode = 'replace' | 'new' | 'create' | 'add' | 'all-databases';
+type LoadMode = 'replace' | 'new' | 'create' | 'add' | 'all-databases';
 
 export interface LoadTarget {
   into: StageRequest['into'];

@@ -3,6 +3,8 @@ import type { StepAction } from '../../../contract/step.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { type LoadTarget, script } from '../core/load-target.ts';
 
+export const SYSTEM_DATABASES = ['admin', 'config', 'local'];
+
 /** Bypasses validation, because a collection can contain documents that predate its validator. */
 export const MONGORESTORE_OPTIONS = ['--stopOnError', '--bypassDocumentValidation'];
 

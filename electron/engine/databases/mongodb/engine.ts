@@ -3,7 +3,7 @@ import { type DatabaseTarget, EVERY_DATABASE } from '../../../contract/databases
 import type { DatabaseEngine } from '../engine.ts';
 import type { ServerEngine } from '../server-engine.ts';
 import { factsIn } from '../core/database-reading.ts';
-import { summarizeRestore } from './clients.ts';
+import { summarizeRestore, SYSTEM_DATABASES } from './clients.ts';
 import { intoMongoDb } from './load.ts';
 import { connectMongoDb, READ_MONGODB, mongoScript } from './connect.ts';
 import { MONGODB_STAGING } from './staging.ts';
@@ -22,6 +22,7 @@ const server: ServerEngine<DatabaseTarget<'mongodb'>> = {
     variablePrefixes: ['MONGODB'],
   },
   administrator: '',
+  systemDatabases: SYSTEM_DATABASES,
   productOf: () => 'mongodb',
   // An image creates no database, because one exists as soon as a client writes to it.
   expect: ({ command }) => ({ databases: [], facts: factsIn(command, 'dbpath') }),
@@ -45,6 +46,7 @@ const server: ServerEngine<DatabaseTarget<'mongodb'>> = {
   },
   directory: {
     paths: /^\/(?:data\/db|bitnami(?:\/mongodb)?|var\/lib\/mongo(?:db)?)\/?$/u,
+    mainFiles: 'WiredTiger files',
     // A copy is only consistent if the server was stopped or locked.
     rate: (_, files) => (files.some((name) => name.endsWith('WiredTiger.wt')) ? 'worse' : null),
   },

@@ -6,7 +6,7 @@ import { EVERY_DATABASE } from '../../../contract/databases.ts';
 import type { StepAction } from '../../../contract/step.ts';
 import { type LoadTarget, stagedFile, keptName, onFailure, incompleteDatabase } from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
-import { MONGORESTORE_OPTIONS, restoreCommand, HAS_DOCUMENTS } from './clients.ts';
+import { MONGORESTORE_OPTIONS, restoreCommand, HAS_DOCUMENTS, SYSTEM_DATABASES } from './clients.ts';
 import { mongoScript } from './connect.ts';
 
 /** Each program gets the target's database and the staging name. For all databases, that name is a prefix. */
@@ -21,7 +21,7 @@ const FIND_DATA = `
 const DROP_STAGED = 'for (const name of staged) drop(name);';
 const DROP_REPLACED = 'for (const name of staged) drop(isAll ? name.slice(args[1].length + 1) : args[0]);';
 
-const OF_SERVER = ['admin', 'config', 'local'].map((name) => `--nsExclude=${name}.*`);
+const OF_SERVER = SYSTEM_DATABASES.map((name) => `--nsExclude=${name}.*`);
 
 export function replaceInMongoDb(target: LoadTarget): StepAction[] {
   const { name, named, fact } = target;

@@ -3,8 +3,8 @@ import type { DatabaseTarget } from '../../../contract/databases.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { DatabaseEngine } from '../engine.ts';
 import type { ServerEngine } from '../server-engine.ts';
-import { optionIn, factsIn } from '../core/database-reading.ts';
-import { persistenceOf, parseRedis } from './parse.ts';
+import { parseRedis } from './parse.ts';
+import { statedFacts } from './stated-facts.ts';
 import { REDIS_STAGING } from './staging.ts';
 import { intoRedis } from './load.ts';
 import { REDIS_LOGIN, connectRedis } from './connect.ts';
@@ -24,13 +24,7 @@ const server: ServerEngine<DatabaseTarget<'redis'>> = {
   },
   administrator: '',
   productOf: (text) => (/valkey/iu.test(text) ? 'valkey' : 'redis'),
-  expect({ command }) {
-    const appendOnly = optionIn(command, 'appendonly');
-    // A configuration file or a wrapper may turn the append-only file on.
-    const isHidden = appendOnly === undefined && /\.conf\b|bitnami/u.test(command.join(' '));
-    const persistence = persistenceOf(appendOnly === 'yes', isHidden ? undefined : optionIn(command, 'save'));
-    return { databases: [], facts: { ...factsIn(command, 'dir'), persistence } };
-  },
+  expect: (container) => ({ databases: [], facts: statedFacts(container) }),
   readScript: `${REDIS_LOGIN}\n${scriptFile(new URL('./read.sh', import.meta.url))}`,
   // The server overwrites its own arguments in memory, so a password among them cannot be read inside the container.
   needsCommand: true,
@@ -49,11 +43,12 @@ const server: ServerEngine<DatabaseTarget<'redis'>> = {
   },
   directory: {
     paths: /^\/(?:data|bitnami\/(?:redis|valkey)(?:\/data)?|var\/lib\/(?:redis|valkey))\/?$/u,
+    mainFiles: 'append-only files',
     rate({ persistence, version }, files) {
       const has = (ending: string): boolean => files.some((name) => name.endsWith(ending));
       // With an append-only file, the server ignores the snapshot, which is also older.
       if (has('.aof') && (persistence === 'log' || version === null)) return 'better';
-      return has('.rdb') && persistence !== 'log' ? 'worse' : null;
+      return has('.rdb') && persistence !== 'log' && persistence !== 'unknown' ? 'worse' : null;
     },
   },
 };

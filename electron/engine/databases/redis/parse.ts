@@ -10,16 +10,19 @@ export function persistenceOf(
   return save === '' ? 'none' : 'snapshots';
 }
 
+function obstacleOf(facts: ReadonlyMap<string | undefined, string | undefined>): DatabaseServer['load_obstacle'] {
+  if (facts.get('role') !== 'master') return 'replica';
+  if ((facts.get('server_mode') ?? facts.get('redis_mode')) !== 'standalone') return 'cluster';
+  // A load needs CONFIG, SAVE and SLAVEOF, which a hardened server renames or denies.
+  return facts.has('dir') && !facts.has('lacks') ? undefined : 'commands';
+}
+
 export function parseRedis(id: string, output: string): DatabaseReading | null {
   const facts = new Map([...output.matchAll(/^(\w+):(.{0,1000})$/gmu)].map(([, name, value]) => [name, value]));
   const version = facts.get('valkey_version') ?? facts.get('redis_version');
   const port = facts.get('tcp_port') ?? '';
   if (version === undefined || !/^\d{1,5}$/u.test(port)) return null;
-  // A replica, a sentinel or a node of a cluster cannot load a snapshot, so its files are its data.
-  const isAlone =
-    facts.get('role') === 'master' && (facts.get('server_mode') ?? facts.get('redis_mode')) === 'standalone';
-  // A load also needs CONFIG, SAVE and SLAVEOF, which a hardened server renames or denies.
-  const takesSnapshots = isAlone && facts.has('dir') && !facts.has('lacks');
+  const obstacle = obstacleOf(facts);
   return {
     server: {
       id,
@@ -32,8 +35,9 @@ export function parseRedis(id: string, output: string): DatabaseReading | null {
       accounts: [],
       persistence: persistenceOf(facts.get('aof_enabled') === '1', facts.get('save')),
       data_directory: facts.get('dir'),
+      load_obstacle: obstacle,
     },
     accounts: { sql: '', hashes: {} },
-    data: takesSnapshots ? [wholeServerItem(id)] : [],
+    data: obstacle === undefined ? [wholeServerItem(id)] : [],
   };
 }

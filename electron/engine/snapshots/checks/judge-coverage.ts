@@ -67,7 +67,7 @@ function isCreatedEmpty(
   );
 }
 
-function isExcluded(deployment: Data, excluded: readonly string[], item: DataItem): boolean {
+export function isExcluded(deployment: Data, excluded: readonly string[], item: DataItem): boolean {
   const holders = holdersOf(deployment, item);
   return excluded.includes(item.id) || (holders.length > 0 && holders.every(({ id }) => excluded.includes(id)));
 }

@@ -21,6 +21,7 @@ import { judgeContents, type Restore } from './judge-contents.ts';
 import { judgeCoverage, judgeUnread } from './judge-coverage.ts';
 import { judgeFreshness } from './judge-freshness.ts';
 import { judgeImages, judgeToolImage } from './judge-images.ts';
+import { judgeServerRestores } from './judge-server-restores.ts';
 import { judgeUndeclared } from './judge-undeclared.ts';
 import { judgeTls } from './judge-tls.ts';
 import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
@@ -96,6 +97,7 @@ export class SnapshotChecks implements SnapshotProber {
           judgeCoverage(snapshot, targets, probe.excluded ?? []),
           ...judgeUnread(snapshot, targets),
           ...(await judgeContents(snapshot, probe, list)),
+          ...(await judgeServerRestores(snapshot, probe, list)),
           ...(await judgeUndeclared(snapshot, probe, list)),
         ];
       case 'keys':

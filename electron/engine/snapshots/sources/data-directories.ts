@@ -1,36 +1,39 @@
 /** Connects each server whose files can be backed up instead of its databases with the volume or folder of those files. */
 import type { Workload, DatabaseServer, Deployment } from '../../../contract/snapshot.ts';
 import { engineOfServer } from '../../databases/registry.ts';
-import type { DataDirectory } from '../../databases/server-engine.ts';
+import { wholeServerItem } from '../../databases/core/database-reading.ts';
 import { isOn } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { Reading } from '../store/source.ts';
-import { locatePath } from './locate-path.ts';
+import { locateDirectory } from '../store/locate-path.ts';
 
 export function withDataDirectories(reading: Reading): Reading {
   const deployment = structuredClone(reading.deployment);
   for (const server of deployment.database_servers) {
-    const { directory } = engineOfServer(server).server;
-    if (directory === undefined) continue;
-    const takesDumps = claimFiles(deployment, server, directory);
-    if (!takesDumps) deployment.data = deployment.data.filter((item) => !isOn(item, server.id));
+    if (engineOfServer(server).server.directory === undefined) continue;
+    const needsDump = claimFiles(deployment, server) && (server.load_obstacle ?? 'password') === 'password';
+    if (isUnstoredLog(deployment, server)) {
+      if (!deployment.data.some((item) => isOn(item, server.id))) deployment.data.push(wholeServerItem(server.id));
+    } else if (!needsDump) deployment.data = deployment.data.filter((item) => !isOn(item, server.id));
     if (server.version === null) server.databases = namedByClients(reading, server);
   }
   return { ...reading, deployment };
 }
 
+/** An append-only file shows that the data is wanted, so the server must be a data item if its files are not. */
+function isUnstoredLog(deployment: Deployment, server: DatabaseServer): boolean {
+  if (server.persistence !== 'log' || server.load_obstacle === 'replica') return false;
+  return locateDirectory(deployment, server).stored === undefined;
+}
+
 /** Marks the server's files. Returns false if it needs no dump, or if a dump could not replace them. */
-function claimFiles(deployment: Deployment, server: DatabaseServer, { paths }: DataDirectory): boolean {
+function claimFiles(deployment: Deployment, server: DatabaseServer): boolean {
   const { id } = server;
   const { workloads, data } = deployment;
   const own = workloads.find(({ name }) => name === id);
-  const candidates = [
-    ...(own?.mounts ?? []).map(({ target }) => target),
-    ...data.flatMap((item) => (item.workloads.includes(id) ? item.name : [])),
-  ];
-  const directory = server.data_directory ?? candidates.find((path) => paths.test(path));
-  const stored = directory === undefined ? undefined : locatePath(deployment, id, directory);
+  const { directory, stored } = locateDirectory(deployment, server);
+  const mayHaveLog = server.persistence === 'log' || (server.persistence === 'unknown' && server.is_unread === true);
   // An image declares an anonymous volume, and takes snapshots, whether or not anybody wants the data.
-  const isUnwanted = stored === undefined || (stored.isAnonymous && server.persistence !== 'log');
+  const isUnwanted = !mayHaveLog && (stored === undefined || stored.isAnonymous);
   if (server.persistence !== undefined && isUnwanted) server.persistence = 'none';
   // If the directory is unknown, any of the server's volumes may be it.
   const hasOtherFiles = data.some((item) => item.kind !== 'database' && item.workloads.includes(id));
@@ -62,14 +65,26 @@ function claimFiles(deployment: Deployment, server: DatabaseServer, { paths }: D
   return server.persistence !== 'none';
 }
 
-/** A server that was not asked has at least the databases in the URLs of its clients. */
+/** These follow the prefix of the variable with the address, as MONGO_DBNAME does beside MONGO_HOST. */
+const NAME_SUFFIXES = ['DB', 'DBNAME', 'DB_NAME', 'DATABASE', 'DATABASE_NAME', 'NAME'];
+const ADDRESS = /^(?:([a-z]+):\/\/(?:[^@/]*@)?)?([\w-]+)(?:[.:,][^@/]*)?(?:\/([\w-]*))?(?:\?[^@]*)?$/iu;
+
+/** A server that was not asked has at least the databases in the settings of its clients. */
 function namedByClients({ values }: Reading, server: DatabaseServer): DatabaseServer['databases'] {
+  const engine = engineOfServer(server);
+  const { systemDatabases } = engine.server;
+  if (systemDatabases === undefined) return [];
   const hosts = new Set([server.id, ...(server.hosts ?? [])]);
-  const urls = Object.values(values.workloads).flatMap(({ environment }) => Object.values(environment));
-  const names = urls.flatMap((url) => {
-    const [, scheme = '', host = '', name = ''] =
-      /^([a-z]+):\/\/(?:[^@/]*@)?([\w-]+)(?:[.:,][^@/]*)?\/([a-z][\w-]{0,62})(?:\?[^@]*)?$/iu.exec(url) ?? [];
-    return engineOfServer(server).words.test(scheme) && hosts.has(host) ? name : [];
-  });
-  return [...new Set(names)].sort().map((name) => ({ name, owner: '', encoding: '', collation: '', extensions: [] }));
+  const names: string[] = [];
+  for (const { environment } of Object.values(values.workloads)) {
+    for (const [variable, value] of Object.entries(environment)) {
+      const [, scheme, host = '', path] = ADDRESS.exec(value) ?? [];
+      if (!hosts.has(host) || (scheme !== undefined && !engine.words.test(scheme))) continue;
+      if (scheme !== undefined && path !== undefined) names.push(path);
+      const prefix = /^(.+_)(?:HOST|UR[IL])$/u.exec(variable)?.[1];
+      if (prefix !== undefined) names.push(...NAME_SUFFIXES.flatMap((suffix) => environment[prefix + suffix] ?? []));
+    }
+  }
+  const own = names.filter((name) => /^[a-z][\w-]{0,62}$/iu.test(name) && !systemDatabases.includes(name));
+  return [...new Set(own)].sort().map((name) => ({ name, owner: '', encoding: '', collation: '', extensions: [] }));
 }

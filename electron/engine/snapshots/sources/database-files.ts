@@ -10,7 +10,7 @@ import { usersOf } from '../inventory/disposable.ts';
 import { databaseNamedBy } from '../inventory/recognise.ts';
 import type { Reading } from '../store/source.ts';
 import type { ProductionHost } from './production-host.ts';
-import { locatePath } from './locate-path.ts';
+import { locatePath } from '../store/locate-path.ts';
 
 interface FoundFile extends Pick<DataItem, 'owner'> {
   engine: DatabaseId;

@@ -5,7 +5,7 @@ import { SNAPSHOT_LIMITS, type SnapshotGap } from '../../../../contract/snapshot
 import { ADDRESSING } from '../../../../contract/databases.ts';
 import type { Reading } from '../../../snapshots/store/source.ts';
 import { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
-import { readDatabase } from '../../../snapshots/sources/read-database.ts';
+import { assumedDatabase, readDatabase } from '../../../snapshots/sources/read-database.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import { readHostFacts } from '../../../snapshots/sources/host-facts.ts';
 import { filesOn, type HostFiles } from '../../../snapshots/sources/host-files.ts';
@@ -216,8 +216,9 @@ async function withExistingMounts(
 async function queryDatabase(host: ProductionHost, service: RoledService): Promise<ReturnType<typeof readDatabase>[]> {
   const expected = expectedServer(service);
   const { container } = service;
-  // To the read script of an earlier release, such a server is only a volume.
-  if (expected === null || !host.knows(`database:${engineOfServer(expected).id}`)) return [];
+  if (expected === null) return [];
+  // The read script of an earlier release cannot query every engine.
+  if (!host.knows(`database:${engineOfServer(expected).id}`)) return [{ ...assumedDatabase(expected), gaps: [] }];
   if (container?.State.Running !== true) return [readDatabase(expected, null)];
   const ask = (how: string) => host.ask('database', [container.Id, how]);
   const { id } = engineOfServer(expected);

@@ -185,7 +185,7 @@ function accountsOf(server: Server, databases: readonly string[], administrator:
 function describeServer(server: Server, engine: ServerEngine, seed: string): DatabaseReading {
   const { id, placement, services, variables, command, clients } = server;
   const databases = databasesOf(server);
-  const expected = engine.expect({ environment: variables, command });
+  const expected = engine.expect({ environment: variables, command, isPod: true });
   const assumed = assumedDatabase({ ...expected, id, engine: engine.productOf(server.software), databases });
   const accounts = accountsOf(server, databases, assumed.server.administrator);
   const statements = accounts.flatMap((account) => engine.logins?.create(account, `${seed}/${id}`) ?? []);

@@ -3,7 +3,7 @@ import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { ADDRESSING } from '../../../../contract/databases.ts';
 import { databaseNamedBy } from '../../../snapshots/inventory/recognise.ts';
 import type { DatabaseReading } from '../../../databases/core/database-reading.ts';
-import { readDatabase } from '../../../snapshots/sources/read-database.ts';
+import { assumedDatabase, readDatabase } from '../../../snapshots/sources/read-database.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { type EngineWithServer, SERVER_ENGINES } from '../../../databases/registry.ts';
@@ -58,9 +58,13 @@ export async function readServer(
     typeof one === 'string' ? (server.packaged?.socketPort?.exec(one)?.[1] ?? []) : [],
   );
   const port = socket[0] ?? String(portsAmong(service.endpoints)[0]?.port ?? ADDRESSING[kind].port);
+  const stated = server.expect({ environment: new Map(), command: service.commands[0] ?? [] }).facts;
+  const facts = server.packaged === undefined ? { ...stated, port: Number(port) } : {};
+  const expected = { id, engine, databases: [], facts };
+  // The read script of an earlier release cannot query every engine.
+  if (!host.knows(`database:${kind}`)) return { ...assumedDatabase(expected), gaps: [] };
   const answer = service.isActive ? await host.ask('server', [id, engine, port]) : null;
-  const facts = server.packaged === undefined ? { port: Number(port) } : {};
-  const read = readDatabase({ id, engine, databases: [], facts }, answer);
+  const read = readDatabase(expected, answer);
   const words = new Set(settings.match(/[\w$-]+/gu));
   const isNamed = ({ name }: { name: string }): boolean => words.has(name) || /[^\w$-]/u.test(name);
   if (!read.data.some(({ name }) => words.has(name))) return read;

@@ -98,10 +98,7 @@ async function readServices(
     Promise.all(
       services.flatMap((service) => {
         const engine = service.name.endsWith('.service') ? engineOfUnit(service.name) : undefined;
-        // To the read script of an earlier release, such a server is a service like any other.
-        return engine === undefined || !host.knows(`database:${engine.id}`)
-          ? []
-          : [readServer(host, service, engine, walk.settingsText)];
+        return engine === undefined ? [] : [readServer(host, service, engine, walk.settingsText)];
       }),
     ),
     Promise.all(listPrograms(walk).map((request) => identifyProgram(host, request, facts.platform))),

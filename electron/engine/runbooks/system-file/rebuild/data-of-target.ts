@@ -24,7 +24,8 @@ export function restoredTargetOf(system: Places, name: string): RestoredTarget |
     const port = database.by === 'port' && /^\d+$/u.test(database.address) ? { port: Number(database.address) } : {};
     const databases =
       replaced === EVERY_DATABASE ? ({ name: workload ?? name, all_databases: true } as const) : { name: replaced };
-    return { kind: database.engine.id, ...databases, ...(workload === undefined ? port : server) };
+    const login = database.by === 'port' && 'password' in place ? ({ has_password: true } as const) : {};
+    return { kind: database.engine.id, ...databases, ...login, ...(workload === undefined ? port : server) };
   }
   if (database?.by === 'path' && typeof parent === 'object' && 'volume' in parent)
     return { kind: database.engine.id, name: posix.join(parent.volume, database.address) };

@@ -30,7 +30,9 @@ export interface BackupListing {
   /** For each dump of several SQL databases, those that have tables. */
   servers?: string[][];
   /** One for each archive. `top` is the folder that all its files are in, and `paths` are its files and folders. */
-  trees: { top: string; paths: string[] }[];
+  trees: { top: string; paths: string[]; part?: string }[];
+  /** One for each dump without SQL. Here and in `trees`, `part` is the path in the backup, or empty for the backup itself. */
+  dumps?: { part: string; databases: string[] }[];
 }
 
 interface Sampled {
@@ -127,7 +129,7 @@ async function restoreAndSample(
   context: ProbeContext,
 ): Promise<Sampled> {
   const sampled: Omit<Sampled, 'result'> = {
-    listing: { databases: [], servers: [], trees: [] },
+    listing: { databases: [], servers: [], trees: [], dumps: [] },
     samples: [],
     time: null,
     error: null,
@@ -136,12 +138,15 @@ async function restoreAndSample(
     try {
       const { databases = [], files } = content.restored ?? {};
       sampled.listing.databases.push(...databases.map(({ name }) => name));
-      for (const name of (await listWithoutSql(content)).keys())
-        if (name !== null) sampled.listing.databases.push(name);
+      const part = content.isPart ? content.name : '';
+      const dumped = await listWithoutSql(content);
+      const names = [...dumped.keys()].filter((name) => name !== null);
+      sampled.listing.databases.push(...names);
+      if (dumped.size > 0) sampled.listing.dumps?.push({ part, databases: names });
       if (databases.length > 1) sampled.listing.servers?.push(await listWithTables(content));
       if (files !== undefined) {
         const paths = [...files.folders(), ...files.list.map(({ name }) => name)];
-        sampled.listing.trees.push({ top: commonFolder(files.list), paths });
+        sampled.listing.trees.push({ top: commonFolder(files.list), paths, part });
       }
       sampled.samples.push(...(await sampleBackup(content, masterKey, context)));
       if (sampled.samples.length > 0) sampled.time ??= await dateBackup(backup, content, context);
