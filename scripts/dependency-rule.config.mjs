@@ -14,6 +14,7 @@ const LAYERS = [
   ['keys', ''],
   ['backups', 'servers names core commands layers file-types contents sources streamed formats restore-points'],
   ['backups', 'recognise applications parts consistency comparison tree read judge open verify plan restore key-trial'],
+  ['baselines', ''],
   ['checks', 'readiness restore-test'],
   ['snapshots', 'compose-file store checks inventory sources'],
   ['sandbox', ''],
