@@ -1,5 +1,6 @@
 /** The result of comparing a backup or a rebuilt system with production. Every screen, report and command shows these rows. */
 import { z } from 'zod';
+import { Sha256 } from './scalars.ts';
 
 export const COMPARISON_LIMITS = { rows: 300, text: 500, logLines: 20 } as const;
 
@@ -62,6 +63,21 @@ export const ProductionComparison = z.object({
   rows: z.array(ComparisonRow).max(COMPARISON_LIMITS.rows),
 });
 export type ProductionComparison = z.infer<typeof ProductionComparison>;
+
+/** What a run records about its comparison. The verdict follows from this alone, so lists of runs never load the rows. */
+export const ComparisonSummary = z.object({
+  /** The `ProductionComparison` as JSON, in the audit log. */
+  blob: z.object({ sha256: Sha256, size: z.int() }),
+  has_baseline: z.boolean(),
+  /** The parts in which a service or a data item was not compared. A match only counts if there are none. */
+  uncompared: z.array(ComparisonRow.shape.part),
+  /** The ids of all differences by their effect, including the accepted ones. */
+  not_ready: z.array(Difference.shape.id),
+  at_risk: z.array(Difference.shape.id),
+  /** A difference with the effect `not-ready` had not been accepted. */
+  has_failed: z.boolean(),
+});
+export type ComparisonSummary = z.infer<typeof ComparisonSummary>;
 
 /** The latest comparisons of a system, with today's acceptances. */
 export const SystemComparisons = z.object({

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { HostKey } from './host-key.ts';
 import { SnapshotChange, SnapshotId } from './snapshot.ts';
+import { ProductionComparison } from './production-comparison.ts';
 
 /** The values of `do` in a `rebuild` step, in the order of a rebuild. */
 export const RebuildVerb = z.enum([
@@ -202,6 +203,8 @@ export const RebuildProgress = z.object({
   server: z.string().nullable(),
   snapshot: z.string().nullable(),
   handover: SiteHandover.nullable(),
+  /** Has the acceptances of that time. Absent until the step `compare` has run, and for a cluster. */
+  comparison: ProductionComparison.optional(),
   /** What a rehearsal lacks, if it can only restore the data. */
   lacking: z.string().optional(),
 });

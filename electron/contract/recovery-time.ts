@@ -1,6 +1,7 @@
 /** A measured recovery time with what it covers. Every screen, command and report formats it here. */
 import { z } from 'zod';
 import { formatMeasured, pluralize } from './wording.ts';
+import { ComparisonSummary } from './production-comparison.ts';
 
 /** How much of a real recovery a run carried out. */
 export const RunCoverage = z.object({
@@ -18,6 +19,8 @@ export const RunCoverage = z.object({
   failed_step: z.string().nullable(),
   /** The digest of the steps, targets, backups and health check that were used. */
   procedure: z.string().exactOptional(),
+  /** Set once the rebuilt system has been compared with production. */
+  comparison: ComparisonSummary.exactOptional(),
 });
 export type RunCoverage = z.infer<typeof RunCoverage>;
 
@@ -38,10 +41,16 @@ export function recoveryTimeOf({ rto, coverage }: MeasuredRun): RecoveryTime | n
 
 export const isComplete = ({ scope }: RunCoverage): boolean => scope === 'live' || scope === 'full';
 
-/** An incomplete rehearsal gives only a lower bound, so it can miss the RTO but never meet it. */
+/** Such a rehearsal has failed although all of its steps succeeded. A live recovery never fails because of a difference. */
+export function hasFailedComparison(coverage: RunCoverage | undefined): boolean {
+  return coverage?.scope !== 'live' && coverage?.comparison?.has_failed === true;
+}
+
+/** An incomplete or failed rehearsal gives only a lower bound, so it can miss the RTO but never meet it. */
 export function isWithinRto(time: RecoveryTime): boolean | null {
   if (time.rto_s === null) return null;
-  return time.seconds > time.rto_s ? false : isComplete(time) || null;
+  if (time.seconds > time.rto_s) return false;
+  return isComplete(time) && !hasFailedComparison(time) ? true : null;
 }
 
 export function describeCoverage({ scope, untested_steps: untested, is_rebuild, is_remote }: RunCoverage): string {

@@ -14,6 +14,7 @@ import {
   SnapshotFile,
   SnapshotImage,
 } from './snapshot.ts';
+import { SystemComparisons } from './production-comparison.ts';
 
 /** `no-copy` means that the check found no backup, or none that was recent enough. */
 export const NightlyRunState = z.enum(['proven', 'suspect', 'failed', 'no-copy', 'untried']);
@@ -79,6 +80,7 @@ export const SystemView = z.object({
   /** The checks that count under the five prerequisites. */
   checks: z.array(z.object({ runbook: z.string(), id: z.string(), kind: z.string(), prerequisite: Prerequisite })),
   snapshot: SnapshotView.nullable(),
+  comparisons: SystemComparisons,
   has_system_file: z.boolean(),
   /** The reasons that the system file gives. */
   not_needed: z.partialRecord(Prerequisite, z.string()),

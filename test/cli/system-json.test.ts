@@ -14,7 +14,12 @@ const OF_VERDICT = 'The reason for the verdict.';
 
 function write(row: Partial<SystemRow>, state: CheckState = 'ok', backupProblem: Inputs['backupProblem'] = null) {
   const inputs = { required: { state, summary: OF_CHECKS }, backupProblem };
-  return toSystemJson({ ...sampleRow('shop', row), because: OF_VERDICT, inputs });
+  return toSystemJson({
+    ...sampleRow('shop', row),
+    because: OF_VERDICT,
+    inputs,
+    loadComparisons: () => ({ backup: null, rebuild: null }),
+  });
 }
 
 it.each<[Verdict, CheckState, string, string, string]>([

@@ -18,6 +18,7 @@ import { HostKey } from '../host-key.ts';
 import { AD_HOC_EVENTS } from './unplanned.ts';
 import { Closing } from '../closing.ts';
 import { RestoredCopy } from '../copies.ts';
+import { ComparisonSummary } from '../production-comparison.ts';
 
 const Blob = z.object({ sha256: Sha256, size: z.int() });
 export type BlobReference = z.infer<typeof Blob>;
@@ -170,6 +171,7 @@ export const RunEventBody = z.discriminatedUnion('type', [
     ...step,
   }),
   defineEvent('backup.restored', RestoredCopy.shape),
+  defineEvent('run.compared', { ...step, comparison: ComparisonSummary }),
   /**
    * `asked` is the command that resolved the target, as JSON. `values` supplies its `{{place.NAME.FIELD}}` variables.
    */

@@ -20,7 +20,7 @@ import { readTimer } from '../data-folder/open/read-timer.ts';
 import { createHomeView, type HomeFacts } from '../features/status/home-view.ts';
 import { listEscrowedKeys } from '../features/status/read-escrowed-keys.ts';
 import { readLaptopFacts } from '../features/status/read-laptop-facts.ts';
-import { systemRow, withoutInputs } from '../features/status/system-row.ts';
+import { systemRow } from '../features/status/system-row.ts';
 import { readOutageStatus } from '../audit-log/service-status/outage.ts';
 import { hasVerifiedBackup } from '../checks/restore-test/read-restore-tests.ts';
 import { createSecretCache } from '../checks/readiness/secret-cache.ts';
@@ -241,7 +241,7 @@ export class ConsoleEngine implements PageEngine {
         const all = real.library.list().filter(({ runbook }) => runbook?.front.system === system);
         const own = all.filter((entry) => !isExample(entry));
         const row = systemRow(system, await this.#homeFacts(own.length > 0 ? own : all));
-        return viewSystem(folders.ofRunbook(row.runbooks[0] ?? ''), withoutInputs(row));
+        return viewSystem(folders.ofRunbook(row.runbooks[0] ?? ''), row);
       },
       'system.paper-alone': ({ system }) => onlyOfSystem(viewPaperAlone(real, clock.now()), system),
       'system.secret-kept': (said) => {

@@ -90,6 +90,7 @@ export function systemView(row: SystemRow): SystemView {
       prerequisite,
     })),
     snapshot: SNAPSHOT,
+    comparisons: { backup: null, rebuild: null },
     has_system_file: true,
     not_needed: {},
     no_master_key: null,

@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { measureCoverage, showsSystemFault } from '../../recovery/run/state/coverage.ts';
-import type { RunState } from '../../recovery/run/state/state.ts';
+import { comparisonOf, type RunState } from '../../recovery/run/state/state.ts';
 import type { Runbook, SignatureState, Step } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { endingWhenKilled } from '../../base/tool/end-when-killed.ts';
@@ -120,6 +120,9 @@ async function rehearseInOwnFolder(
   try {
     const live = await runs.start({ id: runbook.path, mode: 'rehearsal', params: {} }, 'auto');
     await runWithAnswers(live, {}, { people, folder: dataDir, env: {}, signal });
+    const comparison = comparisonOf(live.runState);
+    // The recorded result refers to the rows, and this journal is about to be deleted.
+    if (comparison !== undefined) folder.journal.blobs.put(journal.blobs.read(comparison.blob.sha256));
     rmSync(live.runDir, { recursive: true, force: true });
     return live.runState;
   } finally {

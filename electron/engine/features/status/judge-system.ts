@@ -11,18 +11,25 @@ import {
   VERDICT_LABELS,
 } from '../../../contract/prerequisites.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
-import { DAY_MS, formatAgo, systemName } from '../../../contract/wording.ts';
+import { DAY_MS, formatAgo, pluralize, systemName, toSentence } from '../../../contract/wording.ts';
 import { TARGET_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
 import type { Downtime } from './downtime.ts';
 import { judgePrerequisites, type PrerequisiteFacts } from './judge-prerequisites.ts';
 import type { SnapshotFacts } from './read-laptop-facts.ts';
-import type { Attempt } from './rehearsals.ts';
+import { type Attempt, isFullyCompared, listOpenDifferences } from './rehearsals.ts';
 import type { RequiredChecks } from './system-checks.ts';
 import { CHECK_CLOCK } from '../../../contract/wrong-clock.ts';
+import { describeDifference, isOpenDifference } from '../../../contract/production-comparison.ts';
+import { type ComparisonReader, selectCompared } from './rebuild-comparison.ts';
 
 const REHEARSAL_VALID_DAYS = 90;
 /** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
 const AHEAD_MS = 120_000;
+
+const WEAK_HEALTH_CHECK =
+  'The health check may pass without restored data. Under “works” in the system file, expect a text from the data that is not in the URL, and remove any “unverified”. Then rehearse again.';
+const NO_HEALTH_CHECK =
+  'The rebuild started, but only a complete comparison or a health check (“works” in the system file) can show that it has its data.';
 
 export interface VerdictFacts extends PrerequisiteFacts {
   system: string;
@@ -30,12 +37,15 @@ export interface VerdictFacts extends PrerequisiteFacts {
   /** Undefined if the system has no snapshots. */
   snapshot: SnapshotFacts | undefined;
   isFromLocalFile: boolean;
+  hasHealthCheck: boolean;
+  isInCluster?: boolean;
   /** It runs in a cluster and names no other one, so a rehearsal can only restore its data. */
   lacksSandbox: boolean;
   /** The systems of an imported kit that has not been opened yet. */
   lockedSystems?: readonly string[] | undefined;
   /** Latest first. */
   attempts: readonly Attempt[];
+  comparisons: ComparisonReader;
   /** This laptop's clock may be wrong, and a check result depends on it. */
   dependsOnClock?: boolean;
   down: Downtime | null;
@@ -57,12 +67,15 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
   const prerequisites = judgePrerequisites(facts);
   const { down, backups } = facts;
   const alarm = (backups.ransomware ?? backups.suspicion) === undefined ? '' : prerequisites.backups.summary;
+  const differences = findDifferences(facts);
   const found: Finding =
     down === null
       ? (findLockedKit(facts, prerequisites) ??
         findFailure(facts, prerequisites) ??
+        (differences?.verdict === 'not-ready' ? differences : null) ??
         findWrongClock(facts) ??
         findRisk(facts, prerequisites) ??
+        differences ??
         findUnrehearsedChange(facts) ??
         findUnchecked(facts, prerequisites) ??
         judgeRehearsals(facts))
@@ -125,14 +138,33 @@ function findFailure(facts: VerdictFacts, prerequisites: Prerequisites): Finding
 /** A failure counts until the same snapshot or a newer one passes, and only if no newer one had passed before. */
 function findFailedRehearsal(attempts: readonly Attempt[]): Attempt | undefined {
   const idOf = ({ coverage }: Attempt): string => coverage.snapshot ?? '';
+  const completed = attempts.filter(({ result, coverage }) => result !== 'failed' && coverage.untested_steps === 0);
   return attempts.find(
     (one) =>
       one.result === 'failed' &&
-      !attempts.some(
-        (other) =>
-          other.result !== 'failed' && (idOf(other) > idOf(one) || (idOf(other) === idOf(one) && other.at > one.at)),
-      ),
+      !completed.some((other) => idOf(other) > idOf(one) || (idOf(other) === idOf(one) && other.at > one.at)),
   );
+}
+
+/** Returns the attempt whose comparison counts for the verdict. */
+export function findCompared(facts: Pick<VerdictFacts, 'attempts' | 'comparisons' | 'now'>): Attempt | undefined {
+  const current = facts.attempts.filter((attempt) => attempt.result !== 'outdated' && isCurrent(attempt, facts.now));
+  return selectCompared(current, facts.comparisons);
+}
+
+function findDifferences(facts: VerdictFacts): Finding | null {
+  const { system, comparisons } = facts;
+  const attempt = findCompared(facts);
+  if (attempt?.result !== 'different') return null;
+  const { comparison } = attempt.coverage;
+  const count = listOpenDifferences(attempt.coverage, comparisons.acceptances).length;
+  const worst = comparisons.load(comparison)?.rows.find(isOpenDifference);
+  const example = worst === undefined ? '' : ` ${describeDifference(worst)}`;
+  return {
+    verdict: comparison?.has_failed === true ? 'not-ready' : 'at-risk',
+    because: `The rebuild differs from production in ${pluralize(count, 'way', 'ways')}.${example}`,
+    fix: { title: `Review the differences of ${systemName(system)}`, action: 'compare' },
+  };
 }
 
 function findWrongClock({ dependsOnClock }: VerdictFacts): Finding | null {
@@ -224,7 +256,7 @@ function judgeRehearsals(facts: VerdictFacts): Finding {
     };
   if (passed === undefined) {
     const fix: Fix = { title: `Rehearse the recovery of ${systemName(system)}`, action: 'rehearse' };
-    return { verdict: 'not-rehearsed', because: whyNotRehearsed(attempts[0], now), fix };
+    return { verdict: 'not-rehearsed', because: whyNotRehearsed(facts), fix };
   }
   const { scope, snapshot: id } = passed.coverage;
   const how = `${snapshot === undefined ? 'Started' : 'Rebuilt'} in a ${scope === 'live' ? 'live recovery' : 'rehearsal'}`;
@@ -233,16 +265,40 @@ function judgeRehearsals(facts: VerdictFacts): Finding {
   const blind = isFromLocalFile ? ' The snapshot is from a local file, so drift is not checked.' : '';
   return {
     verdict: 'ready',
-    because: `${how} ${formatAgo(passed.at, now)}, and passed its health check.${changed}${blind}`,
+    because: `${how} ${formatAgo(passed.at, now)}, and ${describePass(passed, facts)}${changed}${blind}`,
     fix: null,
   };
 }
 
-function whyNotRehearsed(last: Attempt | undefined, now: number): string {
+function describePass(passed: Attempt, facts: VerdictFacts): string {
+  if (!isFullyCompared(passed.coverage)) return `passed its health check. ${whyNotCompared(passed, facts)}`.trim();
+  const accepted = listOpenDifferences(passed.coverage, new Map()).length;
+  if (accepted === 0) return 'matched production.';
+  return `matched production except for ${pluralize(accepted, 'accepted difference', 'accepted differences')}.`;
+}
+
+/** Says how to get the comparison. Returns an empty text for a system without snapshots, which is not rebuilt. */
+function whyNotCompared({ coverage }: Attempt, { snapshot, comparisons, isInCluster }: VerdictFacts): string {
+  if (snapshot === undefined) return '';
+  if (isInCluster === true) return 'A system in a cluster is not compared with production.';
+  const { comparison } = coverage;
+  if (comparison === undefined) return 'To compare it with production, refresh the snapshot and rehearse again.';
+  const rows = comparisons.load(comparison)?.rows ?? [];
+  const row = rows.find(({ result, part }) => result === 'not-compared' && comparison.uncompared.includes(part));
+  if (row === undefined) return 'Not everything was compared with production.';
+  return `Not compared with production: ${row.item}. ${toSentence(row.reason ?? '')}`;
+}
+
+function whyNotRehearsed(facts: VerdictFacts): string {
+  const { attempts, now } = facts;
+  const last = attempts.find(({ result }) => result !== 'partial');
   if (last === undefined) return 'No full rehearsal has started the application yet.';
   if (last.result === 'outdated')
     return 'The runbook, the backups or the health check changed after the last full rehearsal.';
-  return last.result === 'unconfirmed'
-    ? 'The health check may pass without restored data. Under “works” in the system file, expect a text from the data that is not in the URL, and remove any “unverified”. Then rehearse again.'
-    : `The last full rehearsal was ${formatAgo(last.at, now)}. It counts for ${REHEARSAL_VALID_DAYS} days.`;
+  if (last.result === 'unconfirmed') {
+    const advice = facts.hasHealthCheck ? WEAK_HEALTH_CHECK : NO_HEALTH_CHECK;
+    return `${advice} ${whyNotCompared(last, facts)}`.trim();
+  }
+  if (last.result === 'different' && isCurrent(last, now)) return 'No full rehearsal has matched production yet.';
+  return `The last full rehearsal was ${formatAgo(last.at, now)}. It counts for ${REHEARSAL_VALID_DAYS} days.`;
 }

@@ -17,6 +17,7 @@ import { readImportedKit, readSecretsInKits } from '../../data-folder/open/kit-s
 import { judgeMissingBackups } from './missing-backups.ts';
 import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
+import { type ComparisonReader, createComparisonReader } from './rebuild-comparison.ts';
 
 export interface SnapshotFacts {
   latest: string | null;
@@ -29,6 +30,7 @@ export interface SnapshotFacts {
 export interface LaptopFacts {
   snapshotOf(system: string): SnapshotFacts;
   nightlyRehearsals(system: string): NightlyRehearsal[];
+  comparisonsOf(system: string): ComparisonReader;
   /** @param runbooks The runbooks of one system. */
   singlePoints(runbooks: readonly Runbook[]): SinglePoint[];
   missingBackups(backups: readonly SystemBackup[], runbooks: readonly Runbook[]): PrerequisiteResult[];
@@ -77,6 +79,7 @@ export function readLaptopFacts(
       };
     },
     nightlyRehearsals: (system) => rehearsals.filter((one) => one.system === system),
+    comparisonsOf: (system) => createComparisonReader(journal, system),
     missingBackups: (backups, runbooks) =>
       judgeMissingBackups(
         backups,

@@ -1,10 +1,17 @@
 /** Finds the rehearsals and recoveries that show whether a system starts from its prerequisites. */
 import { z } from 'zod';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import { isComplete, type RecoveryTime, recoveryTimeOf, RunCoverage } from '../../../contract/recovery-time.ts';
+import {
+  hasFailedComparison,
+  isComplete,
+  type RecoveryTime,
+  recoveryTimeOf,
+  RunCoverage,
+} from '../../../contract/recovery-time.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Journal, JournalReader } from '../../audit-log/journal/journal.ts';
+import type { Acceptances } from '../../baselines/acceptances.ts';
 
 const EVENT_TYPE = 'snapshot.rehearsed';
 
@@ -50,10 +57,12 @@ export function readMissedRehearsals(journal: Pick<JournalReader, 'events'>): Ma
 export interface Attempt {
   at: string;
   /**
-   * `unconfirmed` means that every step ran, but no health check found expected content. `outdated` means that every
-   * step ran, but no runbook has that procedure any more.
+   * - `different`: the comparison found a difference that nobody has accepted.
+   * - `partial`: it found none, but not every step ran.
+   * - `unconfirmed`: every step ran, but neither the comparison nor a health check has shown that the data is there.
+   * - `outdated`: no runbook has that procedure any more.
    */
-  result: 'passed' | 'unconfirmed' | 'outdated' | 'failed';
+  result: 'passed' | 'different' | 'partial' | 'unconfirmed' | 'outdated' | 'failed';
   coverage: RunCoverage;
   time: RecoveryTime | null;
 }
@@ -68,6 +77,7 @@ export function listAttempts(
   nightly: readonly NightlyRehearsal[],
   hasSnapshots: boolean,
   runbooks: readonly Pick<Runbook, 'system'>[],
+  acceptances: Acceptances = new Map(),
 ): Attempt[] {
   const ofRuns = runs.flatMap((run) => {
     const { coverage, mode, state, left_behind: leftBehind } = run;
@@ -76,11 +86,14 @@ export function listAttempts(
     const hasFailed = mode === 'rehearsal' && coverage.failed_step !== null && coverage.snapshot !== null;
     const hasEnded = state === 'succeeded' && leftBehind === undefined;
     const at = run.finished_at ?? run.declared_at ?? '';
-    return toAttempt({ at, coverage, time: recoveryTimeOf(run) }, hasFailed, hasEnded);
+    return toAttempt({ at, coverage, time: recoveryTimeOf(run), hasFailed, hasEnded }, acceptances);
   });
-  const ofNights = nightly.flatMap(({ at, outcome, coverage, seconds }) =>
-    toAttempt({ at, coverage, time: { ...coverage, seconds, rto_s: null } }, outcome === 'fail', true),
-  );
+  const ofNights = nightly.flatMap(({ at, outcome, coverage, seconds }) => {
+    // A rehearsal that only failed because of a difference counts as soon as that is accepted.
+    const hasFailed = outcome === 'fail' && (coverage.failed_step !== null || !hasFailedComparison(coverage));
+    const time = { ...coverage, seconds, rto_s: null };
+    return toAttempt({ at, coverage, time, hasFailed, hasEnded: true }, acceptances);
+  });
   const isOutdated = ({ result, coverage: { procedure } }: Attempt): boolean =>
     result !== 'failed' && procedure !== undefined && !runbooks.some(({ system }) => system?.procedure === procedure);
   return [...ofRuns, ...ofNights]
@@ -88,11 +101,36 @@ export function listAttempts(
     .toSorted((a, b) => compareCodeUnits(b.at, a.at));
 }
 
-function toAttempt(attempt: Omit<Attempt, 'result'>, hasFailed: boolean, hasEnded: boolean): Attempt[] {
-  const { coverage } = attempt;
-  if (hasFailed) return [{ ...attempt, result: 'failed', time: null }];
-  if (!hasEnded || !isComplete(coverage) || coverage.untested_steps > 0) return [];
-  return [{ ...attempt, result: coverage.is_content_verified ? 'passed' : 'unconfirmed' }];
+/** Returns the ids of the differences that nobody has accepted. */
+export function listOpenDifferences({ comparison }: RunCoverage, acceptances: Acceptances): string[] {
+  return [...(comparison?.not_ready ?? []), ...(comparison?.at_risk ?? [])].filter((id) => !acceptances.has(id));
+}
+
+export const isFullyCompared = ({ comparison }: RunCoverage): boolean => comparison?.uncompared.length === 0;
+
+/** A difference can be accepted, or its acceptance withdrawn, after the run. */
+function judgeAgain(coverage: RunCoverage, acceptances: Acceptances): RunCoverage {
+  const { comparison } = coverage;
+  if (comparison === undefined) return coverage;
+  const has_failed = comparison.not_ready.some((id) => !acceptances.has(id));
+  return { ...coverage, comparison: { ...comparison, has_failed } };
+}
+
+interface RecordedAttempt extends Omit<Attempt, 'result'> {
+  hasFailed: boolean;
+  hasEnded: boolean;
+}
+
+function toAttempt(recorded: RecordedAttempt, acceptances: Acceptances): Attempt[] {
+  const { at, hasFailed, hasEnded } = recorded;
+  const coverage = judgeAgain(recorded.coverage, acceptances);
+  if (hasFailed) return [{ at, coverage, result: 'failed', time: null }];
+  const hasRunInFull = hasEnded && isComplete(coverage) && coverage.untested_steps === 0;
+  const time = hasRunInFull && recorded.time !== null ? { ...recorded.time, ...coverage } : null;
+  if (listOpenDifferences(coverage, acceptances).length > 0) return [{ at, coverage, time, result: 'different' }];
+  if (!hasRunInFull) return coverage.comparison === undefined ? [] : [{ at, coverage, time, result: 'partial' }];
+  const isConfirmed = coverage.is_content_verified || isFullyCompared(coverage);
+  return [{ at, coverage, time, result: isConfirmed ? 'passed' : 'unconfirmed' }];
 }
 
 /** The time of a complete rebuild takes precedence over a later run that only restored the data. */

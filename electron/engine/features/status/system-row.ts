@@ -16,7 +16,7 @@ import { listSystemBackups } from '../../recovery/point-selection/backup-series.
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { findDowntime } from './downtime.ts';
 import { type BackupTests, judgeBackupTests, withMissingBackups } from './judge-backup-tests.ts';
-import { judgeSystem } from './judge-system.ts';
+import { findCompared, judgeSystem } from './judge-system.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import type { LaptopFacts } from './read-laptop-facts.ts';
 import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
@@ -31,6 +31,9 @@ import { isRebuild } from '../../../contract/step.ts';
 import { sourceKindOf, isFromLocalFile } from '../../../contract/system.ts';
 import { withoutFalseAges } from './backup-history.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import type { SystemComparisons } from '../../../contract/production-comparison.ts';
+import { hasFailedComparison } from '../../../contract/recovery-time.ts';
+import { selectCompared } from './rebuild-comparison.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -52,9 +55,11 @@ export interface SystemFacts extends LaptopFacts {
 /** A row with two inputs of its verdict. Only the released JSON fields need them, so the window does not get them. */
 export interface JudgedSystem extends SystemRow {
   inputs: { required: RequiredChecks; backupProblem: BackupTests['problem'] };
+  /** Reads the rows from the audit log. A list of systems does not need them. */
+  loadComparisons: () => SystemComparisons;
 }
 
-export function withoutInputs({ inputs: _inputs, ...row }: JudgedSystem): SystemRow {
+export function withoutInputs({ inputs: _inputs, loadComparisons: _load, ...row }: JudgedSystem): SystemRow {
   return row;
 }
 
@@ -85,7 +90,9 @@ export function systemRow(system: string, facts: SystemFacts): JudgedSystem {
   const runs = facts.runs.filter(({ runbook }) => ids.includes(runbook.id));
   const drill = lastExercise(withParts(runbooks), runs);
   const objectives = objectivesOf(runbooks, drill);
-  const attempts = listAttempts(runs, facts.nightlyRehearsals(system), settings !== undefined, runbooks);
+  const comparisons = facts.comparisonsOf(system);
+  const nightly = facts.nightlyRehearsals(system);
+  const attempts = listAttempts(runs, nightly, settings !== undefined, runbooks, comparisons.acceptances);
   const measured = chooseRecoveryTime(runs, settings === undefined ? [] : attempts);
   const time = measured === null ? null : { ...measured, rto_s: objectives.rto_s };
   const down = findDowntime(system, incidents, now);
@@ -103,12 +110,15 @@ export function systemRow(system: string, facts: SystemFacts): JudgedSystem {
     required,
     backups,
     attempts,
+    comparisons,
     down,
     now,
     checks: distinctChecks(reports),
     notNeeded: inherited?.definition.not_needed ?? {},
     snapshot: settings === undefined ? undefined : facts.snapshotOf(system),
     isFromLocalFile: isFromLocalFile(settings),
+    hasHealthCheck: settings === undefined || inherited?.definition.works !== undefined,
+    isInCluster: modelOf(settings)?.site === 'cluster',
     lacksSandbox: modelOf(settings)?.sandbox === 'namespace' && sandboxOf(inherited?.definition) === null,
     dependsOnClock,
     lockedSystems: facts.lockedSystems,
@@ -129,6 +139,10 @@ export function systemRow(system: string, facts: SystemFacts): JudgedSystem {
     ...(down?.isLeftDown === true ? { is_left_down: true } : {}),
     ...judged,
     inputs: { required, backupProblem: backups.problem },
+    loadComparisons() {
+      const shown = findCompared({ attempts, comparisons, now }) ?? selectCompared(attempts, comparisons);
+      return { backup: null, rebuild: comparisons.load(shown?.coverage.comparison) };
+    },
   };
 }
 
@@ -190,6 +204,7 @@ export function lastExercise(runbooks: readonly Runbook[], runs: readonly RunSum
   const ids = runbooks.map(({ front }) => front.id);
   const run = runs.find((one) => ids.includes(one.runbook.id) && isMeasuredRecovery(one));
   if (run !== undefined) {
+    const hasFailed = run.left_behind !== undefined || hasFailedComparison(run.coverage);
     return {
       run: run.id,
       title: run.title,
@@ -199,7 +214,7 @@ export function lastExercise(runbooks: readonly Runbook[], runs: readonly RunSum
       rto_target_s: run.rto.target_s,
       rpo_s: run.rpo.achieved_s,
       rpo_target_s: run.rpo.target_s,
-      status: run.rto.met === false || run.rpo.met === false || run.left_behind !== undefined ? 'missed' : 'met',
+      status: run.rto.met === false || run.rpo.met === false || hasFailed ? 'missed' : 'met',
     };
   }
   const past = runbooks

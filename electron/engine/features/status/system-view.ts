@@ -1,7 +1,6 @@
 /** Builds the detail view for one system. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { SecretSource } from '../../../contract/front-matter.ts';
-import type { SystemRow } from '../../../contract/home.ts';
 import type { Audience, Runbook } from '../../../contract/runbook.ts';
 import type { SystemPlace, SystemView } from '../../../contract/system-view.ts';
 import { describePeriod } from './typed-period.ts';
@@ -26,8 +25,10 @@ import { compareTitles } from '../../runbooks/format/compare-titles.ts';
 import { viewSnapshot } from './snapshot-view.ts';
 import { prerequisiteOf } from './system-checks.ts';
 import { listChecksToRun } from './prerequisite-checks.ts';
+import { type JudgedSystem, withoutInputs } from './system-row.ts';
 
-export function viewSystem(folder: DataFolder, row: SystemRow): SystemView {
+export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView {
+  const row = withoutInputs(judged);
   const entries = entriesOfSystem(folder, row.system);
   const [first] = entries;
   if (first === undefined)
@@ -50,6 +51,7 @@ export function viewSystem(folder: DataFolder, row: SystemRow): SystemView {
       return prerequisite === undefined ? [] : [{ runbook: runbook.front.id, id, kind, prerequisite }];
     }),
     snapshot: settings === undefined ? null : viewSnapshot(folder.dataDir, row.system, settings),
+    comparisons: judged.loadComparisons(),
     has_system_file: definition !== undefined,
     not_needed,
     no_master_key: masterKey !== undefined && 'none' in masterKey ? masterKey.none : null,

@@ -61,6 +61,8 @@ function judge(checks: CheckResult[], runs: RunSummary[] = [], more: Partial<Ver
     backups: { lostSeconds: 60, latest: 'It is a minute old.', problem: null },
     snapshot: hasSnapshots ? { latest: OLD, isBehind: false } : undefined,
     attempts: listAttempts(runs, [], hasSnapshots, []),
+    comparisons: { acceptances: new Map(), load: () => null },
+    hasHealthCheck: true,
     ...more,
   });
 }

@@ -7,7 +7,7 @@ import type { RunDocument } from '../../../../contract/run.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import type { ExerciseState } from './tabletop/state.ts';
 import { outageStart } from './cadence.ts';
-import { type RunState, type TimeInterval, elapsedMs } from './state.ts';
+import { comparisonOf, type RunState, type TimeInterval, elapsedMs } from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../../contract/wrong-clock.ts';
 
@@ -59,7 +59,10 @@ export function measureRto(run: RunState): RunDocument['rto'] {
   const target = run.plan.snapshot.root.runbook.front.targets?.rto;
   const target_s = target === undefined ? null : durationSeconds(target);
   const achieved_s = run.exercise?.started == null ? realRecovery(run) : exerciseRecovery(run, run.exercise);
-  return { target_s, achieved_s, met: target_s === null || achieved_s === null ? null : achieved_s <= target_s };
+  if (target_s === null || achieved_s === null) return { target_s, achieved_s, met: null };
+  if (achieved_s > target_s) return { target_s, achieved_s, met: false };
+  const hasFailed = run.mode === 'rehearsal' && comparisonOf(run)?.has_failed === true;
+  return { target_s, achieved_s, met: hasFailed ? null : true };
 }
 
 /** A run in which no step actually succeeded has no recovery time, however quickly it ended. */

@@ -2,7 +2,7 @@
 import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
 import type { RunCoverage } from '../../../../contract/recovery-time.ts';
 import { runbookOf } from './plan.ts';
-import { type RunState, stepAndCallers, type StepState } from './state.ts';
+import { comparisonOf, type RunState, stepAndCallers, type StepState } from './state.ts';
 import { actionsOf, isRebuild as rebuilds, stageRequestOf } from '../../../../contract/step.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
@@ -49,12 +49,14 @@ export function measureCoverage(run: RunState): RunCoverage {
   const isRebuild = rebuilds({ steps: counted.map(({ plan }) => plan) });
   const untested = counted.filter((step) => !(isRebuild ? hasRunAsWritten : hasRun)(step)).length;
   const isHealthy = healthCheck !== undefined && hasRunAsWritten(healthCheck);
+  const comparison = comparisonOf(run);
+  const hasStarted = healthCheck === undefined ? comparison !== undefined : isHealthy;
   const procedure = run.plan.snapshot.root.runbook.system?.procedure;
   const isRemote = Object.values(run.plan.snapshot.root.runbook.front.scratch ?? {}).some(
     (spec) => spec.kind === 'namespace' || (spec.kind === 'host' && spec.on !== undefined),
   );
   return {
-    scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, isHealthy, isRebuild }),
+    scope: run.mode === 'live' ? 'live' : scopeOfRehearsal(run, counted, { untested, hasStarted, isRebuild }),
     untested_steps: untested,
     is_rebuild: isRebuild,
     ...(isRemote ? { is_remote: true } : {}),
@@ -62,19 +64,20 @@ export function measureCoverage(run: RunState): RunCoverage {
     is_content_verified: isHealthy && healthCheckOf(run, healthCheck) === 'content',
     failed_step: counted.find(showsSystemFault)?.plan.title ?? null,
     ...(procedure === undefined ? {} : { procedure }),
+    ...(comparison === undefined ? {} : { comparison }),
   };
 }
 
 function scopeOfRehearsal(
   run: RunState,
   steps: readonly StepState[],
-  { untested, isHealthy, isRebuild }: { untested: number; isHealthy: boolean; isRebuild: boolean },
+  { untested, hasStarted, isRebuild }: { untested: number; hasStarted: boolean; isRebuild: boolean },
 ): RunCoverage['scope'] {
   const done = steps.filter(hasRun);
   const isRestore = (step: StepState): boolean => step.plan.block.at?.does === 'restore';
   const isPreparation = ({ plan }: StepState): boolean => ['manual', 'secret'].includes(plan.block.kind);
   const isDataOnly = untested > 0 || done.every((step) => isRestore(step) || isPreparation(step));
-  if (!isHealthy && done.some(isRestore) && isDataOnly) return 'data';
+  if (!hasStarted && done.some(isRestore) && isDataOnly) return 'data';
   const isEmulated = run.plan.snapshot.root.runbook.front.rehearsal_emulates !== undefined;
-  return untested > 0 || isEmulated || (isRebuild && !isHealthy) ? 'partial' : 'full';
+  return untested > 0 || isEmulated || (isRebuild && !hasStarted) ? 'partial' : 'full';
 }

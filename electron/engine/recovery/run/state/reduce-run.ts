@@ -248,6 +248,9 @@ function applyRun(
       run.restoredCopies.set(event.data.step, event.data);
       if (event.data.kept !== null) run.keptData.push({ step: event.data.step, copy: event.data.kept });
       return;
+    case 'run.compared':
+      run.compared = event.data;
+      return;
     case 'host.accepted':
       return continueAfterHostKey(run, event.data, at);
     case 'place.pinned':

@@ -20,6 +20,7 @@ import type { ChosenRestorePoint } from '../../../../contract/copies.ts';
 import type { ChangedValue, SentStatus, AdHocCommand } from '../../../../contract/run/unplanned.ts';
 import type { Closing } from '../../../../contract/closing.ts';
 import type { CreatedRole } from '../../../../contract/run/created-roles.ts';
+import type { ComparisonSummary } from '../../../../contract/production-comparison.ts';
 
 export interface TimeInterval {
   what: 'tool' | 'human' | 'blocked' | 'approval' | 'halted';
@@ -163,6 +164,8 @@ export interface RunState {
   rpos: Map<string, { newestAt: string; achievedMs: number }>;
   /** Keyed by step path. */
   restoredCopies: Map<string, RunEventOf<'backup.restored'>['data']>;
+  /** The last comparison with production. */
+  compared?: RunEventOf<'run.compared'>['data'];
   /** The data that restores have moved aside. It stays on the target when a step is repeated. */
   keptData: { step: string; copy: string }[];
   /** Keyed by the parameter that selects the restore point. */
@@ -277,6 +280,11 @@ export function requireStep(runState: RunState, path: string): StepState {
   const step = runState.steps.get(path);
   if (step === undefined) throw new Error(`the run has no step ${path}`);
   return step;
+}
+
+/** A comparison no longer counts when its step must run again, for example with another restore point. */
+export function comparisonOf({ compared, steps }: RunState): ComparisonSummary | undefined {
+  return compared !== undefined && steps.get(compared.step)?.state === 'succeeded' ? compared.comparison : undefined;
 }
 
 /** Returns the step and its enclosing call steps. */

@@ -12,7 +12,7 @@ import { iso, formatUtcTime } from '../../../../contract/wording.ts';
 import { stepTimeWindow } from './step-time-window.ts';
 import { measureRpo, measureRto, runClockMs, wholeSeconds } from './clocks.ts';
 import { HandoverNotes } from '../../../../contract/run/events.ts';
-import type { RunState, StepState, TimeInterval } from './state.ts';
+import { comparisonOf, type RunState, type StepState, type TimeInterval } from './state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { type Forecast, forecastRun } from './forecast.ts';
 import { viewAudiences } from './audiences.ts';
@@ -28,6 +28,7 @@ import { measureCoverage } from './coverage.ts';
 import { formatClusterAddress } from '../../../../contract/cluster-address.ts';
 import { formatHostAddress } from '../../../../contract/host-address.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
+import { ProductionComparison } from '../../../../contract/production-comparison.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;
@@ -138,7 +139,13 @@ function viewRebuild(run: RunState, sources: RunViewSources): Pick<RunView, 'reb
   if (site !== null && 'kubernetes' in site)
     server = formatClusterAddress(fill(site.kubernetes) || 'current', fill(site.namespace ?? ''));
   const progress = { server, snapshot: captured('snapshot_id'), handover, ...findLacking(run) };
-  return { rebuild: { site: modelOf(snapshot)?.site ?? 'server', ...progress } };
+  return { rebuild: { site: modelOf(snapshot)?.site ?? 'server', ...progress, ...loadComparison(run, sources) } };
+}
+
+function loadComparison(run: RunState, sources: RunViewSources): { comparison?: ProductionComparison } {
+  const summary = comparisonOf(run);
+  const text = summary === undefined ? null : sources.load(summary.blob);
+  return text === null ? {} : { comparison: ProductionComparison.parse(JSON.parse(text)) };
 }
 
 function findLacking({ mode, order }: RunState): { lacking?: string } {

@@ -36,6 +36,7 @@ describe('the latest runs', () => {
       const runs = given.toSorted((a, b) => compareCodeUnits(b.id, a.id));
       return createHomeView({
         snapshotOf: () => ({ latest: null, isBehind: false }),
+        comparisonsOf: () => ({ acceptances: new Map(), load: () => null }),
         nightlyRehearsals: () => [],
         singlePoints: () => [],
         missingBackups: () => [],
