@@ -22,6 +22,8 @@ export const ScanRequest = z.strictObject({
   identity: Text,
   sudo: z.boolean(),
   kubeconfig: Text,
+  /** The id of a data item for which the user wants to select another backup. */
+  item: z.string().max(4096).optional(),
 });
 export type ScanRequest = z.infer<typeof ScanRequest>;
 

@@ -168,6 +168,18 @@ it('adds a system, refuses its name for another, and takes a further backup late
   const again = await cli.add(...UPLOADS, '--yes');
   expect(AddedSystem.parse(JSON.parse(again.stdout)).system, again.stderr).toBe('shop');
   expect(cli.read('shop.system.yaml')).toBe(system);
+
+  // An edited runbook cannot be generated again, so its step is changed in place.
+  cli.write(
+    'shop-rebuild.runbook.md',
+    cli.read('shop-rebuild.runbook.md').replace('- start\n', '- start # Ask Kim.\n'),
+  );
+  execFileSync('tar', ['-czf', 'nas/complete.tar.gz', 'uploads'], { cwd: cli.folder });
+  const replaced = await cli.add('--backup-for', 'uploads=nas/complete.tar.gz', '--replace-backup', '--yes');
+  expect(cli.read('shop.system.yaml'), replaced.stderr).not.toContain('uploads.tar.gz');
+  expect(cli.read('shop-rebuild.runbook.md')).toMatch(/the volume uploads, backup: complete, [^]*# Ask Kim/u);
+  expect(cli.read('shop.runbook.md').match(/backup: \w+/gu)).toEqual(['backup: complete', 'backup: exports']);
+  expect(await coverage()).toContain('Backups cover 2 volumes');
 });
 
 it('upgrades a system that only has data, and keeps its backup and its runbook', async () => {

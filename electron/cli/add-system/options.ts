@@ -18,6 +18,7 @@ export interface AddOptions extends SourceOptions {
   acceptHostKey: string[];
   backups?: string[];
   backupFor: string[];
+  replaceBackup?: boolean;
   exclude: string[];
   paused?: string;
   masterKey?: string;
@@ -50,6 +51,7 @@ export function withAddOptions(command: CliCommand): CliCommand {
     .repeatableOption('--accept-host-key <fingerprint>', 'trust the host key with this SHA256 fingerprint')
     .option('--backups <path...>', 'backup files, folders or repositories (default: those already tested here)')
     .repeatableOption('--backup-for <data=path>', 'the backup of one database, volume or folder')
+    .option('--replace-backup', 'let --backup-for replace the backup that the data already has')
     .repeatableOption('--exclude <name=reason>', 'leave out a service, or data that needs no backup')
     .option('--paused <names>', 'comma-separated services that stay stopped after a rebuild (default: the jobs)')
     .option('--master-key <secret>', 'name of the secret that the application encrypts its data with')

@@ -107,6 +107,7 @@ async function fillDraft({ options, dialog }: AddContext, draft: Draft): Promise
   const problem = settingsProblem(draft.proposal, { ...draft.settings, text: '' });
   if (problem !== null)
     throw new EngineError('usage', 'An option is invalid, so nothing was added.', { hint: problem });
+  if (options.replaceBackup === true) draft.addition.reopen(pairs.map(([id]) => id));
   draft.addition.findSandbox();
   draft.addition.findDependencies();
   if (options.backups !== undefined) await draft.search(options.backups);

@@ -133,6 +133,7 @@ export class AddSystemHandlers {
     const found = await scanProduction(this.#folder, request, search);
     if (Array.isArray(found)) return this.#update({ candidates: found });
     const addition = new SystemAddition(this.#folder, found, this.#addition);
+    if (typed.item !== undefined) addition.reopen([typed.item]);
     await addition.start(search);
     this.#addition = addition;
   }

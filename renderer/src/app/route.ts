@@ -15,7 +15,8 @@ export interface ScreenParams {
   'new-runbook': object;
   editor: { path: string }; // A runbook, or a page or script to import.
   system: { runbook: string }; // Shows the system that owns this runbook, and its checks.
-  'add-system': { source: 'ssh' | 'kubernetes' | 'file' | 'own'; name?: string }; // `own`: that of the named system.
+  /** `own` is the source of the named system. `item` is the id of the data for which to select a backup. */
+  'add-system': { source: 'ssh' | 'kubernetes' | 'file' | 'own'; name?: string; item?: string };
   prove: { at?: string[]; source?: BackupSource }; // Opens the first path, reusing the settings of `source`.
   proving: object;
   proof: { id: string };

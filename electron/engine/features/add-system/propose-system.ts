@@ -16,7 +16,7 @@ import type { ProposedHealthCheck } from '../system-plan/health-check/propose-he
 import { describeCertificates } from '../system-plan/health-check/site-address.ts';
 import type { TestedBackup } from '../system-plan/backup-contents.ts';
 import { type OfferedBackup, proposeCovers, titleOfBackup } from '../system-plan/offer-backups.ts';
-import { listRestores, optionalJobs, restoredFrom } from '../system-plan/plan-added.ts';
+import { listSettledRestores, optionalJobs, restoredFrom } from '../system-plan/plan-added.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import { isInside } from '../../snapshots/sources/host-files.ts';
@@ -148,7 +148,7 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
     existing,
     source: { settings },
   } = scan;
-  const restores = listRestores(existing, deployment);
+  const restores = listSettledRestores(scan, deployment);
   return {
     change: existing === null ? 'new' : existing.definition.snapshot === undefined ? 'upgrade' : 'extend',
     source: sourceKindOf(settings),

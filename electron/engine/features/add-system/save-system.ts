@@ -48,7 +48,12 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
     const existing = scan.existing && findExisting(folder, system);
     const systemPath = placeAddedSystem(folder, existing === null ? settings.name : system, settings.into, existing);
     const author = { owner: by, now: new Date(folder.options.clock.now()) };
-    const about = { host: scan.host, snapshot: scan.source.settings, deployment: reading.deployment };
+    const about = {
+      host: scan.host,
+      reopened: scan.reopened,
+      snapshot: scan.source.settings,
+      deployment: reading.deployment,
+    };
     const planned = planAddedSystem({ system, systemPath, existing, settings, covers, sandbox, author, ...about });
     planned.plans.forEach(requireValidPlan);
     return { ...planned, systemPath };

@@ -32,6 +32,8 @@ export interface Scan {
   name: string;
   into: string;
   existing: OwnSystemFile | null;
+  /** The ids of the data items whose backup may be replaced. */
+  reopened?: readonly string[];
   host: Target;
   /** The one that was asked for, or empty. */
   kubeconfig: string;

@@ -27,7 +27,7 @@ import {
 import { configText, proposeOrigins } from '../system-plan/health-check/site-address.ts';
 import { isInside, type OfferedBackup, proposeCovers } from '../system-plan/offer-backups.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
-import { healthSettingsOf, listRestores, restoredFrom } from '../system-plan/plan-added.ts';
+import { healthSettingsOf, listSettledRestores, restoredFrom } from '../system-plan/plan-added.ts';
 import { rehearseSaved } from '../system-plan/rehearse-saved.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import { type LiveSite, type ReadPage, withLiveSite } from '../../snapshots/sources/live-site.ts';
@@ -104,6 +104,11 @@ export class SystemAddition {
     return isUnchanged ? names : requireDependencies(this.#folder.library, this.#system(), names);
   }
 
+  /** Offers backups for these data items, even if they have one. They keep it unless another is selected. */
+  reopen(ids: readonly string[]): void {
+    this.#scan = { ...this.#scan, reopened: ids };
+  }
+
   /** Call this first. It tests the backups that an existing system has, unless they already cover all of its data. */
   async start(search: BackupSearch): Promise<void> {
     const { existing } = this.#scan;
@@ -132,7 +137,7 @@ export class SystemAddition {
     const { existing, reading } = this.#scan;
     const { deployment } = reading;
     const item = deployment.data.find((one) => one.id === id);
-    const covering = item && restoredFrom(listRestores(existing, deployment), deployment, item);
+    const covering = item && restoredFrom(listSettledRestores(this.#scan, deployment), deployment, item);
     if (covering !== undefined)
       return requireSameBackup(id, covering, existing?.definition.backups?.[covering]?.at ?? '', source);
     const found = await this.addBackups([source], search);
@@ -147,11 +152,8 @@ export class SystemAddition {
   }
 
   #openItems() {
-    const {
-      existing,
-      reading: { deployment },
-    } = this.#scan;
-    const restores = listRestores(existing, deployment);
+    const { deployment } = this.#scan.reading;
+    const restores = listSettledRestores(this.#scan, deployment);
     return listData(deployment).filter((item) => restoredFrom(restores, deployment, item) === undefined);
   }
 
@@ -296,7 +298,7 @@ function requireSameBackup(id: string, name: string, own: string, { at }: Backup
   const series = given.replace(/[^/]+$/u, (file) => seriesPattern(file));
   if ([given, series].includes(own) || own.startsWith(`${given}/`)) return;
   throw new EngineError('refused', `The backup ${name} at ${own} already covers ${id}, so nothing was added.`, {
-    hint: `To use ${at} instead, change the field at of that backup in the system file.`,
+    hint: `To use ${at} instead, add --replace-backup.`,
   });
 }
 

@@ -27,6 +27,7 @@ import type { TriedBackup } from './try-checks.ts';
 import { toWritablePattern } from './writable-text.ts';
 import { writePlan } from './write-plan.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { listReplacements, removeReplacedBackups, replaceBackups } from './replace-backup.ts';
 
 export interface AddedSystemRequest {
   system: string;
@@ -37,6 +38,8 @@ export interface AddedSystemRequest {
   deployment: Deployment;
   settings: AddSettings;
   covers: readonly { item: string; offer: OfferedBackup }[];
+  /** The ids of the data items whose backup may be replaced. */
+  reopened?: readonly string[] | undefined;
   /** The cluster that rehearses the rebuild of a namespace. */
   sandbox: TargetOf<'kubernetes'> | null;
   author: Author;
@@ -56,7 +59,7 @@ const findRebuild = (existing: OwnSystemFile | null): Runbook | undefined =>
   existing?.runbooks.find(({ steps }) => steps.some(({ written }) => written?.kind === 'rebuild'));
 
 /** Returns the restore steps of the system's rebuild, with the data item that each restores. */
-export function listRestores(existing: OwnSystemFile | null, deployment: Deployment): Restores {
+function listRestores(existing: OwnSystemFile | null, deployment: Deployment): Restores {
   const { snapshot, places } = existing?.definition ?? {};
   if (snapshot === undefined) return [];
   const restores = deployment.data.map(({ id }) => ({ item: id, backup: '' }));
@@ -77,6 +80,21 @@ export function listRestores(existing: OwnSystemFile | null, deployment: Deploym
   });
 }
 
+/** Leaves out the restores of the items for which a person wants to select another backup. */
+export function listSettledRestores(
+  { existing, reopened = [] }: Pick<AddedSystemRequest, 'existing' | 'reopened'>,
+  deployment: Deployment,
+): Restores {
+  const ids = deployment.data
+    .filter(({ id }) => reopened.includes(id))
+    .flatMap((item) => withHolders(deployment, item));
+  return listRestores(existing, deployment).filter(({ item }) => !ids.includes(item));
+}
+
+function withHolders(deployment: Deployment, item: DataItem): string[] {
+  return [item, ...(item.file === undefined ? holdersOf(deployment, item) : [])].map(({ id }) => id);
+}
+
 /** @returns The plans in the order in which they must be saved. The first is the rebuild, and has the system file. */
 export function planAddedSystem(request: AddedSystemRequest): {
   plans: [SystemPlan, ...SystemPlan[]];
@@ -91,7 +109,13 @@ export function planAddedSystem(request: AddedSystemRequest): {
   const planWith = (restores: Restores, { works }: Partial<SystemFile>): RebuildPlan =>
     planRebuild({ deployment, host, restores, hasHealthCheck: works !== undefined, existing: plan.existing?.places });
   const before = planWith(earlier, { ...plan.existing });
-  const after = planWith([...earlier, ...added], { ...plan.existing, ...plan.settings });
+  const after = planWith([...withoutReplaced(earlier, added, request), ...added], {
+    ...plan.existing,
+    ...plan.settings,
+  });
+  const replacements = listReplacements(before, after);
+  const edited = [plan.id, `${system}-restore`];
+  removeReplacedBackups(plan, after, replacements, { runbooks: existing?.runbooks ?? [], edited });
   Object.assign(plan.entries.places, after.places);
   if (!isDeepStrictEqual(after.imports, before.imports)) Object.assign(plan.settings, { imports: after.imports });
   for (const [name, spec] of Object.entries(after.secrets))
@@ -99,6 +123,7 @@ export function planAddedSystem(request: AddedSystemRequest): {
   const title = existing?.definition.title ?? systemTitleOf(settings.name, system);
   const { site } = modelOf(deployment);
   fillRebuild(plan, { title, site }, before, after);
+  replaceBackups(plan, replacements);
   // An upgrade keeps the system's own way to restore in place.
   const own = existing?.runbooks.find(({ front }) => front.id === `${system}-restore`);
   // An import needs an empty installation, so it is no part of a restore in place.
@@ -114,7 +139,15 @@ export function planAddedSystem(request: AddedSystemRequest): {
   for (const [file, text] of writePlan(plan).beside)
     for (const files of [inPlace.beside, inPlace.saved]) files.set(file, text);
   fillInPlace(inPlace, { title, site }, before, after);
+  replaceBackups(inPlace, replacements);
   return { plans: [plan, inPlace], backups };
+}
+
+function withoutReplaced(earlier: Restores, added: Restores, { covers, reopened = [] }: AddedSystemRequest): Restores {
+  if (reopened.length === 0) return earlier;
+  const covered = [...covers, ...added].map(({ item }) => item);
+  const imported = added.flatMap((restore) => restore.import?.restores ?? []);
+  return earlier.filter(({ item }) => !covered.includes(item) && !imported.includes(item));
 }
 
 function openRunbook(
@@ -128,9 +161,10 @@ function openRunbook(
 }
 
 /** A database that comes back as files has no step of its own. */
-function restoredCovers({ covers, existing, deployment, settings }: AddedSystemRequest): AddedSystemRequest['covers'] {
+function restoredCovers(request: AddedSystemRequest): AddedSystemRequest['covers'] {
+  const { covers, deployment, settings } = request;
   const own = covers.filter(({ offer }) => offer.holder === undefined);
-  const taken = [...own, ...listRestores(existing, deployment)].map(({ item }) => item);
+  const taken = [...own, ...listSettledRestores(request, deployment)].map(({ item }) => item);
   const ofHolders = new Map(covers.flatMap(({ offer }) => (offer.holder === undefined ? [] : [[offer.holder, offer]])));
   const open = [...ofHolders].filter(([item]) => !taken.includes(item) && !Object.hasOwn(settings.exclude, item));
   return [...own, ...open.map(([item, offer]) => ({ item, offer }))];
@@ -138,7 +172,7 @@ function restoredCovers({ covers, existing, deployment, settings }: AddedSystemR
 
 /** Returns the name of the backup from which the system already restores the item, or its server's files. */
 export function restoredFrom(restores: Restores, deployment: Deployment, item: DataItem): string | undefined {
-  const ids = [item, ...(item.file === undefined ? holdersOf(deployment, item) : [])].map(({ id }) => id);
+  const ids = withHolders(deployment, item);
   return restores.find((restore) => ids.includes(restore.item))?.backup;
 }
 

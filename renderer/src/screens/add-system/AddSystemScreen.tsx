@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
 import { LoadingPage, Page } from '../../app/Page.tsx';
-import type { ScreenProps } from '../../app/route.ts';
+import type { ScreenParams, ScreenProps } from '../../app/route.ts';
 import { useEngineEvents, useQuery } from '../../engine-context.ts';
 import './add-system.css';
 import { AddedPage } from './AddedPage.tsx';
@@ -18,7 +18,7 @@ export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
   // What is left from another system is not shown, but work in progress always is.
   const [leftOver, setLeftOver] = useState<string | null>(null);
   if (view === null) return <LoadingPage texts={ADD_SYSTEM} error={query.error} />;
-  if (leftOver === null) setLeftOver(isLeftOver(view, route.name) ? JSON.stringify(view) : '');
+  if (leftOver === null) setLeftOver(isLeftOver(view, route) ? JSON.stringify(view) : '');
   const isHidden = leftOver === null || leftOver === JSON.stringify(view);
   const { proposal, settings, added } = view;
   return (
@@ -40,6 +40,6 @@ export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
   );
 }
 
-function isLeftOver({ work, added, request }: AddView, name = ''): boolean {
-  return work === null && request !== null && (added !== null || request.name !== name);
+function isLeftOver({ work, added, request }: AddView, { name = '', item }: ScreenParams['add-system']): boolean {
+  return work === null && request !== null && (added !== null || request.name !== name || request.item !== item);
 }

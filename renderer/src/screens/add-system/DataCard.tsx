@@ -26,6 +26,8 @@ import { DATA } from './texts.ts';
 type Open = { select: ProposedData } | { exclude: ProposedData } | { unlock: FoundBackup };
 
 interface Props extends FormProps {
+  /** The id of the data item whose backup dialog is open at first. */
+  selecting: string | undefined;
   /** The page's primary button searches this location. */
   location: BackupLocationState;
   /** Null uses the backups that were tested before. */
@@ -33,9 +35,10 @@ interface Props extends FormProps {
   onStarted(): void;
 }
 
-export function DataCard({ location, find, onStarted, ...form }: Props) {
+export function DataCard({ selecting, location, find, onStarted, ...form }: Props) {
   const { proposal, settings } = form;
-  const [open, setOpen] = useState<Open | null>(null);
+  const selected = proposal.data.find(({ id }) => id === selecting);
+  const [open, setOpen] = useState<Open | null>(selected === undefined ? null : { select: selected });
   const data = neededData(proposal, settings);
   const uncovered = uncoveredData(proposal, settings);
   const isSearched = hasSearched(proposal);

@@ -95,7 +95,7 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
       <fieldset className="proposal" disabled={work !== null}>
         <div className="stack">
           <ServicesCard {...form} />
-          <DataCard {...form} location={location} find={find.run} onStarted={started} />
+          <DataCard {...form} selecting={request?.item} location={location} find={find.run} onStarted={started} />
           <SecretsCard proposal={proposal} settings={settings} />
           <Gaps gaps={[...proposal.gaps, ...proposal.notes]} />
         </div>

@@ -56,7 +56,7 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
     kubernetes: { from: `kubernetes://${form.context}/${form.namespace.trim()}`, kubeconfig: form.kubeconfig },
     file: { from: form.file },
   };
-  const request = { ...EMPTY_REQUEST, name: route.name ?? '', ...(kind !== null && ofKind[kind]) };
+  const request = { ...EMPTY_REQUEST, name: route.name ?? '', item: route.item, ...(kind !== null && ofKind[kind]) };
   const required = { ssh: form.address, kubernetes: form.context, file: form.file };
   const scan = useCall('add.scan', { request, by }, onStarted);
   const missing = firstMissing([kind === null || required[kind], SOURCE.missing[form.source]], [by, SOURCE.missing.by]);
