@@ -1,0 +1,100 @@
+/** Compares the services of a rebuilt system with production's. No side effects. */
+import type { ComparisonRow } from '../../../contract/production-comparison.ts';
+import type { Compared, Occasion } from '../occasion.ts';
+import { type Cells, different, expected, matching, notCompared } from '../rows.ts';
+import { compareMounts } from './compare-mounts.ts';
+import { describeState } from './describe-state.ts';
+import {
+  awaitsHealthCheck,
+  findExemption,
+  findServiceFault,
+  pairServices,
+  type ServiceFault,
+  type ServicePair,
+} from './judge-state.ts';
+import { lacksInternet, lastMessage } from './log-evidence.ts';
+import { isMeasuredService, type MeasuredServices } from './measured.ts';
+
+export function compareServices(compared: Compared<MeasuredServices>, occasion: Occasion): ComparisonRow[] {
+  if (occasion.subject === 'backup') return [];
+  const rows = pairServices(compared).flatMap((pair) => {
+    const state = compareState(pair, occasion);
+    if (pair.found.state === 'missing' || findExemption(pair, occasion) !== null) return [state];
+    return [state, ...compareUsers(pair), ...compareMounts(pair)];
+  });
+  return [...rows, ...listUnmeasured(compared)];
+}
+
+function listUnmeasured(compared: Compared<MeasuredServices>): ComparisonRow[] {
+  const describe = (entry?: MeasuredServices[number]): string =>
+    entry !== undefined && isMeasuredService(entry) ? describeState(entry) : 'Not measured';
+  return compared.expected.flatMap((production) => {
+    const found = compared.found.find(({ name }) => name === production.name);
+    const lacking = isMeasuredService(production) ? found : production;
+    if (lacking === undefined || isMeasuredService(lacking)) return [];
+    const item = `Service ${production.name}`;
+    const cells: Cells = { part: 'services', item, production: describe(production), found: describe(found) };
+    return [notCompared(cells, lacking.unmeasured)];
+  });
+}
+
+/** Whether the service has failed only because a rehearsal has no route out. */
+export function isCutOff(pair: ServicePair, occasion: Occasion): boolean {
+  if (occasion.subject !== 'rehearsal' || findServiceFault(pair, occasion) === null) return false;
+  const services = occasion.deployment.workloads.map(({ name }) => name);
+  return lacksInternet(pair.production, pair.found, services);
+}
+
+export function compareState(pair: ServicePair, occasion: Occasion): ComparisonRow {
+  const { production, found } = pair;
+  const isPaused = occasion.paused.includes(production.name) && found.state !== 'running';
+  const cells: Cells = {
+    part: 'services',
+    item: `Service ${production.name}`,
+    production: describeState(production),
+    found: isPaused ? 'Paused' : describeState(found),
+  };
+  const exemption = findExemption(pair, occasion);
+  if (exemption !== null) return expected(cells, exemption);
+  const fault = findServiceFault(pair, occasion);
+  if (fault !== null) {
+    const failed = { ...cells, ...describeFault(fault, pair) };
+    if (isCutOff(pair, occasion)) return expected(failed, 'no internet in a rehearsal');
+    const identity = [production.name, fault.code, ...subjectsOf(fault)];
+    return different(failed, { identity, effect: 'not-ready', log: found.log });
+  }
+  if (found.health === 'unhealthy') return expected(cells, 'unhealthy in production too');
+  if (awaitsHealthCheck(pair)) return notCompared(cells, 'Its own health check had no result yet.');
+  if (found.ports === null && (production.ports ?? []).length > 0)
+    return notCompared(cells, 'Its ports could not be read. Log in as root, or set "sudo: true" for the host.');
+  return matching(cells);
+}
+
+function subjectsOf(fault: ServiceFault): string[] {
+  if (fault.code === 'connection') return fault.peers;
+  if (fault.code !== 'ports') return [];
+  return fault.ports.map(({ port, protocol }) => (protocol === 'tcp' ? String(port) : `${port}/udp`));
+}
+
+function describeFault(fault: ServiceFault, { found }: ServicePair): Partial<Cells> {
+  const subjects = subjectsOf(fault).join(', ');
+  if (fault.code === 'ports')
+    return { production: `Listening on port ${subjects}`, found: `Not listening on port ${subjects}` };
+  const message = lastMessage(found.log).slice(0, 160).toWellFormed();
+  const cause = message === '' ? '' : `: ${message}`;
+  if (fault.code === 'connection') return { production: `Connected to ${subjects}`, found: `Not connected${cause}` };
+  return { found: `${describeState(found)}${cause}` };
+}
+
+/** Workers come and go, so one user in common is enough. */
+function compareUsers({ production, found }: ServicePair): ComparisonRow[] {
+  if (production.users.length === 0 || found.users.length === 0) return [];
+  if (found.users.some((user) => production.users.includes(user))) return [];
+  const cells: Cells = {
+    part: 'services',
+    item: `User of ${production.name}`,
+    production: production.users.join(', '),
+    found: found.users.join(', '),
+  };
+  return [different(cells, { identity: [production.name, 'user', ...found.users], effect: 'at-risk' })];
+}

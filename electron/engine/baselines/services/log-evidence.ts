@@ -1,0 +1,33 @@
+/** Finds the cause of a failure in a service's last log lines. The patterns are messages of C libraries and runtimes. */
+import type { MeasuredService } from './measured.ts';
+
+const NO_NETWORK =
+  /ENOTFOUND|EAI_AGAIN|ENETUNREACH|network (?:is )?unreachable|(?:not|n't|unable to|failed to) resolve|name resolution|name or service not known|no such host|UnknownHost|bad address|host not found|lookup \S+ on \S+:53/iu;
+const NO_CONNECTION =
+  /ECONNREFUSED|connection refused|(?:not|n't|unable to|failed to) connect|authentication failed|access denied|NOAUTH|WRONGPASS/iu;
+/** What a runtime prints after the error that ended it. */
+const AFTER_ERROR = /^(?:\s|[\]})]|Node\.js v|goroutine \d|exit status \d|retrying\b|exiting\W*$)/iu;
+const HOST_NAME = /(?<=^|[\s'"=(@]|\/\/)(?:[a-z\d-]{1,63}\.){1,8}[a-z]{2,24}(?=$|[\s'",)/]|:\d|: |\.$)/gu;
+/** Local domains, and the names of source files and exceptions. */
+const NOT_PUBLIC = /\.(?:internal|local|localhost|lan|podman|[cm]?js|ts|py|go|rb|php|sh|java|conf|[a-z]*error)$/u;
+
+/** An earlier line does not count: many services log a failed update check, and then fail for another reason. */
+export const lastMessage = (log: readonly string[] = []): string =>
+  log.findLast((line) => !AFTER_ERROR.test(line)) ?? '';
+
+export function lacksInternet(
+  production: MeasuredService,
+  found: MeasuredService,
+  services: readonly string[],
+): boolean {
+  const line = lastMessage(found.log);
+  if (!NO_NETWORK.test(line)) return false;
+  const names = line.match(HOST_NAME) ?? [];
+  if (names.some((name) => !NOT_PUBLIC.test(name) && !services.includes(name))) return true;
+  const namesService = line.split(/[^\w.-]+/u).some((word) => services.includes(word));
+  return production.uses_internet && !namesService;
+}
+
+export function keepsFailingToConnect({ log = [] }: MeasuredService): boolean {
+  return NO_CONNECTION.test(lastMessage(log)) && log.filter((line) => NO_CONNECTION.test(line)).length > 1;
+}

@@ -1,0 +1,62 @@
+/** What an anonymous `GET /` returns for each host name and port of a system. */
+import { z } from 'zod';
+
+export const SITE_LIMITS = { sites: 40, names: 16, redirects: 6, fields: 40, digests: 200, text: 300 } as const;
+
+const Text = z.string().max(SITE_LIMITS.text);
+const Status = z.int().min(0).max(999);
+const Digests = z.array(z.string().regex(/^[0-9a-f]{10}$/u)).max(SITE_LIMITS.digests);
+
+const MeasuredPage = z.object({
+  /** `to` has no query string, and `*` in place of each part that may be a token. */
+  redirects: z.array(z.object({ status: Status, to: Text })).max(SITE_LIMITS.redirects),
+  /** This and the following fields describe the last response. */
+  status: Status,
+  media_type: Text,
+  is_empty: z.boolean(),
+  /** Null if it changes with every request. */
+  title: Text.nullable(),
+  /** The names of the visible form fields. */
+  fields: z.array(Text).max(SITE_LIMITS.fields),
+  asks_for_password: z.boolean(),
+  /** Keyed digests of the kinds of HTML elements, or of a JSON object's keys. */
+  layout: Digests,
+  /** Keyed digests of the visible texts. */
+  texts: Digests,
+});
+export type MeasuredPage = z.infer<typeof MeasuredPage>;
+
+const MeasuredCertificate = z.object({
+  subject: Text,
+  covers_name: z.boolean(),
+  is_self_signed: z.boolean(),
+  is_expired: z.boolean(),
+});
+export type MeasuredCertificate = z.infer<typeof MeasuredCertificate>;
+
+const MeasuredSite = z.object({
+  /** As in production, such as https://shop.example.com/. */
+  url: Text,
+  service: z.string().max(4_096),
+  /** The port on which the service itself listens. */
+  inner_port: z.int().min(0).max(65_535),
+  /** False if only the container's own address has the port. */
+  is_published: z.boolean(),
+  /** Where the measured host reaches it, such as 127.0.0.1:443. Null if the port is closed. */
+  endpoint: Text.nullable(),
+  /** Null without an HTTP response. */
+  page: MeasuredPage.nullable(),
+  /** Null without TLS, or if the host has no program that prints it. */
+  certificate: MeasuredCertificate.nullable(),
+  unmeasured: Text.optional(),
+});
+export type MeasuredSite = z.infer<typeof MeasuredSite>;
+
+/** The site that users most likely open comes first. */
+export const MeasuredSites = z.array(MeasuredSite).max(SITE_LIMITS.sites);
+export type MeasuredSites = z.infer<typeof MeasuredSites>;
+
+/** Returns the site to show to a person: the first one that serves a page, or else the first that answers. */
+export function firstSite(sites: MeasuredSites): MeasuredSite | undefined {
+  return sites.find(({ page }) => page !== null && page.status < 300) ?? sites.find(({ page }) => page !== null);
+}
