@@ -13,7 +13,7 @@ import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-
 import { seriesOf } from '../../snapshots/checks/data/judge-servers.ts';
 import { engineOf } from '../../databases/registry.ts';
 import type { ProposedHealthCheck } from '../system-plan/health-check/propose-health-check.ts';
-import { describeCertificates } from '../system-plan/health-check/site-address.ts';
+import { describeCertificates } from '../../snapshots/sources/site/site-address.ts';
 import type { TestedBackup } from '../system-plan/backup-contents.ts';
 import { type OfferedBackup, proposeCovers, titleOfBackup } from '../system-plan/offer-backups.ts';
 import { listSettledRestores, optionalJobs, restoredFrom } from '../system-plan/plan-added.ts';

@@ -24,7 +24,7 @@ import {
   proposeHealthCheck,
   readErrorPage,
 } from '../system-plan/health-check/propose-health-check.ts';
-import { configText, proposeOrigins } from '../system-plan/health-check/site-address.ts';
+import { configText, proposeOrigins } from '../../snapshots/sources/site/site-address.ts';
 import { isInside, type OfferedBackup, proposeCovers } from '../system-plan/offer-backups.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
 import { healthSettingsOf, listSettledRestores, restoredFrom } from '../system-plan/plan-added.ts';

@@ -10,7 +10,7 @@ import { settingsProblem, type AddSettings } from '../../../../electron/contract
 import { SystemFile } from '../../../../electron/contract/system.ts';
 import { targetOfContext } from '../../../../electron/engine/features/add-system/cluster-targets.ts';
 import { withShellSettings } from '../../../../electron/engine/features/add-system/nightly-access.ts';
-import { proposeOrigins } from '../../../../electron/engine/features/system-plan/health-check/site-address.ts';
+import { proposeOrigins } from '../../../../electron/engine/snapshots/sources/site/site-address.ts';
 import { planAddedSystem } from '../../../../electron/engine/features/system-plan/plan-added.ts';
 import { sandboxOf, withSandbox } from '../../../../electron/engine/features/system-plan/sandbox-target.ts';
 import { requireValidPlan } from '../../../../electron/engine/features/system-plan/save-plan.ts';

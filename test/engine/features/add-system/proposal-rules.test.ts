@@ -5,7 +5,7 @@ import { join, posix } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { stringify } from 'yaml';
 import { listNotes } from '../../../../electron/engine/features/add-system/proposal-notes.ts';
-import { proposeOrigins } from '../../../../electron/engine/features/system-plan/health-check/site-address.ts';
+import { proposeOrigins } from '../../../../electron/engine/snapshots/sources/site/site-address.ts';
 import { readLocalProject } from '../../../../electron/engine/platforms/compose/read/read-local-project.ts';
 import { ComposeModel } from '../../../../electron/engine/snapshots/compose-file/compose-model.ts';
 import { selectInitialisers } from '../../../../electron/engine/snapshots/compose-file/service-relations.ts';

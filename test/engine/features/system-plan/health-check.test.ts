@@ -6,7 +6,7 @@ import {
   sampleDatabase,
 } from '../../../../electron/engine/features/system-plan/health-check/backup-texts.ts';
 import { proposeHealthCheck } from '../../../../electron/engine/features/system-plan/health-check/propose-health-check.ts';
-import { proposeOrigins } from '../../../../electron/engine/features/system-plan/health-check/site-address.ts';
+import { proposeOrigins } from '../../../../electron/engine/snapshots/sources/site/site-address.ts';
 import { sampleFile, sampleImage, sampleReading, sampleWorkload } from '../../../support/snapshots.ts';
 
 const ORIGIN = 'https://shop.example.com';

@@ -8,7 +8,7 @@ const NOT_HTTP = Object.values({
   remoteAccess: [21, 22, 2222],
   mail: [25, 110, 143, 465, 587, 993, 995, 1025, 4190],
   directories: [53, 389, 636],
-  databases: [3306, 5432, 6379, 6432, 11_211, 27_017],
+  databases: [1433, 1521, 3306, 5432, 6033, 6379, 6432, 9042, 11_211, 26_379, 27_017, 33_060],
   brokers: [1883, 4222, 5672, 9092],
   monitoring: [514, 5044, 5140, 10_050, 10_051, 12_201],
   media: [1935, 3478],
@@ -61,10 +61,15 @@ function scoreOf(workload: Workload, port: Port, stated: readonly number[]): num
 }
 
 /** @param stated The ports in the settings that hold the site's address. */
-export function rankWebPorts(workloads: readonly Workload[], stated: readonly number[]): Port[] {
+export function rankWebPorts(
+  workloads: readonly Workload[],
+  stated: readonly number[],
+): (Port & { service: string })[] {
   return workloads
     .filter(({ role }) => role === 'proxy' || role === 'application')
-    .flatMap((workload) => portsOf(workload).map((port) => ({ port, score: scoreOf(workload, port, stated) })))
+    .flatMap((workload) =>
+      portsOf(workload).map((port) => ({ workload, port, score: scoreOf(workload, port, stated) })),
+    )
     .toSorted((a, b) => b.score - a.score)
-    .map(({ port }) => port);
+    .map(({ workload, port }) => ({ ...port, service: workload.name }));
 }

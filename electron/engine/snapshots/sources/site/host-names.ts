@@ -1,7 +1,7 @@
 /** Finds the host names under which the settings say that users reach the system. */
 import { repositoryOf } from '../../../applications/detect.ts';
-import { applicationsOf } from '../../../snapshots/store/applications-of.ts';
-import type { Reading } from '../../../snapshots/store/source.ts';
+import { applicationsOf } from '../../store/applications-of.ts';
+import type { Reading } from '../../store/source.ts';
 import { isSidecar } from './web-ports.ts';
 
 const HOST_NAME = String.raw`[a-z\d][a-z\d-]*(?:\.[a-z\d-]+)*\.[a-z][a-z\d-]+`;
@@ -13,6 +13,9 @@ const IN_FILE = new RegExp(
   String.raw`(?:\b(?:${FILE_SETTING})[^\w\n]{1,6}(?:https?://)?|${PROXY_SETTING})(${HOST_NAME})`,
   'gimu',
 );
+/** A directive or a Caddy site can list several names. */
+const NAME_LIST =
+  /\b(?:server_name|ServerAlias)[ \t][^;\n]{1,2000}|\bHost\([^)\n]{1,2000}|^(?:https?:\/\/|[a-z\d.-]+(?::\d+)?,)[\w.:/, -]{1,2000} \{$/gmu;
 
 const splitWords = (text: string): string[] =>
   text
@@ -68,6 +71,7 @@ export function listHostNames(stated: readonly StatedAddress[], config: string):
   const withoutComments = config.replace(/^[ \t]*(?:#|;|\/\/).*$/gmu, '');
   const inFiles = [...withoutComments.matchAll(IN_FILE)].map(([, name = '']) => name.toLowerCase());
   const certain = stated.filter(({ isCertain }) => isCertain).map(({ url }) => url.hostname);
-  const all = [...certain, ...inFiles, ...stated.map(({ url }) => url.hostname)];
+  const listed = (withoutComments.match(NAME_LIST) ?? []).flatMap((list) => list.toLowerCase().split(/[\s,:/`'"]+/u));
+  const all = [...certain, ...inFiles, ...listed, ...stated.map(({ url }) => url.hostname)];
   return all.filter((name) => PUBLIC_NAME.test(name));
 }

@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import type { SystemProposal } from '../../../../contract/add-system.ts';
 import type { Deployment, KubernetesNamespace } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import type { Reading } from '../../../snapshots/store/source.ts';
+import type { Reading } from '../../store/source.ts';
 import { listHostNames, statedAddresses } from './host-names.ts';
 import { isTls, rankWebPorts } from './web-ports.ts';
 import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
@@ -33,26 +33,44 @@ function originsOfRoutes(hosts: KubernetesNamespace['hosts']): string[] {
   return [...new Set(origins)];
 }
 
+/** What the configuration says about the addresses that users reach. */
+export interface SiteHints {
+  /** Host names, the likeliest first. */
+  names: string[];
+  /** The ports in the settings that hold the site's address. */
+  ports: number[];
+}
+
+export const hostAddressOf = ({ host }: Deployment): string => host?.address.replace(/^.*@/u, '') ?? 'localhost';
+
+export function findSiteHints(reading: Reading, healthUrl = ''): SiteHints {
+  const certified = describeCertificates(reading.deployment).flatMap(({ names }) => names);
+  const stated = statedAddresses(reading);
+  const configured = listHostNames(stated, configText(reading));
+  const isCertified = (name: string): boolean =>
+    certified.includes(name) || certified.includes(name.replace(/^[^.]+/u, '*'));
+  const checked = [URL.parse(healthUrl) ?? []].flat();
+  const names = new Set([
+    ...checked.map(({ hostname }) => hostname),
+    ...configured.filter(isCertified),
+    ...certified.filter((name) => !name.startsWith('*')),
+    ...configured,
+  ]);
+  const [first = hostAddressOf(reading.deployment)] = names;
+  const urls = [...checked, ...stated.map(({ url }) => url)];
+  const own = urls.filter(({ hostname }) => [first, 'localhost'].includes(hostname));
+  return { names: [...names], ports: own.map(({ port }) => Number(port)) };
+}
+
 /** Returns origins such as https://shop.example.com, the likeliest first. */
 export function proposeOrigins(reading: Reading): string[] {
   const { deployment } = reading;
   const { routes } = runtimeFacts(deployment);
   if (routes !== undefined) return originsOfRoutes(routes);
-  const certified = describeCertificates(deployment).flatMap(({ names }) => names);
-  const stated = statedAddresses(reading);
-  const configured = listHostNames(stated, configText(reading));
-  const isCertified = (name: string): boolean =>
-    certified.includes(name) || certified.includes(name.replace(/^[^.]+/u, '*'));
-  const name =
-    configured.find(isCertified) ??
-    certified.find((one) => !one.startsWith('*')) ??
-    configured[0] ??
-    deployment.host?.address.replace(/^.*@/u, '') ??
-    'localhost';
+  const { names, ports } = findSiteHints(reading);
+  const [name = hostAddressOf(deployment)] = names;
   const host = name.includes(':') ? `[${name}]` : name;
-  const ownAddresses = stated.filter(({ url }) => [name, 'localhost'].includes(url.hostname));
-  const statedPorts = ownAddresses.map(({ url }) => Number(url.port));
-  const origins = rankWebPorts(deployment.workloads, statedPorts).flatMap(
+  const origins = rankWebPorts(deployment.workloads, ports).flatMap(
     (port) => URL.parse(`${isTls(port) ? 'https' : 'http'}://${host}:${port.port}`)?.origin ?? [],
   );
   return [...new Set(origins)];
