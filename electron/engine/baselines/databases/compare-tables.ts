@@ -1,0 +1,110 @@
+/** Compares the tables of one database. No side effects. */
+import type { ComparisonRow } from '../../../contract/production-comparison.ts';
+import { capitalize, countOf } from '../../../contract/wording.ts';
+import { exactly, type MeasuredTable } from '../../databases/core/measured-content.ts';
+import { engineOf } from '../../databases/registry.ts';
+import type { Occasion } from '../occasion.ts';
+import { type Cells, expected, matching } from '../rows.ts';
+import { findRenamed, judgeAbsence, judgeUnrestored, latestRestoredOrder } from './judge-missing.ts';
+import { excuseDrained, judgeAgainstBackup, judgeAgainstProduction } from './judge-rows.ts';
+import type { MeasuredDatabase } from './measured.ts';
+import type { IndexedDatabase, Timeline } from './timeline.ts';
+import { LOST, rowOf, type Verdict } from './verdict.ts';
+
+export interface DatabasePair {
+  wanted: IndexedDatabase;
+  found: IndexedDatabase;
+  timeline: Timeline;
+  occasion: Occasion;
+}
+
+const NOT_COUNTED: Verdict = {
+  is: 'undecided',
+  reason: 'It was locked, was not readable or took too long to count. Try again when the server is less busy.',
+};
+
+function describeRows(tables: readonly MeasuredTable[], unit: string): string {
+  if (tables.length > 0 && tables.every(({ rows }) => rows === null)) return 'not counted';
+  const total = tables.reduce((sum, { rows }) => sum + (rows?.estimate ?? 0), 0);
+  if (tables.every(({ rows }) => rows !== null && rows.min === rows.max)) return countOf(total, unit, `${unit}s`);
+  return `about ${countOf(Number(total.toPrecision(2)), unit, `${unit}s`)}`;
+}
+
+export function describeDatabase({ engine, tables }: MeasuredDatabase): string {
+  const { group, item } = engineOf(engine).measuring.units;
+  return `${countOf(tables.length, group, `${group}s`)}, ${describeRows(tables, item)}`;
+}
+
+export const describeMissing = ({ subject }: Occasion): string =>
+  subject === 'backup' ? 'Missing: not in the backup' : 'Missing';
+
+function judgePresent(table: MeasuredTable, restored: MeasuredTable, pair: DatabasePair): Verdict | null {
+  const { found, timeline, occasion } = pair;
+  if (table.rows === null || restored.rows === null) return NOT_COUNTED;
+  const verdict =
+    occasion.reference === 'backup'
+      ? judgeAgainstBackup(table, restored)
+      : judgeAgainstProduction(table, restored, timeline);
+  if (verdict === null || verdict.is === 'explained') return verdict;
+  const isEmpty = found.tables.every(({ rows }) => rows?.max === 0);
+  const excuse = occasion.subject === 'backup' ? null : excuseDrained(restored, timeline, !isEmpty);
+  // A database without any rows does not get the benefit of the doubt.
+  return excuse ?? (isEmpty && table.rows.min > 0 ? LOST : verdict);
+}
+
+function missingTableJudge({ wanted, found, timeline, occasion }: DatabasePair): (table: MeasuredTable) => Verdict {
+  const renamed = findRenamed(wanted, found);
+  const restoredOrder = latestRestoredOrder(wanted, found);
+  const sharesTable = wanted.tables.some(({ name }) => found.byName.has(name));
+  const isOtherDatabase = !sharesTable && renamed.size < wanted.tables.length;
+  return (missing) => {
+    const mayBeRenamed = renamed.has(missing);
+    if (occasion.reference === 'backup') return judgeUnrestored(missing.name, mayBeRenamed, timeline);
+    const earlier = timeline.before?.byName.get(missing.name);
+    const verdict = judgeAbsence({ missing, earlier, mayBeRenamed, restoredOrder }, timeline);
+    return isOtherDatabase && verdict.is === 'undecided' ? LOST : verdict;
+  };
+}
+
+function summarize({ wanted, found, occasion }: DatabasePair): ComparisonRow {
+  const cells: Cells = {
+    part: 'databases',
+    item: `Database ${wanted.name}`,
+    production: describeDatabase(wanted),
+    found: describeDatabase(found),
+  };
+  const agrees = ({ name, rows }: MeasuredTable): boolean => {
+    const other = found.byName.get(name)?.rows;
+    if (rows === null || other == null) return false;
+    return other.min <= (rows.max ?? Infinity) && rows.min <= (other.max ?? Infinity);
+  };
+  const isSame = wanted.tables.length === found.tables.length && wanted.tables.every(agrees);
+  if (isSame) return matching(cells);
+  return expected(cells, `changes since the ${occasion.reference === 'backup' ? 'restore' : 'backup'}`);
+}
+
+export function compareTables(pair: DatabasePair): ComparisonRow[] {
+  const { wanted, found, occasion } = pair;
+  const { units, hasImplicitTables } = engineOf(wanted.engine).measuring;
+  const judgeMissing = missingTableJudge(pair);
+  const rows = wanted.tables.flatMap((table) => {
+    const implicit = hasImplicitTables === true ? { name: table.name, rows: exactly(0) } : undefined;
+    const restored = found.byName.get(table.name) ?? implicit;
+    const verdict = restored === undefined ? judgeMissing(table) : judgePresent(table, restored, pair);
+    if (verdict === null) return [];
+    const cells: Cells = {
+      part: 'databases',
+      item: `${capitalize(units.group)} ${table.name} in ${wanted.name}`,
+      production: describeRows([table], units.item),
+      found: restored === undefined ? describeMissing(occasion) : describeRows([restored], units.item),
+    };
+    const identity = [wanted.item, 'table', table.name, faultOf(restored)];
+    return rowOf(cells, verdict, { identity, effect: 'not-ready', data_item: wanted.item });
+  });
+  return rows.every(({ result }) => result === 'expected') ? [summarize(pair), ...rows] : rows;
+}
+
+function faultOf(restored: MeasuredTable | undefined): string {
+  if (restored === undefined) return 'missing';
+  return restored.rows?.max === 0 ? 'empty' : 'fewer-rows';
+}

@@ -1,0 +1,121 @@
+/** Decides whether a restored table lacks rows that it should have. No side effects. */
+import { DAY_MS } from '../../../contract/wording.ts';
+import type { MeasuredTable } from '../../databases/core/measured-content.ts';
+import type { Timeline } from './timeline.ts';
+import { explained, LOST, LOST_UNLESS_DELETED, MAY_BE_DELETED, MAY_BE_NEWER, type Verdict } from './verdict.ts';
+
+/** Neither a sample nor the time of a backup is exact enough to prove a smaller loss. */
+const FAR_FEWER = 0.8;
+/** This many rows may belong to transactions that were open when the backup started. */
+const IN_FLIGHT = { steady: 1, volatile: 10 };
+
+const fewest = (table: MeasuredTable): number => table.rows?.min ?? 0;
+const most = (table: MeasuredTable): number => table.rows?.max ?? Infinity;
+
+function lacksRows(found: number, required: number, isBusy = false): boolean {
+  if (found === 0 && !isBusy) return required >= 1;
+  return found < required * FAR_FEWER && required - found > IN_FLIGHT[isBusy ? 'volatile' : 'steady'];
+}
+
+const looksSmaller = (found: MeasuredTable, wanted: MeasuredTable): boolean =>
+  lacksRows(found.rows?.estimate ?? 0, wanted.rows?.estimate ?? 0);
+
+/** Returns true if about as many rows have left the table as it has now. */
+function hasTurnover({ rows, deleted, position = 0, keys, lifetime }: MeasuredTable): boolean {
+  if (lifetime !== undefined) return true;
+  if (rows === null) return false;
+  const gone = deleted?.rows ?? (keys === undefined ? position - rows.estimate : keys.low - 1);
+  return gone > 0 && gone >= rows.estimate / 2;
+}
+
+/** Recognises a queue, a session store or a cache by its behaviour in production. */
+function isVolatile(name: string, { all }: Timeline): boolean {
+  const states = all.flatMap(({ byName }) => byName.get(name) ?? []);
+  return states.some((state, index) => {
+    const previous = states[index - 1];
+    return hasTurnover(state) || (previous !== undefined && most(state) < fewest(previous) / 2);
+  });
+}
+
+/** Counts the rows whose keys had been issued at an earlier position. Returns null if the generator was reset. */
+function issuedBy(table: MeasuredTable, position: number | undefined): number | null {
+  const { keys } = table;
+  if (keys === undefined || position === undefined || (table.position ?? keys.high) < position) return null;
+  if (keys.low > position) return 0;
+  return Math.max(1, fewest(table) - Math.max(0, keys.high - position));
+}
+
+function existedAt(table: MeasuredTable, time: number): number {
+  const shares = (table.existed ?? []).filter(({ at }) => at < time).map(({ share }) => share);
+  return shares.length === 0 ? 0 : Math.max(1, Math.max(...shares) * fewest(table));
+}
+
+/** Returns how many rows were in the table at both times, at least. Returns null without evidence. */
+function countSurvivors(before: MeasuredTable, after: MeasuredTable): number | null {
+  if (before.deleted?.epoch !== undefined && after.deleted !== undefined) {
+    const deleted = after.deleted.rows - before.deleted.rows;
+    if (before.deleted.epoch !== after.deleted.epoch || deleted < 0) return null;
+    return Math.min(fewest(before) - deleted, fewest(after));
+  }
+  if (before.marks === undefined || after.marks === undefined) return null;
+  const shared = after.marks.filter((mark) => before.marks?.includes(mark)).length;
+  // If no row is the same, equal keys were issued again after the table was truncated.
+  if (shared === 0) return issuedBy(after, before.position) === 0 ? 0 : null;
+  // The sample is small, and the cube keeps chance from overstating the share.
+  const sampled = fewest(after) * (shared / after.marks.length) ** 3;
+  return Math.min(fewest(before), Math.max(shared, issuedBy(after, before.position) ?? sampled));
+}
+
+/** An import of old records is no evidence, so the rows must continue where the backup ends. A day covers time zones. */
+function continuesAfter({ mean_date: mean }: MeasuredTable, found: MeasuredTable, cutoff: number): boolean {
+  if (mean === undefined || found.latest_date === undefined) return false;
+  return mean > found.latest_date + DAY_MS && mean < cutoff - DAY_MS;
+}
+
+/** Returns true if the backup has not reached a key that production had a day earlier, and still has. */
+function isStale(table: MeasuredTable, found: MeasuredTable, { all, cutoff }: Timeline): boolean {
+  const earlier = all.findLast(({ at }) => at < cutoff - DAY_MS)?.byName.get(table.name);
+  if (earlier?.keys === undefined || table.keys === undefined || found.position === undefined) return false;
+  const hasKeptRows = (countSurvivors(earlier, table) ?? 0) > 0 && table.keys.high >= earlier.keys.high;
+  return hasKeptRows && found.position < earlier.keys.high;
+}
+
+/**
+ * @param table Production's first measurement after the backup, or else its last one before.
+ * @returns null if the rows agree.
+ */
+export function judgeAgainstProduction(table: MeasuredTable, found: MeasuredTable, timeline: Timeline): Verdict | null {
+  const isBusy = isVolatile(table.name, timeline);
+  if (!isBusy && isStale(table, found, timeline)) return { is: 'lost', note: 'its data is older than the backup' };
+  if (!looksSmaller(found, table)) return null;
+  if (table.lifetime === 'unlogged') return explained('its rows do not survive a crash');
+  const lacks = (required: number | null): boolean => lacksRows(most(found), required ?? 0, isBusy);
+  if (timeline.after === undefined) return !isBusy && lacks(fewest(table)) ? LOST_UNLESS_DELETED : MAY_BE_DELETED;
+
+  const cutoff = isBusy ? timeline.safeCutoff : timeline.cutoff;
+  const before = timeline.before?.byName.get(table.name);
+  const survivors = before === undefined ? null : countSurvivors(before, table);
+  if ([existedAt(table, cutoff), issuedBy(table, found.position), survivors].some(lacks)) return LOST;
+  if (before?.rows != null && !looksSmaller(found, before)) return explained('it has grown since the backup');
+  if (survivors !== null && isBusy) return explained('its rows are short-lived');
+  return lacks(fewest(table)) && continuesAfter(table, found, cutoff) ? LOST : MAY_BE_NEWER;
+}
+
+/** Returns null if the rows agree. */
+export function judgeAgainstBackup(table: MeasuredTable, found: MeasuredTable): Verdict | null {
+  if (!looksSmaller(found, table)) return null;
+  if (lacksRows(most(found), fewest(table))) return LOST;
+  return { is: 'undecided', reason: 'It is too large to count, and the server has no reliable estimate.' };
+}
+
+/** Returns why a rebuilt system may have removed rows after the restore, or null. */
+export function excuseDrained(found: MeasuredTable, timeline: Timeline, hasOtherRows: boolean): Verdict | null {
+  if (found.lifetime !== undefined) return explained('the server removes its rows by itself');
+  if (!isVolatile(found.name, timeline)) return null;
+  if ((found.deleted?.rows ?? 0) > 0) return explained('the application deletes its rows, as in production');
+  if (!hasOtherRows) return null;
+  return {
+    is: 'undecided',
+    reason: 'Its rows are short-lived in production, so the application may have deleted them.',
+  };
+}

@@ -1,0 +1,118 @@
+/** Measures one database of a backup while a restore test has it open. */
+import { z } from 'zod';
+import type { CountedTable } from '../../../contract/prove.ts';
+import type { DataItem } from '../../../contract/snapshot.ts';
+import { nonEmptyLines } from '../../base/files/characters.ts';
+import { type RestoredQuery, toDisplayName } from '../../backups/contents/count-tables.ts';
+import type { SqlDialect } from '../../backups/contents/sql-dialects.ts';
+import type { OpenedContent } from '../../backups/core/context.ts';
+import { QueryFailed, type RestoredContent, type RestoredDatabase } from '../../backups/core/restored.ts';
+import { FORMATS } from '../../backups/formats/formats.ts';
+import { exactly, type MeasuredTable } from '../../databases/core/measured-content.ts';
+import type { DatabaseEngine } from '../../databases/engine.ts';
+import { engineOfFormat } from '../../databases/registry.ts';
+import type { BackupPeriod } from '../occasion.ts';
+import { type MeasuredDatabases, unmeasuredDatabase, withinLimits } from './measured.ts';
+
+type Item = Pick<DataItem, 'id' | 'name' | 'is_whole_server'>;
+
+interface Source {
+  opened: OpenedContent;
+  restored: RestoredContent;
+  engine: DatabaseEngine;
+  database: string;
+}
+
+const TABLES_PER_QUERY = 50;
+
+/**
+ * @param database The name in the backup. A backup of a single database is used whatever its name.
+ * @returns no entry if the content has no such database.
+ */
+export async function measureBackupDatabase(
+  opened: OpenedContent,
+  item: Item,
+  period: BackupPeriod,
+  database: string = item.name,
+): Promise<MeasuredDatabases> {
+  const { restored } = opened;
+  const engine = engineOfFormat(opened.engine);
+  if (engine === undefined) return [];
+  if (restored === null) return [unmeasuredDatabase(item, 'The backup was not restored on this laptop.')];
+  if (restored.unproven?.isPartial === true) return [unmeasuredDatabase(item, restored.unproven.message)];
+  const { dialect } = FORMATS[opened.engine].content;
+  const source = { opened, restored, engine, database };
+  try {
+    const tables = await (dialect === undefined ? measureWithoutSql(source, item) : measureWithSql(source, dialect));
+    if (tables === null) return [];
+    const { id, name } = item;
+    return [withinLimits({ kind: 'database', item: id, name, engine: engine.id, at: period.endedMs, period, tables })];
+  } catch (thrown) {
+    if (!(thrown instanceof QueryFailed)) throw thrown;
+    return [unmeasuredDatabase(item, 'The tables of the restored backup could not be counted.')];
+  }
+}
+
+function selectDatabase({ restored, database }: Source): Pick<RestoredDatabase, 'name' | 'query'> | undefined {
+  const { databases = [], query } = restored;
+  if (databases.length === 0) return { name: database, query };
+  const named = databases.find(({ name }) => name === database);
+  return named ?? databases.find(({ role }) => role === 'default' || databases.length === 1);
+}
+
+/** Returns the counts that the restore test has for one database, by display name. */
+function knownCounts({ counts }: OpenedContent, database: string): Map<string, CountedTable[]> {
+  const isFirst = (counts?.databases[0]?.name ?? database) === database;
+  const part = isFirst ? undefined : toDisplayName(database);
+  const own = (counts?.tables ?? []).filter((table) => table.part === part);
+  return Map.groupBy(own, ({ name }) => name);
+}
+
+const parseName = (json = ''): string => z.string().parse(JSON.parse(json));
+
+async function measureWithSql(source: Source, dialect: SqlDialect): Promise<MeasuredTable[] | null> {
+  const selected = selectDatabase(source);
+  if (selected === undefined) return null;
+  const listing = (await source.engine.measuring.listRestored?.(selected.query)) ?? '';
+  const known = knownCounts(source.opened, selected.name);
+  const uncounted: [MeasuredTable, string][] = [];
+  const tables = nonEmptyLines(listing).map((line) => {
+    const [name, reference, position = ''] = line.split('\t');
+    const table: MeasuredTable = { name: parseName(name), rows: null };
+    if (/^-?\d+$/u.test(position)) table.position = Number(position);
+    const [counted, namesake] = known.get(toDisplayName(parseName(reference))) ?? [];
+    if (counted === undefined || namesake !== undefined) uncounted.push([table, dialect.quote(parseName(reference))]);
+    else table.rows = exactly(counted.rows);
+    if (counted?.newest != null) table.latest_date = Date.parse(counted.newest.at);
+    return table;
+  });
+  await countRows(uncounted, selected.query);
+  return tables;
+}
+
+async function countRows(tables: readonly [MeasuredTable, string][], query: RestoredQuery): Promise<void> {
+  for (let first = 0; first < tables.length; first += TABLES_PER_QUERY) {
+    const batch = tables.slice(first, first + TABLES_PER_QUERY);
+    const answer = await query(`SELECT ${batch.map(([, from]) => `(SELECT count(*) FROM ${from})`).join(', ')}`);
+    const counts = answer.split('\t');
+    for (const [index, [table]] of batch.entries()) table.rows = exactly(Number(counts[index]));
+  }
+}
+
+async function measureWithoutSql(source: Source, item: Item): Promise<MeasuredTable[] | null> {
+  const { opened, restored, engine, database } = source;
+  const counted = [...(opened.counts?.tables ?? [])];
+  if (opened.counts === undefined) {
+    const copy = { query: restored.query, files: undefined, madeMs: opened.madeMs, now: opened.madeMs };
+    await FORMATS[opened.engine].content.count(copy, (table) => counted.push(table));
+  }
+  const byDatabase = new Map<string, MeasuredTable[]>();
+  for (const { name, rows } of counted) {
+    const expiring = (await engine.measuring.countExpiring?.(restored.query, name)) ?? 0;
+    const split = item.is_whole_server === true ? undefined : engine.splitTableName?.(name);
+    const tables = byDatabase.get(split?.database ?? database) ?? [];
+    tables.push({ name: split?.table ?? name, rows: exactly(rows - expiring) });
+    byDatabase.set(split?.database ?? database, tables);
+  }
+  return byDatabase.size <= 1 ? [...byDatabase.values()].flat() : (byDatabase.get(database) ?? null);
+}

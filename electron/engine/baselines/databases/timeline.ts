@@ -1,0 +1,52 @@
+/** Arranges production's measurements of one database around the time of a backup. No side effects. */
+import { HOUR_MS } from '../../../contract/wording.ts';
+import type { MeasuredTable } from '../../databases/core/measured-content.ts';
+import type { MeasuredDatabase } from './measured.ts';
+
+export interface IndexedDatabase extends MeasuredDatabase {
+  byName: ReadonlyMap<string, MeasuredTable>;
+}
+
+export interface Timeline {
+  /** Whatever is older than this belongs in the backup. It is minus infinity if the backup has no date. */
+  cutoff: number;
+  /** The same for short-lived rows, for which a wrong guess about the start of the backup would matter. */
+  safeCutoff: number;
+  /** Oldest first. */
+  all: IndexedDatabase[];
+  before: IndexedDatabase | undefined;
+  after: IndexedDatabase | undefined;
+}
+
+/** A slow dump writes about this many rows in a millisecond. */
+const ROWS_PER_MS = 20;
+/** A file without a recorded start may have been copied this long after the dump. */
+const COPY_DELAY_MS = 6 * HOUR_MS;
+
+export function indexed(database: MeasuredDatabase): IndexedDatabase {
+  return { ...database, byName: new Map(database.tables.map((table) => [table.name, table])) };
+}
+
+export const totalRows = ({ tables }: MeasuredDatabase): number =>
+  tables.reduce((sum, { rows }) => sum + (rows?.estimate ?? 0), 0);
+
+function cutoffOf(restored: MeasuredDatabase): number {
+  if (restored.period === undefined) return -Infinity;
+  const { startedMs, endedMs } = restored.period;
+  if (startedMs === null) return endedMs - totalRows(restored) / ROWS_PER_MS;
+  // Most formats round their start down to a second.
+  return startedMs % 1000 === 0 ? Math.min(startedMs + 999, endedMs) : startedMs;
+}
+
+export function timelineOf(production: readonly MeasuredDatabase[], restored: MeasuredDatabase): Timeline {
+  const all = production.map(indexed).toSorted((a, b) => a.at - b.at);
+  const cutoff = cutoffOf(restored);
+  const ended = restored.period?.endedMs ?? cutoff;
+  return {
+    cutoff,
+    safeCutoff: restored.period?.startedMs ?? cutoff - COPY_DELAY_MS,
+    all,
+    before: all.findLast(({ at }) => at < cutoff),
+    after: all.find(({ at }) => at >= ended) ?? all.findLast(({ at }) => at >= cutoff),
+  };
+}

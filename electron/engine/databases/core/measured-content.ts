@@ -1,0 +1,81 @@
+/** What an engine measures of a database and its server. Times are Unix milliseconds on the server's clock. */
+import { z } from 'zod';
+
+export const DATABASE_LIMITS = { tables: 5_000, objects: 5_000, settings: 1_000, name: 512, marks: 16 } as const;
+
+export const MeasuredName = z.string().max(DATABASE_LIMITS.name);
+const Count = z.number().min(0);
+const Time = z.number();
+
+const Created = z.object({
+  name: MeasuredName,
+  /** It is known to have existed by then, and may be much older. */
+  created_by: Time.optional(),
+  /** Whatever was created later in the same database has a higher number. */
+  order: Count.optional(),
+});
+export type Created = z.infer<typeof Created>;
+
+/** `max` is null if counting stopped at a limit. All three are equal for an exact count. */
+const RowCount = z.object({ estimate: Count, min: Count, max: Count.nullable() });
+export type RowCount = z.infer<typeof RowCount>;
+
+/** A table, a partition, a collection or a keyspace. The optional fields are evidence of how old its rows are. */
+export const MeasuredTable = Created.extend({
+  /** Null if it was locked, was not readable or took too long. */
+  rows: RowCount.nullable(),
+  /** The server itself removes the rows: after a restart, or when they expire. */
+  lifetime: z.enum(['unlogged', 'expiring']).optional(),
+  /** At least this share of the rows existed at each time. */
+  existed: z
+    .array(z.object({ at: Time, share: z.number().min(0).max(1) }))
+    .max(12)
+    .optional(),
+  /** The last value that the generator of its primary key has issued. */
+  position: z.number().optional(),
+  /** The range of that key. */
+  keys: z.object({ low: z.number(), high: z.number() }).optional(),
+  /** How many rows the server has deleted. Two values can be subtracted only if they have the same `epoch`. */
+  deleted: z.object({ rows: Count, epoch: MeasuredName.optional() }).optional(),
+  /** Keyed digests of the sampled rows that have the lowest hashes, so that each measurement selects the same ones. */
+  marks: z.array(z.string().max(16)).max(DATABASE_LIMITS.marks).optional(),
+  /** The mean of the sampled rows' creation dates, to the hour. */
+  mean_date: Time.optional(),
+  /** In a backup, the latest date of a row. */
+  latest_date: Time.optional(),
+});
+export type MeasuredTable = z.infer<typeof MeasuredTable>;
+
+export const MeasuredObject = Created.extend({
+  kind: z.enum(['extension', 'view', 'routine', 'trigger', 'index']),
+  /** The table to which a trigger or an index belongs. */
+  table: MeasuredName.optional(),
+});
+export type MeasuredObject = z.infer<typeof MeasuredObject>;
+
+export const DatabaseContent = z.object({
+  tables: z.array(MeasuredTable).max(DATABASE_LIMITS.tables),
+  /** Missing in a backup, and if there are too many. */
+  objects: z.array(MeasuredObject).max(DATABASE_LIMITS.objects).optional(),
+  locale: MeasuredName.optional(),
+});
+export type DatabaseContent = z.infer<typeof DatabaseContent>;
+
+export const MeasuredSetting = z.object({
+  name: MeasuredName,
+  value: MeasuredName,
+  /** The value is free text, which may be secret, so `value` is its keyed digest. */
+  is_digest: z.boolean(),
+  /** It was set with SQL instead of in a configuration file. */
+  is_persisted: z.boolean(),
+});
+export type MeasuredSetting = z.infer<typeof MeasuredSetting>;
+
+/** A list is null if the account may not read it. */
+export const ServerContent = z.object({
+  accounts: z.array(MeasuredName).max(DATABASE_LIMITS.objects).nullable(),
+  settings: z.array(MeasuredSetting).max(DATABASE_LIMITS.settings).nullable(),
+});
+export type ServerContent = z.infer<typeof ServerContent>;
+
+export const exactly = (rows: number): RowCount => ({ estimate: rows, min: rows, max: rows });

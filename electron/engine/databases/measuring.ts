@@ -1,0 +1,58 @@
+/**
+ * The part of `DatabaseEngine` that measures a database for a baseline. Measuring changes nothing, waits only briefly for
+ * a lock, and reads a bounded sample of each table. Any I/O goes through a callback.
+ */
+import type { Units } from '../../contract/prove.ts';
+import type { DatabaseContent, MeasuredSetting, ServerContent } from './core/measured-content.ts';
+
+export type Measuring = ServerMeasuring | FileMeasuring;
+
+/** Returns a short keyed digest. Whatever may be secret or is derived from a row is stored only in this form. */
+export type KeyedDigest = (value: string) => string;
+type Query = (question: string) => Promise<string>;
+
+interface SharedMeasuring {
+  /** What the engine calls a table and a row. */
+  units: Units;
+  /** True if a table exists only while it has rows. */
+  hasImplicitTables?: true;
+  /**
+   * Lists the tables of a restored backup. Each line has the measured name and the name for `SqlDialect.quote`, both as
+   * JSON, and then `MeasuredTable.position`. An engine has this exactly if it has SQL.
+   */
+  listRestored?(query: Query): Promise<string>;
+  /** Counts the rows in a table of a restored backup that a measurement leaves out because they expire. */
+  countExpiring?(query: Query, table: string): Promise<number>;
+}
+
+export interface ServerMeasurement extends ServerContent {
+  at: number;
+  /** The content is null if the database could not be read. The name is empty if the server has no named databases. */
+  databases: Map<string, DatabaseContent | null>;
+  /** True if the account may not see every database. */
+  isPartial?: boolean;
+}
+
+export interface ServerMeasuring extends SharedMeasuring {
+  kind: 'server';
+  /** Runs like `ServerEngine.readScript`. It may leave out the content of databases that are not among its arguments. */
+  script: string;
+  /** Returns null if the output is not valid or not complete. */
+  parse(output: string, digest: KeyedDigest): ServerMeasurement | null;
+  /** Returns false if a rebuild changes the setting on purpose, or if its value depends on the host. */
+  isRestored(setting: MeasuredSetting, isPackaged: boolean): boolean;
+}
+
+/** A database file. `suffix` is empty for the file itself, or one of `FileEngine.companions`. */
+export interface DatabaseFile {
+  /** Returns null if there is no such file. */
+  stat(suffix: string): Promise<{ size: number; changedBy: number } | null>;
+  /** Returns the blocks with these indexes, joined. The result is shorter if the file ends or cannot be read. */
+  read(suffix: string, blockBytes: number, blocks: readonly number[]): Promise<Buffer>;
+}
+
+export interface FileMeasuring extends SharedMeasuring {
+  kind: 'file';
+  /** Needs no client on the host. If it cannot measure the file, it returns the reason as a sentence. */
+  measure(file: DatabaseFile, digest: KeyedDigest): Promise<DatabaseContent | { reason: string }>;
+}
