@@ -406,5 +406,7 @@ export const RefreshResult = z.object({
   stored_bytes: Count,
   /** Why production could not be read or copied. */
   error: Text.nullable(),
+  /** Why no baseline was recorded. The snapshot is still usable. */
+  baseline_error: Text.optional(),
 });
 export type RefreshResult = z.infer<typeof RefreshResult>;

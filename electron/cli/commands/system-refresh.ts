@@ -161,6 +161,8 @@ function printResult(terminal: Terminal, result: RefreshResult): void {
   terminal.line(headlines[outcome]);
   if (outcome === 'stored' || changes.length > 1) printChanges(terminal, changes);
   if (error !== null) terminal.line(`  ${error}`);
+  if (result.baseline_error !== undefined)
+    terminal.line(terminal.paint('amber', `  Production was not measured. ${result.baseline_error}`));
   if (error !== null && snapshot !== null)
     terminal.line(
       `  Snapshot ${snapshot.id} was kept. It last matched production ${formatAgo(snapshot.confirmed_at, Date.now())}.`,

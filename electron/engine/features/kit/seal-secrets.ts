@@ -10,6 +10,7 @@ import { encryptTo, findIdentity } from '../../snapshots/store/key.ts';
 import { saltPath } from '../../snapshots/store/paths.ts';
 import type { SystemSteps } from '../printed-steps/system-steps.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { baselinesToPack } from './kit-baselines.ts';
 import type { KitDraft } from './kit-draft.ts';
 
 /** The salt is encrypted, because with it the digests in a snapshot would allow guessing a password. */
@@ -48,6 +49,8 @@ export async function sealSecrets(folder: DataFolder, draft: KitDraft, request: 
       const keys = await listOtherKeys(snapshots, recipient, stored, gaps);
       const secrets = SnapshotSecrets.parse({ salt: tryReadText(saltPath(folder.dataDir)), keys });
       plaintexts.set(KIT_PATHS.snapshotSecrets, Buffer.from(JSON.stringify(secrets)));
+      const systems = new Set(snapshots.map(({ system }) => system));
+      for (const [path, bytes] of baselinesToPack(folder.dataDir, systems)) plaintexts.set(path, bytes);
     }
     draft.written.set(KIT_PATHS.recipient, `${recipient}\n`);
     for (const [path, plaintext] of plaintexts) draft.written.set(path, await encryptTo(recipient, plaintext));

@@ -5,6 +5,8 @@ import type { RefreshResult } from '../../../contract/snapshot.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { openSource } from '../../platforms/open-source.ts';
+import type { Reading } from '../../snapshots/store/source.ts';
+import { measureProduction } from './record-baseline.ts';
 import { ensureSnapshotKey } from './snapshot-key.ts';
 import { type RefreshOptions, trySnapshot } from './take-snapshot.ts';
 import { createTimeRecorder } from './compare-clock.ts';
@@ -24,15 +26,17 @@ export async function refreshSystem(
     throw new EngineError('refused', `System ${system} has no snapshots.`, {
       hint: `To take the first one, run: blackstart system add ${system} --from ssh://USER@HOST`,
     });
-  const { result } = await trySnapshot(folder, { ...options, system }, async () => {
+  const request: SourceRequest = {
+    settings,
+    definition,
+    baseDir: dirname(path),
+    onTime: createTimeRecorder(folder),
+    onOutdatedScript,
+  };
+  const measure = (reading: Reading) => measureProduction(folder, { system, request, reading, signal: options.signal });
+  const { result } = await trySnapshot(folder, { ...options, system, measure }, async () => {
     if (options.by !== null && options.checkOnly !== true) await ensureSnapshotKey(folder, options.by);
-    return openSource(folder, {
-      settings,
-      definition,
-      baseDir: dirname(path),
-      onTime: createTimeRecorder(folder),
-      onOutdatedScript,
-    });
+    return openSource(folder, request);
   });
   return result;
 }

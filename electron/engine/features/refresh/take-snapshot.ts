@@ -16,6 +16,8 @@ import { type CopyProgress, stageSnapshot } from '../../snapshots/store/write-sn
 import type { StartTimes } from '../../snapshots/store/upgrades.ts';
 import type { EarlyImages } from '../../snapshots/store/early-images.ts';
 import { withEnginesOf } from '../../snapshots/store/earlier-engines.ts';
+import type { MeasuredProduction } from '../../baselines/baseline.ts';
+import { recordBaseline } from './record-baseline.ts';
 
 export type SnapshotFolder = Pick<DataFolder, 'dataDir' | 'journal' | 'exclusively'> & {
   options: Pick<DataFolder['options'], 'clock'>;
@@ -37,6 +39,8 @@ interface TakeOptions extends RefreshOptions {
   reading?: Reading | undefined;
   /** These are not copied from production again. */
   earlyImages?: EarlyImages | undefined;
+  /** Returns the baseline to record with the snapshot, or null if production cannot be measured. */
+  measure?: ((reading: Reading) => Promise<MeasuredProduction | null>) | undefined;
 }
 
 export const actorOf = (by: string | null): string => (by === null ? 'unattended' : `person/${by}`);
@@ -90,11 +94,14 @@ export async function trySnapshot(
     const state = await describeReading(folder.dataDir, compared, latest);
     changes = latest === null ? [] : compareSnapshots(latest, state).slice(0, SNAPSHOT_LIMITS.items);
     const isSufficient = (snapshot: Snapshot): boolean => isIntact(store, snapshot) && !supersedes(state, snapshot);
-    if (latest !== null && changes.length === 0 && (options.checkOnly === true || isSufficient(latest)))
-      return record(resultOf('unchanged', latest), reading.started);
+    if (latest !== null && changes.length === 0 && (options.checkOnly === true || isSufficient(latest))) {
+      const measured = await tryBaseline(folder, options, reading, latest);
+      return record({ ...resultOf('unchanged', latest), ...measured }, reading.started);
+    }
     if (options.checkOnly === true) return record(resultOf('drifted', latest));
     const { snapshot, newBytes } = await storeReading(folder, store, { ...options, source, reading, state, now });
-    return record({ ...resultOf('stored', snapshot), stored_bytes: newBytes }, reading.started);
+    const measured = await tryBaseline(folder, options, reading, snapshot);
+    return record({ ...resultOf('stored', snapshot), ...measured, stored_bytes: newBytes }, reading.started);
   } catch (thrown) {
     const cause: unknown = signal.aborted ? signal.reason : toDiskError(thrown, 'saving the snapshot');
     // Drift that an earlier refresh found is still there, as far as anyone knows.
@@ -105,6 +112,24 @@ export async function trySnapshot(
     // On a full disk the failure cannot be recorded either, and that must not hide the cause.
     if (!signal.aborted && latest !== null) attempt(() => record(result));
     return { result, cause };
+  }
+}
+
+/** A rebuild works without a baseline, so a failure does not fail the refresh. */
+async function tryBaseline(
+  folder: SnapshotFolder,
+  { measure, checkOnly, signal }: Omit<TakeOptions, 'source'>,
+  reading: Reading,
+  { system, id }: Snapshot,
+): Promise<Pick<RefreshResult, 'baseline_error'>> {
+  if (measure === undefined || checkOnly === true) return {};
+  try {
+    const measured = await measure(reading);
+    if (measured !== null) recordBaseline(folder, { ...measured, system, snapshot: id });
+    return {};
+  } catch (thrown) {
+    signal.throwIfAborted();
+    return { baseline_error: describeError(thrown).slice(0, 4_000) };
   }
 }
 

@@ -21,6 +21,7 @@ export const KIT_PATHS = {
   recipient: 'snapshots/recipient.txt',
   /** An OCI image layout. It is not encrypted. */
   images: 'snapshots/images',
+  baselines: 'baselines',
   secrets: 'secrets',
   /** What another laptop needs to continue the snapshots: their salt, and the keys of snapshots from other kits. */
   snapshotSecrets: 'secrets/snapshots.json.age',

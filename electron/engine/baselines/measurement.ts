@@ -1,0 +1,16 @@
+/** What a running system or a backup was measured to have. It holds no rows, file contents or secrets. */
+import { z } from 'zod';
+import { MeasuredDatabases } from './databases/measured.ts';
+import { MeasuredFiles } from './files/measured.ts';
+import { MeasuredServices } from './services/measured.ts';
+import { MeasuredSites } from './sites/measured.ts';
+
+export const Measurement = z.object({
+  services: MeasuredServices,
+  sites: MeasuredSites,
+  files: MeasuredFiles,
+  databases: MeasuredDatabases,
+});
+export type Measurement = z.infer<typeof Measurement>;
+
+export const NOTHING_MEASURED: Measurement = { services: [], sites: [], files: [], databases: [] };

@@ -1,0 +1,63 @@
+/** Measures production, and stores the result as a baseline. */
+import { hash, randomBytes } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { iso } from '../../../contract/wording.ts';
+import type { Baseline, MeasuredProduction } from '../../baselines/baseline.ts';
+import { findUnneededBaselines, listBaselines } from '../../baselines/catalog.ts';
+import { BaselineStore } from '../../baselines/store.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { measureSystem } from '../../platforms/measure-system.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import type { SourceRequest } from '../../snapshots/sources/source-request.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import type { Reading } from '../../snapshots/store/source.ts';
+
+interface ProductionRequest {
+  system: string;
+  request: SourceRequest;
+  reading: Reading;
+  signal: AbortSignal;
+}
+
+/**
+ * Returns null if there is no production to measure, or its platform has no reader.
+ * @throws EngineError if the host cannot be read
+ */
+export async function measureProduction(
+  folder: Pick<DataFolder, 'dataDir' | 'journal' | 'options'>,
+  { system, request, reading, signal }: ProductionRequest,
+): Promise<MeasuredProduction | null> {
+  const { settings } = request;
+  const platform = platformOf(settings);
+  const access = platform.hostAccess(folder, request);
+  if (access === null || platform.measuring === undefined) return null;
+  const previous = new BaselineStore(folder.dataDir).latest(system);
+  const key = previous?.key ?? randomBytes(32);
+  const now = folder.options.clock.now();
+  const measurement = await measureSystem(access, {
+    deployment: reading.deployment,
+    settings,
+    key,
+    site: 'production',
+    references: previous === null ? [] : [previous.measurement],
+    addresses: new Map(),
+    now,
+    signal,
+  });
+  return { measured_at: iso(now), key, measurement };
+}
+
+/** @throws EngineError `refused` if the baseline exceeds a limit, or `disk` */
+export function recordBaseline(folder: Pick<DataFolder, 'dataDir' | 'journal'>, baseline: Baseline): void {
+  const { dataDir, journal } = folder;
+  const { system, snapshot, measured_at } = baseline;
+  new BaselineStore(dataDir).save(baseline, (bytes) => {
+    const data = { system, snapshot, measured_at, sha256: hash('sha256', bytes) };
+    journal.append({ type: 'baseline.storing', run: null, actor: 'engine', data });
+  });
+  const unneeded = findUnneededBaselines(listBaselines(dataDir, system), new SnapshotCatalog(dataDir).ids(system));
+  if (unneeded.length === 0) return;
+  const files = unneeded.map(({ name }) => name);
+  journal.append({ type: 'baseline.removing', run: null, actor: 'engine', data: { system, files } });
+  for (const { path } of unneeded) rmSync(path, { force: true });
+}

@@ -1,0 +1,19 @@
+/** Measures a running system with one login: production, a rehearsal or a rebuilt server. */
+import { type Measurement, NOTHING_MEASURED } from '../baselines/measurement.ts';
+import type { HostAccess } from '../snapshots/sources/host-access.ts';
+import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
+import { ProductionHost } from '../snapshots/sources/production-host.ts';
+import { platformOf } from './registry.ts';
+
+/** @throws EngineError if the host cannot be read */
+export async function measureSystem(access: HostAccess, request: MeasureRequest): Promise<Measurement> {
+  const { measuring } = platformOf(request.settings);
+  if (measuring === undefined) return NOTHING_MEASURED;
+  return ProductionHost.use(access, measuring.subject(request.settings), request.signal, async (host) => {
+    const services = await measuring.services(host, request);
+    const sites = await measuring.sites(host, request);
+    const databases = await measuring.databases(host, request);
+    const files = await measuring.files(host, request);
+    return { services, sites, databases, files };
+  });
+}

@@ -1,0 +1,20 @@
+import type { Deployment } from '../../../../contract/snapshot.ts';
+import type { SnapshotSettings } from '../../../../contract/system.ts';
+import type { Measurement } from '../../../baselines/measurement.ts';
+
+/** The same readers measure production, a rehearsal and a rebuilt server. */
+export interface MeasureRequest<Settings extends SnapshotSettings = SnapshotSettings> {
+  /** Names the services and the data items. On a rebuilt server, it is the snapshot of production. */
+  deployment: Deployment;
+  settings: Settings;
+  /** The key of all digests. */
+  key: Buffer;
+  site: 'production' | 'rehearsal' | 'live';
+  /** What the result will be compared with, so that the same sample and the same sites are measured. */
+  references: readonly Measurement[];
+  /** The new address for each address of the old site. */
+  addresses: ReadonlyMap<string, string>;
+  /** This laptop's time, in Unix milliseconds. */
+  now: number;
+  signal: AbortSignal;
+}
