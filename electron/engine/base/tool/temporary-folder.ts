@@ -2,11 +2,12 @@
  * Temporary folders for checks. They can contain decrypted backups, so after a crash the next check removes any folder
  * whose owner has exited and kills the processes that still use it.
  */
-import { chmodSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, lstatSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { freeBytes } from '../files/file-access.ts';
+import { removeTree } from '../files/remove-tree.ts';
 import { attempt } from '../platform/attempt.ts';
 import { makeOwnedFolder, orphanedFolders } from './owned-folder.ts';
 import { livingProcesses } from './process-table.ts';
@@ -43,7 +44,7 @@ export function removeLeftoverFolders(parent: string, prefix: string = TEMPORARY
   for (const path of left) {
     endProcessesIn(path);
     attempt(() => makeAccessibleToOwner(path)); // Another process may be removing it concurrently.
-    rmSync(path, { recursive: true, force: true, maxRetries: 5 });
+    removeTree(path);
   }
   return left.length;
 }
@@ -60,7 +61,7 @@ export function isLeftover(path: string): boolean {
  */
 export async function removeRestoredFolder(path: string): Promise<void> {
   try {
-    rmSync(path, { recursive: true, force: true });
+    removeTree(path, 0);
   } catch {
     attempt(() => makeAccessibleToOwner(path));
     await rm(path, { recursive: true, force: true, maxRetries: 5 });

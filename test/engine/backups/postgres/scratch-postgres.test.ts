@@ -90,9 +90,10 @@ describe('a scratch server', () => {
     const [line] = await once(child.stdout, 'data');
     const folder = dirname(String(line).trim());
     expect(serversIn(folder).length).toBeGreaterThan(0);
+    removeLeftoverScratchFolders();
+    expect(existsSync(folder)).toBe(true);
     child.kill('SIGKILL');
     await once(child, 'exit');
-    expect(existsSync(folder)).toBe(true);
     removeLeftoverScratchFolders();
     expect(existsSync(folder)).toBe(false);
     await until(() => serversIn(folder).length === 0);

@@ -2,10 +2,11 @@
  * A temporary server has two folders: one for its data, and one with a short path for its socket (socket paths are
  * limited to 107 bytes).
  */
-import { chmodSync, chownSync, linkSync, lstatSync, mkdirSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, chownSync, linkSync, lstatSync, mkdirSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
+import { removeTree } from '../../../base/files/remove-tree.ts';
 import { makeOwnedFolder } from '../../../base/tool/owned-folder.ts';
 import { removeLeftoverFolders } from '../../../base/tool/temporary-folder.ts';
 import type { SystemAccount } from './account.ts';
@@ -43,7 +44,7 @@ export function makeScratchFolder(
   }
   return {
     ...folder,
-    remove: () => [parent, base].forEach((path) => rmSync(path, { recursive: true, force: true, maxRetries: 5 })),
+    remove: () => [parent, base].forEach((path) => removeTree(path)),
   };
 }
 
