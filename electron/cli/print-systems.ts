@@ -94,7 +94,7 @@ function printFix({ terminal, command }: Output, { system, fix, main_runbook: ru
     'add-backup': ['system', 'add', system, '--backups', 'PATH'],
     'add-sandbox': addSandboxArgs(system),
     'open-kit': ['kit', 'open'],
-    compare: ['status', system],
+    compare: ['system', 'comparison', system],
   };
   if (fix !== null && fix.action !== 'open') terminal.line(`\n${fix.title}:`, `  ${command(commands[fix.action])}`);
 }

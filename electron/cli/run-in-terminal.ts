@@ -20,6 +20,7 @@ import { printResult, printStages, printVerdict } from './run-text.ts';
 import type { Session } from './session.ts';
 import { isInteractiveSession } from './terminal.ts';
 import { formatHandover } from './handover-text.ts';
+import { printRunComparison } from './comparison-text.ts';
 
 export interface RunInTerminalOptions extends AttendOptions {
   /** Answers to use if there is no answers file. */
@@ -115,7 +116,7 @@ function printWhyStopped(
 }
 
 function printOutcome(
-  { io, terminal }: Session,
+  { io, terminal, command }: Session,
   folder: DataFolder,
   view: RunView,
   { jsonLines }: RunInTerminalOptions,
@@ -124,6 +125,8 @@ function printOutcome(
   if (jsonLines === true) io.stdout.write(toJsonLine({ type: 'run.summary', run }));
   else if (terminal.json) terminal.document({ run });
   else if (run.finished_at !== null) {
+    printRunComparison({ terminal, command }, view);
+    if (view.rebuild?.comparison !== undefined) terminal.line('');
     if (view.pace !== undefined && terminal.interactive) printStages(terminal, view);
     else {
       terminal.line(`Run ${run.id}, ${run.mode}, ${run.state}: ${run.runbook.id}`);

@@ -9,6 +9,7 @@ import { NoteView, type RunView, SiteChange, StepStatus, type StepView } from '.
 import { CreatedRole, isRoleFixed } from './run/created-roles.ts';
 import { ChangedValue, AdHocCommand } from './run/unplanned.ts';
 import { RunStatus } from './vocabulary.ts';
+import { ProductionComparison } from './production-comparison.ts';
 
 const Seconds = z.number().nullable();
 
@@ -75,6 +76,7 @@ const Attempt = z.object({
   restored: z.array(RestoredCopy).optional(),
   /** Only in a rehearsal. */
   untested_steps: z.int().optional(),
+  comparison: ProductionComparison.optional(),
   /** What a rebuild left to be done. */
   dns: SiteHandover.shape.dns.optional(),
   action_items: z.array(z.string()).optional(),
@@ -281,7 +283,7 @@ function toAttempt(run: RunView, since: string): Attempt {
 
 type AttemptDetails = Pick<
   Attempt,
-  'site' | 'steps' | 'warnings' | 'notes' | 'restored' | 'untested_steps' | 'dns' | 'action_items'
+  'site' | 'steps' | 'warnings' | 'notes' | 'restored' | 'untested_steps' | 'dns' | 'action_items' | 'comparison'
 >;
 
 function toAttemptDetails({ site, steps, lookout, notes, restored, mode, coverage, rebuild }: RunView): AttemptDetails {
@@ -302,6 +304,7 @@ function toAttemptDetails({ site, steps, lookout, notes, restored, mode, coverag
     notes,
     restored,
     ...(mode === 'rehearsal' ? { untested_steps: coverage?.untested_steps ?? 0 } : {}),
+    ...(rebuild?.comparison === undefined ? {} : { comparison: rebuild.comparison }),
     ...(mode === 'live' && dns !== undefined ? { dns, action_items } : {}),
   };
 }

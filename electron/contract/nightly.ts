@@ -7,6 +7,7 @@ import { DAY_MS } from './wording.ts';
 import { RansomwareAlarm } from './comparison.ts';
 import { Prerequisites, Verdict } from './prerequisites.ts';
 import { RefreshResult } from './snapshot.ts';
+import { SystemComparisons } from './production-comparison.ts';
 
 export const NIGHTLY_RUN_OVERDUE_MS = 2 * DAY_MS;
 
@@ -42,6 +43,8 @@ export const NightlySystem = z.object({
   refresh: RefreshResult.nullable(),
   /** Null unless a snapshot was due for a rehearsal. `unknown` means that it could not run on this laptop. */
   rehearsal: z.object({ outcome: Outcome, summary: z.string() }).nullable(),
+  /** Absent in the results of earlier versions. */
+  comparisons: SystemComparisons.optional(),
   /** Errors that prevented a check, the rehearsal or the removal of old snapshots. */
   problems: z.array(z.string()),
 });

@@ -20,6 +20,7 @@ import {
   systemName,
   toSentence,
 } from './wording.ts';
+import { nameOpenDifferences } from './comparison-view.ts';
 
 export interface OutageFigure {
   label: string;
@@ -73,7 +74,7 @@ function measuredDuration(seconds: number, target: number | null = null): string
 }
 
 /** Page one lists this many entries of a kind. The annex has all of them. */
-const MAX_COUNT = { signs: 2, attempts: 3, replaced: 3, kept: 3, open: 10 };
+const MAX_COUNT = { signs: 2, attempts: 3, replaced: 3, kept: 3, differences: 3, open: 10 };
 
 function withRest(texts: readonly string[], most: number, one: string, many: string): string[] {
   if (texts.length <= most) return [...texts];
@@ -97,10 +98,22 @@ export function describeOutage(outage: IncidentSummary): IncidentPage {
           ...describeReplaced(outage.replaced),
         ],
       },
+      ...describeDifferences(outage),
       whatIsOpen(outage),
       ...(kept.length === 0 ? [] : [{ title: 'Runbook changes', paragraphs: kept, isList: true as const }]),
     ],
   };
+}
+
+function describeDifferences({ systems, attempts }: IncidentSummary): IncidentPage['sections'] {
+  const notes = systems.flatMap(({ system }) => {
+    const last = attempts.findLast((attempt) => attempt.system === system && attempt.comparison !== undefined);
+    const text = nameOpenDifferences(last?.comparison);
+    return text === null ? [] : [{ system, text }];
+  });
+  if (notes.length === 0) return [];
+  const paragraphs = withRest(mergeNotes(notes, systems), MAX_COUNT.differences, 'comparison', 'comparisons');
+  return [{ title: 'Differences from production', paragraphs }];
 }
 
 /** Returns the figures and the table as lines of text. */

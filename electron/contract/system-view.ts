@@ -124,6 +124,15 @@ export const SystemEdit = z.object({
 });
 export type SystemEdit = z.infer<typeof SystemEdit>;
 
+export const DifferenceDecision = z.strictObject({
+  system: z.string(),
+  ids: z.array(z.string()).min(1),
+  /** Null withdraws the acceptance. */
+  reason: z.string().nullable(),
+  by: Text.min(1),
+});
+export type DifferenceDecision = z.infer<typeof DifferenceDecision>;
+
 export const SYSTEM_METHODS = {
   'system.view': { params: z.strictObject({ system: z.string() }), result: SystemView },
   'system.paper-alone': { params: z.strictObject({ system: z.string() }), result: PaperAlone },
@@ -142,6 +151,7 @@ export const SYSTEM_METHODS = {
     result: z.object({ result: RefreshResult.nullable() }),
   },
   'system.refresh.stop': { params: z.strictObject({ system: z.string() }), result: z.object({}) },
+  'system.decide-differences': { params: DifferenceDecision, result: z.object({}) },
   'system.edit': {
     params: z.strictObject({ system: z.string(), by: z.string(), edit: SystemEdit }),
     result: z.object({ signed: z.boolean() }),

@@ -16,6 +16,8 @@ import { offerSigning } from '../prove/print-kept.ts';
 import type { AddContext } from './ask-source.ts';
 import type { Draft } from './draft.ts';
 import { toSystemJson } from '../system-json.ts';
+import { printComparisons } from '../comparison-text.ts';
+import { listComparisons } from '../../contract/comparison-view.ts';
 
 async function sign({ session, options, dialog }: AddContext, added: AddedSystem): Promise<boolean> {
   if (options.sign !== true) return dialog !== null && options.yes !== true && offerSigning(dialog, added, options.by);
@@ -42,12 +44,15 @@ export async function finishSystem(
   const { system, rehearsal } = added;
   const own = findExisting(session.writer(), system);
   const [row] = (await loadHome(session.reader(), Date.now(), own?.runbooks ?? [])).systems;
+  const comparisons = row?.loadComparisons();
   terminal.document({
     ...added,
     signed,
     proposal: { ...draft.proposal, settings: draft.settings },
     status: row === undefined ? null : toSystemJson(row),
+    comparisons,
   });
+  printComparisons(session, system, listComparisons(comparisons));
   if (rehearsal?.problem != null) terminal.line('', terminal.paint('amber', rehearsal.problem));
   terminal.line('');
   if (row !== undefined) printRow(terminal, row);

@@ -6,6 +6,7 @@ import { CliCommand } from '../cli-command.ts';
 import { readRuns } from '../../engine/data-folder/open/runs-reader.ts';
 import type { BasicSession } from '../session.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
+import { printRunComparison } from '../comparison-text.ts';
 
 interface FoundRun {
   view: RunView;
@@ -32,6 +33,7 @@ export function statusCommand(): CliCommand {
       if (terminal.json) terminal.document({ run: document });
       else if (view.pace !== undefined && options.steps !== true) printStages(terminal, view);
       else printRun(terminal, document);
+      printRunComparison(session, view);
       if (isOwn && document.finished_at === null)
         terminal.line(
           'This run is not finished. Resume it in the window, or run:',

@@ -11,6 +11,7 @@ import { systemDependsOnCommand } from './system-depends-on.ts';
 import { systemNotNeededCommand } from './system-not-needed.ts';
 import { systemAddCommand } from './system-add.ts';
 import { toSystemJson } from '../system-json.ts';
+import { systemAcceptCommand, systemComparisonCommand } from './system-comparison.ts';
 
 export function systemCommand(): CliCommand {
   return new CliCommand('system')
@@ -18,6 +19,8 @@ export function systemCommand(): CliCommand {
     .addCommand(systemAddCommand())
     .addCommand(listCommand())
     .addCommand(showCommand())
+    .addCommand(systemComparisonCommand())
+    .addCommand(systemAcceptCommand())
     .addCommand(refreshCommand())
     .addCommand(accessCommand())
     .addCommand(snapshotsCommand())

@@ -6,6 +6,9 @@ import { VERDICT_LABELS } from '../../contract/prerequisites.ts';
 import { describeRefresh } from '../../contract/snapshot-changes.ts';
 import { systemName } from '../../contract/wording.ts';
 import { paintState, printPrerequisites } from '../print-systems.ts';
+import { formatComparisons } from '../comparison-text.ts';
+import { listComparisons, listDifferences } from '../../contract/comparison-view.ts';
+import { isOpenDifference } from '../../contract/production-comparison.ts';
 
 const SIGNS: Readonly<Record<NightlyItem['outcome'], readonly [Colour, string]>> = {
   pass: ['green', '✓'],
@@ -32,7 +35,13 @@ function printSystem(terminal: Terminal, { system, verdict, because, ...more }: 
   terminal.line(`${systemName(system)}: ${paintState(terminal, verdict, VERDICT_LABELS[verdict])}. ${because}`);
   printPrerequisites(terminal, prerequisites);
   if (refresh !== null) terminal.line(`  Snapshot: ${describeRefresh(refresh)}`);
+  if (refresh?.baseline_error !== undefined)
+    terminal.line(`  ${outcomeSign(terminal, 'warn')} Production was not measured. ${refresh.baseline_error}`);
   if (rehearsal !== null) terminal.line(`  Rehearsal: ${rehearsal.summary}`);
+  const comparisons = listComparisons(more.comparisons);
+  for (const line of formatComparisons(terminal, comparisons, { isBrief: true })) terminal.line(`  ${line}`);
+  if (listDifferences(comparisons).some(isOpenDifference))
+    terminal.line(`  To review the differences, run: blackstart system comparison ${system}`);
   for (const problem of problems) terminal.line(`  ${outcomeSign(terminal, 'warn')} ${problem}`);
 }
 

@@ -16,6 +16,7 @@ import { askToClose } from '../run-in-terminal/closing.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { formatHandover } from '../handover-text.ts';
+import { printRunComparison } from '../comparison-text.ts';
 
 export async function reportIncident(
   session: Session,
@@ -35,7 +36,7 @@ export async function reportIncident(
 }
 
 function printResults(
-  { io, terminal }: Session,
+  { io, terminal, command }: Session,
   folder: DataFolder,
   incident: IncidentView,
   runs: RunView[],
@@ -48,7 +49,9 @@ function printResults(
   }
   for (const run of runs) {
     const handover = formatHandover(folder, run);
-    if (handover.length > 0) terminal.line('', terminal.paint('bold', systemName(run.system)), ...handover);
+    if (handover.length === 0 && run.rebuild?.comparison === undefined) continue;
+    terminal.line('', terminal.paint('bold', systemName(run.system)), ...handover);
+    printRunComparison({ terminal, command }, run);
   }
   terminal.line('');
   printIncident(terminal, incident);

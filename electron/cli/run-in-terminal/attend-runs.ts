@@ -14,6 +14,9 @@ import { Questions } from './questions.ts';
 import type { TerminalPrompt } from './terminal-prompt.ts';
 import { type WatchOptions, watchRuns } from './watch-runs.ts';
 import { describeDnsChanges } from '../../engine/rebuild/describe-handover.ts';
+import { formatComparisons } from '../comparison-text.ts';
+import { toOneLine } from '../printable.ts';
+import { nameOpenDifferences } from '../../contract/comparison-view.ts';
 
 export interface AttendOptions extends WatchOptions {
   answers?: string;
@@ -49,6 +52,7 @@ export async function attendRuns<T>(
   const drive: Attendance['drive'] = (live, answers) => {
     const isAsked = isInteractiveSession(session) && live.runState.exercise === null;
     announce(prompt, live, { ...options, isAsked });
+    const stopShowing = showComparisonBeforeCutover(prompt, live);
     return runWithAnswers(live, answers, {
       people: folder.people,
       env: io.env,
@@ -56,7 +60,7 @@ export async function attendRuns<T>(
       signal,
       retry: options.retry,
       askOperator: isAsked ? ask : undefined,
-    });
+    }).finally(stopShowing);
   };
   const unwatch = watchRuns(session, folder, options, questions);
   process.once('SIGINT', interrupt).once('SIGTERM', interrupt).once('SIGHUP', interrupt);
@@ -69,6 +73,20 @@ export async function attendRuns<T>(
       .removeListener('SIGHUP', interrupt);
     unwatch();
   }
+}
+
+/** An answers file confirms the cutover at once, so the comparison is printed as soon as it exists, and again on a resume. */
+function showComparisonBeforeCutover({ folder, terminal, questions }: TerminalPrompt, { id }: LiveRun): () => void {
+  const show = (): void => {
+    const { mode, system, rebuild } = folder.runs.view(id);
+    if (mode !== 'live' || rebuild?.comparison === undefined) return;
+    const [summary, ...lines] = formatComparisons(terminal, [rebuild.comparison], { isBrief: true });
+    questions.print([`${systemName(system)}: ${summary}`, ...lines].map(toOneLine).join('\n'));
+  };
+  show();
+  return folder.runs.subscribe((news) => {
+    if (news.kind === 'event' && news.run === id && news.event.type === 'run.compared') show();
+  });
 }
 
 function announce(
@@ -106,6 +124,8 @@ function askInTurns(prompt: TerminalPrompt): (live: LiveRun) => Promise<boolean>
       questions.say(`\n${terminal.paint('bold', `── ${name} ──`)}`);
       // The output of the hand-over is not printed, but the cutover needs its DNS records.
       const handover = step.waiting_for === 'confirmation' ? view.rebuild?.handover : null;
+      const differences = nameOpenDifferences(view.rebuild?.comparison);
+      if (differences !== null) questions.say(terminal.paint('amber', toOneLine(differences)));
       if (handover != null) questions.print(describeDnsChanges(handover).join('\n'));
       const goesOn = await askOperator(prompt, live).finally(() => (asking = null));
       if (!goesOn && !signal.aborted)

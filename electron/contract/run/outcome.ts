@@ -3,7 +3,8 @@ import { describeLateBackup } from '../copies.ts';
 import { exampleOfDemo } from '../demo.ts';
 import type { RunView, StepView } from '../run.ts';
 import { formatDuration, pluralize, systemName, toSentence } from '../wording.ts';
-import { formatRecoveryTime, recoveryTimeOf } from '../recovery-time.ts';
+import { formatRecoveryTime, hasFailedComparison, recoveryTimeOf } from '../recovery-time.ts';
+import { describeComparisons, nameOpenDifferences } from '../comparison-view.ts';
 
 const DEVIATION_LABELS = {
   failed: 'failed',
@@ -100,6 +101,8 @@ export function judgeRun(view: RunView): RunOutcome | null {
   const time = recoveryTimeOf(view);
   const where = view.rebuild?.server == null ? '' : ` on ${view.rebuild.server.replace(/^.*@/u, '')}`;
   const recovered = isLive ? `${name} is recovered${where}.` : `Recovery time of ${name}: ${formatRecoveryTime(time)}.`;
+  const comparison = view.rebuild?.comparison;
+  const differences = nameOpenDifferences(comparison);
   const warnings = [
     ...(view.left_behind ?? []).map((left) => toSentence(`Cleanup was incomplete for ${left}`)),
     ...objectiveWarnings(view),
@@ -113,6 +116,14 @@ export function judgeRun(view: RunView): RunOutcome | null {
   }
   if (view.left_behind !== undefined)
     return { result: 'failure', title: `${noun} failed`, summary: 'The sandbox was not fully removed.', warnings };
+  if (hasFailedComparison(view.coverage))
+    return {
+      result: 'failure',
+      title: `${noun} failed`,
+      summary: differences ?? 'The rebuild differs from production.',
+      warnings,
+    };
+  if (differences !== null) warnings.unshift(differences);
   if (exampleOfDemo(view.runbook.id) !== undefined) {
     const summary = `This was a demo on sample data. It does not show that ${name} or any of your systems can be recovered.`;
     return { result: 'warning', title: 'Demo complete', summary, warnings };
@@ -123,5 +134,11 @@ export function judgeRun(view: RunView): RunOutcome | null {
   }
   if (warnings.length > 0)
     return { result: 'warning', title: `${noun} complete with warnings`, summary: recovered, warnings };
-  return { result: 'success', title: `${noun} complete`, summary: `${recovered} All steps succeeded.`, warnings };
+  const compared = comparison === undefined ? '' : ` ${describeComparisons([comparison])}`;
+  return {
+    result: 'success',
+    title: `${noun} complete`,
+    summary: `${recovered} All steps succeeded.${compared}`,
+    warnings,
+  };
 }

@@ -68,6 +68,7 @@ import { compareTitles } from '../runbooks/format/compare-titles.ts';
 import { compareCodeUnits } from '../../contract/compare-code-units.ts';
 import { isRebuild } from '../../contract/step.ts';
 import { readDependencies } from '../data-folder/open/system-dependencies.ts';
+import { decideDifferences } from '../features/tasks/review-differences.ts';
 
 /** Throws the same errors as `openDataFolder`. */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
@@ -246,6 +247,11 @@ export class ConsoleEngine implements PageEngine {
       'system.paper-alone': ({ system }) => onlyOfSystem(viewPaperAlone(real, clock.now()), system),
       'system.secret-kept': (said) => {
         setSecretLocation(real, said);
+        changedHome();
+        return {};
+      },
+      'system.decide-differences': async (decision) => {
+        await decideDifferences(real, decision);
         changedHome();
         return {};
       },

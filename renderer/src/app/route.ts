@@ -6,6 +6,9 @@ import type { PeriodRequest } from '../../../electron/contract/year.ts';
 
 export type KitDialog = { kind: 'pack' | 'open' } | { kind: 'import'; folder: string };
 
+export const SYSTEM_TABS = ['overview', 'comparison'] as const;
+export type SystemTab = (typeof SYSTEM_TABS)[number];
+
 /** Route parameters of every screen. The rest of each screen's definition is in `screens.tsx`. */
 export interface ScreenParams {
   home: object;
@@ -14,7 +17,7 @@ export interface ScreenParams {
   runbook: { id: string };
   'new-runbook': object;
   editor: { path: string }; // A runbook, or a page or script to import.
-  system: { runbook: string }; // Shows the system that owns this runbook, and its checks.
+  system: { runbook: string; tab?: SystemTab }; // Shows the system that owns this runbook, and its checks.
   /** `own` is the source of the named system. `item` is the id of the data for which to select a backup. */
   'add-system': { source: 'ssh' | 'kubernetes' | 'file' | 'own'; name?: string; item?: string };
   prove: { at?: string[]; source?: BackupSource }; // Opens the first path, reusing the settings of `source`.

@@ -1,5 +1,7 @@
 /** Decides what the result of a nightly run alerts about. */
 import type { NightlySystem } from '../../../contract/nightly.ts';
+import { listComparisons, listDifferences } from '../../../contract/comparison-view.ts';
+import { isOpenDifference } from '../../../contract/production-comparison.ts';
 
 /** For a system without snapshots, only the restore tests decide the outcome of a nightly run. */
 export function alarmOf({
@@ -8,10 +10,14 @@ export function alarmOf({
   refresh,
   rehearsal,
   problems,
+  comparisons,
 }: NightlySystem): 'fail' | 'warn' | 'pass' {
   if (refresh === null) return 'pass';
   const states = Object.values(prerequisites).map(({ state }) => state);
   if (verdict === 'not-ready' || states.includes('failed') || rehearsal?.outcome === 'fail') return 'fail';
+  if (listDifferences(listComparisons(comparisons)).some(isOpenDifference)) return 'warn';
+  // Without a new baseline, data that production has gained would go unnoticed.
+  if (refresh.baseline_error !== undefined) return 'warn';
   const isUnrehearsed = verdict === 'at-risk' && rehearsal?.outcome === 'unknown';
   // A prerequisite that cannot be checked may be gone, such as a lost snapshot key.
   const isInDoubt = states.includes('warning') || states.includes('not-checked');

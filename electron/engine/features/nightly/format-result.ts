@@ -16,8 +16,13 @@ import {
 import { describeChange, describeRefresh } from '../../../contract/snapshot-changes.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 import { alarmOf } from './alarm.ts';
+import { describeComparisons, listComparisons, listDifferences } from '../../../contract/comparison-view.ts';
+import { isOpenDifference } from '../../../contract/production-comparison.ts';
+import { escapeInvisible, joinLines } from '../../../contract/escape-invisible.ts';
 
 const MAX_LINES = 100;
+/** One system must not push the others out of a short message. */
+const MAX_DIFFERENCES = 10;
 
 const HEADLINES: Readonly<Record<NightlyResult['outcome'], string>> = {
   pass: 'Backups verified',
@@ -49,13 +54,29 @@ const REHEARSALS: Readonly<Record<NightlyResult['outcome'], string>> = {
   unknown: 'could not run on this laptop',
 };
 
-function describeSystem({ system, verdict, prerequisites, refresh, rehearsal, problems }: NightlySystem): string[] {
+/** The other cells of a row can quote a log or a page, so only the name of the item leaves the laptop. */
+function listNamedDifferences(comparisons: NightlySystem['comparisons']) {
+  const open = listDifferences(listComparisons(comparisons)).filter(isOpenDifference);
+  return open.map(({ subject, part, item, difference: { id, effect } }) => ({ id, effect, subject, part, item }));
+}
+
+function describeComparison(comparisons: NightlySystem['comparisons']): string[] {
+  const listed = listComparisons(comparisons);
+  if (listed.length === 0) return [];
+  const named = listNamedDifferences(comparisons).slice(0, MAX_DIFFERENCES);
+  return [describeComparisons(listed), ...named.map(({ item }) => `Different: ${escapeInvisible(joinLines(item))}`)];
+}
+
+function describeSystem(nightly: NightlySystem): string[] {
+  const { system, verdict, prerequisites, refresh, rehearsal, problems, comparisons } = nightly;
   const states = Prerequisite.options.map(
     (one) => `${PREREQUISITE_LABELS[one]} ${STATE_LABELS[prerequisites[one].state]}`,
   );
   return [
     `${VERDICT_LABELS[verdict]} (${states.join(', ')})`,
+    ...describeComparison(comparisons),
     ...(refresh === null || refresh.outcome === 'unchanged' ? [] : [describeRefresh({ ...refresh, error: null })]),
+    ...(refresh?.baseline_error === undefined ? [] : ['Production was not measured.']),
     ...(rehearsal === null ? [] : [`The rehearsal ${REHEARSALS[rehearsal.outcome]}.`]),
     ...(problems.length === 0 ? [] : ['Some of the work on its snapshots did not finish.']),
   ].map((line) => `- ${systemName(system)}: ${line}`);
@@ -98,7 +119,7 @@ export function toWebhookDocument(result: NightlyResult): object {
     text: `${formatSubject(result)}\n${formatMessage(result)}`,
     ...result,
     backups: result.backups.map(({ summary: _summary, ...item }) => item),
-    systems: result.systems?.map(({ system, verdict, prerequisites, refresh, rehearsal }) => ({
+    systems: result.systems?.map(({ system, verdict, prerequisites, refresh, rehearsal, comparisons }) => ({
       system,
       verdict,
       prerequisites: forEachPrerequisite((one) => ({ state: prerequisites[one].state })),
@@ -108,6 +129,7 @@ export function toWebhookDocument(result: NightlyResult): object {
         changes: refresh.changes.map(describeChange),
       },
       rehearsal: rehearsal && { outcome: rehearsal.outcome },
+      differences: listNamedDifferences(comparisons),
     })),
   };
 }

@@ -16,11 +16,13 @@ export async function readNightlySystems(
 ): Promise<NightlySystem[]> {
   const reader = readSystems(options);
   try {
-    return (await loadHome(reader, options.clock.now())).systems.map(({ system, verdict, because, prerequisites }) => ({
+    const { systems } = await loadHome(reader, options.clock.now());
+    return systems.map(({ system, verdict, because, prerequisites, loadComparisons }) => ({
       system,
       verdict,
       because,
       prerequisites,
+      comparisons: loadComparisons(),
       ...(work.get(system) ?? { refresh: null, rehearsal: null, problems: [] }),
     }));
   } finally {

@@ -25,6 +25,7 @@ import { yearCsv } from '../year/year-csv.ts';
 import { summariseYear, yearPaper } from '../year/year-page.ts';
 import { withYearSources, type YearSources } from '../year/year-sources.ts';
 import { buildRecoveryPlan } from './recovery-plan.ts';
+import { buildComparisonsPage } from '../audit-pack/comparisons-page.ts';
 
 const VERIFIER = new URL('../../../../build/engine/verifier.html', import.meta.url);
 const VERIFIER_NAME = 'blackstart-verifier.html';
@@ -56,7 +57,11 @@ export async function exportAuditPack(folder: DataFolder, period: ReportPeriod, 
 async function collect(draft: PackDraft, sources: YearSources, period: ReportPeriod): Promise<PackIndex> {
   const { folder, files, sign } = draft;
   const summary = readSummary(sources, period);
-  const documents = [await addPlan(draft), ...addSummaries(draft, sources, summary)];
+  const documents = [
+    await addPlan(draft),
+    ...addSummaries(draft, sources, summary),
+    ...(await addComparisons(draft, sources)),
+  ];
   const { grouping, selected } = selectEvidence(listEvidence(sources, summary));
   const addReport = createReportAdder(folder, files, sign);
   const evidence: IndexedEvidence[] = [];
@@ -81,6 +86,12 @@ async function addPlan({ folder, files, sign }: PackDraft): Promise<Document> {
     if (!(thrown instanceof EngineError) || thrown.code === 'disk') throw thrown;
     return absent(thrown.message);
   }
+}
+
+async function addComparisons({ files, sign }: PackDraft, sources: YearSources): Promise<Document[]> {
+  const page = await buildComparisonsPage(sources);
+  if (page === null) return [];
+  return [{ title: page.paper.title, about: page.about, file: files.add('comparisons.html', sign(page.paper)) }];
 }
 
 function addSummaries({ files, sign }: PackDraft, sources: YearSources, summary: YearReport): Document[] {

@@ -6,7 +6,14 @@ import { pluralize, formatDuration } from '../../../contract/wording.ts';
 import { describeResult, isPassed } from '../../../contract/tabletop/result.ts';
 import type { ReportHistory } from './report-history.ts';
 import type { RunFacts } from './run-facts.ts';
-import { formatRecoveryTime, isComplete, recoveryTimeOf } from '../../../contract/recovery-time.ts';
+import {
+  formatRecoveryTime,
+  hasFailedComparison,
+  isComplete,
+  recoveryTimeOf,
+} from '../../../contract/recovery-time.ts';
+import { describeComparisons } from '../../../contract/comparison-view.ts';
+import { isOpenDifference } from '../../../contract/production-comparison.ts';
 
 export function buildResults(
   view: RunView,
@@ -42,7 +49,8 @@ function measuredTargets({ mode, rto, rpo }: RunView): Pick<Report['results'], '
   return { rto: measured(rto), rpo: measured(rpo) };
 }
 
-function isMet({ state, left_behind }: RunView, rto: boolean | null, rpo: boolean | null): boolean | null {
+function isMet({ state, left_behind, coverage }: RunView, rto: boolean | null, rpo: boolean | null): boolean | null {
+  if (hasFailedComparison(coverage)) return false;
   if (state === 'aborted' || (state === 'succeeded' && left_behind !== undefined)) return false;
   if (state !== 'succeeded' || (rto === null && rpo === null)) return null;
   return rto !== false && rpo !== false;
@@ -73,6 +81,11 @@ function stillRunning({ left_running = [] }: RunView): string {
     .join('');
 }
 
+function differing({ rebuild }: RunView): string {
+  const comparison = rebuild?.comparison;
+  return comparison?.rows.some(isOpenDifference) === true ? ` ${describeComparisons([comparison])}` : '';
+}
+
 /** Returns the report's opening sentence, which states whether the objectives were met. */
 function verdict(view: RunView, facts: RunFacts, notVerified: number): string {
   const isLive = view.mode === 'live';
@@ -81,9 +94,10 @@ function verdict(view: RunView, facts: RunFacts, notVerified: number): string {
   const open = view.steps.filter(
     ({ id, state, by_hand }) => NOT_AS_WRITTEN.has(state) || by_hand === true || facts.skippedByPeople.has(id),
   ).length;
-  const rest = `${stillRunning(view)}${open === 0 ? '' : ` ${pluralize(open, 'step', 'steps')} deviated from the runbook.`}${notMeasured(view, facts, notVerified)}`;
+  const rest = `${differing(view)}${stillRunning(view)}${open === 0 ? '' : ` ${pluralize(open, 'step', 'steps')} deviated from the runbook.`}${notMeasured(view, facts, notVerified)}`;
   if (view.left_behind !== undefined)
     return `The rehearsal does not count because cleanup was incomplete: ${view.left_behind.join('; ')}.${rest}`;
+  if (hasFailedComparison(view.coverage)) return `The rehearsal failed.${rest}`;
   const done = isLive ? 'Recovered' : 'Rehearsed';
   if (view.rto.met === false)
     return `${done}, but the recovery time exceeded the RTO by ${formatDuration((view.rto.achieved_s ?? 0) - (view.rto.target_s ?? 0))}.${rest}`;

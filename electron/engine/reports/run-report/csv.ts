@@ -6,6 +6,8 @@ import { stringify } from 'csv-stringify/sync';
 import { shellPipeline } from '../../../contract/quoting.ts';
 import type { Report, ReportStep } from '../../../contract/report.ts';
 import { escapeInvisible } from '../../../contract/escape-invisible.ts';
+import { describeRowResult } from '../../../contract/comparison-view.ts';
+import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 
 const COLUMNS: Readonly<Record<string, (step: ReportStep) => string | number | null>> = {
   number: (step) => step.number,
@@ -45,9 +47,23 @@ const COLUMNS: Readonly<Record<string, (step: ReportStep) => string | number | n
   deviation: (step) => step.deviation,
 };
 
+/** A compared item uses the columns of a step, so that the file stays one table. */
+function comparisonRecord(row: ComparisonRow): (string | null)[] {
+  const cells: Readonly<Record<string, string | undefined>> = {
+    id: row.difference?.id,
+    title: row.item,
+    kind: 'comparison',
+    state: row.result,
+    verdict: describeRowResult(row),
+    assertions: `expected ${row.production}, actual ${row.found}`,
+  };
+  return Object.keys(COLUMNS).map((column) => cells[column] ?? null);
+}
+
 export function reportCsv(report: Report): string {
   const rows = report.execution.map((step) => Object.values(COLUMNS).map((column) => column(step)));
-  return stringify([Object.keys(COLUMNS), ...rows], {
+  const compared = report.rebuild?.comparison?.rows.map(comparisonRecord) ?? [];
+  return stringify([Object.keys(COLUMNS), ...rows, ...compared], {
     escape_formulas: true,
     record_delimiter: 'windows',
     cast: { string: (text) => escapeInvisible(text) },

@@ -9,7 +9,7 @@ import {
   formatUtcTime,
   pluralize,
 } from '../../../contract/wording.ts';
-import { statusMark, type StatusMark } from '../../base/document/block.ts';
+import { type ReportCell, statusMark, type StatusMark } from '../../base/document/block.ts';
 import { REPORT_TYPE_TITLES } from './parts.ts';
 import { timelinePicture } from './timeline.ts';
 import { roleTitle } from './trust-parts.ts';
@@ -18,6 +18,8 @@ import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
 import { describeNoDeviations } from './execution-part.ts';
 import { headlineOf } from './headline.ts';
 import { describeCoverage, isComplete, recoveryTimeOf } from '../../../contract/recovery-time.ts';
+import { comparisonCells, comparisonColumns } from './comparison-part.ts';
+import { COMPARISON_TITLE, listDifferences, summarizeComparisons } from '../../../contract/comparison-view.ts';
 
 /** Row limit that keeps the summary on one page. Additional rows are counted here and listed in their own section. */
 const FEW = 3;
@@ -48,6 +50,7 @@ export function firstPage(report: Report): Element[] {
     ),
     verdictLine(headlineOf(report)),
     resultBoxes(report),
+    ...comparisonSummary(report),
     ...picture,
     h('div', { class: 'two' }, [activationBlock(report), peopleBlock(report)]),
     ...shortTable(
@@ -65,6 +68,14 @@ export function firstPage(report: Report): Element[] {
       'part 11',
     ),
   ];
+}
+
+function comparisonSummary({ rebuild }: Report): Element[] {
+  if (rebuild?.comparison === undefined) return [];
+  const comparisons = [rebuild.comparison];
+  const rows = listDifferences(comparisons).map(comparisonCells);
+  const columns = comparisonColumns('Rebuild');
+  return shortTable(COMPARISON_TITLE, columns, rows, `${summarizeComparisons(comparisons)}.`, 'the full comparison');
 }
 
 function heading(text: string): Element {
@@ -226,7 +237,7 @@ function openFindings({ findings }: Report): string[][] {
 function shortTable(
   title: string,
   head: readonly string[],
-  rows: readonly (readonly string[])[],
+  rows: readonly (readonly ReportCell[])[],
   none: string,
   where: string,
 ): Element[] {

@@ -6,8 +6,9 @@ import { metRpo, metRto } from '../../../contract/incident-summary.ts';
 import type { Report } from '../../../contract/report.ts';
 import type { ReportSheet } from '../../base/document/sheet.ts';
 import { assessRto } from './results-part.ts';
+import { isOpenDifference } from '../../../contract/production-comparison.ts';
 
-export function headlineOf({ results, identity, outage }: Report): ReportSheet['verdict'] {
+export function headlineOf({ results, identity, outage, rebuild }: Report): ReportSheet['verdict'] {
   const { met, rpo, verdict: sentence } = results;
   if (met !== true || identity.type === 'escrow verification') return { met, sentence };
   const system = identity.type === 'live' ? outage?.systems.find((one) => one.system === identity.system) : undefined;
@@ -18,6 +19,7 @@ export function headlineOf({ results, identity, outage }: Report): ReportSheet['
   const judged = system === undefined ? [assessRto(results).met, rpo.met] : [metRto(system), metRpo(system)];
   if (judged.includes(false))
     return { met: false, sentence: 'The system was recovered, but the incident exceeded its RTO or RPO.' };
+  if (rebuild?.comparison?.rows.some(isOpenDifference) === true) return { met: null, answer: 'Differences', sentence };
   if (!judged.includes(null)) return { met, sentence };
   const open = rpo.met !== null ? '' : rpo.target_s === null ? ' No RPO is defined.' : ' Data loss was not measured.';
   return { met: null, answer: 'Partly assessed', sentence: `${sentence}${open}` };

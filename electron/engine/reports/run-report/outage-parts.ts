@@ -12,6 +12,7 @@ import {
   statusMark,
 } from '../../base/document/block.ts';
 import { incidentParts } from './incident-parts.ts';
+import { comparisonBlocks } from './comparison-part.ts';
 
 /** @param detailed The run that the numbered parts of the report are about. */
 export function outageParts(outage: IncidentSummary, detailed: string | null): ReportPart[] {
@@ -37,9 +38,17 @@ export function outageParts(outage: IncidentSummary, detailed: string | null): R
     ...attempts.map((attempt, index) => ({
       id: `attempt-${index + 1}`,
       title: `Attempt ${index + 1}: ${systemName(attempt.system)}`,
-      blocks: [...attemptBlocks(attempt), ...adHocBlocks(attempt)],
+      blocks: [
+        ...(attempt.run === detailed ? [] : attemptComparison(attempt)),
+        ...attemptBlocks(attempt),
+        ...adHocBlocks(attempt),
+      ],
     })),
   ];
+}
+
+function attemptComparison({ comparison }: Attempt): ReportBlock[] {
+  return comparison === undefined ? [] : comparisonBlocks([comparison]);
 }
 
 function titledTable(text: string, head: readonly string[], rows: readonly ReportCell[][]): ReportBlock[] {

@@ -23,6 +23,7 @@ import { people } from './people-part.ts';
 import { results } from './results-part.ts';
 import { outageCorrectionRows } from '../../../contract/outage-correction.ts';
 import { rebuildParts } from './rebuild-part.ts';
+import { comparisonParts } from './comparison-part.ts';
 
 export const REPORT_TYPE_TITLES: Readonly<Record<Report['identity']['type'], string>> = {
   live: 'Live recovery',
@@ -40,6 +41,7 @@ function describeLevel({ level, is_read_only }: Report['data']['backups'][number
 
 export function reportParts(report: Report): ReportPart[] {
   return [
+    ...comparisonParts(report),
     ...summaryParts(report),
     ...rebuildParts(report),
     part(1, 'Identity', identity(report)),

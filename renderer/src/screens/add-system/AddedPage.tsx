@@ -28,7 +28,8 @@ export function AddedPage({ view, added, row }: { view: AddView; added: AddedSys
   const { go } = useNavigation();
   const { system, runbook, rehearsal, files } = added;
   const { work, proposal, settings, by } = view;
-  const open = useCall('add.close', {}, () => go({ screen: 'system', runbook }));
+  const tab = row?.fix?.action === 'compare' ? 'comparison' : 'overview';
+  const open = useCall('add.close', {}, () => go({ screen: 'system', runbook, tab }));
   const sign = useCall('add.sign', {}, () => {});
   const name = systemName(system);
   const steps = proposal === null || settings === null ? [] : listNextSteps(added, proposal, settings);

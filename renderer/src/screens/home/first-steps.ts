@@ -144,7 +144,8 @@ export function findUrgentFix([worst]: HomeView['systems']): NextAction | undefi
     return { id: 'open kit', action: { label: KIT.open, run: ({ go }) => go(OPEN_KIT) } };
   if (worst === undefined || !['not-ready', 'at-risk', 'not-rehearsed'].includes(worst.verdict)) return undefined;
   const runbook = worst.main_runbook;
+  const tab = worst.fix?.action === 'compare' ? 'comparison' : 'overview';
   const run = ({ go, start }: Navigation): void =>
-    worst.fix?.action === 'rehearse' ? start({ runbook, mode: 'rehearsal' }) : go({ screen: 'system', runbook });
+    worst.fix?.action === 'rehearse' ? start({ runbook, mode: 'rehearsal' }) : go({ screen: 'system', runbook, tab });
   return { id: `fix ${worst.system}`, action: { label: HOME.fix(worst), run } };
 }

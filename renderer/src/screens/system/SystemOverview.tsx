@@ -37,6 +37,12 @@ function RefreshStatus({ refresh, stopRefresh, progress, refreshed }: Prerequisi
         </Button>
       </div>
     );
+  if (refreshed?.baseline_error !== undefined)
+    return (
+      <Notice tone="amber">
+        {describeRefresh(refreshed)} {SNAPSHOT.notMeasured} {refreshed.baseline_error}
+      </Notice>
+    );
   return refreshed === null ? null : (
     <Notice tone={refreshed.error === null ? 'green' : 'amber'}>{describeRefresh(refreshed)}</Notice>
   );

@@ -4,7 +4,7 @@ import type { SystemRow } from '../../../../electron/contract/home.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
-import type { ScreenProps } from '../../app/route.ts';
+import type { ScreenProps, SystemTab } from '../../app/route.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
@@ -13,11 +13,11 @@ import { systemName } from '../../wording.ts';
 import { RecoverButton } from './RecoverButton.tsx';
 import { CheckProgressLine } from '../readiness/CheckProgressLine.tsx';
 import { CheckAllButton, Checks } from '../readiness/Checks.tsx';
-import { useReadiness } from '../readiness/use-readiness.ts';
+import { type ReadinessQuery, useReadiness } from '../readiness/use-readiness.ts';
 import { useTypedParams } from '../start/param-values.ts';
 import { lastFailedProof } from './BackupNights.tsx';
 import { SystemOverview } from './SystemOverview.tsx';
-import { usePrerequisites } from './use-prerequisites.ts';
+import { type PrerequisiteActions, usePrerequisites } from './use-prerequisites.ts';
 import { CARDS, SNAPSHOT, SYSTEM } from './texts.ts';
 import './system.css';
 import { ValuesDialog } from '../readiness/ReadinessDialogs.tsx';
@@ -27,8 +27,11 @@ import { KIT } from '../kit/texts.ts';
 import { AcceptChanges } from '../prove/AcceptChanges.tsx';
 import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
 import { EXAMPLES } from '../home/texts.ts';
+import { ComparisonHead, ComparisonTab } from './ComparisonTab.tsx';
+import { SystemTabs } from './SystemTabs.tsx';
+import { COMPARISON } from '../comparison/texts.ts';
 
-export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>) {
+export function SystemScreen({ route: { runbook, tab = 'overview' }, home }: ScreenProps<'system'>) {
   const books = useQuery('runbook.list', {});
   useReloadOnHomeChange(books);
   // The route can reference a partial runbook, which `runbook.list` does not return as a row.
@@ -54,6 +57,7 @@ export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>
       system={system}
       systems={home.systems}
       first={runbook}
+      firstTab={tab}
       runbooks={all.filter((row) => row.system === system)}
       row={[...home.systems, ...home.examples.systems].find((row) => row.system === system)}
     />
@@ -69,14 +73,72 @@ interface SystemProps {
   system: string;
   /** The runbook whose checks are shown initially. */
   first: string;
+  firstTab: SystemTab;
   runbooks: readonly RunbookRow[];
   /** Undefined for the demo and for a hidden example, which have no verdict. */
   row: SystemRow | undefined;
   systems: readonly SystemRow[];
 }
 
-function System({ system, first, runbooks, row, systems }: SystemProps) {
+interface HeadProps extends Pick<SystemProps, 'system' | 'runbooks' | 'row'> {
+  view: SystemView | null;
+  readiness: ReadinessQuery;
+  actions: PrerequisiteActions;
+  onRehearse(): void;
+  onCompare(): void;
+  onChanged(): void;
+}
+
+function OverviewHead({
+  system,
+  runbooks,
+  row,
+  view,
+  readiness,
+  actions,
+  onRehearse,
+  onCompare,
+  onChanged,
+}: HeadProps) {
+  const { report } = readiness;
+  const failed = view === null ? null : lastFailedProof(view.backups);
+  const name = systemName(system);
+  const action = row?.fix?.action;
+  const fix = action === 'rehearse' || action === 'refresh' || action === 'compare' ? action : null;
+  const acceptId = row?.ransomware?.accept_id;
+  return (
+    <PageHead
+      title={row === undefined ? name : SYSTEM.headline(name, row)}
+      detail={row === undefined ? SYSTEM.example(EXAMPLES.about(system)) : row.because}
+    >
+      {failed !== null && <Button to={{ screen: 'proof', id: failed }}>{SYSTEM.seeFailure}</Button>}
+      {acceptId != null && <AcceptChanges id={acceptId} name="" isRansomware onAccepted={onChanged} />}
+      {row !== undefined && <MarkUpButton row={row} />}
+      {row?.source != null && fix !== 'rehearse' && <Button onPress={onRehearse}>{CARDS.rehearse}</Button>}
+      <AddSnapshotButton view={view} />
+      {action === 'add-sandbox' && view?.fixed === null && (
+        <Button to={{ screen: 'add-system', source: 'own', name: system }}>{SYSTEM.addSandbox}</Button>
+      )}
+      {action === 'open-kit' && <Button to={OPEN_KIT}>{KIT.open}</Button>}
+      {row !== undefined && <RecoverButton row={row} runbooks={runbooks} />}
+      {report !== null && <CheckAllButton readiness={readiness} report={report} isPrimary={fix === null} />}
+      {fix === 'rehearse' && <PrimaryButton id={`rehearse ${system}`} label={CARDS.rehearse} onPress={onRehearse} />}
+      {fix === 'compare' && <PrimaryButton id={`compare ${system}`} label={COMPARISON.review} onPress={onCompare} />}
+      {fix === 'refresh' && (
+        <PrimaryButton
+          id={`refresh ${system}`}
+          label={SNAPSHOT.refresh}
+          busy={actions.refresh.busy}
+          onPress={actions.refresh.run}
+        />
+      )}
+    </PageHead>
+  );
+}
+
+function System({ system, first, firstTab, runbooks, row, systems }: SystemProps) {
   const [runbook, setRunbook] = useState(first);
+  const [tab, setTab] = useState(firstTab);
   const { typed: params, setTyped: setParams } = useTypedParams('live').of(runbook);
   const [isChangingValues, setChangingValues] = useState(false);
   const readiness = useReadiness(runbook, params);
@@ -86,49 +148,30 @@ function System({ system, first, runbooks, row, systems }: SystemProps) {
   const report = readiness.report;
   const actions = usePrerequisites(view, runbook, readiness);
   const isChecking = readiness.running.size > 0;
-  const failed = view === null ? null : lastFailedProof(view.backups);
-  const name = systemName(system);
   const { start } = useNavigation();
   const rehearse = (): void => start({ runbook: row?.main_runbook ?? runbook, mode: 'rehearsal' });
-  const action = row?.fix?.action;
-  const fix = action === 'rehearse' || action === 'refresh' ? action : null;
-  const acceptId = row?.ransomware?.accept_id;
   const reload = (): void => {
     query.reload();
     readiness.query.reload();
   };
+  // Without a snapshot, there is no production to compare with.
+  const hasTabs = row?.source != null;
+  const isComparing = hasTabs && tab === 'comparison' && view !== null;
+  const head = { system, runbooks, row, view, readiness, actions };
   return (
     <Page className="systempage">
-      <Breadcrumbs current={name} />
-      <PageHead
-        title={row === undefined ? name : SYSTEM.headline(name, row)}
-        detail={row === undefined ? SYSTEM.example(EXAMPLES.about(system)) : row.because}
-      >
-        {failed !== null && <Button to={{ screen: 'proof', id: failed }}>{SYSTEM.seeFailure}</Button>}
-        {acceptId != null && <AcceptChanges id={acceptId} name="" isRansomware onAccepted={reload} />}
-        {row !== undefined && <MarkUpButton row={row} />}
-        {row?.source != null && fix !== 'rehearse' && <Button onPress={rehearse}>{CARDS.rehearse}</Button>}
-        <AddSnapshotButton view={view} />
-        {action === 'add-sandbox' && view?.fixed === null && (
-          <Button to={{ screen: 'add-system', source: 'own', name: system }}>{SYSTEM.addSandbox}</Button>
-        )}
-        {action === 'open-kit' && <Button to={OPEN_KIT}>{KIT.open}</Button>}
-        {row !== undefined && <RecoverButton row={row} runbooks={runbooks} />}
-        {report !== null && <CheckAllButton readiness={readiness} report={report} isPrimary={fix === null} />}
-        {fix === 'rehearse' && <PrimaryButton id={`rehearse ${system}`} label={CARDS.rehearse} onPress={rehearse} />}
-        {fix === 'refresh' && (
-          <PrimaryButton
-            id={`refresh ${system}`}
-            label={SNAPSHOT.refresh}
-            busy={actions.refresh.busy}
-            onPress={actions.refresh.run}
-          />
-        )}
-      </PageHead>
+      <Breadcrumbs current={systemName(system)} />
+      {isComparing ? (
+        <ComparisonHead view={view} onRehearse={rehearse} />
+      ) : (
+        <OverviewHead {...head} onRehearse={rehearse} onCompare={() => setTab('comparison')} onChanged={reload} />
+      )}
+      {hasTabs && <SystemTabs current={tab} onSelect={setTab} />}
       <ErrorMessage error={query.error ?? readiness.query.error ?? readiness.start.error ?? readiness.cancel.error} />
       <ErrorMessage error={actions.refresh.error ?? actions.check.error} />
       {isChecking && report !== null && <CheckProgressLine running={readiness.running} report={report} />}
-      {view !== null && (
+      {isComparing && <ComparisonTab view={view} onChanged={reload} />}
+      {!isComparing && view !== null && (
         <SystemOverview
           view={view}
           runbooks={runbooks}
@@ -139,7 +182,7 @@ function System({ system, first, runbooks, row, systems }: SystemProps) {
           onChanged={reload}
         />
       )}
-      {report !== null && (
+      {!isComparing && report !== null && (
         <Checks
           readiness={readiness}
           report={report}

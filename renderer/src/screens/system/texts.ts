@@ -16,11 +16,13 @@ import {
   pluralize,
 } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
-import { formatDayTime, formatShortDay } from '../../wording.ts';
+import { formatDayTime, formatShortDay, systemName } from '../../wording.ts';
 import { RANSOMWARE } from '../../../../electron/contract/comparison.ts';
 import { type Prerequisite, PREREQUISITE_LABELS, VERDICT_LABELS } from '../../../../electron/contract/prerequisites.ts';
 import { formatRecoveryTime, type RecoveryTime } from '../../../../electron/contract/recovery-time.ts';
 import { describeCycle } from '../../../../electron/contract/recovery-order.ts';
+import { summarizeComparisons } from '../../../../electron/contract/comparison-view.ts';
+import { effectOf, type ProductionComparison } from '../../../../electron/contract/production-comparison.ts';
 
 export const PAPER = {
   title: PAPER_ALONE,
@@ -64,6 +66,14 @@ export const SYSTEM = {
     if (ransomware !== undefined) return `${RANSOMWARE} in the backups of ${name}`;
     return verdict === 'data-only' ? `${name}: data only` : `${name} is ${VERDICT_LABELS[verdict].toLowerCase()}`;
   },
+  tabs: { overview: 'Overview', comparison: 'Comparison' },
+  /** A colon presents the comparison as the reason for the verdict, which may have another one. */
+  comparisonHeadline: (row: SystemRow, comparisons: readonly ProductionComparison[]): string => {
+    const headline = SYSTEM.headline(systemName(row.system), row);
+    const summary = summarizeComparisons(comparisons);
+    const isReason = effectOf(comparisons.flatMap(({ rows }) => rows)) === row.verdict;
+    return isReason ? `${headline}: ${summary}` : `${headline}. ${capitalize(summary)}`;
+  },
 };
 
 export const DEPENDENCIES = {
@@ -93,6 +103,7 @@ export const PREREQUISITES = {
 };
 
 export const SNAPSHOT = {
+  notMeasured: 'Production was not measured.',
   add: 'Add snapshot…',
   title: 'Snapshot',
   none: 'This laptop has no snapshot yet.',

@@ -28,6 +28,8 @@ import { useStartMember } from '../use-start-member.ts';
 import { Figures } from './Figures.tsx';
 import { judgeIncident, listResults } from './judge-incident.ts';
 import { END } from './texts.ts';
+import { RunComparison } from '../../comparison/RunComparison.tsx';
+import { systemName } from '../../../wording.ts';
 import './end.css';
 
 interface IncidentEndProps {
@@ -150,6 +152,9 @@ export function IncidentEnd(props: IncidentEndProps) {
           <>
             <Lines tone="amber" label={END.warnings} lines={outcome.warnings} />
             {systems.length > 0 && <Figures incident={incident} systems={systems} />}
+            {views.map((view) => (
+              <RunComparison key={view.id} view={view} name={views.length > 1 ? systemName(view.system) : undefined} />
+            ))}
             <Lines tone="grey" label={END.saved} lines={summary.closing?.kept ?? []} />
             <div className="end-pair">
               {moved.length > 0 && <DnsRecords dns={dns} isPending={!moved.every(isServiceRecovered)} />}

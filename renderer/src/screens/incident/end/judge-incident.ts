@@ -12,6 +12,7 @@ import type { StatusLabel } from '../../../components/texts.ts';
 import { recoveryTime } from '../../run/objectives.ts';
 import { hasExpiredCertificate, readHealth } from '../../run/rebuild/rebuild-facts.ts';
 import { HEALTH_LABELS, VERDICT } from './texts.ts';
+import { hasFailedComparison } from '../../../../../electron/contract/recovery-time.ts';
 
 export interface SystemResult extends IncidentSystem {
   /** Its last run. */
@@ -26,7 +27,8 @@ export interface SystemResult extends IncidentSystem {
 export function listResults(systems: readonly IncidentSystem[], runs: readonly RunView[]): SystemResult[] {
   return systems.map((system) => {
     const view = runs.findLast((run) => run.system === system.system);
-    const isConfirmed = system.said === 'yes' || (view !== undefined && isServiceRecovered(view));
+    const isConfirmed =
+      system.said === 'yes' || (view !== undefined && isServiceRecovered(view) && !hasFailedComparison(view.coverage));
     const result =
       system.state === 'down' ? 'down' : system.state === 'back' && isConfirmed ? 'recovered' : 'unverified';
     const isPartial = view?.mode === 'rehearsal' && recoveryTime(view, system.down_s ?? 0).met === null;

@@ -7,6 +7,7 @@ import { PassedChecks } from '../PassedChecks.tsx';
 import { PanelHead } from '../StepHead.tsx';
 import { END, SUBSTITUTED } from './texts.ts';
 import { RebuildSummary } from '../rebuild/RebuildSummary.tsx';
+import { RunComparison } from '../../comparison/RunComparison.tsx';
 
 interface RunSummaryProps {
   view: RunView;
@@ -32,6 +33,7 @@ export function RunSummary({ view, outcome: { title, summary, warnings }, states
           </ul>
         </Notice>
       )}
+      <RunComparison view={view} />
       {deviating.length > 0 && (
         <section className="line-facts">
           <h2 className="label">{END.deviations}</h2>

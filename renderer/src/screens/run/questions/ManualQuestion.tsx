@@ -8,6 +8,7 @@ import type { QuestionProps } from './question-of.ts';
 import { QUESTION } from './texts.ts';
 import { splitStatement } from '../../../../../electron/contract/run/confirm-statement.ts';
 import { DnsRecords } from '../rebuild/Handover.tsx';
+import { RunComparison } from '../../comparison/RunComparison.tsx';
 
 /** The form for a manual step. The operator confirms each checklist item and provides the required evidence. */
 export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
@@ -58,6 +59,7 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
   };
   return (
     <section className="ask" ref={place}>
+      {isCutover && run.view !== null && <RunComparison view={run.view} />}
       <h2 className="s16">{QUESTION.confirmThat(statement)}</h2>
       {items.length > 0 && (
         <ul className="bullets stack">

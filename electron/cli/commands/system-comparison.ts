@@ -1,0 +1,68 @@
+import { describeMissingComparison, listComparisons, listDifferences } from '../../contract/comparison-view.ts';
+import { EngineError } from '../../contract/errors.ts';
+import { EXIT } from '../../contract/exit-codes.ts';
+import { describeDifference, isOpenDifference } from '../../contract/production-comparison.ts';
+import { DifferenceDecision } from '../../contract/system-view.ts';
+import { systemName } from '../../contract/wording.ts';
+import { decideDifferences, readComparedSystem } from '../../engine/features/tasks/review-differences.ts';
+import { CliCommand } from '../cli-command.ts';
+import { printComparisons } from '../comparison-text.ts';
+import { actorName } from '../escrow-input.ts';
+import { BY_OPTION, parseValue } from '../option-values.ts';
+import { paintAnswer } from '../print-systems.ts';
+import { requireSystem } from '../system-argument.ts';
+
+export function systemComparisonCommand(): CliCommand {
+  return new CliCommand('comparison')
+    .description('show how the latest backup and rebuild of a system compare with production')
+    .argument('<system>', 'system name')
+    .note('Production is not contacted. The exit status is 1 if there is a difference that nobody has accepted.')
+    .example('blackstart system comparison shop')
+    .handle(async (session, name: string) => {
+      const { terminal } = session;
+      const { id: system } = requireSystem(session.reader().library, name);
+      const { row, comparisons } = await readComparedSystem(session.folderOptions, system);
+      const listed = listComparisons(comparisons);
+      const differences = listDifferences(listed);
+      terminal.document({ system, verdict: row.verdict, differences, comparisons });
+      terminal.line(`${systemName(system)}: ${paintAnswer(terminal, row)}. ${row.because}`);
+      printComparisons(session, system, listed);
+      const missing = describeMissingComparison(row, comparisons);
+      if (missing !== null) terminal.line('', `Not compared: ${missing}`);
+      return differences.some(isOpenDifference) ? EXIT.bad : EXIT.good;
+    });
+}
+
+interface AcceptOptions {
+  reason?: string;
+  undo?: boolean;
+  by?: string;
+}
+
+export function systemAcceptCommand(): CliCommand {
+  return new CliCommand('accept')
+    .description('accept a difference from production, until that difference changes')
+    .argument('<system>', 'system name')
+    .argument('<difference...>', 'difference IDs, as listed by "system comparison"')
+    .option('--reason <text>', 'why the system can be recovered despite the difference')
+    .option('--undo', 'withdraw the acceptance')
+    .option(...BY_OPTION)
+    .example('blackstart system accept shop 3f9a1c07be42 --reason "Thumbnails are generated on demand"')
+    .handle(async (session, name: string, ids: string[], options: AcceptOptions) => {
+      const { terminal } = session;
+      const reason = options.reason?.trim() ?? null;
+      if ((reason === null) !== (options.undo === true))
+        throw new EngineError('usage', 'Exactly one of --reason and --undo is required.', {
+          hint: 'Say why the difference does no harm, for example: --reason "Thumbnails are generated on demand"',
+        });
+      const by = parseValue(DifferenceDecision.shape.by, '--by', actorName(options.by));
+      const folder = session.writer();
+      const { id: system } = requireSystem(folder.library, name);
+      const decided = await decideDifferences(folder, { system, ids, reason, by });
+      const { row } = await readComparedSystem(folder.options, system);
+      terminal.document({ system, ids, reason, verdict: row.verdict });
+      for (const difference of decided)
+        terminal.line(`${reason === null ? 'No longer accepted' : 'Accepted'}: ${describeDifference(difference)}`);
+      terminal.line(`${systemName(system)}: ${paintAnswer(terminal, row)}. ${row.because}`);
+    });
+}
