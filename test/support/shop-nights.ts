@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest';
 import { z } from 'zod';
 import type { Comparison } from '../../electron/contract/comparison.ts';
 import type { CountedTable } from '../../electron/contract/prove.ts';
-import { compareWithBaseline } from '../../electron/engine/backups/comparison/compare-with-baseline.ts';
+import { compareWithReference } from '../../electron/engine/backups/comparison/compare-with-reference.ts';
 import type { CountedCopy } from '../../electron/engine/backups/comparison/counts.ts';
 import { CountsStore } from '../../electron/engine/backups/comparison/kept-counts.ts';
 import { Tally } from '../../electron/engine/backups/comparison/tally.ts';
@@ -55,7 +55,7 @@ export function openShop(schema: string, seed = 1) {
     return { name: `night-${nights}`, madeMs, size: 1, counts: tally.counts };
   }
   const test = (copy: CountedCopy, isComplete = true): Comparison | null =>
-    compareWithBaseline(store, 'shop', copy, { stamp: copy.madeMs, isComplete });
+    compareWithReference(store, 'shop', copy, { stamp: copy.madeMs, isComplete });
 
   return {
     dataDir,

@@ -28,7 +28,7 @@ export function acceptChanges(session: Session, id: string, by: string): ExitSta
   session.shareFolder();
   const copy = session.writer().proofs.accept(id, by);
   session.terminal.document({ accepted: id, copy });
-  session.terminal.line(`Accepted the changes in ${copy}. It is now the baseline for later restore points.`);
+  session.terminal.line(`Accepted the changes in ${copy}. It is now the reference backup for later restore points.`);
   return EXIT.good;
 }
 

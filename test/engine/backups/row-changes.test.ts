@@ -121,7 +121,7 @@ describe('an attack', () => {
     expect((await shop.night(`DELETE FROM products ${where}`))[0]).toMatch(/^ransomware: .* of 50 old rows vanished/u);
   });
 
-  it('is found when an older backup is tested later, and an untested jump does not become the baseline', async () => {
+  it('is found when an older backup is tested later, and an untested jump does not become the reference backup', async () => {
     const shop = openShop(products(50));
     const clean = [await shop.backUp(), await shop.backUp(), await shop.backUp()];
     const raised = await shop.backUp(RAISE);
@@ -133,7 +133,7 @@ describe('an attack', () => {
 });
 
 describe('a legitimate change', () => {
-  it('to every row is cleared once accepted, and becomes the baseline only if it recurs', async () => {
+  it('to every row is cleared once accepted, and becomes the reference backup only if it recurs', async () => {
     const shop = await knownShop();
     for (let time = 0; time < 3; time += 1) {
       expect(await shop.night(RAISE)).toEqual(alarmIn('price'));

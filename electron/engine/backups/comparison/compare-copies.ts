@@ -45,7 +45,7 @@ export function compareCopies(before: CountedCopy, now: CountedCopy, past = NO_P
   };
 }
 
-/** Checks a backup that has no baseline. Returns null unless it is suspicious on its own. */
+/** Checks a backup that has no reference backup. Returns null unless it is suspicious on its own. */
 export function examineFirstCopy({ counts }: CountedCopy): Differences | null {
   const examine = ({ files, parts }: Counts, path: string[]): CopyChange[] => [
     ...(files === undefined ? [] : findSignsInFirstBackup(files)).map(({ kind, text }) => ({ kind, path, text })),

@@ -1,4 +1,4 @@
-/** Counts stored for a tested backup as the baseline for the next one. They form the same tree as the test result. */
+/** Counts stored for a tested backup as the reference backup for the next one. They form the same tree as the test result. */
 import { z } from 'zod';
 import { Units } from '../../../contract/prove.ts';
 import { TableDigests } from './rows/digests.ts';

@@ -16,7 +16,7 @@ const MAX_COPIES = 30;
 
 const KeptCopy = CountedCopy.extend({
   id: z.string(),
-  /** A `doubted` backup has changes that were not accepted, so it is never used as a baseline. */
+  /** A `doubted` backup has changes that were not accepted, so it is never used as a reference backup. */
   standing: z.enum(['ordinary', 'doubted', 'accepted']),
   hasAlarm: z.boolean().optional(),
 });

@@ -10,7 +10,7 @@ import {
 import type { LevelRecord } from '../../../contract/backup-facts.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { isSignificantLoss } from '../comparison/change.ts';
-import { describeChanges, markChangedParts } from '../comparison/compare-with-baseline.ts';
+import { describeChanges, markChangedParts } from '../comparison/compare-with-reference.ts';
 import type { NodeVerdict } from './node-verdict.ts';
 
 const FAILED_CONTENT = { level: 'asserted', ok: false, by: 'comparison', detail: RANSOMWARE.toLowerCase() };

@@ -6,7 +6,7 @@ import type { Comparison } from '../../../contract/comparison.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { CountedCopy, Counts } from '../comparison/counts.ts';
-import { compareWithBaseline } from '../comparison/compare-with-baseline.ts';
+import { compareWithReference } from '../comparison/compare-with-reference.ts';
 import { identifyBackup, nameOfCopy } from '../comparison/identify-backup.ts';
 import { CountsStore } from '../comparison/kept-counts.ts';
 import { Tally } from '../comparison/tally.ts';
@@ -26,7 +26,7 @@ export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'nam
   /** Pattern or repository that identifies the whole series. Defaults to the address of the backup. */
   pattern?: string | undefined;
   /**
-   * Baseline. Defaults to the last earlier backup that was verified here. With any other value, the counts are not
+   * The reference backup. Defaults to the last earlier backup that was verified here. With any other value, the counts are not
    * stored.
    */
   against?: CountedCopy | 'nothing' | undefined;
@@ -64,7 +64,7 @@ export async function verifyBackup(
   if (isComplete) onCounted?.(copy);
   const at = pattern ?? (spec.at.includes('://') ? spec.at : context.resolve(spec.at));
   const series = identifyBackup(at, spec.stanza, evidence);
-  const comparison = compareWithBaseline(kept, series, copy, {
+  const comparison = compareWithReference(kept, series, copy, {
     stamp: evidence.made_at,
     against: isComplete ? against : 'nothing',
     isComplete,

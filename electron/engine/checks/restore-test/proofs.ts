@@ -110,7 +110,7 @@ export class BackupRestoreTests {
   }
 
   /**
-   * Marks the changes in a backup as intended. That backup becomes the baseline for later comparisons.
+   * Marks the changes in a backup as intended. That backup becomes the reference backup for later comparisons.
    * @param id The comparison id.
    * @returns The name of the backup.
    */

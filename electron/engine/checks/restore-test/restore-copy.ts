@@ -88,7 +88,7 @@ function listWarnings({ backup, copy: named, warnOf }: RestoreTestRequest, copy:
 
 /**
  * A backup selected at random, by bisection, by an auditor or by a time is not adjacent to a verified one, so it is not compared
- * or used as a baseline.
+ * or used as a reference backup.
  */
 function comparingOf({ backup, choice, against, time }: RestoreTestRequest): VerifyRequest {
   const isDrawn = choice !== undefined && choice.by !== 'newest' && choice.by !== 'person';

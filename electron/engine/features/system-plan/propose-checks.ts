@@ -93,7 +93,7 @@ function proposeEntryAge(tables: readonly CountedTable[], madeMs: number): Propo
 }
 
 /**
- * Assumes a nightly or weekly job. An older backup is not a good baseline, so the check is then offered but not
+ * Assumes a nightly or weekly job. An older backup is not a good reference, so the check is then offered but not
  * preselected.
  */
 function proposeBackupAge({ backup, copy, ended_at }: BackupProof): ProposedCheck {

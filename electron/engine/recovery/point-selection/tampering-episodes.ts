@@ -79,11 +79,11 @@ function toEpisode(
   ];
 }
 
-/** The baseline of the comparison may have been tested before the backup was saved as a system. */
+/** The reference backup of the comparison may have been tested before the backup was saved as a system. */
 function findLastClean(clean: TestedRestorePoint | undefined, first: TestedRestorePoint): string | null {
-  const baseline = Date.parse(findAlarm(first.mark.evidence)?.last_clean_at ?? '');
-  const isUsable = baseline < first.at && baseline > (clean?.at ?? -Infinity) - SAME_TIME_MS;
-  return iso(isUsable ? baseline : (clean?.at ?? null));
+  const reference = Date.parse(findAlarm(first.mark.evidence)?.last_clean_at ?? '');
+  const isUsable = reference < first.at && reference > (clean?.at ?? -Infinity) - SAME_TIME_MS;
+  return iso(isUsable ? reference : (clean?.at ?? null));
 }
 
 /**

@@ -202,10 +202,10 @@ export const COMPARED = {
   intended: 'Mark as expected…',
   question: 'Accept these changes?',
   caution: 'Accept only if you know who changed these files or rows. The backup will then be listed as verified.',
-  meaning: 'This backup becomes the baseline for later comparisons. Your name is recorded in the audit log.',
+  meaning: 'This becomes the reference backup for later comparisons. Your name is recorded in the audit log.',
   by: 'Your name',
   accept: 'Accept changes',
-  acceptedBy: (name: string) => `Accepted by ${name}. This backup is the baseline for later comparisons.`,
+  acceptedBy: (name: string) => `Accepted by ${name}. This is the reference backup for later comparisons.`,
 };
 
 export const TABLES = {

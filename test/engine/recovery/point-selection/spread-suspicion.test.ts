@@ -20,12 +20,12 @@ function tested(
 const clean = (hour: number) => tested(hour, 'pass', { level: 'restored' });
 const corrupt = (hour: number) => tested(hour, 'fail', { fault: 'corrupt' });
 const accepted = (hour: number) => ({ ...clean(hour), isAccepted: true });
-const tampered = (hour: number, baseline: number | null = null) =>
+const tampered = (hour: number, reference: number | null = null) =>
   tested(hour, 'fail', {
     level: 'restored',
     fault: 'ransomware',
     comparison: `id${hour}`,
-    last_clean_at: baseline === null ? null : at(baseline),
+    last_clean_at: reference === null ? null : at(reference),
   });
 
 const recovered = (hour: number, closed = hour) => ({
@@ -86,7 +86,7 @@ it.each<[string, RestoreTestMark[], (number | null)[][]]>([
     [clean(2), tampered(4, 2), tested(4, 'pass', { level: 'exists' })],
     [[2, 4, null]],
   ],
-  ['the baseline was tested before the system was saved', [tampered(4, 2)], [[2, 4, null]]],
+  ['the reference backup was tested before the system was saved', [tampered(4, 2)], [[2, 4, null]]],
   ['the next backup is clean again', [...NIGHT, clean(8)], [[2, 4, 8]]],
   ['the latest change is accepted', [clean(2), tampered(4, 2), accepted(6), clean(6)], []],
   ['only the first change is accepted', [clean(2), accepted(4), tampered(6, 2)], [[4, 6, null]]],

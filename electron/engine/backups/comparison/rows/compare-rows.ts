@@ -14,11 +14,11 @@ export interface DatabasePair {
 
 /** The earlier backups of a series. Their digests are only read if a table has changed a lot. */
 export interface SeriesPast {
-  /** Returns the trusted backups up to the baseline, oldest first. */
+  /** Returns the trusted backups up to the reference backup, oldest first. */
   trusted(): (CountedCopy & { isAccepted: boolean })[];
-  /** Returns the previous backup, unless that is the baseline. */
+  /** Returns the previous backup, unless that is the reference backup. */
   previous(): CountedCopy | undefined;
-  /** Time of the first backup with an alarm since the baseline. Waiting must not make its changes look usual. */
+  /** Time of the first backup with an alarm since the reference backup. Waiting must not make its changes look usual. */
   alarmMs?: number | undefined;
   /** False if the restore of the current backup failed. */
   isComplete: boolean;

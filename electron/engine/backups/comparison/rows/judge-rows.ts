@@ -53,7 +53,7 @@ function judgeVanished(changes: RowChanges, readHistory: () => TableHistory): Fi
   const share = minimumShare(count, of, changes);
   if (changes.isPruned || count < MIN_FOR_ALARM || share < WARNING_SHARE) return null;
   const history = readHistory();
-  // Since an older baseline, retention may have removed every old row, a part each night.
+  // Since an older reference backup, retention may have removed every old row, a part each night.
   if (history.untilPrevious?.isPruned === true && history.sincePrevious?.isPruned === true) return null;
   const usual = findUnusual(share, history, ({ vanished, old }) => vanished / old);
   return usual && { isAlarm: share >= ALARM_SHARE && usual.steps >= SHORTEST_HISTORY, count, of, usual };

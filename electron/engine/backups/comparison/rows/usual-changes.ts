@@ -13,13 +13,13 @@ export interface Step {
 }
 
 export interface TableHistory {
-  /** Oldest first, up to the baseline. */
+  /** Oldest first, up to the reference backup. */
   steps: Step[];
-  /** The time over which normal changes have accumulated since the baseline. */
+  /** The time over which normal changes have accumulated since the reference backup. */
   spanMs: number;
-  /** The changes since the previous backup, if that is later than the baseline. */
+  /** The changes since the previous backup, if that is later than the reference backup. */
   sincePrevious: RowChanges | null;
-  /** The changes between the baseline and that previous backup. */
+  /** The changes between the reference backup and that previous backup. */
   untilPrevious: RowChanges | null;
 }
 
