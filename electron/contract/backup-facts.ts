@@ -26,6 +26,10 @@ const VERDICT = {
   rungs: z.array(LevelRecord),
   /** Why the backup failed. */
   fault: BackupFault,
+  /** The nested dumps and archives that failed, if the backup around them is intact. */
+  failed_parts: z.array(Text),
+  /** Set if only the parts that this system restores were judged. */
+  judged_for: Text,
   /** Why the outcome is `unknown`. */
   reason: Text,
   reason_of_part: Text,

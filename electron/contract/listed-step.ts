@@ -26,6 +26,7 @@ const ListedRestore = z.strictObject({
   backup: Id,
   on: Id,
   only: z.string().optional(),
+  database: z.string().optional(),
   needs,
 });
 export type ListedRestore = z.infer<typeof ListedRestore>;

@@ -91,6 +91,8 @@ export const WrittenStep = z.discriminatedUnion('kind', [
     copy: z.string().optional(),
     /** Overrides the backup's own `only` setting. */
     only: z.string().optional(),
+    /** Overrides the backup's own `database` setting. */
+    database: z.string().optional(),
     /** If false, the step fails when the target already has data, so it needs no confirmation. */
     replace: z.boolean().optional(),
     /** Loads a full server dump, including roles or accounts, into an empty server. */

@@ -2,6 +2,8 @@
 import type { ComparedCount, CopyChange } from '../../../contract/comparison.ts';
 
 export interface FoundChange extends Omit<CopyChange, 'path'> {
+  /** The file, folder or nested part that has changed, unless the change is about all of them. */
+  file?: string;
   count?: Omit<ComparedCount, 'is_warning'>;
 }
 

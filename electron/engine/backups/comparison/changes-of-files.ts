@@ -61,7 +61,8 @@ function changesOfFolders(before: FileCounts, now: FileCounts): FoundChange[] {
   const highest = named.filter(
     ({ name }) => !named.some((above) => above.name !== name && name.startsWith(above.name)),
   );
-  return (named.length === 0 ? found : highest).map(({ change }) => change);
+  if (named.length === 0) return found.map(({ change }) => change);
+  return highest.map(({ name, change }) => ({ ...change, file: name.slice(0, -1) }));
 }
 
 /** @param name folder name, or null for the whole backup */
@@ -107,11 +108,11 @@ function changesOfSettings(before: FileCounts, now: FileCounts): FoundChange[] {
     const name = rename(old);
     const subject = `The config or key file ${toDisplayName(name)}`;
     const alike = present.get(seriesPattern(name));
-    if (alike === undefined) return [{ kind: 'gone', text: `${subject} is missing.` }];
+    if (alike === undefined) return [{ kind: 'gone', file: name, text: `${subject} is missing.` }];
     const same = alike.find((one) => one.name === name) ?? alike.at(-1);
     if (same === undefined || alike.some((one) => one.fingerprint === fingerprint)) return [];
     return same.size === 0
-      ? [{ kind: 'emptied', text: `${subject} is empty (previously ${formatBytes(size)}).` }]
-      : [{ kind: 'changed', text: `${subject} has changed.` }];
+      ? [{ kind: 'emptied', file: name, text: `${subject} is empty (previously ${formatBytes(size)}).` }]
+      : [{ kind: 'changed', file: name, text: `${subject} has changed.` }];
   });
 }

@@ -1,4 +1,5 @@
 /** Compares two backups part by part. */
+import { posix } from 'node:path';
 import type { ComparedCount, Comparison, CopyChange, LeftOutTable } from '../../../contract/comparison.ts';
 import { capitalize, countOf } from '../../../contract/wording.ts';
 import { untaggedPattern } from '../names/series.ts';
@@ -9,6 +10,7 @@ import { isInTransientFolder, isTransientTable } from '../names/transient-data.t
 import type { CountedCopy, Counts } from './counts.ts';
 import { findSignsInFirstBackup, findSignsSince } from './ransomware-signs.ts';
 import { compareRows, type DatabasePair, NO_PAST } from './rows/compare-rows.ts';
+import { EVERY_PATH } from '../names/restore-scope.ts';
 
 const MAX_CHANGES = 50;
 const MAX_TOTALS = 6;
@@ -28,11 +30,12 @@ function compareCounts(before: CountedCopy, now: CountedCopy): Found {
   return found;
 }
 
-export function compareCopies(before: CountedCopy, now: CountedCopy, past = NO_PAST): Differences {
+export function compareCopies(before: CountedCopy, now: CountedCopy, past = NO_PAST, isInScope = EVERY_PATH): Differences {
   const found = compareCounts(before, now);
   const rows = compareRows([before, now], past, (from, to) => compareCounts(from, to).databases);
   found.changes.push(...rows.changes);
-  const changes = signsFirst(found.changes);
+  const reported = found.changes.filter(({ kind, path, file = '' }) => kind === 'ransomware' || isInScope(posix.join(...path, file)));
+  const changes = signsFirst(reported);
   const changed = changes.flatMap(({ count }) => (count === undefined ? [] : [{ ...count, is_warning: true }]));
   const totals = found.totals.filter(({ title }) => !changed.some((one) => one.title === title));
   const size = { title: 'Size', before: before.size, now: now.size, is_bytes: true, is_warning: false };
@@ -129,9 +132,10 @@ function bySeries(parts: readonly Counts[], rename: (name: string) => string): M
 function describeGone({ name, database, files }: Counts): FoundChange {
   const item = database?.units.item ?? 'file';
   const had = database === undefined ? files?.folders[0]?.files : totalRows(database);
-  if (had === undefined) return { kind: 'gone', text: `The part ${name} is missing.` };
+  if (had === undefined) return { kind: 'gone', file: name, text: `The part ${name} is missing.` };
   return {
     kind: 'gone',
+    file: name,
     text: `The part ${name} is missing (previously ${countOf(had, item, `${item}s`)}).`,
     count: { title: `${capitalize(item)}s in ${name}`, before: had, now: 0, is_bytes: false },
   };

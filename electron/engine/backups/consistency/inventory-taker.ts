@@ -11,6 +11,7 @@ import { readSettingsKeys } from './settings-key.ts';
 import type { RestoredContent } from '../core/restored.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { FoundPart } from '../parts/find-parts.ts';
+import type { PathFilter } from '../names/restore-scope.ts';
 
 /** Only this many databases per server are inventoried, largest first. */
 const MAX_DATABASES = 10;
@@ -54,10 +55,10 @@ export class InventoryTaker {
     return null;
   }
 
-  async takeFiles(files: RestoredFiles, signal: AbortSignal): Promise<FoundLayout[]> {
+  async takeFiles(files: RestoredFiles, signal: AbortSignal, isJudged: PathFilter): Promise<FoundLayout[]> {
     const layouts = await findLayouts(files, this.#copy, signal);
     this.inventory.fileLists.push(files.list);
-    this.inventory.layouts.push(...layouts);
+    this.inventory.layouts.push(...layouts.filter(({ root }) => root === '' || isJudged(root.slice(0, -1))));
     return layouts;
   }
 

@@ -27,6 +27,12 @@ export interface OpenedContent {
   dumpedFrom: string | undefined;
 }
 
+/** The paths that a system restores from a backup, as patterns in the form of `only`. */
+export interface RestoreScope {
+  system: string;
+  paths: readonly string[];
+}
+
 export interface BackupContext {
   clock: Clock;
   /** Incident start time. Only set during a run. */
@@ -60,6 +66,8 @@ export interface BackupContext {
   fetchFiles?: ((paths: readonly string[]) => Promise<void>) | undefined;
   /** In the local mirror of a bucket, the real size of each placeholder, by its path. */
   placeholderSizes?: ReadonlyMap<string, number> | undefined;
+  /** If set, a fault outside these paths does not affect the verdict. */
+  scope?: RestoreScope | undefined;
   /** Called for the backup and for each nested backup that is opened. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
   /** Used if this laptop has no server that matches the backup. */

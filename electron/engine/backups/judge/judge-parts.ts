@@ -4,7 +4,7 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { RestoreTestNode, ProofOutcome } from '../../../contract/proof-tree.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
-import { capitalize, DAY_MS, iso, pluralize, toSentence } from '../../../contract/wording.ts';
+import { capitalize, DAY_MS, iso, toSentence } from '../../../contract/wording.ts';
 import { repositoryOf, FORMATS } from '../formats/formats.ts';
 import { STALE_DAYS } from '../../../contract/tried-copies.ts';
 import { excuseEmptyDump } from '../contents/system-dumps.ts';
@@ -15,6 +15,7 @@ import type { NodeVerdict } from './node-verdict.ts';
 import { MAX_SHARE } from '../parts/role-of-part.ts';
 import { isSuperseded } from '../parts/find-parts.ts';
 import { timeOfPart } from '../parts/date-parts.ts';
+import { listSome } from '../contents/list-some.ts';
 
 export interface JudgedPart extends PartNode {
   /** Null if the part was not opened. */
@@ -38,7 +39,7 @@ export interface JudgedParts extends Pick<NodeVerdict, 'tables' | 'hasRows'> {
   /** Null if no part has a problem. */
   verdict: PartsVerdict | null;
   /** Facts that also apply to the whole backup. */
-  facts: Pick<BackupFacts, 'server_isolated' | 'server_image'>;
+  facts: Pick<BackupFacts, 'server_isolated' | 'server_image' | 'failed_parts'>;
 }
 
 export function judgeParts(parts: readonly PartNode[], judgeNode: (node: BackupNode) => NodeVerdict): JudgedParts {
@@ -53,7 +54,10 @@ export function judgeParts(parts: readonly PartNode[], judgeNode: (node: BackupN
   const [image] = all.flatMap(({ result }) => result.evidence.server_image ?? []);
   const facts: BackupFacts = isolated.length === 0 ? {} : { server_isolated: !isolated.includes(false) };
   if (image !== undefined) facts.server_image = image;
-  return { listed, tables, hasRows, facts, verdict: findWorst(listed, hasRows) ?? judgeLag(all) };
+  const failed = listed.filter(({ shown }) => shown.outcome === 'fail').map(({ name }) => name);
+  const verdict = findWorst(listed, hasRows) ?? judgeLag(all);
+  if (verdict?.outcome === 'fail') facts.failed_parts = failed;
+  return { listed, tables, hasRows, facts, verdict };
 }
 
 function withResult(part: PartNode, result: NodeVerdict): JudgedPart {
@@ -78,8 +82,7 @@ function findWorst(listed: JudgedParts['listed'], hasData: boolean): PartsVerdic
     const [worst, ...more] = listed.filter((part) => meaningOf(part, part.shown, hasData) === outcome);
     if (worst === undefined) continue;
     const { fault = 'damaged', reason = 'unsupported' } = worst.result.evidence;
-    const others =
-      more.length === 0 ? '' : ` The same applies to ${pluralize(more.length, 'more part', 'more parts')}.`;
+    const others = more.length === 0 ? '' : ` Also check ${listSome(more.map(({ name }) => name))}.`;
     return { outcome, notRestored, fault, reason, text: `${describePart(worst.shown)}${others}` };
   }
   return null;

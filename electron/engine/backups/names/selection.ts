@@ -3,13 +3,16 @@ import { posix } from 'node:path';
 import { hasBackupName } from './endings.ts';
 
 /** `*` and `?` match within a path segment, and `**` matches across segments. A folder matches everything below it. */
-export function matchesPath(only: string, path: string): boolean {
+export const matchesPath = (only: string, path: string): boolean => pathPattern(only).test(path);
+
+/** Compiles `only` once, for a caller that matches many paths. */
+export function pathPattern(only: string): RegExp {
   const signs: Record<string, string> = { '**/': '(?:.*/)?', '**': '.*', '*': '[^/]*', '?': '[^/]' };
   const body = only
     .replace(/^(?:\.?\/)+|\/+$/gu, '')
     .replace(/\/\.$/u, '/*')
     .replace(/\*\*\/?|[*?.+^$(){}[\]|\\]/gu, (sign) => signs[sign] ?? `\\${sign}`);
-  return new RegExp(`(?:^|/)${body}(?:/|$)`, 'su').test(path);
+  return new RegExp(`(?:^|/)${body}(?:/|$)`, 'su');
 }
 
 /** Returns true if `only` names this nested archive, and continues with a path inside it. */

@@ -30,6 +30,7 @@ import { countContent } from './count-content.ts';
 import { isSubjectAbsent } from './later-checks.ts';
 import { openParts, type PartOpener } from './open-parts.ts';
 import { tryKey } from './try-key.ts';
+import { EVERY_PATH, filterForFiles, type PathFilter } from '../names/restore-scope.ts';
 
 const BLOCK_BYTES = 4096;
 
@@ -69,6 +70,8 @@ export interface OpenedBackup {
   tree: BackupNode;
   /** Contains file names, values and keys, so it must never be persisted. */
   inventory: Inventory;
+  /** The tree leaves out the parts that this rejects. */
+  isInScope: PathFilter;
 }
 
 interface Nesting extends Pick<PartOpener, 'depth' | 'opened'> {
@@ -76,6 +79,7 @@ interface Nesting extends Pick<PartOpener, 'depth' | 'opened'> {
   above: string;
   /** Creation time of the outermost backup. */
   madeMs?: number;
+  isInScope: PathFilter;
 }
 
 interface Opening extends Nesting {
@@ -92,12 +96,13 @@ export async function openBackup(
   spec: BackupSpec,
   given: BackupContext,
   request: OpenRequest = {},
-  nesting: Nesting = { depth: 1, opened: { count: 0 }, above: '' },
+  nesting: Nesting = { depth: 1, opened: { count: 0 }, above: '', isInScope: EVERY_PATH },
 ): Promise<OpenedBackup> {
   const context = { ...withUnusedArchive(spec, given), passwordSecret: spec.cipher?.secret ?? given.passwordSecret };
   const assertions = request.assert ?? (isAtLeast(spec.level, 'asserted') ? spec.assert : undefined) ?? [];
   const taker = new InventoryTaker(request.name ?? spec.at, request.isOneOfSeveral !== true);
   let content: NodeContent | null = null;
+  let { isInScope } = nesting;
   const node = await readCopy({
     spec,
     context,
@@ -107,7 +112,8 @@ export async function openBackup(
       if (restored === null) return;
       const madeMs = nesting.madeMs ?? reading.timing?.at ?? context.clock.now();
       if (restored.files !== undefined) reading.note({ files_bytes: diskSpaceOf(restored.files) });
-      content = await examine({ ...nesting, spec, context, request, assertions, taker, madeMs }, restored);
+      if (nesting.depth === 1 && restored.files !== undefined) isInScope = filterForFiles(context.scope?.paths ?? [], restored.files);
+      content = await examine({ ...nesting, isInScope, spec, context, request, assertions, taker, madeMs }, restored);
       const name = nesting.above === '' ? (request.name ?? spec.at) : nesting.above.slice(0, -1);
       await context.onOpened?.({
         name,
@@ -121,7 +127,7 @@ export async function openBackup(
     },
   });
   const isComplete = node.state === 'opened' && node.levels.restored !== undefined;
-  return { tree: isComplete ? { ...node, content } : node, inventory: taker.inventory };
+  return { tree: isComplete ? { ...node, content } : node, inventory: taker.inventory, isInScope };
 }
 
 const diskSpaceOf = ({ list }: RestoredFiles): number =>
@@ -144,10 +150,11 @@ async function examine(opening: Opening, whole: RestoredContent): Promise<NodeCo
   const { answers, leftOut } = await askQueries(opening, query);
   answers.push(...((await request.whileRestored?.(query, tables, files)) ?? []));
   const cut = await taker.takeDatabase(content, { query, databases }, tables);
-  const parts = files === undefined ? [] : await openInner(opening, files);
-  const gaps = files === undefined ? [] : await findGapsInFiles(files, context);
+  const isJudged: PathFilter = (path) => path === '.' || opening.isInScope(`${opening.above}${path}`);
+  const parts = files === undefined ? [] : await openInner(opening, files, isJudged);
+  const gaps = files === undefined ? [] : await findGapsInFiles(files, context, isJudged);
   const tested = parts.map(({ found }) => found.name);
-  const mainFiles = files && (await checkMainFiles(files, tested, context));
+  const mainFiles = files && (await checkMainFiles(files, tested, context, isJudged));
   const ms = Math.round(context.clock.uptime() - start);
   const mayTryKey = isAtLeast(spec.level, 'asserted') && answers.every(({ ok }) => ok);
   const key = spec.key !== undefined && mayTryKey ? await tryKey(spec.key, query, context) : null;
@@ -169,8 +176,9 @@ async function askQueries(
   return { answers, leftOut };
 }
 
-async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNode[]> {
-  const { context, request, taker, depth, opened, above, madeMs } = opening;
+/** Parts that are not judged are still counted, because all systems share the stored counts of a backup. */
+async function openInner(opening: Opening, files: RestoredFiles, isJudged: PathFilter): Promise<PartNode[]> {
+  const { context, request, taker, depth, opened, above, madeMs, isInScope } = opening;
   const { tally, wantedPaths, restoredPaths } = request;
   wantedPaths?.see(files.list, above);
   restoredPaths?.see(files.list, above);
@@ -191,12 +199,13 @@ async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNo
         wantedPaths,
         restoredPaths,
       },
-      { depth: depth + 1, opened, above: `${above}${name}/`, madeMs },
+      { depth: depth + 1, opened, above: `${above}${name}/`, madeMs, isInScope },
     );
-    taker.inventory.addPart(inventory, name, mtimeMs);
+    if (isJudged(name)) taker.inventory.addPart(inventory, name, mtimeMs);
     return tree;
   };
-  const parts = await openParts(files, await taker.takeFiles(files, context.signal), { depth, opened, open }, context);
+  const layouts = await taker.takeFiles(files, context.signal, isJudged);
+  const parts = await openParts(files, layouts, { depth, opened, open }, context);
   const { listed } = judgeParts(parts, judgeNode);
   const names = listed.flatMap(({ found, shown }) => (found.role === 'listed' ? [] : shown.name));
   // A zero-byte database is not opened, but must still be reported as emptied if it had rows before.
@@ -204,6 +213,7 @@ async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNo
     if (found.mayBeUnused && node.state === 'broken' && node.fault === 'empty')
       tally?.part(name).noteTables(SQLITE_TABLES, []);
   await tally?.noteFiles(files, names);
-  await taker.takeParts(files, listed);
-  return parts;
+  const isOwn = ({ found }: PartNode): boolean => isJudged(found.name);
+  await taker.takeParts(files, listed.filter(isOwn));
+  return parts.filter(isOwn);
 }

@@ -16,10 +16,17 @@ import type { BackupNode } from '../tree/node.ts';
 import { RANSOMWARE } from '../../../contract/comparison.ts';
 import { measureFiles } from '../comparison/measure-files.ts';
 import { findSignsInFirstBackup } from '../comparison/ransomware-signs.ts';
+import { filterForFiles, type PathFilter } from '../names/restore-scope.ts';
+
+interface RestoreOpening extends Pick<ReadRequest, 'spec' | 'context' | 'isPart'> {
+  replacesData?: boolean;
+  /** If set, only faults in these paths are reported. */
+  paths?: readonly string[];
+}
 
 /** @param extract extracts the data while the backup is open; throwing RestoreFailed marks the backup as failed */
 export async function openForRestore(
-  { replacesData = false, ...request }: Pick<ReadRequest, 'spec' | 'context' | 'isPart'> & { replacesData?: boolean },
+  { replacesData = false, paths = [], ...request }: RestoreOpening,
   extract: (copy: OpenCopy) => Promise<void> = async () => {},
 ): Promise<BackupNode> {
   const found: { gaps: string[]; unproven?: RestoredContent['unproven'] } = { gaps: [] };
@@ -29,7 +36,7 @@ export async function openForRestore(
       const { files, unproven } = copy.restored ?? {};
       found.unproven = unproven;
       const { fault, warnings = [] } =
-        files === undefined ? {} : await examineFiles(files, replacesData, request.context);
+        files === undefined ? {} : await examineFiles(files, replacesData, filterForFiles(paths, files), request.context);
       if (fault !== undefined) return reading.fail('restored', 'main files', fault);
       found.gaps = warnings;
       const { spec, context, isPart } = request;
@@ -65,13 +72,14 @@ export async function openForRestore(
 async function examineFiles(
   files: RestoredFiles,
   replacesData: boolean,
+  isJudged: PathFilter,
   context: BackupContext,
 ): Promise<{ fault?: FoundFault | undefined; warnings?: string[] }> {
   const parts = files.list.flatMap(({ name }) => (predictPart(name) === 'content' ? [name] : []));
   const onlyWarns = !replacesData || parts.length > 0;
-  const { fault, warning } = judgeMainFiles(await checkMainFiles(files, parts, context), onlyWarns);
+  const { fault, warning } = judgeMainFiles(await checkMainFiles(files, parts, context, isJudged), onlyWarns);
   // The fingerprints are not stored, so their key does not matter.
   const signs = findSignsInFirstBackup(await measureFiles(files, parts, Buffer.alloc(32)));
   const ransomware = signs.map(({ kind, text }) => (kind === 'ransomware' ? `${RANSOMWARE}: ${text}` : text));
-  return { fault, warnings: [ransomware, warning ?? [], await findGapsInFiles(files, context)].flat() };
+  return { fault, warnings: [ransomware, warning ?? [], await findGapsInFiles(files, context, isJudged)].flat() };
 }

@@ -65,6 +65,7 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     const mayBePart = rank < MAX_SNIFFED || item.folder !== undefined || MAY_BE_PART.test(name.slice(common.length));
     if ((!mayBePart && layoutOfPart(layouts, name) === undefined) || isRebuilt(layouts, name)) return [];
     const sniffed = sniffPart(item, name, restored);
+    if (isVolumeIndex(name, restored)) return [];
     return [{ ...item, name, sniffed, named: nameSays({ ...item, name, sniffed }) }];
   });
   const bytes = list.reduce((sum, { size }) => sum + size, 0);
@@ -96,6 +97,13 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
     const found = { ...item, madeMs: item.mtimeMs, share: signs.share, layout };
     return [{ ...found, role, mayBeUnused: !isCertain && mayBeUnused(signs) }];
   });
+}
+
+/** Docker keeps a Bolt database next to its volumes, and creates it again on a new host. */
+function isVolumeIndex(name: string, files: RestoredFiles): boolean {
+  if (posix.basename(name) !== 'metadata.db') return false;
+  const isVolume = (folder: string): boolean => folder.endsWith('/_data') && posix.join(folder, '../..') === posix.dirname(name);
+  return [...files.folders()].some(isVolume);
 }
 
 const isDoubtful = ({ folder }: Item): boolean => folder?.unopened?.isDoubtful === true;

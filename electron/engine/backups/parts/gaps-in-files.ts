@@ -8,6 +8,7 @@ import { matchesChecksum, readChecksumFile } from '../core/sums.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
+import type { PathFilter } from '../names/restore-scope.ts';
 
 const DATA_FOLDER =
   /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|storage|files|data|wp-content|photos)$/iu;
@@ -16,13 +17,13 @@ const DEEPEST_LINK = 4;
 const MAX_CHECKED_BYTES = 256 * 1024 * 1024;
 
 /** Returns warnings without a trailing full stop. */
-export async function findGapsInFiles(files: RestoredFiles, context: BackupContext): Promise<string[]> {
+export async function findGapsInFiles(files: RestoredFiles, context: BackupContext, isJudged: PathFilter): Promise<string[]> {
   const common = commonFolder(files.list);
-  return [...findLinksOut(files, common), ...(await verifyChecksumLists(files, common, context))];
+  return [...findLinksOut(files, common, isJudged), ...(await verifyChecksumLists(files, common, context, isJudged))];
 }
 
 /** Most backup tools store a symlink itself rather than its target. */
-function findLinksOut(files: RestoredFiles, common: string): string[] {
+function findLinksOut(files: RestoredFiles, common: string, isJudged: PathFilter): string[] {
   const isHeld = (name: string, target: string): boolean => {
     if (!posix.isAbsolute(target)) return !posix.join(posix.dirname(name), target).startsWith('..');
     // The backup may not include the leading folders of an absolute path.
@@ -31,7 +32,7 @@ function findLinksOut(files: RestoredFiles, common: string): string[] {
   };
   const names = [...files.links()]
     .filter(([name]) => DATA_FOLDER.test(name) && name.slice(common.length).split('/').length <= DEEPEST_LINK)
-    .filter(([name, target]) => !isHeld(name, target))
+    .filter(([name, target]) => isJudged(name) && !isHeld(name, target))
     .map(([name]) => toDisplayName(name));
   if (names.length === 0) return [];
   return [`The backup contains only a symlink, not the files, for ${listSome(names)}. Back up the link target`];
@@ -40,7 +41,7 @@ function findLinksOut(files: RestoredFiles, common: string): string[] {
 /**
  * A top-level checksum list is assumed to come from the backup job. A list that matches none of the files is ignored.
  */
-async function verifyChecksumLists(files: RestoredFiles, common: string, { signal }: BackupContext): Promise<string[]> {
+async function verifyChecksumLists(files: RestoredFiles, common: string, { signal }: BackupContext, isJudged: PathFilter): Promise<string[]> {
   const lists = files.list.filter(({ name }) => !name.includes('/', common.length) && isChecksumList(name));
   if (lists.length === 0) return [];
   const folder = await files.onDisk(lists.map(({ name }) => name));
@@ -53,14 +54,15 @@ async function verifyChecksumLists(files: RestoredFiles, common: string, { signa
       return file === undefined ? [] : [{ entry, file }];
     });
     if (held.length === 0) continue;
-    const others = held.filter(({ file }) => file.name !== name);
+    const others = held.filter(({ file }) => file.name !== name && isJudged(file.name));
     const checked = others.reduce((sum, { file }) => sum + file.size, 0) <= MAX_CHECKED_BYTES ? others : [];
     await files.onDisk(checked.map(({ file }) => file.name));
     let differing = 0;
     for (const { entry, file } of checked)
       if (!(await matchesChecksum(entry, join(folder, file.name), { signal, size: file.size }))) differing += 1;
     const list = toDisplayName(name);
-    const absent = entries.length - held.length;
+    const present = new Set(held.map(({ entry }) => entry));
+    const absent = entries.filter((entry) => !present.has(entry) && isJudged(posix.join(common, entry.name))).length;
     if (absent > 0) warnings.push(`The backup is missing ${countOf(absent, 'file', 'files')} listed in ${list}`);
     if (differing > 0) warnings.push(`Checksum mismatch for ${countOf(differing, 'file', 'files')} listed in ${list}`);
   }

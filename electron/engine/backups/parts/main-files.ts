@@ -13,6 +13,7 @@ import { withoutDates } from '../names/series.ts';
 import { scanBelowCompression, scanFiles, type ScannedFile } from './scan-files.ts';
 import { anyEnding, withoutWrapping } from '../names/endings.ts';
 import { NOT_OWN_DATA } from '../names/folders.ts';
+import { EVERY_PATH } from '../names/restore-scope.ts';
 
 export interface FileFinding extends FoundFault {
   /** `purpose`: these files are the reason for the backup. `large`: they make up much of it, or may be its purpose. */
@@ -49,12 +50,13 @@ export async function checkMainFiles(
   files: RestoredFiles,
   parts: readonly string[],
   context: BackupContext,
+  isJudged = EVERY_PATH,
 ): Promise<MainFiles> {
   const backup = describeBackup(files.list);
   const tested = new Set(parts);
   const isPart = (name: string): boolean => tested.has(name) || (name !== '.' && isPart(posix.dirname(name)));
   const scanned = (await scanFiles(files, context.signal)).filter(
-    ({ name }) => isOwnData(name, backup) && !isPart(name),
+    ({ name }) => isOwnData(name, backup) && !isPart(name) && isJudged(name),
   );
   await scanBelowCompression(chooseCompressed(scanned, backup), files, context);
   const pointers = findLostLfsFiles(scanned, backup);

@@ -100,7 +100,8 @@ async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], l
   const asked: BackupSpec = { ...spec, database: undefined, level: wanted };
   const request = { spec: asked, context: { ...context, dataFolderTo }, isPart: way.length > 1 };
   const replacesData = order.step !== undefined && order.target.kind === 'folder' && order.only === null;
-  const node = await openForRestore({ ...request, replacesData }, async (copy) => {
+  const paths = order.step === undefined || order.only === null ? [] : [order.only];
+  const node = await openForRestore({ ...request, replacesData, paths }, async (copy) => {
     const { path, restored } = copy;
     if (path !== null) level.isFolder = isFolder(path);
     if (restored?.files !== undefined) await keepRefusal(work, stageFiles(inWork, restored.files));

@@ -21,6 +21,7 @@ import { openBackup, type OpenRequest, type RestoredQuestions } from '../open/op
 import type { Inventory } from '../consistency/inventory.ts';
 import { judgeLayouts, judgeTogether } from '../consistency/judge-together.ts';
 import type { BackupNode } from '../tree/node.ts';
+import { EVERY_PATH, type PathFilter } from '../names/restore-scope.ts';
 
 export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'name' | 'isCheck'> {
   /** Pattern or repository that identifies the whole series. Defaults to the address of the backup. */
@@ -47,7 +48,7 @@ export async function verifyBackup(
   // If the data folder is read-only, the backup is tested without a comparison.
   const key = isRestoredLevel(spec.level) ? attempt(() => kept.key()) : null;
   const tally = key === null ? undefined : new Tally(key);
-  const { tree, verdict } = await openAndJudge(spec, context, request, tally);
+  const { tree, verdict, isInScope } = await openAndJudge(spec, context, request, tally);
   const { outcome, evidence } = verdict;
   const counts = tally?.counts;
   if (counts === undefined || (counts.database ?? counts.files) === undefined || context.signal.aborted) return verdict;
@@ -68,6 +69,7 @@ export async function verifyBackup(
     stamp: evidence.made_at,
     against: isComplete ? against : 'nothing',
     isComplete,
+    isInScope,
   });
   return comparison === null ? verdict : { ...judgeComparison(verdict, comparison, copy.name), comparison };
 }
@@ -79,12 +81,12 @@ async function openAndJudge(
   context: BackupContext,
   request: VerifyRequest,
   tally: Tally | undefined,
-): Promise<{ tree: BackupNode; verdict: NodeVerdict }> {
+): Promise<{ tree: BackupNode; verdict: NodeVerdict; isInScope: PathFilter }> {
   const { isCheck, onInventory } = request;
   const wantedPaths = new WantedPaths([...(spec.holds ?? []), spec.only]);
   const restoredPaths = new WantedPaths(spec.restores?.map(({ only }) => only));
   const isOneOfSeveral = onInventory !== undefined;
-  const { tree, inventory } = await openBackup(spec, context, {
+  const { tree, inventory, isInScope } = await openBackup(spec, context, {
     ...request,
     isOneOfSeveral,
     tally,
@@ -99,15 +101,9 @@ async function openAndJudge(
       : await judgeTogether(inventory, [], context);
   const moment = { now: context.clock.now(), outageMs: context.outageMs };
   const missingPaths = wantedPaths.describeMissing();
-  return {
-    tree,
-    verdict: judge(tree, {
-      ...spec,
-      ...moment,
-      isCheck,
-      missingPaths,
-      unmatchedPaths: restoredPaths.missing,
-      together,
-    }),
-  };
+  const unmatchedPaths = restoredPaths.missing;
+  const verdict = judge(tree, { ...spec, ...moment, isCheck, missingPaths, unmatchedPaths, together });
+  if (context.scope !== undefined && isInScope !== EVERY_PATH)
+    verdict.evidence = { judged_for: context.scope.system, ...verdict.evidence };
+  return { tree, verdict, isInScope };
 }

@@ -33,6 +33,7 @@ export interface RestoreTestRequest
   /** Returns warnings that a test of this backup alone cannot find. */
   warnOf?: ((copy: DatedRestorePoint) => string[]) | undefined;
   onProgress?: ((progress: RestoreTestProgress) => void) | undefined;
+  scope?: BackupContext['scope'];
   onOpened?: BackupContext['onOpened'];
   productionImages?: BackupContext['productionImages'];
 }
@@ -49,6 +50,7 @@ export async function restoreCopy(
   const context = {
     ...given,
     hidesData: true,
+    scope: request.scope,
     onOpened: request.onOpened,
     productionImages: request.productionImages,
     streamsFiles: request.isTimed !== true,

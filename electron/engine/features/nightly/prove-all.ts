@@ -53,6 +53,7 @@ import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
 import { warnOfClock } from '../../../contract/wrong-clock.ts';
+import { scopeOf } from '../../backups/names/restore-scope.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -339,7 +340,8 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
     const among = older.length;
     const copy = among === 0 ? undefined : older[randomInt(among)];
     if (copy === undefined) return null;
-    return proveCopy(folder, own, { ...access, backup, copy, by, choice: { by: 'chance', among } }, 'lowered');
+    const scope = scopeOf(own.check, own.runbook);
+    return proveCopy(folder, own, { ...access, scope, backup, copy, by, choice: { by: 'chance', among } }, 'lowered');
   });
 }
 

@@ -16,6 +16,7 @@ import { isVerified } from '../../../contract/nightly.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { imagesOfSystem } from '../../snapshots/store/database-images.ts';
+import { concernsSystem } from '../../backups/names/restore-scope.ts';
 
 /** Kept short, because the test report truncates long check titles. */
 const LOWERED = ' (only 1 for older backups)';
@@ -75,6 +76,7 @@ function updateCheck(
   proof: BackupProof,
   isComplete: boolean,
 ): void {
+  if (!concernsSystem(proof.evidence, check, runbook)) return;
   const hasFailed = readiness.view(runbook).checks.some((one) => one.id === check.id && isFailedBackup(one));
   if (proof.outcome === 'fail' || (hasFailed && isComplete && isVerified(proof.outcome)))
     readiness.recordProof(runbook, check.id, proof);

@@ -76,7 +76,7 @@ function listRestores(existing: OwnSystemFile | null, deployment: Deployment): R
     if (imported !== undefined)
       return imported.restores.map((item) => ({ item, backup: step.backup, only: step.only, import: imported }));
     const [item] = Object.entries(placeOfItem).find(([, place]) => place === step.on) ?? [];
-    return item === undefined ? [] : [{ item, backup: step.backup, only: step.only }];
+    return item === undefined ? [] : [{ item, backup: step.backup, only: step.only, database: step.database }];
   });
 }
 
@@ -192,7 +192,9 @@ function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers']) {
   const restores = backups.flatMap((backup, index) =>
     (groups[index] ?? []).map(({ item, offer: { import: imported, only, database } }) => ({
       item,
-      backup: backupOfDatabase(plan, backup, database),
+      // A check only selects among the databases of the backup itself, so a nested dump needs no further entry.
+      backup: only === undefined ? backupOfDatabase(plan, backup, database) : backup.name,
+      database: only && database && escapeTemplate(database),
       only: only && escapeTemplate(only),
       import: imported,
     })),
@@ -213,7 +215,7 @@ function toTried(offers: readonly OfferedBackup[]): TriedBackup {
     .map((check) => ({ ...check, limit: Math.ceil(check.limit / 2) }));
   const holds = offers.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
   refusePinnedSnapshot(proof, {});
-  const questions = { holds: holds.length === 0 ? undefined : holds };
+  const questions = { holds: holds.length === 0 ? undefined : [...new Set(holds)] };
   return { proof, asked, passphrase, ownKey, checks: checks.slice(0, 3), questions, database: null, appKey: undefined };
 }
 

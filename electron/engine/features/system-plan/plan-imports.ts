@@ -12,6 +12,8 @@ export interface PlannedRestore {
   item: string;
   /** Selects a path inside the backup. */
   only?: string | undefined;
+  /** Selects a database in the nested dump. */
+  database?: string | undefined;
   /** Set if the application imports the backup. */
   import?: BackupImport | undefined;
 }

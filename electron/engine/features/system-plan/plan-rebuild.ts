@@ -55,11 +55,11 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
   const places = new RebuildTargets(deployment, host, existing);
   const { imports, stages: importStages } = planImports(request.restores, deployment, places);
   const direct = request.restores.filter((restore) => restore.import === undefined);
-  const planned = direct.flatMap(({ backup, item: id, only }) => {
+  const planned = direct.flatMap(({ backup, item: id, only, database }) => {
     const item = deployment.data.find((one) => one.id === id);
     if (item === undefined) return [];
     const on = places.ofItem(item);
-    const step: Restore = { title: titleOf(item), id: `restore-${on}`, kind: 'restore', backup, on, only };
+    const step: Restore = { title: titleOf(item), id: `restore-${on}`, kind: 'restore', backup, on, only, database };
     return [{ item, step }];
   });
   // An operator's database needs a target even without a restore, because the rebuild verifies that it has data.
@@ -112,11 +112,12 @@ function buildStages(deployment: Deployment, { databases, files, isFilesFirst }:
     ? [{ do: preparation.start, needs: [...(isFilesFirst ? ids(files.slice(-1)) : ['install']), ...beforeDatabase] }]
     : [];
   const listed = (steps: Restore[], needs: string[] | undefined): ListedStep[] =>
-    steps.map(({ title, backup, on, only }, index) => ({
+    steps.map(({ title, backup, on, only, database }, index) => ({
       title,
       backup,
       on,
       only,
+      database,
       needs: index === 0 ? needs : undefined,
     }));
   const ends = ids([databases.at(-1), files.at(-1)].filter((step) => step !== undefined));

@@ -7,6 +7,7 @@ import type { BackupHistory } from '../../../contract/system-view.ts';
 import { checkIdOfBackup } from '../../runbooks/system-file/backups.ts';
 import { defaultsOf, fillValues } from '../../runbooks/system-file/health-check-address.ts';
 import type { RestoreTestMark } from './proof-marks.ts';
+import { concernsSystem } from '../../backups/names/restore-scope.ts';
 
 export interface SystemBackup extends Omit<BackupHistory, 'nights' | 'proven_copy_at' | 'has_wal_archive'> {
   isNeeded: boolean;
@@ -34,6 +35,7 @@ export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly 
           at: block.at,
           isNeeded: block.severity === 'blocker',
           hasWalArchive: hasWalArchive(block.engine, block.wal),
+          isRelevant: ({ evidence }: RestoreTestMark) => concernsSystem(evidence, block, { system }),
           locations: [filled, resolve(dirname(path), filled).replaceAll(sep, '/')],
         },
       ];
@@ -42,12 +44,12 @@ export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly 
   const distinct = [...Map.groupBy(all, ({ check, at }) => `${check} ${at}`).values()];
   return distinct.flatMap((same) => {
     if (same[0] === undefined) return [];
-    const { locations, ...first } = same[0];
+    const { locations, isRelevant, ...first } = same[0];
     const isOwn = ({ check, runbook, path }: RestoreTestMark): boolean =>
       check === null
         ? distinct.length === 1 || locations.some((at) => matchesLocation(path ?? '', at))
         : check === first.check && same.some((one) => one.runbook === runbook);
-    const tests = own.filter(isOwn);
+    const tests = own.filter(isOwn).filter(isRelevant);
     const isArchived = first.hasWalArchive || tests.some(({ evidence }) => factsOf(evidence).newest_s !== undefined);
     return [{ ...first, isNeeded: same.some(({ isNeeded }) => isNeeded), hasWalArchive: isArchived, marks: tests }];
   });

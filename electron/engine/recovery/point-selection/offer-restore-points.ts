@@ -25,6 +25,7 @@ import { earliestLimit, readTimeLimit } from '../../backups/restore/for-step/tim
 import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { Suspicions } from './spread-suspicion.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
+import { concernsSystem } from '../../backups/names/restore-scope.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 
@@ -203,7 +204,9 @@ function judge(
   const place = { at: listing.at, check: use.check?.id ?? null };
   const { type } = use.runbook.front.params?.[use.name] ?? {};
   const hasWal = hasWalArchive(listing.engine ?? use.check?.engine, listing.wal);
-  const marksOf = indexMarks(marks, place);
+  const allMarksOf = indexMarks(marks, place);
+  const marksOf = (copy: DatedRestorePoint): RestoreTestMark[] =>
+    allMarksOf(copy).filter(({ evidence }) => concernsSystem(evidence, use.check ?? {}, use.runbook));
   // Signs of ransomware at the end of a WAL archive do not count against a recovery that stops before them.
   const applies = (mark: RestoreTestMark): boolean =>
     !hasWal || mark.fault !== 'ransomware' || timeOfMark(mark) <= (limit?.at ?? Infinity);

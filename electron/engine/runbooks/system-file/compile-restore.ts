@@ -56,7 +56,7 @@ export function compileRestore(
   const { system } = placer.resolver;
   const stage: StageRequest = {
     name: step.backup,
-    backup: probeOfBackup({ ...backup, only: step.only ?? backup.only }),
+    backup: probeOfBackup({ ...backup, only: step.only ?? backup.only, database: step.database ?? backup.database }),
     needs_alive: backup.needs_alive ?? [],
     secrets: secretsOf(backup).filter((name) => system?.secrets?.[name] !== undefined),
     time: step.time,

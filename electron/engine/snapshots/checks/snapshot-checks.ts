@@ -25,6 +25,7 @@ import { judgeServerRestores } from './judge-server-restores.ts';
 import { judgeUndeclared } from './judge-undeclared.ts';
 import { judgeTls } from './judge-tls.ts';
 import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
+import { scopeOf } from '../../backups/names/restore-scope.ts';
 
 type OfSystem = Pick<Runbook, 'system'>;
 type SnapshotProbe = ProbeOf<'snapshot'>;
@@ -45,7 +46,8 @@ export class SnapshotChecks implements SnapshotProber {
   ): Promise<ProbeResult> {
     if (system?.definition.snapshot === undefined) return runBackupProbe(probe, context);
     const { system: name, master_key: masterKey } = system.definition;
-    return (await this.#samples.take({ system: name, check, backup: probe }, masterKey, context)).result;
+    const scoped = { ...context, scope: scopeOf(probe, { system }) };
+    return (await this.#samples.take({ system: name, check, backup: probe }, masterKey, scoped)).result;
   }
 
   async probe(probe: SnapshotProbe, context: ProbeContext, runbook: OfSystem): Promise<ProbeResult> {
