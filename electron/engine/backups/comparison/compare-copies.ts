@@ -10,7 +10,7 @@ import { isInTransientFolder, isTransientTable } from '../names/transient-data.t
 import type { CountedCopy, Counts } from './counts.ts';
 import { findSignsInFirstBackup, findSignsSince } from './ransomware-signs.ts';
 import { compareRows, type DatabasePair, NO_PAST } from './rows/compare-rows.ts';
-import { EVERY_PATH } from '../names/restore-scope.ts';
+import { EVERY_PATH } from '../core/restore-scope.ts';
 
 const MAX_CHANGES = 50;
 const MAX_TOTALS = 6;
@@ -30,11 +30,18 @@ function compareCounts(before: CountedCopy, now: CountedCopy): Found {
   return found;
 }
 
-export function compareCopies(before: CountedCopy, now: CountedCopy, past = NO_PAST, isInScope = EVERY_PATH): Differences {
+export function compareCopies(
+  before: CountedCopy,
+  now: CountedCopy,
+  past = NO_PAST,
+  isInScope = EVERY_PATH,
+): Differences {
   const found = compareCounts(before, now);
   const rows = compareRows([before, now], past, (from, to) => compareCounts(from, to).databases);
   found.changes.push(...rows.changes);
-  const reported = found.changes.filter(({ kind, path, file = '' }) => kind === 'ransomware' || isInScope(posix.join(...path, file)));
+  const reported = found.changes.filter(
+    ({ kind, path, file = '' }) => kind === 'ransomware' || isInScope(posix.join(...path, file)),
+  );
   const changes = signsFirst(reported);
   const changed = changes.flatMap(({ count }) => (count === undefined ? [] : [{ ...count, is_warning: true }]));
   const totals = found.totals.filter(({ title }) => !changed.some((one) => one.title === title));

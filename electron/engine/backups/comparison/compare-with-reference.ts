@@ -13,7 +13,7 @@ import { compareCopies, examineFirstCopy } from './compare-copies.ts';
 import type { CountedCopy } from './counts.ts';
 import { isTrusted, type CountsStore, type KeptCopy } from './kept-counts.ts';
 import type { SeriesPast } from './rows/compare-rows.ts';
-import { EVERY_PATH, type PathFilter } from '../names/restore-scope.ts';
+import { EVERY_PATH, type PathFilter } from '../core/restore-scope.ts';
 
 /** Checks only know snapshot times to the second. */
 const SAME_TIME_MS = 1000;

@@ -11,7 +11,7 @@ import { readSettingsKeys } from './settings-key.ts';
 import type { RestoredContent } from '../core/restored.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { FoundPart } from '../parts/find-parts.ts';
-import type { PathFilter } from '../names/restore-scope.ts';
+import type { PathFilter } from '../core/restore-scope.ts';
 
 /** Only this many databases per server are inventoried, largest first. */
 const MAX_DATABASES = 10;

@@ -11,12 +11,14 @@ import type { BackupEngine } from '../../../contract/check.ts';
 import type { RestoredContent } from './restored.ts';
 import type { ProgressTracker } from './track-progress.ts';
 import type { ProductionImages } from '../servers/production-image.ts';
+import type { ContentOrigin } from './content-origin.ts';
 
 /** A backup, or one nested in it. It is only valid until the callback that receives it returns. */
 export interface OpenedContent {
   /** File name. In a restore test, a nested backup has its full path within the outermost one. */
   name: string;
   isPart: boolean;
+  origin: ContentOrigin;
   engine: BackupEngine;
   /** Path of the decrypted backup, or null for a repository. */
   path: string | null;

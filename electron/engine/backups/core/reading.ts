@@ -12,7 +12,7 @@ import type { RestoredBackup, RestoredContent } from './restored.ts';
 import type { BackupSpec } from './spec.ts';
 import type { BackupTime } from '../names/made-at.ts';
 
-export interface BackupTiming {
+export interface BackupTiming extends Pick<BackupTime, 'isDay'> {
   /** Creation time of the backup. If the time zone is unknown, it may be as late as `atLatest`. */
   at: number;
   atLatest: number;

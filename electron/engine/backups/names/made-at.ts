@@ -24,6 +24,8 @@ export interface BackupTime {
   atLatest: number;
   by: string;
   source: 'content' | 'name' | 'file';
+  /** True if the name has a date, but no time of day. */
+  isDay?: boolean;
   /** True if the file's modification time is misleading. */
   isOtherThanFile: boolean;
 }
@@ -109,8 +111,8 @@ function inAnyZone(at: number): { earliest: number; latest: number } {
 function byName(name: string, fileMs: number): Decision | null {
   const named = parseTimeInName(name);
   if (named === null || named.from > fileMs + SLACK_MS) return null;
-  const said = { by: 'its name', source: 'name' } as const;
   const isDay = named.until > named.from;
+  const said = { by: 'its name', source: 'name', ...(isDay && { isDay }) } as const;
   // Clamp to the named day, so that a copied backup never sorts after the next day's backup.
   if (isDay && fileMs <= named.until + NIGHTLY_RUN_MS)
     return { ...said, at: Math.min(fileMs, named.until), atLatest: fileMs, by: `${said.by} and ${BY_FILE_TIME}` };

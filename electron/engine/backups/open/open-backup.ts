@@ -30,7 +30,9 @@ import { countContent } from './count-content.ts';
 import { isSubjectAbsent } from './later-checks.ts';
 import { openParts, type PartOpener } from './open-parts.ts';
 import { tryKey } from './try-key.ts';
-import { EVERY_PATH, filterForFiles, type PathFilter } from '../names/restore-scope.ts';
+import { EVERY_PATH, filterForFiles, type PathFilter } from '../core/restore-scope.ts';
+import type { ContentOrigin } from '../core/content-origin.ts';
+import { type Enclosure, originOf } from './origin-of.ts';
 
 const BLOCK_BYTES = 4096;
 
@@ -79,6 +81,7 @@ interface Nesting extends Pick<PartOpener, 'depth' | 'opened'> {
   above: string;
   /** Creation time of the outermost backup. */
   madeMs?: number;
+  enclosure?: Enclosure;
   isInScope: PathFilter;
 }
 
@@ -89,6 +92,7 @@ interface Opening extends Nesting {
   assertions: readonly QueryAssertion[];
   taker: InventoryTaker;
   madeMs: number;
+  origin: ContentOrigin;
 }
 
 /** Never throws. Errors are recorded in the tree. */
@@ -112,12 +116,18 @@ export async function openBackup(
       if (restored === null) return;
       const madeMs = nesting.madeMs ?? reading.timing?.at ?? context.clock.now();
       if (restored.files !== undefined) reading.note({ files_bytes: diskSpaceOf(restored.files) });
-      if (nesting.depth === 1 && restored.files !== undefined) isInScope = filterForFiles(context.scope?.paths ?? [], restored.files);
-      content = await examine({ ...nesting, isInScope, spec, context, request, assertions, taker, madeMs }, restored);
+      if (nesting.depth === 1 && restored.files !== undefined)
+        isInScope = filterForFiles(context.scope?.paths ?? [], restored.files);
+      const origin = originOf(reading, nesting.enclosure, madeMs);
+      content = await examine(
+        { ...nesting, origin, isInScope, spec, context, request, assertions, taker, madeMs },
+        restored,
+      );
       const name = nesting.above === '' ? (request.name ?? spec.at) : nesting.above.slice(0, -1);
       await context.onOpened?.({
         name,
         isPart: nesting.depth > 1,
+        origin,
         engine: spec.engine,
         path,
         restored,
@@ -188,7 +198,9 @@ async function openInner(opening: Opening, files: RestoredFiles, isJudged: PathF
       above,
     );
   const list = async () => [...files.list, ...((await context.lfsStore?.list()) ?? [])];
-  const open: PartOpener['open'] = async (spec, { name, mtimeMs }) => {
+  const open: PartOpener['open'] = async (spec, found) => {
+    const { name, mtimeMs } = found;
+    const enclosure = { outer: opening.origin, found };
     const { tree, inventory } = await openBackup(
       spec,
       { ...context, hidesData: true, streamsFiles: true, lfsStore: { isPart: true, list } },
@@ -199,7 +211,7 @@ async function openInner(opening: Opening, files: RestoredFiles, isJudged: PathF
         wantedPaths,
         restoredPaths,
       },
-      { depth: depth + 1, opened, above: `${above}${name}/`, madeMs, isInScope },
+      { depth: depth + 1, opened, above: `${above}${name}/`, madeMs, isInScope, enclosure },
     );
     if (isJudged(name)) taker.inventory.addPart(inventory, name, mtimeMs);
     return tree;

@@ -16,9 +16,12 @@ import type { BackupNode } from '../tree/node.ts';
 import { RANSOMWARE } from '../../../contract/comparison.ts';
 import { measureFiles } from '../comparison/measure-files.ts';
 import { findSignsInFirstBackup } from '../comparison/ransomware-signs.ts';
-import { filterForFiles, type PathFilter } from '../names/restore-scope.ts';
+import { filterForFiles, type PathFilter } from '../core/restore-scope.ts';
+import type { ContentOrigin } from '../core/content-origin.ts';
+import { type Enclosure, originOf } from './origin-of.ts';
 
 interface RestoreOpening extends Pick<ReadRequest, 'spec' | 'context' | 'isPart'> {
+  enclosure: Enclosure | undefined;
   replacesData?: boolean;
   /** If set, only faults in these paths are reported. */
   paths?: readonly string[];
@@ -26,8 +29,8 @@ interface RestoreOpening extends Pick<ReadRequest, 'spec' | 'context' | 'isPart'
 
 /** @param extract extracts the data while the backup is open; throwing RestoreFailed marks the backup as failed */
 export async function openForRestore(
-  { replacesData = false, paths = [], ...request }: RestoreOpening,
-  extract: (copy: OpenCopy) => Promise<void> = async () => {},
+  { replacesData = false, paths = [], enclosure, ...request }: RestoreOpening,
+  extract: (copy: OpenCopy, origin: ContentOrigin) => Promise<void> = async () => {},
 ): Promise<BackupNode> {
   const found: { gaps: string[]; unproven?: RestoredContent['unproven'] } = { gaps: [] };
   const node = await readCopy({
@@ -36,20 +39,24 @@ export async function openForRestore(
       const { files, unproven } = copy.restored ?? {};
       found.unproven = unproven;
       const { fault, warnings = [] } =
-        files === undefined ? {} : await examineFiles(files, replacesData, filterForFiles(paths, files), request.context);
+        files === undefined
+          ? {}
+          : await examineFiles(files, replacesData, filterForFiles(paths, files), request.context);
       if (fault !== undefined) return reading.fail('restored', 'main files', fault);
       found.gaps = warnings;
       const { spec, context, isPart } = request;
       const madeMs = reading.timing?.at ?? context.clock.now();
+      const origin = originOf(reading, enclosure, madeMs);
       await context.onOpened?.({
         ...copy,
         name: spec.at,
         isPart,
+        origin,
         engine: spec.engine,
         madeMs,
         dumpedFrom: reading.facts.dumped_from,
       });
-      await extract(copy).catch((thrown: unknown) => {
+      await extract(copy, origin).catch((thrown: unknown) => {
         if (!(thrown instanceof RestoreFailed)) throw thrown;
         reading.fail('restored', 'restore', prefixFault('the restore failed', thrown));
       });

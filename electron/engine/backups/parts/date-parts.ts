@@ -1,7 +1,7 @@
 /** Dates the dumps and archives inside a backup, and finds the latest of each series. */
 import { posix } from 'node:path';
 import { commonFolder, type RestoredFiles } from '../core/restored-files.ts';
-import { type BackupTime, dateBackup, nameWithDate } from '../names/made-at.ts';
+import { dateBackup, nameWithDate } from '../names/made-at.ts';
 import { BACKUP_WORD } from '../names/part-names.ts';
 import { isDated } from '../names/series.ts';
 import { splitIntoSeries } from '../names/successors.ts';
@@ -21,7 +21,7 @@ export interface PartDates {
   lagMs: number;
 }
 
-export type PartTime = Pick<BackupTime, 'at' | 'atLatest'>;
+export type PartTime = Pick<BackupTiming, 'at' | 'atLatest' | 'source' | 'isDay'>;
 
 interface UndatedPart extends JoinedItem, Pick<PartSigns, 'named' | 'sniffed'> {
   name: string;

@@ -102,8 +102,9 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
 /** Docker keeps a Bolt database next to its volumes, and creates it again on a new host. */
 function isVolumeIndex(name: string, files: RestoredFiles): boolean {
   if (posix.basename(name) !== 'metadata.db') return false;
-  const isVolume = (folder: string): boolean => folder.endsWith('/_data') && posix.join(folder, '../..') === posix.dirname(name);
-  return [...files.folders()].some(isVolume);
+  const isVolume = (folder: string): boolean =>
+    folder.endsWith('/_data') && posix.join(folder, '../..') === posix.dirname(name);
+  return [...files.folders(), ...files.list.map((file) => posix.dirname(file.name))].some(isVolume);
 }
 
 const isDoubtful = ({ folder }: Item): boolean => folder?.unopened?.isDoubtful === true;

@@ -8,7 +8,7 @@ import { matchesChecksum, readChecksumFile } from '../core/sums.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
-import type { PathFilter } from '../names/restore-scope.ts';
+import type { PathFilter } from '../core/restore-scope.ts';
 
 const DATA_FOLDER =
   /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|storage|files|data|wp-content|photos)$/iu;
@@ -17,7 +17,11 @@ const DEEPEST_LINK = 4;
 const MAX_CHECKED_BYTES = 256 * 1024 * 1024;
 
 /** Returns warnings without a trailing full stop. */
-export async function findGapsInFiles(files: RestoredFiles, context: BackupContext, isJudged: PathFilter): Promise<string[]> {
+export async function findGapsInFiles(
+  files: RestoredFiles,
+  context: BackupContext,
+  isJudged: PathFilter,
+): Promise<string[]> {
   const common = commonFolder(files.list);
   return [...findLinksOut(files, common, isJudged), ...(await verifyChecksumLists(files, common, context, isJudged))];
 }
@@ -41,7 +45,12 @@ function findLinksOut(files: RestoredFiles, common: string, isJudged: PathFilter
 /**
  * A top-level checksum list is assumed to come from the backup job. A list that matches none of the files is ignored.
  */
-async function verifyChecksumLists(files: RestoredFiles, common: string, { signal }: BackupContext, isJudged: PathFilter): Promise<string[]> {
+async function verifyChecksumLists(
+  files: RestoredFiles,
+  common: string,
+  { signal }: BackupContext,
+  isJudged: PathFilter,
+): Promise<string[]> {
   const lists = files.list.filter(({ name }) => !name.includes('/', common.length) && isChecksumList(name));
   if (lists.length === 0) return [];
   const folder = await files.onDisk(lists.map(({ name }) => name));

@@ -13,7 +13,7 @@ import { withoutDates } from '../names/series.ts';
 import { scanBelowCompression, scanFiles, type ScannedFile } from './scan-files.ts';
 import { anyEnding, withoutWrapping } from '../names/endings.ts';
 import { NOT_OWN_DATA } from '../names/folders.ts';
-import { EVERY_PATH } from '../names/restore-scope.ts';
+import { EVERY_PATH } from '../core/restore-scope.ts';
 
 export interface FileFinding extends FoundFault {
   /** `purpose`: these files are the reason for the backup. `large`: they make up much of it, or may be its purpose. */

@@ -26,11 +26,15 @@ export function selectNamed<One extends Part>(all: readonly One[], above: string
   return named.length === 0 ? null : latestOfSeries(named);
 }
 
-export const preferDatabase = <One extends Part>(dumps: readonly One[], database: string | undefined): One[] =>
-  preferring(dumps, ({ name }) => database !== undefined && name.includes(database));
+export const preferDatabase = <One extends Pick<Part, 'name'>>(
+  dumps: readonly One[],
+  database: string | undefined,
+): One[] => preferring(dumps, ({ name }) => database !== undefined && name.includes(database));
 
 /** Leaves out incidental dumps, and those of roles or maintenance databases, unless there are no others. */
-export function preferApplication<One extends Part>(dumps: readonly One[]): One[] {
-  const essential = preferring(dumps, ({ found }) => isEssential(found));
+export function preferApplication<One extends Part | { name: string; isEssential: boolean }>(
+  dumps: readonly One[],
+): One[] {
+  const essential = preferring(dumps, (dump) => ('found' in dump ? isEssential(dump.found) : dump.isEssential));
   return preferring(essential, ({ name }) => !hasSystemDumpName(name));
 }

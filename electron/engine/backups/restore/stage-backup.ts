@@ -27,6 +27,8 @@ import { openForRestore } from '../open/open-for-restore.ts';
 import type { BackupNode } from '../tree/node.ts';
 import { isEssential, isSuperseded } from '../parts/find-parts.ts';
 import { timeOfPart } from '../parts/date-parts.ts';
+import type { ContentOrigin } from '../core/content-origin.ts';
+import type { Enclosure } from '../open/origin-of.ts';
 
 /** The verdict for the backup itself (`part` is empty) or for a part. */
 export interface LevelFinding extends Verdict {
@@ -86,7 +88,13 @@ export async function stageBackup(
   return { staged: work.staged, nodes: work.nodes, archivesLeft: work.archivesLeft };
 }
 
-async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], level: Level): Promise<BackupNode> {
+async function stageLevel(
+  work: Work,
+  spec: BackupSpec,
+  way: readonly Level[],
+  level: Level,
+  enclosure?: Enclosure,
+): Promise<BackupNode> {
   const { order, context } = work;
   const before = work.staged.length;
   const folder = createTemporaryFolder(context.scratchDir);
@@ -101,10 +109,10 @@ async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], l
   const request = { spec: asked, context: { ...context, dataFolderTo }, isPart: way.length > 1 };
   const replacesData = order.step !== undefined && order.target.kind === 'folder' && order.only === null;
   const paths = order.step === undefined || order.only === null ? [] : [order.only];
-  const node = await openForRestore({ ...request, replacesData, paths }, async (copy) => {
+  const node = await openForRestore({ ...request, replacesData, paths, enclosure }, async (copy, origin) => {
     const { path, restored } = copy;
     if (path !== null) level.isFolder = isFolder(path);
-    if (restored?.files !== undefined) await keepRefusal(work, stageFiles(inWork, restored.files));
+    if (restored?.files !== undefined) await keepRefusal(work, stageFiles(inWork, restored.files, origin));
     else if (isCopied) await stagePlain(inWork, level, copy);
     else if (format.content !== FILES) await keepRefusal(work, stageDump(inWork, level, copy));
   });
@@ -151,7 +159,11 @@ async function stageDump({ work, way, folder, keep }: LevelInWork, level: Level,
 }
 
 /** Takes matching files from the outermost level that has any. Parts are searched only if nothing matches. */
-async function stageFiles({ work, way, folder, keep }: LevelInWork, files: RestoredFiles): Promise<void> {
+async function stageFiles(
+  { work, way, folder, keep }: LevelInWork,
+  files: RestoredFiles,
+  outer: ContentOrigin,
+): Promise<void> {
   const { order, context } = work;
   const above = way.length > 1 ? `${partOf(way)}/` : '';
   const isWanted = (path: string): boolean => order.only === null || matchesPath(order.only, `${above}${path}`);
@@ -169,7 +181,16 @@ async function stageFiles({ work, way, folder, keep }: LevelInWork, files: Resto
       order.step !== undefined && isSuperseded(found) && isWanted(found.series);
     for (const part of needed.filter((one) => !isSpare(one)))
       if ('node' in part) note(part, part.node);
-      else note(part, await openForRestore({ spec: { ...part.spec, level: 'listed' }, context, isPart: true }));
+      else
+        note(
+          part,
+          await openForRestore({
+            spec: { ...part.spec, level: 'listed' },
+            context,
+            isPart: true,
+            enclosure: { outer, found: part.found },
+          }),
+        );
     const isAny = order.step !== undefined && files.list.some(({ name }) => isWanted(name));
     const owners = isAny ? await files.owners?.() : undefined;
     const paths = moveTree(await files.onDisk(files.list.map(({ name }) => name)), folder, isWanted);
@@ -183,7 +204,7 @@ async function stageFiles({ work, way, folder, keep }: LevelInWork, files: Resto
         const { spec, found, layers, cipher } = part;
         const isFolder = found.folder !== undefined;
         const level: Level = { engine: spec.engine, name: found.name, isFolder, layers, cipher, evidence: {} };
-        const node = await stageLevel(work, spec, [...way, level], level);
+        const node = await stageLevel(work, spec, [...way, level], level, { outer, found });
         level.madeMs = timeOfPart(found, node.state === 'opened' ? node.timing : null)?.at;
         if (found.rank > 0) level.successor = `${above}${found.series}`;
       }

@@ -21,7 +21,7 @@ import { openBackup, type OpenRequest, type RestoredQuestions } from '../open/op
 import type { Inventory } from '../consistency/inventory.ts';
 import { judgeLayouts, judgeTogether } from '../consistency/judge-together.ts';
 import type { BackupNode } from '../tree/node.ts';
-import { EVERY_PATH, type PathFilter } from '../names/restore-scope.ts';
+import { EVERY_PATH, type PathFilter } from '../core/restore-scope.ts';
 
 export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'name' | 'isCheck'> {
   /** Pattern or repository that identifies the whole series. Defaults to the address of the backup. */

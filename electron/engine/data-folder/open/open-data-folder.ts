@@ -56,6 +56,7 @@ import { readSuspicions } from './read-suspicions.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { openCredentials } from './kit-secrets.ts';
 import { adoptKit, prepareAdoption } from './adopt-kit.ts';
+import { waiveDifferences } from '../../checks/readiness/waive-differences.ts';
 
 export interface DataFolder {
   readonly dataDir: string;
@@ -132,13 +133,13 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     calledBy: (runbook) => library.calledBy(runbook),
     warnings: (runbook) => actionItemWarnings(findings.forRunbook(runbook)),
     escrow: (key) => viewEscrowKey(journal, key, clock.now()),
-    revise: currentResultsIn(dataDir),
+    revise: currentResultsIn(dataDir, journal),
     ...(options.onProgress === undefined ? {} : { onProgress: options.onProgress }),
     ...(options.onReadiness === undefined ? {} : { onChanged: options.onReadiness }),
   });
   const judge = (read: Runbook, given: Readonly<Record<string, string>>, down?: readonly string[]) => {
     const { runbook, params } = forReadiness(read, given);
-    return readiness.view(runbook, params, down);
+    return waiveDifferences(readiness.view(runbook, params, down));
   };
   const runs = new RunManager({
     clock,

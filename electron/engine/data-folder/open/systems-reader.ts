@@ -72,7 +72,7 @@ export function readinessJudge(
       now,
       dead,
       actionItemWarnings(listRunbookActionItems(findings, runbook, now)),
-      currentResultsIn(dataDir),
+      currentResultsIn(dataDir, reader),
       judgeClock(reader, clock),
     );
 }

@@ -1,10 +1,8 @@
 /** Lays out the test report of a backup check from its entry in the audit log. */
-import { hash } from 'node:crypto';
 import { h } from 'hastscript';
-import { z } from 'zod';
 import { type BackupFacts, factsOf, type LevelRecord } from '../../../contract/backup-facts.ts';
 import { NOT_ISOLATED } from '../../../contract/isolation.ts';
-import { Evidence } from '../../../contract/readiness.ts';
+import type { Evidence } from '../../../contract/readiness.ts';
 import { ProofLevel } from '../../../contract/vocabulary.ts';
 import { formatBytes, formatElapsed, formatUtcDateTime, PROOF_LEVEL_NAMES } from '../../../contract/wording.ts';
 import type { RecordedTest } from '../../../contract/year.ts';
@@ -12,13 +10,10 @@ import { statusMark, type StatusMark } from '../../base/document/block.ts';
 import type { Paper } from '../../base/document/paper.ts';
 import { renderPairs, renderTable } from '../../base/document/render-part.ts';
 import { sheetHeader } from '../../base/document/sheet.ts';
-import { parseJson } from '../../base/platform/attempt.ts';
 import { CheckRecorded } from '../../checks/readiness/recorded-checks.ts';
-import { readBlobText } from '../../audit-log/journal/blob-text.ts';
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { section, SIGN_MANUALLY } from '../../reports/signed-pages/paper.ts';
-
-const StoredEvidence = z.object({ full_evidence: z.object({ sha256: z.string() }) });
+import { readFullEvidence } from '../../checks/readiness/full-evidence.ts';
 
 /** Returns null if the stored result is missing or corrupt. */
 export function backupCheckPaper(journal: JournalReader, test: RecordedTest, entry: number): Paper | null {
@@ -43,12 +38,9 @@ export function backupCheckPaper(journal: JournalReader, test: RecordedTest, ent
   return { title, body, css: '', signers: SIGN_MANUALLY };
 }
 
-/** Evidence that is too large for an entry is stored as a blob. */
-function readFacts({ blobs }: JournalReader, evidence: Evidence): BackupFacts | undefined {
-  const digest = StoredEvidence.safeParse(evidence).data?.full_evidence.sha256;
-  if (digest === undefined) return factsOf(evidence);
-  const text = readBlobText(blobs, digest) ?? '';
-  return hash('sha256', text) === digest ? factsOf(Evidence.parse(parseJson(text))) : undefined;
+function readFacts(journal: JournalReader, evidence: Evidence): BackupFacts | undefined {
+  const full = readFullEvidence(journal, evidence);
+  return full === null ? undefined : factsOf(full);
 }
 
 function describeResult({ result }: RecordedTest, { streamed }: BackupFacts): string {

@@ -32,6 +32,7 @@ import { backupsOf, listOwnEntries, type OwnBackup } from './own-backups.ts';
 import { rehearseUnattended, type UnattendedRehearsal } from './rehearse-unattended.ts';
 import { listChecksToRun } from '../status/prerequisite-checks.ts';
 import { inAllTiers } from '../../backups/names/rotation.ts';
+import { waiveDifferences } from '../../checks/readiness/waive-differences.ts';
 
 /** A rehearsal is repeated before it expires, because the laptop may miss some nights. */
 const RENEW_EARLY_MS = 7 * DAY_MS;
@@ -74,7 +75,11 @@ export function findDueRehearsal(
 ): Runbook | null {
   const runbook = runbooks.find(isRebuild);
   const latest = new SnapshotCatalog(folder.dataDir).ids(system).at(-1);
-  if (runbook === undefined || latest === undefined || folder.readiness.view(runbook).state === 'NOT_READY')
+  if (
+    runbook === undefined ||
+    latest === undefined ||
+    waiveDifferences(folder.readiness.view(runbook)).state === 'NOT_READY'
+  )
     return null;
   const runs = folder.runs.summaries().filter((run) => run.system === system);
   const nightly = readNightlyRehearsals(folder.journal).filter((one) => one.system === system);

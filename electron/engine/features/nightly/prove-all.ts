@@ -53,7 +53,7 @@ import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
 import { warnOfClock } from '../../../contract/wrong-clock.ts';
-import { scopeOf } from '../../backups/names/restore-scope.ts';
+import { scopeOf } from '../../backups/core/restore-scope.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =

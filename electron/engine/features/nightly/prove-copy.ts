@@ -16,7 +16,7 @@ import { isVerified } from '../../../contract/nightly.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { imagesOfSystem } from '../../snapshots/store/database-images.ts';
-import { concernsSystem } from '../../backups/names/restore-scope.ts';
+import { concernsSystem } from '../../backups/core/restore-scope.ts';
 
 /** Kept short, because the test report truncates long check titles. */
 const LOWERED = ' (only 1 for older backups)';

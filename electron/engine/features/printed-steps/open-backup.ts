@@ -74,7 +74,7 @@ export class BackupOpener {
   readonly #selected: string;
 
   /** @throws NoPrintedCommand if the format is unknown */
-  constructor(procedure: Procedure, name: string, staging: ManualStaging) {
+  constructor(procedure: Procedure, name: string, staging: ManualStaging, database: string | undefined) {
     const { values, system, runbook, facts } = procedure;
     const backup = system?.backups?.[name] ?? { at: '' };
     const fill = (text = ''): string | undefined => values.fill(text) || undefined;
@@ -106,7 +106,7 @@ export class BackupOpener {
       ...(shape.hasPrivateKey ? { key_file: key } : { passphrase_file: key }),
     };
     this.shape = shape;
-    this.database = fill(backup.database);
+    this.database = fill(database ?? backup.database);
     this.#procedure = procedure;
     this.#name = name;
     this.#backup = backup;

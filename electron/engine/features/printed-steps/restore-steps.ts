@@ -41,7 +41,7 @@ export function addRestore(
   const { values, resolver } = procedure;
   const place = resolver.place(step.on);
   const staging = manualStagingOf(request.into);
-  const opener = new BackupOpener(procedure, step.backup, staging);
+  const opener = new BackupOpener(procedure, step.backup, staging, step.database);
   const restore = { procedure, list, opener, step, request, staging, place, target: values.fill(request.target) };
   const only = values.fill(request.backup.only ?? '').replace(/^\.?\/+(?=.)|\/+$/gu, '');
   const {

@@ -34,6 +34,7 @@ import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import type { SystemComparisons } from '../../../contract/production-comparison.ts';
 import { hasFailedComparison } from '../../../contract/recovery-time.ts';
 import { selectCompared } from './rebuild-comparison.ts';
+import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -141,7 +142,10 @@ export function systemRow(system: string, facts: SystemFacts): JudgedSystem {
     inputs: { required, backupProblem: backups.problem },
     loadComparisons() {
       const shown = findCompared({ attempts, comparisons, now }) ?? selectCompared(attempts, comparisons);
-      return { backup: null, rebuild: comparisons.load(shown?.coverage.comparison) };
+      return {
+        backup: backupComparisonOf(reports.flatMap(({ checks }) => checks)),
+        rebuild: comparisons.load(shown?.coverage.comparison),
+      };
     },
   };
 }

@@ -7,7 +7,7 @@ import type { BackupHistory } from '../../../contract/system-view.ts';
 import { checkIdOfBackup } from '../../runbooks/system-file/backups.ts';
 import { defaultsOf, fillValues } from '../../runbooks/system-file/health-check-address.ts';
 import type { RestoreTestMark } from './proof-marks.ts';
-import { concernsSystem } from '../../backups/names/restore-scope.ts';
+import { concernsSystem } from '../../backups/core/restore-scope.ts';
 
 export interface SystemBackup extends Omit<BackupHistory, 'nights' | 'proven_copy_at' | 'has_wal_archive'> {
   isNeeded: boolean;

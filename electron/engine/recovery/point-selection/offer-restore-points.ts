@@ -25,7 +25,7 @@ import { earliestLimit, readTimeLimit } from '../../backups/restore/for-step/tim
 import { describeSuspicion, findSuspicion, type Suspicion } from '../../../contract/suspicion.ts';
 import type { Suspicions } from './spread-suspicion.ts';
 import { MAX_CLOCK_SKEW_MS } from '../../../contract/wrong-clock.ts';
-import { concernsSystem } from '../../backups/names/restore-scope.ts';
+import { concernsSystem } from '../../backups/core/restore-scope.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 

@@ -19,6 +19,7 @@ import type { StepPlacer } from './step-placer.ts';
 import type { LoadTarget } from '../../databases/core/load-target.ts';
 import { planLoad } from '../../databases/plan-load.ts';
 import { modelOf } from './platforms/models.ts';
+import { usualPathOfVolume } from './rebuild/data-of-target.ts';
 
 type Restore = WrittenStepOf<'restore'>;
 
@@ -127,10 +128,9 @@ const isNewFolder = (place?: Target): boolean => typeof place === 'object' && 'f
 
 const targetOf = ({ behaviour: { fields } }: ResolvedTarget): string => fields['database'] ?? fields['path'] ?? '';
 
-/** A backup of a volume may contain its path on a Docker host. */
 function nameInBackup(place: ResolvedTarget): string {
   const { volume } = place.behaviour.fields;
-  return volume === undefined ? targetOf(place) : `/var/lib/docker/volumes/${volume}/_data`;
+  return volume === undefined ? targetOf(place) : usualPathOfVolume(volume);
 }
 
 function findBackup({ backup: name }: Restore, { system }: ResolvedTargets): Backup {

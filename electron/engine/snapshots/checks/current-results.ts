@@ -6,6 +6,11 @@ import { driftOf } from './judge-freshness.ts';
 import { SnapshotStore } from '../store/store.ts';
 import { needsRefresh, summarize } from './finding.ts';
 import { findKnownCorruption } from './known-corruption.ts';
+import { ComparedEvidence, withComparison } from '../../../contract/backup-comparison.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
+import type { JournalReader } from '../../audit-log/journal/journal.ts';
+import { readAcceptances, withAcceptances } from '../../baselines/acceptances.ts';
+import { readFullEvidence } from '../../checks/readiness/full-evidence.ts';
 
 /** Returns the evidence that says which state a result is about. */
 export function stateOfSnapshots(
@@ -24,10 +29,20 @@ export function stateOfSnapshots(
   };
 }
 
-export function currentResultsIn(dataDir: string): ReviseResult {
+/** Applies today's acceptances to the recorded comparison, so that accepting a difference needs no restore. */
+function withCurrentAcceptances(result: ProbeResult, journal: JournalReader, system: string): ProbeResult {
+  const compared = ComparedEvidence.safeParse(result.evidence).data;
+  if (compared === undefined) return result;
+  const comparison = withAcceptances(compared.production_comparison, readAcceptances(journal, system));
+  return withComparison({ ...result, ...compared.without_differences }, comparison);
+}
+
+export function currentResultsIn(dataDir: string, journal: JournalReader): ReviseResult {
   const store = new SnapshotStore(dataDir);
-  return ({ system, prerequisite }, result, now) => {
-    const { evidence } = result;
+  return ({ system, prerequisite }, recorded, now) => {
+    const evidence = readFullEvidence(journal, recorded.evidence);
+    if (evidence === null) return null;
+    const result = withCurrentAcceptances({ ...recorded, evidence }, journal, system);
     // A check that could not start has examined no snapshot.
     if (!('snapshot' in evidence)) return result;
     const { snapshot, drift, confirmed_at: confirmedAt } = stateOfSnapshots(store, system, prerequisite);

@@ -25,7 +25,7 @@ import { judgeServerRestores } from './judge-server-restores.ts';
 import { judgeUndeclared } from './judge-undeclared.ts';
 import { judgeTls } from './judge-tls.ts';
 import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
-import { scopeOf } from '../../backups/names/restore-scope.ts';
+import { scopeOf } from '../../backups/core/restore-scope.ts';
 
 type OfSystem = Pick<Runbook, 'system'>;
 type SnapshotProbe = ProbeOf<'snapshot'>;

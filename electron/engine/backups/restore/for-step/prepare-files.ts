@@ -1,25 +1,19 @@
 /** Packs staged files into a single archive of the folder's content, with the owners recorded in the backup. */
 import { lstatSync, readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { EngineError } from '../../../../contract/errors.ts';
 import { parseIdMap } from '../id-map.ts';
 import type { StageRequest } from '../../../../contract/stage-request.ts';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { FileOwner, FileOwners } from '../../core/restored-files.ts';
 import { listSome } from '../../contents/list-some.ts';
-import { parentOf, plainPath } from '../../streamed/entry-tree.ts';
+import { parentOf } from '../../streamed/entry-tree.ts';
 import type { Staged } from '../staged.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import { STAGED } from '../../../databases/core/load-target.ts';
 import { writeTar } from '../write-tar.ts';
-
-interface Content {
-  /** Path inside the backup. */
-  top: string;
-  /** Null if the whole folder is replaced. */
-  names: string[] | null;
-}
+import { savedPathsOf } from '../../open/origin-of.ts';
+import { type BackupTree, selectContent, type SelectedContent } from './select-content.ts';
 
 export async function prepareFiles(
   staged: Staged,
@@ -75,43 +69,13 @@ function isFolderIn(folder: string, path: string): boolean {
   return isOne && (path === '' || isFolderIn(folder, parentOf(path)));
 }
 
-function chooseContent(staged: Staged, { backup: { only }, known_as: path }: StageRequest): Content {
+function chooseContent(staged: Staged, { backup: { only }, known_as: path }: StageRequest): SelectedContent {
   if (staged.kind !== 'files') return { top: '', names: staged.file === null ? null : [staged.file] };
-  if (staged.paths === null)
-    return { top: only === '.' ? '' : findFolderOfTarget(staged, plainPath(path) ?? ''), names: null };
-  const depthOf = (one: string): number => one.split('/').length;
-  const least = staged.paths.reduce((depth, one) => Math.min(depth, depthOf(one)), Infinity);
-  const paths = staged.paths.filter((one) => depthOf(one) === least);
-  const [first = ''] = paths;
-  // ARCHIVE/. is the entire content of a nested archive, even if that is a single folder.
-  if (only?.endsWith('/.') === true) return { top: parentOf(first), names: null };
-  if (paths.length === 1 && isFolderIn(staged.folder, first)) return { top: first, names: null };
-  if (paths.some((one) => parentOf(one) !== parentOf(first)))
-    throw new EngineError('usage', `Several paths in the backup match ${only ?? ''}: ${listSome(paths)}.`);
-  return { top: parentOf(first), names: paths.map((one) => posix.basename(one)) };
-}
-
-/**
- * Finds the target folder inside the backup, whose paths can be absolute, relative to the parent folder, or relative to
- * the folder itself.
- */
-function findFolderOfTarget({ folder, way }: Staged, path: string): string {
-  const chain: string[] = [];
-  for (let at = ''; ;) {
-    const [name, ...others] = readdirSync(join(folder, at));
-    at = posix.join(at, name ?? '');
-    if (name === undefined || others.length > 0 || !isFolderIn(folder, at)) break;
-    chain.push(at);
-  }
-  if (path.includes('/') && isFolderIn(folder, path)) return path;
-  const named = chain.filter((one) => `/${path}`.endsWith(`/${one}`));
-  const [saved, ...more] = [way.at(-1)?.evidence.paths].flat();
-  const ofSnapshot = (one: string): boolean =>
-    more.length === 0 && typeof saved === 'string' && saved.endsWith(`/${one}`);
-  return (
-    named.at(-1) ??
-    chain.findLast(ofSnapshot) ??
-    chain.findLast((one) => posix.basename(one) === posix.basename(path)) ??
-    ''
-  );
+  const tree: BackupTree = {
+    matches: staged.paths,
+    savedPaths: savedPathsOf(staged.way.at(-1)?.evidence ?? {}),
+    isFolder: (inner) => isFolderIn(staged.folder, inner),
+    namesIn: (inner) => readdirSync(join(staged.folder, inner)),
+  };
+  return selectContent(tree, only, path);
 }

@@ -57,6 +57,9 @@ export function standsFor({ kind, name, server }: RestoredTarget, item: DataItem
   return item.kind === 'database' && item.name === name && (server === undefined || isOn(item, server));
 }
 
+/** A backup of a volume may contain its path on a Docker host. */
+export const usualPathOfVolume = (name: string): string => `/var/lib/docker/volumes/${name}/_data`;
+
 export const isOn = ({ id, name }: DataItem, server: string): boolean => id === `database:${server}/${name}`;
 
 /** Returns the server that a database target stands for. */

@@ -4,29 +4,30 @@ import { factsOf } from '../../../contract/backup-facts.ts';
 import type { ProbeOf } from '../../../contract/check.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import type { RestoredFiles } from '../core/restored-files.ts';
-import { pathPattern } from './selection.ts';
-import type { RestoreScope } from '../core/context.ts';
+import type { RestoredFiles } from './restored-files.ts';
+import { pathPattern } from '../names/selection.ts';
+import type { RestoreScope } from './context.ts';
 
 /** Receives the full path of a file, folder or part within the outermost backup. */
 export type PathFilter = (path: string) => boolean;
 
 export const EVERY_PATH: PathFilter = () => true;
 
-type Check = Pick<ProbeOf<'backup'>, 'restores' | 'holds' | 'rows' | 'or_at'>;
+type Check = Pick<ProbeOf<'backup'>, 'restores' | 'holds' | 'rows'>;
 
 /** Returns undefined if all of the backup counts. Without a snapshot, nothing shows that the steps restore all data. */
 export function scopeOf(check: Check, { system }: Pick<Runbook, 'system'>): RestoreScope | undefined {
-  const { restores = [], holds = [], rows = [], or_at: fallback } = check;
+  const { restores = [], holds = [], rows = [] } = check;
   // The tables of `rows` may be in any part.
   if (system?.definition.snapshot === undefined || restores.length === 0 || rows.length > 0) return undefined;
   const paths = [...restores.map(({ only = '' }) => only), ...holds];
   const isOpenEnded = (path: string): boolean => /^[./]*$/u.test(path) || path.includes('{{');
-  if (fallback?.only !== undefined || paths.some(isOpenEnded)) return undefined;
+  if (paths.some(isOpenEnded)) return undefined;
   return { system: system.definition.system, paths: [...new Set(paths)] };
 }
 
-const parentsOf = (only: string): string[] => [...only.matchAll(/(?<=[^./])\//gu)].map(({ index }) => only.slice(0, index));
+const parentsOf = (only: string): string[] =>
+  [...only.matchAll(/(?<=[^./])\//gu)].map(({ index }) => only.slice(0, index));
 
 /** Accepts what the patterns select, and the folders and archives on the way to it. */
 function filterOf(paths: readonly string[]): PathFilter {
