@@ -53,6 +53,8 @@ export interface BackupContext {
   hidesData?: boolean | undefined;
   /** If true, the restore time is not needed, so files are streamed where the format allows it. */
   streamsFiles?: boolean | undefined;
+  /** Selects the files whose digests a streamed backup computes on the way, which saves a second pass. */
+  digestsFile?: ((name: string, size: number) => boolean) | undefined;
   /** If true, the restored files are kept, so modes and links are preserved, as are owners when running as root. */
   keepsFiles?: boolean;
   /**

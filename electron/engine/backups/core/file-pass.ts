@@ -1,6 +1,6 @@
 /** A sequential pass over the files in a backup, in storage order. Every streamable format implements it. */
 import type { BackupContext } from './context.ts';
-import type { FileOwner } from './restored-files.ts';
+import type { FileOwner, Outline } from './restored-files.ts';
 
 export interface PassedEntry {
   name: string;
@@ -30,8 +30,8 @@ export type EntryVisitor = (entry: PassedEntry) => ContentSink | null;
  * throw on any fault.
  * @param isRepeated if true, content that the visitor skips does not have to be read again
  */
-export type FilePass<Result = void> = (
-  visit: EntryVisitor,
-  context: BackupContext,
-  isRepeated: boolean,
-) => Promise<Result>;
+export interface FilePass<Result = void> {
+  (visit: EntryVisitor, context: BackupContext, isRepeated: boolean): Promise<Result>;
+  /** Set if the pass yields only regular files, although the backup has more. */
+  outline?: () => Outline;
+}

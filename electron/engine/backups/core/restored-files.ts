@@ -1,5 +1,5 @@
 /** Access to restored files. Always use this interface, because the files are not necessarily all on disk. */
-import { openSync, readdirSync, readlinkSync } from 'node:fs';
+import { lstatSync, openSync, readdirSync, readlinkSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { listFiles, readAt, withFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -24,6 +24,13 @@ export interface FileOwner {
 /** Owners by path for every file, link and folder. The top-level folder has the empty path. */
 export type FileOwners = ReadonlyMap<string, FileOwner>;
 
+/** What a real restore creates besides regular files. */
+export interface Outline {
+  /** Maps each folder to its mtime. The top-level folder has the empty path. */
+  folders: ReadonlyMap<string, number>;
+  links: readonly string[];
+}
+
 export interface RestoredFiles {
   /** Returns the owners recorded in the backup, regardless of who ran the restore. May read the backup again. */
   owners?(): Promise<FileOwners>;
@@ -33,6 +40,9 @@ export interface RestoredFiles {
   links(): ReadonlyMap<string, string>;
   /** Includes empty folders if the backup records them. */
   folders(): Iterable<string>;
+  outline(): Outline;
+  /** The digests that were computed during streaming, by file name. */
+  readonly digests?: ReadonlyMap<string, string>;
   /** Returns the first bytes of a file, or null if they are not available. */
   head(name: string): Buffer | null;
   /** Returns the first bytes of a sample of files from each file type. */
@@ -59,6 +69,7 @@ export function filesInFolder(folder: string): RestoredFiles {
     head,
     links: () => linksBelow(folder, ''),
     folders: () => foldersBelow(folder, ''),
+    outline: () => outlineOnDisk(folder),
     sample() {
       const sample = new FileSample<string>();
       for (const { name, size } of list) sample.offer(name, size)?.push(name);
@@ -69,6 +80,13 @@ export function filesInFolder(folder: string): RestoredFiles {
     },
     onDisk: async () => folder,
   };
+}
+
+export function outlineOnDisk(top: string): Outline {
+  const folders = new Map<string, number>();
+  for (const name of ['', ...foldersBelow(top, '')])
+    folders.set(name, attempt(() => lstatSync(join(top, name)).mtimeMs) ?? 0);
+  return { folders, links: [...linksBelow(top, '').keys()] };
 }
 
 function linksBelow(root: string, folder: string, found = new Map<string, string>()): Map<string, string> {

@@ -19,6 +19,7 @@ import { copyFolder } from '../commands/stock-command.ts';
 import { copyTree } from '../contents/copy-tree.ts';
 import { NotStreamable } from '../streamed/entry-tree.ts';
 import type { FilePass } from '../core/file-pass.ts';
+import { outlineOnDisk } from '../core/restored-files.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 /** Reads are synchronous, so yield to the event loop at this interval to handle signals and timers. */
@@ -34,13 +35,17 @@ export const folder: FileFormat = {
     if (!isFolder(path)) return notListed(faultCorrupt('expected a folder but found a file'));
     return inspectFiles(listFiles(path));
   },
-  stream: passOverFolder,
-  restore: (path, context) =>
-    restoreIntoFolder(
+  stream: (path) => Object.assign(passOverFolder(path), { outline: () => outlineOnDisk(path) }),
+  async restore(path, context) {
+    const restored = await restoreIntoFolder(
       context,
       (target) => (context.keepsFiles === true ? copyTree : copyFiles)(path, target, context.signal),
       async () => ownersOnDisk(path),
-    ),
+    );
+    // The copy for a restore test has neither links nor empty folders.
+    if (restored.files !== undefined) restored.files.outline = () => outlineOnDisk(path);
+    return restored;
+  },
 };
 
 function inspectFiles(files: readonly FoundFile[]): BackupInspection {

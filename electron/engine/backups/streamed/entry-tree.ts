@@ -24,7 +24,8 @@ export class EntryTree {
   readonly files = new Map<string, StreamedFile>();
   /** Maps each symlink to its target. */
   readonly symlinks = new Map<string, string>();
-  readonly folders = new Set<string>();
+  /** Maps each folder to its mtime. */
+  readonly folders = new Map<string, number>();
   #isOdd = false;
 
   /** Returns the entry's path in the folder, or null if it would escape the folder. */
@@ -42,7 +43,7 @@ export class EntryTree {
     this.symlinks.delete(name);
     this.folders.delete(name);
     if (type === 'file') this.files.set(name, { name, size, mtimeMs, place, stored });
-    else if (type === 'folder') this.folders.add(name);
+    else if (type === 'folder') this.folders.set(name, mtimeMs);
     else if (type === 'symlink') this.symlinks.set(name, target);
     else if (file !== undefined) this.files.set(name, { ...file, name });
     else if (symlink === undefined) this.#isOdd = true;
@@ -56,7 +57,7 @@ export class EntryTree {
    * hard link, or an entry below a file or link
    */
   requirePlain(): void {
-    const parents = foldersAround([this.files.keys(), this.symlinks.keys(), this.folders]);
+    const parents = foldersAround([this.files.keys(), this.symlinks.keys(), this.folders.keys()]);
     if (this.#isOdd || [...parents].some((parent) => this.files.has(parent) || this.symlinks.has(parent)))
       throw new NotStreamable('The archive entries do not form a regular file tree.');
   }

@@ -6,7 +6,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { isStorableName } from '../../base/platform/paths.ts';
 import { diskFull } from '../core/laptop-faults.ts';
 import type { BackupContext } from '../core/context.ts';
-import { readHead, type RestoredFiles } from '../core/restored-files.ts';
+import { type Outline, readHead, type RestoredFiles } from '../core/restored-files.ts';
 import { fileSystemLimit } from '../core/system-limits.ts';
 import { mayBeSettings } from '../core/settings-files.ts';
 import { RESERVE, withFreeSpace } from '../core/with-free-space.ts';
@@ -14,6 +14,7 @@ import { EntryTree, foldersAround, parentOf, type StreamedFile } from './entry-t
 import type { ContentSink, FilePass, PassedEntry } from '../core/file-pass.ts';
 import { FileWriter } from './file-writer.ts';
 import { mayBeMainCompressed, PassScans } from './pass-scans.ts';
+import { PassDigests } from './pass-digests.ts';
 import { KeptHeads } from './kept-heads.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
@@ -33,6 +34,8 @@ export class StreamedFiles implements RestoredFiles {
   list: readonly StreamedFile[] = [];
   readonly #scans = new PassScans();
   readonly scanned = this.#scans.results;
+  readonly #digests = new PassDigests();
+  readonly digests = this.#digests.results;
   readonly #pass: FilePass<unknown>;
   readonly #folder: string;
   readonly #context: BackupContext;
@@ -71,6 +74,7 @@ export class StreamedFiles implements RestoredFiles {
       const result = await pass((entry) => files.#visit(entry, place++), task.context, false);
       files.#writer.finish();
       files.#scans.finish();
+      files.#digests.finish();
       files.#settle();
       return { files, result };
     } finally {
@@ -92,7 +96,11 @@ export class StreamedFiles implements RestoredFiles {
   }
 
   folders(): Iterable<string> {
-    return this.#tree.folders;
+    return this.#tree.folders.keys();
+  }
+
+  outline(): Outline {
+    return this.#pass.outline?.() ?? { folders: this.#tree.folders, links: [...this.#tree.symlinks.keys()] };
   }
 
   sample(): SampledFile[] {
@@ -117,14 +125,16 @@ export class StreamedFiles implements RestoredFiles {
     if (name === null) return null;
     this.#writer.remove(name);
     const scan = this.#scans.begin(name, entry);
+    const digest = this.#digests.begin(name, entry, this.#context);
     if (entry.type !== 'file') return null;
     const foreseen = this.#wanted?.has(name) === true ? 'content' : predictPart(name);
     const head = this.#kept.offer(place, name, entry.size, foreseen !== null);
     const write = this.#writesAtOnce(name, entry, foreseen === 'content') ? this.#writer.begin([name], entry) : null;
-    if (head === null && scan === null) return write;
+    if (head === null && scan === null && digest === null) return write;
     return (chunk, at) => {
       if (head !== null && at < head.length) chunk.copy(head, at);
       scan?.take(chunk, at);
+      digest?.take(chunk, at);
       write?.(chunk, at);
     };
   }
@@ -147,7 +157,7 @@ export class StreamedFiles implements RestoredFiles {
     const nearestFilled = (name: string): string =>
       name === '' || filled.has(name) ? name : nearestFilled(parentOf(name));
     this.#fileless = Map.groupBy(
-      [...folders, ...symlinks.keys()].filter((name) => !filled.has(name)),
+      [...folders.keys(), ...symlinks.keys()].filter((name) => !filled.has(name)),
       nearestFilled,
     );
   }

@@ -79,8 +79,6 @@ export const MeasuredTree = z.object({
   backup: z
     .object({
       started: Time.nullable(),
-      /** False if the way in which it was opened does not show symbolic links. */
-      shows_links: z.boolean(),
       /** The database files that are restored from another backup. */
       separate: list(Text),
     })

@@ -23,6 +23,11 @@ export interface RequestLimits {
   timeoutMs?: number;
 }
 
+interface AnswerOptions extends RequestLimits {
+  /** Receives the output as it arrives. It is then neither kept nor limited by the size of the session. */
+  onOutput?: (chunk: Buffer) => void;
+}
+
 const ANSWER = { maxBytes: 16 * 1024 ** 2, timeoutMs: 120_000 };
 /** Docker unpacks all images before it sends the first byte. */
 const STREAM = { maxBytes: SNAPSHOT_LIMITS.imageBytes, timeoutMs: 1_800_000 };
@@ -120,14 +125,14 @@ export class ProductionHost {
   }
 
   /** Requests are sent at once and answered in order, so all that are awaited together cost one round trip. */
-  ask(verb: string, args: readonly string[] = [], limits: RequestLimits = {}): Promise<HostAnswer> {
+  ask(verb: string, args: readonly string[] = [], options: AnswerOptions = {}): Promise<HostAnswer> {
     // An unknown verb would end the script, and with it all later requests.
     if (!this.knows(verb))
       return Promise.resolve({ status: REFUSED, stdout: Buffer.of(), stderr: `not allowed: ${verb}`, isRefused: true });
     this.#onRequest?.({ verb, args });
     this.#login.write(encodeRequest(this.#mark, verb, args));
     const answer = this.#queue.then(async () => {
-      const stdout = await this.#readUntil(`\n${this.#mark} `, { ...ANSWER, ...limits });
+      const stdout = await this.#readUntil(`\n${this.#mark} `, { ...ANSWER, ...options });
       const [status = '', ...words] = (await this.#readUntil(`\n${this.#mark} `, ANSWER)).toString().split(' ');
       const code = /^\d+$/u.test(status) ? Number(status) : 1;
       return { status: code, stdout, stderr: words.join(' '), isRefused: code === REFUSED };
@@ -170,20 +175,25 @@ export class ProductionHost {
     );
   }
 
-  async #readUntil(end: string, { maxBytes, timeoutMs }: Required<RequestLimits>): Promise<Buffer> {
+  async #readUntil(
+    end: string,
+    { maxBytes, timeoutMs, onOutput }: AnswerOptions & Required<RequestLimits>,
+  ): Promise<Buffer> {
     const parts: Buffer[] = [];
     let size = 0;
     for (;;) {
       const at = this.#unread.indexOf(end);
       const taken = at === -1 ? Math.max(0, this.#unread.length - end.length) : at;
-      parts.push(this.#unread.subarray(0, taken));
+      const part = this.#unread.subarray(0, taken);
+      if (onOutput === undefined) parts.push(part);
+      else onOutput(part);
       size += taken;
       if (size > maxBytes) throw this.#tooLarge(maxBytes);
       this.#unread = this.#unread.subarray(at === -1 ? taken : at + end.length);
       if (at !== -1) return Buffer.concat(parts);
       const chunk = await this.#next(timeoutMs);
       if (chunk === null) throw await (this.#isStarted ? this.#lost() : this.#login.failure());
-      this.#received += chunk.length;
+      if (onOutput === undefined) this.#received += chunk.length;
       if (this.#received > SESSION_BYTES) throw this.#tooLarge(SESSION_BYTES);
       this.#unread = Buffer.concat([this.#unread, chunk]);
     }

@@ -1,0 +1,101 @@
+/** Compares the owners, modes, attributes and mounts of a rebuilt system's files with production's. */
+import type { ComparisonRow } from '../../../contract/production-comparison.ts';
+import { formatBytes } from '../../../contract/wording.ts';
+import { type Cells, different, matching, notCompared } from '../rows.ts';
+import { describeAmount, listSome, nameOfItem } from './labels.ts';
+import type { MeasuredMount, MeasuredTree, TreeEntry } from './measured.ts';
+import { isLossy, isRuntimeFile } from './paths.ts';
+import { TreeIndex } from './tree-index.ts';
+
+type Pair = readonly [production: TreeEntry, rebuilt: TreeEntry];
+
+const ownerOf = ({ uid, gid }: Pick<TreeEntry, 'uid' | 'gid'>): string => `${uid}:${gid}`;
+const modeOf = ({ mode }: Pick<TreeEntry, 'mode'>): string => mode.toString(8).padStart(3, '0');
+const attributesOf = ({ attributes = [] }: TreeEntry): string => attributes.join(', ') || 'None';
+const distinct = (values: readonly string[]): string[] => [...new Set(values)].sort();
+
+export function compareAccess(production: MeasuredTree, rebuilt: MeasuredTree): ComparisonRow[] {
+  const { item } = production;
+  const index = new TreeIndex(rebuilt);
+  const pairs = production.named.flatMap((entry): Pair[] => {
+    const now = index.get(entry.path);
+    const isComparable = entry.type !== 'link' && !isRuntimeFile(entry) && !isLossy(entry.path);
+    return isComparable && now?.type === entry.type ? [[entry, now]] : [];
+  });
+  const ids = rebuilt.host?.ids ?? Infinity;
+  const ownable = pairs.filter(([{ uid, gid }]) => uid < ids && gid < ids);
+  const attributed = pairs.filter(([{ attributes = [] }]) => attributes.length > 0);
+  const stripped = attributed.filter(([before, now]) =>
+    before.attributes?.some((name) => now.attributes?.includes(name) === false),
+  );
+  const rows = [
+    ...compareProperty(item, 'Owners', ownable, ownerOf),
+    ...compareProperty(item, 'Modes', pairs, modeOf),
+    ...compareProperty(item, 'Extended attributes', stripped, attributesOf),
+    ...compareDetached(production, rebuilt),
+  ];
+  const cells: Cells = {
+    part: 'files',
+    item: `Permissions in ${nameOfItem(item)}`,
+    production: listSome(distinct(pairs.map(([before]) => ownerOf(before)))),
+    found: listSome(distinct(pairs.map(([, now]) => ownerOf(now)))),
+  };
+  if (ownable.length < pairs.length)
+    rows.push(notCompared(cells, `This host only has the user and group ids below ${ids}.`));
+  if (attributed.length > 0 && attributed.every(([, now]) => now.attributes === undefined))
+    rows.push(notCompared(cells, 'Extended attributes were not read. Install GNU tar on the host.'));
+  return rows.length === 0 && pairs.length > 0 ? [matching(cells)] : rows;
+}
+
+function compareProperty(
+  item: string,
+  property: string,
+  pairs: readonly Pair[],
+  describe: (entry: TreeEntry) => string,
+): ComparisonRow[] {
+  const changed = pairs.filter(([before, now]) => describe(before) !== describe(now));
+  if (changed.length === 0) return [];
+  const wanted = distinct(changed.map(([before]) => describe(before)));
+  const actual = distinct(changed.map(([, now]) => describe(now)));
+  const paths = distinct(changed.map(([{ path }]) => path)).map((path) => path || 'the folder itself');
+  const cells: Cells = {
+    part: 'files',
+    item: `${property} in ${nameOfItem(item)}`,
+    production: listSome(wanted),
+    found: `${listSome(actual)} (${listSome(paths)})`,
+  };
+  return [different(cells, { identity: [item, property, wanted.join(), actual.join()], effect: 'at-risk' })];
+}
+
+function compareDetached(production: MeasuredTree, rebuilt: MeasuredTree): ComparisonRow[] {
+  const known = production.host?.detached ?? [];
+  return (rebuilt.host?.detached ?? []).flatMap(({ service, target }) => {
+    if (known.some((mount) => mount.service === service && mount.target === target)) return [];
+    const cells: Cells = {
+      part: 'files',
+      item: `Folder ${target} of ${service}`,
+      production: `${nameOfItem(production.item)} (${describeAmount(production)})`,
+      found: 'Missing: the service does not mount the restored data',
+    };
+    return different(cells, { identity: [production.item, 'detached', service, target], effect: 'not-ready' });
+  });
+}
+
+/** The size may differ, because a rebuild replaces addresses in config files. */
+export function compareMount({ item, service, target, file }: MeasuredMount, rebuilt: MeasuredMount): ComparisonRow[] {
+  if (file === null) return [];
+  const describe = (own: typeof file): string => `${formatBytes(own.size)}, ${ownerOf(own)}, mode ${modeOf(own)}`;
+  const cells: Cells = {
+    part: 'files',
+    item: `File ${target} of ${service}`,
+    production: describe(file),
+    found: rebuilt.file === null ? 'Missing: no file is mounted' : describe(rebuilt.file),
+  };
+  const identity = [item, service, target];
+  if (rebuilt.file === null || (rebuilt.file.size === 0 && file.size > 0))
+    return [different(cells, { identity, effect: 'not-ready' })];
+  if (ownerOf(file) === ownerOf(rebuilt.file) && file.mode === rebuilt.file.mode) return [matching(cells)];
+  return [
+    different(cells, { identity: [...identity, ownerOf(rebuilt.file), modeOf(rebuilt.file)], effect: 'at-risk' }),
+  ];
+}

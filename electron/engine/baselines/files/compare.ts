@@ -1,0 +1,117 @@
+/** Compares the files of two measurements. No side effects. The rules are in docs/spec/baseline-files.md. */
+import type { ComparisonRow } from '../../../contract/production-comparison.ts';
+import { declaredImageOf, type Deployment } from '../../../contract/snapshot.ts';
+import { detectApplications } from '../../applications/detect.ts';
+import type { Compared, Occasion } from '../occasion.ts';
+import { type Cells, different, matching, notCompared } from '../rows.ts';
+import { backupRules, isMeasuredAfter } from './backup-rules.ts';
+import { compareAccess, compareMount } from './compare-access.ts';
+import { compareLayer } from './container-layer.ts';
+import { contentRows } from './content-rows.ts';
+import { traceFiles } from './findings.ts';
+import { describeAmount, nameOfItem, titleOfItem } from './labels.ts';
+import { type MeasuredFiles, type MeasuredTree, treesOf } from './measured.ts';
+import { rebuildRules } from './rebuild-rules.ts';
+import { TreeIndex } from './tree-index.ts';
+
+type Entry = MeasuredFiles[number];
+
+export function compareFiles(
+  { expected, found, history }: Compared<MeasuredFiles>,
+  occasion: Occasion,
+): ComparisonRow[] {
+  return expected.flatMap((entry) => {
+    const others = found.filter(({ item }) => item === entry.item);
+    return compareEntry(entry, others, history, occasion);
+  });
+}
+
+function compareEntry(
+  entry: Entry,
+  others: MeasuredFiles,
+  history: readonly MeasuredFiles[],
+  occasion: Occasion,
+): ComparisonRow[] {
+  switch (entry.kind) {
+    case 'unmeasured':
+      return [notCompared(cellsOf(entry, others[0]), entry.reason)];
+    case 'layer':
+      return compareLayer(
+        entry,
+        others.find((other) => other.kind === 'layer'),
+        occasion.excluded,
+      );
+    case 'mount':
+      // The services part reports a service that has no container.
+      return others.flatMap((other) =>
+        other.kind === 'mount' && other.service === entry.service && other.target === entry.target
+          ? compareMount(entry, other)
+          : [],
+      );
+    case 'tree':
+      return compareTree(entry, others[0], treesOf(history, entry.item), occasion);
+  }
+}
+
+function cellsOf(expected: Entry, found: Entry | undefined): Cells {
+  const describe = (entry?: Entry): string => (entry?.kind === 'tree' ? describeAmount(entry) : 'Not measured');
+  return { part: 'files', item: titleOfItem(expected.item), production: describe(expected), found: describe(found) };
+}
+
+function compareTree(
+  expected: MeasuredTree,
+  found: Entry | undefined,
+  history: readonly MeasuredTree[],
+  occasion: Occasion,
+): ComparisonRow[] {
+  const cells = cellsOf(expected, found);
+  if (found?.kind === 'unmeasured') return [notCompared(cells, found.reason)];
+  if (found?.kind !== 'tree') return [absentRow(expected, occasion)];
+  const isBackup = occasion.subject === 'backup';
+  // The content of a rebuilt system is compared with its backup.
+  if (!isBackup && occasion.reference === 'production') return compareAccess(expected, found);
+  if (found.incomplete !== undefined) return [notCompared(cells, found.incomplete)];
+
+  // Only a baseline from after the backup shows what still exists.
+  const later = isBackup ? [expected, ...history].find((tree) => isMeasuredAfter(tree, found)) : undefined;
+  const reference = new TreeIndex(later ?? expected);
+  const subject = new TreeIndex(found);
+  const baselines = isBackup ? [...history, expected].sort((a, b) => a.at - b.at) : history;
+  const rules = (isBackup ? backupRules : rebuildRules)(reference, subject, baselines);
+  const unneeded = [
+    ...reference.tree.caches,
+    ...((found.backup ?? expected.backup)?.separate ?? []),
+    ...describedCaches(occasion.deployment, expected.item),
+    ...excludedInside(occasion.excluded, expected.item),
+  ];
+  return contentRows(reference.tree, found, traceFiles(reference, subject, rules, unneeded));
+}
+
+function absentRow(expected: MeasuredTree, { subject }: Occasion): ComparisonRow {
+  const { item } = expected;
+  const cells = cellsOf(expected, undefined);
+  if (expected.files === 0) return matching({ ...cells, found: 'Nothing to restore' });
+  const isBackup = subject === 'backup';
+  return different(
+    { ...cells, found: isBackup ? 'Missing: not in the backup' : 'Missing' },
+    { identity: [item, 'absent'], effect: 'not-ready', data_item: isBackup ? item : undefined },
+  );
+}
+
+const relativeTo = (folder: string, paths: readonly string[]): string[] =>
+  paths.flatMap((path) => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : []));
+
+function excludedInside(excluded: readonly string[], item: string): string[] {
+  const ofData = excluded.filter((id) => /^(?:folder|file|database):/u.test(id));
+  return relativeTo(nameOfItem(item), ofData.map(nameOfItem));
+}
+
+/** Returns the folders in an item that need no backup according to the application's file. */
+function describedCaches({ workloads }: Deployment, item: string): string[] {
+  const applications = detectApplications(workloads.map(declaredImageOf));
+  const paths = applications.flatMap(({ disposable }) => Object.keys(disposable));
+  const mounts = workloads.flatMap(({ name, mounts: own }) =>
+    own.filter(({ source, target }) => (source || name + target) === nameOfItem(item)),
+  );
+  return mounts.flatMap(({ target }) => relativeTo(target, paths));
+}

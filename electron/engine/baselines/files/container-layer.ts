@@ -1,0 +1,120 @@
+/** Tells data in a container's own layer from what every container writes, and reports it. */
+import { posix } from 'node:path';
+import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
+import type { ComparisonRow } from '../../../contract/production-comparison.ts';
+import { countOf } from '../../../contract/wording.ts';
+import { claimedType } from '../../backups/file-types/file-types.ts';
+import { type Cells, different } from '../rows.ts';
+import { describeAmount } from './labels.ts';
+import { FILE_LIMITS, type MeasuredLayer } from './measured.ts';
+import { isDatabaseFile, isRuntimeFile, isWithin } from './paths.ts';
+
+export interface WrittenFile {
+  path: string;
+  /** Both are 0 if only the name is known. */
+  size: number;
+  modifiedMs: number;
+}
+
+export interface LayerListing {
+  service: string;
+  files: readonly WrittenFile[];
+  /** When the container was created, and when it was last started. */
+  starts: readonly number[];
+  now: number;
+  excluded: readonly string[];
+}
+
+type LayerFolder = MeasuredLayer['folders'][number];
+
+/** The folders in which the file system hierarchy allows no lasting data. */
+const SYSTEM_FOLDER =
+  /^\/(?:run|dev|etc|s?bin|lib\w*|usr\/(?:local\/)?(?:s?bin|lib\w*|etc|include|share(?!\/nginx\/html))|var\/(?:run|lock|lib\/(?:apt|dpkg|rpm|ucf|systemd|nginx)))\//u;
+const REPRODUCIBLE =
+  /\/[._]*(?:(?:py)?caches?|te?mp|sessions?|logs?|node_modules|site-packages|npm|mongodb\/mongosh)_*\/|\.log(?:[.-][^/]*)?$|\/\.\w*(?:history|hst|hsts|viminfo|dbshell)$/u;
+const CODE = /\.(?:py[co]?|php|[cm]?js|css|map|class|jar|so|rb|sh|beam|dll|node|woff2?|ttf)$/u;
+const CONFIG = /\.(?:conf|cfg|cnf|ini|env|toml|ya?ml|properties)$/u;
+/** What a container writes this soon after a start, it writes again after a rebuild. */
+const STARTUP_MS = 60_000;
+/** A status file is rewritten more often than this. */
+const SETTLED_MS = 3_600_000;
+const LARGE_BYTES = 1024 ** 2;
+const SEVERAL = 3;
+const MANY = 20;
+const MAX_DEPTH = 4;
+
+function isExcluded(excluded: readonly string[], service: string, folder: string): boolean {
+  return excluded.some((id) => id.startsWith('container:') && isWithin(`container:${service}${folder}`, id));
+}
+
+/** Dated and hashed folders count for the folder above them, so that the result keeps its name while it grows. */
+function stableFolderOf(path: string): string {
+  const names = path.split('/').slice(1, -1).slice(0, MAX_DEPTH);
+  const generated = names.findIndex((name, depth) => depth > 0 && /^\d|\d{3}|^[a-f]\w?$/u.test(name));
+  return `/${(generated < 0 ? names : names.slice(0, generated)).join('/')}`;
+}
+
+export function summarizeLayer(listing: LayerListing): MeasuredLayer {
+  const { service, excluded } = listing;
+  const own = listing.files.filter(
+    (file) =>
+      !SYSTEM_FOLDER.test(file.path) &&
+      !REPRODUCIBLE.test(file.path) &&
+      !isRuntimeFile(file) &&
+      !isExcluded(excluded, service, posix.dirname(file.path)),
+  );
+  const hasInstalled = own.some((file) => CODE.test(file.path) && isFromStartup(file, listing));
+  const content = own.filter(({ path }) => !CODE.test(path) && !CONFIG.test(path));
+  const byFolder = Map.groupBy(content, ({ path }) => stableFolderOf(path));
+  const folders: LayerFolder[] = [];
+  for (const [path, files] of [...byFolder].sort(([a], [b]) => compareCodeUnits(a, b))) {
+    // The images and tables of a program that the container installs when it starts are no data.
+    const suspects = files.filter(
+      (file) => !hasInstalled || !isFromStartup(file, listing) || isDatabaseFile(file.path),
+    );
+    const evidence = findEvidence(suspects, listing);
+    folders.push({ path: path.slice(0, FILE_LIMITS.path), files: files.length, bytes: sizeOf(files), evidence });
+  }
+  folders.sort((a, b) => Number(a.evidence === null) - Number(b.evidence === null));
+  return { kind: 'layer', item: `container:${service}`, service, folders: folders.slice(0, FILE_LIMITS.list) };
+}
+
+const sizeOf = (files: readonly WrittenFile[]): number => files.reduce((sum, { size }) => sum + size, 0);
+
+/** An mtime before the container's creation was preserved by a copy or an archive. */
+function isFromStartup({ modifiedMs }: WrittenFile, { starts }: LayerListing): boolean {
+  return modifiedMs < Math.min(...starts) || starts.some((start) => Math.abs(modifiedMs - start) < STARTUP_MS);
+}
+
+function findEvidence(files: readonly WrittenFile[], listing: LayerListing): LayerFolder['evidence'] {
+  if (files.some(({ path }) => isDatabaseFile(path))) return 'database';
+  if (files.some(({ path }) => claimedType(path)?.family === 'document')) return 'documents';
+  if (sizeOf(files) >= LARGE_BYTES || files.length >= MANY) return 'size';
+  const late = files.filter((file) => file.size > 0 && !isFromStartup(file, listing));
+  return late.length >= SEVERAL || late.some(({ modifiedMs }) => listing.now - modifiedMs > SETTLED_MS) ? 'age' : null;
+}
+
+/** @param rebuilt The same container after a rebuild, if it has run there. */
+export function compareLayer(
+  { item, service, folders }: MeasuredLayer,
+  rebuilt: MeasuredLayer | undefined,
+  excluded: readonly string[],
+): ComparisonRow[] {
+  const isLost = ({ path, files, bytes, evidence }: LayerFolder): boolean => {
+    if (rebuilt === undefined) return evidence !== null;
+    const again = rebuilt.folders.find((folder) => folder.path === path);
+    if (again === undefined) return evidence !== null || (bytes > 0 && rebuilt.folders.length < FILE_LIMITS.list);
+    // A new, empty database can be as large as one with rows.
+    return evidence === 'database' || (evidence !== null && (again.files < files || again.bytes < bytes));
+  };
+  const lost = folders.filter((folder) => isLost(folder) && !isExcluded(excluded, service, folder.path));
+  return lost.map((folder) => {
+    const cells: Cells = {
+      part: 'files',
+      item: `Folder ${folder.path} in the container ${service}`,
+      production: folder.bytes === 0 ? countOf(folder.files, 'file', 'files') : describeAmount(folder),
+      found: `Missing: it is not a volume and would be lost. Mount a volume there, or add "${item}${folder.path}" to "snapshot.exclude"`,
+    };
+    return different(cells, { identity: [item, folder.path], effect: 'at-risk' });
+  });
+}

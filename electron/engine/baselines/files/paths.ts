@@ -1,0 +1,39 @@
+/** Paths inside a volume or folder, whose top has the empty path. */
+import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
+import { parentOf } from '../../backups/streamed/entry-tree.ts';
+import { ENGINES } from '../../databases/registry.ts';
+
+export const fileNameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+export const endingOf = (path: string): string => /(?<=[^/])\.[a-z]\w{0,9}$/iu.exec(path)?.[0].toLowerCase() ?? '';
+export const below = (folder: string, path: string): string => (folder === '' ? path : `${folder}/${path}`);
+export const isWithin = (path: string, folder: string): boolean =>
+  folder === '' || (path.startsWith(folder) && (path.length === folder.length || path[folder.length] === '/'));
+
+/** A name that is not UTF-8 is decoded with losses. It cannot be sent back to the host, and may stand for several files. */
+export const isLossy = (path: string): boolean => path.includes('\uFFFD');
+
+/** Returns the path and the folders above it, outermost first, without the top. */
+export function lineageOf(path: string): string[] {
+  const lineage: string[] = [];
+  for (let at = path; at !== ''; at = parentOf(at)) lineage.push(at);
+  return lineage.toReversed();
+}
+
+const DATABASE_ENDINGS = new Set(ENGINES.flatMap(({ file }) => file?.endings ?? []));
+export const isDatabaseFile = (path: string): boolean => DATABASE_ENDINGS.has(endingOf(path));
+
+const UNFINISHED = /(?:\.(?:te?mp|part|partial|sw[op])|-(?:wal|shm|journal)|(?:^|\/)\.nfs[\da-f]{8,})$/u;
+const LOCK = /(?:^|[./_-])(?:lock|lck|pid|sock|socket)$/iu;
+/** A larger file with such a name has content, as yarn.lock does. */
+const LOCK_BYTES = 1024;
+
+/** Whether the file only has a meaning for the process that wrote it. */
+export function isRuntimeFile({ path, size }: { path: string; size: number }): boolean {
+  return UNFINISHED.test(path) || (size <= LOCK_BYTES && LOCK.test(path));
+}
+
+/** Returns the folders inside an item that are data items of their own, and are measured as such. */
+export function nestedItemsOf({ data }: Pick<Deployment, 'data'>, { path: top }: DataItem): string[] {
+  if (top === null) return [];
+  return data.flatMap(({ path }) => (path?.startsWith(`${top}/`) === true ? path.slice(top.length + 1) : []));
+}
