@@ -16,6 +16,7 @@ export const RebuildVerb = z.enum([
   'import',
   'start',
   'health-check',
+  'compare',
   'hand-over',
   'update-system-file',
 ]);
@@ -44,6 +45,8 @@ export const SNAPSHOT_CAPTURES = {
   /** In a live run, no person has accepted this snapshot's images, commands, mounts and privileges. */
   snapshot_changed: 'bool',
   snapshot_changes: 'string',
+  /** In a live run, production was not measured with this snapshot, so the rebuild cannot be compared with it. */
+  lacks_baseline: 'bool',
 } as const;
 export const TARGET_CAPTURES = {
   target_occupied: 'bool',
@@ -60,16 +63,22 @@ export const TARGET_CAPTURES = {
 } as const;
 
 /** These are known before `check-target` has run, so a rehearsal never announces a step that it will leave out. */
-export const CAPTURES_OF_REHEARSAL = { is_live: 'false', snapshot_changed: 'false', target_occupied: 'false' };
+export const CAPTURES_OF_REHEARSAL = {
+  is_live: 'false',
+  snapshot_changed: 'false',
+  target_occupied: 'false',
+  lacks_baseline: 'false',
+};
 
 /** Conditions that are usually false. */
-export const ONLY_IF_NEEDED = ['snapshot_changed', 'target_occupied'];
+export const ONLY_IF_NEEDED = ['snapshot_changed', 'target_occupied', 'lacks_baseline'];
 
 /** Why a step is left out, keyed by its condition. */
 export const WHY_NOT_NEEDED: ReadonlyMap<string, string> = new Map([
   ['is_live', 'Only needed in a live recovery'],
   ['snapshot_changed', 'Only needed in a live recovery from a snapshot with unreviewed changes'],
   ['target_occupied', 'Not needed: the target does not hold this system'],
+  ['lacks_baseline', 'Only needed in a live recovery that cannot be compared with production'],
 ]);
 
 /** Captured once a rehearsal's namespace is cut off from the network. */

@@ -65,6 +65,7 @@ export const chooseSnapshot: RebuildTask = async (context) => {
       snapshot_id: snapshot.id,
       restore_point_at: madeAt === null ? '' : iso(madeAt),
       is_live: String(isLive),
+      lacks_baseline: String(isLive && context.comparing?.baseline(snapshot.id) == null),
       snapshot_changed: String(isLive && changes.length > 0),
       snapshot_changes: summarise(changes),
     },

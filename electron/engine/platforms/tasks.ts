@@ -7,6 +7,7 @@ import { handOver, moveSite } from './hand-over.ts';
 import { dryRunClaimPod, mountClaim } from './kubernetes/rebuild/claim-pod.ts';
 import { platformOf } from './registry.ts';
 import type { RebuildTask, TaskContext, TaskResult } from '../rebuild/task.ts';
+import { compareWithProduction } from './compare-task.ts';
 
 export const COMMON_TASKS: Readonly<Record<string, RebuildTask>> = {
   'select-snapshot': chooseSnapshot,
@@ -16,6 +17,7 @@ export const COMMON_TASKS: Readonly<Record<string, RebuildTask>> = {
   'database-accounts': createAccounts,
   'database-settings': configureServer,
   'database-restart': restartServer,
+  compare: compareWithProduction,
   'hand-over': handOver,
   'move-site': moveSite,
   // A restore in place needs these too, and selects no snapshot.

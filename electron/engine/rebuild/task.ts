@@ -9,6 +9,10 @@ import type { OpenedSnapshot } from '../snapshots/store/source.ts';
 import type { SnapshotStore } from '../snapshots/store/store.ts';
 import type { Suspicion } from '../../contract/suspicion.ts';
 import type { KeptItem } from '../../contract/rebuild.ts';
+import type { HostAccess } from '../snapshots/sources/host-access.ts';
+import type { SelectedBaseline } from '../baselines/store.ts';
+import type { Acceptances } from '../baselines/acceptances.ts';
+import type { ComparisonSummary, ProductionComparison } from '../../contract/production-comparison.ts';
 
 export interface CommandResult {
   ok: boolean;
@@ -51,6 +55,10 @@ export interface TaskContext {
   measure: () => Promise<Snapshot>;
   /** Null unless the run is live. */
   records: RebuildRecords | null;
+  /** Absent unless the run compares the rebuilt host with production. */
+  comparing?: RunComparison | undefined;
+  /** Masks the run's secrets, and after `open` also the snapshot's. */
+  mask?: (text: string) => string;
   /** Adds a line to the step's output. */
   print: (line: string) => void;
   /** The environment for programs on this laptop. */
@@ -58,6 +66,22 @@ export interface TaskContext {
   runDir: string;
   clock: Clock;
   signal: AbortSignal;
+}
+
+export interface RunComparison {
+  /** Reaches the rebuilt host. */
+  access: HostAccess;
+  /**
+   * Returns the baseline of the restore point's time, or null if there is none.
+   * @param snapshot Defaults to the selected one.
+   */
+  baseline(snapshot?: string): SelectedBaseline | null;
+  acceptances(): Acceptances;
+  /** Writes the result to the audit log. */
+  record(
+    comparison: ProductionComparison,
+    extent: Pick<ComparisonSummary, 'has_baseline' | 'uncompared'>,
+  ): Promise<void>;
 }
 
 export interface RebuildRecords {

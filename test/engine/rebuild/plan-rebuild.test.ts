@@ -97,6 +97,24 @@ describe('the list of rebuild steps', () => {
   const text = files['shop-rebuild.runbook.md'] ?? '';
   const edited = (to: string | null) => ({ ...files, 'shop-rebuild.runbook.md': to ?? '' });
 
+  it('compares before the hand-over even if it lacks that step, and has the same procedure', () => {
+    const earlier = text.replace('- compare\n', '');
+    expect(earlier).not.toBe(text);
+    const runbook = sound(edited(earlier));
+    expect(runbook.phases.map(({ steps }) => steps)).toEqual(sound().phases.map(({ steps }) => steps));
+    expect(stepOf(runbook, 'compare')).toMatchObject({
+      needs: ['health-check'],
+      hosted: stepOf(sound(), 'compare').hosted,
+    });
+    expect(stepOf(runbook, 'hand-over').needs).toContain('compare');
+    expect(runbook.system?.procedure).toBe(sound().system?.procedure);
+    expect(lintDraft(parse(edited(earlier)).draft ?? expect.fail(), new Date())).toEqual([]);
+
+    const own = '### Compare the totals\n\n```yaml step\n{ id: compare, kind: manual, confirm: Done. }\n```';
+    const extended = sound(edited(withStepsAt(earlier, 'after', 'health-check', own)));
+    expect(stepOf(extended, 'compare-with-baseline').needs).toEqual(['compare']);
+  });
+
   it('is short enough to read in a minute', () => {
     expect(text.trimEnd().split('\n').length).toBeLessThan(60);
     expect(text.split(/\s+/u).length).toBeLessThan(250);

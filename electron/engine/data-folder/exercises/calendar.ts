@@ -7,6 +7,7 @@ import type { RunSummary } from '../../../contract/run/summary.ts';
 import { describeExercise, listDueExercises, findLastExercise, isEmulatedRun } from './due-drills.ts';
 import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import { isPassed } from '../../../contract/tabletop/result.ts';
+import { hasFailedComparison } from '../../../contract/recovery-time.ts';
 
 type History = NonNullable<Runbook['front']['history']>[number];
 
@@ -83,7 +84,9 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
     rpo_s: isEmulated ? null : run.rpo.achieved_s,
     rpo_target_s: run.rpo.target_s,
   };
+  const isDifferent = hasFailedComparison(run.coverage);
   const notes = [
+    ...(isDifferent ? ['The rebuild differed from production'] : []),
     ...(isEmulated ? ['Emulated, not counted'] : []),
     ...(run.left_behind === undefined ? [] : [`Not cleaned up: ${run.left_behind.join('; ')}`]),
   ];
@@ -93,7 +96,7 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
     mode: run.mode,
     at,
     ...figures,
-    status: run.left_behind === undefined ? against(figures) : 'missed',
+    status: run.left_behind === undefined && !isDifferent ? against(figures) : 'missed',
     said: null,
     note: notes.length === 0 ? null : notes.join('. '),
   };

@@ -7,12 +7,10 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { findSuspicion } from '../../../contract/suspicion.ts';
-import { DAY_MS } from '../../../contract/wording.ts';
 import { unknown } from '../../backups/core/outcome.ts';
 import { sourcesOf } from '../../backups/recognise/recognise-named.ts';
 import { pruneSnapshots } from '../refresh/keep-snapshots.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
-import { isCurrent } from '../status/judge-system.ts';
 import {
   listAttempts,
   readNightlyRehearsals,
@@ -34,8 +32,9 @@ import { listChecksToRun } from '../status/prerequisite-checks.ts';
 import { inAllTiers } from '../../backups/names/rotation.ts';
 import { waiveDifferences } from '../../checks/readiness/waive-differences.ts';
 
-/** A rehearsal is repeated before it expires, because the laptop may miss some nights. */
-const RENEW_EARLY_MS = 7 * DAY_MS;
+import { readAcceptances } from '../../baselines/acceptances.ts';
+import { selectBaseline } from '../../rebuild/select-baseline.ts';
+import { needsRepeating } from './repeat-rehearsal.ts';
 
 /** Leaves out systems whose runbooks are all skipped, and those that were changed after they were signed. */
 export function listSnapshotSystems(folder: DataFolder, skip: readonly string[]): OwnSystemFile[] {
@@ -83,10 +82,11 @@ export function findDueRehearsal(
     return null;
   const runs = folder.runs.summaries().filter((run) => run.system === system);
   const nightly = readNightlyRehearsals(folder.journal).filter((one) => one.system === system);
-  const last = listAttempts(runs, nightly, true, runbooks).find(({ coverage }) => coverage.snapshot === latest);
-  if (last === undefined || last.result === 'failed' || last.result === 'outdated') return runbook;
+  const attempts = listAttempts(runs, nightly, true, runbooks, readAcceptances(folder.journal, system));
+  const last = attempts.find(({ coverage, result }) => coverage.snapshot === latest && result !== 'partial');
   const now = folder.options.clock.now();
-  return isCurrent(last, now) && isCurrent(last, now + RENEW_EARLY_MS) ? null : runbook;
+  const hasBaseline = (): boolean => selectBaseline(folder.dataDir, { system, id: latest }, now) !== null;
+  return last === undefined || needsRepeating(last, now, hasBaseline) ? runbook : null;
 }
 
 async function rehearseWithKey(

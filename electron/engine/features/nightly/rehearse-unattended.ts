@@ -21,6 +21,9 @@ import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnEntries } from './own-backups.ts';
 import { fail, unknown, pass } from '../../backups/core/outcome.ts';
+import type { ComparisonSummary } from '../../../contract/production-comparison.ts';
+import type { RebuildVerb } from '../../../contract/rebuild.ts';
+import { pluralize } from '../../../contract/wording.ts';
 
 export interface NightlyApplication {
   runbook: Runbook;
@@ -101,6 +104,7 @@ async function rehearseInOwnFolder(
   const runs = new RunManager({
     clock,
     journal,
+    folderJournal: folder.journal,
     dataDir,
     people,
     nodePath,
@@ -180,15 +184,26 @@ function judgeRebuild(run: RunState, { front }: Runbook): ProbeResult {
   const faulty = order.find(showsSystemFault);
   if (faulty !== undefined)
     return fail(`The rebuild does not work with ${used}: step ${faulty.plan.path} failed. ${next}`);
-  const check = order.findLast(({ plan: { block } }) => block.at?.verb === 'health-check');
+  const comparison = comparisonOf(run);
+  if (comparison?.has_failed === true) return fail(`The system was rebuilt from ${used}, but differs from production.`);
+  const stepOf = (verb: RebuildVerb) => order.findLast(({ plan }) => plan.block.at?.verb === verb);
+  const healthCheck = stepOf('health-check');
+  const check = healthCheck ?? stepOf('compare');
   if (check?.state === 'succeeded' && !check.simulated)
-    return pass(`The system was rebuilt from ${used}, and passed its health check.`);
+    return pass(`The system was rebuilt from ${used}, ${describeChecks(comparison, healthCheck !== undefined)}.`);
   if (check?.plan.block.modes?.rehearsal === 'simulate')
     return unknown('not-started', `The rebuild was not rehearsed. Requires: ${check.plan.block.proven_by ?? ''}`);
   const open = failed ?? order.find(({ state }) => state !== 'succeeded' && state !== 'skipped');
   const why =
     open === undefined ? 'the runbook has no automated health check' : `step ${open.plan.path} did not complete`;
   return unknown('not-started', aborted ?? `The rebuild was not verified: ${why}. ${next}`);
+}
+
+function describeChecks(comparison: ComparisonSummary | undefined, hasHealthCheck: boolean): string {
+  const count = comparison === undefined ? 0 : comparison.not_ready.length + comparison.at_risk.length;
+  if (count > 0) return `with ${pluralize(count, 'difference', 'differences')} from production`;
+  if (comparison?.uncompared.length === 0) return 'and matched production';
+  return hasHealthCheck ? 'and passed its health check' : 'but was not fully compared with production';
 }
 
 function isAutomated(step: Step): boolean {

@@ -70,6 +70,11 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
     case 'health-check':
       addRebuildHealthCheck(rebuild, list);
       return list.steps;
+    case 'compare':
+      list.say(
+        'Only Blackstart has the measurements of production. Check that no service has exited or keeps restarting.',
+      );
+      return list.steps;
     case 'hand-over':
       return [verifyManually(rebuild), changeDns(rebuild)];
     case 'update-system-file':

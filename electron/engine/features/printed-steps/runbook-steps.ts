@@ -20,6 +20,7 @@ const FIXED_CONDITIONS = new Map([
   ['is_live', true],
   ['snapshot_changed', true],
   ['target_occupied', false],
+  ['lacks_baseline', true],
 ]);
 
 export function stepsOf(procedure: Procedure, step: Step): PrintedStep[] {

@@ -109,7 +109,7 @@ export function listOpenDifferences({ comparison }: RunCoverage, acceptances: Ac
 export const isFullyCompared = ({ comparison }: RunCoverage): boolean => comparison?.uncompared.length === 0;
 
 /** A difference can be accepted, or its acceptance withdrawn, after the run. */
-function judgeAgain(coverage: RunCoverage, acceptances: Acceptances): RunCoverage {
+function judgeAgain<T extends RunCoverage>(coverage: T, acceptances: Acceptances): T {
   const { comparison } = coverage;
   if (comparison === undefined) return coverage;
   const has_failed = comparison.not_ready.some((id) => !acceptances.has(id));
@@ -126,7 +126,7 @@ function toAttempt(recorded: RecordedAttempt, acceptances: Acceptances): Attempt
   const coverage = judgeAgain(recorded.coverage, acceptances);
   if (hasFailed) return [{ at, coverage, result: 'failed', time: null }];
   const hasRunInFull = hasEnded && isComplete(coverage) && coverage.untested_steps === 0;
-  const time = hasRunInFull && recorded.time !== null ? { ...recorded.time, ...coverage } : null;
+  const time = hasRunInFull && recorded.time !== null ? judgeAgain(recorded.time, acceptances) : null;
   if (listOpenDifferences(coverage, acceptances).length > 0) return [{ at, coverage, time, result: 'different' }];
   if (!hasRunInFull) return coverage.comparison === undefined ? [] : [{ at, coverage, time, result: 'partial' }];
   const isConfirmed = coverage.is_content_verified || isFullyCompared(coverage);

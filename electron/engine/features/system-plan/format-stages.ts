@@ -9,7 +9,7 @@ const COMMENTS: Readonly<Partial<Record<StandardStep, string>>> = {
   fence: 'you confirm that the old site is stopped or fenced',
   overwrite: 'you confirm, if the target or its remote storage already holds this system',
   'operator-database': 'you create the database through its operator, as the run instructs',
-  'confirm-data': 'you log in and open data from before the incident',
+  'confirm-data': 'you log in and check the data, if production was not measured',
   cutover: 'you confirm that users reach the new site',
 };
 

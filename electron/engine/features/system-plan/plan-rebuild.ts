@@ -11,6 +11,7 @@ import { RebuildTargets } from './rebuild-targets.ts';
 import type { PlannedStep } from './system-plan.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { planImports, type PlannedRestore } from './plan-imports.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface RebuildRequest {
   deployment: Deployment;
@@ -90,12 +91,17 @@ export function planRebuild(request: RebuildRequest): RebuildPlan {
       { title: 'Check target', steps: ['check-target', 'review', 'fence', 'check-old-site', 'overwrite'] },
       ...buildStages(loaded, order),
       ...importStages,
-      { title: 'Start and health check', steps: ['start', request.hasHealthCheck ? 'health-check' : 'confirm-data'] },
+      { title: 'Start and health check', steps: ['start', ...listChecks(request)] },
       { title: 'Hand over', steps: ['hand-over', 'cutover', 'update-system-file'] },
     ],
     imports,
     inPlace,
   };
+}
+
+function listChecks({ deployment, hasHealthCheck }: RebuildRequest): ListedStep[] {
+  const check = hasHealthCheck ? 'health-check' : 'confirm-data';
+  return modelOf(deployment).site === 'server' ? [check, 'compare'] : [check];
 }
 
 function titleOf({ kind, name }: DataItem): string {

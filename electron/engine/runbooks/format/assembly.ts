@@ -26,6 +26,7 @@ import { SystemJoiner } from '../system-file/join-system.ts';
 import { expandListed, listedIds } from '../system-file/rebuild/listed-steps.ts';
 import { findSystem, type SystemLookup } from '../system-file/read-system.ts';
 import { withSharedFront } from '../system-file/shared-values.ts';
+import { findImpliedComparison } from '../system-file/rebuild/implied-comparison.ts';
 
 export interface Assembled {
   /** The blocks that could be parsed, or null if the front matter is invalid. */
@@ -116,6 +117,7 @@ export class Assembly {
     const { audience, inject, symptoms, findings } = this.lists;
     const steps = [...this.steps.keys()];
     fillNeeds(steps, this.statesNeeds);
+    this.insertComparison(steps);
     const named = [
       ...this.parts.flatMap(({ value }) => value.checks ?? []),
       ...inject.flatMap(({ value }) => value.affects ?? []),
@@ -152,6 +154,24 @@ export class Assembly {
       symptoms: symptoms.flatMap(eachRow),
       findings: findings.flatMap(eachRow),
     };
+  }
+
+  private insertComparison(steps: Step[]): void {
+    const implied = findImpliedComparison(steps, this.lookup.system?.definition);
+    if (implied === null) return;
+    const { id, previous, next } = implied;
+    const { phase, line } = previous;
+    const { title, ...written } = expandListed('compare');
+    const locate: FieldLocator = () => ({ line, column: 1 });
+    const block = this.joiner.step({ ...written, id }, locate);
+    if (block === null) return;
+    const sha256 = createHash('sha256').update(JSON.stringify(written)).digest('hex');
+    const step: Step = { id, title, prose: '', phase, line, sha256, needs: next?.needs ?? [previous.id], block };
+    if (next !== undefined) next.needs = [...next.needs, id];
+    steps.splice(steps.indexOf(previous) + 1, 0, step);
+    const ids = this.phases.find((stage) => stage.id === phase)?.steps;
+    ids?.splice(ids.indexOf(previous.id) + 1, 0, id);
+    this.steps.set(step, locate);
   }
 
   private readFrontMatter(): { value: FrontMatter; locate: FieldLocator } | null {

@@ -5,6 +5,7 @@ import type { Mode } from '../../../contract/vocabulary.ts';
 import { isLeftOut, withoutOpenCondition } from './rehearsed-steps.ts';
 import { namesUsedIn } from './shared-values.ts';
 import { withParamsOfMode } from './open-values.ts';
+import type { RebuildVerb } from '../../../contract/rebuild.ts';
 
 /**
  * For a rehearsal, removes all commands for live targets. Unused parameters are dropped, so they do not appear in the
@@ -16,9 +17,10 @@ export function runbookForMode(read: Runbook, mode: Mode, given: readonly string
   const isRehearsal = mode === 'rehearsal';
   // Only a runbook that rebuilds the system can be rehearsed on an empty host.
   const isHosted = isRebuild(runbook);
+  const lastCheck = runbook.steps.some(({ block }) => block.at?.verb === 'health-check') ? 'health-check' : 'compare';
   const chosen = runbook.steps.map(({ rehearsed, hosted, written: _, ...step }) => {
     const instead = (isHosted ? hosted : undefined) ?? rehearsed;
-    return isRehearsal && instead !== undefined ? { ...step, block: { ...instead, ...ofPart(step) } } : step;
+    return isRehearsal && instead !== undefined ? { ...step, block: { ...instead, ...ofPart(step, lastCheck) } } : step;
   });
   const { system, front } = runbook;
   if (system === undefined) return { ...runbook, steps: chosen };
@@ -46,6 +48,7 @@ const TABLETOP_CONDITIONS: Readonly<Record<string, string>> = {
   is_live: 'true',
   snapshot_changed: 'false',
   target_occupied: 'false',
+  lacks_baseline: 'true',
 };
 
 /** A simulated check captures nothing, so a tabletop exercise walks through a live rebuild on an empty host. */
@@ -68,7 +71,7 @@ export function withoutThrowawayHost(runbook: Runbook, lacking: string): Runbook
 }
 
 /** A partial runbook's changes to the live block also apply in a rehearsal. */
-function ofPart({ block: { needs, when, restores_service, at } }: Runbook['steps'][number]) {
-  // A rehearsal has no cutover, so its recovery time ends with the health check.
-  return { needs, when, restores_service: at?.verb === 'health-check' ? true : restores_service };
+function ofPart({ block: { needs, when, restores_service, at } }: Runbook['steps'][number], lastCheck: RebuildVerb) {
+  // A rehearsal has no cutover, so its recovery time ends with the health check, or else with the comparison.
+  return { needs, when, restores_service: at?.verb === lastCheck ? true : restores_service };
 }

@@ -89,6 +89,7 @@ export class SystemJoiner {
     const { blackstart, system, title, targets, secrets, backups, places, works } = definition;
     const { snapshot, imports, master_key, not_needed, depends_on } = definition;
     const steps = runbook.steps.flatMap(({ block }) => this.#steps.get(block)?.written ?? []);
+    const canPass = works !== undefined || isRebuild(runbook);
     return {
       checks: [...runbook.checks, ...deriveChecks(runbook, definition, [...named, ...formerly])],
       system: {
@@ -116,7 +117,7 @@ export class SystemJoiner {
         files: listTargetFiles(definition),
         pins: this.#live.pins(),
         nightly: definition.application?.nightly,
-        ...(works === undefined ? {} : { procedure: digestProcedure(definition, steps, defaultsOf(runbook.front)) }),
+        ...(canPass ? { procedure: digestProcedure(definition, steps, defaultsOf(runbook.front)) } : {}),
         rehearsal: { pins: (hosted ?? resolver).pins(), scratch },
       },
     };

@@ -6,6 +6,11 @@ import type { WrittenStep } from '../../../contract/written-step.ts';
 const FOR_PEOPLE: ReadonlySet<WrittenStep['kind']> = new Set(['manual', 'approve', 'notify']);
 const WITHOUT_EFFECT = { title: undefined, budget: undefined };
 
+/** The comparison only reads, and a rehearsal from before it existed must keep counting. */
+function affectsResult(step: WrittenStep): boolean {
+  return step.kind === 'rebuild' ? step.do !== 'compare' : !FOR_PEOPLE.has(step.kind);
+}
+
 /**
  * Leaves out wording, objectives and thresholds. It also leaves out SSH addresses, because a rebuild changes those.
  * @param defaults The default values of the parameters.
@@ -23,7 +28,7 @@ export function digestProcedure(
     snapshot?.paused,
     ...(snapshot?.not_paused ?? []),
     ...Object.entries(imports),
-    steps.filter(({ kind }) => !FOR_PEOPLE.has(kind)).map((step) => ({ ...step, ...WITHOUT_EFFECT })),
+    steps.filter(affectsResult).map((step) => ({ ...step, ...WITHOUT_EFFECT })),
   ]);
   const used = Object.entries(defaults).filter(([name]) => text.includes(`{{${name}}}`));
   return hash('sha256', JSON.stringify([text, used])).slice(0, 16);

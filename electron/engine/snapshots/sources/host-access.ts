@@ -22,6 +22,8 @@ export interface SourceFolder {
 export interface HostAccess {
   folder: SourceFolder;
   place: TargetOf<'ssh'> | 'laptop';
+  /** Replaces the login to `place`. A run reaches its rebuilt host with the command of its step. */
+  shell?: { address: string; start(): Session } | undefined;
   /** The key from `snapshot.identity`. It replaces the target's own key. */
   identity?: string | undefined;
   /** The folder that relative key paths start from. */
@@ -58,7 +60,10 @@ export interface Login extends Session {
   failure(): Promise<EngineError>;
 }
 
-export const addressOf = ({ place }: HostAccess): string => (place === 'laptop' ? 'this laptop' : place.ssh);
+export function addressOf({ place, shell }: HostAccess): string {
+  if (shell !== undefined) return shell.address;
+  return place === 'laptop' ? 'this laptop' : place.ssh;
+}
 
 export const keyPathOf = ({ folder, baseDir = '.' }: HostAccess, key: string): string =>
   resolve(baseDir, parseTypedPath(key, folder.options.env['HOME'] ?? homedir()));
@@ -67,6 +72,11 @@ export function logIn(access: HostAccess): Login {
   const { folder, place } = access;
   const { env } = folder.options;
   const ready = `echo; echo ${SHELL_READY}; exec`;
+  if (access.shell !== undefined) {
+    const session = access.shell.start();
+    session.write(`echo; echo ${SHELL_READY}\n`);
+    return { ...session, failure: async () => noShell(access, (await session.ended).stderr) };
+  }
   if (place === 'laptop') {
     const session = startSession('/bin/sh', ['-c', `${ready} /bin/sh`], toolEnvironment(env, ENGINE_VARIABLES));
     return { ...session, failure: async () => noShell(access, (await session.ended).stderr) };

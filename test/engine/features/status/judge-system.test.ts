@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
-import { describeCoverage, type RunCoverage } from '../../../../electron/contract/recovery-time.ts';
+import { describeCoverage, isWithinRto, type RunCoverage } from '../../../../electron/contract/recovery-time.ts';
 import { toRunSummary } from '../../../../electron/engine/recovery/run/state/run-document.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { DAY_MS, iso } from '../../../../electron/contract/wording.ts';
@@ -12,6 +12,10 @@ import { chooseRecoveryTime, listAttempts } from '../../../../electron/engine/fe
 import { STATE_OF_READINESS } from '../../../../electron/engine/features/status/system-checks.ts';
 import { runView } from '../../../support/run-view.ts';
 import { REBUILT, RESTORED } from '../../../support/system-row.ts';
+import type { ComparisonRow, ComparisonSummary } from '../../../../electron/contract/production-comparison.ts';
+import { different, notCompared } from '../../../../electron/engine/baselines/rows.ts';
+import { withAcceptances } from '../../../../electron/engine/baselines/acceptances.ts';
+import { needsRepeating } from '../../../../electron/engine/features/nightly/repeat-rehearsal.ts';
 
 const NOW = Date.parse('2026-09-22T08:00:00Z');
 const OLD = '20260901T020000Z-00000001';
@@ -227,4 +231,91 @@ it('says that a live rebuild skipped steps', () => {
 it('keeps the time of a full rebuild when a data restore follows', () => {
   const runs = [run(1, RESTORED), run(5)];
   expect(chooseRecoveryTime(runs, listAttempts(runs, [], true, []))?.scope).toBe('full');
+});
+
+describe('the comparison with production', () => {
+  const cells = { part: 'files', item: 'Folder scans', production: '8 files', found: 'Missing' } as const;
+  const MISSING = different(cells, { identity: ['scans'], effect: 'not-ready' });
+  const SETTING = different({ ...cells, part: 'databases' }, { identity: ['sql_mode'], effect: 'at-risk' });
+  const UNREAD = notCompared(cells, 'Log in as root.');
+  const stored: ComparisonRow[][] = [];
+
+  function compared(...rows: ComparisonRow[]): Partial<RunCoverage> {
+    const idsWith = (effect: string) =>
+      rows.flatMap(({ difference }) => (difference?.effect === effect ? difference.id : []));
+    const comparison = {
+      blob: { sha256: '', size: stored.push(rows) - 1 },
+      has_baseline: true,
+      uncompared: rows.flatMap(({ result, part }) => (result === 'not-compared' ? part : [])),
+      not_ready: idsWith('not-ready'),
+      at_risk: idsWith('at-risk'),
+      has_failed: rows.includes(MISSING),
+    };
+    return { comparison, is_content_verified: false };
+  }
+
+  const accepting = (rows: ComparisonRow[]) =>
+    new Map(rows.map(({ difference }) => [difference?.id ?? '', { by: 'kim', at: iso(NOW), reason: 'Unused' }]));
+
+  function judgeRuns(runs: RunSummary[], accepted: ComparisonRow[] = []) {
+    const acceptances = accepting(accepted);
+    const head = { subject: 'rehearsal', at: iso(NOW), measured_at: iso(NOW), backup_at: null } as const;
+    const load = (summary?: ComparisonSummary) =>
+      withAcceptances({ ...head, rows: stored[summary?.blob.size ?? -1] ?? [] }, acceptances);
+    const attempts = listAttempts(selectLatestRuns(runs), [], true, [], acceptances);
+    return judge(five(), [], { attempts, comparisons: { acceptances, load } });
+  }
+
+  const healthyButUnread = { ...compared(UNREAD), is_content_verified: true };
+
+  it.each<[string, RunSummary[], string]>([
+    ['a match without a health check', [run(1, compared())], 'ready'],
+    ['missing data after a pass', [run(2), run(1, compared(MISSING))], 'not-ready'],
+    ['missing data in a partial rehearsal', [run(2), run(1, { ...compared(MISSING), scope: 'partial' })], 'not-ready'],
+    ['another difference', [run(2, compared()), run(1, compared(SETTING))], 'at-risk'],
+    ['a match after a difference', [run(2, compared(MISSING)), run(1, compared())], 'ready'],
+    ['data that was not compared', [run(1, compared(UNREAD))], 'not-rehearsed'],
+    ['data that only the health check has seen', [run(1, healthyButUnread)], 'ready'],
+    ['a difference that was not compared again', [run(2, compared(MISSING)), run(1, healthyButUnread)], 'not-ready'],
+  ])('judges %s', (_, runs, verdict) => {
+    expect(judgeRuns(runs).verdict).toBe(verdict);
+  });
+
+  it('names the worst difference, and needs no new rehearsal once all are accepted', () => {
+    const runs = [run(1, compared(MISSING, SETTING))];
+    expect(judgeRuns(runs)).toMatchObject({
+      because: 'The rebuild differs from production in 2 ways. Folder scans: Missing (production: 8 files).',
+      fix: { action: 'compare' },
+    });
+    expect(judgeRuns(runs, [MISSING]).verdict).toBe('at-risk');
+    expect(judgeRuns(runs, [MISSING, SETTING]).verdict).toBe('ready');
+  });
+
+  it('says how to get what was not compared', () => {
+    expect(judgeRuns([run(1, compared(UNREAD))]).because).toContain('Folder scans. Log in as root.');
+  });
+
+  it('counts a failed nightly rehearsal and its time only after the acceptance', () => {
+    const coverage = { ...REBUILT, ...compared(MISSING) };
+    const night = { system: 'shop', at: iso(NOW), outcome: 'fail', seconds: 60, coverage } as const;
+    const resultsWith = (accepted: ComparisonRow[]) =>
+      listAttempts([], [night], true, [], accepting(accepted)).map(({ result, time }) => [
+        result,
+        time && isWithinRto({ ...time, rto_s: 600 }),
+      ]);
+    expect(resultsWith([])).toEqual([['different', null]]);
+    expect(resultsWith([MISSING])).toEqual([['passed', true]]);
+  });
+
+  it.each<[string, RunSummary, boolean, boolean]>([
+    ['a match', run(30, compared()), true, false],
+    ['a difference', run(1, compared(SETTING)), true, true],
+    ['a pass without a baseline', run(1), false, false],
+    ['a pass from before the first baseline', run(1), true, true],
+    ['a recent pass with a gap', run(1, healthyButUnread), true, false],
+    ['an old pass with a gap', run(8, healthyButUnread), true, true],
+  ])('decides whether the nightly run repeats %s', (_, last, hasBaseline, isDue) => {
+    const [attempt = expect.fail()] = listAttempts([last], [], true, []);
+    expect(needsRepeating(attempt, NOW, () => hasBaseline)).toBe(isDue);
+  });
 });

@@ -13,7 +13,7 @@ import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { applyEvent } from '../state/reduce-run.ts';
 import { runStatusOf } from '../state/view.ts';
 import type { RunStatus } from '../../../../contract/vocabulary.ts';
-import type { EventData, Journal, JournalEvent, NewEvent } from '../../../audit-log/journal/journal.ts';
+import type { EventData, Journal, JournalEvent, JournalReader, NewEvent } from '../../../audit-log/journal/journal.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { createRedactor, type SecretRedactor } from '../../../base/secrets/create-redactor.ts';
 import { withToolbox } from '../../../checks/readiness/readiness.ts';
@@ -52,6 +52,7 @@ export interface LiveRunDeps {
   clock: Clock;
   runTool: RunTool;
   journal: Journal;
+  folderJournal?: JournalReader;
   dataDir: string;
   nodePath: string;
   /** The value of `{{blackstart}}`: the command-line executable. */
@@ -86,6 +87,7 @@ export class LiveRun implements StepExecutorContext {
   readonly clock: Clock;
   readonly runTool: RunTool;
   readonly journal: Journal;
+  readonly folderJournal: JournalReader;
   readonly dataDir: string;
   readonly nodePath: string;
   readonly secrets: SecretStore;
@@ -130,6 +132,7 @@ export class LiveRun implements StepExecutorContext {
     this.clock = deps.clock;
     this.runTool = (request) => deps.runTool(guardClients(this, deps.scratch.servers(), request));
     this.journal = deps.journal;
+    this.folderJournal = deps.folderJournal ?? deps.journal;
     this.dataDir = deps.dataDir;
     this.nodePath = deps.nodePath;
     this.secrets = deps.secrets;

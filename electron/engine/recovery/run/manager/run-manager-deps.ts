@@ -1,7 +1,7 @@
 import type { ObservedFault } from '../../../../contract/suspect.ts';
 import type { Inject, Runbook } from '../../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
-import type { Journal } from '../../../audit-log/journal/journal.ts';
+import type { Journal, JournalReader } from '../../../audit-log/journal/journal.ts';
 import type { People } from '../../../audit-log/people/people.ts';
 import type { EscrowAccess } from '../../../audit-log/credentials/escrow-access.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
@@ -29,6 +29,8 @@ export interface RunManagerDeps {
   clock: Clock;
   runTool: RunTool;
   journal: Journal;
+  /** Set if the runs have a journal of their own. */
+  folderJournal?: JournalReader;
   dataDir: string;
   people: People;
   findRunbook: FindRunbook;

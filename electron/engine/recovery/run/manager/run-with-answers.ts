@@ -19,6 +19,7 @@ import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import { resolveIn } from '../steps/programs.ts';
 import { siblingPath } from '../state/state.ts';
+import { hasFailedComparison } from '../../../../contract/recovery-time.ts';
 
 export interface AnsweringOptions {
   people: People;
@@ -91,12 +92,14 @@ export async function runWithAnswers(live: LiveRun, given: Answers, options: Ans
 
 function howItEnded(live: LiveRun): RunOutcome {
   const state = live.state();
-  const left = live.view().left_behind;
+  const { left_behind: left, coverage } = live.view();
   if (state !== 'succeeded')
     return { state, exit: EXIT.bad, why: `The run was aborted: ${live.runState.aborted ?? ''}` };
-  return left === undefined
-    ? { state, exit: EXIT.good, why: 'The run succeeded' }
-    : { state, exit: EXIT.bad, why: `The run finished, but cleanup was incomplete: ${left.join('; ')}` };
+  if (left !== undefined)
+    return { state, exit: EXIT.bad, why: `The run finished, but cleanup was incomplete: ${left.join('; ')}` };
+  if (hasFailedComparison(coverage))
+    return { state, exit: EXIT.bad, why: 'The run finished, but the rebuild differs from production' };
+  return { state, exit: EXIT.good, why: 'The run succeeded' };
 }
 
 function isFailedOrUnknown({ state, abandonedByGoto }: StepState): boolean {

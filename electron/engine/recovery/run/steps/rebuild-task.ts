@@ -32,6 +32,7 @@ export async function executeTaskAction(
   { attempt, print }: { attempt: Attempt; print: (text: string) => void },
 ): Promise<ResultData> {
   const { runTask } = await import('../../../platforms/tasks.ts');
+  const { comparisonOfRun } = await import('./run-comparison.ts');
   const { step, signal } = execution;
   const runbook = runbookOf(context.runState.plan, step.plan.scope);
   const { system, settings } = requireSnapshots(runbook.system?.definition ?? null);
@@ -82,6 +83,8 @@ export async function executeTaskAction(
     ...(isLive ? { findSuspicions: async () => suspicionsOf(await context.offerRestorePoints()) } : {}),
     measure: async () => withRestoredSizes(snapshot(), runbook, isLive ? await context.offerRestorePoints() : []),
     records: isLive ? context.rebuildRecords(runbook.front.id) : null,
+    comparing: comparisonOfRun(context, step),
+    mask,
     print: (line) => print(`${mask(line)}\n`),
   };
   const { captures = {}, problem } = withinLimit(await runTask(name, task).catch(asProblem));

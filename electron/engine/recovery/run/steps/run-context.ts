@@ -4,7 +4,7 @@ import type { RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../state/state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
-import type { Journal } from '../../../audit-log/journal/journal.ts';
+import type { Journal, JournalReader } from '../../../audit-log/journal/journal.ts';
 import type { EscrowAccess } from '../../../audit-log/credentials/escrow-access.ts';
 import type { Keychain } from '../../../base/secrets/keychain.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
@@ -19,6 +19,8 @@ export interface RunContext {
   readonly clock: Clock;
   readonly runTool: RunTool;
   readonly journal: Journal;
+  /** The data folder's journal. It differs from `journal` in a nightly rehearsal. */
+  readonly folderJournal: JournalReader;
   readonly dataDir: string;
   readonly runDir: string;
   readonly nodePath: string;

@@ -23,6 +23,7 @@ export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   import: '30m',
   start: '2m',
   'health-check': '5m',
+  compare: '1m',
   'hand-over': '30s',
   'update-system-file': '30s',
 };
@@ -93,6 +94,8 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
       return [...databases.map(({ accounts }) => accounts), ...target.start()];
     case 'health-check':
       return healthActions(site, target);
+    case 'compare':
+      return target.compare?.() ?? [];
     case 'hand-over':
       return [
         {

@@ -18,6 +18,14 @@ export function hostActions({ system, there }: RebuildSite): SiteActions {
       },
     ],
     oldSiteByHand: 'For each published port of the old host, run: nc -z HOST PORT. None may accept a connection.',
+    compare: () => [
+      {
+        title: 'Measure the new site, and compare it with production and the backups',
+        run: there(['sh', '-s'], true),
+        by_hand: 'Check that every service stays up, then log in and open data from before the incident.',
+        ...task('compare'),
+      },
+    ],
     handOver: () => ({ run: there(listKeptCommand(system.system)), ...task('hand-over', { lists: 'kept-files' }) }),
     requestUrl: (works) => [
       {

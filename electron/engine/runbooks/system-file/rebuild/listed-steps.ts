@@ -46,7 +46,8 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
   import: automated('import', "Import the backup with the application's own command"),
   start: automated('start', 'Start the application'),
   'health-check': automated('health-check', HEALTH_CHECK),
-  'confirm-data': manual('health-check', HEALTH_CHECK, CONFIRM_DATA, LIVE),
+  'confirm-data': manual('health-check', HEALTH_CHECK, CONFIRM_DATA, 'lacks_baseline'),
+  compare: automated('compare', 'Compare with production'),
   'hand-over': automated('hand-over', 'List DNS changes and paused services', { when: LIVE }),
   cutover: {
     ...manual('cutover', 'Switch users to the new site', 'Users reach the new site.', LIVE),

@@ -33,6 +33,8 @@ export interface SiteActions {
   inspect(): StepAction[];
   /** How to verify manually that the old site is down. */
   oldSiteByHand: string;
+  /** The task `compare`, with a command that starts a shell on the site. Absent if the site cannot be measured. */
+  compare?(): StepAction[];
   /** The task `hand-over`, and its command if it needs one. */
   handOver(): Pick<StepAction, 'task' | 'run'>;
   /** The request goes to the new site, whatever DNS says. */

@@ -1,0 +1,107 @@
+/** The step `compare`. It records what it finds and always succeeds, so that it never stops a recovery. */
+import { describeError } from '../../contract/errors.ts';
+import {
+  COMPARISON_LIMITS,
+  ComparisonRow,
+  describeDifference,
+  isOpenDifference,
+  type ProductionComparison,
+} from '../../contract/production-comparison.ts';
+import { isFromLocalFile } from '../../contract/system.ts';
+import { iso, pluralize } from '../../contract/wording.ts';
+import { withAcceptances } from '../baselines/acceptances.ts';
+import { notCompared } from '../baselines/rows.ts';
+import type { SelectedBaseline } from '../baselines/store.ts';
+import type { RebuildTask, RunComparison, TaskContext } from '../rebuild/task.ts';
+import { measureRebuild, type RebuildRows } from './measure-rebuild.ts';
+
+const ACTION_ITEMS = { count: 10, characters: 200 };
+const CHECK_DATA = 'Log in and check the data, because the new site was not fully compared with production';
+
+export const compareWithProduction: RebuildTask = async (context) => {
+  const { comparing, isLive, mask = String, print } = context;
+  if (comparing === undefined) return {};
+  const selected = comparing.baseline();
+  const { rows, uncompared, backup_at } = await findRows(context, comparing, selected);
+  if (context.signal.aborted) return {};
+  const found: ProductionComparison = {
+    subject: isLive ? 'live' : 'rehearsal',
+    at: iso(context.clock.now()),
+    measured_at: selected?.baseline.measured_at ?? null,
+    backup_at,
+    rows: rows.map((row) => maskRow(row, mask)),
+  };
+  const comparison = withAcceptances(found, comparing.acceptances());
+  await comparing.record(comparison, { has_baseline: selected !== null, uncompared });
+  const open = comparison.rows.filter(isOpenDifference);
+  if (open.length > 0) print(`The rebuild differs from production in ${pluralize(open.length, 'way', 'ways')}.`);
+  if (uncompared.length > 0) print('The rebuild was not fully compared with production.');
+  if (open.length === 0 && uncompared.length === 0) print('The rebuild has no open difference from production.');
+  // Without a baseline, the health check or the operator has already checked the data.
+  const isDataUnchecked = selected !== null && uncompared.length > 0;
+  raiseActionItems(context, [...listActionItems(open), ...(isDataUnchecked ? [CHECK_DATA] : [])]);
+  return {};
+};
+
+async function findRows(
+  context: TaskContext,
+  comparing: RunComparison,
+  selected: SelectedBaseline | null,
+): Promise<RebuildRows> {
+  const checkData = 'Log in and check the data before the cutover.';
+  if (selected === null)
+    return nothingCompared(
+      `Production was not measured with this snapshot. ${context.isLive ? checkData : howToMeasure(context)}`,
+    );
+  try {
+    // From here on, the snapshot's secrets are masked.
+    await context.open();
+    return await measureRebuild(context, comparing, selected);
+  } catch (thrown) {
+    const { isLive, mask = String } = context;
+    return nothingCompared(
+      `${isLive ? checkData : 'Rehearse again.'} The comparison failed: ${mask(describeError(thrown))}`,
+    );
+  }
+}
+
+function howToMeasure({ settings, system: { system } }: TaskContext): string {
+  if (isFromLocalFile(settings))
+    return `To read it from its server, run: blackstart system add ${system} --from ssh://USER@HOST`;
+  const refresh = `blackstart system refresh ${system}`;
+  if (settings.identity === undefined) return `Before the next rehearsal, run: ${refresh}`;
+  return `Install the current read-only script (blackstart system access ${system}), then run: ${refresh}`;
+}
+
+function nothingCompared(reason: string): RebuildRows {
+  const row = notCompared(
+    { part: 'services', item: 'Services and data', production: 'Unknown', found: 'Not measured' },
+    reason,
+  );
+  return { rows: [row], uncompared: ComparisonRow.shape.part.options, backup_at: null };
+}
+
+function maskRow(row: ComparisonRow, mask: (text: string) => string): ComparisonRow {
+  const clean = (text: string): string => mask(text).slice(0, COMPARISON_LIMITS.text).toWellFormed();
+  const masked = { ...row, item: clean(row.item), production: clean(row.production), found: clean(row.found) };
+  return row.reason === undefined ? masked : { ...masked, reason: clean(row.reason) };
+}
+
+function listActionItems(open: readonly ComparisonRow[]): string[] {
+  const titles = open.slice(0, ACTION_ITEMS.count).map((row) => {
+    const title = `Fix or accept: ${describeDifference(row)}`.replace(/[\p{C}\s]+/gu, ' ');
+    return title.slice(0, ACTION_ITEMS.characters).toWellFormed().trim();
+  });
+  const rest = open.length - titles.length;
+  return rest === 0
+    ? titles
+    : [...titles, `Review ${pluralize(rest, 'more difference', 'more differences')} from production`];
+}
+
+function raiseActionItems({ records, print }: TaskContext, titles: readonly string[]): void {
+  try {
+    records?.raiseActionItems(titles);
+  } catch (thrown) {
+    print(`The action items could not be recorded: ${describeError(thrown)}`);
+  }
+}

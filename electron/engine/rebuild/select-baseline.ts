@@ -1,0 +1,18 @@
+/** Selects the baseline with which a rebuild is compared. */
+import { isMeasuredService } from '../baselines/services/measured.ts';
+import { BaselineStore, type SelectedBaseline } from '../baselines/store.ts';
+
+/** Returns null without one, and if the read-only script of an earlier release could not measure any service. */
+export function selectBaseline(
+  dataDir: string,
+  snapshot: { system: string; id: string },
+  timeMs: number,
+): SelectedBaseline | null {
+  const store = new BaselineStore(dataDir);
+  // The script may have been updated since the restore point.
+  for (const time of [timeMs, Number.MAX_SAFE_INTEGER]) {
+    const selected = store.around(snapshot.system, time, snapshot.id);
+    if (selected?.baseline.measurement.services.some(isMeasuredService) === true) return selected;
+  }
+  return null;
+}

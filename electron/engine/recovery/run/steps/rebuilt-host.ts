@@ -1,0 +1,43 @@
+/** Lets the readers of production read a rebuilt host. They log in with the command of the step `compare`. */
+import { EngineError } from '../../../../contract/errors.ts';
+import { createHostKeyReader } from '../../../audit-log/journal/host-keys.ts';
+import { findProgram } from '../../../base/tool/find-program.ts';
+import { startSshSession } from '../../../base/tool/ssh/ssh-session.ts';
+import { hasSshTarget, readSshStage } from '../../../base/tool/ssh/ssh-stage.ts';
+import { type Session, startSession } from '../../../base/tool/start-session.ts';
+import { fillArgv } from './programs.ts';
+import type { RunContext } from './run-context.ts';
+import { actionsOf } from '../../../../contract/step.ts';
+import type { HostAccess } from '../../../snapshots/sources/host-access.ts';
+import { modeRule } from '../rules/mode-rules.ts';
+import type { StepState } from '../state/state.ts';
+
+/** Returns null if the run has no such step, or only simulates it. */
+export function rebuiltHostOf(context: RunContext, { plan: { scope } }: StepState): HostAccess | null {
+  const { runState, dataDir, folderJournal: journal, processEnv: env } = context;
+  const step = runState.order.find(({ plan }) => plan.scope === scope && plan.block.at?.verb === 'compare');
+  // A simulated step still has the command for the live host.
+  if (step === undefined || modeRule(runState, step).do !== 'run') return null;
+  const command = actionsOf(step.plan.block)[0]?.run;
+  if (command === undefined) return null;
+  const shell = { address: 'the rebuilt host', start: () => startShell(context, scope, command) };
+  return { folder: { dataDir, journal, options: { env } }, place: 'laptop', shell };
+}
+
+/** @throws EngineError if the address is invalid or the program is missing */
+function startShell(context: RunContext, scope: string, command: readonly string[]): Session {
+  const argv = fillArgv(command, context.templateVariables(scope), {});
+  const env = context.toolEnvironment(scope);
+  if (hasSshTarget(argv)) {
+    const stage = readSshStage(argv);
+    if ('problem' in stage) throw new EngineError('refused', stage.problem);
+    const accepted = createHostKeyReader(context.folderJournal)();
+    // The step's PATH also has the programs of a recovery kit.
+    const processEnv = { ...context.processEnv, PATH: env['PATH'] };
+    return startSshSession({ ...stage, withoutAgent: false, processEnv, accepted }, stage.line);
+  }
+  const [program = '', ...args] = argv;
+  const found = findProgram(program, env, context.runDir);
+  if ('problem' in found) throw new EngineError('not-found', found.problem);
+  return startSession(found.path, args, env);
+}

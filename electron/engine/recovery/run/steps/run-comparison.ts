@@ -1,0 +1,38 @@
+/** Connects the comparison with production to a run: its host, its baseline and its journal. */
+import { type Difference, effectOf } from '../../../../contract/production-comparison.ts';
+import { readAcceptances } from '../../../baselines/acceptances.ts';
+import { selectBaseline } from '../../../rebuild/select-baseline.ts';
+import type { RunComparison } from '../../../rebuild/task.ts';
+import { runbookOf } from '../state/plan.ts';
+import type { StepState } from '../state/state.ts';
+import { rebuiltHostOf } from './rebuilt-host.ts';
+import type { RunContext } from './run-context.ts';
+
+/** Returns undefined if the run does not compare anything. */
+export function comparisonOfRun(context: RunContext, step: StepState): RunComparison | undefined {
+  const access = rebuiltHostOf(context, step);
+  if (access === null) return undefined;
+  const { scope, path } = step.plan;
+  const { system } = runbookOf(context.runState.plan, scope).front;
+  const { values } = context.templateVariables(scope);
+  const restorePoint = Date.parse(values['restore_point_at'] ?? '') || context.clock.now();
+  return {
+    access,
+    baseline: (id = values['snapshot_id'] ?? '') => selectBaseline(context.dataDir, { system, id }, restorePoint),
+    acceptances: () => readAcceptances(context.folderJournal, system),
+    record(comparison, extent) {
+      const idsWith = (effect: Difference['effect']): string[] =>
+        comparison.rows.flatMap(({ difference }) => (difference?.effect === effect ? difference.id : []));
+      const summary = {
+        ...extent,
+        not_ready: idsWith('not-ready'),
+        at_risk: idsWith('at-risk'),
+        has_failed: effectOf(comparison.rows) === 'not-ready',
+      };
+      return context.record(() => {
+        const blob = context.journal.blobs.put(Buffer.from(JSON.stringify(comparison)));
+        return [{ type: 'run.compared', data: { step: path, comparison: { blob, ...summary } } }];
+      });
+    },
+  };
+}
