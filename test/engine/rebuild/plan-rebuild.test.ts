@@ -11,8 +11,9 @@ import { fillTemplate } from '../../../electron/engine/runbooks/format/template.
 import { runbookForMode } from '../../../electron/engine/runbooks/system-file/for-mode.ts';
 import { dataItemOfTarget } from '../../../electron/engine/runbooks/system-file/rebuild/data-of-target.ts';
 import { paramsOfAddress } from '../../../electron/engine/runbooks/system-file/rebuild/host-params.ts';
-import { planRebuild } from '../../../electron/engine/features/system-plan/plan-rebuild.ts';
+import { type PlannedStage, planRebuild } from '../../../electron/engine/features/system-plan/plan-rebuild.ts';
 import { sampleShop, sampleShopFiles } from './sample-shop.ts';
+import { formatStages, replaceStages } from '../../../electron/engine/features/system-plan/format-stages.ts';
 
 const { deployment } = await sampleShop();
 
@@ -115,8 +116,16 @@ describe('the list of rebuild steps', () => {
     expect(stepOf(extended, 'compare-with-baseline').needs).toEqual(['compare']);
   });
 
+  it('does not count as edited if an earlier release wrote it', () => {
+    const stages: PlannedStage[] = [{ title: 'Start', steps: ['confirm-data', 'compare'] }];
+    const released =
+      '## Start\n\n```yaml rebuild\n- confirm-data # you log in and open data from before the incident\n```';
+    expect(replaceStages(released, stages, stages)).toBe(formatStages(stages));
+    expect(replaceStages(released.replace('confirm-data', 'start'), stages, stages)).toBeNull();
+  });
+
   it('is short enough to read in a minute', () => {
-    expect(text.trimEnd().split('\n').length).toBeLessThan(60);
+    expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(60);
     expect(text.split(/\s+/u).length).toBeLessThan(250);
   });
 

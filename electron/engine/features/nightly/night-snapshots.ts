@@ -31,7 +31,6 @@ import { rehearseUnattended, type UnattendedRehearsal } from './rehearse-unatten
 import { listChecksToRun } from '../status/prerequisite-checks.ts';
 import { inAllTiers } from '../../backups/names/rotation.ts';
 import { waiveDifferences } from '../../checks/readiness/waive-differences.ts';
-
 import { readAcceptances } from '../../baselines/acceptances.ts';
 import { selectBaseline } from '../../rebuild/select-baseline.ts';
 import { needsRepeating } from './repeat-rehearsal.ts';

@@ -19,6 +19,20 @@ export function formatStages(stages: readonly PlannedStage[]): string {
     .join('\n\n');
 }
 
+/** Returns null if the user has edited the stages. Earlier releases wrote them without the comparison. */
+export function replaceStages(
+  runbook: string,
+  before: readonly PlannedStage[],
+  after: readonly PlannedStage[],
+): string | null {
+  const current = formatStages(before);
+  const released = current
+    .replace('\n- compare\n', '\n')
+    .replace(formatItem('confirm-data'), '- confirm-data # you log in and open data from before the incident');
+  const written = [current, released].find((text) => runbook.includes(text));
+  return written === undefined ? null : runbook.replace(written, () => formatStages(after));
+}
+
 function formatItem(item: ListedStep): string {
   if (typeof item !== 'string') return `- ${formatYaml(item, { isOneLine: true })}`;
   const comment = COMMENTS[item];

@@ -13,7 +13,7 @@ import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { expandListed } from '../../runbooks/system-file/rebuild/listed-steps.ts';
 import { holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
-import { formatStages } from './format-stages.ts';
+import { formatStages, replaceStages } from './format-stages.ts';
 import type { OfferedBackup } from './offer-backups.ts';
 import { openPlan, systemTitleOf } from './own-systems.ts';
 import { addBackup, backupOfDatabase, type PlannedBackup } from './plan-backup.ts';
@@ -279,8 +279,11 @@ function fillRebuild(plan: SystemPlan, { title, site }: Names, before: RebuildPl
       front: { title: `Rebuild ${title}`, scenario, pace: 'lines', draft: undefined },
       body: [formatStages(after.stages)],
     };
-  } else if (plan.runbook.includes(formatStages(before.stages))) {
-    plan.runbook = plan.runbook.replace(formatStages(before.stages), () => formatStages(after.stages));
+    return;
+  }
+  const replaced = replaceStages(plan.runbook, before.stages, after.stages);
+  if (replaced !== null) {
+    plan.runbook = replaced;
   } else {
     // The user has edited the steps, so only the new restore steps are inserted.
     const known = before.stages.flatMap(({ steps }) => steps.map((item) => expandListed(item).id));
