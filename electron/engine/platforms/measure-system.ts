@@ -2,6 +2,8 @@
 import { type Measurement, NOTHING_MEASURED } from '../baselines/measurement.ts';
 import type { HostAccess } from '../snapshots/sources/host-access.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
+import { measureServices } from '../snapshots/sources/measure/services/measure-services.ts';
+import { measureSites } from '../snapshots/sources/measure/sites/measure-sites.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
 import { platformOf } from './registry.ts';
 
@@ -10,8 +12,9 @@ export async function measureSystem(access: HostAccess, request: MeasureRequest)
   const { measuring } = platformOf(request.settings);
   if (measuring === undefined) return NOTHING_MEASURED;
   return ProductionHost.use(access, measuring.subject(request.settings), request.signal, async (host) => {
-    const services = await measuring.services(host, request);
-    const sites = await measuring.sites(host, request);
+    const instances = await measuring.instances(host, request.deployment);
+    const services = await measureServices(host, request, instances);
+    const sites = await measureSites(host, request, instances);
     const databases = await measuring.databases(host, request);
     const files = await measuring.files(host, request);
     return { services, sites, databases, files };

@@ -20,6 +20,7 @@ import type { ReadOnlyRole } from './kubernetes/read/read-only-role.ts';
 import type { Inventory } from '../snapshots/inventory/inventory.ts';
 import type { DatabaseLogin } from '../../contract/databases.ts';
 import type { Measurement } from '../baselines/measurement.ts';
+import type { Instances } from '../snapshots/sources/measure/services/instance.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import type { Subject } from '../snapshots/sources/script/read-script.ts';
 
@@ -97,8 +98,8 @@ export interface PlatformDiscovery<Settings extends SnapshotSettings> {
 export interface PlatformMeasuring<Settings extends SnapshotSettings> {
   /** Returns the read script that the readers need. It is the one behind the system's read-only key. */
   subject(settings: Settings): Subject;
-  services(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['services']>;
-  sites(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['sites']>;
+  /** Lists the containers or units. The services and the sites are measured from them. */
+  instances(host: ProductionHost, deployment: Deployment): Promise<Instances>;
   files(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['files']>;
   databases(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['databases']>;
 }

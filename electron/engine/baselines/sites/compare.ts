@@ -49,7 +49,8 @@ function compareSite(
   if (unmeasured !== undefined) return notCompared(cells, unmeasured);
   if (before === null || before.status >= 500)
     return notCompared(cells, 'The site failed in production. Fix it there, then refresh the system.');
-  if (after === null) return different(cells, { identity: [url, service, 'no-response'], effect: 'not-ready' });
+  if (after === null)
+    return different(cells, { identity: [url, service, 'no-response'], effect: 'not-ready', log: found?.log });
   const fault = findPageFault(before, after);
   if (fault === null) {
     const hasPage = before.status < 400 || LOGIN_STATUSES.includes(before.status);
@@ -67,7 +68,7 @@ function compareSite(
     found: `${describeSite(found, fault)}${fault === 'content' ? content : ''}`,
   };
   const identity = [url, service, fault, String(after.status), destinationOf(after), steadyText(after.title ?? '')];
-  return different(detailed, { identity, effect: 'not-ready' });
+  return different(detailed, { identity, effect: 'not-ready', log: found?.log });
 }
 
 const CERTIFICATE_FAULTS = { name: 'Not valid for this name', issuer: 'Self-signed', expiry: 'Expired' } as const;

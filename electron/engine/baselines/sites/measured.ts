@@ -1,5 +1,6 @@
 /** What an anonymous `GET /` returns for each host name and port of a system. */
 import { z } from 'zod';
+import { Difference } from '../../../contract/production-comparison.ts';
 
 export const SITE_LIMITS = { sites: 40, names: 16, redirects: 6, fields: 40, digests: 200, text: 300 } as const;
 
@@ -42,13 +43,17 @@ const MeasuredSite = z.object({
   inner_port: z.int().min(0).max(65_535),
   /** False if only the container's own address has the port. */
   is_published: z.boolean(),
-  /** Where the measured host reaches it, such as 127.0.0.1:443. Null if the port is closed. */
+  /** The system's host names. A redirect to one of them stays within the site. */
+  aliases: z.array(Text).max(SITE_LIMITS.names),
+  /** Where the measured host reaches it, such as 127.0.0.1:443. Null without a response. */
   endpoint: Text.nullable(),
   /** Null without an HTTP response. */
   page: MeasuredPage.nullable(),
   /** Null without TLS, or if the host has no program that prints it. */
   certificate: MeasuredCertificate.nullable(),
   unmeasured: Text.optional(),
+  /** The log of its service, with secrets masked. Only set if it fails on a rebuilt host. */
+  log: Difference.shape.log,
 });
 export type MeasuredSite = z.infer<typeof MeasuredSite>;
 

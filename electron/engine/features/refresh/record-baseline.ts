@@ -8,7 +8,8 @@ import { BaselineStore } from '../../baselines/store.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { measureSystem } from '../../platforms/measure-system.ts';
 import { platformOf } from '../../platforms/registry.ts';
-import type { SourceRequest } from '../../snapshots/sources/source-request.ts';
+import { findSiteHints } from '../../snapshots/sources/site/site-address.ts';
+import { fillerOf, type SourceRequest } from '../../snapshots/sources/source-request.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 
@@ -34,12 +35,15 @@ export async function measureProduction(
   const previous = new BaselineStore(folder.dataDir).latest(system);
   const key = previous?.key ?? randomBytes(32);
   const now = folder.options.clock.now();
+  const { works } = request.definition;
+  const healthUrl = works !== undefined && 'http' in works ? fillerOf(request)(works.http) : undefined;
   const measurement = await measureSystem(access, {
     deployment: reading.deployment,
     settings,
     key,
     site: 'production',
     references: previous === null ? [] : [previous.measurement],
+    siteHints: findSiteHints(reading, healthUrl),
     addresses: new Map(),
     now,
     signal,

@@ -7,6 +7,7 @@ import type { HostAccess, SourceFolder } from '../../snapshots/sources/host-acce
 import { type KeyRequest, prepareReadOnlyKey } from '../../snapshots/sources/read-only-key.ts';
 import { accessTo, type SourceRequest } from '../../snapshots/sources/source-request.ts';
 import type { Platform } from '../platform.ts';
+import { listContainers } from './measure/services.ts';
 import { COMPOSE_PLANNING } from './planning.ts';
 import type { ComposeSettings } from './read/assemble.ts';
 import { composeSource, localComposeSource } from './read/compose-source.ts';
@@ -29,6 +30,12 @@ export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
     inFile: discoverLocalProject,
   },
   planning: COMPOSE_PLANNING,
+  measuring: {
+    subject: subjectOfProject,
+    instances: listContainers,
+    files: async () => [],
+    databases: async () => [],
+  },
   files: COMPOSE_FILES,
   hostAccess,
 

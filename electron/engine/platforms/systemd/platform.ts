@@ -6,6 +6,7 @@ import { SYSTEMD_MODEL } from '../../runbooks/system-file/platforms/systemd/mode
 import { type KeyRequest, prepareReadOnlyKey } from '../../snapshots/sources/read-only-key.ts';
 import { accessTo } from '../../snapshots/sources/source-request.ts';
 import type { Platform } from '../platform.ts';
+import { listUnitInstances } from './measure/services.ts';
 import { SYSTEMD_PLANNING } from './planning.ts';
 import { discoverServices } from './read/discover-services.ts';
 import { subjectOfUnits, SYSTEMD_VERBS } from './read/subject.ts';
@@ -27,6 +28,12 @@ export const SYSTEMD_PLATFORM: Platform<SettingsOf<'systemd'>, SystemdServices> 
     },
   },
   planning: SYSTEMD_PLANNING,
+  measuring: {
+    subject: ({ systemd }) => subjectOfUnits(systemd),
+    instances: listUnitInstances,
+    files: async () => [],
+    databases: async () => [],
+  },
   hostAccess: accessTo,
   openSource: (folder, request) =>
     systemdSource(accessTo(folder, request), request.settings, request.measures ?? false),

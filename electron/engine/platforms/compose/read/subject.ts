@@ -1,15 +1,17 @@
 /** The read script's part for one Compose project. */
 import { scriptFile } from '../../../base/shell/script-file.ts';
+import { SERVICE_VERBS } from '../../../snapshots/sources/measure/services/instance.ts';
 import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
 import type { ComposeSettings } from './assemble.ts';
 
 export const COMPOSE_VERBS = scriptFile(new URL('./verbs.sh', import.meta.url));
+const MEASURING_VERBS = [SERVICE_VERBS, scriptFile(new URL('../measure/services.sh', import.meta.url))];
 
 const PROJECT_LABEL = /(?<="com\.docker\.compose\.project": ?")[^"]*/gu;
 
 export function subjectOfProject({ compose, engine = 'docker' }: Pick<ComposeSettings, 'compose' | 'engine'>): Subject {
   return {
-    verbs: COMPOSE_VERBS,
+    verbs: [COMPOSE_VERBS, ...MEASURING_VERBS].join('\n\n'),
     variables: { project: compose, engine },
     protocol1: {
       verbs: 'projects containers engine images volumes networks changes hashes database save'.split(' '),

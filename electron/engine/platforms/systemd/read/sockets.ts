@@ -1,34 +1,24 @@
 /** Parses the sockets that a host listens on. */
 import type { Workload } from '../../../../contract/snapshot.ts';
+import { FIRST_EPHEMERAL, parseSocketAddress } from '../../../snapshots/sources/socket-address.ts';
 
 export type Port = Workload['ports'][number];
 /** A string is the path of a Unix socket. */
 export type Endpoint = Port | string;
 
-/** The kernel assigns UDP clients a port from here on, and they look like listeners. */
-const FIRST_EPHEMERAL = 32_768;
-
 function toPort(protocol: Port['protocol'], address: string, port: number): Port {
   return { address: ['0.0.0.0', '::'].includes(address) ? '' : address, port, protocol, inner_port: port };
-}
-
-/** /proc/net prints an address as 32-bit words in the byte order of the processor. */
-function addressOf(hex: string): string {
-  const bytes = Buffer.from(hex, 'hex').swap32();
-  if (bytes.length === 4 || bytes.toString('hex').startsWith(`${'0'.repeat(20)}ffff`))
-    return bytes.subarray(-4).join('.');
-  return URL.parse(`http://[${bytes.toString('hex').replace(/.{4}(?!$)/gu, '$&:')}]`)?.hostname.slice(1, -1) ?? '';
 }
 
 /** Parses the answer to `sockets`. The keys are inode numbers. */
 export function parseListeners(output: string): Map<string, Endpoint> {
   const listeners = new Map<string, Endpoint>();
   for (const [kind, inode = '', local = ''] of output.split('\n').map((line) => line.split(' '))) {
-    const [, hex, number = ''] = /^([\dA-F]{8}|[\dA-F]{32}):([\dA-F]{4})$/u.exec(local) ?? [];
-    const port = Number.parseInt(number, 16);
+    const socket = parseSocketAddress(local);
     if (kind === 'unix') listeners.set(inode, local);
-    else if (hex !== undefined && (kind === 'tcp' || (kind === 'udp' && port < FIRST_EPHEMERAL)))
-      listeners.set(inode, toPort(kind, addressOf(hex), port));
+    // A UDP client looks like a listener.
+    else if (socket !== null && (kind === 'tcp' || (kind === 'udp' && socket.port < FIRST_EPHEMERAL)))
+      listeners.set(inode, toPort(kind, socket.address, socket.port));
   }
   return listeners;
 }

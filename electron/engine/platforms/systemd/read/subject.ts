@@ -1,15 +1,17 @@
 /** The read script's part for a set of systemd units. */
 import { scriptFile } from '../../../base/shell/script-file.ts';
+import { SERVICE_VERBS } from '../../../snapshots/sources/measure/services/instance.ts';
 import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
 
 export const SYSTEMD_VERBS = scriptFile(new URL('./verbs.sh', import.meta.url));
+const MEASURING_VERBS = [SERVICE_VERBS, scriptFile(new URL('../measure/services.sh', import.meta.url))];
 
 const PROTOCOL_1_VERBS = `systemd units unit unit_text environment process sockets forwarding cron trace interpreter
 owners packages accounts groups server survey ids digest program running_digest running`;
 
 export function subjectOfUnits(units: readonly string[]): Subject {
   return {
-    verbs: SYSTEMD_VERBS,
+    verbs: [SYSTEMD_VERBS, ...MEASURING_VERBS].join('\n\n'),
     variables: { units: units.join('\n') },
     protocol1: {
       verbs: PROTOCOL_1_VERBS.split(/\s/u),

@@ -16,6 +16,14 @@ main_process() {
   [ "$pid" != 0 ]
 }
 
+# Prints the id of each process of the unit.
+unit_members() (
+  group=$(systemctl show --property=ControlGroup --value -- "$1")
+  [ -n "$group" ] || exit
+  cd /sys/fs/cgroup || exit
+  find ".$group" "unified$group" "systemd$group" -name cgroup.procs -exec cat {} + 2>/dev/null
+)
+
 # Prints the arguments that make find match any of the names. Globbing is off, so the patterns stay as they are.
 any_name() {
   printf '( -name %s' "$1"
@@ -61,10 +69,7 @@ do_process() {
   main_process "$1" || return 0
   find "/proc/$pid/exe" -printf 'exe %l\n' || return
   sed -n 's|^[^ ]* ..x. [^/]*/|library /|p' "/proc/$pid/maps" | sort -u
-  group=$(systemctl show --property=ControlGroup --value -- "$1")
-  members=$(cd /sys/fs/cgroup &&
-    find ".$group" "unified$group" "systemd$group" -name cgroup.procs -exec cat {} + 2>/dev/null)
-  for process in $members $pid; do
+  for process in $(unit_members "$1") $pid; do
     find "/proc/$process/fd" -mindepth 1 -printf 'open %M %l\n' 2>/dev/null
   done | sort -u
 }

@@ -1,6 +1,7 @@
 import type { Deployment } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../../../contract/system.ts';
 import type { Measurement } from '../../../baselines/measurement.ts';
+import type { SiteHints } from '../site/site-address.ts';
 
 /** The same readers measure production, a rehearsal and a rebuilt server. */
 export interface MeasureRequest<Settings extends SnapshotSettings = SnapshotSettings> {
@@ -12,6 +13,8 @@ export interface MeasureRequest<Settings extends SnapshotSettings = SnapshotSett
   site: 'production' | 'rehearsal' | 'live';
   /** What the result will be compared with, so that the same sample and the same sites are measured. */
   references: readonly Measurement[];
+  /** Only for production. Without them, a site is requested under the host's address. */
+  siteHints?: SiteHints;
   /** The new address for each address of the old site. */
   addresses: ReadonlyMap<string, string>;
   /** This laptop's time, in Unix milliseconds. */

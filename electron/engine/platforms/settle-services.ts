@@ -1,0 +1,156 @@
+/** Measures the services and sites of a rebuilt system until they have settled. */
+import type { Clock } from '../base/platform/clock.ts';
+import type { Measurement } from '../baselines/measurement.ts';
+import type { Occasion } from '../baselines/occasion.ts';
+import { isCutOff } from '../baselines/services/compare.ts';
+import {
+  findExemption,
+  findServiceFault,
+  missingPeers,
+  pairServices,
+  type ServicePair,
+} from '../baselines/services/judge-state.ts';
+import { isMeasuredService, type MeasuredServices } from '../baselines/services/measured.ts';
+import { isUnreachable, PATIENCE, Settling } from '../baselines/settling.ts';
+import type { MeasuredSites } from '../baselines/sites/measured.ts';
+import type { HostAccess } from '../snapshots/sources/host-access.ts';
+import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
+import type { Instance, Instances } from '../snapshots/sources/measure/services/instance.ts';
+import {
+  describeServices,
+  measureServices,
+  selectInstance,
+} from '../snapshots/sources/measure/services/measure-services.ts';
+import { readLog } from '../snapshots/sources/measure/services/read-log.ts';
+import { measureSites } from '../snapshots/sources/measure/sites/measure-sites.ts';
+import { ProductionHost } from '../snapshots/sources/production-host.ts';
+import { platformOf } from './registry.ts';
+
+type Settled = Pick<Measurement, 'services' | 'sites'>;
+
+export interface SettleOptions {
+  expected: Settled;
+  history: readonly Settled[];
+  occasion: Occasion;
+  /** The ids of differences that a person has accepted. Nothing waits long for them, and they do not end the wait. */
+  accepted: readonly string[];
+  clock: Clock;
+  /** Masks the system's secrets in a log. */
+  mask: (text: string) => string;
+  print: (line: string) => void;
+}
+
+const MAX_NOTICES = 8;
+const LONGEST_PAUSE_SECONDS = 5;
+
+/** @throws EngineError if the host cannot be read */
+export async function settleServices(
+  access: HostAccess,
+  request: MeasureRequest,
+  options: SettleOptions,
+): Promise<Settled> {
+  const { measuring } = platformOf(request.settings);
+  if (measuring === undefined) return { services: [], sites: [] };
+  return ProductionHost.use(access, measuring.subject(request.settings), request.signal, async (host) => {
+    const list = (): Promise<Instances> => measuring.instances(host, request.deployment);
+    const { instances, sites } = await waitUntilSettled(host, request, options, list);
+    const measured = await measureServices(host, request, instances);
+    if ('unmeasured' in instances) return { services: measured, sites };
+    const services = await withLogs(host, instances, measured, options);
+    return { services, sites: await explainSites(host, instances, { services, sites }, options) };
+  });
+}
+
+function pairsOf(found: MeasuredServices, { expected, history }: SettleOptions): ServicePair[] {
+  return pairServices({ expected: expected.services, found, history: history.map(({ services }) => services) });
+}
+
+async function waitUntilSettled(
+  host: ProductionHost,
+  request: MeasureRequest,
+  options: SettleOptions,
+  list: () => Promise<Instances>,
+): Promise<{ instances: Instances; sites: MeasuredSites }> {
+  const { clock, expected, history } = options;
+  const settling = new Settling(options.occasion, options.accepted);
+  const earlierSites = history.map(({ sites }) => sites);
+  const shown = new Set<string>();
+  const begun = clock.uptime();
+  let sites: MeasuredSites | null = null;
+  for (;;) {
+    request.signal.throwIfAborted();
+    const instances = await list();
+    if ('unmeasured' in instances) return { instances, sites: await measureSites(host, request, instances) };
+    const measuredAt = clock.uptime();
+    const elapsed = (measuredAt - begun) / 1000;
+    const isOver = elapsed >= PATIENCE.total;
+    const services = await withLogs(host, instances, describeServices(instances, request), options);
+    const pending = settling.pendingServices(pairsOf(services, options), elapsed);
+    // The sites are requested while the services only lack uptime, so that the requests add no time.
+    if (isOver || pending.every(({ seconds }) => seconds !== undefined)) {
+      sites ??= await measureSites(host, request, instances);
+      const wrong = settling.pendingSites({ expected: expected.sites, found: sites, history: earlierSites }, elapsed);
+      pending.push(...wrong);
+      if (isOver || pending.length === 0) return { instances, sites };
+    }
+    const starting = pending.filter(({ seconds }) => seconds === undefined);
+    if (starting.length > 0) sites = null;
+    for (const { reason } of starting) {
+      if (elapsed < 4 || shown.size >= MAX_NOTICES || shown.has(reason)) continue;
+      shown.add(reason);
+      options.print(`Not ready yet: ${reason}`);
+    }
+    const pause = starting.length > 0 ? 0.5 + elapsed / 10 : Math.max(...pending.map(({ seconds = 0 }) => seconds));
+    await clock.sleep(measuredAt + Math.min(pause, LONGEST_PAUSE_SECONDS) * 1000 - clock.uptime(), request.signal);
+  }
+}
+
+async function readLogOf(
+  host: ProductionHost,
+  instances: readonly Instance[],
+  name: string,
+  { mask }: SettleOptions,
+): Promise<string[]> {
+  const instance = selectInstance(instances, name, 'live');
+  return instance === undefined ? [] : readLog(host, instance, mask);
+}
+
+function withLogs(
+  host: ProductionHost,
+  instances: readonly Instance[],
+  services: MeasuredServices,
+  options: SettleOptions,
+): Promise<MeasuredServices> {
+  const { occasion } = options;
+  const suspects = pairsOf(services, options)
+    .filter((pair) => findExemption(pair, occasion) === null)
+    .filter((pair) => findServiceFault(pair, occasion) !== null || missingPeers(pair, occasion).length > 0)
+    .map(({ found }) => found.name);
+  return Promise.all(
+    services.map(async (service) => {
+      if (!isMeasuredService(service) || !suspects.includes(service.name)) return service;
+      return { ...service, log: await readLogOf(host, instances, service.name, options) };
+    }),
+  );
+}
+
+/** A failed site gets the log of its service, unless it has failed because a server needs the internet. */
+function explainSites(
+  host: ProductionHost,
+  instances: readonly Instance[],
+  { services, sites }: Settled,
+  options: SettleOptions,
+): Promise<MeasuredSites> {
+  const offline = pairsOf(services, options)
+    .filter((pair) => isCutOff(pair, options.occasion) && pair.production.ports?.length !== 0)
+    .map(({ found }) => found.name);
+  return Promise.all(
+    sites.map(async (site) => {
+      if (site.page !== null && site.page.status < 500) return site;
+      const cause = offline.find((name) => name === site.service || (site.page !== null && isUnreachable(site)));
+      if (cause !== undefined)
+        return { ...site, unmeasured: 'Its service needs the internet, which a rehearsal lacks.' };
+      return { ...site, log: await readLogOf(host, instances, site.service, options) };
+    }),
+  );
+}

@@ -1,0 +1,101 @@
+/** Requests one site on its own host. The address always comes from that host, never from a baseline or a redirect. */
+import { isIP } from 'node:net';
+import type { MeasuredSite } from '../../../../baselines/sites/measured.ts';
+import type { ProductionHost } from '../../production-host.ts';
+import { isLoopback, type SocketAddress } from '../../socket-address.ts';
+import type { MeasureRequest } from '../request.ts';
+import { type Instance, OUTDATED_SCRIPT } from '../services/instance.ts';
+import { commonPart, parseCertificate, parsePage } from './parse-page.ts';
+
+export type SiteAddress = Pick<MeasuredSite, 'url' | 'service' | 'inner_port' | 'is_published' | 'aliases'>;
+
+const NOT_INSTALLED = 127;
+/** The first page after a start is often slow. */
+const TIMEOUT_SECONDS = { production: 8, rehearsal: 18, live: 18 } as const;
+const LOCAL_ADDRESSES = new Map([
+  ['', '127.0.0.1'],
+  ['0.0.0.0', '127.0.0.1'],
+  ['::', '::1'],
+]);
+
+export const asUrlHost = (name: string): string => (isIP(name) === 6 ? `[${name}]` : name);
+
+/** Returns the TCP ports that can be reached at the host's own addresses. */
+export function portsOnHost({ addresses, listeners, published }: Instance): Instance['published'] {
+  if (addresses !== null) return published;
+  return (listeners ?? [])
+    .filter(({ protocol }) => protocol === 'tcp')
+    .map(({ address, port }) => ({ address, port, inner_port: port }));
+}
+
+/** Returns the TCP ports that can be reached at the container's address. */
+export function portsInContainer({ addresses, listeners }: Instance): Instance['published'] {
+  const [address] = addresses ?? [];
+  if (address === undefined) return [];
+  const open = (listeners ?? []).filter((listener) => listener.protocol === 'tcp' && !isLoopback(listener.address));
+  return open.map(({ port }) => ({ address, port, inner_port: port }));
+}
+
+/** A socket on `::` usually accepts IPv4 too, and a host may have IPv6 turned off. */
+function findEndpoints(instance: Instance, site: SiteAddress): SocketAddress[] {
+  const ports = site.is_published ? portsOnHost(instance) : portsInContainer(instance);
+  const same = ports.filter(({ inner_port }) => inner_port === site.inner_port);
+  const bound = same.find(({ address }) => !address.includes(':')) ?? same[0];
+  if (bound === undefined) return [];
+  const endpoint = { address: LOCAL_ADDRESSES.get(bound.address) ?? bound.address, port: bound.port };
+  return bound.address === '::' ? [{ ...endpoint, address: '127.0.0.1' }, endpoint] : [endpoint];
+}
+
+/** Another published port is a site of its own. If the system lacks port 80 or 443, an outside proxy forwards it here. */
+function listOwnOrigins(names: readonly string[], url: URL, instances: readonly Instance[]): string[] {
+  const taken = instances.flatMap(portsOnHost).map(({ port }) => port);
+  const own = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+  const isFree = (port: number): boolean => port === own || !taken.includes(port);
+  return names.flatMap((name) => [
+    `http://${name}:${own}`,
+    `https://${name}:${own}`,
+    ...(isFree(80) ? [`http://${name}`] : []),
+    ...(isFree(443) ? [`https://${name}`] : []),
+  ]);
+}
+
+export function unanswered({ url, service, inner_port, is_published, aliases }: SiteAddress): MeasuredSite {
+  return { url, service, inner_port, is_published, aliases, endpoint: null, page: null, certificate: null };
+}
+
+export async function requestSite(
+  host: ProductionHost,
+  request: MeasureRequest,
+  instances: readonly Instance[],
+  site: SiteAddress,
+): Promise<MeasuredSite> {
+  const closed = unanswered(site);
+  const url = URL.parse(site.url);
+  const instance = instances.find(({ status }) => status.name === site.service && status.state === 'running');
+  if (url === null || instance === undefined) return closed;
+  const needsListeners = instance.addresses === null || !site.is_published;
+  if (needsListeners && instance.listeners === null)
+    return { ...closed, unmeasured: `The ports of ${site.service} could not be read.` };
+  const renamed = (name: string): string => asUrlHost(request.addresses.get(name.replace(/^\[|\]$/gu, '')) ?? name);
+  const names = [url.hostname, ...site.aliases].flatMap((name) => [name, renamed(name)]);
+  url.hostname = renamed(url.hostname);
+  const origins = listOwnOrigins([...new Set(names)], url, instances).join('\n');
+  for (const { address, port } of findEndpoints(instance, site)) {
+    const target = [instance.id, String(instance.pid), address, String(port), url.hostname];
+    const args = [...target, url.protocol.slice(0, -1), url.host, origins, String(TIMEOUT_SECONDS[request.site])];
+    const answer = await host.ask('site', args);
+    if (answer.isRefused) return { ...closed, unmeasured: OUTDATED_SCRIPT };
+    if (answer.status === NOT_INSTALLED) return { ...closed, unmeasured: 'Install curl on the host.' };
+    const first = parsePage(answer.stdout.toString(), url, request.key);
+    if (first === null) continue;
+    const again = first.status < 500 ? await host.ask('site', args) : answer;
+    const handshake = url.protocol === 'https:' ? await host.ask('site_certificate', target) : null;
+    return {
+      ...closed,
+      endpoint: `${asUrlHost(address)}:${port}`,
+      page: commonPart(first, parsePage(again.stdout.toString(), url, request.key)),
+      certificate: handshake && parseCertificate(handshake.stdout.toString(), url.hostname, request.now),
+    };
+  }
+  return closed;
+}

@@ -1,0 +1,24 @@
+/** Parses the socket addresses in /proc/net. */
+
+export interface SocketAddress {
+  address: string;
+  port: number;
+}
+
+/** The kernel assigns ports from here on to programs that ask for any port. */
+export const FIRST_EPHEMERAL = 32_768;
+
+export const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
+
+/** An address is printed as 32-bit words in the byte order of the processor. */
+function addressOf(hex: string): string {
+  const bytes = Buffer.from(hex, 'hex').swap32();
+  if (bytes.length === 4 || bytes.toString('hex').startsWith(`${'0'.repeat(20)}ffff`))
+    return bytes.subarray(-4).join('.');
+  return URL.parse(`http://[${bytes.toString('hex').replace(/.{4}(?!$)/gu, '$&:')}]`)?.hostname.slice(1, -1) ?? '';
+}
+
+export function parseSocketAddress(text: string): SocketAddress | null {
+  const [, hex, port = ''] = /^([\dA-F]{8}|[\dA-F]{32}):([\dA-F]{4})$/u.exec(text) ?? [];
+  return hex === undefined ? null : { address: addressOf(hex), port: Number.parseInt(port, 16) };
+}
