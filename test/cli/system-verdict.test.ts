@@ -1,6 +1,7 @@
 // @needs sqlite3
 // @integration
 /** Tests the five prerequisites of a system on the command line and in the nightly result. */
+import { execFileSync } from 'node:child_process';
 import { appendFileSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -22,6 +23,7 @@ import { sampleReading, storeSnapshot } from '../support/snapshots.ts';
 import { REBUILT } from '../support/system-row.ts';
 import { addTill, openFolder } from '../support/till.ts';
 import { alarmOf } from '../../electron/engine/features/nightly/alarm.ts';
+import { LOG_LINE, recordSampleComparison, sampleComparison, summaryOf } from '../support/sample-comparison.ts';
 
 const systemFile = (cli: CommandFolder): string => join(cli.folder, 'till', 'system.yaml');
 
@@ -188,4 +190,35 @@ it('a refresh records its failure, and runs the snapshot checks that have no cur
   expect(stderr).toContain('Checking the prerequisites');
   expect([await images(), stdout]).toEqual(['ok', expect.stringContaining('\n  Not checked: ')]);
   expect((await refresh()).stderr).not.toContain('Checking the prerequisites');
+});
+
+it('a difference is listed, raises the nightly alarm without its log, and counts until it is accepted', async () => {
+  const { cli } = await addTillWithSnapshots();
+  const show = () => cli.run('system', 'comparison', 'Till');
+  const accept = (...args: string[]) => cli.run('system', 'accept', 'till', ...args, '--by', 'Kim Lee', '--json');
+  expect((await show()).stdout).toContain('Not compared: To compare this system, refresh its snapshot');
+  await recordSampleComparison(cli, 'till');
+  const { not_ready: failed, at_risk: risky } = summaryOf(sampleComparison());
+  const listed = await show();
+  expect(listed.status).toBe(1);
+  expect(listed.stdout).toContain(`system accept till ${failed[0]} --reason REASON`);
+  expect(listed.stdout).toContain(`| ${LOG_LINE}`);
+  for (const control of ['\u001b', '\u202e', '\nlong']) expect(listed.stdout).not.toContain(control);
+
+  const { status, result } = await night(cli);
+  expect([status, formatMessage(result)]).toEqual([1, expect.stringContaining('- Till: Different: Service resizer')]);
+  expect(JSON.stringify(result)).toContain(LOG_LINE);
+  expect(JSON.stringify(toWebhookDocument(result))).not.toContain(LOG_LINE);
+
+  for (const wrong of [[], ['--reason', ' '], ['--undo'], ['000000000000', '--reason', 'Unused']])
+    expect((await accept(...failed, ...wrong)).status).toBeGreaterThan(1);
+  expect((await show()).stdout).not.toContain('Accepted by');
+  expect((await accept(...failed, '--reason', 'Unused')).json()).toMatchObject({ verdict: 'at-risk' });
+  await accept(...risky, '--reason', 'Harmless');
+  expect(await show()).toMatchObject({ status: 0, stdout: expect.stringMatching(/Accepted by Kim Lee on .*: Unused/u) });
+  expect((await accept(...failed, '--undo')).json()).toMatchObject({ verdict: 'not-ready' });
+
+  await cli.run('report', 'pack', '-o', 'pack.zip');
+  execFileSync('python3', ['-m', 'zipfile', '-e', 'pack.zip', 'pack'], { cwd: cli.folder });
+  expect(readFileSync(join(cli.folder, 'pack/comparisons.html'), 'utf8')).toMatch(/2 open differences, 1 accepted[^]*Harmless/u);
 });
