@@ -148,5 +148,5 @@ export function describeMissingComparison(
     return 'A Kubernetes namespace is not measured. Its rehearsal is judged by the health check.';
   if (backup !== null)
     return 'Services and sites are only compared in a rebuild. To compare them, rehearse the recovery.';
-  return 'To compare this system, refresh its snapshot, which measures production. Then run its checks and rehearse the recovery.';
+  return 'To compare this system, refresh its snapshot from the running server. Then run its checks and rehearse the recovery.';
 }

@@ -215,10 +215,15 @@ it('a difference is listed, raises the nightly alarm without its log, and counts
   expect((await show()).stdout).not.toContain('Accepted by');
   expect((await accept(...failed, '--reason', 'Unused')).json()).toMatchObject({ verdict: 'at-risk' });
   await accept(...risky, '--reason', 'Harmless');
-  expect(await show()).toMatchObject({ status: 0, stdout: expect.stringMatching(/Accepted by Kim Lee on .*: Unused/u) });
+  expect(await show()).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/Accepted by Kim Lee on .*: Unused/u),
+  });
   expect((await accept(...failed, '--undo')).json()).toMatchObject({ verdict: 'not-ready' });
 
   await cli.run('report', 'pack', '-o', 'pack.zip');
   execFileSync('python3', ['-m', 'zipfile', '-e', 'pack.zip', 'pack'], { cwd: cli.folder });
-  expect(readFileSync(join(cli.folder, 'pack/comparisons.html'), 'utf8')).toMatch(/2 open differences, 1 accepted[^]*Harmless/u);
+  expect(readFileSync(join(cli.folder, 'pack/comparisons.html'), 'utf8')).toMatch(
+    /2 open differences, 1 accepted[^]*Harmless/u,
+  );
 });

@@ -27,7 +27,8 @@ async function addPhotos(): Promise<CommandFolder> {
   for (const folder of ['project', 'uploads']) mkdirSync(join(cli.folder, folder));
   cli.write('project/compose.yaml', COMPOSE);
   cli.write('uploads/albums.txt', 'Harbour at dawn\n');
-  for (const name of ['partial', 'complete']) execFileSync('tar', ['-czf', `${name}.tar.gz`, '-C', 'uploads', '.'], { cwd: cli.folder });
+  for (const name of ['partial', 'complete'])
+    execFileSync('tar', ['-czf', `${name}.tar.gz`, '-C', 'uploads', '.'], { cwd: cli.folder });
   const source = ['--from', 'project/compose.yaml', '--backup-for', 'uploads=partial.tar.gz'];
   const answers = ['--expect', 'Harbour at dawn', '--yes', '--no-rehearse', '--vault-passphrase-env', 'VAULT'];
   const added = await cli.run('system', 'add', 'photos', ...source, ...answers);
@@ -44,6 +45,12 @@ it('shows a log, accepts a difference, withdraws that, and selects another backu
   const dialog = page.getByRole('dialog');
   const picture = (name: string) => takePictures(opened, join(ROOT, 'screenshots', 'comparison'), name);
   const pressButton = (name: string) => press(page, page.getByRole('button', { name, exact: true }));
+  // The focus returns to the button that opened the dialog, so a repeated Enter would open it again.
+  const submit = async (): Promise<void> => {
+    await tabTo(page, dialog.locator('[data-primary][aria-disabled=false]'));
+    await page.keyboard.press('Space');
+    await dialog.waitFor({ state: 'hidden' });
+  };
   const headline = (count: number) =>
     page.getByRole('heading', { name: `Photos is not ready: the rebuild differs from production in ${count} ways` });
 
@@ -63,14 +70,14 @@ it('shows a log, accepts a difference, withdraws that, and selects another backu
   await typeHere(page, 'It is being retired');
   await write(page, dialog.getByLabel('Your name'), 'Kim');
   await picture('accept');
-  await enterUntil(page, () => dialog.isHidden());
+  await submit();
   await headline(2).waitFor();
   await page.getByText(/^Accepted by Kim on .*: It is being retired$/u).waitFor();
   await picture('accepted');
   await expectAccessible(page, 'comparison');
   await pressButton(COMPARISON.actionFor(COMPARISON.withdraw, ROWS.service.item));
   await dialog.waitFor();
-  await enterUntil(page, () => dialog.isHidden());
+  await submit();
   await headline(3).waitFor();
 
   await pressButton(COMPARISON.actionFor(COMPARISON.selectBackup, ROWS.folder.item));
@@ -80,12 +87,14 @@ it('shows a log, accepts a difference, withdraws that, and selects another backu
   await choose(page, dialog, DATA.other);
   await write(page, dialog.getByRole('textbox'), join(cli.folder, 'complete.tar.gz'));
   await picture('select');
-  await enterUntil(page, () => dialog.isHidden());
+  await submit();
   await page.getByRole('cell', { name: /complete/u }).waitFor();
   await tabTo(page, page.locator('[data-primary]'));
   await enterUntil(page, () => dialog.isVisible());
   await typeHere(page, ENV.VAULT);
-  await enterUntil(page, () => dialog.isHidden());
-  await expect.poll(() => readFileSync(join(cli.folder, 'photos-rebuild.runbook.md'), 'utf8')).toContain('backup: complete');
+  await submit();
+  await expect
+    .poll(() => readFileSync(join(cli.folder, 'photos-rebuild.runbook.md'), 'utf8'))
+    .toContain('backup: complete');
   expect(opened.complaints).toEqual([]);
 });

@@ -209,6 +209,7 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await records.waitFor();
   expect.soft(stops.length, stops.join()).toBeLessThanOrEqual(2);
   expect.soft(await records.locator('td').allTextContents()).toEqual([SHOP.hostName, 'A', old.address, fresh.address]);
+  await page.locator('.run-comparison').waitFor();
   await look('cutover');
   expect.soft(await drive(page, () => page.locator('.outcome').isVisible())).toEqual(['cutover confirmation']);
 

@@ -7,27 +7,34 @@ import { judgeRun } from '../../../electron/contract/run/outcome.ts';
 import { buildReport } from '../../../electron/engine/reports/run-report/build-report.ts';
 import { headlineOf } from '../../../electron/engine/reports/run-report/headline.ts';
 import { renderReport } from '../../../electron/engine/reports/run-report/render-report.ts';
-import { sourcesOf } from '../../support/full-report.ts';
-import { FULL_REHEARSAL, runView } from '../../support/run-view.ts';
+import { AT, sourcesOf } from '../../support/full-report.ts';
+import { FULL_REHEARSAL, runView, stepView } from '../../support/run-view.ts';
 import { ROWS, sampleComparison, summaryOf } from '../../support/sample-comparison.ts';
 
 function comparedRun(mode: 'live' | 'rehearsal', rows: ComparisonRow[]): RunView {
   const comparison = sampleComparison({ subject: mode, rows });
   return runView({
     mode,
+    steps: [stepView({ id: 'restore', number: 1 })],
+    restored_at: AT(31),
     rebuild: { site: 'server', server: null, snapshot: null, handover: null, comparison },
     coverage: { ...FULL_REHEARSAL, scope: mode === 'live' ? 'live' : 'full', comparison: summaryOf(comparison) },
   });
 }
 
 it('lists a difference of both comparisons once', () => {
-  const both = [sampleComparison({ rows: [ROWS.odd] }), sampleComparison({ subject: 'backup', rows: [ROWS.folder, ROWS.odd] })];
+  const both = [
+    sampleComparison({ rows: [ROWS.odd] }),
+    sampleComparison({ subject: 'backup', rows: [ROWS.folder, ROWS.odd] }),
+  ];
   expect(listDifferences(both).map(({ subject }) => subject)).toEqual(['backup', 'rehearsal']);
   expect(summarizeComparisons(both)).toBe('the rebuild and the backup differ from production in 2 ways');
 });
 
 it('only says that a rebuild matches if everything was compared', () => {
-  expect(summarizeComparisons([sampleComparison({ rows: [ROWS.site, ROWS.newer] })])).toBe('the rebuild matches production');
+  expect(summarizeComparisons([sampleComparison({ rows: [ROWS.site, ROWS.newer] })])).toBe(
+    'the rebuild matches production',
+  );
   for (const more of [{ rows: [] }, { rows: [ROWS.site, ROWS.gap] }, { rows: [ROWS.site], measured_at: null }])
     expect(summarizeComparisons([sampleComparison(more)])).toContain('not compared');
 });
@@ -51,5 +58,6 @@ it.each(['rehearsal', 'live'] as const)('the report of a %s run has the differen
   expect(html).not.toMatch(/<img src=x|\u202e/u);
   expect(renderReport(report, 'md')).not.toMatch(/ <img| \[a\]\(b\)|\u202e/u);
   expect(renderReport(report, 'csv')).toContain("'=1+1");
-  for (const format of ['html', 'md', 'csv', 'json'] as const) expect(renderReport(report, format)).toContain('7 are newer');
+  for (const format of ['html', 'md', 'csv', 'json'] as const)
+    expect(renderReport(report, format)).toContain('7 are newer');
 });

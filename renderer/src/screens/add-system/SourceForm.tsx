@@ -62,7 +62,10 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
   const missing = firstMissing([kind === null || required[kind], SOURCE.missing[form.source]], [by, SOURCE.missing.by]);
   return (
     <>
-      <PageHead title={SOURCE.title(route.name && systemName(route.name))} detail={SOURCE.detail} />
+      <PageHead
+        title={SOURCE.title(route.name && systemName(route.name))}
+        detail={route.item === undefined ? SOURCE.detail : SOURCE.beforeSelecting}
+      />
       <div className="card source-form">
         <fieldset className="body stack loose" disabled={view.work !== null}>
           {kind !== null && <RadioField legend={SOURCE.legend} options={SOURCE.kinds} {...field('source')} />}

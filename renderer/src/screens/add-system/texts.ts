@@ -17,6 +17,8 @@ export const ADD_SYSTEM = {
 export const SOURCE = {
   title: (name: string | undefined) => (name === undefined ? 'Add a system' : `Update ${name} from production`),
   detail: 'Blackstart reads the services, their config and their data. Nothing in production is changed.',
+  beforeSelecting:
+    'Production is scanned first, so that the backup you select can be compared with it. Nothing there is changed.',
   legend: 'Source',
   kinds: [
     { value: 'ssh', label: 'Server', detail: 'Compose projects and systemd services, over SSH' },
