@@ -1,6 +1,7 @@
 /** Compares two measurements. No side effects. */
 import type { ComparisonRow } from '../../contract/production-comparison.ts';
 import { compareDatabases } from './databases/compare.ts';
+import { compareFiles } from './files/compare.ts';
 import type { Measurement } from './measurement.ts';
 import type { Compared, Occasion } from './occasion.ts';
 import { arrangeRows } from './rows.ts';
@@ -8,7 +9,10 @@ import { compareServices } from './services/compare.ts';
 import { compareSites } from './sites/compare.ts';
 
 export function compareMeasurements(compared: Compared<Measurement>, occasion: Occasion): ComparisonRow[] {
-  const data = [...compareDatabases(partOf(compared, 'databases'), occasion)];
+  const data = [
+    ...compareDatabases(partOf(compared, 'databases'), occasion),
+    ...compareFiles(partOf(compared, 'files'), occasion),
+  ];
   if (occasion.subject === 'backup' || occasion.reference === 'backup') return arrangeRows(data);
   return arrangeRows([
     ...compareSites(partOf(compared, 'sites'), occasion),

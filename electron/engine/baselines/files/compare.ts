@@ -20,7 +20,10 @@ export function compareFiles(
   { expected, found, history }: Compared<MeasuredFiles>,
   occasion: Occasion,
 ): ComparisonRow[] {
+  // A database server rewrites its files all the time. Its databases are compared instead.
+  const ofServers = occasion.deployment.data.flatMap(({ id, files_of }) => (files_of === null ? [] : id));
   return expected.flatMap((entry) => {
+    if (ofServers.includes(entry.item)) return [];
     const others = found.filter(({ item }) => item === entry.item);
     return compareEntry(entry, others, history, occasion);
   });

@@ -4,6 +4,7 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import { countOf } from '../../../contract/wording.ts';
 import { claimedType } from '../../backups/file-types/file-types.ts';
+import { foldersAround } from '../../backups/streamed/entry-tree.ts';
 import { type Cells, different } from '../rows.ts';
 import { describeAmount } from './labels.ts';
 import { FILE_LIMITS, type MeasuredLayer } from './measured.ts';
@@ -63,12 +64,14 @@ export function summarizeLayer(listing: LayerListing): MeasuredLayer {
       !isRuntimeFile(file) &&
       !isExcluded(excluded, service, posix.dirname(file.path)),
   );
-  const hasInstalled = own.some((file) => CODE.test(file.path) && isFromStartup(file, listing));
+  const installed = own.filter((file) => CODE.test(file.path) && isFromStartup(file, listing));
+  const programFolders = foldersAround([installed.map(({ path }) => path)]);
   const content = own.filter(({ path }) => !CODE.test(path) && !CONFIG.test(path));
   const byFolder = Map.groupBy(content, ({ path }) => stableFolderOf(path));
   const folders: LayerFolder[] = [];
   for (const [path, files] of [...byFolder].sort(([a], [b]) => compareCodeUnits(a, b))) {
     // The images and tables of a program that the container installs when it starts are no data.
+    const hasInstalled = installed.length >= SEVERAL && programFolders.has(path.split('/', 3).join('/'));
     const suspects = files.filter(
       (file) => !hasInstalled || !isFromStartup(file, listing) || isDatabaseFile(file.path),
     );
@@ -81,17 +84,23 @@ export function summarizeLayer(listing: LayerListing): MeasuredLayer {
 
 const sizeOf = (files: readonly WrittenFile[]): number => files.reduce((sum, { size }) => sum + size, 0);
 
+function isNearStart({ modifiedMs }: WrittenFile, { starts }: LayerListing): boolean {
+  return starts.some((start) => Math.abs(modifiedMs - start) < STARTUP_MS);
+}
+
 /** An mtime before the container's creation was preserved by a copy or an archive. */
-function isFromStartup({ modifiedMs }: WrittenFile, { starts }: LayerListing): boolean {
-  return modifiedMs < Math.min(...starts) || starts.some((start) => Math.abs(modifiedMs - start) < STARTUP_MS);
+function isFromStartup(file: WrittenFile, listing: LayerListing): boolean {
+  return file.modifiedMs < Math.min(...listing.starts) || isNearStart(file, listing);
 }
 
 function findEvidence(files: readonly WrittenFile[], listing: LayerListing): LayerFolder['evidence'] {
   if (files.some(({ path }) => isDatabaseFile(path))) return 'database';
   if (files.some(({ path }) => claimedType(path)?.family === 'document')) return 'documents';
   if (sizeOf(files) >= LARGE_BYTES || files.length >= MANY) return 'size';
-  const late = files.filter((file) => file.size > 0 && !isFromStartup(file, listing));
-  return late.length >= SEVERAL || late.some(({ modifiedMs }) => listing.now - modifiedMs > SETTLED_MS) ? 'age' : null;
+  const late = files.filter((file) => !isNearStart(file, listing));
+  const isSettled = (file: WrittenFile): boolean =>
+    file.size > 0 && !isFromStartup(file, listing) && listing.now - file.modifiedMs > SETTLED_MS;
+  return late.length >= SEVERAL || late.some(isSettled) ? 'age' : null;
 }
 
 /** @param rebuilt The same container after a rebuild, if it has run there. */

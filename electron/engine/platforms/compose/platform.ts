@@ -33,7 +33,7 @@ export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
   measuring: {
     subject: subjectOfProject,
     instances: listContainers,
-    files: async () => [],
+    files: async (host, request) => (await import('./measure/files.ts')).measureFiles(host, request),
     databases: async () => [],
   },
   files: COMPOSE_FILES,

@@ -31,7 +31,7 @@ export const SYSTEMD_PLATFORM: Platform<SettingsOf<'systemd'>, SystemdServices> 
   measuring: {
     subject: ({ systemd }) => subjectOfUnits(systemd),
     instances: listUnitInstances,
-    files: async () => [],
+    files: async (host, request) => (await import('./measure/files.ts')).measureFiles(host, request),
     databases: async () => [],
   },
   hostAccess: accessTo,

@@ -19,7 +19,7 @@ import { describeImage } from './inspect.ts';
 import { type RoledService, sortMounts } from './mounts.ts';
 import { bytesOf, type ProjectFiles } from './project-files.ts';
 import { volumeKeys } from './services.ts';
-import { findOutsideDatabases } from './unmounted-data.ts';
+import { findOutsideDatabases } from './outside-databases.ts';
 
 export type ComposeSettings = Extract<SnapshotSettings, { compose: string }>;
 

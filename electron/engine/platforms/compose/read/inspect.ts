@@ -40,7 +40,7 @@ const Container = z.object({
   Name: Text,
   Created: Text.transform((time) => Date.parse(time) || 0),
   Image: ImageId,
-  State: z.object({ Running: Flag }),
+  State: z.object({ Running: Flag, StartedAt: Text }),
   Config,
   HostConfig: z.object({
     PortBindings: z.record(z.string(), z.array(z.object({ HostIp: Text, HostPort: Text })).catch([])).catch({}),
@@ -117,6 +117,12 @@ export function parseContainers(answer: HostAnswer, engine: string, address: str
     reason,
     hint: `Check that ${name} is running, then try again.`,
   });
+}
+
+/** Returns one container for each service. A running one is preferred, then the latest. */
+export function containersByService(all: readonly Container[]): Map<string, Container> {
+  const best = all.toSorted((a, b) => Number(b.State.Running) - Number(a.State.Running)).toReversed();
+  return new Map(best.map((container) => [labelOf(container, 'service'), container]));
 }
 
 export function describeImage(image: Image, names: readonly string[]): SnapshotImage {

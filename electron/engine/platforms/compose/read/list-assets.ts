@@ -15,7 +15,7 @@ import type { PlatformFiles } from '../../platform.ts';
 import { isDatabaseMount, type RoledService } from './mounts.ts';
 import type { FileContents, ParsedProject } from './project-files.ts';
 import { declaredService, roleOf, type Service } from './services.ts';
-import { listOutsideConnections, type OutsideConnection } from './unmounted-data.ts';
+import { listOutsideConnections, type OutsideConnection } from './outside-databases.ts';
 import { expectedServer } from './assemble.ts';
 
 export const COMPOSE_FILES: PlatformFiles = {

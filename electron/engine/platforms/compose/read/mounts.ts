@@ -30,13 +30,13 @@ const CONFIG_TARGET =
   /^\/(?:etc|usr\/local\/etc|run\/secrets|docker-entrypoint[\w.-]*)(?:\/|$)|\/(?:conf(?:ig)?(?:\.d)?|certs?|certificates|ssl|tls|secrets|letsencrypt)$/u;
 const CERTIFICATE_TARGET = /cert|ssl|tls|acme|letsencrypt/u;
 const DATABASE_FILE = /\.(?:db|sqlite3?|rdb|aof|mdb)$|-wal$|\/PG_VERSION$/u;
-const LOG_FILE = /\.log(?:\.\d+)?$/u;
+export const LOG_FILE = /\.log(?:\.\d+)?$/u;
 const DOCUMENT_FILE =
   /\.(?:pdf|docx?|xlsx?|pptx?|od[tspg]|rtf|epub|eml|jpe?g|png|gif|webp|avif|heic|tiff?|mp[34]|m4[av]|mov|mkv|avi|webm|wav|flac|ogg)$/iu;
 const SITE_FILE = /\.(?:html?|css|m?js|php)$/iu;
 const MAX_CONFIG = { entries: 2_000, bytes: 16 * 1024 ** 2 };
 
-const isHostPath = (path: string): boolean => SYSTEM_PATH.test(path) || HOST_PATH.test(path);
+export const isHostPath = (path: string): boolean => SYSTEM_PATH.test(path) || HOST_PATH.test(path);
 
 export async function sortMounts(context: MountContext, services: readonly RoledService[]): Promise<FoundData[]> {
   const uses = services.flatMap((service) => service.mounts.map((mount) => ({ ...mount, service })));

@@ -15,6 +15,7 @@ import { withDatabaseFiles } from '../../../snapshots/sources/database-files.ts'
 import { assembleReading, type ComposeSettings, expectedServer, isExcludedBy, networksOf } from './assemble.ts';
 import {
   type Container,
+  containersByService,
   type Image,
   labelOf,
   parseContainers,
@@ -35,7 +36,6 @@ import {
 } from './services.ts';
 import { completeEnvFile, findShellVariables } from './shell-variables.ts';
 import { findUnappliedEdits } from './unapplied-edits.ts';
-import { findDataInContainer } from './unmounted-data.ts';
 
 export async function readProject(
   host: ProductionHost,
@@ -90,7 +90,7 @@ export async function readProject(
   const services = roled.slice(0, names.length);
 
   const external = networksOf(files).filter((network) => network.is_external);
-  const [databases, subnets, edits, inContainers] = await Promise.all([
+  const [databases, subnets, edits] = await Promise.all([
     Promise.all(services.map((service) => queryDatabase(host, service))).then((each) => each.flat()),
     Promise.all(external.map(async ({ name }) => [name, parseSubnets(await host.ask('networks', [name]))] as const)),
     // Compose would download a remote file that the project includes, which is one of the files' gaps.
@@ -99,7 +99,6 @@ export async function readProject(
       { files, config, shell },
       services,
     ),
-    Promise.all(services.map((service) => findDataInContainer(host, hostFiles, service, isExcluded))),
   ]);
   const envFile = shell.size === 0 ? null : completeEnvFile(files, config, shell);
   if (envFile !== null) config.put(envFile);
@@ -116,12 +115,7 @@ export async function readProject(
     subnets: new Map(subnets),
     engine_version: /\d[\w.+~-]{0,60}/u.exec(version.stdout.toString())?.[0] ?? '',
     profiles,
-    gaps: [
-      ...edits,
-      ...inContainers.flat(),
-      ...databases.flatMap(({ gaps }) => gaps),
-      ...services.flatMap((one) => gapsOf(files, one)),
-    ],
+    gaps: [...edits, ...databases.flatMap(({ gaps }) => gaps), ...services.flatMap((one) => gapsOf(files, one))],
   });
   return {
     ...(await withDatabaseFiles(reading, host)),
@@ -129,10 +123,8 @@ export async function readProject(
   };
 }
 
-/** Returns one container for each service. A running one is preferred, then the latest. */
 function selectContainers(all: readonly Container[], project: string, address: string): Map<string, Container> {
-  const best = all.toSorted((a, b) => Number(b.State.Running) - Number(a.State.Running)).toReversed();
-  const containers = new Map(best.map((container) => [labelOf(container, 'service'), container]));
+  const containers = containersByService(all);
   if (containers.size === 0)
     throw new EngineError('not-found', `The Compose project ${project} has no containers on ${address}.`, {
       reason: 'nothing-deployed',

@@ -5,7 +5,11 @@ import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
 import type { ComposeSettings } from './assemble.ts';
 
 export const COMPOSE_VERBS = scriptFile(new URL('./verbs.sh', import.meta.url));
-const MEASURING_VERBS = [SERVICE_VERBS, scriptFile(new URL('../measure/services.sh', import.meta.url))];
+const MEASURING_VERBS = [
+  SERVICE_VERBS,
+  scriptFile(new URL('../measure/services.sh', import.meta.url)),
+  scriptFile(new URL('../measure/files.sh', import.meta.url)),
+];
 
 const PROJECT_LABEL = /(?<="com\.docker\.compose\.project": ?")[^"]*/gu;
 

@@ -1,0 +1,43 @@
+/** Measures the data folders of systemd services. */
+import type { MeasuredFiles } from '../../../baselines/files/measured.ts';
+import { itemsToMeasure, measureTrees } from '../../../snapshots/sources/measure/files/measure-trees.ts';
+import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
+import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+
+/** DynamicUser= picks one of these ids at each start. Newer versions of systemd store its files as nobody. */
+const DYNAMIC_IDS = { first: 61_184, last: 65_519 };
+const NOBODY = 65_534;
+
+/** Owners are reported with the snapshot's ids, because an account can have another id on a rebuilt server. */
+export async function measureFiles(host: ProductionHost, request: MeasureRequest): Promise<MeasuredFiles> {
+  const items = itemsToMeasure(request).map((item) => ({ item, path: item.path, detached: [] }));
+  const measured = await measureTrees(host, request, items);
+  const { runtime } = request.deployment;
+  if (runtime.kind !== 'systemd') return measured;
+  const [userOf, groupOf] = await Promise.all([
+    readIdMap(host, 'accounts', new Map(runtime.accounts.map(({ name, uid }) => [name, uid]))),
+    readIdMap(host, 'groups', new Map(runtime.groups.map(({ name, gid }) => [name, gid]))),
+  ]);
+  for (const entry of measured.flatMap((tree) => (tree.kind === 'tree' ? tree.named : []))) {
+    entry.uid = userOf(entry.uid);
+    entry.gid = groupOf(entry.gid);
+  }
+  return measured;
+}
+
+async function readIdMap(
+  host: ProductionHost,
+  verb: 'accounts' | 'groups',
+  recorded: ReadonlyMap<string, number>,
+): Promise<(id: number) => number> {
+  const answer = recorded.size === 0 ? null : await host.ask(verb, [...recorded.keys()]);
+  const ids = new Map<number, number>();
+  for (const [, name = '', id] of (answer?.stdout.toString() ?? '').matchAll(/^([^:\n]+):(\d{1,10}):/gmu)) {
+    const original = recorded.get(name);
+    if (original === undefined) continue;
+    // A file that has kept the old id belongs to somebody else here.
+    if (!ids.has(original)) ids.set(original, NOBODY);
+    ids.set(Number(id), original);
+  }
+  return (id) => ids.get(id) ?? (id >= DYNAMIC_IDS.first && id <= DYNAMIC_IDS.last ? NOBODY : id);
+}
