@@ -1,0 +1,122 @@
+/** Compares the latest backups of one system with production, from the restore tests of one round of checks. */
+import type { ProbeOf } from '../../../../contract/check.ts';
+import { isVerified } from '../../../../contract/nightly.ts';
+import type { ComparisonRow, ProductionComparison } from '../../../../contract/production-comparison.ts';
+import type { ProbeResult } from '../../../../contract/readiness.ts';
+import type { Deployment } from '../../../../contract/snapshot.ts';
+import { capitalize } from '../../../../contract/wording.ts';
+import type { BackupContext, OpenedContent } from '../../../backups/core/context.ts';
+import { sampledIn } from '../../../baselines/files/measure-backup.ts';
+import { arrangeRows, notCompared } from '../../../baselines/rows.ts';
+import type { SelectedBaseline } from '../../../baselines/store.ts';
+import { type Finding, notChecked } from '../finding.ts';
+import type { Restore } from '../judge-contents.ts';
+import { findUncovered } from '../judge-coverage.ts';
+import { compareBackups } from './compare-backups.ts';
+import { type MeasuredRestore, mergeRestores } from './measured-restore.ts';
+import { filesOfBaselines, RestoreMeasurement } from './restore-measurement.ts';
+import { isDumpOfOtherData, isRestoredByOthers, reportUnrestored } from './unrestored-dumps.ts';
+
+export type Observer = Pick<BackupContext, 'onOpened' | 'digestsFile'>;
+type Steps = Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded'>;
+
+export interface ComparedBackups {
+  comparison: ProductionComparison;
+  /** The ids of the data items about which the comparison has the last word. */
+  decided: string[];
+  problems: Finding[];
+}
+
+interface TestedRestore {
+  measurement: RestoreMeasurement;
+  result: ProbeResult;
+  /** The paths of the dumps in its backup that are not of this system. */
+  otherDumps: string[];
+}
+
+const keyOf = ({ check, into, backup }: Restore): string => JSON.stringify([check, into, backup]);
+
+export class BackupComparer {
+  readonly #deployment: Deployment;
+  readonly #selected: SelectedBaseline;
+  readonly #tested = new Map<string, TestedRestore>();
+
+  constructor(deployment: Deployment, selected: SelectedBaseline) {
+    this.#deployment = deployment;
+    this.#selected = selected;
+  }
+
+  /** Runs the restore test of a backup, and measures what each step takes from it. */
+  async observe(check: string, { restores = [], excluded = [] }: Steps, test: (observer: Observer) => Promise<ProbeResult>): Promise<ProbeResult> {
+    const deployment = this.#deployment;
+    const selected = this.#selected;
+    const targets = restores.map(({ into }) => into);
+    const own = restores.filter((restore) => restore.check === check);
+    const measurements = new Map(own.map((restore) => [restore, new RestoreMeasurement({ deployment, restore, targets, selected })]));
+    const known = { deployment, excluded, production: selected.baseline.measurement.databases };
+    const otherDumps: string[] = [];
+    const onOpened = async (content: OpenedContent): Promise<void> => {
+      for (const measurement of measurements.values()) await measurement.see(content);
+      if (await isDumpOfOtherData(content, known)) otherDumps.push(content.origin.path);
+    };
+    const result = await test({ onOpened, digestsFile: sampledIn(filesOfBaselines(selected)) });
+    for (const [restore, measurement] of measurements) this.#tested.set(keyOf(restore), { measurement, result, otherDumps });
+    return result;
+  }
+
+  hasObserved(restore: Restore): boolean {
+    return this.#tested.has(keyOf(restore));
+  }
+
+  /** @param others The backup checks of other systems. */
+  compare(steps: Steps, others: readonly ProbeOf<'backup'>[], now: number): ComparedBackups {
+    const { restores = [], excluded = [] } = steps;
+    const measured: MeasuredRestore[] = [];
+    const problems: Finding[] = [];
+    for (const restore of restores) {
+      const tested = this.#tested.get(keyOf(restore));
+      if (tested === undefined) continue;
+      const failure = isVerified(tested.result.outcome) ? undefined : tested.result.summary;
+      const result = tested.measurement.result(failure);
+      measured.push(result);
+      // An unreadable backup must not clear the differences that an earlier round has found.
+      if (failure !== undefined && result.period === null)
+        problems.push(notChecked('not-restored', `The backup of ${restore.into.name} was not compared with production. ${failure}`));
+    }
+    const comparison = compareBackups({ deployment: this.#deployment, excluded, selected: this.#selected, restores: measured, now });
+    const rows = arrangeRows([...comparison.rows, ...this.#listUncovered(steps), ...this.#listUnrestored(restores, others)]);
+    return { comparison: { ...comparison, rows }, decided: this.#listDecided(measured, rows), problems };
+  }
+
+  #listUncovered({ restores = [], excluded = [] }: Steps): ComparisonRow[] {
+    const targets = restores.map(({ into }) => into);
+    return findUncovered(this.#deployment, targets, excluded).map(({ kind, name }) => {
+      const part = kind === 'database' ? 'databases' : 'files';
+      const item = `${capitalize(kind)} ${name}`;
+      return notCompared({ part, item, production: 'Exists', found: 'No backup' }, 'No step restores it. Add a backup, or exclude it.');
+    });
+  }
+
+  #listUnrestored(restores: readonly Restore[], others: readonly ProbeOf<'backup'>[]): ComparisonRow[] {
+    return [...Map.groupBy(restores, ({ backup }) => backup.at)].flatMap(([at, own]) => {
+      const tested = own.flatMap((restore) => this.#tested.get(keyOf(restore)) ?? []);
+      return tested
+        .flatMap(({ otherDumps }) => otherDumps)
+        .filter((path) => !tested.some(({ measurement }) => measurement.takes(path)))
+        .filter((path) => !isRestoredByOthers(at, path, others))
+        .map(reportUnrestored);
+    });
+  }
+
+  /** A baseline from before the backup cannot tell a gap from a deletion, so it only decides by finding a difference. */
+  #listDecided(restores: readonly MeasuredRestore[], rows: readonly ComparisonRow[]): string[] {
+    const { measurement, measured_at } = this.#selected.baseline;
+    const earlier = restores.filter(({ made_ms }) => (made_ms ?? Infinity) <= Date.parse(measured_at));
+    const inProduction = listMeasured(measurement);
+    const inBoth = listMeasured(mergeRestores(earlier)).filter((item) => inProduction.includes(item));
+    return [...inBoth, ...rows.flatMap(({ difference }) => difference?.data_item ?? [])];
+  }
+}
+
+const listMeasured = ({ files, databases }: Pick<MeasuredRestore, 'files' | 'databases'>): string[] =>
+  [...files, ...databases].filter(({ kind }) => kind !== 'unmeasured').map(({ item }) => item);

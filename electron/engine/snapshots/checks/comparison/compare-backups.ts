@@ -1,0 +1,43 @@
+/** Compares what the restore steps take from the backups with production's baseline. No side effects. */
+import type { ProductionComparison } from '../../../../contract/production-comparison.ts';
+import type { Deployment } from '../../../../contract/snapshot.ts';
+import { iso } from '../../../../contract/wording.ts';
+import { compareMeasurements } from '../../../baselines/compare.ts';
+import { type Measurement, NOTHING_MEASURED } from '../../../baselines/measurement.ts';
+import type { Occasion } from '../../../baselines/occasion.ts';
+import type { SelectedBaseline } from '../../../baselines/store.ts';
+import { type MeasuredRestore, mergeRestores } from './measured-restore.ts';
+
+interface MeasuredBackups {
+  deployment: Deployment;
+  excluded: readonly string[];
+  selected: SelectedBaseline;
+  restores: readonly MeasuredRestore[];
+  now: number;
+}
+
+export function backupOccasion(deployment: Deployment, excluded: readonly string[]): Occasion {
+  return { reference: 'production', subject: 'backup', deployment, excluded, paused: [], addresses: new Map() };
+}
+
+/** A data item without a restore step is left out, because it fails the check whatever the backups contain. */
+export function compareBackups({ deployment, excluded, selected, restores, now }: MeasuredBackups): ProductionComparison {
+  const { measurement, measured_at } = selected.baseline;
+  const restored = new Set(restores.flatMap(({ items }) => items));
+  const isExpected = ({ item }: { item: string }): boolean =>
+    !excluded.includes(item) && (restored.has(item) || item.startsWith('container:'));
+  const expected: Measurement = {
+    ...NOTHING_MEASURED,
+    files: measurement.files.filter(isExpected),
+    databases: measurement.databases.filter(isExpected),
+  };
+  const compared = { expected, found: mergeRestores(restores), history: selected.history };
+  const times = restores.flatMap(({ made_ms }) => made_ms ?? []);
+  return {
+    subject: 'backup',
+    at: iso(now),
+    measured_at,
+    backup_at: times.length === 0 ? null : iso(Math.min(...times)),
+    rows: compareMeasurements(compared, backupOccasion(deployment, excluded)),
+  };
+}

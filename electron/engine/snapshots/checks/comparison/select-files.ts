@@ -1,0 +1,51 @@
+/** Finds the files that a restore step would take from an opened backup, without moving them. */
+import { posix } from 'node:path';
+import type { ContentOrigin } from '../../../backups/core/content-origin.ts';
+import type { RestoredFiles } from '../../../backups/core/restored-files.ts';
+import { matchesPath, pathPattern } from '../../../backups/names/selection.ts';
+import { type BackupTree, selectContent } from '../../../backups/restore/for-step/select-content.ts';
+import { foldersAround, parentOf } from '../../../backups/streamed/entry-tree.ts';
+
+export const selectsEverything = (only: string): boolean => only === '' || only === '.';
+
+/**
+ * @param only Empty if the step has none.
+ * @returns null if the step takes nothing from this level of the backup.
+ * @throws EngineError `usage` if `only` is ambiguous
+ */
+export function selectFiles(
+  files: RestoredFiles,
+  { path, depth, savedPaths }: ContentOrigin,
+  only: string,
+  knownAs: string,
+): { files: RestoredFiles; folder: string } | null {
+  // An archive among the selected files is restored as a file.
+  if (depth > 0 && (selectsEverything(only) || matchesPath(only, path))) return null;
+  const leaves = [...files.list.map(({ name }) => name), ...files.links().keys()];
+  const recorded = [...files.folders()];
+  const folders = new Set([...recorded, ...foldersAround([leaves, recorded])]);
+  const entries = [...folders, ...leaves].filter((entry) => entry !== '');
+  const pattern = pathPattern(only);
+  const tree: BackupTree = {
+    matches: selectsEverything(only) ? null : entries.filter((entry) => pattern.test(`${path}/${entry}`)),
+    savedPaths,
+    isFolder: (entry) => folders.has(entry),
+    namesIn: (folder) => entries.filter((entry) => parentOf(entry) === folder).map((entry) => posix.basename(entry)),
+  };
+  if (tree.matches?.length === 0) return null;
+  const { top, names } = selectContent(tree, only, knownAs);
+  return { folder: top, files: names === null ? files : limitTo(files, top, new Set(names)) };
+}
+
+function limitTo(files: RestoredFiles, top: string, names: ReadonlySet<string>): RestoredFiles {
+  const prefix = top === '' ? '' : `${top}/`;
+  const isTaken = (path: string): boolean => path.startsWith(prefix) && names.has(path.slice(prefix.length).split('/')[0] ?? '');
+  return {
+    list: files.list.filter(({ name }) => isTaken(name)),
+    links: () => new Map([...files.links()].filter(([name]) => isTaken(name))),
+    folders: () => [...files.folders()].filter(isTaken),
+    head: (name) => files.head(name),
+    sample: () => files.sample().filter(({ name }) => isTaken(name)),
+    onDisk: (wanted) => files.onDisk(wanted),
+  };
+}
