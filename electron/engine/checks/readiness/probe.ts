@@ -42,5 +42,7 @@ export interface SnapshotProber {
     probe: ProbeOf<'backup'>,
     context: ProbeContext,
     runbook: Pick<Runbook, 'system'>,
+    /** The runbook's check of the Backups prerequisite, which says what each step restores. */
+    coverage?: ProbeOf<'snapshot'>,
   ): Promise<ProbeResult>;
 }

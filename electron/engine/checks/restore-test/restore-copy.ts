@@ -34,6 +34,7 @@ export interface RestoreTestRequest
   warnOf?: ((copy: DatedRestorePoint) => string[]) | undefined;
   onProgress?: ((progress: RestoreTestProgress) => void) | undefined;
   scope?: BackupContext['scope'];
+  digestsFile?: BackupContext['digestsFile'];
   onOpened?: BackupContext['onOpened'];
   productionImages?: BackupContext['productionImages'];
 }
@@ -51,6 +52,7 @@ export async function restoreCopy(
     ...given,
     hidesData: true,
     scope: request.scope,
+    digestsFile: request.digestsFile,
     onOpened: request.onOpened,
     productionImages: request.productionImages,
     streamsFiles: request.isTimed !== true,

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import type { FoundBackup } from '../../../contract/add-system.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import { isVerified } from '../../../contract/nightly.ts';
-import { type BackupSource, ownTables, type RecognisedBackup, unitsOf, locationOf } from '../../../contract/prove.ts';
+import { type BackupProof, type BackupSource, ownTables, type RecognisedBackup, unitsOf, locationOf } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
@@ -22,7 +22,7 @@ import {
   type TestedBackup,
 } from '../system-plan/backup-contents.ts';
 import { isInDatabase, isInFiles } from '../system-plan/health-check/backup-texts.ts';
-import { isInside, type OfferedBackup, plainTable } from '../system-plan/offer-backups.ts';
+import { isInside, type OfferedBackup } from '../system-plan/offer-backups.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
@@ -33,6 +33,10 @@ import { report, type Scan, type Work } from './scan-production.ts';
 import { EarlyImages } from '../../snapshots/store/early-images.ts';
 import { openSource } from '../../platforms/open-source.ts';
 import type { ProductionImages } from '../../backups/servers/production-image.ts';
+import type { Production } from '../system-plan/match-contents.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
+import type { Deployment } from '../../../contract/snapshot.ts';
+import { sampledIn } from '../../baselines/files/measure-backup.ts';
 
 /** Recognises a backup, and may prompt for its key. It receives a passphrase that is worth trying first. */
 export type Unlock = (
@@ -52,6 +56,17 @@ export interface BackupSearch extends Work {
 
 const MAX_KNOWN = 10;
 
+/** The server and the restore test format a table's name differently. */
+const plainTable = (name: string): string => name.replaceAll('"', '').replace(/^public\./u, '');
+
+/** A part that fails or cannot be opened does not make the others unusable. */
+function hasUsableParts({ outcome, evidence }: BackupProof): boolean {
+  const { failed_parts: failed, fault, reason } = factsOf(evidence);
+  return isVerified(outcome) || (failed !== undefined && fault !== 'ransomware') || reason === 'part-not-opened';
+}
+
+const subjectOf = ({ host, data }: Deployment): string => JSON.stringify([host?.address, data.map(({ id, path }) => [id, path])]);
+
 const keyOf = ({ at, stanza }: BackupSource): string => `${at}\n${stanza ?? ''}`;
 
 const namesKey = ({ key_file, passphrase_file, passphrase_env }: BackupSource): boolean =>
@@ -60,29 +75,47 @@ const namesKey = ({ key_file, passphrase_file, passphrase_env }: BackupSource): 
 export class FoundBackups {
   readonly images: EarlyImages;
   #productionImages: ProductionImages | undefined;
+  #production: Production;
+  /** The backups that were matched with the data of an earlier scan. */
+  #outdated: TestedBackup[] = [];
   readonly #folder: DataFolder;
   readonly #found = new Map<string, Omit<FoundBackup, 'credentials'> & { tested?: TestedBackup }>();
   readonly #passphrases: Uint8Array[] = [];
   /** The names of those that are secrets of the existing system. */
   readonly #ownKeys = new Map<Uint8Array | undefined, string>();
 
-  constructor(folder: DataFolder) {
+  constructor(folder: DataFolder, { reading, measured }: Scan) {
+    this.#production = { deployment: reading.deployment, measured };
     this.#folder = folder;
     this.images = new EarlyImages(folder.dataDir);
   }
 
   /** A backup that no server on this laptop matches is then tested in the scanned system's database image. */
-  useImagesOf({ reading, source }: Scan): void {
+  useScan({ reading, source, measured }: Scan): void {
+    if (subjectOf(reading.deployment) !== subjectOf(this.#production.deployment)) this.#outdated = this.verified();
+    this.#production = { deployment: reading.deployment, measured };
     this.#productionImages = this.images.offer(reading.deployment, () => openSource(this.#folder, source));
   }
 
-  list(): FoundBackup[] {
+  /** A backup can only be matched while it is open, so other data needs another test. */
+  async matchAgain(search: BackupSearch): Promise<void> {
+    for (const { proof, passphrase } of this.#outdated.splice(0)) {
+      const source = { ...proof.backup.source, at: proof.backup.pattern };
+      this.#found.delete(keyOf(source));
+      await this.search(source, { ...search, passphrase });
+    }
+  }
+
+  /** @param offers A backup that has a match among them can be used, whatever is wrong with its other parts. */
+  list(offers: readonly OfferedBackup[] = []): FoundBackup[] {
     return [...this.#found.values()].map(({ tested, ...found }) => ({
       ...found,
+      problem: offers.some((offer) => offer.tested === tested && offer.is_match) ? null : found.problem,
       credentials: tested === undefined ? [] : listSessionCredentials(tested, this.#folder.options.env),
     }));
   }
 
+  /** Includes the backups of which only some parts are verified. */
   verified(): TestedBackup[] {
     return [...this.#found.values()].flatMap(({ tested }) => tested ?? []);
   }
@@ -165,7 +198,7 @@ export class FoundBackups {
   async #test(backup: RecognisedBackup, passphrase: Uint8Array | undefined, search: BackupSearch): Promise<void> {
     const { name, needs, pattern, summary } = backup;
     const source = { ...backup.source, at: pattern };
-    if (this.#found.get(keyOf(source))?.tested !== undefined) return;
+    if (this.#found.get(keyOf(source))?.problem === null) return;
     // A repository can be listed only after it is unlocked, and its series then have names of their own.
     this.#found.delete(keyOf({ at: pattern }));
     if (needs !== null)
@@ -178,12 +211,13 @@ export class FoundBackups {
       by: search.by,
       signal: search.signal,
       onProgress: (progress) => search.onProgress({ ...progress, doing: `Testing ${name}: ${progress.doing}` }),
-      onOpened: (opened) => collectContents(contents, opened, search.signal),
+      digestsFile: sampledIn([this.#production.measured?.measurement.files ?? []]),
+      onOpened: (opened) => collectContents(contents, opened, this.#production, search.signal),
     });
     search.signal.throwIfAborted();
-    const result = isVerified(proof.outcome)
-      ? { problem: null, tested: { ...contents, proof, passphrase, ownKey: this.#ownKeys.get(passphrase) } }
-      : { problem: proof.summary };
+    const problem = isVerified(proof.outcome) ? null : proof.summary;
+    const tested = { ...contents, proof, passphrase, ownKey: this.#ownKeys.get(passphrase) };
+    const result = hasUsableParts(proof) ? { problem, tested } : { problem };
     this.#found.set(keyOf(source), { name, source, needs, ...result });
   }
 
@@ -249,13 +283,15 @@ function keyAccessOf(runbook: Runbook, key = ''): { key_file: string | undefined
 }
 
 /** Returns the verified backups that belong to no system yet, apart from dumps of other databases. */
-export function listLikelyBackups({ proofs, options }: DataFolder, { samples, access }: Scan): BackupSource[] {
+export function listLikelyBackups({ proofs, options }: DataFolder, { measured }: Scan): BackupSource[] {
+  const databases = measured?.measurement.databases.filter((entry) => entry.kind === 'database') ?? [];
+  const schemas = databases.map(({ tables }) => tables.map(({ name }) => name));
   return listKnownBackups(proofs.list(), [], options.clock.now())
     .flatMap(({ proof, fault }) => (proof?.runbook === null && fault === null ? [proof] : []))
     .filter((proof) => {
       const dump = { name: null, tables: ownTables(proof).map(({ name }) => plainTable(name)) };
       const fits = (tables: string[]): boolean => matchDatabase(dump, '', tables.map(plainTable))?.isMatch === true;
-      return access === null || unitsOf(proof.backup).item === 'file' || [...samples.tables.values()].some(fits);
+      return measured === null || unitsOf(proof.backup).item === 'file' || schemas.some(fits);
     })
     .slice(-MAX_KNOWN)
     .map(({ backup }) => ({ ...backup.source, at: backup.pattern }));

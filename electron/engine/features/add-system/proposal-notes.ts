@@ -6,6 +6,10 @@ import { isOn } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import { describeExports } from '../system-plan/offer-imports.ts';
 import type { TestedBackup } from '../system-plan/backup-contents.ts';
+import type { OfferedBackup } from '../system-plan/offer-backups.ts';
+import { describeDifferences } from '../../../contract/backup-comparison.ts';
+import { isVerified } from '../../../contract/nightly.ts';
+import { describeSharedSource } from '../../snapshots/checks/judge-shared-sources.ts';
 
 function describeInnerJobs({ workloads }: Deployment): string[] {
   const main = workloads.filter(({ role, is_running }) => role === 'application' && is_running);
@@ -35,8 +39,25 @@ function describeGuessedNames({ deployment, values }: Reading): string[] {
   );
 }
 
-export function listNotes(reading: Reading, backups: readonly TestedBackup[]): string[] {
+type Covers = readonly { item: string; offer: OfferedBackup }[];
+
+function describeCovers(covers: Covers): string[] {
+  const differences = covers.flatMap(({ offer: { title, differences: rows = [] } }) =>
+    rows.length === 0 ? [] : `The backup ${title} differs from production. ${describeDifferences({ rows: [...rows] })}`,
+  );
+  const shared = [...Map.groupBy(covers, ({ offer }) => offer.id).values()].flatMap((group) => {
+    const items = group.map(({ item }) => item);
+    return group[1] === undefined ? [] : describeSharedSource(items, group[1].offer.title);
+  });
+  const partial = covers.flatMap(({ offer: { tested: { proof } } }) =>
+    isVerified(proof.outcome) ? [] : `Only some parts of the backup ${proof.backup.name} can be used. ${proof.summary}`,
+  );
+  return [...new Set([...differences, ...shared, ...partial])];
+}
+
+export function listNotes(reading: Reading, backups: readonly TestedBackup[], covers: Covers): string[] {
   return [
+    ...describeCovers(covers),
     ...describeExports(reading.deployment, backups),
     ...describeGuessedNames(reading),
     ...describeInnerJobs(reading.deployment),

@@ -24,6 +24,7 @@ import type { Scan } from './scan-production.ts';
 import { proposeExclusions } from '../../snapshots/inventory/disposable.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { offerWithImports } from '../system-plan/offer-imports.ts';
+import { isVerified } from '../../../contract/nightly.ts';
 
 /** Keyed by the id of the data item. */
 export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
@@ -112,15 +113,15 @@ export function withNewProposal(settings: AddSettings, before: AddSettings, afte
 
 /** Also compares with the data that an existing system already restores, for which nothing is offered. */
 export function listUnmatched(
-  { reading: { deployment }, samples, existing }: Scan,
+  { reading: { deployment }, measured, existing }: Scan,
   verified: readonly TestedBackup[],
 ): SystemProposal['unmatched_backups'] {
   const own = Object.values(existing?.definition.backups ?? {}).map(({ at }) => posix.basename(at));
-  const offers = [...offerWithImports(listData(deployment), { deployment, samples }, verified).values()].flat();
+  const offers = [...offerWithImports(listData(deployment), { deployment, measured }, verified).values()].flat();
   return verified.flatMap((tested) => {
     const name = posix.basename(tested.proof.backup.pattern);
     const offered = offers.filter((offer) => offer.tested === tested);
-    if (own.includes(name) || offered.some(({ is_match }) => is_match)) return [];
+    if (own.includes(name) || !isVerified(tested.proof.outcome) || offered.some(({ is_match }) => is_match)) return [];
     return [{ title: titleOfBackup(tested, verified), choices: offered.map(({ id }) => id) }];
   });
 }

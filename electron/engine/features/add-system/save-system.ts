@@ -26,6 +26,7 @@ import { saveSessionCredentials } from './nightly-access.ts';
 import { findExisting, placeAddedSystem, report, type Scan } from './scan-production.ts';
 import type { EarlyImages } from '../../snapshots/store/early-images.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { measureProduction } from '../refresh/record-baseline.ts';
 
 interface Confirmed extends Pick<AddedSystemRequest, 'covers' | 'sandbox'> {
   scan: Scan;
@@ -71,6 +72,8 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
     source,
     reading,
     earlyImages,
+    // Other exclusions change the data items, which the scan has then not measured.
+    measure: async () => reading === scan.reading ? scan.measured : measureProduction(folder, { system, request: scan.source, access: scan.access, reading, signal }),
     by,
     signal,
     onProgress,

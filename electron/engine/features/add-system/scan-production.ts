@@ -14,13 +14,14 @@ import type { Candidate } from '../../snapshots/sources/candidate.ts';
 import { discover, type DiscoverFrom, parseFrom } from '../../platforms/discover.ts';
 import type { HostAccess } from '../../snapshots/sources/host-access.ts';
 import { openSource } from '../../platforms/open-source.ts';
-import { type DataSamples, sampleData } from '../../snapshots/sources/sample-data.ts';
 import { selectCandidate } from '../../platforms/select-candidate.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { targetOfContext } from './cluster-targets.ts';
 import type { SourceRequest } from '../../snapshots/sources/source-request.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import { measureProduction } from '../refresh/record-baseline.ts';
+import type { MeasuredProduction } from '../../baselines/baseline.ts';
 
 export interface Work {
   signal: AbortSignal;
@@ -41,7 +42,8 @@ export interface Scan {
   /** Null if a local file or a cluster was read. */
   access: HostAccess | null;
   reading: Reading;
-  samples: DataSamples;
+  /** It is matched with the backups, and then stored as the baseline. */
+  measured: MeasuredProduction | null;
 }
 
 export function report({ onProgress }: Work, doing: string, bytes?: { done: number; total: number }): void {
@@ -85,13 +87,16 @@ export async function scanProduction(
   return read(folder, { name: name || selected.name, into, existing, host, kubeconfig, source }, work);
 }
 
-async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 'samples'>, work: Work): Promise<Scan> {
+async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 'measured'>, work: Work): Promise<Scan> {
   report(work, 'Reading the services and their data');
   const reading = await openSource(folder, { ...scan.source, measures: true }).read(work.signal);
-  // The read-only key of the nightly refresh cannot compare data, so the host's own login is used.
+  // The read-only key of the nightly refresh may not reach new data, so the host's own login is used.
   const login = platformOf(reading.deployment).hostAccess(folder, scan.source);
   const access = login && { ...login, identity: undefined };
-  return { ...scan, access, reading, samples: await sampleData(access, reading.deployment, work.signal) };
+  const system = scan.existing?.definition.system ?? systemIdOf(scan.name);
+  if (access !== null) report(work, 'Measuring production');
+  const measured = await measureProduction(folder, { system, request: scan.source, access, reading, signal: work.signal });
+  return { ...scan, access, reading, measured };
 }
 
 function targetOf(from: DiscoverFrom, settings: SnapshotSettings): Target {

@@ -70,8 +70,8 @@ export class SystemAddition {
   constructor(folder: DataFolder, scan: Scan, earlier?: SystemAddition) {
     this.#folder = folder;
     this.#scan = scan;
-    this.#backups = earlier === undefined ? new FoundBackups(folder) : earlier.#backups;
-    this.#backups.useImagesOf(scan);
+    this.#backups = earlier === undefined ? new FoundBackups(folder, scan) : earlier.#backups;
+    this.#backups.useScan(scan);
     this.#known = listLikelyBackups(folder, scan);
     this.#proposed = earlier === undefined ? proposeSettings(scan, this.#offers, this.#health) : earlier.#proposed;
     this.settings = earlier?.settings ?? this.#proposed;
@@ -80,9 +80,9 @@ export class SystemAddition {
   proposal(): SystemProposal {
     return {
       ...describeScan(this.#scan, this.#offers, this.#health),
-      notes: listNotes(this.#scan.reading, this.#backups.verified()),
+      notes: listNotes(this.#scan.reading, this.#backups.verified(), chosenOffers(this.#offers, this.settings.covers)),
       settings: this.#proposed,
-      backups: this.#backups.list(),
+      backups: this.#backups.list([...this.#offers.values()].flat()),
       unmatched_backups: this.#unmatched,
       known_backups: this.#known.map(({ at }) => at),
       other_systems: listOtherSystems(this.#folder.library, this.#system()),
@@ -112,6 +112,7 @@ export class SystemAddition {
   /** Call this first. It tests the backups that an existing system has, unless they already cover all of its data. */
   async start(search: BackupSearch): Promise<void> {
     const { existing } = this.#scan;
+    await this.#backups.matchAgain(search);
     if (existing !== null && this.#openItems().length > 0) await this.#backups.searchOwn(existing, search);
     await this.#update(search);
   }
@@ -161,10 +162,10 @@ export class SystemAddition {
     this.#scan = withDumpedDatabases(this.#scan, this.#backups.verified());
     const {
       reading: { deployment },
-      samples,
+      measured,
     } = this.#scan;
     const verified = this.#backups.verified();
-    this.#offers = offerWithImports(this.#openItems(), { deployment, samples }, verified);
+    this.#offers = offerWithImports(this.#openItems(), { deployment, measured }, verified);
     this.#unmatched = listUnmatched(this.#scan, verified);
     this.#health = await this.#proposeHealthCheck(search);
     const proposed = proposeSettings(this.#scan, this.#offers, this.#health);

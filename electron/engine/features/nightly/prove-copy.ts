@@ -38,6 +38,7 @@ export type RestorePointsRequest = Pick<
   | 'onCounted'
   | 'onInventory'
   | 'onOpened'
+  | 'digestsFile'
   | 'productionImages'
   | 'isBesideData'
   | 'warnOf'

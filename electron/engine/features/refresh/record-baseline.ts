@@ -12,10 +12,13 @@ import { findSiteHints } from '../../snapshots/sources/site/site-address.ts';
 import { fillerOf, type SourceRequest } from '../../snapshots/sources/source-request.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
+import type { HostAccess } from '../../snapshots/sources/host-access.ts';
 
 interface ProductionRequest {
   system: string;
   request: SourceRequest;
+  /** Replaces the login that the request selects. */
+  access?: HostAccess | null;
   reading: Reading;
   signal: AbortSignal;
 }
@@ -26,11 +29,11 @@ interface ProductionRequest {
  */
 export async function measureProduction(
   folder: Pick<DataFolder, 'dataDir' | 'journal' | 'options'>,
-  { system, request, reading, signal }: ProductionRequest,
+  { system, request, access: given, reading, signal }: ProductionRequest,
 ): Promise<MeasuredProduction | null> {
   const { settings } = request;
   const platform = platformOf(settings);
-  const access = platform.hostAccess(folder, request);
+  const access = given ?? platform.hostAccess(folder, request);
   if (access === null || platform.measuring === undefined) return null;
   const previous = new BaselineStore(folder.dataDir).latest(system);
   const key = previous?.key ?? randomBytes(32);

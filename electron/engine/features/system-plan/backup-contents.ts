@@ -12,6 +12,7 @@ import { listWithoutSql } from '../../backups/formats/database-contents.ts';
 import { type KnownPage, sampleDatabase, sampleFileNames } from './health-check/backup-texts.ts';
 import { type ColumnValues, sampleEncryptedValues } from '../../snapshots/checks/master-key/find-values.ts';
 import { findLayouts, type FoundLayout } from '../../backups/applications/find-layouts.ts';
+import { matchDump, type MatchedDump, type MatchedFolder, matchFolders, type Production } from './match-contents.ts';
 
 /** Files that only their application can import. `root` is their folder in the part, with a trailing slash, or empty. */
 export interface ApplicationExport extends Pick<FoundLayout, 'application' | 'root'> {
@@ -21,7 +22,7 @@ export interface ApplicationExport extends Pick<FoundLayout, 'application' | 'ro
 export interface BackupContents {
   exports?: ApplicationExport[];
   /** `part` is the path of a nested archive or dump, and is empty for the backup itself. */
-  folders: { part: string; files: readonly RestoredFile[]; texts: string[] }[];
+  folders: { part: string; files: readonly RestoredFile[]; texts: string[]; matches: MatchedFolder[] }[];
   databases: {
     part: string;
     kind: DatabaseId | null;
@@ -29,6 +30,7 @@ export interface BackupContents {
     name: string | null;
     isOneOfSeveral: boolean;
     tables: string[];
+    matches: MatchedDump[];
     texts: string[];
     pages: KnownPage[];
     encrypted?: ColumnValues[];
@@ -65,14 +67,14 @@ async function findExports(opened: OpenedContent, signal: AbortSignal): Promise<
   return exports.map(({ application, root }) => ({ application, root, part: partOf(opened) }));
 }
 
-export async function collectContents(into: BackupContents, opened: OpenedContent, signal: AbortSignal): Promise<void> {
+export async function collectContents(into: BackupContents, opened: OpenedContent, production: Production, signal: AbortSignal): Promise<void> {
   const exports = await findExports(opened, signal);
   into.exports = [...(into.exports ?? []), ...exports];
   const { engine, restored } = opened;
   const part = partOf(opened);
   const { dialect } = FORMATS[engine].content;
   if (restored?.files !== undefined)
-    into.folders.push({ part, files: restored.files.list, texts: sampleFileNames(restored.files) });
+    into.folders.push({ part, files: restored.files.list, texts: sampleFileNames(restored.files), matches: await matchFolders(opened, restored.files, production) });
   const kind = engineOfFormat(engine)?.id ?? null;
   // The target selects among the databases of such a dump, so the backup's entry does not have to.
   for (const [name, tables] of await listWithoutSql(opened))
@@ -81,6 +83,7 @@ export async function collectContents(into: BackupContents, opened: OpenedConten
       kind,
       name,
       tables,
+      matches: await matchDump(opened, name, production),
       isOneOfSeveral: false,
       texts: [],
       pages: [],
@@ -92,6 +95,7 @@ export async function collectContents(into: BackupContents, opened: OpenedConten
   for (const { name, query } of databases) {
     const about = { part, name: archived ?? name, kind, isOneOfSeveral: databases.length > 1 };
     const { columns: encrypted } = await sampleEncryptedValues(dialect, query);
-    into.databases.push({ ...about, encrypted, ...(await sampleDatabase(dialect, query)) });
+    const matches = await matchDump(opened, name, production);
+    into.databases.push({ ...about, matches, encrypted, ...(await sampleDatabase(dialect, query)) });
   }
 }

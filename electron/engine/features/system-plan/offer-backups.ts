@@ -3,10 +3,9 @@ import { posix } from 'node:path';
 import type { BackupChoice } from '../../../contract/add-system.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
-import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
-import { type DataMatch, type FolderSample, matchDatabase, matchFolder } from '../../snapshots/inventory/match-data.ts';
+import type { DataItem } from '../../../contract/snapshot.ts';
+import { type DataMatch, matchDatabase, tablesOf } from '../../snapshots/inventory/match-data.ts';
 import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
-import type { DataSamples } from '../../snapshots/sources/sample-data.ts';
 import { engineOf, engineOfServer } from '../../databases/registry.ts';
 import { databaseContentOf } from '../../backups/formats/database-contents.ts';
 import type { TestedBackup } from './backup-contents.ts';
@@ -14,10 +13,13 @@ import type { KnownPage } from './health-check/backup-texts.ts';
 import { patternOfPart, toOnly, UNNAMED } from './offer-parts.ts';
 import { hasLatestName, rotationOf, tierOf } from '../../backups/names/rotation.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
-import { platformOf } from '../../platforms/registry.ts';
 import type { BackupImport } from '../../../contract/system.ts';
+import type { Production } from './match-contents.ts';
+import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 
-export interface OfferedBackup extends BackupChoice {
+export interface OfferedBackup extends BackupChoice, Pick<DataMatch, 'distance'> {
+  /** What it lacks, compared with production. */
+  differences?: readonly ComparisonRow[] | undefined;
   tested: TestedBackup;
   /** The nested archive or dump, and the folder in it. Both can be empty. */
   part: string;
@@ -25,7 +27,7 @@ export interface OfferedBackup extends BackupChoice {
   only: string | undefined;
   /** Set if the dump has several databases. */
   database: string | undefined;
-  /** True if only its tables speak for a dump, so another one with the same tables is as likely. */
+  /** True if only its tables or files speak for it, so another one with the same is as likely. */
   isAnonymous: boolean;
   /** Set if the application imports the backup itself. */
   import?: BackupImport;
@@ -37,17 +39,9 @@ export interface OfferedBackup extends BackupChoice {
   pages: readonly KnownPage[];
 }
 
-export interface Production {
-  deployment: Deployment;
-  samples: DataSamples;
-}
-
 type Found = DataMatch &
   Pick<BackupChoice, 'made_at'> &
   Omit<OfferedBackup, keyof BackupChoice | 'tested'> & { isShared?: boolean };
-
-/** The server and the restore test format a table's name differently. */
-export const plainTable = (name: string): string => name.replaceAll('"', '').replace(/^public\./u, '');
 
 /** Returns true if a nested dump or archive is among the files that the offer restores. */
 export function isInside(nested: string, { part, folder, only }: OfferedBackup): boolean {
@@ -66,14 +60,16 @@ export function offerBackups(
       const found =
         item.kind === 'database'
           ? [...inDumps(item, production, tested), ...inHolders(item, production, tested)]
-          : inFiles(item, production, tested);
+          : inFiles(item, tested);
       return found.map(({ isMatch, isShared, ...one }) => {
         const inner = [one.only === '.' ? undefined : one.only, one.database].filter((name) => name !== undefined);
         const title = [titleOfBackup(tested, backups), ...inner].join(' › ');
         // One such backup can cover several items.
         const own = isShared === true ? [item.id] : [];
         const id = [backup.pattern, backup.source.stanza, one.only, one.database, ...own].join('\n');
-        return { ...one, id, title, tested, backup: backup.pattern, is_match: isMatch };
+        const differs = isMatch && (one.differences?.length ?? 0) > 0;
+        const evidence = differs ? `${one.evidence}, but differs from production` : one.evidence;
+        return { ...one, id, title, evidence, tested, backup: backup.pattern, is_match: isMatch };
       });
     })
     .toSorted(
@@ -81,10 +77,18 @@ export function offerBackups(
         Number(b.is_match) - Number(a.is_match) ||
         compareRanks(a, b) ||
         Number(a.isAnonymous) - Number(b.isAnonymous) ||
+        compareDistances(a, b) ||
+        compareContents(a, b) ||
         Date.parse(b.made_at) - Date.parse(a.made_at),
     );
   const distinct = offers.filter(({ id }, index) => offers.findIndex((one) => one.id === id) === index);
   return [...Map.groupBy(distinct, (offer) => `${offer.is_match} ${jobOf(offer)}`).values()].flatMap(mostFrequentFirst);
+}
+
+/** The archives of twin volumes can both match, but only one has the same content. A much older backup is never preferred. */
+function compareContents(a: OfferedBackup, b: OfferedBackup): number {
+  if (Math.abs(Date.parse(b.made_at) - Date.parse(a.made_at)) > DAY_MS || !a.is_match) return 0;
+  return (a.differences?.length ?? 0) - (b.differences?.length ?? 0);
 }
 
 function compareRanks(a: OfferedBackup, b: OfferedBackup): number {
@@ -143,45 +147,27 @@ export function locatePart(
   return inner && { ...inner, patterns: [patternOfPart(node.name, nodes), ...inner.patterns] };
 }
 
-function inFiles(item: DataItem, { deployment, samples }: Production, { proof, folders }: TestedBackup): Found[] {
-  return folders.flatMap(({ part, files, texts }) => {
+function inFiles({ id }: DataItem, { proof, folders }: TestedBackup): Found[] {
+  return folders.flatMap(({ part, matches, texts }) => {
     const located = locatePart(proof.tree?.parts ?? [], part, proof.copy.made_at);
     if (located === null) return [];
     const { patterns, made_at } = located;
-    const madeMs = Date.parse(made_at);
-    const sample = samples.folders.get(item.id);
-    const match = matchFolder(
-      { files, madeMs },
-      platformOf(deployment).planning.pathOf(item, deployment.runtime),
-      sample === undefined ? null : withoutAbsentDatabases(sample, item, deployment, files),
-    );
-    if (match === null) return [];
-    const only = [...patterns, match.folder === '' ? '.' : toOnly(match.folder)].join('/');
-    return [{ ...match, part, only, made_at, texts, database: undefined, isAnonymous: false, pages: [] }];
+    const own = matches.filter(({ item }) => item === id);
+    const isTied = own.filter(({ isMatch }) => isMatch).length > 1;
+    return own.map(({ item: _item, ...match }) => {
+      const only = [...patterns, match.folder === '' ? '.' : toOnly(match.folder)].join('/');
+      return { ...match, part, only, made_at, texts, database: undefined, isAnonymous: isTied, pages: [] };
+    });
   });
 }
 
 const endsWithPath = (path: string, ending: string): boolean => `/${path}`.endsWith(`/${ending}`);
 
-/** A database file is an item of its own, so a backup of its folder may leave it out. */
-function withoutAbsentDatabases(
-  sample: FolderSample,
-  { id }: DataItem,
-  { data }: Deployment,
-  held: readonly { name: string }[],
-): FolderSample {
-  const absent = data
-    .flatMap(({ file }) => (file?.holder === id ? file : []))
-    .flatMap(({ engine, path }) => ['', ...(engineOf(engine).file?.companions ?? [])].map((suffix) => path + suffix))
-    .filter((path) => !held.some(({ name }) => endsWithPath(name, path)));
-  return { ...sample, files: sample.files.filter(({ name }) => !absent.includes(name)) };
-}
-
 /** Finds the copies of a database's own files. */
 function inHolders(item: DataItem, production: Production, tested: TestedBackup): Found[] {
   const server = serverOf(production.deployment, item);
   return holdersOf(production.deployment, item).flatMap((holder) =>
-    inFiles(holder, production, tested).flatMap((found): Found[] => {
+    inFiles(holder, tested).flatMap((found): Found[] => {
       const start = found.folder === '' ? '' : `${found.folder}/`;
       const { files = [] } = tested.folders.find(({ part }) => part === found.part) ?? {};
       const names = files.flatMap(({ name }) => (name.startsWith(start) ? name.slice(start.length) : []));
@@ -210,14 +196,14 @@ function isInPlace(part: string, production: Production, tested: TestedBackup): 
 }
 
 function inDumps(item: DataItem, production: Production, tested: TestedBackup): Found[] {
-  const { deployment, samples } = production;
+  const { deployment, measured } = production;
   const { proof, databases } = tested;
   const server = serverOf(deployment, item);
   const wanted = server === undefined ? item.file?.engine : engineOfServer(server).id;
   // An operator's database without SQL has no server that a dump could be loaded into.
   if (wanted === undefined) return [];
-  const comparison = { unit: databaseContentOf(wanted).units.group, mayListDropped: item.file !== undefined };
-  const tables = samples.tables.get(item.id)?.map(plainTable) ?? null;
+  const unit = databaseContentOf(wanted).units.group;
+  const tables = tablesOf(measured?.measurement.databases ?? [], item.id);
   return databases.flatMap(({ part, kind, isOneOfSeveral, texts, pages, ...dump }) => {
     const located = locatePart(proof.tree?.parts ?? [], part, proof.copy.made_at);
     if (located === null) return [];
@@ -227,7 +213,8 @@ function inDumps(item: DataItem, production: Production, tested: TestedBackup): 
     const name = isUnnamed ? null : recorded;
     const isOfServer = item.is_whole_server === true && server?.databases.some((one) => one.name === name) === true;
     const expected = isOfServer ? (name ?? '') : item.name;
-    const match = matchDatabase({ name, tables: dump.tables.map(plainTable) }, expected, tables, comparison);
+    const { tables: held = dump.tables, differences } = dump.matches.find((found) => found.item === item.id) ?? {};
+    const match = matchDatabase({ name, tables: held }, expected, tables, unit);
     if (kind !== wanted || match === null || isInPlace(part, production, tested)) return [];
     // Without SQL, a dump is loaded under its own names.
     const isShared = engineOf(wanted).sql === undefined && name !== null;
@@ -235,7 +222,7 @@ function inDumps(item: DataItem, production: Production, tested: TestedBackup): 
     const only = part === '' ? undefined : patterns.join('/');
     const database = isOneOfSeveral ? (dump.name ?? undefined) : undefined;
     return [
-      { ...match, part, folder: '', only, made_at, database, texts, pages, isShared, isAnonymous: name === null },
+      { ...match, differences, part, folder: '', only, made_at, database, texts, pages, isShared, isAnonymous: name === null },
     ];
   });
 }
@@ -244,10 +231,15 @@ function inDumps(item: DataItem, production: Production, tested: TestedBackup): 
 export function proposeCovers(offers: ReadonlyMap<string, readonly OfferedBackup[]>): Record<string, string> {
   const clear = [...offers].flatMap(([item, [first, ...others]]) => {
     if (first?.is_match !== true) return [];
-    const hasRival =
-      first.isAnonymous &&
-      others.some((other) => other.is_match && other.holder === undefined && jobOf(other) !== jobOf(first));
-    return hasRival ? [] : [[item, first.id] as const];
+    const isRival = (other: OfferedBackup): boolean =>
+      other.is_match && other.holder === undefined && jobOf(other) !== jobOf(first) && fitsAsWell(other, first);
+    return first.isAnonymous && others.some(isRival) ? [] : [{ item, offer: first }];
   });
-  return Object.fromEntries(clear.filter(([, id]) => clear.filter(([, other]) => other === id).length === 1));
+  const undisputed = clear.filter(
+    ({ item, offer }) => !clear.some((other) => other.item !== item && other.offer.id === offer.id && fitsAsWell(other.offer, offer)),
+  );
+  return Object.fromEntries(undisputed.map(({ item, offer }) => [item, offer.id]));
 }
+
+const compareDistances = (a: OfferedBackup, b: OfferedBackup): number => (a.distance ?? 0) - (b.distance ?? 0);
+const fitsAsWell = (a: OfferedBackup, b: OfferedBackup): boolean => compareDistances(a, b) <= 0;

@@ -9,8 +9,9 @@ import { platformOf } from '../../platforms/registry.ts';
 import { serverOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { usersOf } from '../../snapshots/inventory/disposable.ts';
 import type { ApplicationExport, TestedBackup } from './backup-contents.ts';
-import { locatePart, offerBackups, type OfferedBackup, type Production, titleOfBackup } from './offer-backups.ts';
+import { locatePart, offerBackups, type OfferedBackup, titleOfBackup } from './offer-backups.ts';
 import { toOnly } from './offer-parts.ts';
+import type { Production } from './match-contents.ts';
 
 /** A server may also hold the databases of other applications, which the import does not bring back. */
 function findOwnDatabase(deployment: Deployment, { default_database: usualName }: Application): DataItem[] {

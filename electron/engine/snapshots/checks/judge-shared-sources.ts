@@ -5,7 +5,7 @@ import { type Finding, warned } from './finding.ts';
 import type { Restore } from './judge-contents.ts';
 
 export const describeSharedSource = (names: readonly string[], source: string): string =>
-  `The same files (${source}) would be restored into ${joinWithAnd(names)}. Select a separate backup or folder for each.`;
+  `The same data (${source}) would be restored into ${joinWithAnd(names)}. Select a separate backup or folder for each.`;
 
 /** Without `only`, each step selects a folder by the name of its target. */
 export function judgeSharedSources(restores: readonly Restore[]): Finding[] {

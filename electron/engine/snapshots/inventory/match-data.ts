@@ -1,7 +1,5 @@
-/** Decides which backup belongs to a data item. Whether it is complete is for the comparison with production to say. */
-import { posix } from 'node:path';
+/** Decides which dump belongs to a database. Whether it is complete is for the comparison with production to say. */
 import { countOf } from '../../../contract/wording.ts';
-import type { RestoredFile } from '../../backups/core/restored-files.ts';
 import type { MeasuredDatabases } from '../../baselines/databases/measured.ts';
 
 export interface DataMatch {
@@ -11,41 +9,6 @@ export interface DataMatch {
   evidence: string;
   /** The number of tables that only one side has. Among several matches, the lowest is the right one. */
   distance?: number;
-}
-
-export interface FolderMatch extends DataMatch {
-  /** The folder in the backup, or empty for its root. */
-  folder: string;
-}
-
-/**
- * Matches a folder whose files are unknown. A similar name alone is never a match.
- * @param why Such as "production was not listed".
- */
-export function matchByPath(files: readonly RestoredFile[], path: string | null, why: string): FolderMatch {
-  // A path such as /data is only a name, which any backup may contain.
-  const atPath = path?.includes('/', 1) === true ? findByPath(files, path) : null;
-  if (atPath !== null) return { folder: atPath, isMatch: true, evidence: `has files at ${path ?? ''} (${why})` };
-  return { folder: findByName(files, path), isMatch: false, evidence: `was not compared, because ${why}` };
-}
-
-/** A volume's path ends in NAME/_data wherever the engine stores it. A copy of a folder is deeper than the original. */
-function findByPath(files: readonly RestoredFile[], path: string | null): string | null {
-  if (path === null) return null;
-  const ending = `${/\/[^/]+\/_data$/u.exec(path)?.[0] ?? path}/`;
-  let shortest: string | null = null;
-  for (const { name } of files) {
-    const at = `/${name}`.indexOf(ending);
-    const length = at + ending.length - 2;
-    if (at >= 0 && length < (shortest?.length ?? Infinity)) shortest = name.slice(0, length);
-  }
-  return shortest;
-}
-
-function findByName(files: readonly RestoredFile[], path: string | null): string {
-  if (path === null) return '';
-  // Every volume's folder is named _data, so only the folder above it tells them apart.
-  return findByPath(files, `/${posix.basename(path.replace(/\/_data$/u, ''))}`) ?? '';
 }
 
 /** Returns null if the item was not measured. */

@@ -44,6 +44,10 @@ function limitTo(files: RestoredFiles, top: string, names: ReadonlySet<string>):
     list: files.list.filter(({ name }) => isTaken(name)),
     links: () => new Map([...files.links()].filter(([name]) => isTaken(name))),
     folders: () => [...files.folders()].filter(isTaken),
+    outline() {
+      const { folders, links } = files.outline();
+      return { folders: new Map([...folders].filter(([name]) => isTaken(name))), links: [...links].filter(isTaken) };
+    },
     head: (name) => files.head(name),
     sample: () => files.sample().filter(({ name }) => isTaken(name)),
     onDisk: (wanted) => files.onDisk(wanted),
