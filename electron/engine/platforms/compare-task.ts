@@ -7,13 +7,14 @@ import {
   isOpenDifference,
   type ProductionComparison,
 } from '../../contract/production-comparison.ts';
-import { isFromLocalFile } from '../../contract/system.ts';
+
 import { iso, pluralize } from '../../contract/wording.ts';
 import { withAcceptances } from '../baselines/acceptances.ts';
 import { notCompared } from '../baselines/rows.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
 import type { RebuildTask, RunComparison, TaskContext } from '../rebuild/task.ts';
 import { measureRebuild, type RebuildRows } from './measure-rebuild.ts';
+import { howToMeasure } from '../snapshots/checks/comparison/not-measured.ts';
 
 const ACTION_ITEMS = { count: 10, characters: 200 };
 const CHECK_DATA = 'Log in and check the data, because the new site was not fully compared with production';
@@ -51,7 +52,7 @@ async function findRows(
   const checkData = 'Log in and check the data before the cutover.';
   if (selected === null)
     return nothingCompared(
-      `Production was not measured with this snapshot. ${context.isLive ? checkData : howToMeasure(context)}`,
+      `Production was not measured with this snapshot. ${context.isLive ? checkData : howToMeasure(context.system.system, context.settings)}`,
     );
   try {
     // From here on, the snapshot's secrets are masked.
@@ -63,14 +64,6 @@ async function findRows(
       `${isLive ? checkData : 'Rehearse again.'} The comparison failed: ${mask(describeError(thrown))}`,
     );
   }
-}
-
-function howToMeasure({ settings, system: { system } }: TaskContext): string {
-  if (isFromLocalFile(settings))
-    return `To read it from its server, run: blackstart system add ${system} --from ssh://USER@HOST`;
-  const refresh = `blackstart system refresh ${system}`;
-  if (settings.identity === undefined) return `Before the next rehearsal, run: ${refresh}`;
-  return `Install the current read-only script (blackstart system access ${system}), then run: ${refresh}`;
 }
 
 function nothingCompared(reason: string): RebuildRows {

@@ -11,7 +11,6 @@ import { judgeContents } from '../../../electron/engine/snapshots/checks/judge-c
 import { findUncovered } from '../../../electron/engine/snapshots/checks/judge-coverage.ts';
 import type { BackupListing } from '../../../electron/engine/snapshots/checks/data/backup-samples.ts';
 import { judgeServerRestores } from '../../../electron/engine/snapshots/checks/judge-server-restores.ts';
-import { matchFolder } from '../../../electron/engine/snapshots/inventory/match-data.ts';
 import { withEnginesOf } from '../../../electron/engine/snapshots/store/earlier-engines.ts';
 import type { Reading } from '../../../electron/engine/snapshots/store/source.ts';
 import { liveDeployment, readWith } from '../platforms/kubernetes/read/captured-namespace.ts';
@@ -82,17 +81,6 @@ it.each([
     trees: [{ top: '', paths }],
   }));
   expect(findings.map(({ outcome }) => outcome)).toEqual(outcomes);
-});
-
-it('does not take a file that was modified since the backup for a newer one', () => {
-  const logo = { name: 'logo.png', size: 1, mtimeMs: 0 };
-  const match = (createdMs: number) =>
-    matchFolder({ files: [logo], madeMs: 5000 }, null, {
-      files: [logo, { name: 'state', size: 1, mtimeMs: 9000, createdMs }],
-      isComplete: true,
-    });
-  expect(match(1000)?.isMatch).toBe(false);
-  expect(match(8000)).toMatchObject({ isMatch: true, evidence: 'has 1 of 2 files; the rest are newer' });
 });
 
 async function judge(

@@ -4,6 +4,7 @@ import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
+import type { Acceptances } from '../../baselines/acceptances.ts';
 
 /** A person's confirmation of an `attest` check. */
 export interface Attestation {
@@ -27,6 +28,10 @@ export interface ProbeContext extends BackupContext {
   escrow?: (key: string) => EscrowKeyView | null;
   /** Runs a `snapshot` check. The caller provides it, because snapshots belong to a higher layer. */
   snapshot?: ProbeRunner<'snapshot'>;
+  /** Returns the differences from production that people have accepted for a system. */
+  acceptances?: (system: string) => Acceptances;
+  /** Returns the backup checks of all other systems. */
+  otherBackups?: () => ProbeOf<'backup'>[];
   /** Pinned tool digests (SHA-256, hex), keyed by tool name. */
   pinned?: ReadonlyMap<string, { sha256: string }>;
 }

@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { isRemoteVariable } from '../../backups/sources/remote/remote-address.ts';
 import { availableParallelism } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
-import type { CheckBlock, Probe, ProbeOf } from '../../../contract/check.ts';
+import type { CheckBlock, Probe } from '../../../contract/check.ts';
 import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
 import { EngineError, describeError } from '../../../contract/errors.ts';
 import type { CheckProgress, Evidence, ProbeResult, ReadinessReport } from '../../../contract/readiness.ts';
@@ -42,7 +42,8 @@ import type { LastClockReading, ProbeContext, SnapshotProber } from './probe.ts'
 import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
 import { blameClock } from './blame-clock.ts';
 import { engineVariablesOf } from '../../backups/servers/container-engine.ts';
-import { attempt } from '../../base/platform/attempt.ts';
+import { readAcceptances } from '../../baselines/acceptances.ts';
+import { findCoverageProbe, listOtherBackups } from './related-checks.ts';
 
 /** Events are limited to 16 KiB, so larger evidence is stored as a blob. */
 const EVIDENCE_BYTES = 8 * 1024;
@@ -66,6 +67,8 @@ export interface ReadinessDeps {
   /** Looks up an escrowed key in the register. */
   escrow?: (key: string) => EscrowKeyView | null;
   revise?: ReviseResult;
+  /** Returns the runbooks of all systems, which may share a backup. */
+  runbooks?: () => readonly Runbook[];
   /** The Node binary for the key and database child processes. Defaults to the current executable. */
   nodePath?: string;
   /** The value of `{{blackstart}}`. */
@@ -308,7 +311,8 @@ export class ReadinessChecks {
     const context = { ...this.#context(check, run), hidesData: run.hidesData };
     const { wrong } = judgeClock(this.#deps.journal, context.clock);
     if (probe.kind !== 'backup') return blameClock(await runProbe(probe, context), probe, context, wrong);
-    const result = await (run.snapshots?.probeBackup(block.id, probe, context, scope.runbook, coverageProbeOf(check, run)) ??
+    const coverage = findCoverageProbe(scope.runbook, (other) => run.fill(other, scope));
+    const result = await (run.snapshots?.probeBackup(block.id, probe, context, scope.runbook, coverage) ??
       runBackupProbe(probe, context));
     if (result.outcome !== 'unknown') await recordKeyUseOfCheck(this.#deps.journal, probe, context);
     return blameClock(result, probe, context, wrong);
@@ -329,6 +333,8 @@ export class ReadinessChecks {
       scratchDir,
       lastClock: run.lastClock,
       pinned: this.#pins,
+      acceptances: (system) => readAcceptances(this.#deps.journal, system),
+      otherBackups: () => listOtherBackups(this.#deps.runbooks?.() ?? [], runbook),
       ...(escrow === undefined ? {} : { escrow }),
       ...(snapshots === undefined ? {} : { snapshot: (probe, context) => snapshots.probe(probe, context, runbook) }),
       secrets: run.secrets(scope),
@@ -482,11 +488,4 @@ function integerValue(value: Evidence[string]): EventValue {
   if (Array.isArray(value)) return value.map(integerValue);
   if (typeof value === 'object' && value !== null) return integersOnly(value);
   return value;
-}
-
-function coverageProbeOf({ scope }: PlannedCheck, run: CheckRun): ProbeOf<'snapshot'> | undefined {
-  const found = scope.runbook.checks.find(({ block }) => block.kind === 'snapshot' && block.prerequisite === 'backups');
-  // If a value is missing, that check reports it.
-  const probe = found && attempt(() => probeOf(run.fill(found.block, scope)));
-  return probe?.kind === 'snapshot' ? probe : undefined;
 }

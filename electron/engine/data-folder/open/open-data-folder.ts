@@ -133,6 +133,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     calledBy: (runbook) => library.calledBy(runbook),
     warnings: (runbook) => actionItemWarnings(findings.forRunbook(runbook)),
     escrow: (key) => viewEscrowKey(journal, key, clock.now()),
+    runbooks: () => library.runbooks(),
     revise: currentResultsIn(dataDir, journal),
     ...(options.onProgress === undefined ? {} : { onProgress: options.onProgress }),
     ...(options.onReadiness === undefined ? {} : { onChanged: options.onReadiness }),

@@ -4,14 +4,21 @@ import { resolve } from 'node:path';
 import type { FoundBackup } from '../../../contract/add-system.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import { isVerified } from '../../../contract/nightly.ts';
-import { type BackupProof, type BackupSource, ownTables, type RecognisedBackup, unitsOf, locationOf } from '../../../contract/prove.ts';
+import {
+  type BackupProof,
+  type BackupSource,
+  ownTables,
+  type RecognisedBackup,
+  unitsOf,
+  locationOf,
+} from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
 import { parseTypedPath } from '../../base/files/typed-path.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
-import { matchDatabase } from '../../snapshots/inventory/match-data.ts';
+import { matchDatabase } from '../../baselines/databases/match-dump.ts';
 import { listKnownBackups } from '../coverage/known-backups.ts';
 import { checkIdOfBackup } from '../../runbooks/system-file/backups.ts';
 import {
@@ -65,7 +72,8 @@ function hasUsableParts({ outcome, evidence }: BackupProof): boolean {
   return isVerified(outcome) || (failed !== undefined && fault !== 'ransomware') || reason === 'part-not-opened';
 }
 
-const subjectOf = ({ host, data }: Deployment): string => JSON.stringify([host?.address, data.map(({ id, path }) => [id, path])]);
+const subjectOf = ({ host, data }: Deployment): string =>
+  JSON.stringify([host?.address, data.map(({ id, path }) => [id, path])]);
 
 const keyOf = ({ at, stanza }: BackupSource): string => `${at}\n${stanza ?? ''}`;
 

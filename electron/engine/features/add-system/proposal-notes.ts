@@ -49,8 +49,15 @@ function describeCovers(covers: Covers): string[] {
     const items = group.map(({ item }) => item);
     return group[1] === undefined ? [] : describeSharedSource(items, group[1].offer.title);
   });
-  const partial = covers.flatMap(({ offer: { tested: { proof } } }) =>
-    isVerified(proof.outcome) ? [] : `Only some parts of the backup ${proof.backup.name} can be used. ${proof.summary}`,
+  const partial = covers.flatMap(
+    ({
+      offer: {
+        tested: { proof },
+      },
+    }) =>
+      isVerified(proof.outcome)
+        ? []
+        : `Only some parts of the backup ${proof.backup.name} can be used. ${proof.summary}`,
   );
   return [...new Set([...differences, ...shared, ...partial])];
 }

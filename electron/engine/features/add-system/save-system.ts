@@ -73,7 +73,10 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
     reading,
     earlyImages,
     // Other exclusions change the data items, which the scan has then not measured.
-    measure: async () => reading === scan.reading ? scan.measured : measureProduction(folder, { system, request: scan.source, access: scan.access, reading, signal }),
+    measure: async () =>
+      reading === scan.reading
+        ? scan.measured
+        : measureProduction(folder, { system, request: scan.source, access: scan.access, reading, signal }),
     by,
     signal,
     onProgress,

@@ -87,7 +87,11 @@ export async function scanProduction(
   return read(folder, { name: name || selected.name, into, existing, host, kubeconfig, source }, work);
 }
 
-async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 'measured'>, work: Work): Promise<Scan> {
+async function read(
+  folder: DataFolder,
+  scan: Omit<Scan, 'access' | 'reading' | 'measured'>,
+  work: Work,
+): Promise<Scan> {
   report(work, 'Reading the services and their data');
   const reading = await openSource(folder, { ...scan.source, measures: true }).read(work.signal);
   // The read-only key of the nightly refresh may not reach new data, so the host's own login is used.
@@ -95,7 +99,13 @@ async function read(folder: DataFolder, scan: Omit<Scan, 'access' | 'reading' | 
   const access = login && { ...login, identity: undefined };
   const system = scan.existing?.definition.system ?? systemIdOf(scan.name);
   if (access !== null) report(work, 'Measuring production');
-  const measured = await measureProduction(folder, { system, request: scan.source, access, reading, signal: work.signal });
+  const measured = await measureProduction(folder, {
+    system,
+    request: scan.source,
+    access,
+    reading,
+    signal: work.signal,
+  });
   return { ...scan, access, reading, measured };
 }
 

@@ -21,6 +21,7 @@ import type { RequiredChecks } from './system-checks.ts';
 import { CHECK_CLOCK } from '../../../contract/wrong-clock.ts';
 import { describeDifference, isOpenDifference } from '../../../contract/production-comparison.ts';
 import { type ComparisonReader, selectCompared } from './rebuild-comparison.ts';
+import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 
 const REHEARSAL_VALID_DAYS = 90;
 /** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
@@ -100,7 +101,9 @@ function fixOfCheck(
   if (check === undefined) return null;
   const { evidence } = check;
   if ('uncovered' in evidence) return { title: `Add the missing backups of ${name}`, action: 'add-backup' };
-  return evidence['is_fixed_by_refresh'] === true ? refresh(name) : null;
+  if (evidence['is_fixed_by_refresh'] === true) return refresh(name);
+  const differs = backupComparisonOf([check])?.rows.some(isOpenDifference) === true;
+  return differs ? { title: `Review the differences of ${name}`, action: 'compare' } : null;
 }
 
 /** A backup that failed its test is worse news, and opening the kit would not fix it. */

@@ -67,14 +67,24 @@ async function findExports(opened: OpenedContent, signal: AbortSignal): Promise<
   return exports.map(({ application, root }) => ({ application, root, part: partOf(opened) }));
 }
 
-export async function collectContents(into: BackupContents, opened: OpenedContent, production: Production, signal: AbortSignal): Promise<void> {
+export async function collectContents(
+  into: BackupContents,
+  opened: OpenedContent,
+  production: Production,
+  signal: AbortSignal,
+): Promise<void> {
   const exports = await findExports(opened, signal);
   into.exports = [...(into.exports ?? []), ...exports];
   const { engine, restored } = opened;
   const part = partOf(opened);
   const { dialect } = FORMATS[engine].content;
   if (restored?.files !== undefined)
-    into.folders.push({ part, files: restored.files.list, texts: sampleFileNames(restored.files), matches: await matchFolders(opened, restored.files, production) });
+    into.folders.push({
+      part,
+      files: restored.files.list,
+      texts: sampleFileNames(restored.files),
+      matches: await matchFolders(opened, restored.files, production),
+    });
   const kind = engineOfFormat(engine)?.id ?? null;
   // The target selects among the databases of such a dump, so the backup's entry does not have to.
   for (const [name, tables] of await listWithoutSql(opened))

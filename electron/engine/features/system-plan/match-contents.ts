@@ -14,7 +14,7 @@ import { engineOfFormat } from '../../databases/registry.ts';
 import { platformOf } from '../../platforms/registry.ts';
 import { periodOf } from '../../snapshots/checks/comparison/backup-period.ts';
 import { backupOccasion } from '../../snapshots/checks/comparison/compare-backups.ts';
-import { tablesOf } from '../../snapshots/inventory/match-data.ts';
+import { tablesOf } from '../../baselines/databases/match-dump.ts';
 
 export interface Production {
   deployment: Deployment;
@@ -33,7 +33,11 @@ export type MatchedFolder = FolderCandidate & Compared;
 /** `tables` are named as in production's measurement. */
 export type MatchedDump = Compared & { tables: string[] };
 
-export async function matchFolders(opened: OpenedContent, files: RestoredFiles, production: Production): Promise<MatchedFolder[]> {
+export async function matchFolders(
+  opened: OpenedContent,
+  files: RestoredFiles,
+  production: Production,
+): Promise<MatchedFolder[]> {
   if (opened.origin.successor !== undefined) return [];
   const { deployment, measured } = production;
   const { key = Buffer.alloc(0), measurement = NOTHING_MEASURED } = measured ?? {};
@@ -48,7 +52,13 @@ export async function matchFolders(opened: OpenedContent, files: RestoredFiles, 
   const matched: MatchedFolder[] = [];
   for (const item of deployment.data.filter(({ kind }) => kind !== 'database')) {
     const path = platformOf(deployment).planning.pathOf(item, deployment.runtime);
-    const candidates = await locateFolder({ files, item: { ...item, path }, production: measurement.files, key, period });
+    const candidates = await locateFolder({
+      files,
+      item: { ...item, path },
+      production: measurement.files,
+      key,
+      period,
+    });
     for (const candidate of candidates) {
       const isLikely = measured !== null && (candidate.isMatch || candidate === candidates[0]);
       const differences = isLikely ? await compare(item, candidate.folder) : [];
@@ -59,7 +69,11 @@ export async function matchFolders(opened: OpenedContent, files: RestoredFiles, 
 }
 
 /** @param name The name of the database in the dump, if that records it. */
-export async function matchDump(opened: OpenedContent, name: string | null, production: Production): Promise<MatchedDump[]> {
+export async function matchDump(
+  opened: OpenedContent,
+  name: string | null,
+  production: Production,
+): Promise<MatchedDump[]> {
   if (opened.origin.successor !== undefined) return [];
   const engine = engineOfFormat(opened.engine)?.id;
   const { databases } = production.measured?.measurement ?? NOTHING_MEASURED;
@@ -72,13 +86,18 @@ export async function matchDump(opened: OpenedContent, name: string | null, prod
       entries ??= await measureBackupDatabase(opened, item, periodOf(opened), name ?? '');
       const found = entries.map((entry) => ({ ...entry, item: item.id, name: item.name }));
       const tables = tablesOf(found, item.id);
-      if (tables !== null) matched.push({ item: item.id, tables, differences: findDifferences(item, { databases: found }, production) });
+      if (tables !== null)
+        matched.push({ item: item.id, tables, differences: findDifferences(item, { databases: found }, production) });
     }
   }
   return matched;
 }
 
-function findDifferences({ id }: DataItem, found: Partial<Measurement>, { deployment, measured }: Production): ComparisonRow[] {
+function findDifferences(
+  { id }: DataItem,
+  found: Partial<Measurement>,
+  { deployment, measured }: Production,
+): ComparisonRow[] {
   const { files, databases } = measured?.measurement ?? NOTHING_MEASURED;
   const expected = {
     ...NOTHING_MEASURED,

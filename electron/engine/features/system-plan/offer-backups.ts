@@ -4,7 +4,7 @@ import type { BackupChoice } from '../../../contract/add-system.ts';
 import { isVerified } from '../../../contract/nightly.ts';
 import type { RestoreTestNode } from '../../../contract/proof-tree.ts';
 import type { DataItem } from '../../../contract/snapshot.ts';
-import { type DataMatch, matchDatabase, tablesOf } from '../../snapshots/inventory/match-data.ts';
+import { type DataMatch, matchDatabase, tablesOf } from '../../baselines/databases/match-dump.ts';
 import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { engineOf, engineOfServer } from '../../databases/registry.ts';
 import { databaseContentOf } from '../../backups/formats/database-contents.ts';
@@ -195,6 +195,9 @@ function isInPlace(part: string, production: Production, tested: TestedBackup): 
   );
 }
 
+const isUnnamed = (recorded: string | null, item: DataItem): boolean =>
+  item.file !== undefined || (UNNAMED.test(recorded ?? '') && recorded !== item.name);
+
 function inDumps(item: DataItem, production: Production, tested: TestedBackup): Found[] {
   const { deployment, measured } = production;
   const { proof, databases } = tested;
@@ -209,11 +212,13 @@ function inDumps(item: DataItem, production: Production, tested: TestedBackup): 
     if (located === null) return [];
     const { patterns, made_at } = located;
     const recorded = dump.name ?? (part === '' ? proof.backup.source.database : undefined) ?? null;
-    const isUnnamed = item.file !== undefined || (UNNAMED.test(recorded ?? '') && recorded !== item.name);
-    const name = isUnnamed ? null : recorded;
+    const name = isUnnamed(recorded, item) ? null : recorded;
     const isOfServer = item.is_whole_server === true && server?.databases.some((one) => one.name === name) === true;
     const expected = isOfServer ? (name ?? '') : item.name;
-    const { tables: held = dump.tables, differences } = dump.matches.find((found) => found.item === item.id) ?? {};
+    const { tables: held, differences } = dump.matches.find((found) => found.item === item.id) ?? {
+      tables: dump.tables,
+      differences: [],
+    };
     const match = matchDatabase({ name, tables: held }, expected, tables, unit);
     if (kind !== wanted || match === null || isInPlace(part, production, tested)) return [];
     // Without SQL, a dump is loaded under its own names.
@@ -222,7 +227,19 @@ function inDumps(item: DataItem, production: Production, tested: TestedBackup): 
     const only = part === '' ? undefined : patterns.join('/');
     const database = isOneOfSeveral ? (dump.name ?? undefined) : undefined;
     return [
-      { ...match, differences, part, folder: '', only, made_at, database, texts, pages, isShared, isAnonymous: name === null },
+      {
+        ...match,
+        differences,
+        part,
+        folder: '',
+        only,
+        made_at,
+        database,
+        texts,
+        pages,
+        isShared,
+        isAnonymous: name === null,
+      },
     ];
   });
 }
@@ -236,7 +253,8 @@ export function proposeCovers(offers: ReadonlyMap<string, readonly OfferedBackup
     return first.isAnonymous && others.some(isRival) ? [] : [{ item, offer: first }];
   });
   const undisputed = clear.filter(
-    ({ item, offer }) => !clear.some((other) => other.item !== item && other.offer.id === offer.id && fitsAsWell(other.offer, offer)),
+    ({ item, offer }) =>
+      !clear.some((other) => other.item !== item && other.offer.id === offer.id && fitsAsWell(other.offer, offer)),
   );
   return Object.fromEntries(undisputed.map(({ item, offer }) => [item, offer.id]));
 }

@@ -29,7 +29,9 @@ export function listReplacements(before: RebuildPlan, after: RebuildPlan): Repla
           hint: `Select a backup of the same kind, or first remove the step "${old.title}" from the runbooks.`,
         },
       );
-    return next.backup === old.backup && next.only === old.only ? [] : [{ old, next }];
+    return next.backup === old.backup && next.only === old.only && next.database === old.database
+      ? []
+      : [{ old, next }];
   });
 }
 
@@ -41,8 +43,10 @@ function replaceInBlock({ info, text }: Fence, { old, next }: Replacement): stri
   const step = steps.filter(isMap).find((fields) => fields.get('on') === old.on && fields.get('backup') === old.backup);
   if (step === undefined) return null;
   step.set('backup', next.backup);
-  if (next.only === undefined) step.delete('only');
-  else step.set('only', next.only);
+  for (const field of ['only', 'database'] as const) {
+    if (next[field] === undefined) step.delete(field);
+    else step.set(field, next[field]);
+  }
   return document.toString({ lineWidth: 0, flowCollectionPadding: false }).trimEnd();
 }
 

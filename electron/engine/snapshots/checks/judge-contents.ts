@@ -35,16 +35,22 @@ function contains({ into, backup }: Restore, { databases, trees }: BackupListing
   });
 }
 
-/** @param list Is only called for a backup that an item depends on, because it may have to restore it. */
+/**
+ * @param list Is only called for a backup that an item depends on, because it may have to restore it.
+ * @param compared The ids of the items that the comparison with production has already judged.
+ */
 export async function judgeContents(
   snapshot: Pick<Snapshot, 'data' | 'database_servers'>,
   { restores = [], excluded = [] }: Pick<ProbeOf<'snapshot'>, 'restores' | 'excluded'>,
   list: (restore: Restore) => Promise<BackupListing>,
+  compared: readonly string[] = [],
 ): Promise<Finding[]> {
   const targets = restores.map(({ into }) => into);
   const uncovered = findUncovered(snapshot, targets, excluded);
   const lostUnless = (holds: Holds): DataItem[] =>
-    findUncovered(snapshot, targets, excluded, holds).filter((item) => !uncovered.includes(item) && item.size !== 0);
+    findUncovered(snapshot, targets, [...excluded, ...compared], holds).filter(
+      (item) => !uncovered.includes(item) && item.size !== 0,
+    );
   if (lostUnless(() => false).length === 0) return [];
   const answers = new Map<Restore['into'], Map<DataItem, boolean | null>>();
   for (const restore of restores) {

@@ -9,7 +9,9 @@ export const describeSharedSource = (names: readonly string[], source: string): 
 
 /** Without `only`, each step selects a folder by the name of its target. */
 export function judgeSharedSources(restores: readonly Restore[]): Finding[] {
-  const ofFiles = restores.filter(({ into, backup }) => !isDatabaseId(into.kind) && into.imported === undefined && backup.only);
+  const ofFiles = restores.filter(
+    ({ into, backup }) => !isDatabaseId(into.kind) && into.imported === undefined && backup.only,
+  );
   const sourceOf = ({ backup: { at, stanza, only } }: Restore): string => [at, stanza ?? [], only].flat().join(' › ');
   return [...Map.groupBy(ofFiles, sourceOf)].flatMap(([source, group]) => {
     const names = [...new Set(group.map(({ into }) => into.name))];

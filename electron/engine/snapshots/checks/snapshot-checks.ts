@@ -26,13 +26,22 @@ import { judgeUndeclared } from './judge-undeclared.ts';
 import { judgeTls } from './judge-tls.ts';
 import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
 import { scopeOf } from '../../backups/core/restore-scope.ts';
+import { BackupComparer, type ComparedBackups, type Observer } from './comparison/backup-comparer.ts';
+import { withoutBaseline } from './comparison/not-measured.ts';
+import { BaselineStore } from '../../baselines/store.ts';
+import { type Acceptances, withAcceptances } from '../../baselines/acceptances.ts';
+import { withComparison } from '../../../contract/backup-comparison.ts';
+import { judgeSharedSources } from './judge-shared-sources.ts';
 
 type OfSystem = Pick<Runbook, 'system'>;
 type SnapshotProbe = ProbeOf<'snapshot'>;
+type CheckHost = DataHost & { compared: ComparedBackups | null };
 
 export class SnapshotChecks implements SnapshotProber {
   readonly #store: SnapshotStore;
   readonly #samples = new BackupSamples();
+  /** Keyed by system. Null if it has no snapshot or no baseline. */
+  readonly #comparers = new Map<string, BackupComparer | null>();
 
   constructor(dataDir: string) {
     this.#store = new SnapshotStore(dataDir);
@@ -43,11 +52,52 @@ export class SnapshotChecks implements SnapshotProber {
     probe: ProbeOf<'backup'>,
     context: ProbeContext,
     { system }: OfSystem,
+    coverage?: SnapshotProbe,
   ): Promise<ProbeResult> {
     if (system?.definition.snapshot === undefined) return runBackupProbe(probe, context);
     const { system: name, master_key: masterKey } = system.definition;
     const scoped = { ...context, scope: scopeOf(probe, { system }) };
-    return (await this.#samples.take({ system: name, check, backup: probe }, masterKey, scoped)).result;
+    const test = async (observer: Observer): Promise<ProbeResult> => {
+      const { result } = await this.#samples.take({ system: name, check, backup: probe }, masterKey, {
+        ...scoped,
+        ...observer,
+      });
+      return result;
+    };
+    if (coverage === undefined) return test({});
+    return this.#comparerOf(name, context)?.observe(check, coverage, test) ?? test({});
+  }
+
+  #comparerOf(system: string, { clock }: ProbeContext): BackupComparer | null {
+    if (!this.#comparers.has(system)) {
+      const selected = new BaselineStore(this.#store.dataDir).around(system, clock.now());
+      const snapshot = selected && this.#store.latest(system);
+      this.#comparers.set(system, selected && snapshot && new BackupComparer(snapshot, selected));
+    }
+    return this.#comparers.get(system) ?? null;
+  }
+
+  /** Only restores a backup whose own check has not run in this round. */
+  async #compareBackups(
+    probe: SnapshotProbe,
+    context: ProbeContext,
+    runbook: OfSystem,
+  ): Promise<ComparedBackups | null> {
+    const { system, restores = [] } = probe;
+    const comparer = this.#comparerOf(system, context);
+    if (comparer === null) {
+      const settings = runbook.system?.definition.snapshot;
+      if (settings === undefined || restores.length === 0) return null;
+      return { comparison: withoutBaseline(system, settings, context.clock.now()), decided: [], problems: [] };
+    }
+    for (const restore of restores) {
+      if (comparer.hasObserved(restore)) continue;
+      const backup = { ...restore.backup, restores: partsRestoredFrom(restore.check, restores) };
+      await this.probeBackup(restore.check, backup, { ...context, hidesData: true }, runbook, probe);
+    }
+    const compared = comparer.compare(probe, context.otherBackups?.() ?? [], context.clock.now());
+    const acceptances: Acceptances = context.acceptances?.(system) ?? new Map();
+    return { ...compared, comparison: withAcceptances(compared.comparison, acceptances) };
   }
 
   async probe(probe: SnapshotProbe, context: ProbeContext, runbook: OfSystem): Promise<ProbeResult> {
@@ -58,13 +108,15 @@ export class SnapshotChecks implements SnapshotProber {
     if (restored !== undefined) return verifyRestoredData(system, restored, host);
     const state = stateOfSnapshots(store, system, prerequisite);
     const snapshot = store.latest(system);
-    const result = await this.#judge(probe, snapshot, host).then(summarize, (thrown: unknown) =>
+    const compared = prerequisite === 'backups' ? await this.#compareBackups(probe, context, runbook) : null;
+    const judged = await this.#judge(probe, snapshot, { ...host, compared }).then(summarize, (thrown: unknown) =>
       verdictFromError(thrown, context.signal),
     );
+    const result = compared === null ? judged : withComparison(judged, compared.comparison);
     return { ...result, evidence: { ...result.evidence, ...state } };
   }
 
-  async #judge(probe: SnapshotProbe, snapshot: Snapshot | null, host: DataHost): Promise<Finding[]> {
+  async #judge(probe: SnapshotProbe, snapshot: Snapshot | null, host: CheckHost): Promise<Finding[]> {
     const { system, prerequisite } = probe;
     if (snapshot === null)
       return this.#store.ids(system).length === 0
@@ -83,7 +135,7 @@ export class SnapshotChecks implements SnapshotProber {
     ];
   }
 
-  async #judgeContent(probe: SnapshotProbe, snapshot: Snapshot, host: DataHost): Promise<Finding[]> {
+  async #judgeContent(probe: SnapshotProbe, snapshot: Snapshot, host: CheckHost): Promise<Finding[]> {
     const targets = (probe.restores ?? []).map(({ into }) => into);
     const list = ({ check, backup }: Restore) => {
       const restores = partsRestoredFrom(check, probe.restores);
@@ -98,7 +150,9 @@ export class SnapshotChecks implements SnapshotProber {
         return [
           judgeCoverage(snapshot, targets, probe.excluded ?? []),
           ...judgeUnread(snapshot, targets),
-          ...(await judgeContents(snapshot, probe, list)),
+          ...judgeSharedSources(probe.restores ?? []),
+          ...(host.compared?.problems ?? []),
+          ...(await judgeContents(snapshot, probe, list, host.compared?.decided)),
           ...(await judgeServerRestores(snapshot, probe, list)),
           ...(await judgeUndeclared(snapshot, probe, list)),
         ];

@@ -5,7 +5,7 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 import { runQuietly } from '../../base/tool/run-quietly.ts';
 import type { HostAccess } from './host-access.ts';
 import { ProductionHost } from './production-host.ts';
-import { PAGE_BYTES, PAGE_OPTIONS, SAMPLING } from './script/sampling.ts';
+import { PAGE_BYTES, PAGE_OPTIONS, PAGE_REQUEST } from './script/page-request.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 export interface LiveSite {
@@ -40,7 +40,7 @@ export function withLiveSite<T>(
   const using = (request: Request): Promise<T> => work((url) => readPage(request, new URL(url)));
   if (routes !== undefined) return using((url) => askIngress(routes, url, env, signal));
   if (access === null) return work(null);
-  return ProductionHost.use(access, SAMPLING, signal, (host) =>
+  return ProductionHost.use(access, PAGE_REQUEST, signal, (host) =>
     using(async (url) => (await host.ask('page', [url.href, listeningAddress(deployment, url)])).stdout.toString()),
   );
 }

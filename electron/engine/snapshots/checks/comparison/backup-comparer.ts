@@ -47,12 +47,18 @@ export class BackupComparer {
   }
 
   /** Runs the restore test of a backup, and measures what each step takes from it. */
-  async observe(check: string, { restores = [], excluded = [] }: Steps, test: (observer: Observer) => Promise<ProbeResult>): Promise<ProbeResult> {
+  async observe(
+    check: string,
+    { restores = [], excluded = [] }: Steps,
+    test: (observer: Observer) => Promise<ProbeResult>,
+  ): Promise<ProbeResult> {
     const deployment = this.#deployment;
     const selected = this.#selected;
     const targets = restores.map(({ into }) => into);
     const own = restores.filter((restore) => restore.check === check);
-    const measurements = new Map(own.map((restore) => [restore, new RestoreMeasurement({ deployment, restore, targets, selected })]));
+    const measurements = new Map(
+      own.map((restore) => [restore, new RestoreMeasurement({ deployment, restore, targets, selected })]),
+    );
     const known = { deployment, excluded, production: selected.baseline.measurement.databases };
     const otherDumps: string[] = [];
     const onOpened = async (content: OpenedContent): Promise<void> => {
@@ -60,7 +66,8 @@ export class BackupComparer {
       if (await isDumpOfOtherData(content, known)) otherDumps.push(content.origin.path);
     };
     const result = await test({ onOpened, digestsFile: sampledIn(filesOfBaselines(selected)) });
-    for (const [restore, measurement] of measurements) this.#tested.set(keyOf(restore), { measurement, result, otherDumps });
+    for (const [restore, measurement] of measurements)
+      this.#tested.set(keyOf(restore), { measurement, result, otherDumps });
     return result;
   }
 
@@ -81,10 +88,22 @@ export class BackupComparer {
       measured.push(result);
       // An unreadable backup must not clear the differences that an earlier round has found.
       if (failure !== undefined && result.period === null)
-        problems.push(notChecked('not-restored', `The backup of ${restore.into.name} was not compared with production. ${failure}`));
+        problems.push(
+          notChecked('not-restored', `The backup of ${restore.into.name} was not compared with production. ${failure}`),
+        );
     }
-    const comparison = compareBackups({ deployment: this.#deployment, excluded, selected: this.#selected, restores: measured, now });
-    const rows = arrangeRows([...comparison.rows, ...this.#listUncovered(steps), ...this.#listUnrestored(restores, others)]);
+    const comparison = compareBackups({
+      deployment: this.#deployment,
+      excluded,
+      selected: this.#selected,
+      restores: measured,
+      now,
+    });
+    const rows = arrangeRows([
+      ...comparison.rows,
+      ...this.#listUncovered(steps),
+      ...this.#listUnrestored(restores, others),
+    ]);
     return { comparison: { ...comparison, rows }, decided: this.#listDecided(measured, rows), problems };
   }
 
@@ -93,7 +112,10 @@ export class BackupComparer {
     return findUncovered(this.#deployment, targets, excluded).map(({ kind, name }) => {
       const part = kind === 'database' ? 'databases' : 'files';
       const item = `${capitalize(kind)} ${name}`;
-      return notCompared({ part, item, production: 'Exists', found: 'No backup' }, 'No step restores it. Add a backup, or exclude it.');
+      return notCompared(
+        { part, item, production: 'Exists', found: 'No backup' },
+        'No step restores it. Add a backup, or exclude it.',
+      );
     });
   }
 

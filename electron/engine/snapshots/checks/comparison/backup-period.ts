@@ -4,7 +4,12 @@ import type { OpenedContent } from '../../../backups/core/context.ts';
 import type { BackupPeriod } from '../../../baselines/occasion.ts';
 
 /** These formats record when they were started. The others record their end, if anything. */
-const RECORD_START: readonly OpenedContent['engine'][] = ['postgres-custom', 'postgres-plain', 'postgres-dumpall', 'redis'];
+const RECORD_START: readonly OpenedContent['engine'][] = [
+  'postgres-custom',
+  'postgres-plain',
+  'postgres-dumpall',
+  'redis',
+];
 
 /** A file time beyond this is wrong, and does not show that the job was still running. */
 const LONGEST_JOB_MS = 12 * HOUR_MS;

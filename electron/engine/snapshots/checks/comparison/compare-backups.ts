@@ -21,7 +21,13 @@ export function backupOccasion(deployment: Deployment, excluded: readonly string
 }
 
 /** A data item without a restore step is left out, because it fails the check whatever the backups contain. */
-export function compareBackups({ deployment, excluded, selected, restores, now }: MeasuredBackups): ProductionComparison {
+export function compareBackups({
+  deployment,
+  excluded,
+  selected,
+  restores,
+  now,
+}: MeasuredBackups): ProductionComparison {
   const { measurement, measured_at } = selected.baseline;
   const restored = new Set(restores.flatMap(({ items }) => items));
   const isExpected = ({ item }: { item: string }): boolean =>

@@ -80,7 +80,13 @@ export class RestoreMeasurement {
     if (this.#error !== undefined || chosen === undefined) return this.#unmeasured(this.#error ?? unopened);
     const { files, period, time } = chosen;
     const databases = isDatabaseId(this.#into.kind) ? chosen.databases : this.#databasesIn(chosen);
-    return { items: this.#items.map(({ id }) => id), files, databases, period, made_ms: time.recoverable?.at ?? time.at };
+    return {
+      items: this.#items.map(({ id }) => id),
+      files,
+      databases,
+      period,
+      made_ms: time.recoverable?.at ?? time.at,
+    };
   }
 
   /** Returns true if the step restores this part of the backup, into a database or as a file. */
@@ -100,7 +106,14 @@ export class RestoreMeasurement {
 
   #add(content: OpenedContent, measured: Partial<Candidate>): void {
     const { origin } = content;
-    this.#candidates.push({ ...origin, name: origin.path, period: periodOf(content), files: [], databases: [], ...measured });
+    this.#candidates.push({
+      ...origin,
+      name: origin.path,
+      period: periodOf(content),
+      files: [],
+      databases: [],
+      ...measured,
+    });
   }
 
   /** A restore only looks into nested archives if the level around them has nothing for it. */
@@ -112,7 +125,8 @@ export class RestoreMeasurement {
 
   async #seeDump(content: OpenedContent): Promise<void> {
     const { origin, engine } = content;
-    if (engineOfFormat(engine)?.id !== this.#into.kind || !this.#isNamed(origin.path) || this.#isSuperseded(origin)) return;
+    if (engineOfFormat(engine)?.id !== this.#into.kind || !this.#isNamed(origin.path) || this.#isSuperseded(origin))
+      return;
     const source = this.#into.all_databases === true ? '' : this.#request.restore.backup.database;
     const databases: MeasuredDatabases = [];
     for (const item of this.#items.filter((database) => this.#canLoad(content, database)))
@@ -160,13 +174,15 @@ export class RestoreMeasurement {
     const { path, depth } = content.origin;
     const engine = engineOfFormat(content.engine);
     if (engine === undefined || !this.#isNamed(path)) return;
-    if (depth === 0) this.#add(content, { files: this.#unmeasured('Its backup is a database, not a set of files.').files });
+    if (depth === 0)
+      this.#add(content, { files: this.#unmeasured('Its backup is a database, not a set of files.').files });
     const isDataFolder = FORMATS[content.engine].isRestoredFirst === true;
     for (const item of this.#items) {
       const server = serverOf(this.#request.deployment, item);
       const isOfServer = isDataFolder && server !== undefined && engineOfServer(server) === engine;
       const isOfFile = item.file?.engine === engine.id && `/${path}`.endsWith(`/${item.file.path}`);
-      if (isOfServer || isOfFile) this.#embedded.push({ path, item, entries: await measureBackupDatabase(content, item, periodOf(content)) });
+      if (isOfServer || isOfFile)
+        this.#embedded.push({ path, item, entries: await measureBackupDatabase(content, item, periodOf(content)) });
     }
   }
 
@@ -176,7 +192,9 @@ export class RestoreMeasurement {
     );
     return this.#items.filter(isDatabase).flatMap((item) => {
       const found = inPlace.find((embedded) => embedded.item === item);
-      return found?.entries ?? unmeasuredDatabase(item, 'It is restored as files, so only a rehearsal compares its content.');
+      return (
+        found?.entries ?? unmeasuredDatabase(item, 'It is restored as files, so only a rehearsal compares its content.')
+      );
     });
   }
 

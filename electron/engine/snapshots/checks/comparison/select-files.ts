@@ -39,7 +39,8 @@ export function selectFiles(
 
 function limitTo(files: RestoredFiles, top: string, names: ReadonlySet<string>): RestoredFiles {
   const prefix = top === '' ? '' : `${top}/`;
-  const isTaken = (path: string): boolean => path.startsWith(prefix) && names.has(path.slice(prefix.length).split('/')[0] ?? '');
+  const isTaken = (path: string): boolean =>
+    path.startsWith(prefix) && names.has(path.slice(prefix.length).split('/')[0] ?? '');
   return {
     list: files.list.filter(({ name }) => isTaken(name)),
     links: () => new Map([...files.links()].filter(([name]) => isTaken(name))),

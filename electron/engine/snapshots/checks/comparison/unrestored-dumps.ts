@@ -12,7 +12,7 @@ import { measureBackupDatabase } from '../../../baselines/databases/measure-back
 import type { MeasuredDatabases } from '../../../baselines/databases/measured.ts';
 import { different } from '../../../baselines/rows.ts';
 import { engineOfFormat, isMainDatabase } from '../../../databases/registry.ts';
-import { matchDatabase, tablesOf } from '../../inventory/match-data.ts';
+import { matchDatabase, tablesOf } from '../../../baselines/databases/match-dump.ts';
 import { periodOf } from './backup-period.ts';
 import { selectsEverything } from './select-files.ts';
 
@@ -25,13 +25,20 @@ export interface KnownData {
 /** The live files of a database belong to the volume that they are in. */
 function isCurrentDump({ origin, engine: format, counts }: OpenedContent): boolean {
   const engine = engineOfFormat(format);
-  if (engine?.server === undefined || !isMainDatabase(engine.id) || FORMATS[format].isRestoredFirst === true) return false;
-  const hasData = counts !== undefined && counts.tables.some(({ rows }) => rows > 0) && !hasOnlySystemData(counts.tables, origin.path);
+  if (engine?.server === undefined || !isMainDatabase(engine.id) || FORMATS[format].isRestoredFirst === true)
+    return false;
+  const hasData =
+    counts !== undefined &&
+    counts.tables.some(({ rows }) => rows > 0) &&
+    !hasOnlySystemData(counts.tables, origin.path);
   return hasData && origin.depth > 0 && origin.successor === undefined;
 }
 
 /** The system's own databases need no warning, because each is restored, is excluded, or fails the check. */
-export async function isDumpOfOtherData(content: OpenedContent, { deployment, excluded, production }: KnownData): Promise<boolean> {
+export async function isDumpOfOtherData(
+  content: OpenedContent,
+  { deployment, excluded, production }: KnownData,
+): Promise<boolean> {
   if (!isCurrentDump(content)) return false;
   const own = deployment.data.filter(({ kind }) => kind === 'database');
   const ids = [...own.map(({ id }) => id), ...excluded.filter((id) => id.startsWith('database:'))];
@@ -55,7 +62,12 @@ export function isRestoredByOthers(at: string, path: string, checks: readonly Pr
 
 export function reportUnrestored(path: string): ComparisonRow {
   return different(
-    { part: 'databases', item: `Dump ${path}`, production: 'Not a database of this system', found: 'In the backup, but no system restores it' },
+    {
+      part: 'databases',
+      item: `Dump ${path}`,
+      production: 'Not a database of this system',
+      found: 'In the backup, but no system restores it',
+    },
     { identity: [untaggedPattern(path), 'unrestored'], effect: 'at-risk' },
   );
 }

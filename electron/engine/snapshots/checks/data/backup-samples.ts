@@ -136,6 +136,7 @@ async function restoreAndSample(
   };
   const onOpened = async (content: OpenedContent): Promise<void> => {
     try {
+      await context.onOpened?.(content);
       const { databases = [], files } = content.restored ?? {};
       sampled.listing.databases.push(...databases.map(({ name }) => name));
       const part = content.isPart ? content.name : '';

@@ -1,8 +1,7 @@
-/** The requests that compare production with backups while a system is added. A forced command does not have them. */
+/** The request for a page of the live site while a system is added. A forced command does not have it. */
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import type { Subject } from './read-script.ts';
 
-export const SAMPLE_BYTES = 200_000;
 export const PAGE_BYTES = 1_000_000;
 /** The certificate has a check of its own, and no credential is sent. */
 export const PAGE_OPTIONS = [
@@ -19,10 +18,9 @@ export const PAGE_OPTIONS = [
   '30',
 ];
 
-export const SAMPLING: Subject = {
-  verbs: scriptFile(new URL('./sample-verbs.sh', import.meta.url)),
+export const PAGE_REQUEST: Subject = {
+  verbs: scriptFile(new URL('./page-verb.sh', import.meta.url)),
   variables: {
-    sample_bytes: String(SAMPLE_BYTES),
     page_bytes: String(PAGE_BYTES),
     page_options: PAGE_OPTIONS.join(' '),
   },

@@ -1,6 +1,6 @@
 /** Decides which dump belongs to a database. Whether it is complete is for the comparison with production to say. */
 import { countOf } from '../../../contract/wording.ts';
-import type { MeasuredDatabases } from '../../baselines/databases/measured.ts';
+import type { MeasuredDatabases } from './measured.ts';
 
 export interface DataMatch {
   /** If false, the backup is only not ruled out, and a person must select it. */

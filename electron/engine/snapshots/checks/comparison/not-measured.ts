@@ -1,0 +1,26 @@
+/** What a comparison says about a system that has no baseline. */
+import type { ProductionComparison } from '../../../../contract/production-comparison.ts';
+import { isFromLocalFile, type SnapshotSettings } from '../../../../contract/system.ts';
+import { iso } from '../../../../contract/wording.ts';
+import { notCompared } from '../../../baselines/rows.ts';
+import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
+
+export function howToMeasure(system: string, settings: SnapshotSettings): string {
+  if (isFromLocalFile(settings))
+    return `To read it from its server, run: blackstart system add ${system} --from ssh://USER@HOST`;
+  const refresh = `blackstart system refresh ${system}`;
+  if (settings.identity === undefined) return `To measure it, run: ${refresh}`;
+  return `Install the current read-only script (blackstart system access ${system}), then run: ${refresh}`;
+}
+
+export function withoutBaseline(system: string, settings: SnapshotSettings, now: number): ProductionComparison {
+  const reason =
+    modelOf(settings).site === 'cluster'
+      ? 'A cluster is not measured.'
+      : `Production has not been measured. ${howToMeasure(system, settings)}`;
+  const row = notCompared(
+    { part: 'files', item: 'Files and databases', production: 'Unknown', found: 'Not measured' },
+    reason,
+  );
+  return { subject: 'backup', at: iso(now), measured_at: null, backup_at: null, rows: [row] };
+}
