@@ -45,8 +45,8 @@ export const ADD_SYSTEM_METHODS = {
     }),
     result: none,
   },
-  /** Saves the system, runs its checks and rehearses it. */
-  'add.confirm': { params: z.strictObject({ settings: AddSettings }), result: none },
+  /** Saves the system, runs its checks and rehearses it. `token` is that of the health check. */
+  'add.confirm': { params: z.strictObject({ settings: AddSettings, token: Typed.optional() }), result: none },
   'add.sign': { params: none, result: none },
   'add.cancel': { params: none, result: none },
   /** Forgets everything that was read and entered. */

@@ -2,9 +2,10 @@
 import { z } from 'zod';
 import { BackupSource, RecognisedBackup } from './prove.ts';
 import { Workload } from './snapshot.ts';
-import { answerProblem, parseLogin } from './system-answers.ts';
+import { answerProblem } from './system-answers.ts';
 import { MasterKey, SourceKind } from './system.ts';
 import { formatBytes, joinWithAnd, pluralize } from './wording.ts';
+import { CheckKind, checkProblem, CheckSettings, isSameCheck } from './check-settings.ts';
 
 const Text = z.string().trim().max(1000);
 /** In bytes, or null if it is unknown. */
@@ -40,9 +41,8 @@ export const AddSettings = z.strictObject({
   master_key: z.union([MasterKey, z.strictObject({ none: Text })]).nullable(),
   /** Why the system needs no certificate, or empty. */
   no_tls: Text,
-  url: Text,
-  text: Text,
-  /** Accepts a health check whose text is missing, or was not found in the backup's data. */
+  ...CheckSettings.shape,
+  /** Accepts a health check that production fails, or whose text was not found in the backup's data. */
   accepts_unverified_text: z.boolean(),
   rto: Text,
   rpo: Text,
@@ -94,6 +94,14 @@ export const FoundBackup = z.object({
 });
 export type FoundBackup = z.infer<typeof FoundBackup>;
 
+export const TlsSurvey = z.object({
+  /** With `on-server`, something that is not part of the system terminates TLS. */
+  ends: z.enum(['in-system', 'on-server', 'nowhere', 'unknown']),
+  /** The ports that answered a handshake. `owner` is the container or the process, or empty. */
+  listeners: z.array(z.object({ port: z.int(), owner: z.string() })),
+});
+export type TlsSurvey = z.infer<typeof TlsSurvey>;
+
 export const SystemProposal = z.object({
   /** An `upgrade` gives snapshots to a system that has none. To `extend` is to add backups to one that has. */
   change: z.enum(['new', 'upgrade', 'extend']),
@@ -125,6 +133,7 @@ export const SystemProposal = z.object({
   other_systems: z.array(z.string()),
   secrets: z.array(z.object({ name: z.string(), found_in: z.string() })),
   certificates: z.array(z.object({ names: z.array(z.string()), expires_at: z.string(), key_matches: z.boolean() })),
+  tls: TlsSurvey,
   files: z.int(),
   free_bytes: z.number(),
   /** What could not be read, or would not come back in a rebuild. */
@@ -133,6 +142,9 @@ export const SystemProposal = z.object({
   notes: z.array(z.string()),
   /** Where the proposed text of the health check was found, or why none is proposed. */
   health_note: z.string(),
+  /** The kinds of health check that the system can get, and the ids of the databases that a query can ask. */
+  check_kinds: z.array(CheckKind),
+  sql_databases: z.array(z.string()),
   settings: AddSettings,
 });
 export type SystemProposal = z.infer<typeof SystemProposal>;
@@ -270,14 +282,15 @@ function sandboxProblem({ source, host }: SystemProposal, settings: AddSettings)
   return sandbox === host ? `The context ${sandbox} is production. Select another cluster.` : registryProblem(registry);
 }
 
-export function urlProblem(url: string): string | null {
-  const host = /^https?:\/\/([^\s/@]+)(?:\/\S*)?$/u.exec(url)?.[1] ?? '';
-  return url === '' || parseLogin(host) !== null ? null : 'Enter an http or https URL without credentials or spaces.';
+function healthCheckProblem(proposal: SystemProposal, settings: AddSettings): string | null {
+  if (isSameCheck(settings, proposal.settings)) return null;
+  if (proposal.check_kinds.includes(settings.check)) return checkProblem(settings, proposal.sql_databases);
+  return `This system only supports: ${proposal.check_kinds.join(', ')}.`;
 }
 
 /** Returns the first problem that can be seen without the engine, or null. */
 export function settingsProblem(proposal: SystemProposal, settings: AddSettings): string | null {
-  const { name, into, exclude, url, text, rto, rpo, master_key: key } = settings;
+  const { name, into, exclude, rto, rpo, master_key: key } = settings;
   const labelled = (label: string, problem: string | null): string | null => problem && `${label}: ${problem}`;
   const [unexplained] = Object.entries(exclude).find(([, reason]) => reason === '' || reason.length > 500) ?? [];
   const hasSecret = key === null || 'none' in key || proposal.secrets.some((one) => one.name === key.secret);
@@ -289,7 +302,7 @@ export function settingsProblem(proposal: SystemProposal, settings: AddSettings)
       unexplained === undefined ? null : `Enter a reason of at most 500 characters for excluding ${unexplained}.`,
       hasSecret ? null : `Master key: select one of ${proposal.secrets.map((one) => one.name).join(', ') || 'none'}.`,
       key !== null && 'none' in key && key.none.trim() === '' ? 'Enter why no master key is needed.' : null,
-      labelled('Health check', url === '' && text !== '' ? 'Enter the URL of the page.' : urlProblem(url)),
+      labelled('Health check', healthCheckProblem(proposal, settings)),
       labelled('RTO', answerProblem('rto', rto)),
       labelled('RPO', answerProblem('rpo', rpo)),
       labelled('Sandbox', sandboxProblem(proposal, settings)),
@@ -328,4 +341,20 @@ export function describeCertificate({
 }: SystemProposal['certificates'][number]): string {
   const key = key_matches ? 'The private key matches' : 'No matching private key was found';
   return `${names.join(', ') || 'No host name'}. Expires ${end.slice(0, 10)}. ${key}.`;
+}
+
+export const WITHOUT_MASTER_KEY =
+  'All secrets are stored. The Keys check tries them on any encrypted value in the backups.';
+
+/** Says what was measured on the server. Returns null if the system's certificates say it. */
+export function describeTls({ tls: { ends, listeners }, certificates }: SystemProposal): string | null {
+  const decision = 'TLS stays "Not checked" until the certificate is stored, or you give a reason why none is needed.';
+  const ports = joinWithAnd(
+    listeners.map(({ port, owner }) => (owner === '' ? `port ${port}` : `port ${port} (${owner})`)),
+  );
+  if (ends === 'nowhere') return 'No port on the server answered a TLS handshake.';
+  if (ends === 'on-server') return `Something outside this system terminates TLS on ${ports}. ${decision}`;
+  if (listeners.length > 0)
+    return `The system terminates TLS on ${ports}, but its certificate was not found. ${decision}`;
+  return certificates.length > 0 ? null : `No certificate was found. ${decision}`;
 }

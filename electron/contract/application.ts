@@ -1,7 +1,7 @@
 /** The parts of a system file that define the health check and how a rehearsal starts the application. */
 import { z } from 'zod';
 import { Argv } from './assertion.ts';
-import { Duration, Id } from './scalars.ts';
+import { Duration, Id, Name } from './scalars.ts';
 import { EnvValue } from './step.ts';
 import { Expected } from './written-step.ts';
 
@@ -23,6 +23,22 @@ export const SANDBOX_ADDRESS = '192.0.2.10';
 
 const asked = { on: Id.optional(), within: Duration.optional() };
 
+export const DEFAULT_TOKEN_HEADER = 'Authorization: Bearer';
+export const TokenHeader = z
+  .string()
+  .regex(
+    /^[A-Za-z][\w-]{0,60}(?:: [A-Za-z]{1,12})?$/u,
+    'expected a header without the token, such as X-API-Key or "Authorization: Bearer"',
+  );
+export const LoginName = z.string().regex(/^[^\s:{}]{1,200}$/u, 'expected a user name without spaces or a colon');
+
+/** Sends a secret of the system file as the end of a header, or as the password of basic authentication. */
+export const HealthCheckAuth = z.union([
+  z.strictObject({ secret: Name, header: TokenHeader }),
+  z.strictObject({ secret: Name, user: LoginName }),
+]);
+export type HealthCheckAuth = z.infer<typeof HealthCheckAuth>;
+
 export const HealthCheck = z.union([
   z.strictObject({
     http: z
@@ -34,11 +50,13 @@ export const HealthCheck = z.union([
       ),
     status: z.int().min(100).max(599).optional(),
     contains: z.string().min(1).optional(),
-    /** The text is not known to come from the data, so the check cannot make the system Ready. */
+    /** The text is not known to come from the data, so the check alone cannot make the system Ready. */
     unverified: z.boolean().optional(),
+    auth: HealthCheckAuth.optional(),
     ...asked,
   }),
   z.strictObject({ run: Argv, expect: Expected.optional(), ...asked }),
+  z.strictObject({ sql: z.string().min(1), expect: Expected, ...asked, on: Id }),
 ]);
 export type HealthCheck = z.infer<typeof HealthCheck>;
 

@@ -185,6 +185,8 @@ const snapshotKind = defineKind('snapshot', {
   excluded: z.array(z.string()).optional(),
   /** The host names that a certificate must be valid for. */
   names: z.array(z.string()).optional(),
+  /** No certificate is needed while production shows no sign of TLS. */
+  without_tls: z.boolean().optional(),
   /** In a rebuild, the restored databases are examined instead of the latest backups. `run` reads SQL from stdin. */
   restored: z
     .strictObject({

@@ -30,7 +30,7 @@ export const ErrorReason = z.enum([
   'unreachable', // the host did not answer, or the connection was lost
   'outdated-script', // the forced command on the host is from another version or for another system
   'no-engine', // the host has no container engine that this account may use
-  'unverified-text', // the text of a health check is missing, or not known to come from the data
+  'unverified-text', // production fails a health check, or its text is not known to come from the data
   'nothing-deployed', // the host does not run the project or service
 ]);
 export type ErrorReason = z.infer<typeof ErrorReason>;

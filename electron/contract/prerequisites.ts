@@ -66,3 +66,6 @@ export const Fix = z.object({
   action: z.enum(['open', 'check', 'refresh', 'rehearse', 'add', 'add-backup', 'add-sandbox', 'open-kit', 'compare']),
 });
 export type Fix = z.infer<typeof Fix>;
+
+/** The reason that a person accepts with the proposal, if no port of the server completed a TLS handshake. */
+export const NO_TLS_ON_SERVER = 'Nothing on the server terminates TLS';

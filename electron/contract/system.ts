@@ -121,6 +121,8 @@ const snapshotOptions = {
   paused: z.array(Text).max(100).optional(),
   /** Jobs that a rebuild starts. Any other job is paused, even if it is not listed in `paused`. */
   not_paused: z.array(Text).max(100).optional(),
+  /** A person has accepted that nothing on the server terminates TLS. It lapses when something does. */
+  without_tls: z.boolean().optional(),
 };
 
 const hostOptions = {

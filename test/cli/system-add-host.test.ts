@@ -45,7 +45,7 @@ it('reaches Ready with six answers, and changes nothing in production', { timeou
   const files = readdirSync(cli.folder).filter((name) => name.startsWith('shop'));
   expect(files).toEqual(['shop-rebuild.runbook.md', 'shop.runbook.md', 'shop.system.yaml']);
   const written = files.map((name) => readFileSync(join(cli.folder, name), 'utf8')).join('');
-  expect(written).toContain(`{http: https://${SHOP.hostName}/, contains: Storm lantern}`);
+  expect(written).not.toContain('Storm lantern');
   for (const secret of [SHOP.appKey, SHOP.databasePassword]) expect(`${shown}${written}`).not.toContain(secret);
   expect(await host.run(STATE)).toBe(before);
 

@@ -1,6 +1,9 @@
 // @integration
 /** Tests `system add` without a host. The source is a Compose file, and the backups are archives. */
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { promisify } from 'node:util';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -13,6 +16,8 @@ import { withExposedParams } from '../../electron/engine/runbooks/system-file/op
 import { hostAddressOf, paramsOfAddress } from '../../electron/engine/runbooks/system-file/rebuild/host-params.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { addSmallSystem } from '../support/small-systems.ts';
+import { loadRunbook } from '../support/load-runbook.ts';
+import { filesWith } from '../support/secret-traces.ts';
 
 const COMPOSE = `name: shop
 services:
@@ -58,13 +63,20 @@ it('proposes no backup for its name alone, and adds nothing unconfirmed or unver
     {},
     'http://shop.example.com:8080/',
   ]);
-  for (const text of [[], ['--expect', 'Welcome'], ['--expect', 'example.com']])
+  for (const text of [
+    ['--expect', 'Welcome'],
+    ['--expect', 'example.com'],
+  ])
     expect(errorOf(await cli.add(...FROM, ...UPLOADS, '--yes', ...text)).reason).toBe('unverified-text');
   for (const wrong of [
     ['--rto', 'soon'],
     ['--exclude', 'cache=Rebuilt'],
     ['--master-key', 'NONE'],
     ['--paused', 'x'],
+    ['--check-query', 'SELECT 1'],
+    ['--check-user', 'kim'],
+    ['--check-token-env', 'VAULT', '--check-header', 'Authorization: Bearer 4f9a1c'],
+    ['--check-command', 'true', '--health-check', 'http://shop.example.com/'],
   ])
     expect(errorOf(await cli.add(...FROM, '--yes', ...wrong)).code).toBe('usage');
   expect([cli.written(), existsSync(join(cli.data, 'snapshots', 'shop'))]).toEqual([[], false]);
@@ -117,6 +129,52 @@ it('records dependencies, and refuses an unknown one before anything is added', 
   expect([errorOf(await add('logn')).hint, cli.written()]).toEqual(['Did you mean login?', []]);
   await add('Login');
   expect(cli.read('shop.system.yaml')).toContain('depends_on: [login]');
+});
+
+it('adds a system without a health check, says what Ready needs, and takes a command later', async () => {
+  const cli = shop();
+  expect((await cli.add(...FROM, ...UPLOADS, '--yes')).stdout).toContain('To become Ready, it needs a health check');
+  expect(cli.read('shop.system.yaml')).not.toContain('works');
+  expect(cli.read('shop.runbook.md')).toContain('Confirm that the data is back');
+  const addCheck = (pin: string) =>
+    cli.add('--yes', '--check-command', `curl --resolve ${pin} https://shop.example.com/`);
+  for (const pin of ['shop.example.com:80:127.0.0.1', 'shop.example.com:443:203.0.113.7'])
+    expect((await addCheck(pin)).stderr).toContain('answered by the old server');
+  await addCheck('shop.example.com:443:127.0.0.1');
+  expect(cli.read('shop.system.yaml')).toContain('shop.example.com:443:127.0.0.1');
+  expect(cli.read('shop-rebuild.runbook.md')).toContain('health-check');
+});
+
+it('stores the token of a health check, and sends it in a header or as a password', async () => {
+  const server = createServer((request, response) => response.end(request.headers.authorization));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const { port } = z.object({ port: z.int() }).parse(server.address());
+  const cli = shop();
+  const token = String.raw`made-up "token" \ $HOME`;
+  const tokenFile = cli.write('token', token);
+  const requestAfter = async (...options: string[]): Promise<string> => {
+    await cli.add(...FROM, ...UPLOADS, '--yes', '--health-check', `http://127.0.0.1:${port}/`, ...options);
+    const block = loadRunbook(join(cli.folder, 'shop.runbook.md')).steps.at(-1)?.block;
+    const argv = block?.kind === 'wait' ? (block.wait_until?.run ?? []) : [];
+    const [program = '', ...args] = argv.map((word) => word.replace('{{secret_file:health_check_token}}', tokenFile));
+    return (await promisify(execFile)(program, args, { env: { PATH: process.env['PATH'] } })).stdout;
+  };
+  expect(await requestAfter('--check-token-file', 'token')).toBe(`Bearer ${token}`);
+  expect(await requestAfter('--check-user', 'kim')).toBe(`Basic ${btoa(`kim:${token}`)}`);
+  expect((await cli.run('credentials', 'list', '--vault-passphrase-env', 'VAULT')).stdout).toContain(
+    'health-check/shop',
+  );
+  cli.write('token', '');
+  expect(filesWith(cli.folder, 'made-up ')).toEqual([]);
+});
+
+it('needs no backup for a system without data', async () => {
+  const cli = shop();
+  cli.write('project/compose.yaml', 'name: shop\nservices: { web: { image: shop/web:1 } }\n');
+  expect((await cli.add(...FROM, '--yes')).json()).toMatchObject({
+    status: { prerequisites: { backups: { state: 'not-needed' }, keys: { state: 'ok' } } },
+  });
 });
 
 it('marks a text that was accepted without verification', async () => {

@@ -46,10 +46,12 @@ it('adds a project from its server, and rehearses it', { timeout: 900_000 }, asy
   await look('scanned');
   await enterUntil(page, async () => !(await button(DATA.find).isVisible()));
   const text = page.getByLabel(SETTINGS.text);
-  await expect.poll(() => text.inputValue(), SLOW).toBe('Storm lantern');
   await button(ADD_SYSTEM.submit('new')).waitFor(SLOW);
   await look('proposal');
 
+  const check = page.getByLabel(SETTINGS.check, { exact: true });
+  expect(await check.inputValue()).toBe('none');
+  await check.selectOption('page');
   await text.fill('Set up your shop');
   await button(ADD_SYSTEM.submit('new')).click();
   for (const label of [FIELDS.newPassphrase, FIELDS.repeatPassphrase])
@@ -57,7 +59,7 @@ it('adds a project from its server, and rehearses it', { timeout: 900_000 }, asy
   await enterUntil(page, async () => !(await page.getByLabel(FIELDS.repeatPassphrase).isVisible()));
   await page.getByRole('alertdialog', { name: SETTINGS.unverified }).waitFor(SLOW);
   await page.keyboard.press('Escape');
-  await text.fill('Storm lantern');
+  await check.selectOption('none');
   await button(ADD_SYSTEM.submit('new')).click();
 
   await button(ADDED.open).waitFor(SLOW);

@@ -1,4 +1,5 @@
 import type { SystemProposal } from '../../electron/contract/add-system.ts';
+import { NO_CHECK } from '../../electron/contract/check-settings.ts';
 
 const REPOSITORY = 's3://backups/pgbackrest';
 const DATABASE = 'database:db.example.com/shop';
@@ -41,6 +42,9 @@ export function sampleProposal(): SystemProposal {
     free_bytes: 1e11,
     notes: [],
     health_note: '',
+    check_kinds: ['none', 'page', 'query'],
+    sql_databases: [DATABASE],
+    tls: { ends: 'unknown', listeners: [] },
     other_systems: [],
     settings: {
       name: 'Shop',
@@ -50,6 +54,8 @@ export function sampleProposal(): SystemProposal {
       paused: ['cronjob/report'],
       master_key: { secret: 'shop-secrets/MASTER_KEY' },
       no_tls: '',
+      ...NO_CHECK,
+      check: 'page',
       url: 'https://shop.example.com/tenants',
       text: 'Teapot',
       accepts_unverified_text: false,

@@ -6,7 +6,6 @@ import {
   type ProposedData,
   registryProblem,
   uncoveredData,
-  urlProblem,
   withCover,
 } from '../../contract/add-system.ts';
 import { answerProblem, SYSTEM_QUESTIONS } from '../../contract/system-answers.ts';
@@ -18,6 +17,7 @@ import { withStoreSettings } from './ask-store.ts';
 import type { Draft } from './draft.ts';
 import { readServices } from './options.ts';
 import { labelOfData, printProposal, settingLabelsOf, type SettingLabel } from './print-proposal.ts';
+import { askHealthCheck } from './ask-health-check.ts';
 
 const anything = (): null => null;
 
@@ -47,10 +47,6 @@ export async function askOpenQuestions(dialog: Dialog, draft: Draft): Promise<vo
     dialog.say(`\n${labelOfData(item)} has no backup. The Backups check fails until it has one or is excluded.`);
     await askCover(dialog, draft, item);
   }
-  if (draft.settings.text !== '' || draft.settings.accepts_unverified_text) return;
-  if ((await draft.withProgress((search) => draft.addition.healthProblem(search))) === null) return;
-  dialog.say(`\n${draft.proposal.health_note}`);
-  await askHealthCheck(dialog, draft);
 }
 
 function askCover(dialog: Dialog, draft: Draft, { id, choices }: ProposedData): Promise<void> {
@@ -69,24 +65,6 @@ function askCover(dialog: Dialog, draft: Draft, { id, choices }: ProposedData): 
       await withStoreSettings(dialog, draft, typed, () => draft.cover(id, locationOf(dialog, typed)));
     else draft.settings = withCover(draft.settings, id, { reason: typed });
   });
-}
-
-export async function askHealthCheck(dialog: Dialog, draft: Draft): Promise<void> {
-  dialog.say('The health check needs a page that shows stored data without a login, and a text from that data.');
-  for (;;) {
-    const url = await dialog.askValue('URL', draft.settings.url, urlProblem);
-    const text = url === '' ? '' : await dialog.askValue('Expected text', draft.settings.text, anything);
-    draft.settings = { ...draft.settings, url, text, accepts_unverified_text: false };
-    const problem = await draft.withProgress((search) => draft.addition.healthProblem(search));
-    if (problem === null || (await acceptsUnverified(dialog, draft, problem))) return;
-  }
-}
-
-export async function acceptsUnverified(dialog: Dialog, draft: Draft, problem: string): Promise<boolean> {
-  dialog.say(problem);
-  const agrees = await dialog.agrees('Use this health check anyway?', false);
-  draft.settings = { ...draft.settings, accepts_unverified_text: agrees };
-  return agrees;
 }
 
 const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<void>> = {

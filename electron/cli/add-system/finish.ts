@@ -92,7 +92,7 @@ function printNextSteps({ session }: AddContext, draft: Draft, added: AddedSyste
     );
   for (const name of added.unsaved_credentials)
     next(
-      `The nightly run needs ${name} to open the backups, but it was not saved or has another value. To store it`,
+      `The nightly run needs ${name}, but it was not saved or has another value. To store it`,
       'credentials',
       'set',
       name,

@@ -4,6 +4,8 @@ import { EngineError } from '../../contract/errors.ts';
 import { splitList } from '../../contract/system-answers.ts';
 import type { CliCommand } from '../cli-command.ts';
 import { type SourceOptions, withSourceOptions } from '../prove/open-backup.ts';
+import { DEFAULT_TOKEN_HEADER } from '../../contract/application.ts';
+import { type CheckSettings, isSameCheck, NO_CHECK, pickCheck } from '../../contract/check-settings.ts';
 
 export interface AddOptions extends SourceOptions {
   from?: string;
@@ -25,6 +27,13 @@ export interface AddOptions extends SourceOptions {
   notNeeded: string[];
   healthCheck?: string;
   expect?: string;
+  checkHeader?: string;
+  checkUser?: string;
+  checkTokenEnv?: string;
+  checkTokenFile?: string;
+  checkQuery?: string;
+  checkDatabase?: string;
+  checkCommand?: string;
   acceptUnverifiedText?: boolean;
   rto?: string;
   rpo?: string;
@@ -56,9 +65,16 @@ export function withAddOptions(command: CliCommand): CliCommand {
     .option('--paused <names>', 'comma-separated services that stay stopped after a rebuild (default: the jobs)')
     .option('--master-key <secret>', 'name of the secret that the application encrypts its data with')
     .repeatableOption('--not-needed <what=reason>', 'state why the system needs no "tls" or no "master-key"')
-    .option('--health-check <url>', 'page that shows stored data, with the real host name')
-    .option('--expect <text>', 'text on that page that comes from the data')
-    .option('--accept-unverified-text', 'continue if that text is missing or was not found in the backups')
+    .option('--health-check <url>', 'check a page, with the real host name (optional for a server)')
+    .option('--check-token-env <variable>', 'send this token or password with that request, and store it')
+    .option('--check-token-file <file>', 'read that token or password from a file')
+    .option('--check-header <header>', `header that carries the token (default: "${DEFAULT_TOKEN_HEADER}")`)
+    .option('--check-user <name>', 'use basic authentication as this user instead')
+    .option('--check-query <sql>', 'check with a query, which must return a number above 0 or the expected text')
+    .option('--check-database <name>', 'database of that query, if there are several')
+    .option('--check-command <command>', 'check with a shell command on the rebuilt server')
+    .option('--expect <text>', 'text that the page or the output must contain')
+    .option('--accept-unverified-text', 'continue if that text was not found on the live page or in the backups')
     .option('--rto <duration>', 'recovery time objective (default: 4h)')
     .option('--rpo <duration>', 'recovery point objective (default: from the age of the backups)')
     .repeatableOption('--depends-on <systems>', 'comma-separated systems that must be running before it is recovered')
@@ -117,17 +133,60 @@ export function readSandbox(address: string): string {
 }
 
 /** @throws EngineError `usage` */
+function readAuth(proposed: CheckSettings['auth'], options: AddOptions): CheckSettings['auth'] {
+  const { checkHeader: header, checkUser: user } = options;
+  const hasToken = (options.checkTokenEnv ?? options.checkTokenFile) !== undefined;
+  if ((header ?? user) === undefined) return hasToken ? (proposed ?? { header: DEFAULT_TOKEN_HEADER }) : null;
+  if ((header !== undefined && user !== undefined) || (!hasToken && proposed === null))
+    throw new EngineError('usage', 'A login for the health check needs a token, and either a header or a user.', {
+      hint: 'Use --check-token-env or --check-token-file, with --check-header or --check-user.',
+    });
+  return user === undefined ? { header: header ?? '' } : { user };
+}
+
+/** @throws EngineError `usage` */
+function readCheck(proposal: SystemProposal, proposed: CheckSettings, options: AddOptions): CheckSettings {
+  const { healthCheck: url, expect: text, checkQuery: query, checkDatabase: database, checkCommand: command } = options;
+  const auth = readAuth(proposed.auth, options);
+  const isPage = Boolean(url) || auth !== null;
+  const isQuery = (query ?? database) !== undefined;
+  if ([isPage, isQuery, command !== undefined].filter(Boolean).length > 1)
+    throw new EngineError('usage', 'The options describe several health checks, but a system has one.', {
+      hint: 'Use only one of --health-check, --check-query and --check-command.',
+    });
+  if (command !== undefined) return { ...NO_CHECK, check: 'command', command, text: text ?? '' };
+  if (isQuery) {
+    const item = database === undefined ? '' : findData(proposal, database);
+    return { ...NO_CHECK, check: 'query', query: query ?? '', query_database: item, text: text ?? '' };
+  }
+  if (url === '' && proposal.check_kinds.includes('none')) return NO_CHECK;
+  const check = isPage || (Boolean(text) && proposed.check === 'none') ? 'page' : proposed.check;
+  const kept = check === proposed.check ? proposed.text : '';
+  return { ...pickCheck(proposed), check, url: url || proposed.url, text: text ?? kept, auth: auth ?? proposed.auth };
+}
+
+function optionsOfCheck({ check, url, text, auth, query, query_database: database, command }: CheckSettings): string[] {
+  const expected = text === '' ? [] : ['--expect', text];
+  switch (check) {
+    case 'none':
+      return ['--health-check', ''];
+    case 'page': {
+      const login = Object.entries(auth ?? {}).flatMap(([field, value]) => [`--check-${field}`, value]);
+      return ['--health-check', url, ...login, ...expected];
+    }
+    case 'query':
+      return ['--check-query', query, ...(database === '' ? [] : ['--check-database', database]), ...expected];
+    case 'command':
+      return ['--check-command', command, ...expected];
+  }
+}
+
+/** @throws EngineError `usage` */
 export function withOptions(proposal: SystemProposal, proposed: AddSettings, options: AddOptions): AddSettings {
-  const {
-    healthCheck: url = proposed.url,
-    expect: text = proposed.text,
-    rto = proposed.rto,
-    rpo = proposed.rpo,
-  } = options;
+  const { rto = proposed.rto, rpo = proposed.rpo } = options;
   let settings: AddSettings = {
     ...proposed,
-    url,
-    text,
+    ...readCheck(proposal, proposed, options),
     rto,
     rpo,
     sandbox: options.sandbox === undefined ? proposed.sandbox : readSandbox(options.sandbox),
@@ -150,7 +209,16 @@ export function withOptions(proposal: SystemProposal, proposed: AddSettings, opt
 
 /** Returns the given options that reach production and open the backups. None of them holds a secret. */
 export function accessOptionsOf(options: AddOptions): string[] {
-  const login = ['from', 'project', 'unit', 'via', 'identity', 'kubeconfig'] as const;
+  const login = [
+    'from',
+    'project',
+    'unit',
+    'via',
+    'identity',
+    'kubeconfig',
+    'checkTokenEnv',
+    'checkTokenFile',
+  ] as const;
   const backups = [
     'passphraseFile',
     'passphraseEnv',
@@ -191,8 +259,7 @@ export function optionsOf({ settings: proposed, data }: SystemProposal, settings
         ? ifChanged('master_key', '--not-needed', `master-key=${key.none}`)
         : ifChanged('master_key', '--master-key', key.secret)),
     ...(settings.no_tls === '' ? [] : ifChanged('no_tls', '--not-needed', `tls=${settings.no_tls}`)),
-    ...ifChanged('url', '--health-check', settings.url),
-    ...ifChanged('text', '--expect', settings.text),
+    ...(isSameCheck(settings, proposed) ? [] : optionsOfCheck(settings)),
     ...ifChanged('rto', '--rto', settings.rto),
     ...ifChanged('rpo', '--rpo', settings.rpo),
     ...ifChanged('depends_on', '--depends-on', settings.depends_on.join(',')),

@@ -6,14 +6,17 @@ import {
   describeCopy,
   describeFindings,
   describeSavedCredentials,
+  describeTls,
   describeUnrestored,
   neededData,
   type ProposedData,
   type SystemProposal,
+  WITHOUT_MASTER_KEY,
   WITHOUT_SANDBOX,
 } from '../../contract/add-system.ts';
 import { formatBytes, formatUtcDateTime } from '../../contract/wording.ts';
 import type { Terminal } from '../terminal.ts';
+import { describeCheck, isSameCheck } from '../../contract/check-settings.ts';
 
 const SETTING_LABELS = [
   'Services',
@@ -58,13 +61,24 @@ function describeData(terminal: Terminal, item: ProposedData, settings: AddSetti
   return [terminal.paint('red', `✕ ${label}: not backed up`), ...doubtful, ...hint];
 }
 
+function describeMasterKey(key: AddSettings['master_key']): string[] {
+  if (key === null) return ['None found', WITHOUT_MASTER_KEY];
+  return ['none' in key ? `Not needed (${key.none})` : key.secret];
+}
+
+function listTlsLines(terminal: Terminal, proposal: SystemProposal, { no_tls: reason }: AddSettings): string[] {
+  if (reason !== '') return [`Not needed (${reason})`];
+  const problem = describeTls(proposal);
+  return problem === null ? proposal.certificates.map(describeCertificate) : [terminal.paint('amber', problem)];
+}
+
 function describeSettings(
   terminal: Terminal,
   proposal: SystemProposal,
   settings: AddSettings,
 ): Record<SettingLabel, string[]> {
-  const { services, certificates, health_note: note, settings: proposed } = proposal;
-  const { master_key: key, url, text, exclude } = settings;
+  const { services, health_note: note, settings: proposed } = proposal;
+  const { master_key: key, exclude } = settings;
   const width = Math.max(...services.map(({ name }) => name.length));
   const open = (words: string): string => terminal.paint('amber', words);
   return {
@@ -74,23 +88,9 @@ function describeSettings(
       return `${name.padEnd(width)}  ${name in exclude ? 'excluded' : about}`;
     }),
     Data: neededData(proposal, settings).flatMap((item) => describeData(terminal, item, settings)),
-    'Master key': [
-      key === null
-        ? open('Not selected. Keys will be "Not checked".')
-        : 'none' in key
-          ? `Not needed (${key.none})`
-          : key.secret,
-    ],
-    TLS:
-      settings.no_tls !== ''
-        ? [`Not needed (${settings.no_tls})`]
-        : certificates.length > 0
-          ? certificates.map(describeCertificate)
-          : [open('No certificate was found. If none is needed, give the reason.')],
-    'Health check': [
-      text === '' ? open(`${url || 'No URL'}, without expected text`) : `${url} must contain "${text}"`,
-      ...(url === proposed.url && text === proposed.text ? [note] : []),
-    ],
+    'Master key': describeMasterKey(key),
+    TLS: listTlsLines(terminal, proposal, settings),
+    'Health check': [describeCheck(settings), ...(isSameCheck(settings, proposed) ? [note] : [])],
     Paused:
       settings.paused.length === 0
         ? []

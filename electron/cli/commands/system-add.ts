@@ -5,13 +5,7 @@ import type { ExitStatus } from '../../contract/exit-codes.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import type { BackupSearch } from '../../engine/features/add-system/found-backups.ts';
 import { SystemAddition } from '../../engine/features/add-system/system-addition.ts';
-import {
-  acceptsUnverified,
-  askBackups,
-  askHealthCheck,
-  askOpenQuestions,
-  confirmSettings,
-} from '../add-system/ask-settings.ts';
+import { askBackups, askOpenQuestions, confirmSettings } from '../add-system/ask-settings.ts';
 import { type AddContext, scanSource } from '../add-system/ask-source.ts';
 import { Draft, type WithProgress } from '../add-system/draft.ts';
 import { finishSystem } from '../add-system/finish.ts';
@@ -35,6 +29,9 @@ import { withProgressLine } from '../prove/print-restore-test.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
+import { pickCheck } from '../../contract/check-settings.ts';
+import { acceptsUnverified, askHealthCheck } from '../add-system/ask-health-check.ts';
+import { readNamedSecret } from '../secret-input.ts';
 
 export function systemAddCommand(): CliCommand {
   return withAddOptions(new CliCommand('add'))
@@ -97,14 +94,24 @@ async function addSystem(context: AddContext, name: string, signal: AbortSignal)
   }
 }
 
-async function fillDraft({ options, dialog }: AddContext, draft: Draft): Promise<void> {
+async function fillDraft({ session, options, dialog }: AddContext, draft: Draft): Promise<void> {
   const asker = options.yes === true ? null : dialog;
   // The options are checked before the slow restore tests, and applied again over what those propose.
   draft.settings = withOptions(draft.proposal, draft.settings, options);
   const pairs = options.backupFor
     .map((pair) => splitPair('--backup-for', pair))
     .map(([data, path]) => [findData(draft.proposal, data), path] as const);
-  const problem = settingsProblem(draft.proposal, { ...draft.settings, text: '' });
+  const token = await readNamedSecret(
+    { env: options.checkTokenEnv, file: options.checkTokenFile },
+    'The token of the health check',
+    session,
+  );
+  if (token !== null) draft.addition.useToken(token);
+  const lacksUrl = draft.settings.check === 'page' && options.healthCheck === undefined;
+  const problem = settingsProblem(
+    draft.proposal,
+    lacksUrl ? { ...draft.settings, ...pickCheck(draft.proposal.settings) } : draft.settings,
+  );
   if (problem !== null)
     throw new EngineError('usage', 'An option is invalid, so nothing was added.', { hint: problem });
   if (options.replaceBackup === true) draft.addition.reopen(pairs.map(([id]) => id));
@@ -115,6 +122,10 @@ async function fillDraft({ options, dialog }: AddContext, draft: Draft): Promise
     await (asker === null ? draft.search([]) : askBackups(asker, draft));
   for (const [id, path] of pairs) await draft.cover(id, path);
   draft.settings = withOptions(draft.proposal, draft.settings, options);
+  if (lacksUrl) {
+    const url = await draft.withProgress((search) => draft.addition.findPageUrl(search));
+    draft.settings = { ...draft.settings, url };
+  }
   if (asker !== null) await askOpenQuestions(asker, draft);
 }
 

@@ -12,6 +12,7 @@ import { probeOldHost } from './old-site.ts';
 import type { HostPlatform, PlatformRebuild } from './platform.ts';
 import type { SiteMove, TaskContext } from './task.ts';
 import { listKeptFiles } from './kept-files.ts';
+import { measuredUrls } from '../baselines/measured-urls.ts';
 
 export function onHost(platform: HostPlatform): PlatformRebuild {
   return {
@@ -36,13 +37,14 @@ export function onHost(platform: HostPlatform): PlatformRebuild {
 const MAX_NAMES = 12;
 
 /** @param healthUrl Empty if the health check is not a URL. */
-export function hostNames({ certificates }: Snapshot, healthUrl: string): string[] {
-  const checked = URL.parse(healthUrl)?.hostname;
+export function hostNames({ system, certificates }: Snapshot, healthUrl: string, dataDir: string): string[] {
+  const urls = healthUrl === '' ? measuredUrls(dataDir, system) : [healthUrl];
+  const served = urls.flatMap((url) => URL.parse(url)?.hostname ?? []);
   const certified = certificates
     .filter(({ key_path }) => key_path !== null)
     .flatMap(({ chain }) => attempt(() => new X509Certificate(chain).subjectAltName)?.split(', ') ?? [])
     .flatMap((entry) => /^DNS:(.+)/u.exec(entry)?.[1] ?? []);
-  return [...new Set([checked ?? '', ...certified])]
+  return [...new Set([...served, ...certified])]
     .filter((name) => /^[\w*.-]{1,253}$/u.test(name) && name.includes('.') && isIP(name) === 0)
     .slice(0, MAX_NAMES);
 }
@@ -54,7 +56,8 @@ function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
   const type = isIP(now) === 6 ? 'AAAA' : 'A';
   // A forgotten AAAA record keeps sending IPv6 clients to the old host.
   const stale = type === 'A' ? known.find((one) => isIP(one) === 6 && !isPrivate(one)) : undefined;
-  const names = old === now ? [] : hostNames(context.snapshot(), context.values['health_url'] ?? '');
+  const names =
+    old === now ? [] : hostNames(context.snapshot(), context.values['health_url'] ?? '', context.store.dataDir);
   return names.flatMap((name): SiteHandover['dns'] => [
     { name, type, old, new: now },
     ...(stale === undefined ? [] : [{ name, type: 'AAAA' as const, old: stale, new: '' }]),

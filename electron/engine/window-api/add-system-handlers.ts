@@ -70,8 +70,9 @@ export class AddSystemHandlers {
         else await addition.addBackups(resolved === null ? [] : [resolved], { ...search, passphrase });
       });
     },
-    'add.confirm': ({ settings }) => {
+    'add.confirm': ({ settings, token }) => {
       const addition = this.#current();
+      if (token !== undefined) addition.useToken(token);
       return this.#start({}, async (search) => {
         addition.settings = { ...settings, into: settings.into && resolveTypedPath(settings.into) };
         const added = await addition.add(search);

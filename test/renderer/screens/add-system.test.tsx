@@ -15,11 +15,25 @@ import { textOf } from '../../support/static-screen.tsx';
 
 const nothing = (): undefined => undefined;
 const proposal = sampleProposal();
+const token = { source: { current: null }, onPresence: nothing };
+
+it('shows only the fields of the selected health check, and names what else terminates TLS', () => {
+  const tls = { ends: 'on-server' as const, listeners: [{ port: 443, owner: 'nginx' }] };
+  const shown = (changed: Partial<AddSettings>): string => {
+    const props = { proposal: { ...proposal, tls }, settings: { ...proposal.settings, ...changed } };
+    return textOf(<SettingsCard {...props} edit={nothing} kubeconfig="" token={token} />);
+  };
+  expect(shown({})).toContain('terminates TLS on port 443 (nginx)');
+  expect(shown({ check: 'none' })).not.toContain(SETTINGS.text);
+  expect(shown({})).not.toContain(SETTINGS.token.label);
+  expect(shown({ auth: { user: 'kim' } })).toContain(SETTINGS.token.label);
+  expect(shown({ check: 'query' })).toContain(SETTINGS.query.hint);
+});
 
 it('promises no rehearsal of a namespace without a sandbox, and offers one only for a namespace', () => {
   const shown = (changed: Partial<AddSettings>, source = proposal.source): string => {
     const props = { proposal: { ...proposal, source }, settings: { ...proposal.settings, ...changed } };
-    return textOf(<SettingsCard {...props} edit={nothing} kubeconfig="" />);
+    return textOf(<SettingsCard {...props} edit={nothing} kubeconfig="" token={token} />);
   };
   expect(shown({})).toContain(WITHOUT_SANDBOX);
   expect(shown({})).not.toContain(SETTINGS.registry.label);

@@ -8,6 +8,7 @@ import { isS3Address, readS3Address } from '../../backups/sources/s3/s3-address.
 import { entryOfBucket } from '../../backups/sources/s3/stored-credentials.ts';
 import { isEncrypted, type PlannedBackup } from '../system-plan/plan-backup.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { authOf } from '../../runbooks/system-file/health-check-token.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 type Opened = Pick<PlannedBackup, 'proof' | 'passphrase' | 'ownKey'>;
@@ -85,4 +86,26 @@ export async function saveSessionCredentials(
     }
   }
   return unsaved;
+}
+
+/**
+ * The token of a health check belongs to one system, so a new one replaces it.
+ * @returns The name of its entry, if it could not be saved.
+ */
+export async function saveToken(
+  { credentials }: DataFolder,
+  { works, secrets = {} }: Pick<SystemFile, 'works' | 'secrets'>,
+  token: Uint8Array,
+  by: string,
+): Promise<string[]> {
+  const sources = secrets[authOf(works)?.secret ?? '']?.sources ?? [];
+  const entry = sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
+  if (entry === undefined) return [];
+  try {
+    await credentials.set(entry, token, `person/${by}`);
+    return [];
+  } catch (thrown) {
+    if (!(thrown instanceof EngineError)) throw thrown;
+    return [entry];
+  }
 }

@@ -1,7 +1,7 @@
 /** Builds the proposal from the scan and the tested backups. */
 import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { type AddSettings, SOURCE_LABELS, type SystemProposal } from '../../../contract/add-system.ts';
+import { type AddSettings, SOURCE_LABELS, type SystemProposal, type TlsSurvey } from '../../../contract/add-system.ts';
 import { type DataItem, type Deployment, isFromRegistry, type SnapshotImage } from '../../../contract/snapshot.ts';
 import { proposeAnswers } from '../../../contract/system-answers.ts';
 import { type SnapshotSettings, sourceKindOf } from '../../../contract/system.ts';
@@ -12,7 +12,6 @@ import { proposeMasterKey } from '../../snapshots/checks/master-key/propose-mast
 import { serverOf, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { seriesOf } from '../../snapshots/checks/data/judge-servers.ts';
 import { engineOf } from '../../databases/registry.ts';
-import type { ProposedHealthCheck } from '../system-plan/health-check/propose-health-check.ts';
 import { describeCertificates } from '../../snapshots/sources/site/site-address.ts';
 import type { TestedBackup } from '../system-plan/backup-contents.ts';
 import { type OfferedBackup, proposeCovers, titleOfBackup } from '../system-plan/offer-backups.ts';
@@ -25,6 +24,10 @@ import { proposeExclusions } from '../../snapshots/inventory/disposable.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { offerWithImports } from '../system-plan/offer-imports.ts';
 import { isVerified } from '../../../contract/nightly.ts';
+import { type CheckSettings, isSameCheck, pickCheck } from '../../../contract/check-settings.ts';
+import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
+import { listSqlDatabases } from '../system-plan/health-check/plan-health-check.ts';
+import { listCheckKinds } from './health-check.ts';
 
 /** Keyed by the id of the data item. */
 export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
@@ -59,7 +62,7 @@ function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string)
 /** An image in a registry is only measured when it is copied. */
 const sizeOf = (image: SnapshotImage): number | null => (isFromRegistry(image) ? null : image.size);
 
-export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSettings, 'url' | 'text'>): AddSettings {
+export function proposeSettings(scan: Scan, offers: Offers, check: CheckSettings, tls: TlsSurvey): AddSettings {
   const { reading, existing, source } = scan;
   const { snapshot, targets, title, master_key: key, not_needed: notNeeded, rehearsal } = existing?.definition ?? {};
   const jobs = reading.deployment.workloads.flatMap(({ name, role }) => (role === 'job' ? name : []));
@@ -78,8 +81,7 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
   return {
     name: title ?? capitalize(scan.name),
     into: scan.into,
-    url: health.url,
-    text: health.text,
+    ...check,
     covers,
     exclude: Object.fromEntries(Object.entries(exclude).filter(([id]) => !(id in covers))),
     paused:
@@ -87,7 +89,7 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
         ? (source.settings.paused ?? jobs)
         : [...new Set([...(snapshot.paused ?? []), ...newJobs])],
     master_key: key ?? proposeMasterKey(reading, encrypted),
-    no_tls: notNeeded?.tls ?? '',
+    no_tls: notNeeded?.tls ?? (tls.ends === 'nowhere' ? NO_TLS_ON_SERVER : ''),
     accepts_unverified_text: false,
     rto: targets?.rto ?? usual.rto,
     rpo: targets?.rpo ?? usual.rpo,
@@ -99,12 +101,12 @@ export function proposeSettings(scan: Scan, offers: Offers, health: Pick<AddSett
 
 /** Takes from a newer proposal whatever the person has not changed since the older one. */
 export function withNewProposal(settings: AddSettings, before: AddSettings, after: AddSettings): AddSettings {
-  const isHealthUntouched = settings.url === before.url && settings.text === before.text;
   const found = Object.entries(after.covers).filter(([id]) => !Object.hasOwn(settings.exclude, id));
   const chosen = Object.entries(settings.covers).filter(([id, choice]) => before.covers[id] !== choice);
   return {
     ...settings,
-    ...(isHealthUntouched ? { url: after.url, text: after.text } : {}),
+    ...(isSameCheck(settings, before) ? pickCheck(after) : {}),
+    no_tls: settings.no_tls === before.no_tls ? after.no_tls : settings.no_tls,
     rpo: settings.rpo === before.rpo ? after.rpo : settings.rpo,
     master_key: isDeepStrictEqual(settings.master_key, before.master_key) ? after.master_key : settings.master_key,
     covers: Object.fromEntries([...found, ...chosen]),
@@ -143,7 +145,7 @@ function titleOf(settings: SnapshotSettings): string {
   return `${SOURCE_LABELS[sourceKindOf(settings)]} ${name}`;
 }
 
-export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthCheck) {
+export function describeScan(scan: Scan, offers: Offers) {
   const {
     reading: { deployment, values, files },
     existing,
@@ -189,6 +191,7 @@ export function describeScan(scan: Scan, offers: Offers, health: ProposedHealthC
     files: files.filter(({ kind }) => kind === 'file').length,
     config_folders: listConfigFolders(scan.reading),
     gaps: deployment.gaps.map(({ text }) => text),
-    health_note: health.note,
+    check_kinds: listCheckKinds(scan),
+    sql_databases: listSqlDatabases(deployment).map(({ id }) => id),
   } satisfies Partial<SystemProposal>;
 }

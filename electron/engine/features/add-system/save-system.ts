@@ -22,21 +22,26 @@ import { openSource } from '../../platforms/open-source.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
 import type { BackupSearch } from './found-backups.ts';
-import { saveSessionCredentials } from './nightly-access.ts';
+import { saveSessionCredentials, saveToken } from './nightly-access.ts';
 import { findExisting, placeAddedSystem, report, type Scan } from './scan-production.ts';
 import type { EarlyImages } from '../../snapshots/store/early-images.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { measureProduction } from '../refresh/record-baseline.ts';
+import { CheckNotes } from '../../snapshots/checks/check-notes.ts';
+import type { ServerSurvey } from '../../snapshots/sources/survey-server.ts';
 
 interface Confirmed extends Pick<AddedSystemRequest, 'covers' | 'sandbox'> {
   scan: Scan;
   earlyImages: EarlyImages;
   settings: AddSettings;
+  survey: ServerSurvey;
+  /** That of the health check, if one was entered. */
+  token: Uint8Array | undefined;
 }
 
 /** @returns `typed` has the passphrases that the user entered, keyed by their names in the system file. */
 export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work: BackupSearch) {
-  const { scan, settings, covers, sandbox, earlyImages } = confirmed;
+  const { scan, settings, covers, sandbox, earlyImages, survey, token } = confirmed;
   const { by, signal } = work;
   const system = scan.existing?.definition.system ?? systemIdOf(settings.name);
   const source = openSource(folder, {
@@ -51,6 +56,7 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
     const author = { owner: by, now: new Date(folder.options.clock.now()) };
     const about = {
       host: scan.host,
+      tls: survey.tls,
       reopened: scan.reopened,
       snapshot: scan.source.settings,
       deployment: reading.deployment,
@@ -90,6 +96,8 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
       await saveAndLink(folder, systemPath, plans);
       // The proposal does not show what changed since an earlier snapshot, so only a first one counts as reviewed.
       if (isFirst) acceptSnapshot(folder, system, id, by);
+      if (isFirst)
+        new CheckNotes(folder.dataDir, system).write('secrets-written', { snapshot: id, secrets: survey.secrets });
       return { ...planned, ...describeAdded(folder, plans[0], systemPath, id) };
     } catch (thrown) {
       if (isFirst && outcome === 'stored') attempt(() => discardSnapshot(folder, system, id));
@@ -98,6 +106,7 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
   });
   const definition = findExisting(folder, system)?.definition ?? {};
   const unsaved = await folder.exclusively(() => saveSessionCredentials(folder, definition, backups, by));
+  if (token !== undefined) unsaved.push(...(await folder.exclusively(() => saveToken(folder, definition, token, by))));
   const added: AddedSystem = { ...saved, unsaved_credentials: unsaved, rehearsal: null };
   return { added, typed: typedPassphrases(backups), gaps: reading.deployment.gaps };
 }

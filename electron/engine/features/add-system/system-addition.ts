@@ -13,24 +13,14 @@ import {
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
 import type { TargetOf } from '../../../contract/system.ts';
-import { ADDRESSING } from '../../../contract/databases.ts';
 import { seriesPattern } from '../../backups/names/series.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
-import { isEchoed } from '../../runbooks/system-file/health-check.ts';
-import {
-  isInSample,
-  type ProposedHealthCheck,
-  proposeHealthCheck,
-  readErrorPage,
-} from '../system-plan/health-check/propose-health-check.ts';
-import { configText, proposeOrigins } from '../../snapshots/sources/site/site-address.ts';
-import { isInside, type OfferedBackup, proposeCovers } from '../system-plan/offer-backups.ts';
+import { proposeCovers } from '../system-plan/offer-backups.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
-import { healthSettingsOf, listSettledRestores, restoredFrom } from '../system-plan/plan-added.ts';
+import { listSettledRestores, restoredFrom } from '../system-plan/plan-added.ts';
 import { rehearseSaved } from '../system-plan/rehearse-saved.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
-import { type LiveSite, type ReadPage, withLiveSite } from '../../snapshots/sources/live-site.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOtherSystems, requireDependencies } from '../../data-folder/open/system-dependencies.ts';
 import { targetOfContext } from './cluster-targets.ts';
@@ -49,8 +39,18 @@ import { checkSystem, saveSystem } from './save-system.ts';
 import { report, type Scan } from './scan-production.ts';
 import { describeExports, offerWithImports } from '../system-plan/offer-imports.ts';
 import { listNotes } from './proposal-notes.ts';
-
-const SHORTEST_TYPED_TEXT = 4;
+import { isSameCheck, NO_CHECK } from '../../../contract/check-settings.ts';
+import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
+import { NOT_SURVEYED, surveyServer } from '../../snapshots/sources/survey-server.ts';
+import { checkSettingsOf } from '../system-plan/health-check/plan-health-check.ts';
+import {
+  type CheckEvidence,
+  type Doubt,
+  findDoubt,
+  findPage,
+  proposeCheck,
+  type ProposedCheck,
+} from './health-check.ts';
 
 export class SystemAddition {
   /** What the user has chosen so far. Finding backups updates the settings that they have not changed. */
@@ -62,7 +62,9 @@ export class SystemAddition {
   readonly #known: BackupSource[];
   #offers: Offers = new Map();
   #unmatched: SystemProposal['unmatched_backups'] = [];
-  #health: ProposedHealthCheck = { url: '', text: '', note: '' };
+  #health: ProposedCheck = { settings: NO_CHECK, note: '' };
+  #survey = NOT_SURVEYED;
+  #token: Uint8Array | undefined;
   #typed: Record<string, string> = {};
   #missingImage: string | undefined;
 
@@ -73,14 +75,16 @@ export class SystemAddition {
     this.#backups = earlier === undefined ? new FoundBackups(folder, scan) : earlier.#backups;
     this.#backups.useScan(scan);
     this.#known = listLikelyBackups(folder, scan);
-    this.#proposed = earlier === undefined ? proposeSettings(scan, this.#offers, this.#health) : earlier.#proposed;
+    this.#proposed = earlier === undefined ? this.#propose() : earlier.#proposed;
     this.settings = earlier?.settings ?? this.#proposed;
   }
 
   proposal(): SystemProposal {
     return {
-      ...describeScan(this.#scan, this.#offers, this.#health),
       notes: listNotes(this.#scan.reading, this.#backups.verified(), chosenOffers(this.#offers, this.settings.covers)),
+      ...describeScan(this.#scan, this.#offers),
+      health_note: this.#health.note,
+      tls: this.#survey.tls,
       settings: this.#proposed,
       backups: this.#backups.list([...this.#offers.values()].flat()),
       unmatched_backups: this.#unmatched,
@@ -88,6 +92,10 @@ export class SystemAddition {
       other_systems: listOtherSystems(this.#folder.library, this.#system()),
       free_bytes: freeBytes(this.#folder.dataDir),
     };
+  }
+
+  #propose(): AddSettings {
+    return proposeSettings(this.#scan, this.#offers, this.#health.settings, this.#survey.tls);
   }
 
   #system(): string {
@@ -111,8 +119,10 @@ export class SystemAddition {
 
   /** Call this first. It tests the backups that an existing system has, unless they already cover all of its data. */
   async start(search: BackupSearch): Promise<void> {
-    const { existing } = this.#scan;
     await this.#backups.matchAgain(search);
+    const { existing, access, reading } = this.#scan;
+    report(search, 'Looking for TLS on the server');
+    this.#survey = await surveyServer(access, reading, search.signal);
     if (existing !== null && this.#openItems().length > 0) await this.#backups.searchOwn(existing, search);
     await this.#update(search);
   }
@@ -143,7 +153,11 @@ export class SystemAddition {
       return requireSameBackup(id, covering, existing?.definition.backups?.[covering]?.at ?? '', source);
     const found = await this.addBackups([source], search);
     const offer = this.#offers.get(id)?.find(({ backup }) => found.includes(backup));
-    if (offer !== undefined) return void (this.settings = withCover(this.settings, id, { choice: offer.id }));
+    if (offer !== undefined) {
+      this.settings = withCover(this.settings, id, { choice: offer.id });
+      // The health check may now find its text in this backup.
+      return this.#update(search);
+    }
     const given = this.#backups.verified().filter(({ proof }) => found.includes(proof.backup.pattern));
     const [aboutExport] = describeExports(reading.deployment, given);
     const failed = this.#backups.list().find((one) => one.problem !== null && found.includes(one.source.at));
@@ -167,28 +181,39 @@ export class SystemAddition {
     const verified = this.#backups.verified();
     this.#offers = offerWithImports(this.#openItems(), { deployment, measured }, verified);
     this.#unmatched = listUnmatched(this.#scan, verified);
-    this.#health = await this.#proposeHealthCheck(search);
-    const proposed = proposeSettings(this.#scan, this.#offers, this.#health);
+    this.#health = await proposeCheck(
+      this.#evidence({ ...proposeCovers(this.#offers), ...this.settings.covers }),
+      search,
+    );
+    const proposed = this.#propose();
     this.settings = withNewProposal(this.settings, this.#proposed, proposed);
     this.#proposed = proposed;
   }
 
-  async #proposeHealthCheck(search: BackupSearch): Promise<ProposedHealthCheck> {
-    const { reading, existing } = this.#scan;
-    const own = healthSettingsOf(existing?.definition.works);
-    if (own !== null) return { ...own, note: 'The system already has this health check.' };
-    const covers = proposeCovers(this.#offers);
-    const used = [...this.#offers].flatMap(
-      ([item, all]) => all.find(({ id }) => id === covers[item]) ?? all.slice(0, 1),
-    );
-    const evidence = { origins: proposeOrigins(reading), config: configText(reading), ...textsOf(used) };
-    report(search, 'Looking for a health check');
-    const propose = (readPage: ReadPage | null) => proposeHealthCheck({ ...evidence, readPage });
-    return used.length === 0 ? propose(null) : withLiveSite(this.#site(), search.signal, propose);
+  #evidence(covers: AddSettings['covers']): CheckEvidence {
+    const scan = this.#scan;
+    const site = { access: scan.access, deployment: scan.reading.deployment, env: this.#folder.options.env };
+    const offers = chosenOffers(this.#offers, covers).map(({ offer }) => offer);
+    return { scan, site, offers, backups: this.#backups };
   }
 
-  #site(): LiveSite {
-    return { access: this.#scan.access, deployment: this.#scan.reading.deployment, env: this.#folder.options.env };
+  /** Returns the URL for an expected text that was given without one. */
+  async findPageUrl(search: BackupSearch): Promise<string> {
+    const { check, url } = this.#proposed;
+    return check === 'page' ? url : (await findPage(this.#evidence(this.settings.covers), search)).url;
+  }
+
+  /**
+   * Keeps the token of the health check until `forget`.
+   * @throws EngineError `usage`
+   */
+  useToken(token: Uint8Array): void {
+    if (token.length < MIN_SECRET_BYTES)
+      throw new EngineError('usage', 'The token of the health check is too short to be masked in program output.', {
+        hint: `Use one with at least ${MIN_SECRET_BYTES} characters.`,
+      });
+    this.#token?.fill(0);
+    this.#token = token;
   }
 
   /** @throws EngineError `not-found` if no kubeconfig has the context of the sandbox. */
@@ -201,43 +226,17 @@ export class SystemAddition {
     return targetOfContext(this.#folder.options.env, sandbox, [this.#scan.kubeconfig, host.kubeconfig ?? '', '']);
   }
 
-  /** Returns why the health check would not show that the restored data works, or null if it would. */
+  /** Returns why a person must confirm the health check, or null. */
   async healthProblem(search: BackupSearch): Promise<string | null> {
     const doubt = await this.#findDoubt(search);
-    return doubt === null ? null : `${doubt} With this health check, the system cannot become Ready.`;
+    return doubt?.needsConsent === true ? doubt.text : null;
   }
 
-  async #findDoubt(search: BackupSearch): Promise<string | null> {
-    const { settings } = this;
-    const { url, text } = settings;
-    const { reading, existing } = this.#scan;
-    const own = healthSettingsOf(existing?.definition.works);
-    if (own?.url === url && own.text === text && (url === '' || existing?.definition.snapshot !== undefined))
-      return null;
-    if (text === '') return 'The health check has no expected text, so an empty installation would pass it.';
-    if (!URL.canParse(url)) return `The address ${url} is not a valid URL.`;
-    if (text.length < SHORTEST_TYPED_TEXT) return `The text "${text}" is too short to identify restored data.`;
-    if (isEchoed(text, url)) return `The text "${text}" is part of the URL, so the page may show it without any data.`;
-    const offers = chosenOffers(this.#offers, settings.covers).map(({ offer }) => offer);
-    const { texts, pages } = textsOf(offers);
-    const isSampled = isInSample(text, [...texts, ...pages.map((page) => page.text)]);
-    if (isSampled && own === null && url === this.#health.url && text === this.#health.text) return null;
-    if (configText(reading).includes(text))
-      return `The text "${text}" is also in the config, so the page may show it without any data.`;
-    report(search, 'Verifying the health check');
-    const live = await withLiveSite(this.#site(), search.signal, async (readPage) => {
-      const page = (await readPage?.(url)) ?? null;
-      if (readPage === null || page === null) return null;
-      if (page.url !== new URL(url).href) return `The page ${url} redirects. Use ${page.url} instead.`;
-      if (page.status !== 200) return `The live page ${url} returns status ${page.status}.`;
-      if (!page.body.includes(text)) return `The live page ${url} does not contain "${text}".`;
-      const isLayout = (await readErrorPage(readPage, url)).includes(text);
-      return isLayout
-        ? `The text "${text}" is also on the site's error page, so it may appear without any data.`
-        : null;
-    });
-    if (live !== null || isSampled || (await this.#backups.contains(text, offers, search))) return live;
-    return `The text "${text}" was not found in the data of the selected backups, so the page may show it without them.`;
+  async #findDoubt(search: BackupSearch): Promise<Doubt | null> {
+    const { works, snapshot } = this.#scan.existing?.definition ?? {};
+    const isReviewed =
+      snapshot !== undefined && works !== undefined && isSameCheck(checkSettingsOf(works), this.settings);
+    return isReviewed ? null : findDoubt(this.settings, this.#evidence(this.settings.covers), search);
   }
 
   /**
@@ -252,18 +251,31 @@ export class SystemAddition {
       throw new EngineError('usage', 'A setting is invalid, so nothing was added.', { hint: problem });
     const sandbox = this.findSandbox();
     const depends_on = this.findDependencies();
-    const doubt = await this.healthProblem(search);
-    if (doubt !== null && !settings.accepts_unverified_text)
-      throw new EngineError('refused', doubt, {
+    const token = this.#token;
+    if (settings.check === 'page' && settings.auth !== null && token === undefined && this.#proposed.auth === null)
+      throw new EngineError('usage', 'The health check has no token, so nothing was added.', {
+        hint: 'Enter the token or password.',
+      });
+    const doubt = await this.#findDoubt(search);
+    if (doubt?.needsConsent === true && !settings.accepts_unverified_text)
+      throw new EngineError('refused', doubt.text, {
         reason: 'unverified-text',
-        hint: 'Enter a page that shows stored data without a login, and a text from that data, such as a product name.',
+        hint: 'Enter a page that shows stored data, and a text from that data, such as a product name.',
       });
     const needed = neededData(proposal, settings).map(({ id }) => id);
     const covers = chosenOffers(this.#offers, settings.covers).filter(({ item }) => needed.includes(item));
     const saved = { ...settings, depends_on, accepts_unverified_text: doubt !== null };
     const { added, typed, gaps } = await saveSystem(
       this.#folder,
-      { scan: this.#scan, earlyImages: this.#backups.images, settings: saved, covers, sandbox },
+      {
+        scan: this.#scan,
+        earlyImages: this.#backups.images,
+        settings: saved,
+        covers,
+        sandbox,
+        token,
+        survey: this.#survey,
+      },
       search,
     );
     this.#typed = typed;
@@ -290,6 +302,8 @@ export class SystemAddition {
   forget(): void {
     this.#backups.forget();
     this.#typed = {};
+    this.#token?.fill(0);
+    this.#token = undefined;
   }
 }
 
@@ -301,15 +315,4 @@ function requireSameBackup(id: string, name: string, own: string, { at }: Backup
   throw new EngineError('refused', `The backup ${name} at ${own} already covers ${id}, so nothing was added.`, {
     hint: `To use ${at} instead, add --replace-backup.`,
   });
-}
-
-function textsOf(offers: readonly OfferedBackup[]) {
-  // A SQLite database is backed up with the files around it.
-  const inner = offers.flatMap((offer) =>
-    offer.tested.databases.filter(
-      ({ kind, part }) => kind !== null && ADDRESSING[kind].by === 'path' && isInside(part, offer),
-    ),
-  );
-  const all = [...inner, ...offers];
-  return { texts: all.flatMap(({ texts }) => texts), pages: all.flatMap(({ pages }) => pages) };
 }

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import type { HealthCheck } from '../../../contract/application.ts';
 import { describeAssertion } from '../../../contract/describe-assertion.ts';
-import { DEFAULT_HEALTH_CHECK_TIMEOUT } from '../../runbooks/system-file/health-check.ts';
+import { DEFAULT_HEALTH_CHECK_TIMEOUT, withoutSql } from '../../runbooks/system-file/health-check.ts';
 import { expectations } from '../../runbooks/system-file/step-placer.ts';
 import { endpointOf, trustAnchorsOf } from '../../rebuild/health-tasks.ts';
 import type { Procedure } from './procedure.ts';
@@ -31,10 +31,18 @@ function expectPage(procedure: Procedure, list: StepList, works: PageCheck, curl
   return procedure.line({ pipe: [[...curl], ['grep', '-cFe', procedure.values.fill(contains)]] });
 }
 
+/** The token is not printed, and the operator has a login of their own. */
+function addManualLogin({ values }: Procedure, list: StepList, { http, contains }: PageCheck): void {
+  list.say(`Log in, and open ${values.show(http)}.`);
+  list.expect(contains === undefined ? 'The page opens.' : `The page has “${values.show(contains)}”.`);
+}
+
 /** For a system that stays at its address. */
-export function addHealthCheck(procedure: Procedure, list: StepList, works: HealthCheck): void {
+export function addHealthCheck(procedure: Procedure, list: StepList, check: HealthCheck): void {
   const { values, resolver, targets } = procedure;
+  const works = withoutSql(check, resolver);
   if ('http' in works) {
+    if (works.auth !== undefined) return addManualLogin(procedure, list, works);
     list.run(expectPage(procedure, list, works, ['curl', '-gsS', values.fill(works.http)]));
     return;
   }
@@ -48,7 +56,11 @@ export function addHealthCheck(procedure: Procedure, list: StepList, works: Heal
 export function addRebuildHealthCheck({ procedure, system, settings, snapshot }: Rebuild, list: StepList): void {
   const { works } = system;
   if (works === undefined) return;
-  if ('run' in works) return addHealthCheck(procedure, list, works);
+  if (!('http' in works)) return addHealthCheck(procedure, list, works);
+  if (works.auth !== undefined) {
+    list.say(`In the hosts file of this computer, point the site's name at the address in ${ADDRESS}.`);
+    return addManualLogin(procedure, list, works);
+  }
   const address = procedure.values.fill(works.http);
   const given = hasVariable(address) ? null : URL.parse(address);
   if (given === null)

@@ -131,7 +131,7 @@ function changeDns({ procedure, system: { works }, snapshot }: Rebuild): Printed
   const { routes = [] } = runtimeFacts(snapshot);
   const url = works !== undefined && 'http' in works ? procedure.values.show(works.http) : '';
   const routed = routes.map(({ name }) => name);
-  const names = [...new Set([...routed, ...hostNames(snapshot, url)])];
+  const names = [...new Set([...routed, ...hostNames(snapshot, url, procedure.facts.store.dataDir)])];
   return printedStep('Change the DNS records', {
     text: [
       `Point ${names.length === 0 ? "the system's host names" : names.join(', ')} at the address in ADDRESS. Remove any other A or AAAA record that leads to the old site.`,

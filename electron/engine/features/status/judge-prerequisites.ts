@@ -47,6 +47,8 @@ function judgeOne(prerequisite: Prerequisite, { checks, backups, notNeeded }: Pr
   const reason = notNeeded[prerequisite];
   if (reason !== undefined && worst?.state !== 'failed') return { state: 'not-needed', summary: toSentence(reason) };
   if (worst !== undefined && worst.state !== 'ok') return worst;
+  const unneeded = own.find(({ evidence }) => evidence['is_not_needed'] === true);
+  if (unneeded !== undefined && own.length === 1) return { state: 'not-needed', summary: unneeded.summary };
   const proof = checks.find((check) => judgeCheck(check).state === 'ok' && isSufficient(check, prerequisite));
   if (proof === undefined) return { state: 'not-checked', summary: UNCHECKED[prerequisite] };
   if (prerequisite === 'backups' && latest !== '') return { state: 'ok', summary: latest };

@@ -1,8 +1,7 @@
 /** Plans a system that was read from production: its system file, its rebuild and its restore in place. */
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { AddSettings } from '../../../contract/add-system.ts';
-import type { HealthCheck } from '../../../contract/application.ts';
+import type { AddSettings, TlsSurvey } from '../../../contract/add-system.ts';
 import { unitsOf } from '../../../contract/prove.ts';
 import type { Site } from '../../../contract/rebuild.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -28,6 +27,8 @@ import { toWritablePattern } from './writable-text.ts';
 import { writePlan } from './write-plan.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { listReplacements, removeReplacedBackups, replaceBackups } from './replace-backup.ts';
+import { planHealthCheck } from './health-check/plan-health-check.ts';
+import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
 
 export interface AddedSystemRequest {
   system: string;
@@ -37,6 +38,7 @@ export interface AddedSystemRequest {
   snapshot: SnapshotSettings;
   deployment: Deployment;
   settings: AddSettings;
+  tls: TlsSurvey;
   covers: readonly { item: string; offer: OfferedBackup }[];
   /** The ids of the data items whose backup may be replaced. */
   reopened?: readonly string[] | undefined;
@@ -104,19 +106,16 @@ export function planAddedSystem(request: AddedSystemRequest): {
   const plan = openRunbook(request, `${system}-rebuild`, rebuildPathOf(systemPath, system), findRebuild(existing));
   const host = existing?.definition.snapshot?.on ?? shareHost(plan, request.host, request.snapshot.on);
   const { backups, restores: added } = addBackups(plan, restoredCovers(request));
-  setFields(plan, request, host);
   const earlier = listRestores(existing, deployment);
-  const planWith = (restores: Restores, { works }: Partial<SystemFile>): RebuildPlan =>
-    planRebuild({ deployment, host, restores, hasHealthCheck: works !== undefined, existing: plan.existing?.places });
-  const before = planWith(earlier, { ...plan.existing });
-  const after = planWith([...withoutReplaced(earlier, added, request), ...added], {
-    ...plan.existing,
-    ...plan.settings,
-  });
+  const planWith = (restores: Restores, hasHealthCheck: boolean): RebuildPlan =>
+    planRebuild({ deployment, host, restores, hasHealthCheck, existing: plan.existing?.places });
+  const before = planWith(earlier, plan.existing?.works !== undefined);
+  const after = planWith([...withoutReplaced(earlier, added, request), ...added], settings.check !== 'none');
   const replacements = listReplacements(before, after);
   const edited = [plan.id, `${system}-restore`];
   removeReplacedBackups(plan, after, replacements, { runbooks: existing?.runbooks ?? [], edited });
   Object.assign(plan.entries.places, after.places);
+  setFields(plan, request, host);
   if (!isDeepStrictEqual(after.imports, before.imports)) Object.assign(plan.settings, { imports: after.imports });
   for (const [name, spec] of Object.entries(after.secrets))
     if (plan.existing?.secrets?.[name] === undefined) plan.entries.secrets[name] = spec;
@@ -219,13 +218,6 @@ function toTried(offers: readonly OfferedBackup[]): TriedBackup {
   return { proof, asked, passphrase, ownKey, checks: checks.slice(0, 3), questions, database: null, appKey: undefined };
 }
 
-/** Returns the health check as a person edits it. A command has no URL. */
-export function healthSettingsOf(works: HealthCheck | undefined): Pick<AddSettings, 'url' | 'text'> | null {
-  if (works === undefined) return null;
-  if ('run' in works) return works.expect === undefined ? null : { url: '', text: '' };
-  return works.contains === undefined ? null : { url: works.http, text: works.contains };
-}
-
 /** Returns the jobs that a person can choose to start in a rebuild. Timers and what they start are always paused. */
 export function optionalJobs({ workloads, runtime }: Deployment): string[] {
   const { alwaysPaused = [] } = runtimeFacts({ runtime });
@@ -243,13 +235,11 @@ function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): v
     (name) => !settings.paused.includes(name) && !Object.hasOwn(settings.exclude, name),
   );
   const paused = settings.paused.filter((name) => !Object.hasOwn(settings.exclude, name));
-  const { url, text, exclude, master_key: key, no_tls: reason } = settings;
+  const { exclude, master_key: key } = settings;
+  // The proposed reason is a measurement, which the TLS check repeats. A typed one is a decision.
+  const isWithoutTls = request.tls.ends === 'nowhere' && settings.no_tls === NO_TLS_ON_SERVER;
+  const reason = isWithoutTls ? '' : settings.no_tls;
   const { existing } = plan;
-  const isSameCheck = url === '' || isDeepStrictEqual(healthSettingsOf(existing?.works), { url, text });
-  const works = isSameCheck
-    ? existing?.works
-    : { http: escapeTemplate(url), contains: escapeTemplate(text) || undefined };
-  const isUnverified = text !== '' && settings.accepts_unverified_text;
   const fields: Partial<SystemFile> = {
     title: existing?.title ?? systemTitleOf(settings.name, system),
     targets: { ...existing?.targets, ...targetsOf(settings) },
@@ -259,11 +249,12 @@ function setFields(plan: SystemPlan, request: AddedSystemRequest, on: string): v
       on,
       paused: paused.length === 0 ? undefined : paused,
       not_paused: started.length === 0 ? undefined : started,
+      without_tls: isWithoutTls || undefined,
       exclude: Object.keys(exclude).length === 0 ? undefined : exclude,
     },
     master_key: key ?? undefined,
     not_needed: reason === '' ? undefined : { ...existing?.not_needed, tls: reason },
-    works: works !== undefined && 'http' in works && isUnverified ? { ...works, unverified: true } : works,
+    works: planHealthCheck(plan, request, on),
     rehearsal: withSandbox({ ...existing }, on, request.sandbox, settings.sandbox_registry),
   };
   const before = new Map<string, unknown>(Object.entries(existing ?? {}));

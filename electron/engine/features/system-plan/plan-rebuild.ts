@@ -186,6 +186,13 @@ function planInPlace(
     ...around('start', 'Start the application'),
     hasHealthCheck
       ? { ...check, kind: 'check', check: HEALTH_CHECK }
-      : { ...check, kind: 'manual', confirm: CONFIRM_DATA, budget: '5m', modes: { rehearsal: 'simulate' } },
+      : {
+          ...check,
+          title: 'Confirm that the data is back',
+          kind: 'manual',
+          confirm: CONFIRM_DATA,
+          budget: '5m',
+          modes: { rehearsal: 'simulate' },
+        },
   ];
 }

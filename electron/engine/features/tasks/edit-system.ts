@@ -18,6 +18,7 @@ import {
   followHost,
   withAddress,
   HEALTH_CHECK_ADDRESS,
+  wordsOf,
 } from '../../runbooks/system-file/health-check-address.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { requireDependencies } from '../../data-folder/open/system-dependencies.ts';
@@ -163,7 +164,7 @@ function setHealthCheckAddress(files: RunbookFileEditor, was: string, now: strin
   files.edit(system.file, (text) =>
     'http' in moved
       ? withField(text, ['works', 'http'], moved.http)
-      : moved.run.reduce((edited, word, index) => withField(edited, ['works', 'run', String(index)], word), text),
+      : wordsOf(moved).reduce((edited, word, index) => withField(edited, ['works', 'run', String(index)], word), text),
   );
 }
 

@@ -18,6 +18,7 @@ import type { System } from './system.ts';
 import { ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
 import { compileStep } from './compile.ts';
 import { NoHealthCheckTarget, DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll, WHAT_TO_ADD } from './health-check.ts';
+import { authOf } from './health-check-token.ts';
 
 const SCRATCH = 'started_application';
 const TITLE = 'the application, running on this laptop without network access';
@@ -40,6 +41,10 @@ export function compileApplicationCheck(
 ): StepBlock {
   const { application, works } = system.definition;
   if (application === undefined || works === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
+  if ('sql' in works || authOf(works) !== undefined)
+    throw new NoHealthCheckTarget(
+      'The rehearsal.works field in the system file, because the health check has a query or a token.',
+    );
   const live = new ResolvedTargets(system.definition, 'check');
   const asking = healthCheckArgs(works, 'compose' in application, live);
   const order = buildIsolationArgs(application, works, system, resolver);

@@ -21,14 +21,19 @@ const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = { sql: '1m', stop:
 
 /** @throws TargetError, or NoSandbox in a rehearsal. */
 export function compileStep(written: WrittenStep, resolver: ResolvedTargets): StepBlock {
-  if (isHealthCheckStep(written, resolver.system)) return compileStep(asWaitStep(written, resolver), resolver);
+  if (!isHealthCheckStep(written, resolver.system)) return compileWith(written, resolver, compileWork);
+  const { wait, env } = asWaitStep(written, resolver);
+  return compileWith(wait, resolver, (step, placer) => compileResults(step, placer, { env }));
+}
+
+function compileWith(written: WrittenStep, resolver: ResolvedTargets, work: typeof compileWork): StepBlock {
   const step = resolver.isRehearsal ? withRehearsalCommand(written) : written;
   const verb = step.kind === 'rebuild' ? step.do : undefined;
   const on = step.kind === 'rebuild' ? requireSnapshots(resolver.system).settings.on : step.on;
   const own = { ...step, on: undefined };
   const budget = verb === undefined ? BUDGETS[step.kind] : REBUILD_BUDGETS[verb];
   const placer = new StepPlacer(resolver, on, step.kind === 'run' || step.kind === 'secret' || budget !== undefined);
-  const fields: Fields = { ...(budget === undefined ? {} : { budget }), ...own, ...compileWork(step, placer) };
+  const fields: Fields = { ...(budget === undefined ? {} : { budget }), ...own, ...work(step, placer) };
   if (Object.keys(placer.env).length > 0) fields['env'] = placer.env;
   const instead = written.modes?.rehearsal;
   // The live block only records that a rehearsal runs a different command.

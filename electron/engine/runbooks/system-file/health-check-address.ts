@@ -16,7 +16,12 @@ export const ADDRESS_PATTERN = String.raw`^(?:https?://[^\s/@]+(?:/\S*)?|\w[\w.:
 const URL_IN_TEXT = /https?:\/\/[^\s'"]+/u;
 const LOOPBACK = /^(?:localhost|127\.[\d.]+|::1|\/.*)$/u;
 
-const wordsOf = (works: HealthCheck): string[] => ('http' in works ? [works.http] : works.run);
+/** Returns the words that may name a server. */
+export function wordsOf(works: HealthCheck): string[] {
+  if ('sql' in works) return [];
+  return 'http' in works ? [works.http] : works.run;
+}
+
 const normalize = (host: string): string => host.toLowerCase().replace(/^\[|\]$|\.$/gu, '');
 const hostOf = (address: string): string => normalize(URL.parse(address)?.hostname || address);
 export const fillValues = (text: string, values: Values): string =>
@@ -54,6 +59,7 @@ export function findAddress(system: SystemFile, defaults: Values): string | unde
 }
 
 export function withAddress(works: HealthCheck, address: string, replacement: string): HealthCheck {
+  if ('sql' in works) return works;
   const replace = (word: string): string => word.replace(asToken(address), () => replacement);
   return 'http' in works ? { ...works, http: replace(works.http) } : { ...works, run: works.run.map(replace) };
 }

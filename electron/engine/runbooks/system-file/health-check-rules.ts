@@ -6,6 +6,8 @@ import type { SystemFault } from './system.ts';
 import { THIS_LAPTOP } from './resolved-targets.ts';
 import { isDataTarget } from './isolation-args.ts';
 import { BUILT_IN_VARIABLES } from '../format/template.ts';
+import { wordsOf } from './health-check-address.ts';
+import { authOf } from './health-check-token.ts';
 
 type Values = Readonly<Record<string, Param>>;
 
@@ -21,6 +23,9 @@ export function* checkHealthCheck(system: SystemFile, values: Values): Iterable<
         message: `Unknown target: ${on}.`,
         fix: 'Add the target to the "places" field, or correct the name.',
       };
+  const auth = authOf(works);
+  if (auth !== undefined && system.secrets?.[auth.secret] === undefined)
+    yield { path: ['works', 'auth'], message: `Unknown secret: ${auth.secret}.`, fix: 'Add it to the secrets field.' };
   yield* checkApplication(system, values);
   if (works === undefined && (application ?? rehearsal?.works) !== undefined)
     yield {
@@ -64,9 +69,11 @@ function* checkApplication(system: SystemFile, values: Values): Iterable<SystemF
 
 function asksTheSame(live: HealthCheck, sandbox: HealthCheck, values: Values): boolean {
   const fill = (works: HealthCheck, mode: 'default' | 'rehearsal'): string =>
-    ('http' in works ? works.http : works.run.join(' ')).replace(/\{\{(\w+)\}\}/gu, (_whole, name: string) =>
-      String(values[name]?.[mode] ?? values[name]?.default ?? name),
-    );
+    wordsOf(works)
+      .join(' ')
+      .replace(/\{\{(\w+)\}\}/gu, (_whole, name: string) =>
+        String(values[name]?.[mode] ?? values[name]?.default ?? name),
+      );
   const theirs = fill(live, 'default');
   const ours = fill(sandbox, 'rehearsal');
   // On a remote target, the same command or a loopback address refers to that target's sandbox.

@@ -6,6 +6,9 @@ import type { WrittenStep, WrittenStepOf } from '../../../contract/written-step.
 import { databaseOf } from '../../databases/registry.ts';
 import { NoSandbox, type ResolvedTargets, THIS_LAPTOP } from './resolved-targets.ts';
 import { expectations } from './step-placer.ts';
+import type { EnvValue } from '../../../contract/step.ts';
+import { authOf, tokenEnv, withToken } from './health-check-token.ts';
+import { TargetError } from './targets/target-behaviour.ts';
 
 export const DEFAULT_HEALTH_CHECK_TIMEOUT = '5m';
 const TO_SANDBOX = ['--connect-to', `::${SANDBOX_ADDRESS}:`];
@@ -43,22 +46,26 @@ export function isEchoed(text: string, address: string): boolean {
 }
 
 /**
- * Converts the health check to the equivalent `wait` step.
+ * Converts the health check to the equivalent `wait` step, and the variables of its command.
  * @throws NoHealthCheckTarget
  */
-export function asWaitStep(step: WrittenStepOf<'check'>, resolver: ResolvedTargets): WrittenStepOf<'wait'> {
+export function asWaitStep(
+  step: WrittenStepOf<'check'>,
+  resolver: ResolvedTargets,
+): { wait: WrittenStepOf<'wait'>; env: Record<string, EnvValue> } {
   const works = resolver.isRehearsal ? rehearsedHealthCheck(resolver) : resolver.system?.works;
   if (works === undefined) throw new NoHealthCheckTarget(WHAT_TO_ADD);
   const { check: _, ...own } = step;
-  const question = healthCheckPoll(works);
+  const question = healthCheckPoll(withoutSql(works, resolver));
   if (resolver.hosted !== undefined && 'http' in works) question.run = [...question.run, ...TO_SANDBOX];
-  return {
+  const wait: WrittenStepOf<'wait'> = {
     budget: question.within,
     ...own,
     kind: 'wait',
     on: works.on ?? step.on,
     wait_until: { ...question, on: works.on ?? THIS_LAPTOP },
   };
+  return { wait, env: tokenEnv(authOf(works)) };
 }
 
 /**
@@ -79,8 +86,22 @@ function rehearsedHealthCheck(resolver: ResolvedTargets): HealthCheck | undefine
 
 const isDatabase = (place: Target): boolean => (databaseOf(place)?.by ?? 'path') !== 'path';
 
+export type PageOrCommand = Exclude<HealthCheck, { sql: string }>;
+
+/**
+ * Turns a query into the command of its database's client.
+ * @throws TargetError
+ */
+export function withoutSql(works: HealthCheck, resolver: ResolvedTargets): PageOrCommand {
+  if (!('sql' in works)) return works;
+  const { sql, ...rest } = works;
+  const run = resolver.place(works.on).behaviour.ask?.([sql]);
+  if (run !== undefined) return { ...rest, run };
+  throw new TargetError(`Target ${works.on} is not an SQL database.`, 'Correct works.on in the system file.');
+}
+
 /** Returns the health check's command, expected output and polling settings. */
-export function healthCheckPoll(works: HealthCheck) {
+export function healthCheckPoll(works: PageOrCommand) {
   const patience = { every: '2s', within: works.within ?? DEFAULT_HEALTH_CHECK_TIMEOUT };
   if ('run' in works) return { run: works.run, expect: works.expect && expectations(works.expect), ...patience };
   const { http, status = 200, contains } = works;
@@ -102,5 +123,5 @@ export function healthCheckPoll(works: HealthCheck) {
     { title: `The HTTP status is ${status}`, stderr: { matches: `HTTP ${status}$` } },
     ...(contains === undefined ? [] : [{ title: 'The response contains the expected text', stdout: { contains } }]),
   ];
-  return { run, expect, ...patience };
+  return { run: withToken(run, works.auth), expect, ...patience };
 }

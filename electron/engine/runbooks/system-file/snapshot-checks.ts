@@ -33,7 +33,7 @@ export function deriveSnapshotChecks(
   const fields = {
     backups: { restores, excluded },
     keys: { restores },
-    tls: { restores, names: hostNamesOf(system, front) },
+    tls: { restores, names: hostNamesOf(system, front), without_tls: system.snapshot.without_tls },
     images: { restores },
     config: {},
   };

@@ -12,6 +12,11 @@ const NOTES = {
   'encrypted-columns': z.array(z.string()),
   /** The PostgreSQL extensions in each image, by image id. */
   extensions: z.record(z.string(), z.array(z.string())),
+  /** When the files with the secrets of the first snapshot were last written in production. */
+  'secrets-written': z.object({
+    snapshot: z.string(),
+    secrets: z.array(z.object({ name: z.string(), at: z.number() })),
+  }),
   /** The last result of the Keys check that had the snapshot key. */
   keys: z.object({
     at: z.iso.datetime(),

@@ -19,6 +19,9 @@ export const failed = findingOf('fail');
 export const notChecked = (reason: string, text: string, evidence?: Evidence): Finding =>
   findingOf('unknown')(text, { ...evidence, reason });
 
+/** The system has nothing that the prerequisite is about. Unlike a person's reason, this is checked again each time. */
+export const notNeeded = (text: string): Finding => passed(text, { is_not_needed: true });
+
 /** The window has a button for this, and `status` prints the command. */
 export const needsRefresh = (outcome: 'warn' | 'fail', text: string): Finding =>
   findingOf(outcome)(`${text} Refresh the snapshot.`, { is_fixed_by_refresh: true });

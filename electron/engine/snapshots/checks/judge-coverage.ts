@@ -5,7 +5,7 @@ import type { DataItem, Deployment } from '../../../contract/snapshot.ts';
 import { joinWithAnd, pluralize } from '../../../contract/wording.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { isOn, serversOf, standsFor, holdersOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
-import { failed, type Finding, notChecked, passed } from './finding.ts';
+import { failed, type Finding, notChecked, notNeeded, passed } from './finding.ts';
 
 type Data = Pick<Deployment, 'data' | 'database_servers'>;
 
@@ -129,7 +129,8 @@ export function judgeCoverage(
   });
   const covered =
     counts.length === 0 ? 'Production has no data that needs a backup.' : `Backups cover ${joinWithAnd(counts)}.`;
-  return passed(left.length === 0 ? covered : `${covered} Excluded: ${listSome(left.map(({ name }) => name))}.`);
+  const finding = targets.length === 0 ? notNeeded : passed;
+  return finding(left.length === 0 ? covered : `${covered} Excluded: ${listSome(left.map(({ name }) => name))}.`);
 }
 
 /** A dump only brings back a server that could be read. The snapshot itself reports this for a server that has no other backup. */

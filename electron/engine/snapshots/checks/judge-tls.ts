@@ -1,7 +1,8 @@
 /** Checks the certificates that a system serves. A snapshot also contains CA bundles and replaced certificates. */
 import type { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
 import type { RestoredTarget } from '../../../contract/check.ts';
-import type { Snapshot, SnapshotCertificate } from '../../../contract/snapshot.ts';
+import { type Snapshot, type SnapshotCertificate, TLS_PORTS } from '../../../contract/snapshot.ts';
 import { DAY_S, formatRoughDuration, formatUtcDateTime, iso } from '../../../contract/wording.ts';
 import { listSome } from '../../backups/contents/list-some.ts';
 import { isSelfIssued } from '../../checks/readiness/certificate-paths.ts';
@@ -30,11 +31,13 @@ interface Request {
   now: number;
 }
 
-/** @param names The host names of the health check. Without any, every certificate that has a private key counts. */
-export async function judgeTls(request: Request, names: readonly string[]): Promise<Finding[]> {
+/** @param requested The host names of the health check. Without any, every certificate that has a private key counts. */
+export async function judgeTls(request: Request, requested: readonly string[]): Promise<Finding[]> {
   const stored = await readStored(request.snapshot);
   const servers = stored.filter((one) => isForServers(one.leaf) && one.names.length > 0);
   const own = servers.filter((one) => one.key_path !== null && !isInternal(one, request.snapshot));
+  // A server's address only says how the health check reaches it. Users ask for the names in its certificates.
+  const names = requested.filter((name) => isIP(name) === 0 || servers.some(({ leaf }) => covers(leaf, name)));
   const judgeName = async (name: string): Promise<Finding> => {
     const valid = servers.filter(({ leaf }) => covers(leaf, name));
     if (valid.length > 0) return judgeLatest(valid, name, stored, request);
@@ -65,6 +68,14 @@ export async function judgeTls(request: Request, names: readonly string[]): Prom
   if (!findings.some(({ outcome }) => outcome === 'pass')) return findings;
   // Without a host name, a bad certificate next to a good one may be left over from another site.
   return findings.map((one) => (one.outcome === 'fail' ? { ...one, outcome: 'warn' } : one));
+}
+
+/** Returns true if the system has a certificate for its users, or publishes a port that is meant for HTTPS. */
+export async function mayTerminateTls(snapshot: Subject): Promise<boolean> {
+  const ports = snapshot.workloads.flatMap((workload) => (workload.is_running ? workload.ports : []));
+  if (ports.some(({ port, inner_port: inner }) => TLS_PORTS.includes(port) || TLS_PORTS.includes(inner))) return true;
+  const stored = await readStored(snapshot);
+  return stored.some((found) => isForServers(found.leaf) && found.key_path !== null && !isInternal(found, snapshot));
 }
 
 export type ExpiredCertificate = Stored & { fault: string };

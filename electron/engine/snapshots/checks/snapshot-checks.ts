@@ -15,7 +15,7 @@ import { stateOfSnapshots } from './current-results.ts';
 import { BackupSamples, partsRestoredFrom } from './data/backup-samples.ts';
 import { type DataHost, findFittingSnapshot, openSnapshot } from './data/judge-data.ts';
 import { verifyRestoredData } from './data/verify-restored.ts';
-import { failed, type Finding, needsRefresh, notChecked, passed, summarize } from './finding.ts';
+import { failed, type Finding, needsRefresh, notChecked, notNeeded, passed, summarize } from './finding.ts';
 import { judgeConfig } from './judge-config.ts';
 import { judgeContents, type Restore } from './judge-contents.ts';
 import { judgeCoverage, judgeUnread } from './judge-coverage.ts';
@@ -23,15 +23,17 @@ import { judgeFreshness } from './judge-freshness.ts';
 import { judgeImages, judgeToolImage } from './judge-images.ts';
 import { judgeServerRestores } from './judge-server-restores.ts';
 import { judgeUndeclared } from './judge-undeclared.ts';
-import { judgeTls } from './judge-tls.ts';
+import { judgeTls, mayTerminateTls } from './judge-tls.ts';
 import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
 import { scopeOf } from '../../backups/core/restore-scope.ts';
 import { BackupComparer, type ComparedBackups, type Observer } from './comparison/backup-comparer.ts';
 import { withoutBaseline } from './comparison/not-measured.ts';
-import { BaselineStore } from '../../baselines/store.ts';
 import { type Acceptances, withAcceptances } from '../../baselines/acceptances.ts';
 import { withComparison } from '../../../contract/backup-comparison.ts';
 import { judgeSharedSources } from './judge-shared-sources.ts';
+import { findKeysInData } from './master-key/stray-keys.ts';
+import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
+import { BaselineStore } from '../../baselines/store.ts';
 
 type OfSystem = Pick<Runbook, 'system'>;
 type SnapshotProbe = ProbeOf<'snapshot'>;
@@ -159,12 +161,20 @@ export class SnapshotChecks implements SnapshotProber {
       case 'keys':
         return this.#judgeKeys(probe, snapshot, host);
       case 'tls':
+        if (probe.without_tls === true && !(await this.#hasSignOfTls(snapshot)))
+          return [notNeeded(`${NO_TLS_ON_SERVER}.`)];
         return judgeTls({ snapshot, targets, now: host.context.clock.now() }, probe.names ?? []);
       case 'images':
         return this.#judgeImages(probe, snapshot, host);
       case 'config':
         return judgeConfig(this.#store, snapshot);
     }
+  }
+
+  /** A certificate that is built into an image only shows in the baseline. */
+  async #hasSignOfTls(snapshot: Snapshot): Promise<boolean> {
+    const sites = new BaselineStore(this.#store.dataDir).latest(snapshot.system)?.measurement.sites ?? [];
+    return sites.some(({ certificate }) => certificate !== null) || mayTerminateTls(snapshot);
   }
 
   async #judgeKeys(probe: SnapshotProbe, latest: Snapshot, host: DataHost): Promise<Finding[]> {
@@ -187,7 +197,9 @@ export class SnapshotChecks implements SnapshotProber {
       ({ into: { kind } }) => !isDatabaseId(kind) || engineOf(kind).sql !== undefined,
     );
     const data = await this.#samples.collect({ ...probe, restores }, host.masterKey, host.context);
-    const { snapshot, keys } = await findFittingSnapshot(latest, data, host);
+    let inData: Promise<string[]> | undefined;
+    const searching = { ...host, findKeysInData: () => (inData ??= findKeysInData(probe, host.context)) };
+    const { snapshot, keys } = await findFittingSnapshot(latest, data, searching);
     const earlier = passed(`The latest backup belongs to snapshot ${snapshot.id}.`, { fits: snapshot.id });
     return [...data.problems, ...keys, ...(snapshot.id === latest.id ? [] : [earlier])];
   }

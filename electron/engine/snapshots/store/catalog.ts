@@ -109,7 +109,7 @@ export class SnapshotCatalog {
   /** Oldest first, including corrupt snapshots. */
   dated(system: string): DatedSnapshot[] {
     const { confirmed } = this.history(system);
-    const started = this.#started(system);
+    const started = this.startTimes(system);
     const fits = Map.groupBy(this.#fits(system), ({ id }) => id);
     const all = this.ids(system).map((id) => {
       const taken = iso(timeOfSnapshotId(id));
@@ -163,7 +163,7 @@ export class SnapshotCatalog {
       Object.entries(this.history(system).confirmed).filter(([id]) => ids.includes(id)),
     );
     if (snapshot !== null) confirmed[snapshot.id] = snapshot.confirmed_at;
-    const started = Object.fromEntries(Object.entries(this.#started(system)).filter(([id]) => ids.includes(id)));
+    const started = Object.fromEntries(Object.entries(this.startTimes(system)).filter(([id]) => ids.includes(id)));
     if (snapshot !== null && starts !== undefined) started[snapshot.id] = earliestStarts(started[snapshot.id], starts);
     this.#write(system, 'refresh', { last, confirmed, started });
   }
@@ -198,8 +198,8 @@ export class SnapshotCatalog {
     const last = own.last === null || (theirs.last?.at ?? '') > own.last.at ? theirs.last : own.last;
     const times = [own, theirs].flatMap(({ confirmed }) => Object.entries(confirmed));
     const confirmed = Object.fromEntries(times.toSorted(([, a], [, b]) => Date.parse(a) - Date.parse(b)));
-    const started = this.#started(system);
-    for (const [id, starts] of Object.entries(other.#started(system)))
+    const started = this.startTimes(system);
+    for (const [id, starts] of Object.entries(other.startTimes(system)))
       started[id] = earliestStarts(started[id], starts);
     if (last !== null) this.#write(system, 'refresh', { last, confirmed, started });
     if (theirs.accepted !== null && theirs.accepted > (own.accepted ?? ''))
@@ -217,7 +217,8 @@ export class SnapshotCatalog {
     return tryReadText(join(this.folderOf({ system, id }), MANIFEST_FILE)) ?? '';
   }
 
-  #started(system: string): Record<string, StartTimes> {
+  /** Keyed by the id of the snapshot. */
+  startTimes(system: string): Record<string, StartTimes> {
     return NOTES.refresh.safeParse(this.#read(system, 'refresh')).data?.started ?? {};
   }
 

@@ -19,7 +19,7 @@ import { PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { memberOf } from '../../components/Fields.tsx';
+import { memberOf, usePassphrase } from '../../components/Fields.tsx';
 import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
@@ -58,9 +58,11 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
     setEdited(null);
     setDoubtDismissed(false);
   };
+  const token = usePassphrase();
   const confirm = useAction(async (confirmed: AddSettings) => {
     if (!(await store.open())) return;
-    await client.call('add.confirm', { settings: confirmed });
+    const typed = new TextEncoder().encode(token.take());
+    await client.call('add.confirm', { settings: confirmed, ...(typed.length > 0 && { token: typed }) });
     started();
   });
   const rescan = useAction(async () => {
@@ -99,7 +101,7 @@ export function ProposalForm({ view, proposal, saved, onStarted }: Props) {
           <SecretsCard proposal={proposal} settings={settings} />
           <Gaps gaps={[...proposal.gaps, ...proposal.notes]} />
         </div>
-        <SettingsCard {...form} kubeconfig={request?.kubeconfig ?? ''} />
+        <SettingsCard {...form} kubeconfig={request?.kubeconfig ?? ''} token={token.field} />
       </fieldset>
       <div className="add-foot">
         <ErrorMessage

@@ -1,4 +1,10 @@
-import { type AddSettings, describeCertificate, WITHOUT_SANDBOX } from '../../../../electron/contract/add-system.ts';
+import {
+  type AddSettings,
+  describeCertificate,
+  describeTls,
+  WITHOUT_MASTER_KEY,
+  WITHOUT_SANDBOX,
+} from '../../../../electron/contract/add-system.ts';
 import { SYSTEM_QUESTIONS } from '../../../../electron/contract/system-answers.ts';
 import { Card } from '../../components/Card.tsx';
 import { DependsOnField } from '../../components/DependsOnField.tsx';
@@ -6,6 +12,7 @@ import { SelectField, TextField } from '../../components/Fields.tsx';
 import { useQuery } from '../../engine-context.ts';
 import type { FormProps } from './form-props.ts';
 import { SETTINGS } from './texts.ts';
+import { HealthCheckFields, type TokenField } from './HealthCheckFields.tsx';
 
 const OPEN = 'open';
 const NONE = 'none';
@@ -13,20 +20,20 @@ const SECRET = 'secret ';
 
 type Props = FormProps & { kubeconfig: string };
 
-export function SettingsCard({ proposal, settings, edit, kubeconfig }: Props) {
-  const { certificates, change, health_note: note, settings: proposed } = proposal;
-  const field = (name: 'name' | 'into' | 'no_tls' | 'url' | 'text' | 'rto' | 'rpo') => ({
+export function SettingsCard({ proposal, settings, edit, kubeconfig, token }: Props & { token: TokenField }) {
+  const { certificates, change, settings: proposed } = proposal;
+  const field = (name: 'name' | 'into' | 'no_tls' | 'rto' | 'rpo') => ({
     value: settings[name],
-    onChange: (value: string) => edit({ ...settings, [name]: value, accepts_unverified_text: false }),
+    onChange: (value: string) => edit({ ...settings, [name]: value }),
   });
-  const isProposed = proposal.backups.length > 0 && settings.url === proposed.url && settings.text === proposed.text;
+  const tls = describeTls(proposal);
   return (
     <Card title={SETTINGS.title}>
       <div className="body stack loose">
         {change === 'new' && <TextField label={SETTINGS.name} required {...field('name')} />}
         <MasterKeyFields proposal={proposal} settings={settings} edit={edit} />
-        {certificates.length === 0 || settings.no_tls !== '' ? (
-          <TextField {...SETTINGS.noTls} {...field('no_tls')} />
+        {tls !== null || settings.no_tls !== '' ? (
+          <TextField label={SETTINGS.noTls} hint={tls ?? undefined} {...field('no_tls')} />
         ) : (
           <div className="field">
             <span className="label">{SETTINGS.tls}</span>
@@ -37,8 +44,7 @@ export function SettingsCard({ proposal, settings, edit, kubeconfig }: Props) {
             ))}
           </div>
         )}
-        <TextField label={SETTINGS.url} mono {...field('url')} />
-        <TextField label={SETTINGS.text} hint={isProposed ? note : SETTINGS.textHint} {...field('text')} />
+        <HealthCheckFields proposal={proposal} settings={settings} edit={edit} token={token} />
         <div className="field">
           <div className="pair">
             <TextField label={SYSTEM_QUESTIONS.rto.label} {...field('rto')} />
@@ -88,7 +94,7 @@ function SandboxFields({ proposal, settings, edit, kubeconfig }: Props) {
   );
 }
 
-function MasterKeyFields({ proposal: { secrets, settings: proposed }, settings, edit }: FormProps) {
+function MasterKeyFields({ proposal: { secrets, change, settings: proposed }, settings, edit }: FormProps) {
   const { master_key: key } = settings;
   const set = (next: AddSettings['master_key']): void => edit({ ...settings, master_key: next });
   const options = [
@@ -97,11 +103,12 @@ function MasterKeyFields({ proposal: { secrets, settings: proposed }, settings, 
     { value: NONE, label: SETTINGS.keyOptions.none },
   ];
   const isBest = key !== null && 'secret' in key && JSON.stringify(key) === JSON.stringify(proposed.master_key);
+  const hint = isBest && change === 'new' ? SETTINGS.keyHint : undefined;
   return (
     <>
       <SelectField
         label={SETTINGS.key}
-        hint={key === null ? SETTINGS.keyOpen : isBest ? SETTINGS.keyHint(secrets.length) : undefined}
+        hint={key === null ? WITHOUT_MASTER_KEY : hint}
         options={options}
         value={key === null ? OPEN : 'none' in key ? NONE : `${SECRET}${key.secret}`}
         onChange={(value) =>

@@ -105,6 +105,7 @@ it('sets and removes the sandbox, and keeps the other settings of a rehearsal', 
 it('plans a valid system file with the cluster and its sandbox', async () => {
   const { folder } = temporaryHome();
   const { plans } = planAddedSystem({
+    tls: sampleProposal().tls,
     system: 'shop',
     systemPath: join(folder, 'shop.system.yaml'),
     existing: null,

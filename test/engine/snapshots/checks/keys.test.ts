@@ -1,6 +1,6 @@
 // @integration
 import { execFileSync } from 'node:child_process';
-import { renameSync, rmSync } from 'node:fs';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -168,12 +168,55 @@ describe('the master key', () => {
     expect((await shop.check('keys')).outcome).toBe(outcome);
   });
 
-  it('accepts "none" for ciphertext that may belong to someone else, and names the column', async () => {
+  it.each([undefined, { none: 'Nothing is encrypted' }, { secret: 'APP_KEY' }])(
+    'is never OK for ciphertext that no secret decrypts, with %j',
+    async (masterKey) => {
+      await shop.snapshot(await withKey(OLD), hoursAgo(30));
+      define(masterKey);
+      backUp([`gAAAAA${'B'.repeat(94)}`, ...cardsFor(OLD)]);
+      const summary = expect.stringContaining('No stored secret decrypts orders.payment');
+      expect(await shop.check('keys')).toMatchObject({ outcome: 'unknown', summary });
+    },
+  );
+
+  it('finds a key in the restored files', async () => {
+    const [, , , ciphertext = ''] = ENCRYPTED_VALUES[0] ?? [];
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
-    define({ none: 'The payment provider holds the key' });
-    backUp([`gAAAAA${'B'.repeat(94)}`]);
-    const summary = expect.stringContaining('orders.payment look encrypted');
-    expect(await shop.check('keys')).toMatchObject({ outcome: 'pass', summary });
+    const places = { files: { folder: '/srv/shop/state', on: 'server' } };
+    shop.define({ places, backups: { files: { at: join(shop.backups, 'state.tar') } } }, { files: 'files' });
+    backUp([ciphertext]);
+    const outcomeWith = async (settings: string) => {
+      writeFileSync(join(shop.backups, 'site.json'), settings);
+      shop.backUp('state.tar', hoursAgo(2), (path) =>
+        execFileSync('tar', ['-cf', path, '-C', shop.backups, 'shop.db', 'site.json']),
+      );
+      return (await shop.check('keys')).outcome;
+    };
+    expect(await outcomeWith('{}')).toBe('unknown');
+    expect(await outcomeWith(JSON.stringify({ seal: LARAVEL_KEY }))).toBe('pass');
+  });
+
+  it('needs the secrets from the time of the backup, if no decryption can be tested', async () => {
+    define(undefined);
+    const first = await shop.snapshot(await withKey(OLD), hoursAgo(10));
+    backUp(['plain'], hoursAgo(12));
+    const checkIfWritten = (at: number) => {
+      new CheckNotes(shop.store.dataDir, 'shop').write('secrets-written', {
+        snapshot: first.id,
+        secrets: [{ name: 'APP_KEY', at }],
+      });
+      return shop.check('keys');
+    };
+    expect((await shop.check('keys')).outcome).toBe('unknown');
+    expect((await checkIfWritten(hoursAgo(11))).summary).toContain('APP_KEY may have changed');
+    expect(await checkIfWritten(hoursAgo(13))).toMatchObject({
+      outcome: 'pass',
+      summary: expect.stringContaining('No decryption was tested'),
+    });
+
+    await shop.snapshot(await withKey(NEW), hoursAgo(1));
+    backUp(['plain'], hoursAgo(2));
+    expect(await shop.check('keys')).toMatchObject({ outcome: 'pass', evidence: { fits: first.id } });
   });
 
   it("does not call Gitea's key unused if it may encrypt an LDAP password", async () => {
@@ -184,9 +227,9 @@ describe('the master key', () => {
     expect((await shop.check('keys')).outcome).toBe('unknown');
   });
 
-  it('needs a name or a reason, and a secret of that name', async () => {
+  it('passes with only tokens and hashes in the data, unless the named secret is missing', async () => {
     await shop.snapshot(await withKey(OLD), hoursAgo(30));
-    backUp(['plain']);
+    backUp(['plain', `$2b$12$${'a'.repeat(53)}`]);
     const snapshots = new SnapshotChecks(shop.folder.dataDir);
     const outcomes = [];
     for (const masterKey of [
@@ -198,7 +241,7 @@ describe('the master key', () => {
       define(masterKey);
       outcomes.push((await shop.check('keys', { snapshots })).outcome);
     }
-    expect(outcomes).toEqual(['unknown', 'unknown', 'pass', 'fail']);
+    expect(outcomes).toEqual(['pass', 'pass', 'pass', 'fail']);
   });
 
   it("uses the restore of the backup's check, and is not checked without a backup", async () => {

@@ -210,6 +210,18 @@ describe('TLS', () => {
       expect(await outcomeOf(certificate)).toBe('fail');
   });
 
+  it('does not ask for a certificate for the IP address in a health check', async () => {
+    shop.define({ works: { http: 'https://203.0.113.7/' } });
+    expect(await outcomeOf(issue('site'))).toBe('pass');
+  });
+
+  it('is not needed only until the system gets a certificate', async () => {
+    shop.define({ snapshot: { without_tls: true } });
+    expect(await outcomeOf()).toBe('pass');
+    expect(shop.shown('tls').evidence).toMatchObject({ is_not_needed: true });
+    expect(await outcomeOf({ ...issue('site'), key_matches: false })).toBe('fail');
+  });
+
   it('ignores unrelated certificates, and is not checked without its own', async () => {
     const bundle = { ...issue('unused'), path: '/etc/ssl/ca.pem', chain: pem('ca'), key_path: null };
     const placeholder = issue('ssl-cert-snakeoil', { host: 'localhost', days: 1 });

@@ -56,13 +56,11 @@ describe('proposeMasterKey', () => {
   });
 
   it.each([
-    ['shop:1', ['AWS_SECRET_KEY', 'PUSHER_APP_KEY', 'SECRET_KEY', 'web/APP_KEY'], { secret: 'web/APP_KEY' }],
+    ['shop:1', ['AWS_SECRET_KEY', 'PUSHER_APP_KEY', 'SECRET_KEY', 'web/APP_KEY'], null],
     ['gitea/gitea:1.24', ['DB_PASSWORD', 'app.ini/SECRET_KEY'], { secret: 'app.ini/SECRET_KEY' }],
-    ['shop:1', ['SECRET_KEY', 'FIELD_ENCRYPTION_KEY'], { secret: 'FIELD_ENCRYPTION_KEY' }],
+    ['shop:1', ['SECRET_KEY', 'FIELD_ENCRYPTION_KEY'], null],
     ['docker.io/library/wordpress:6', ['SECRET_KEY'], { none: expect.stringContaining('WordPress') }],
-    ['shop:1', ['SECRET_KEY', 'SECRET_KEY_BASE', 'LINK_URL_ENCRYPTION_KEY', 'SESSION_ENCRYPTION_KEY'], null],
     ['ghcr.io/plausible/community-edition:v3', ['SECRET_KEY_BASE', 'TOTP_VAULT_KEY'], { secret: 'TOTP_VAULT_KEY' }],
-    ['shop:1', ['DB_PASSWORD', 'STRIPE_SECRET_KEY'], null],
   ])('for %s with %j', async (image, names, proposed) => {
     const secrets = Object.fromEntries(names.map((name) => [name, 'made-up']));
     expect(proposeMasterKey(await sampleReading({ images: { web: await sampleImage(image) }, secrets }))).toEqual(

@@ -1,12 +1,13 @@
 /** The health check of a rebuild. It connects to the new site, so the old server can never answer it. */
 import { HEALTH_CHECK, type HealthCheck } from '../../../../contract/application.ts';
 import { HEALTH_CERTIFICATE, type SnapshotTask } from '../../../../contract/rebuild.ts';
-import type { StepAction } from '../../../../contract/step.ts';
+import type { EnvValue, StepAction } from '../../../../contract/step.ts';
 import { TargetError, type ResolvedTarget } from '../targets/target-behaviour.ts';
 import { script } from '../../../databases/core/load-target.ts';
-import { DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll } from '../health-check.ts';
+import { DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll, withoutSql } from '../health-check.ts';
 import { type RebuildSite, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
+import { tokenEnv, withToken } from '../health-check-token.ts';
 
 /** The last line of stderr if the page could only be read without verifying the certificate. */
 export const UNVERIFIED_MARK = 'certificate-not-verified';
@@ -21,7 +22,9 @@ export function healthActions(site: RebuildSite, actions: SiteActions): StepActi
     throw new TargetError('The system file does not define a health check.', `Add ${HEALTH_CHECK}: { http: URL }.`, [
       'do',
     ]);
-  return 'http' in works ? actions.requestUrl(works) : [runCommand(site, works)];
+  if ('http' in works) return actions.requestUrl(works);
+  if ('run' in works) requireNewSite(site, works);
+  return [runCommand(site, works)];
 }
 
 /**
@@ -29,8 +32,8 @@ export function healthActions(site: RebuildSite, actions: SiteActions): StepActi
  * @param from Wraps the command for the machine that sends the request.
  */
 export function requestAction(
-  { status = 200, contains = '', within = DEFAULT_HEALTH_CHECK_TIMEOUT }: Extract<HealthCheck, { http: string }>,
-  from: (argv: string[]) => string[],
+  { auth, status = 200, contains = '', within = DEFAULT_HEALTH_CHECK_TIMEOUT }: Extract<HealthCheck, { http: string }>,
+  from: (argv: string[], env: Record<string, EnvValue>) => string[],
   { name, args }: SnapshotTask,
 ): StepAction {
   const curl = [
@@ -54,7 +57,7 @@ export function requestAction(
   ];
   return {
     title: 'Request the page from the new site',
-    run: from(script(REQUEST, ...curl)),
+    run: from(script(REQUEST, ...withToken(curl, auth)), tokenEnv(auth)),
     by_hand: `The input is the public root certificates and the chains in snapshot.json. Repeat until the status is ${status}${contains === '' ? '' : ` and the page contains ${contains}`}.`,
     ...task(name, { ...args, status: String(status), contains, within }),
     ...taskCaptures({ [HEALTH_CERTIFICATE]: 'string' }),
@@ -64,21 +67,44 @@ export function requestAction(
 const isOn = (place: ResolvedTarget | null, host: ResolvedTarget): boolean =>
   place !== null && (place.name === host.name || isOn(place.parent, host));
 
-/** A name without a dot is a service on the host's own network. */
-const leavesHost = (word: string): boolean =>
-  [...word.matchAll(/\w+:\/\/(?:[^\s/@]*@)?([^\s/:'"]+)/gu)].some(([, name = '']) => /^(?!127\.).*[.{]/u.test(name));
+const LOOPBACK = String.raw`(?:127(?:\.\d+){3}|\[::1\]|localhost)`;
+/** With these options, curl connects to this host for the given name and port. In the second, either can be empty. */
+const PINS = [
+  new RegExp(String.raw`--resolve\s+['"]?([^\s:'"]+):(\d+):${LOOPBACK}(?![\w.,])`, 'gu'),
+  new RegExp(String.raw`--connect-to\s+['"]?([^\s:'"]*):(\d*):${LOOPBACK}:`, 'gu'),
+];
 
-function runCommand({ placer, host }: RebuildSite, works: Extract<HealthCheck, { run: string[] }>): StepAction {
+function leavesHost(command: string): boolean {
+  const pins = PINS.flatMap((pattern) => [...command.matchAll(pattern)]);
+  return [...command.matchAll(/(\w+):\/\/(?:[^\s/@]*@)?([^\s/:'"]+)(?::(\d+))?/gu)].some(
+    ([, scheme, name = '', stated]) => {
+      const port = stated ?? (scheme === 'https' ? '443' : '80');
+      const isPinned = pins.some(
+        ([, pinned = '', pinnedPort = '']) => ['', '*', name].includes(pinned) && ['', port].includes(pinnedPort),
+      );
+      // A name without a dot is a service on the host's own network.
+      return !isPinned && /^(?!127\.).*[.{]/u.test(name);
+    },
+  );
+}
+
+function requireNewSite({ placer, host }: RebuildSite, works: Extract<HealthCheck, { run: string[] }>): void {
   const place = works.on === undefined ? null : placer.place(works.on);
-  if (!isOn(place, host) || works.run.some(leavesHost))
+  // An option only applies to its own command of a shell line.
+  const commands = works.run.join(' ').split(/;|&&|\|/u);
+  if (!isOn(place, host) || commands.some(leavesHost))
     throw new TargetError(
       'This health check could be answered by the old server.',
-      `In the system file, use ${HEALTH_CHECK}: { http: URL }, or a command that runs on ${host.name} and only connects to localhost.`,
+      `In the system file, use ${HEALTH_CHECK}: { http: URL }, or a command that runs on ${host.name} and only connects to localhost, such as curl --resolve NAME:443:127.0.0.1.`,
       ['do'],
     );
+}
+
+function runCommand({ placer, host }: RebuildSite, works: HealthCheck): StepAction {
+  const poll = healthCheckPoll(withoutSql(works, placer.resolver));
   return {
     title: 'Run the health check on the new site',
-    wait_until: { ...healthCheckPoll(works), run: placer.at(place, works.run) },
+    wait_until: { ...poll, run: placer.at(placer.place(works.on), poll.run) },
     run: placer.at(host, ['true']),
   };
 }

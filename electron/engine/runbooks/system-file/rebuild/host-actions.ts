@@ -4,7 +4,7 @@ import { ENDPOINT_CAPTURES, requestAction } from './health-actions.ts';
 import { type RebuildSite, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
 import { listKeptCommand } from './keep-files.ts';
 
-export function hostActions({ system, there }: RebuildSite): SiteActions {
+export function hostActions({ system, there, placer, host }: RebuildSite): SiteActions {
   return {
     args: {},
     inspect: () => [
@@ -34,7 +34,10 @@ export function hostActions({ system, there }: RebuildSite): SiteActions {
         ...task('health-endpoint', { url: works.http }),
         ...taskCaptures(ENDPOINT_CAPTURES),
       },
-      requestAction(works, (argv) => there(argv, true), { name: 'health-request', args: {} }),
+      requestAction(works, (argv, env) => placer.at(host, argv, { env, readsInput: true }), {
+        name: 'health-request',
+        args: {},
+      }),
     ],
   };
 }

@@ -16,6 +16,7 @@ import { type Finding, notChecked } from '../finding.ts';
 import { type DatabaseSample, type RestoredSample, sampleBackup, samplesFor } from './sample-database.ts';
 import { factsOf } from '../../../../contract/backup-facts.ts';
 import { imagesOfSystem } from '../../store/database-images.ts';
+import { isSelected } from '../master-key/stray-keys.ts';
 
 /** A rebuild selects the snapshot before it opens the backup, so it only knows the time in the listing. */
 export interface BackupTime {
@@ -40,6 +41,8 @@ interface Sampled {
   result: ProbeResult;
   samples: DatabaseSample[];
   time: BackupTime | null;
+  /** Dates a backup that has no database. It lists the backups again. */
+  date?: (context: ProbeContext) => Promise<BackupTime>;
   error: string | null;
 }
 
@@ -91,13 +94,19 @@ export class BackupSamples {
     const ofDatabases = restores.filter(({ into }) => into.kind !== 'volume' && into.kind !== 'folder');
     // An application without a database server, or with only a cache, may keep an SQLite file among its files.
     const hasMainDatabase = restores.some(({ into }) => isMainDatabase(into.kind));
-    const isSearching = !hasMainDatabase && masterKey !== undefined && 'secret' in masterKey;
+    const isSearching = !hasMainDatabase;
+    const opened: Sampled[] = [];
     const data: SampledData = { databases: [], times: [], problems: [] };
     for (const { into, check, backup } of isSearching ? restores : ofDatabases) {
       const probe = { ...backup, restores: partsRestoredFrom(check, restores) };
-      const { result, samples, time, error } = await this.#once({ system, check, backup: probe }, masterKey, context);
+      const sampled = await this.#once({ system, check, backup: probe }, masterKey, context);
+      opened.push(sampled);
+      const { result, samples, time, error } = sampled;
+      const isFolder = into.kind === 'volume' || into.kind === 'folder';
       const selected = samples.filter(({ part }) => backup.only !== undefined && matchesPath(backup.only, part));
-      const named = selected.length > 0 ? selected : samples;
+      // A shared backup also has the database files of other systems.
+      const own = samples.filter(({ part }) => !isFolder || isSelected(backup.only, part));
+      const named = selected.length > 0 ? selected : own;
       // Older dumps of the series may be from other software, and are not restored.
       const parts = factsOf(result.evidence).restored_parts ?? [];
       const restored = named.filter(({ part }) => parts.some(({ path }) => path === part));
@@ -106,13 +115,15 @@ export class BackupSamples {
       data.databases.push(...found);
       if (time !== null && found.length > 0) data.times.push({ ...time, dumped: dump && Date.parse(dump.made_at) });
       const isRestored = result.outcome === 'pass' || result.outcome === 'warn';
-      if (error !== null || (found.length === 0 && !(isSearching && isRestored))) {
+      if (error !== null || (found.length === 0 && !(isFolder && isRestored))) {
         const why = error ?? (isRestored ? 'It contains no such database.' : result.summary);
         data.problems.push(
           notChecked('not-restored', `The backup of ${into.name} was not compared with the snapshot. ${why}`),
         );
       }
     }
+    if (data.times.length === 0)
+      for (const { date } of new Set(opened)) if (date !== undefined) data.times.push(await date(context));
     return data;
   }
 }
@@ -150,6 +161,8 @@ async function restoreAndSample(
         sampled.listing.trees.push({ top: commonFolder(files.list), paths, part });
       }
       sampled.samples.push(...(await sampleBackup(content, masterKey, context)));
+      const dated = { name: content.name, madeMs: content.madeMs };
+      if (!content.isPart) sampled.date = (later) => dateBackup(backup, dated, later);
       if (sampled.samples.length > 0) sampled.time ??= await dateBackup(backup, content, context);
     } catch (thrown) {
       // The backup has been restored, so this must not change the result of its check.
@@ -171,7 +184,7 @@ async function listWithTables({ engine, restored }: OpenedContent): Promise<stri
 
 async function dateBackup(
   backup: ProbeOf<'backup'>,
-  { name, madeMs }: OpenedContent,
+  { name, madeMs }: Pick<OpenedContent, 'name' | 'madeMs'>,
   context: ProbeContext,
 ): Promise<BackupTime> {
   const stated = Math.trunc(madeMs);

@@ -15,12 +15,16 @@ import { judgePasswords } from './judge-passwords.ts';
 import { judgeServers } from './judge-servers.ts';
 import type { RestoredSample } from './sample-database.ts';
 import { secretValues } from '../master-key/try-secrets.ts';
+import { describeKeyInData } from '../master-key/propose-master-key.ts';
+import { findDoubtfulSecrets } from '../master-key/secret-age.ts';
+import { findKeysInConfig } from '../master-key/stray-keys.ts';
 
 export interface DataHost {
   store: SnapshotStore;
   notes: CheckNotes;
   masterKey: MasterKey | undefined;
   context: ProbeContext;
+  findKeysInData?: () => Promise<string[]>;
 }
 
 export async function openSnapshot(
@@ -41,19 +45,31 @@ export async function openSnapshot(
   }
 }
 
-/** @param subject What the data is called in messages, such as "the latest backup". */
+interface ExaminedData {
+  databases: readonly RestoredSample[];
+  /** What the data is called in messages, such as "the latest backup". */
+  subject: string;
+  /** When its backup was made. A rebuild has already selected the snapshot by that time. */
+  madeAt?: number | undefined;
+}
+
 export async function judgeSecrets(
   snapshot: Snapshot,
-  databases: readonly RestoredSample[],
-  subject: string,
+  { databases, subject, madeAt }: ExaminedData,
   host: DataHost,
 ): Promise<Finding[]> {
   const opened = await openSnapshot(snapshot, host);
   if ('outcome' in opened) return [opened];
   const secrets = secretValues(opened.values.secrets);
   const encrypted = databases.map((database) => database.encrypted);
+  const keyInData = describeKeyInData({ deployment: snapshot, ...opened });
+  const doubtful = madeAt === undefined ? null : findDoubtfulSecrets(snapshot, opened, madeAt, host);
+  const keySearches = [async () => findKeysInConfig(opened), async () => (await host.findKeysInData?.()) ?? []];
   return [
-    await judgeMasterKey({ system: snapshot.system, secrets, encrypted, subject }, host),
+    await judgeMasterKey(
+      { system: snapshot.system, secrets, encrypted, subject, keyInData, doubtful, keySearches },
+      host,
+    ),
     ...(await judgePasswords(snapshot, opened, databases)),
   ];
 }
@@ -74,12 +90,13 @@ export async function findFittingSnapshot(
   const { store, context } = host;
   const key = context.secrets.get(SNAPSHOT_KEY);
   const hasKey = key !== null && (await findIdentity(key.bytes(), latest.sealed.recipient)) !== null;
+  const [time] = times.toSorted((a, b) => b.stated - a.stated);
+  const madeAt = time && (time.dumped ?? Math.max(time.stated, time.listed));
   const judge = async (snapshot: Snapshot): Promise<Fit> => ({
     snapshot,
-    keys: hasKey ? await judgeSecrets(snapshot, databases, 'the latest backup', host) : [],
+    keys: hasKey ? await judgeSecrets(snapshot, { databases, subject: 'the latest backup', madeAt }, host) : [],
     servers: await judgeServers(snapshot, databases, host),
   });
-  const [time] = times.toSorted((a, b) => b.stated - a.stated);
   const moments = time?.dumped === undefined ? [time?.listed, time?.stated] : [time.dumped];
   const candidates = moments.flatMap((at) => (at === undefined ? [] : store.forBackup(latest.system, at)));
   const [likeliest = latest, ...others] = new Map(candidates.map((one) => [one.id, one])).values();

@@ -32,7 +32,7 @@ export type RestoredSample = DatabaseSample & { into: RestoredTarget };
 /** Returns nothing for a backup that is not a database. */
 export async function sampleBackup(
   content: OpenedContent,
-  masterKey: MasterKey | undefined,
+  masterKey: MasterKey | undefined | null,
   context: BackupContext,
 ): Promise<DatabaseSample[]> {
   const { restored, dumpedFrom, name: part } = content;

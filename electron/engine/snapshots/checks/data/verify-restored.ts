@@ -34,7 +34,7 @@ export async function judgeBeforeLoading(
   const store = new SnapshotStore(context.dataDir);
   const snapshot = store.find(system, id);
   if (snapshot === null) return [];
-  const databases = samplesFor(into, await sampleBackup(content, undefined, context));
+  const databases = samplesFor(into, await sampleBackup(content, null, context));
   const findings = await judgeServers(snapshot, databases, {
     store,
     context,
@@ -52,7 +52,10 @@ export async function verifyRestoredData(system: string, restored: Restored, hos
       ? []
       : notChecked('not-read', `The restored database ${into.name} was not examined, because ${error}.`),
   );
-  const result = summarize([...problems, ...(await judgeSecrets(snapshot, databases, 'the restored data', host))]);
+  const result = summarize([
+    ...problems,
+    ...(await judgeSecrets(snapshot, { databases, subject: 'the restored data' }, host)),
+  ]);
   const outcome = result.outcome === 'unknown' ? 'warn' : result.outcome;
   return { ...result, outcome, evidence: { ...result.evidence, snapshot: snapshot.id } };
 }

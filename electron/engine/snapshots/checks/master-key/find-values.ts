@@ -58,14 +58,17 @@ function groupByScheme(column: string, values: readonly string[], cipher?: Ciphe
   }));
 }
 
-/** A failed query is returned as `error`, because it says nothing about the rest of the backup. */
+/**
+ * A failed query is returned as `error`, because it says nothing about the rest of the backup.
+ * @param masterKey Null if the caller does not judge keys.
+ */
 export async function findEncryptedValues(
   dialect: SqlDialect,
   query: RestoredQuery,
-  masterKey: MasterKey | undefined,
+  masterKey: MasterKey | undefined | null,
 ): Promise<EncryptedValues> {
-  if (masterKey === undefined) return { columns: [] };
-  if ('secret' in masterKey) return sampleEncryptedValues(dialect, query, masterKey.query);
+  if (masterKey === null) return { columns: [] };
+  if (masterKey === undefined || 'secret' in masterKey) return sampleEncryptedValues(dialect, query, masterKey?.query);
   // Only values that are found contradict the statement that there is no master key.
   const { error: _, ...found } = await sampleEncryptedValues(dialect, query);
   return found;

@@ -5,6 +5,10 @@ import { proveOpensslEnc } from '../../../keys/verify/prove-cbc.ts';
 import { toSample } from '../../../keys/verify/sample.ts';
 import { likelyCiphers } from './likely-ciphers.ts';
 import type { Scheme } from './scheme.ts';
+import { GITEA_MD5, GITEA_SHA256 } from './gitea.ts';
+
+/** Fewer than 28 bytes cannot confirm a key with any of these ciphers. */
+const TOO_SHORT_IN_HEX = /^[\da-f]{0,55}$/u;
 
 function opens(written: unknown, key: Buffer, value: Buffer): boolean {
   const answer = KnownAnswer.parse(written);
@@ -23,8 +27,13 @@ export const GUESSED: Scheme = {
   // A nonce and a tag take at least 38 characters.
   shape: /^(?:\\x|(?:[a-z]{1,8}\d?:){0,2})[\w+/-]{38,}={0,2}$/u,
   isCertain: () => false,
-  prepare({ value: secret }) {
-    const key = Buffer.from(secret.replace(/^base64:/u, ''));
-    return (value) => likelyCiphers(value, key).some((answer) => opens(answer, key, Buffer.from(value)));
+  prepare(secret) {
+    const key = Buffer.from(secret.value.replace(/^base64:/u, ''));
+    const opensAsCfb = (value: string): boolean =>
+      [GITEA_SHA256, GITEA_MD5].some((scheme) => scheme.shape.test(value) && scheme.prepare(secret)(value) === true);
+    return (value) => {
+      if (TOO_SHORT_IN_HEX.test(value)) return null;
+      return opensAsCfb(value) || likelyCiphers(value, key).some((answer) => opens(answer, key, Buffer.from(value)));
+    };
   },
 };

@@ -10,8 +10,8 @@ import type { CheckNotes } from '../check-notes.ts';
 import { failed, type Finding, notChecked, passed, warned } from '../finding.ts';
 import type { ColumnValues, EncryptedValues } from './find-values.ts';
 import type { MasterKeyValue } from './scheme.ts';
-import { findUndecryptable, isCiphertext } from './try-secrets.ts';
-import { APPLICATIONS } from '../../../applications/catalogue.ts';
+import type { DoubtfulSecret } from './secret-age.ts';
+import { findDecryptingSecret, findUndecryptable, isCiphertext, isLabelledEncrypted } from './try-secrets.ts';
 
 interface Trial {
   system: string;
@@ -20,6 +20,12 @@ interface Trial {
   encrypted: readonly EncryptedValues[];
   /** What the data is called in messages. */
   subject: string;
+  /** Where the application's file says that its key is, if that is among the data. */
+  keyInData: string | undefined;
+  /** The secrets that production may not have had at the time of the backup. Null if there is no such time. */
+  doubtful: readonly DoubtfulSecret[] | null;
+  /** Each returns possible keys besides the secrets. The cheapest comes first. */
+  keySearches: readonly (() => Promise<string[]>)[];
 }
 
 interface Host {
@@ -39,13 +45,87 @@ const howToSkip = ({ system }: Trial): string =>
 const howToCheck = (trial: Trial): string =>
   `To test it, add a query and an answer to master_key in the system file. ${howToSkip(trial)}`;
 
-export async function judgeMasterKey(trial: Trial, { masterKey, notes, context }: Host): Promise<Finding> {
-  if (masterKey === undefined)
+const NOT_TESTED = 'No decryption was tested';
+
+const namesOf = (columns: readonly ColumnValues[]): string =>
+  listSome([...new Set(columns.map(({ column }) => column))]);
+const idOf = ({ column, scheme }: ColumnValues): string => `${column} (${scheme?.name ?? ''})`;
+
+export async function judgeMasterKey(trial: Trial, host: Host): Promise<Finding> {
+  const columns = trial.encrypted.flatMap((database) => database.columns);
+  const found = host.masterKey === undefined ? findDecryptingSecret(trial.secrets, columns) : undefined;
+  const masterKey = found === undefined ? host.masterKey : { secret: found };
+  const named = masterKey !== undefined && 'secret' in masterKey ? masterKey : undefined;
+  const tested = named === undefined ? null : await testKey(named, trial, host);
+  if (tested !== null && (tested.outcome !== 'pass' || named?.answer !== undefined)) return tested;
+
+  const reason = masterKey !== undefined && 'none' in masterKey ? masterKey.none : undefined;
+  // A column's name is weak evidence, which a successful test or a person's statement outweighs.
+  const trustsLabels = tested === null && reason === undefined;
+  const proven = host.notes.read('encrypted-columns') ?? [];
+  const encrypted = columns.filter(
+    (column) => isCiphertext(column) || proven.includes(idOf(column)) || (trustsLabels && isLabelledEncrypted(column)),
+  );
+  const locked = trial.keyInData === undefined ? await findLocked(encrypted, trial) : [];
+  if (locked.length > 0)
     return notChecked(
       'no-proof',
-      `The system file names no master key. Add master_key with a secret. ${howToSkip(trial)}`,
+      `No stored secret decrypts ${namesOf(locked)} in ${trial.subject}. Add the key's file to snapshot.include in the system file, or describe the cipher under master_key. If someone else holds the key, run: blackstart system not-needed ${trial.system} keys --reason TEXT`,
     );
-  if ('none' in masterKey) return judgeWithoutKey(masterKey.none, trial);
+  if (tested !== null) return tested;
+  if (trial.keyInData === undefined && encrypted.length > 0)
+    return passed(`A key in the snapshot or the restored files decrypts ${namesOf(encrypted)}.`);
+  const stated = named === undefined ? (reason ?? trial.keyInData) : undefined;
+  if (stated === undefined) return judgeUntested(named?.secret, trial);
+  return passed(`The snapshot key opens the secrets. No master key: ${stated.replace(/\.$/u, '')}. ${NOT_TESTED}.`);
+}
+
+async function findLocked(
+  encrypted: readonly ColumnValues[],
+  { secrets, keySearches }: Trial,
+): Promise<ColumnValues[]> {
+  let locked = encrypted.length === 0 ? [] : findUndecryptable(secrets, encrypted);
+  for (const search of keySearches) {
+    if (locked.length === 0) break;
+    for (const key of await search()) locked = findUndecryptable({ key }, locked);
+  }
+  return locked;
+}
+
+/** Data may be encrypted in a way that no search finds. Then only the secrets of the backup's time can open it. */
+function judgeUntested(name: string | undefined, trial: Trial): Finding {
+  const { encrypted, subject, doubtful } = trial;
+  const untested = name === undefined ? NOT_TESTED : `The master key ${name} was not tested`;
+  const error = encrypted.find((database) => database.error !== undefined)?.error;
+  if (error !== undefined) return notChecked('no-proof', `${untested}, because ${error}.`);
+  if (encrypted.some(({ described }) => described === 'filled'))
+    return notChecked(
+      'no-proof',
+      `${untested}: the encrypted columns in ${subject} have an unknown format. ${howToCheck(trial)}`,
+    );
+  // Only the columns that an application file names can show that the key is not in use.
+  if (name !== undefined && encrypted.some(({ described }) => described === 'empty'))
+    return passed(`The master key ${name} is in the snapshot. Nothing in ${subject} is encrypted with it yet.`);
+  const changed = (doubtful ?? []).filter(
+    (secret) => name === undefined || (secret.name === name && secret.hasSignOfChange),
+  );
+  if (changed.length > 0)
+    return notChecked(
+      'no-proof',
+      `${untested}, and ${listSome(changed.map((secret) => secret.name))} may have changed since ${subject}. Create a new backup, and run the checks again. ${howToSkip(trial)}`,
+    );
+  const why = `${NOT_TESTED}, because no encrypted value was found.`;
+  if (name !== undefined) return passed(`The master key ${name} is in the snapshot. ${why}`);
+  if (doubtful === null) return passed(`The snapshot key opens the secrets. ${why}`);
+  return passed(`The snapshot has the secrets from the time of ${subject}. ${why}`);
+}
+
+/** Returns null if no value can tell whether the key is right. */
+async function testKey(
+  masterKey: Extract<MasterKey, { secret: string }>,
+  trial: Trial,
+  { notes, context }: Host,
+): Promise<Finding | null> {
   const { secret: name, answer, query } = masterKey;
   const value = Object.hasOwn(trial.secrets, name) ? trial.secrets[name] : undefined;
   if (value === undefined)
@@ -53,11 +133,9 @@ export async function judgeMasterKey(trial: Trial, { masterKey, notes, context }
   const columns = trial.encrypted.flatMap((one) => one.columns);
   if (answer === undefined) {
     const tally = tryBuiltIn({ name, value, secrets: trial.secrets }, columns, notes);
-    if (tally.samples === 0 && hasNothingEncrypted(trial))
-      return passed(`The master key ${name} is in the snapshot. Nothing in ${trial.subject} is encrypted with it yet.`);
-    return columns.length === 0 ? noValues(name, trial) : judgeTally(tally, name, trial);
+    return tally.samples === 0 ? null : judgeTally(tally, name, trial);
   }
-  if (columns.length === 0 && (answer.kind !== 'command' || query !== undefined)) return noValues(name, trial);
+  if (columns.length === 0 && (answer.kind !== 'command' || query !== undefined)) return null;
   if (answer.kind !== 'command' && query === undefined)
     return notChecked(
       'refused',
@@ -71,54 +149,6 @@ export async function judgeMasterKey(trial: Trial, { masterKey, notes, context }
   return proof.verdict === 'opens'
     ? passed(`The command in master_key accepts ${name} and rejects a random key.`)
     : wrongKey(name, trial, 'the command in master_key rejects it');
-}
-
-function noValues(name: string, trial: Trial): Finding {
-  const error = trial.encrypted.find((database) => database.error !== undefined)?.error;
-  if (error !== undefined) return notChecked('no-proof', `The master key ${name} was not tested, because ${error}.`);
-  return notChecked(
-    'no-proof',
-    `The master key ${name} was not tested: no value with a known cipher was found in ${trial.subject}. ${howToCheck(trial)}`,
-  );
-}
-
-/** A search can miss values in an unknown format, so only the columns that an application file names are evidence. */
-function hasNothingEncrypted({ encrypted }: Trial): boolean {
-  const isPlain = ({ described, columns, error }: EncryptedValues): boolean => {
-    if (described === undefined) return error === undefined && columns.length === 0;
-    return described === 'empty' && !columns.some(isCiphertext);
-  };
-  return encrypted.some(({ described }) => described === 'empty') && encrypted.every(isPlain);
-}
-
-/** Returns the columns that an application is known to encrypt with a key that is not restored with its data. */
-function columnsThatNeedKey(databases: readonly EncryptedValues[]): ColumnValues[] {
-  const names = APPLICATIONS.flatMap(({ master_key: key }) => key ?? [])
-    .filter(({ in_data }) => in_data === undefined)
-    .flatMap(({ encrypted }) => Object.keys(encrypted?.columns ?? {}));
-  return databases
-    .filter(({ described }) => described === 'filled')
-    .flatMap(({ columns }) => columns.filter(({ column }) => names.includes(column)));
-}
-
-/**
- * The reason may have been true when it was written, before users stored anything encrypted. Ciphertext in an unknown
- * column does not contradict it, because a client or another service may hold that key.
- */
-function judgeWithoutKey(reason: string, { encrypted, secrets, subject }: Trial): Finding {
-  const needingKey = columnsThatNeedKey(encrypted);
-  const locked = findUndecryptable(secrets, needingKey);
-  if (locked.length === 0) {
-    const others = encrypted.flatMap(({ columns }) => columns).filter((column) => !needingKey.includes(column));
-    const untested = new Set(others.filter(isCiphertext).map(({ column }) => column));
-    const note =
-      untested.size === 0 ? '' : ` Values in ${listSome([...untested])} look encrypted, and were not tested.`;
-    return passed(`The snapshot key opens the secrets. No master key: ${reason.replace(/\.$/u, '')}.${note}`);
-  }
-  return notChecked(
-    'no-proof',
-    `No secret in the snapshot decrypts ${listSome(locked)} in ${subject}. Add the key's file to snapshot.include in the system file, refresh the snapshot, and name the key under master_key.`,
-  );
 }
 
 async function tryAnswer(
@@ -150,7 +180,7 @@ function tryBuiltIn(key: MasterKeyValue, columns: readonly ColumnValues[], notes
     for (const { column, values } of some) {
       const results = values.map(opens).filter((result) => result !== null);
       const opened = results.filter(Boolean).length;
-      const id = `${column} (${scheme.name})`;
+      const id = idOf({ column, scheme, values });
       if (opened > 0) proven.add(id);
       if (results.length === 0 || !(proven.has(id) || scheme.isCertain(key))) continue;
       tally.columns.push(column);

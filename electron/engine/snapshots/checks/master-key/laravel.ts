@@ -14,7 +14,6 @@ const toKey = (secret: string): Buffer =>
 
 export const LARAVEL: Scheme = {
   name: 'Laravel',
-  secretName: /(?<![A-Za-z\d])APP_KEY$/u,
   // This is how base64 writes {"iv":
   shape: /^eyJpdiI6[A-Za-z\d+/]+={0,2}$/u,
   isCertain: () => true,

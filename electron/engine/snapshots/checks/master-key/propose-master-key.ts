@@ -3,16 +3,7 @@ import type { MasterKey } from '../../../../contract/system.ts';
 import { applicationsOf } from '../../store/applications-of.ts';
 import type { Reading } from '../../store/source.ts';
 import type { ColumnValues } from './find-values.ts';
-import { SCHEMES } from './schemes.ts';
 import { findDecryptingSecret, isCiphertext, secretValues } from './try-secrets.ts';
-
-/** These names state the purpose. SECRET_KEY and the like usually only sign sessions. */
-const ENCRYPTS_DATA = /MASTER[_.-]?KEY$|(?:CRYPT(?:ION)?|(?<![a-z])ENC)[_.-]?(?:KEY|SECRET|SECRET_KEY)$/iu;
-/** These keys belong to another service. */
-const FOREIGN =
-  /AWS|S3|MINIO|STRIPE|SMTP|MAIL|CAPTCHA|OAUTH|OIDC|API|ACCESS|PUSHER|REVERB|DROPBOX|MEILI|RESTIC|BACKUP/iu;
-/** These keys encrypt nothing that is stored, or have been replaced. */
-const TRANSIENT = /JWT|SESSION|COOKIE|CSRF|GOSSIP|(?<![a-z])(?:URL|OLD|PREVIOUS|FALLBACK)(?![a-z])/iu;
 
 /** A pod's variable often has a more telling name than the entry of the Secret that fills it. */
 function listAliases({ values }: Reading): { secret: string; alias: string }[] {
@@ -24,30 +15,33 @@ function listAliases({ values }: Reading): { secret: string; alias: string }[] {
   return [...secrets.map(([secret]) => ({ secret, alias: secret })), ...filled];
 }
 
-function mayEncryptData(alias: string): boolean {
-  const name = alias.replace(/^.*\//u, '');
-  return !FOREIGN.test(name) && !TRANSIENT.test(name);
+/** Returns what the application files say about the master key, and the secrets that they name. */
+function findDescribed(reading: Reading) {
+  const aliases = listAliases(reading);
+  const descriptions = applicationsOf(reading.deployment, reading).flatMap(({ master_key: key }) => key ?? []);
+  const candidates = descriptions
+    .flatMap(({ secrets }) => secrets)
+    .flatMap((name) => aliases.filter(({ alias }) => `/${alias.toLowerCase()}`.endsWith(`/${name.toLowerCase()}`)))
+    .map(({ secret }) => secret);
+  return { descriptions, candidates };
+}
+
+/** Returns where the key is, if no setting has it and the application is known to keep it among its data. */
+export function describeKeyInData(reading: Reading): string | undefined {
+  const { descriptions, candidates } = findDescribed(reading);
+  return candidates.length > 0 ? undefined : descriptions.find(({ in_data }) => in_data !== undefined)?.in_data;
 }
 
 /**
- * Returns null if nothing suggests an answer.
+ * Returns null if no secret decrypts a value, and no application file says anything.
  * @param columns Values from the system's backups.
  */
 export function proposeMasterKey(reading: Reading, columns: readonly ColumnValues[] = []): MasterKey | null {
-  const aliases = listAliases(reading);
-  const descriptions = applicationsOf(reading.deployment, reading).flatMap(({ master_key: key }) => key ?? []);
-  const described = descriptions
-    .flatMap(({ secrets }) => secrets)
-    .flatMap((name) => aliases.filter(({ alias }) => `/${alias.toLowerCase()}`.endsWith(`/${name.toLowerCase()}`)));
-  const patterns = [...Object.values(SCHEMES).flatMap(({ secretName }) => secretName ?? []), ENCRYPTS_DATA];
-  const named = patterns.flatMap((pattern) =>
-    aliases.filter(({ alias }) => pattern.test(alias) && mayEncryptData(alias)),
-  );
-  const candidates = [...described, ...named].map(({ secret }) => secret);
+  const { descriptions, candidates } = findDescribed(reading);
   const secret = findDecryptingSecret(secretValues(reading.values.secrets), columns, candidates) ?? candidates[0];
   if (secret !== undefined) return { secret };
 
-  const inData = descriptions.find(({ in_data }) => in_data !== undefined)?.in_data;
+  const inData = describeKeyInData(reading);
   if (inData !== undefined) return { none: inData };
   const reason = descriptions.find(({ none }) => none !== undefined)?.none;
   return reason === undefined || columns.some(isCiphertext) ? null : { none: reason };

@@ -15,7 +15,6 @@ const saltOf = (key: MasterKeyValue): string | undefined => secretLike(key, /KEY
 
 export const RAILS: Scheme = {
   name: 'Rails',
-  secretName: PRIMARY_KEY,
   shape: /^\{"p":"[^"]*","h":\{/u,
   // RAILS_MASTER_KEY only decrypts the credentials file that has these keys.
   isCertain: (key) => PRIMARY_KEY.test(key.name) && saltOf(key) !== undefined,

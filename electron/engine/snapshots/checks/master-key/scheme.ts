@@ -4,8 +4,6 @@ export interface Scheme {
   name: string;
   /** True if its values can only be recognised by their column, which an application file must name. */
   needsColumn?: boolean;
-  /** The name under which a library reads its key, in any application. */
-  secretName?: RegExp;
   shape: RegExp;
   /**
    * Returns true if the key is used as this scheme describes, so that a value that it does not decrypt proves it wrong.

@@ -7,8 +7,16 @@ import type { MasterKeyValue } from './scheme.ts';
 const MAX_SECRETS = 40;
 const MAX_VALUES = 100;
 
+/** The headers of `openssl enc` and of pgcrypto, and a prefix that states the encryption. */
+const CIPHERTEXT_HEADER = /^(?:U2FsdGVkX1|\\xc30d04|enc\d?:|vault:v\d:)/u;
+
 /** A value that only looks random may be a hash or a token. */
-export const isCiphertext = ({ scheme }: ColumnValues): boolean => scheme !== GUESSED;
+export const isCiphertext = ({ scheme, values }: ColumnValues): boolean =>
+  scheme !== GUESSED || values.some((value) => CIPHERTEXT_HEADER.test(value));
+
+/** Many applications call a password hash "encrypted", so such a column does not count. */
+export const isLabelledEncrypted = ({ column }: ColumnValues): boolean =>
+  /\.\w*(?:encrypted|ciphertext)/iu.test(column) && !/passw|hash|digest|salt/iu.test(column);
 
 const soundsLikeKey = (name: string): number => Number(/KEY|SECRET/iu.test(name)) + Number(/CRYPT|FERNET/iu.test(name));
 
@@ -35,13 +43,15 @@ export function findDecryptingSecret(
   );
 }
 
-/** Returns the columns that are certainly encrypted, and that no secret decrypts. */
-export function findUndecryptable(secrets: MasterKeyValue['secrets'], columns: readonly ColumnValues[]): string[] {
-  const encrypted = columns.filter(isCiphertext);
+/** Returns the columns that no secret decrypts. */
+export function findUndecryptable(
+  secrets: MasterKeyValue['secrets'],
+  encrypted: readonly ColumnValues[],
+): ColumnValues[] {
   const likeliest = findDecryptingSecret(secrets, encrypted);
   const isLocked = (column: ColumnValues): boolean =>
     likeliest === undefined || findDecryptingSecret(secrets, [column], [likeliest]) === undefined;
-  return [...new Set(encrypted.filter(isLocked).map(({ column }) => column))];
+  return encrypted.filter(isLocked);
 }
 
 export function secretValues(secrets: Readonly<Record<string, { value: string }>>): MasterKeyValue['secrets'] {

@@ -191,7 +191,7 @@ describe('images', () => {
 describe('secrets', () => {
   it('lists the entries of Secrets, and keeps their values out of the unencrypted part', async () => {
     const entries = { key: 'k'.repeat(32), host: 'queue.internal.example.com', username: 'shop' };
-    const env = [{ name: 'MASTER_KEY', valueFrom: { secretKeyRef: { name: 'crypto', key: 'key' } } }];
+    const env = [{ name: 'GITEA__security__SECRET_KEY', valueFrom: { secretKeyRef: { name: 'crypto', key: 'key' } } }];
     const items = [
       liveSecret('crypto', entries),
       liveDeployment('api', { env: [...env, { name: 'API_TOKEN', value: 'written-out' }] }),
@@ -200,7 +200,7 @@ describe('secrets', () => {
     expect(Object.keys(values.secrets)).toEqual(['API_TOKEN', 'crypto/key']);
     expect(proposeMasterKey(reading)).toEqual({ secret: 'crypto/key' });
     const shop = await readCaptured();
-    expect(proposeMasterKey(shop.reading)).toEqual({ secret: 'shop-secrets/APP_KEY' });
+    expect(proposeMasterKey(shop.reading)).toBeNull();
     for (const { value } of Object.values(shop.values.secrets))
       expect(JSON.stringify(shop.reading.deployment)).not.toContain(value);
   });

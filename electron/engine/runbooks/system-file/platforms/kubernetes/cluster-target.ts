@@ -16,6 +16,7 @@ import {
   task,
   taskCaptures,
 } from '../../rebuild/rebuild-target.ts';
+import { toArgv } from '../../targets/command-wrappers.ts';
 
 /** A signature policy decides what may run. Here images are only copied, by their digest. */
 export const PUSH = [
@@ -66,7 +67,7 @@ export function clusterActions(site: RebuildSite): SiteActions {
         ...task('cluster-endpoint', { ...args, url: works.http }),
         ...taskCaptures({ ...ENDPOINT_CAPTURES, health_forward: 'string' }),
       },
-      requestAction(works, (argv) => argv, { name: 'cluster-request', args }),
+      requestAction(works, (argv, env) => toArgv({ argv, env }), { name: 'cluster-request', args }),
     ],
   };
 }

@@ -1,0 +1,78 @@
+/** Converts between the health check in a system file and the settings that a person edits. */
+import type { AddSettings } from '../../../../contract/add-system.ts';
+import type { HealthCheck, HealthCheckAuth } from '../../../../contract/application.ts';
+import { type CheckSettings, isSameCheck, NO_CHECK } from '../../../../contract/check-settings.ts';
+import { shellCommand } from '../../../../contract/quoting.ts';
+import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
+import { engineOfServer } from '../../../databases/registry.ts';
+import { escapeTemplate } from '../../../runbooks/authoring/runbook-text.ts';
+import { authOf } from '../../../runbooks/system-file/health-check-token.ts';
+import { serverOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
+import { RebuildTargets } from '../rebuild-targets.ts';
+import type { SystemPlan } from '../system-plan.ts';
+
+/** A database file is left out, because a new server need not have a client for it. */
+export function listSqlDatabases(deployment: Deployment): DataItem[] {
+  return deployment.data.filter((item) => {
+    const server = item.kind === 'database' ? serverOf(deployment, item) : undefined;
+    return server !== undefined && engineOfServer(server).sql !== undefined;
+  });
+}
+
+const withoutSecret = (auth: HealthCheckAuth): CheckSettings['auth'] =>
+  'user' in auth ? { user: auth.user } : { header: auth.header };
+
+export function checkSettingsOf(works: HealthCheck): CheckSettings {
+  if ('http' in works) {
+    const auth = works.auth === undefined ? null : withoutSecret(works.auth);
+    return { ...NO_CHECK, check: 'page', url: works.http, text: works.contains ?? '', auth };
+  }
+  const text = works.expect?.contains ?? '';
+  if ('sql' in works) return { ...NO_CHECK, check: 'query', query: works.sql, text };
+  return { ...NO_CHECK, check: 'command', command: shellCommand(works.run), text };
+}
+
+interface Request {
+  settings: AddSettings;
+  deployment: Deployment;
+}
+
+/** Also adds the secret or the target that the check names to the plan. */
+export function planHealthCheck(
+  plan: SystemPlan,
+  { settings, deployment }: Request,
+  host: string,
+): HealthCheck | undefined {
+  const own = plan.existing?.works;
+  const contains = escapeTemplate(settings.text) || undefined;
+  const expect = contains === undefined ? undefined : { contains };
+  const unverified = contains !== undefined && settings.accepts_unverified_text ? { unverified: true } : {};
+  if (own !== undefined && isSameCheck(checkSettingsOf(own), settings))
+    return 'http' in own ? { ...own, ...unverified } : own;
+  switch (settings.check) {
+    case 'none':
+      return own;
+    case 'page': {
+      const auth =
+        settings.auth === null ? undefined : { ...settings.auth, secret: authOf(own)?.secret ?? addToken(plan) };
+      return { http: escapeTemplate(settings.url), contains, ...unverified, auth };
+    }
+    case 'command':
+      return { run: ['sh', '-c', escapeTemplate(settings.command)], on: host, expect };
+    case 'query': {
+      const item = listSqlDatabases(deployment).find(({ id }) => [id, ''].includes(settings.query_database));
+      if (item === undefined) throw new Error('A query was planned without a database.');
+      const targets = new RebuildTargets(deployment, host, { ...plan.existing?.places, ...plan.entries.places });
+      const on = targets.ofItem(item);
+      Object.assign(plan.entries.places, targets.added);
+      return { sql: escapeTemplate(settings.query), on, expect: expect ?? { min: 1 } };
+    }
+  }
+}
+
+function addToken(plan: SystemPlan): string {
+  return plan.share('secrets', 'health_check_token', {
+    sources: [{ keychain: `health-check/${plan.system}` }, 'prompt'],
+    prompt: 'Token or password of the health check',
+  });
+}

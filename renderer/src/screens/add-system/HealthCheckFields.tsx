@@ -1,0 +1,66 @@
+/** The health check of a system that is being added: a page, a query or a command. */
+import { DEFAULT_TOKEN_HEADER } from '../../../../electron/contract/application.ts';
+import { CheckKind, type CheckSettings, isSameCheck } from '../../../../electron/contract/check-settings.ts';
+import { PassphraseField, SelectField, TextField, type usePassphrase } from '../../components/Fields.tsx';
+import type { FormProps } from './form-props.ts';
+import { SETTINGS } from './texts.ts';
+
+export type TokenField = ReturnType<typeof usePassphrase>['field'];
+type Auth = CheckSettings['auth'];
+
+const NEW_AUTH: Readonly<Record<string, Auth>> = { header: { header: DEFAULT_TOKEN_HEADER }, user: { user: '' } };
+
+export function HealthCheckFields({ proposal, settings, edit, token }: FormProps & { token: TokenField }) {
+  const { check } = settings;
+  const change = (changed: Partial<CheckSettings>): void =>
+    edit({ ...settings, ...changed, accepts_unverified_text: false });
+  const field = (name: 'url' | 'text' | 'query' | 'query_database' | 'command') => ({
+    value: settings[name],
+    onChange: (value: string) => change({ [name]: value }),
+  });
+  const databases = proposal.sql_databases.map((id) => ({ value: id, label: id }));
+  return (
+    <>
+      <SelectField
+        label={SETTINGS.check}
+        hint={isSameCheck(settings, proposal.settings) ? proposal.health_note : undefined}
+        options={proposal.check_kinds.map((kind) => ({ value: kind, label: SETTINGS.checkKinds[kind] }))}
+        value={check}
+        onChange={(kind) => change({ check: CheckKind.parse(kind) })}
+      />
+      {check === 'page' && <TextField label={SETTINGS.url} mono {...field('url')} />}
+      {check === 'page' && <AuthFields auth={settings.auth} onChange={(auth) => change({ auth })} token={token} />}
+      {check === 'query' && databases.length > 1 && (
+        <SelectField
+          label={SETTINGS.database}
+          options={[{ value: '', label: SETTINGS.noDatabase }, ...databases]}
+          {...field('query_database')}
+        />
+      )}
+      {check === 'query' && <TextField {...SETTINGS.query} mono {...field('query')} />}
+      {check === 'command' && <TextField {...SETTINGS.command} mono {...field('command')} />}
+      {check !== 'none' && <TextField label={SETTINGS.text} hint={SETTINGS.textHint} {...field('text')} />}
+    </>
+  );
+}
+
+function AuthFields({ auth, onChange, token }: { auth: Auth; onChange(auth: Auth): void; token: TokenField }) {
+  const [kind = 'none'] = Object.keys(auth ?? {});
+  return (
+    <>
+      <SelectField
+        label={SETTINGS.auth}
+        options={SETTINGS.authKinds}
+        value={kind}
+        onChange={(selected) => onChange(NEW_AUTH[selected] ?? null)}
+      />
+      {auth !== null && 'header' in auth && (
+        <TextField {...SETTINGS.header} mono value={auth.header} onChange={(header) => onChange({ header })} />
+      )}
+      {auth !== null && 'user' in auth && (
+        <TextField label={SETTINGS.user} value={auth.user} onChange={(user) => onChange({ user })} />
+      )}
+      {auth !== null && <PassphraseField {...SETTINGS.token} {...token} />}
+    </>
+  );
+}
