@@ -1,12 +1,22 @@
 /** Measures a rebuilt host with the readers of production, and compares the result. */
 import type { ComparisonRow } from '../../contract/production-comparison.ts';
+import { iso } from '../../contract/wording.ts';
 import { compareMeasurements } from '../baselines/compare.ts';
-import type { Occasion } from '../baselines/occasion.ts';
+import { type Measurement, NOTHING_MEASURED } from '../baselines/measurement.ts';
+import type { Compared, Occasion } from '../baselines/occasion.ts';
+import { arrangeRows, notCompared } from '../baselines/rows.ts';
+import { awaitsHealthCheck, findExemption, pairServices } from '../baselines/services/judge-state.ts';
+import { isMeasuredService } from '../baselines/services/measured.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
 import { parseAddressMap } from '../rebuild/addresses.ts';
+import { compareData, type DataRows } from '../rebuild/compare-data.ts';
 import { pausedServices } from '../rebuild/paused-workloads.ts';
 import type { RunComparison, TaskContext } from '../rebuild/task.ts';
-import { measureSystem } from './measure-system.ts';
+import { mergeRestores } from '../snapshots/checks/comparison/measured-restore.ts';
+import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
+import { measureData } from './measure-system.ts';
+import { settleServices } from './settle-services.ts';
+import { describeError } from '../../contract/errors.ts';
 
 export interface RebuildRows {
   rows: ComparisonRow[];
@@ -14,33 +24,77 @@ export interface RebuildRows {
   backup_at: string | null;
 }
 
-export async function measureRebuild(
-  context: TaskContext,
-  comparing: RunComparison,
-  selected: SelectedBaseline,
-): Promise<RebuildRows> {
-  const { settings, signal, clock } = context;
+/** @throws EngineError if the host cannot be read */
+export async function measureRebuild(context: TaskContext, comparing: RunComparison, selected: SelectedBaseline): Promise<RebuildRows> {
+  const { clock, print, mask = String } = context;
   const { baseline, history } = selected;
-  const deployment = context.snapshot();
-  const site = context.isLive ? 'live' : 'rehearsal';
-  const addresses = new Map(Object.entries(parseAddressMap(context.values['address_map'] ?? '') ?? {}));
-  const excluded = Object.keys(settings.exclude ?? {});
-  const paused = pausedServices(deployment, settings);
-  const occasion: Occasion = { reference: 'production', subject: site, deployment, excluded, paused, addresses };
-  const references = [baseline.measurement];
-  const found = await measureSystem(comparing.access, {
-    deployment,
-    settings,
+  const { access } = comparing;
+  const occasion = occasionOf(context);
+  const restored = comparing.restores(occasion.deployment, selected);
+  const accepted = [...comparing.acceptances().keys()];
+  const ended = new AbortController();
+  const request: MeasureRequest = {
+    deployment: occasion.deployment,
+    settings: context.settings,
     key: baseline.key,
-    site,
-    references,
-    addresses,
+    site: context.isLive ? 'live' : 'rehearsal',
+    references: [baseline.measurement, mergeRestores(restored.restores)],
+    addresses: occasion.addresses,
     now: clock.now(),
-    signal,
-  });
-  const rows = compareMeasurements(
-    { expected: { ...baseline.measurement, files: [], databases: [] }, found, history },
-    occasion,
-  );
-  return { rows, uncompared: ['files', 'databases'], backup_at: null };
+    signal: AbortSignal.any([context.signal, ended.signal]),
+  };
+  const examineData = (): Promise<DataRows> =>
+    measureData(access, { ...request, now: clock.now() })
+      .then((rebuilt) => compareData({ ...restored, selected, rebuilt, occasion }))
+      .catch((thrown: unknown) => dataNotCompared(mask(describeError(thrown))));
+
+  // The data is measured while the started services still have to show that they stay up.
+  let early: Promise<DataRows> | undefined;
+  const onStarted = (): void => void (early ??= examineData());
+  try {
+    const expected = { ...baseline.measurement, files: [], databases: [] };
+    const settled = await settleServices(access, request, { expected, history, occasion, accepted, clock, mask, print, onStarted });
+    const first = await early;
+    const data = first !== undefined && isFinal(first, accepted) ? first : await examineData();
+    const compared = { expected, found: { ...NOTHING_MEASURED, ...settled }, history };
+    const uncompared = new Set(data.uncompared);
+    if (!areServicesCompared(compared, occasion)) uncompared.add('services');
+    const times = restored.restores.flatMap(({ made_ms }) => made_ms ?? []);
+    return {
+      rows: arrangeRows([...compareMeasurements(compared, occasion), ...data.rows]),
+      uncompared: [...uncompared],
+      backup_at: times.length === 0 ? null : iso(Math.min(...times)),
+    };
+  } finally {
+    ended.abort();
+    await early;
+  }
+}
+
+function occasionOf({ snapshot, settings, isLive, values }: TaskContext): Occasion {
+  return {
+    reference: 'production',
+    subject: isLive ? 'live' : 'rehearsal',
+    deployment: snapshot(),
+    excluded: Object.keys(settings.exclude ?? {}),
+    paused: pausedServices(snapshot(), settings),
+    addresses: new Map(Object.entries(parseAddressMap(values['address_map'] ?? '') ?? {})),
+  };
+}
+
+/** A service that has only just started may still be recovering its database or writing its files. */
+function isFinal({ ofRebuild, uncompared }: DataRows, accepted: readonly string[]): boolean {
+  return !uncompared.includes('databases') && ofRebuild.every((id) => accepted.includes(id));
+}
+
+/** A failed service is still reported if the data cannot be read. */
+function dataNotCompared(error: string): DataRows {
+  const row = notCompared({ part: 'files', item: 'Files and databases', production: 'Unknown', found: 'Not measured' }, `Log in and check the data. The comparison failed: ${error}`);
+  return { rows: [row], uncompared: ['files', 'databases'], ofRebuild: [] };
+}
+
+function areServicesCompared({ expected, found }: Compared<Measurement>, occasion: Occasion): boolean {
+  if (![...expected.services, ...found.services].every(isMeasuredService)) return false;
+  const pairs = pairServices({ expected: expected.services, found: found.services, history: [] });
+  return !pairs.some((pair) => findExemption(pair, occasion) === null && awaitsHealthCheck(pair));
 }

@@ -20,3 +20,14 @@ export async function measureSystem(access: HostAccess, request: MeasureRequest)
     return { services, sites, databases, files };
   });
 }
+
+/** @throws EngineError if the host cannot be read */
+export async function measureData(access: HostAccess, request: MeasureRequest): Promise<Pick<Measurement, 'files' | 'databases'>> {
+  const { measuring } = platformOf(request.settings);
+  if (measuring === undefined) return NOTHING_MEASURED;
+  return ProductionHost.use(access, measuring.subject(request.settings), request.signal, async (host) => {
+    const databases = await measuring.databases(host, request);
+    const files = await measuring.files(host, request);
+    return { databases, files };
+  });
+}

@@ -38,6 +38,8 @@ export interface SettleOptions {
   /** Masks the system's secrets in a log. */
   mask: (text: string) => string;
   print: (line: string) => void;
+  /** Called whenever the services lack nothing but uptime. */
+  onStarted?: () => void;
 }
 
 const MAX_NOTICES = 8;
@@ -88,6 +90,7 @@ async function waitUntilSettled(
     const pending = settling.pendingServices(pairsOf(services, options), elapsed);
     // The sites are requested while the services only lack uptime, so that the requests add no time.
     if (isOver || pending.every(({ seconds }) => seconds !== undefined)) {
+      options.onStarted?.();
       sites ??= await measureSites(host, request, instances);
       const wrong = settling.pendingSites({ expected: expected.sites, found: sites, history: earlierSites }, elapsed);
       pending.push(...wrong);

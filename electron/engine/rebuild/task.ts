@@ -1,6 +1,6 @@
 /** A task is the part of a rebuild action that depends on the snapshot. It runs inside the engine. */
 import type { HostKey } from '../../contract/host-key.ts';
-import type { Snapshot } from '../../contract/snapshot.ts';
+import type { Deployment, Snapshot } from '../../contract/snapshot.ts';
 import type { SnapshotSettings, SystemFile } from '../../contract/system.ts';
 import type { Clock } from '../base/platform/clock.ts';
 import type { ToolInput } from '../base/tool/tool.ts';
@@ -13,6 +13,7 @@ import type { HostAccess } from '../snapshots/sources/host-access.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
 import type { Acceptances } from '../baselines/acceptances.ts';
 import type { ComparisonSummary, ProductionComparison } from '../../contract/production-comparison.ts';
+import type { RunRestores } from './compare-data.ts';
 
 export interface CommandResult {
   ok: boolean;
@@ -76,6 +77,7 @@ export interface RunComparison {
    * @param snapshot Defaults to the selected one.
    */
   baseline(snapshot?: string): SelectedBaseline | null;
+  restores(deployment: Deployment, selected: SelectedBaseline): RunRestores;
   acceptances(): Acceptances;
   /** Writes the result to the audit log. */
   record(

@@ -58,9 +58,10 @@ export function deriveSnapshotChecks(
     });
 }
 
-function restoresOf(steps: readonly Step[], system: SystemFile): NonNullable<ProbeOf<'snapshot'>['restores']> {
+/** @param selected Defaults to all steps. */
+export function restoresOf(steps: readonly Step[], system: SystemFile, selected: readonly Pick<Step, 'block'>[] = steps): NonNullable<ProbeOf<'snapshot'>['restores']> {
   const imports = steps.some(({ block }) => block.at?.verb === 'import') ? system.imports : undefined;
-  return steps.flatMap(({ block }) => {
+  return selected.flatMap(({ block }) => {
     const stage = stageRequestOf(block);
     const backup = system.backups?.[stage?.name ?? ''];
     const target = restoredTargetOf(system, block.at?.name ?? '');

@@ -76,10 +76,14 @@ export async function executeStageAction(
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
   const probing = { ...probeContextOf(context, step, attempt, signal), scratchDir: folder, progress };
   const mismatches: string[] = [];
-  const onOpened = async (content: OpenedContent): Promise<void> =>
-    void mismatches.push(...(await findMismatches(context, step, content, probing)));
+  const comparison = snapshotOfRebuild(context, step) && (await import('./run-comparison.ts'));
+  const observer = comparison?.observeForComparison(context, step, order);
+  const onOpened = async (content: OpenedContent): Promise<void> => {
+    mismatches.push(...(await findMismatches(context, step, content, probing)));
+    await observer?.see(content);
+  };
   const productionImages = imagesOfStep(context, step);
-  const staged = await stageForStep(order, isFirstDown, { ...probing, onOpened, productionImages });
+  const staged = await stageForStep(order, isFirstDown, { ...probing, onOpened, productionImages, digestsFile: observer?.digestsFile });
   const input = 'outcome' in staged || mismatches.length === 0 ? staged : fail(mismatches.join(' '));
   const result = emptyResult(step, attempt, 'work');
   if ('outcome' in input) {
@@ -88,6 +92,7 @@ export async function executeStageAction(
     print(`${reason}\n`);
     return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...faultOf(found) };
   }
+  observer?.save();
   const facts = { ...input.facts, ...namesOfAttempt(context, step, order), staged: folder };
   const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
   const lines = [

@@ -7,6 +7,21 @@ import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
 import { rebuiltHostOf } from './rebuilt-host.ts';
 import type { RunContext } from './run-context.ts';
+import { observeRestore, readRestores, type RestoreObserver } from './measured-restores.ts';
+import type { StageRequest } from '../../../../contract/stage-request.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
+import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
+
+/** Returns null if the restored data will not be compared. Never throws. */
+export function observeForComparison(context: RunContext, step: StepState, { backup }: StageRequest): RestoreObserver | null {
+  return attempt(() => {
+    const selected = comparisonOfRun(context, step)?.baseline() ?? null;
+    if (selected === null) return null;
+    const { system, snapshot } = selected.baseline;
+    const deployment = new SnapshotCatalog(context.dataDir).get(system, snapshot);
+    return observeRestore(context, step, backup, { deployment, selected });
+  });
+}
 
 /** Returns undefined if the run does not compare anything. */
 export function comparisonOfRun(context: RunContext, step: StepState): RunComparison | undefined {
@@ -19,6 +34,7 @@ export function comparisonOfRun(context: RunContext, step: StepState): RunCompar
   return {
     access,
     baseline: (id = values['snapshot_id'] ?? '') => selectBaseline(context.dataDir, { system, id }, restorePoint),
+    restores: (deployment, selected) => readRestores(context, scope, deployment, selected),
     acceptances: () => readAcceptances(context.folderJournal, system),
     record(comparison, extent) {
       const idsWith = (effect: Difference['effect']): string[] =>
