@@ -281,6 +281,7 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
     const run = await carry(['resume', refused.id]);
     expect(run.state, JSON.stringify(run.steps.filter(({ state }) => state !== 'succeeded'))).toBe('succeeded');
     expect(stepOf(run, 'restore-db')?.attempts).toBe(2);
+    expect(run.rebuild?.comparison).toMatchObject({ measured_at: null, rows: [{ result: 'not-compared' }] });
     expect(await countCuts(fresh)).toBe(3);
     for (const id of ['load-database-images', 'install', 'start'])
       expect(stepOf(run, id)?.attempts, id).toBeGreaterThan(1);

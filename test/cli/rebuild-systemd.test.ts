@@ -17,6 +17,7 @@ import { installNotes, NOTES, NOTES_HOST } from '../support/hosts/projects/notes
 import { ATTACHMENT, openBrowser, tarOf } from '../support/hosts/projects/project.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { expectMatch } from '../support/hosts/expect-match.ts';
 
 const UNLOCK = ['--vault-passphrase-env', 'PASSWORD'];
 const DRIFTED = ['--proceed-not-ready', 'Production changed after the snapshot'];
@@ -98,12 +99,14 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     const before = backups();
 
     const rehearsal = await carry(['rehearse', 'billing-rebuild']);
-    expect(rehearsal.steps.find(({ id }) => id === 'health-check')?.state, unfinished(rehearsal)).toBe('succeeded');
+    expect(rehearsal.coverage?.scope, unfinished(rehearsal)).toBe('full');
+    expectMatch(rehearsal);
 
     const fresh = await lab.startHost({ systemd: true });
     await takeBillingUid(fresh);
     const run = await recover('billing', fresh);
     expect(run.state, unfinished(run)).toBe('succeeded');
+    expectMatch(run);
     expect(await billing.logInAndOpenAttachment(fresh.address)).toBe(ATTACHMENT);
     expect(await fresh.run(`find ${BILLING.state} ${BILLING.config} -user deploy -o -group deploy`)).toBe('');
     expect(await fresh.run(`find ${BILLING.state} ! -user billing -o ! -group billing`)).toBe('');

@@ -15,6 +15,7 @@ import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/hos
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { expectMatch } from '../support/hosts/expect-match.ts';
 
 const VAULT = ['--vault-passphrase-env', 'VAULT'];
 const REHEARSE = ['rehearse', 'shop', '--operator', 'Kim', '--json', ...VAULT];
@@ -40,6 +41,7 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
     );
     return {
       id: run.id,
+      run,
       states: Object.fromEntries(states),
       why: JSON.stringify(run.steps.map(({ id, reason }) => [id, reason])),
     };
@@ -74,7 +76,7 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
     expect(states, why).toMatchObject({
       'restore-db': 'succeeded',
       'restore-uploads': 'succeeded',
-      'health-check': 'not verified',
+      compare: 'not verified',
     });
     expect(Object.values(states), why).not.toContain('failed');
     expect((await cli.run('report', id, '--format', 'json')).stdout).toContain('namespaces on this laptop');
@@ -82,13 +84,14 @@ describe('the rehearsal of a rebuild', { timeout: 300_000 }, () => {
 
   it('runs unattended in the nightly run', async () => {
     const said = await cli.run('prove', '--all', '--json', ...VAULT);
-    expect(said.stdout).toContain('The system was rebuilt from snapshot ');
+    expect(said.stdout).toMatch(/The system was rebuilt from snapshot [^"]*, and matched production/u);
     expect(left()).toEqual([]);
   });
 
   it('serves the restored data, and leaves no trace', async () => {
-    const { states, why } = await rehearse();
-    expect(states, why).toMatchObject({ 'load-images': 'succeeded', start: 'succeeded', 'health-check': 'succeeded' });
+    const { run, states, why } = await rehearse();
+    expect(states, why).toMatchObject({ 'load-images': 'succeeded', start: 'succeeded', compare: 'succeeded' });
+    expectMatch(run);
     expect(left()).toEqual([]);
     expect(filesWith(cli.data, SHOP.databasePassword)).toEqual([]);
     expect(outside()).toEqual(before);

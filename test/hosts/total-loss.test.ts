@@ -10,6 +10,7 @@ import { startRegistry } from '../support/hosts/registry.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { expectMatch } from '../support/hosts/expect-match.ts';
 
 const CONTAINERD = { debian: 13, daemon: { features: { 'containerd-snapshotter': true } } } as const;
 
@@ -40,6 +41,7 @@ it.each(isLongRun ? LOSSES : LOSSES.slice(0, 1))(
     const empty = await lab.startHost({ engine: 'docker', ...row.to });
     const run = await laptop.rebuildOn(empty);
     expect(run.state, troubleOf(run)).toBe('succeeded');
+    expectMatch(run);
     expect(lab.mail.messages).toHaveLength(mails);
     expect(await project.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
     expect(laptop.backupDigests()).toEqual(backups);

@@ -25,7 +25,11 @@ export interface RebuildRows {
 }
 
 /** @throws EngineError if the host cannot be read */
-export async function measureRebuild(context: TaskContext, comparing: RunComparison, selected: SelectedBaseline): Promise<RebuildRows> {
+export async function measureRebuild(
+  context: TaskContext,
+  comparing: RunComparison,
+  selected: SelectedBaseline,
+): Promise<RebuildRows> {
   const { clock, print, mask = String } = context;
   const { baseline, history } = selected;
   const { access } = comparing;
@@ -53,7 +57,16 @@ export async function measureRebuild(context: TaskContext, comparing: RunCompari
   const onStarted = (): void => void (early ??= examineData());
   try {
     const expected = { ...baseline.measurement, files: [], databases: [] };
-    const settled = await settleServices(access, request, { expected, history, occasion, accepted, clock, mask, print, onStarted });
+    const settled = await settleServices(access, request, {
+      expected,
+      history,
+      occasion,
+      accepted,
+      clock,
+      mask,
+      print,
+      onStarted,
+    });
     const first = await early;
     const data = first !== undefined && isFinal(first, accepted) ? first : await examineData();
     const compared = { expected, found: { ...NOTHING_MEASURED, ...settled }, history };
@@ -89,7 +102,10 @@ function isFinal({ ofRebuild, uncompared }: DataRows, accepted: readonly string[
 
 /** A failed service is still reported if the data cannot be read. */
 function dataNotCompared(error: string): DataRows {
-  const row = notCompared({ part: 'files', item: 'Files and databases', production: 'Unknown', found: 'Not measured' }, `Log in and check the data. The comparison failed: ${error}`);
+  const row = notCompared(
+    { part: 'files', item: 'Files and databases', production: 'Unknown', found: 'Not measured' },
+    `Log in and check the data. The comparison failed: ${error}`,
+  );
   return { rows: [row], uncompared: ['files', 'databases'], ofRebuild: [] };
 }
 

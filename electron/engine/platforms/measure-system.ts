@@ -22,7 +22,10 @@ export async function measureSystem(access: HostAccess, request: MeasureRequest)
 }
 
 /** @throws EngineError if the host cannot be read */
-export async function measureData(access: HostAccess, request: MeasureRequest): Promise<Pick<Measurement, 'files' | 'databases'>> {
+export async function measureData(
+  access: HostAccess,
+  request: MeasureRequest,
+): Promise<Pick<Measurement, 'files' | 'databases'>> {
   const { measuring } = platformOf(request.settings);
   if (measuring === undefined) return NOTHING_MEASURED;
   return ProductionHost.use(access, measuring.subject(request.settings), request.signal, async (host) => {

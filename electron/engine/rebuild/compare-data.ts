@@ -62,7 +62,10 @@ function select({ files, databases }: MeasuredData, isWanted: (item: string) => 
 const idsOf = (rows: readonly ComparisonRow[]): string[] => rows.flatMap(({ difference }) => difference?.id ?? []);
 
 function compareBackup(expected: Measurement, found: Measurement, { selected, occasion }: DataSides): ComparisonRow[] {
-  return compareMeasurements({ expected, found, history: selected.history }, backupOccasion(occasion.deployment, occasion.excluded));
+  return compareMeasurements(
+    { expected, found, history: selected.history },
+    backupOccasion(occasion.deployment, occasion.excluded),
+  );
 }
 
 /** Compares what comes from the snapshot: database settings and accounts, mounted files and the containers' own files. */
@@ -70,7 +73,10 @@ function compareSurroundings({ selected, rebuilt, occasion }: DataSides): DataRo
   const others = new Set([...occasion.deployment.data.map(({ id }) => id), ...occasion.excluded]);
   const isSurrounding = (item: string): boolean => !others.has(item) && /^(?:server|container|file):/u.test(item);
   const expected = select(selected.baseline.measurement, isSurrounding);
-  const rows = compareMeasurements({ expected, found: select(rebuilt, isSurrounding), history: selected.history }, occasion);
+  const rows = compareMeasurements(
+    { expected, found: select(rebuilt, isSurrounding), history: selected.history },
+    occasion,
+  );
   return { rows, uncompared: [], ofRebuild: idsOf(rows) };
 }
 
@@ -106,7 +112,10 @@ function compareItem(item: DataItem, backups: Measurement, sides: DataSides): Da
 
 function lacksBaseline({ kind, name }: DataItem): DataRows {
   const part = kind === 'database' ? 'databases' : 'files';
-  const row = notCompared({ part, item: name, production: 'Not measured', found: 'Restored' }, 'The baseline lacks it. Refresh the system.');
+  const row = notCompared(
+    { part, item: name, production: 'Not measured', found: 'Restored' },
+    'The baseline lacks it. Refresh the system.',
+  );
   return { rows: [row], uncompared: [part], ofRebuild: [] };
 }
 

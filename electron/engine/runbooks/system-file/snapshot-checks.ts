@@ -59,7 +59,11 @@ export function deriveSnapshotChecks(
 }
 
 /** @param selected Defaults to all steps. */
-export function restoresOf(steps: readonly Step[], system: SystemFile, selected: readonly Pick<Step, 'block'>[] = steps): NonNullable<ProbeOf<'snapshot'>['restores']> {
+export function restoresOf(
+  steps: readonly Step[],
+  system: SystemFile,
+  selected: readonly Pick<Step, 'block'>[] = steps,
+): NonNullable<ProbeOf<'snapshot'>['restores']> {
   const imports = steps.some(({ block }) => block.at?.verb === 'import') ? system.imports : undefined;
   return selected.flatMap(({ block }) => {
     const stage = stageRequestOf(block);

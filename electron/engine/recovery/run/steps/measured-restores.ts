@@ -14,7 +14,11 @@ import type { RunRestores } from '../../../rebuild/compare-data.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { restoresOf } from '../../../runbooks/system-file/snapshot-checks.ts';
 import { MeasuredRestore } from '../../../snapshots/checks/comparison/measured-restore.ts';
-import { filesOfBaselines, RestoreMeasurement, type RestoreToMeasure } from '../../../snapshots/checks/comparison/restore-measurement.ts';
+import {
+  filesOfBaselines,
+  RestoreMeasurement,
+  type RestoreToMeasure,
+} from '../../../snapshots/checks/comparison/restore-measurement.ts';
 import { fillForDisplay } from '../rules/template-variables.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
@@ -28,7 +32,8 @@ export interface RestoreObserver extends Pick<BackupContext, 'digestsFile'> {
   save(): void;
 }
 
-const fileOf = ({ runDir }: RunContext, step: string): string => join(runDir, `measured-${hash('sha256', step).slice(0, 16)}.json.gz`);
+const fileOf = ({ runDir }: RunContext, step: string): string =>
+  join(runDir, `measured-${hash('sha256', step).slice(0, 16)}.json.gz`);
 
 /** Keyed by the path of the restore step. */
 function listTargets(context: RunContext, scope: string): Map<string, RestoredTarget> {
@@ -45,7 +50,12 @@ function listTargets(context: RunContext, scope: string): Map<string, RestoredTa
   return targets;
 }
 
-export function observeRestore(context: RunContext, { plan }: StepState, backup: RestoreToMeasure['restore']['backup'], reference: Reference): RestoreObserver | null {
+export function observeRestore(
+  context: RunContext,
+  { plan }: StepState,
+  backup: RestoreToMeasure['restore']['backup'],
+  reference: Reference,
+): RestoreObserver | null {
   const file = fileOf(context, plan.path);
   // An earlier attempt may have had another restore point.
   rmSync(file, { force: true });
@@ -67,7 +77,12 @@ export function observeRestore(context: RunContext, { plan }: StepState, backup:
   };
 }
 
-export function readRestores(context: RunContext, scope: string, deployment: Deployment, selected: SelectedBaseline): RunRestores {
+export function readRestores(
+  context: RunContext,
+  scope: string,
+  deployment: Deployment,
+  selected: SelectedBaseline,
+): RunRestores {
   const ofSteps = listTargets(context, scope);
   const targets = [...ofSteps.values()];
   const restores = [...ofSteps].map(([step, into]): MeasuredRestore => {

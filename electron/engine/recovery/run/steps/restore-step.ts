@@ -83,7 +83,12 @@ export async function executeStageAction(
     await observer?.see(content);
   };
   const productionImages = imagesOfStep(context, step);
-  const staged = await stageForStep(order, isFirstDown, { ...probing, onOpened, productionImages, digestsFile: observer?.digestsFile });
+  const staged = await stageForStep(order, isFirstDown, {
+    ...probing,
+    onOpened,
+    productionImages,
+    digestsFile: observer?.digestsFile,
+  });
   const input = 'outcome' in staged || mismatches.length === 0 ? staged : fail(mismatches.join(' '));
   const result = emptyResult(step, attempt, 'work');
   if ('outcome' in input) {

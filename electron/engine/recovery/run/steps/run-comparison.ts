@@ -13,7 +13,11 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
 
 /** Returns null if the restored data will not be compared. Never throws. */
-export function observeForComparison(context: RunContext, step: StepState, { backup }: StageRequest): RestoreObserver | null {
+export function observeForComparison(
+  context: RunContext,
+  step: StepState,
+  { backup }: StageRequest,
+): RestoreObserver | null {
   return attempt(() => {
     const selected = comparisonOfRun(context, step)?.baseline() ?? null;
     if (selected === null) return null;
