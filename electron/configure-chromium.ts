@@ -2,7 +2,7 @@
 import { app } from 'electron';
 
 /** Must be called once, before the `ready` event. */
-export function configureChromium(): void {
+export function configureChromium(usesNetwork: boolean): void {
   // As root, Chromium runs with --no-sandbox. Enabling the sandbox in that case kills every child process.
   if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox();
   // The app does not need a GPU, and a crashing GPU process has hung startup on machines without one.
@@ -17,7 +17,7 @@ export function configureChromium(): void {
   // Size the young generation (in MiB) of both processes to avoid a garbage collection before Home has rendered.
   addTo('js-flags', '--min-semi-space-size=16', ' ');
   // Run the unused network service in-process, which saves a process launch at startup. Tested on Linux.
-  if (process.platform === 'linux') addTo('enable-features', 'NetworkServiceInProcess2', ',');
+  if (process.platform === 'linux' && !usesNetwork) addTo('enable-features', 'NetworkServiceInProcess2', ',');
 }
 
 /** Appends to any value from the command line, because Chromium uses only one occurrence of a switch. */

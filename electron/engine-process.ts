@@ -32,6 +32,12 @@ function startTimeoutMs(): number {
     : STARTUP_TIMEOUT_MS;
 }
 
+/** A test that drives this window can also drive the viewer of a rebuilt site. */
+function electronCommand(): string[] {
+  const isDriven = __UNPACKAGED__ && app.commandLine.hasSwitch('remote-debugging-port');
+  return [process.execPath, ...(isDriven ? ['--remote-debugging-port=0'] : [])];
+}
+
 function forkEngine(options: EngineProcessOptions): UtilityProcess {
   return utilityProcess.fork(join(programRoot(), 'build', 'engine', 'engine-host.mjs'), [JSON.stringify(options)], {
     serviceName: 'Blackstart engine',
@@ -91,7 +97,7 @@ export class EngineSupervisor {
       return;
     }
     this.#setStatus({ state: 'starting' });
-    const running = forkEngine({ dataDir: this.#dataDir, node });
+    const running = forkEngine({ dataDir: this.#dataDir, node, electronCommand: electronCommand() });
     running.on('message', (message) => this.#handleNotice(ShellNotice.parse(message)));
     running.once('exit', (status) => this.#died(`exit code ${status}`));
     this.#running = running;

@@ -36,6 +36,7 @@ import {
   SESSION_PARTITION,
   servePageFiles,
 } from './security.ts';
+import { viewSite } from './site-viewer.ts';
 import { bringToFront, openConsoleWindow, printTargetOf, setMenu, windowPreferences } from './windows.ts';
 
 /** Live-reload server for development. Release builds ignore the variable. */
@@ -266,9 +267,12 @@ function start(dataDir: string): void {
 
 const dataDir = dataDirFromCommandLine();
 settleUserData(dataDir);
-configureChromium();
-protocol.registerSchemesAsPrivileged([{ scheme: 'app', privileges: { standard: true, secure: true } }]);
+const isSiteViewer = app.commandLine.hasSwitch('view-site');
+configureChromium(isSiteViewer);
+if (!isSiteViewer)
+  protocol.registerSchemesAsPrivileged([{ scheme: 'app', privileges: { standard: true, secure: true } }]);
 const pageToPrint = app.commandLine.getSwitchValue('print-page');
-if (pageToPrint !== '') void printOnly(pageToPrint, app.commandLine.getSwitchValue('print-to'));
+if (isSiteViewer) void viewSite();
+else if (pageToPrint !== '') void printOnly(pageToPrint, app.commandLine.getSwitchValue('print-to'));
 else if (!handOverToChosenVersion(dataDir) && app.requestSingleInstanceLock()) start(dataDir);
 else app.exit(0);

@@ -111,14 +111,19 @@ export function servePageFiles(session: Session, folder: string, answers: Genera
   });
 }
 
-/**
- * Denies all permissions and blocks all external requests. `allowed` is the origin of the development server, if any.
- */
-export function restrictSession(session: Session, allowed: string | null): void {
+/** This includes downloads, full screen, and opening a link in another program. */
+export function denyPermissions(session: Session): void {
   session.setPermissionRequestHandler((_contents, _permission, answer) => answer(false));
   session.setPermissionCheckHandler(() => false);
   session.setDevicePermissionHandler(() => false);
   session.on('will-download', (event) => event.preventDefault());
+}
+
+/**
+ * Denies all permissions and blocks all external requests. `allowed` is the origin of the development server, if any.
+ */
+export function restrictSession(session: Session, allowed: string | null): void {
+  denyPermissions(session);
   session.webRequest.onBeforeRequest((details, answer) => {
     const inside =
       details.url.startsWith(`${ORIGIN}/`) ||

@@ -7,8 +7,11 @@ import { runCommandLine } from './run-child.mjs';
 await ensureInstalled();
 await ensureBuilt(['engine']);
 const args = process.argv.slice(2);
-// A checkout has no installed window, so the Electron that prints the plan is set up here.
-if (args.includes('plan') && args.some((word) => /\.pdf$/i.test(word))) {
+// A checkout has no installed window, so the Electron that prints the plan or shows a rebuilt site is set up here.
+const printsPlan = args.includes('plan') && args.some((word) => /\.pdf$/i.test(word));
+const hasDisplay = process.platform !== 'linux' || Boolean(process.env.DISPLAY || process.env.WAYLAND_DISPLAY);
+const showsSite = args.includes('rehearse') && args.includes('--keep') && hasDisplay;
+if (printsPlan || showsSite) {
   const { ensureElectron } = await import('./electron-runtime.mjs');
   const runtime = await ensureElectron().catch((error) => say(error.message));
   if (runtime !== undefined) {

@@ -24,7 +24,7 @@ const LAYERS = [
   ['reports', 'signed-pages run-report imported-runs replicate'],
   ['data-folder', 'installation open exercises'],
   ['features', 'coverage refresh system-plan status printed-steps recovery-plan nightly demo year audit-pack'],
-  ['features', 'tasks test-targets add-system kit start-incident plan-tabletop'],
+  ['features', 'tasks test-targets add-system kit start-incident plan-tabletop rebuilt-site'],
   ['window-api', ''],
 ];
 export const FLOORS = LAYERS.flatMap(([layer, folders]) =>

@@ -27,6 +27,7 @@ import { ADD_SYSTEM_METHODS } from './add-system-methods.ts';
 import { PROVE_METHODS } from './prove-methods.ts';
 import { RECORD_METHODS } from './record-methods.ts';
 import { INCIDENT_START_METHODS } from './incident-start.ts';
+import { REBUILT_SITE_METHODS } from './rebuilt-site.ts';
 import { RUN_METHODS } from './run-methods.ts';
 import { SCENARIO_METHODS } from './scenario/scenario.ts';
 import { RECOVERY_PLAN_METHODS } from './recovery-plan.ts';
@@ -204,6 +205,7 @@ export const METHODS = {
   ...PROVE_METHODS,
   ...ADD_SYSTEM_METHODS,
   ...RUN_METHODS,
+  ...REBUILT_SITE_METHODS,
   ...INCIDENT_START_METHODS,
   ...SCENARIO_METHODS,
   ...SYSTEM_METHODS,
@@ -228,6 +230,7 @@ export const EngineEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('readiness.changed'), report: ReadinessReport }),
   z.object({ event: z.literal('prove.changed') }),
   z.object({ event: z.literal('add.changed') }),
+  z.object({ event: z.literal('sites.changed') }),
   z.object({ event: z.literal('home.changed') }),
   z.object({ event: z.literal('runbooks.changed') }),
   /** A command or the nightly run has modified the data folder. */

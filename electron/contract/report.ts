@@ -28,6 +28,7 @@ import { IncidentSummary } from './incident-summary.ts';
 import { ExerciseOutcome } from './tabletop/result.ts';
 import { RunCoverage } from './recovery-time.ts';
 import { RebuildProgress } from './rebuild.ts';
+import { SiteScreenshot } from './rebuilt-site.ts';
 
 const Seconds = z.number().nullable();
 const Instant = z.string().nullable();
@@ -311,6 +312,7 @@ export const Report = z.object({
   not_proven: z.array(LeftOutStep.extend({ proven_by: z.string() })).optional(),
   not_taken: z.array(LeftOutStep).optional(),
   rebuild: RebuildProgress.optional(),
+  site_screenshot: SiteScreenshot.optional(),
   data: ReportData,
   results: Results,
   communications: z.object({

@@ -32,5 +32,6 @@ export type ShellNotice = z.infer<typeof ShellNotice>;
 export const EngineProcessOptions = z.strictObject({
   dataDir: z.string(), // absolute path
   node: z.string(), // Node binary for child processes, because a utility process cannot fork
+  electronCommand: z.array(z.string()), // executable and switches for the viewer of a rebuilt site
 });
 export type EngineProcessOptions = z.infer<typeof EngineProcessOptions>;

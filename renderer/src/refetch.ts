@@ -34,6 +34,7 @@ const TIME_DEPENDENT: ReadonlySet<MethodName> = new Set<MethodName>([
 ]);
 
 export function needsRefetch(method: MethodName, { event }: EngineEvent): boolean {
+  if (event === 'sites.changed') return method === 'site.list';
   if (event === 'clock.changed') return TIME_DEPENDENT.has(method);
   return event === 'folder.changed' && !NO_AUTO_REFETCH.has(method);
 }

@@ -1,9 +1,11 @@
 // @needs hosts, postgres, docker
 /** Rehearses the rebuild of a real Compose project in the window, and then rebuilds it on an empty host. */
 import { once } from 'node:events';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
+import { REBUILT_SITE } from '../../renderer/src/components/texts.ts';
 import { CREDENTIALS } from '../../renderer/src/screens/record/texts.ts';
 import { SECRET } from '../../renderer/src/screens/run/questions/texts.ts';
 import { HANDOVER, REHEARSAL } from '../../renderer/src/screens/run/rebuild/texts.ts';
@@ -22,12 +24,25 @@ import { ATTACHMENT, type Project } from '../support/hosts/projects/project.ts';
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
+import { isLongRun } from '../support/property-seed.ts';
+import { attachToViewer, expectConfined } from '../support/site-viewer.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 
 const PASSPHRASE = 'a long passphrase of Kim';
 const PICTURES = join(ROOT, 'screenshots', 'rebuild');
 const SLOW = { timeout: 300_000, interval: 200 };
+/** Like many applications, this login redirects to production's address and sets a secure cookie. */
+const LOGIN_PAGES = `default_type text/html;
+location = /login { return 200 '<form method=post action=/session><input name=user><button>Log in</button></form>'; }
+location = /session { add_header Set-Cookie '__Host-user=kim; Secure; Path=/'; return 303 https://${SHOP.hostName}/account; }
+location = /account { return 200 'Logged in with $http_cookie'; }
+location = /admin {
+  add_header WWW-Authenticate 'Basic realm=admin' always;
+  if ($remote_user = '') { return 401; }
+  return 200 'Administrator $remote_user';
+}
+`;
 
 let lab: HostLab;
 let cli: CommandFolder;
@@ -75,11 +90,41 @@ async function drive(page: LaunchedConsole['page'], isThere: () => Promise<boole
   }
 }
 
+const leftovers = (): string[] => readdirSync(join(cli.data, 'scratch')).filter((name) => /^(?:host|bs)-/u.test(name));
+
+async function visitRebuiltSite(page: LaunchedConsole['page']): Promise<void> {
+  await press(page, page.getByRole('button', { name: REBUILT_SITE.open }));
+  await page.getByText(REBUILT_SITE.running('shop', true)).waitFor();
+  const { frame, site } = await attachToViewer(cli.data);
+  const enter = async (label: string, text: string): Promise<void> => {
+    await frame.getByLabel(label).fill(text);
+    await frame.keyboard.press('Enter');
+  };
+  await site.getByText(SHOP.order).waitFor();
+  await enter('Address', '/login');
+  await site.getByRole('button', { name: 'Log in' }).click();
+  await site.getByText('Logged in with __Host-user=kim').waitFor();
+  await enter('Address', `${SHOP.hostName}/admin`);
+  await enter('User', 'ada');
+  await site.getByText('Administrator ada').waitFor();
+  await expectConfined(site, cli.write('private.txt', 'private'));
+  expect(await frame.title()).toBe('Rehearsal: rebuilt site of Shop');
+  const locking = await cli.run('system', 'snapshots', 'shop', '--accept', '--by', 'Kim');
+  expect(locking.status, locking.stderr).toBe(0);
+  expect(leftovers()).not.toEqual([]);
+  // The viewer exits before it confirms the click.
+  await frame.getByRole('link', { name: 'Close and remove' }).click().catch(String);
+  await page.getByText(REBUILT_SITE.running('shop', true)).waitFor({ state: 'hidden' });
+  expect(leftovers()).toEqual([]);
+}
+
 beforeAll(async () => {
   lab = await startHostLab();
   cli = commandFolder({ ...lab.env, PATH: process.env['PATH'] ?? '', BLACKSTART_CREDENTIALS: 'vault', PASSPHRASE });
   old = await lab.startHost({ engine: 'docker' });
   shop = await installShop(lab, old);
+  await old.write('/run/login.conf', LOGIN_PAGES);
+  await old.run(`cd ${SHOP.folder}; sed -i '/server_name/r /run/login.conf' nginx.conf; docker compose restart proxy`);
   await shop.backUp(join(cli.folder, 'nas'));
   await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
   const added = await cli.run(
@@ -126,10 +171,36 @@ it('a rehearsal needs one start and the passphrase, and says what it verified', 
   expect
     .soft(await page.getByRole('region', { name: REHEARSAL.verified }).innerText())
     .toContain(REHEARSAL.health(`https://${SHOP.hostName}/`, true));
+  const result = await page.locator('.run-result').innerText();
+  await visitRebuiltSite(page);
+  expect.soft(await page.locator('.run-result').innerText()).toBe(result);
+  await press(page, page.getByRole('button', { name: 'Open report' }));
+  await press(page, page.locator('.parts').getByRole('button', { name: 'Rebuilt site' }));
+  const report = page.frameLocator('iframe');
+  expect.soft(await report.locator('img').evaluate((image: HTMLImageElement) => image.naturalWidth)).toBe(1280);
+  expect.soft(await report.locator('body').innerText()).toContain('after the run, then removed, removal verified');
+  if (opened !== undefined) await takePictures(opened, PICTURES, 'rehearsal-report');
   await goTo(page, 'Systems');
   await page.getByRole('heading', { name: 'Shop is ready' }).waitFor();
   if (opened !== undefined) await takePictures(opened, PICTURES, 'home');
 });
+
+it.runIf(isLongRun)(
+  'a rehearsal starts in order to open the site, and quitting removes it',
+  { timeout: 600_000 },
+  async () => {
+    const page = await launch();
+    await page.getByRole('button', { name: 'Shop', exact: true }).first().click();
+    await page.getByText('Comparison', { exact: true }).first().click();
+    await look('system');
+    await press(page, page.getByRole('button', { name: REBUILT_SITE.open }));
+    expect(await drive(page, () => page.locator('.outcome').isVisible())).toEqual(['check-target secret']);
+    await page.getByText(REBUILT_SITE.running('shop', true)).waitFor();
+    await (await attachToViewer(cli.data)).site.getByText(SHOP.order).waitFor();
+    await opened?.close();
+    await expect.poll(leftovers).toEqual([]);
+  },
+);
 
 it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_000 }, async () => {
   // Production gains a service whose image takes a while to load.

@@ -2,6 +2,7 @@ import { devNull } from 'node:os';
 import { Option } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
+import type { Runbook } from '../../contract/runbook.ts';
 import type { Mode } from '../../contract/vocabulary.ts';
 import { isBlankYaml } from '../../engine/base/files/read-yaml.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
@@ -17,6 +18,8 @@ import { readRunParams, readStartFields, type RunOptions, withRunOptions } from 
 import type { Session } from '../session.ts';
 import { chooseRunbook, SYSTEM_OR_RUNBOOK } from '../system-argument.ts';
 import { isInteractiveSession } from '../terminal.ts';
+
+type ExerciseOptions = RunOptions & { keep?: boolean };
 
 const ALL_MODES: readonly Mode[] = ['live', 'rehearsal', 'tabletop'];
 
@@ -35,8 +38,9 @@ export function rehearseCommand(): CliCommand {
   return withRunOptions(new CliCommand('rehearse'), ['rehearsal'])
     .description('rehearse a recovery in a sandbox, and measure the recovery time')
     .argument(...SYSTEM_OR_RUNBOOK)
+    .option('--keep', 'then open the rebuilt site, and keep it running until you close it')
     .example('blackstart rehearse shop')
-    .handle((session, name: string, options: RunOptions) => startExercise(session, name, 'rehearsal', options));
+    .handle((session, name: string, options: ExerciseOptions) => startExercise(session, name, 'rehearsal', options));
 }
 
 export function runCommand(): CliCommand {
@@ -57,12 +61,25 @@ export async function startExercise(
   session: Session,
   name: string,
   mode: Exclude<Mode, 'live'>,
-  options: RunOptions,
+  options: ExerciseOptions,
 ): Promise<ExitStatus> {
   refuseLiveOptions(options);
+  if (options.keep === true) session.shareFolder();
   const folder = await session.signing();
   const id = await chooseRunbook(session, folder.library, name);
   const { runbook } = folder.library.find(id);
+  const exercise = (): Promise<ExitStatus> => runExercise(session, folder, { id, runbook, mode }, options);
+  if (options.keep !== true) return exercise();
+  const { rehearseAndKeep } = await import('../keep-site.ts');
+  return rehearseAndKeep(session, folder, runbook, exercise);
+}
+
+async function runExercise(
+  session: Session,
+  folder: DataFolder,
+  { id, runbook, mode }: { id: string; runbook: Runbook; mode: Exclude<Mode, 'live'> },
+  options: RunOptions,
+): Promise<ExitStatus> {
   if (options.incident === undefined) warnOfOpenIncident(session, folder, runbook.front.id, mode);
   const params = readRunParams(session, runbook, mode, options);
   const request: StartRequest = { ...readStartFields(options), id, mode, params, dead: options.simulateDown };

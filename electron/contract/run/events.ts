@@ -184,6 +184,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     values: z.record(z.string(), z.string()),
     isolated: z.boolean().optional(),
   }),
+  /** The host outlives the run, so that the user can open its site. `site.removed` follows. */
+  defineEvent('scratch.kept', { name: Name }),
   defineEvent('scratch.gone', { name: Name, checked: z.boolean(), detail: z.string() }),
 
   /** A step's state on the original laptop at the takeover. `head` is the root hash of that laptop's audit log. */

@@ -7,12 +7,14 @@ import { lastWords } from '../base/tool/last-words.ts';
 import { askProgram, type ProgramAnswer } from '../base/tool/start-attached.ts';
 import { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { processorOfMachine, processorOfPlatform } from '../snapshots/store/processors.ts';
+import { type ConnectToHost, createConnector } from './connect-to-host.ts';
 import { findMemoryShortage, FREE_MEMORY, planStorage, type StoragePlan } from './plan-storage.ts';
 import { type Laptop, SandboxServer } from './sandbox-server.ts';
 import { MISSING_PROGRAMS, TRY_ENGINE } from './scripts/engine.ts';
 import { installStandIns, standInMounts } from './stand-ins.ts';
 import {
   enterHost,
+  enterNetwork,
   type HostPlan,
   MissingPrerequisiteError,
   startLocalHost,
@@ -20,6 +22,10 @@ import {
 } from './throwaway-host.ts';
 
 export type HostSpec = Extract<ScratchSpec, { kind: 'host' }>;
+
+export interface SystemHost extends ThrowawayHost {
+  connect: ConnectToHost;
+}
 
 /**
  * @param isTrial Whether to test that the latest snapshot can run there.
@@ -29,7 +35,7 @@ export async function startHostFor(
   { system, runs, on }: HostSpec,
   laptop: Laptop,
   isTrial: boolean,
-): Promise<ThrowawayHost> {
+): Promise<SystemHost> {
   const snapshots = new SnapshotCatalog(laptop.dataDir).list(system).toSorted((a, b) => a.id.localeCompare(b.id));
   const latest = snapshots.at(-1);
   const storage = planStorage(snapshots, on === undefined);
@@ -44,7 +50,7 @@ export async function startHostFor(
     const machine = { where: server?.name ?? 'this laptop', env: laptop.env };
     const lacking = latest && (await installStandIns(latest, shellIn(host, server ?? laptop), machine));
     if (typeof lacking === 'string') throw new MissingPrerequisiteError(lacking);
-    return host;
+    return { ...host, connect: connectorOf(host, server, laptop) };
   } catch (thrown) {
     await host?.stop();
     if (server === null || !(thrown instanceof MissingPrerequisiteError)) throw thrown;
@@ -52,6 +58,14 @@ export async function startHostFor(
       hint: 'Fix this, or remove the server from "rehearsal.places" to rehearse on this laptop.',
     });
   }
+}
+
+function connectorOf(host: ThrowawayHost, server: SandboxServer | null, laptop: Laptop): ConnectToHost {
+  const inNetwork = (command: string[]): string[] => {
+    const argv = [...enterNetwork(host), ...command];
+    return server?.shell(argv.slice(1)) ?? argv;
+  };
+  return createConnector(laptop, { inNetwork, shell: shellIn(host, server ?? laptop) });
 }
 
 function shellIn(host: ThrowawayHost, on: SandboxServer | Laptop): (...args: string[]) => Promise<ProgramAnswer> {

@@ -33,7 +33,8 @@ export class SandboxServer {
     this.#laptop = laptop;
   }
 
-  #shell(args: readonly string[]): string[] {
+  /** Returns the command that runs `sh` there with these arguments. */
+  shell(args: readonly string[]): string[] {
     const line = [this.#ssh.at(-1), ...args.map(shellText)].join(' ');
     return this.#ssh.with(-1, line);
   }
@@ -52,7 +53,7 @@ export class SandboxServer {
 
   /** Runs `sh` with these arguments. */
   ask(...args: string[]): Promise<ToolOutcome> {
-    return this.#run({ stages: [this.#shell(args)], timeoutMs: 120_000 });
+    return this.#run({ stages: [this.shell(args)], timeoutMs: 120_000 });
   }
 
   /** @throws EngineError `refused` unless the host keys show that it is not production. */
@@ -75,7 +76,7 @@ export class SandboxServer {
     const keeper: Keeper = (onOutput) => {
       const held = createTemporaryFolder(join(this.#laptop.dataDir, 'scratch'));
       const release = (): void => rmSync(held, { recursive: true, force: true });
-      const stages = [['sh', '-c', HOLD, held], this.#shell(['-c', START_REMOTE_HOST, 'sh', ...hostArgs(plan)])];
+      const stages = [['sh', '-c', HOLD, held], this.shell(['-c', START_REMOTE_HOST, 'sh', ...hostArgs(plan)])];
       const ended = this.#run({ stages, onOutput: (bytes) => onOutput(Buffer.from(bytes).toString('utf8')) });
       return { ended: ended.then(({ reason }) => onOutput(`\n${reason ?? ''}`)).finally(release), release };
     };

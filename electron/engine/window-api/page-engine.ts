@@ -61,6 +61,7 @@ import { viewSystem } from '../features/status/system-view.ts';
 import { IncidentConductor } from '../features/start-incident/conductor.ts';
 import { editSystem } from '../features/tasks/edit-system.ts';
 import { scenarioHandlers } from './scenario-handlers.ts';
+import { SiteHandlers } from './site-handlers.ts';
 import { SheetHandlers } from './sheet-handlers.ts';
 import { onlyOfSystem } from '../../contract/paper-alone.ts';
 import { setSecretLocation, viewPaperAlone } from '../features/tasks/paper-alone.ts';
@@ -97,6 +98,7 @@ export class ConsoleEngine implements PageEngine {
   readonly #kit: ReturnType<typeof kitHandlers>;
   readonly #prove: ReturnType<typeof proveHandlers>;
   readonly #addSystem: AddSystemHandlers;
+  readonly #sites: SiteHandlers;
   readonly #conductor: IncidentConductor;
   readonly #closing = new AbortController();
   #replicating: Promise<unknown> | null = null;
@@ -132,6 +134,7 @@ export class ConsoleEngine implements PageEngine {
     this.#kit = kitHandlers(this.#folders, this.#publisher);
     this.#prove = proveHandlers(this.#folders.real, this.#publisher);
     this.#addSystem = new AddSystemHandlers(this.#folders.real, this.#publisher);
+    this.#sites = new SiteHandlers(this.#folders.real, this.#publisher);
     this.#conductor = new IncidentConductor(this.#folders.real, {
       pace: 'step',
       isContinuous: true,
@@ -146,6 +149,7 @@ export class ConsoleEngine implements PageEngine {
   readonly around: PageEngine['around'] = async (method, params, answer) => {
     // Ignore errors here. The watcher reports an unreadable audit log, and this call may be the one that verifies it.
     attempt(() => this.#folders.catchUp());
+    if (method.startsWith('report.')) await this.#sites.whenScreenshotsTaken();
     const folder = await findFolderToLock(this.#folders, method, params);
     return folder === null ? answer() : folder.exclusively(answer);
   };
@@ -185,11 +189,13 @@ export class ConsoleEngine implements PageEngine {
     this.#escrow.close();
     this.#sheets.forget();
     this.#prove.forget();
+    const sitesRemoved = this.#sites.close();
     await this.#conductor.close();
     await this.#prove.worker.stop();
     await this.#addSystem.close();
     await this.#kit.copy.ended();
     await this.#replicating?.catch(() => undefined);
+    await sitesRemoved;
     await this.#folders.close();
   }
 
@@ -204,6 +210,7 @@ export class ConsoleEngine implements PageEngine {
       ...authoringHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...this.#prove.handlers,
       ...this.#addSystem.handlers,
+      ...this.#sites.handlers,
       ...timerHandlers(this.#options),
       ...addedRunbookHandlers(real, () => this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' })),
       ...runHandlers(folders, runbookDirs),

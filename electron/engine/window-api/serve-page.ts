@@ -143,6 +143,7 @@ function keyOf(event: EngineEvent, place: number): string {
       return `refreshing ${event.system}`;
     case 'prove.changed':
     case 'add.changed':
+    case 'sites.changed':
     case 'home.changed':
     case 'runbooks.changed':
     case 'folder.changed':

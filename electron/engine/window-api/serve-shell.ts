@@ -10,7 +10,7 @@ import { servePage } from './serve-page.ts';
 import { serveParticipants } from './serve-participants.ts';
 import { defaultRunbookDirs } from '../data-folder/open/folder-options.ts';
 
-function open(channel: ShellChannel, { dataDir, node }: EngineProcessOptions): ConsoleEngine {
+function open(channel: ShellChannel, { dataDir, node, electronCommand }: EngineProcessOptions): ConsoleEngine {
   const installation = findInstallation(node);
   const awake = new Set<string>();
   return openConsoleEngine({
@@ -18,6 +18,7 @@ function open(channel: ShellChannel, { dataDir, node }: EngineProcessOptions): C
     clock: systemClock(),
     nodePath: installation.node,
     launcher: installation.launcher,
+    electronCommand,
     shellPid: process.ppid,
     env: process.env,
     runbookDirs: defaultRunbookDirs(installation.runbooks, dataDir),

@@ -58,6 +58,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
   useEffect(() => (settled ? preloadScreens() : undefined), [settled]);
   const runbooks = useQuery('runbook.list', settled || overlay?.kind === 'palette' ? {} : null);
   useEngineEvents(({ event }) => event === 'runbooks.changed' && runbooks.reload());
+  const sites = useQuery('site.list', settled ? {} : null).result?.sites ?? [];
   const at: Route = route ?? { screen: 'home' };
   const entries = listEntries(home.result);
   const entry = entries.find(({ name }) => name === entryOf(at));
@@ -133,7 +134,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
           </TabsContext>
         </Suspense>
       </Boundary>
-      <Notices state={state} lines={notices.lines} error={home.error} onDismiss={notices.dismiss} />
+      <Notices state={state} lines={notices.lines} sites={sites} error={home.error} onDismiss={notices.dismiss} />
       <Suspense>
         {overlay?.kind === 'keys' && <KeysOverlay onClose={close} />}
         {overlay?.kind === 'palette' && (

@@ -5,6 +5,8 @@ import type { SignatureState } from '../../../electron/contract/runbook.ts';
 import type { ReadinessState, RunStatus } from '../../../electron/contract/vocabulary.ts';
 import type { GlyphShape, GlyphTone } from './Glyph.tsx';
 import { FAILED_BACKUP } from '../../../electron/contract/failed-backup.ts';
+import { UNOPENED_SITE_MINUTES } from '../../../electron/contract/rebuilt-site.ts';
+import { systemName } from '../../../electron/contract/wording.ts';
 
 export const FORM = {
   browse: 'Choose…',
@@ -153,4 +155,15 @@ export const STORE = {
   passphrase: 'Passphrase',
   missing: 'Enter the passphrase',
   submit: 'Continue',
+};
+
+export const REBUILT_SITE = {
+  open: 'Open rebuilt site',
+  opening: 'Opening…',
+  show: 'Show',
+  remove: 'Remove',
+  running: (system: string, isOpen: boolean) =>
+    isOpen
+      ? `The rebuilt site of ${systemName(system)} is running until you close its window.`
+      : `The rebuilt site of ${systemName(system)} is running. It is removed after ${UNOPENED_SITE_MINUTES} minutes unless you open it.`,
 };

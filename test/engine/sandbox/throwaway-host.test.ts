@@ -3,6 +3,7 @@
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { runTool } from '../../../electron/engine/base/tool/run-tool.ts';
 import { TARGET_OPTION } from '../../../electron/contract/ssh-place.ts';
@@ -93,6 +94,15 @@ it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(0, 1))(
       inside(`docker exec $(docker ps -qf label=com.docker.compose.service=tool) sh -c ${quote(script)}`);
     expect(await tool('wget -qO- http://web:8080/passwd')).toContain('root:');
     expect(await inside('curl -sS http://192.0.2.10:443/passwd')).toContain('root:');
+    // The server listens on port 22, but the host does not.
+    expect(await sandbox.connect({ port: 22, addresses: ['127.0.0.1'] })).toBeNull();
+    const published = { port: 443, addresses: ['127.0.0.1'] };
+    // These are more than the ten sessions that sshd allows on one connection.
+    const targets = [{ port: 8080, addresses: [], service: 'web' }, ...Array.from({ length: 9 }, () => published)];
+    for (const socket of await Promise.all(targets.map(sandbox.connect))) {
+      socket?.write('GET /passwd HTTP/1.0\r\n\r\n');
+      expect(socket && (await text(socket))).toMatch(/^HTTP.*root:/su);
+    }
 
     const mail = `${lab.address} ${MAIL_PORT}`;
     const sshd = `${server.address} 22`;

@@ -40,6 +40,7 @@ const BY_TOPIC = {
     'adopted',
     'opened',
   ],
+  site: ['screenshot', 'opened', 'removed'],
   program: ['changing', 'changed'],
   snapshot: ['storing', 'refreshed', 'accepted', 'removing', 'rehearsed', 'unrehearsed'],
   escrow: [

@@ -26,6 +26,8 @@ export type ReportBlock =
     }
   | { kind: 'command'; stages: readonly (readonly string[])[] }
   | { kind: 'code'; text: string; label: string }
+  /** `jpeg` is in base64. */
+  | { kind: 'image'; jpeg: string; label: string }
   | { kind: 'qr'; text: string; label: string; words: string };
 
 export interface ReportPart {

@@ -40,6 +40,9 @@ function face(family: string, file: URL): string {
 
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; font-src data:";
 
+const hasImage = (node: ElementContent): boolean =>
+  node.type === 'element' && (node.tagName === 'img' || node.children.some(hasImage));
+
 function escapeTree(node: ElementContent): ElementContent {
   if (node.type !== 'element') return { ...node, value: escapeInvisible(node.value) };
   const properties = Object.entries(node.properties).map(
@@ -54,7 +57,10 @@ export function htmlPage(
 ): string {
   const head = h('head', [
     h('meta', { charset: 'utf-8' }),
-    h('meta', { 'http-equiv': 'Content-Security-Policy', content: POLICY }),
+    h('meta', {
+      'http-equiv': 'Content-Security-Policy',
+      content: body.some(hasImage) ? `${POLICY}; img-src data:` : POLICY,
+    }),
     ...(page.meta ?? []),
     h('title', page.title),
     h('style', (page.hasFonts === false ? '' : fontFaces()) + page.css),

@@ -38,6 +38,8 @@ function blockLines(block: ReportBlock): string[] {
       return fenced(shellPipeline(block.stages, '\n  '));
     case 'code':
       return fenced(block.text.replace(/[\t\r]/gu, ' '));
+    case 'image':
+      return [`${escapeMarkdown(block.label)}: see the HTML version.`, ''];
     case 'qr':
       return [escapeMarkdown(block.words), ''];
   }

@@ -11,6 +11,7 @@ const SHORT = 11;
 const DIGEST = /[0-9a-f]{32}|\+[0-9a-f]{8}\+/u;
 /** A word of this length would make its table overflow the page. */
 const LONG_WORD = /\S{26}/u;
+const IMAGE_STYLE = 'display:block;max-width:100%;margin:.5rem 0;border:1px solid var(--line1)';
 
 /** The heading has an anchor, so the console can list the parts and link to them. */
 export function renderPart({ id, title, blocks }: ReportPart): Element[] {
@@ -33,6 +34,8 @@ function blockOf(block: ReportBlock): Element {
       return h('pre', shellPipeline(block.stages, '\n  '));
     case 'code':
       return h('pre', { 'aria-label': block.label }, block.text);
+    case 'image':
+      return h('img', { src: `data:image/jpeg;base64,${block.jpeg}`, alt: block.label, style: IMAGE_STYLE });
     case 'qr':
       return h('div', { class: 'code' }, [qrPicture(block.text, block.label), h('p', { class: 'words' }, block.words)]);
   }

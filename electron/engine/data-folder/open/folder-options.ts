@@ -27,6 +27,8 @@ export interface DataFolderOptions {
   onReadiness?: (report: ReadinessReport) => void;
   /** PID of the Electron main process. If only the engine crashes, a run's child processes keep running. */
   shellPid?: number;
+  /** The window's own executable and switches, which also start the viewer of a rebuilt site. */
+  electronCommand?: readonly string[];
   inhibitSleep?: (run: string) => () => void;
   /** See `CredentialsOptions`. */
   askVaultPassphrase?: CredentialsOptions['askVaultPassphrase'];

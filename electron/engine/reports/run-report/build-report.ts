@@ -24,7 +24,7 @@ import { buildHandovers } from './build-handovers.ts';
 import { buildNotVerified, type StepBlocks } from './build-not-verified.ts';
 import { buildPeople } from './build-people.ts';
 import { readReportHistory, toRevisionSignatures, type ReportHistory } from './report-history.ts';
-import { readRunFacts, type RunFacts } from './run-facts.ts';
+import { readRunFacts, type RunFacts, type ScratchFacts } from './run-facts.ts';
 import { shownSteps } from './shown-steps.ts';
 import { buildResults } from './build-results.ts';
 import { communications } from './build-communications.ts';
@@ -55,6 +55,7 @@ export interface ReportSources {
   escrow?: readonly EscrowedKey[];
   /** The independently tracked action items from this run, and the known gaps of its runbook. */
   live?: readonly ActionItem[];
+  screenshot?: Report['site_screenshot'];
   hotWash?: RecordedHotWash | null;
   /** The results of restore tests and backup checks from before the run, oldest first. */
   tested?: readonly RestoreTestMark[];
@@ -99,6 +100,7 @@ export function buildReport(sources: ReportSources): Report {
     lines: buildLines({ ...view, spans }, sources.now),
     ...gaps,
     ...(view.rebuild === undefined ? {} : { rebuild: view.rebuild }),
+    ...(sources.screenshot === undefined ? {} : { site_screenshot: sources.screenshot }),
     data: dataGroup(sources, checks, execution, facts, history),
     results,
     communications: communications(view, runbook, facts, history),
@@ -214,13 +216,16 @@ function scope(
   };
 }
 
+function describeRemoval({ gone, checked, isKept }: ScratchFacts): string {
+  if (isKept === true) return `kept for inspection after the run${checked ? ', then removed, removal verified' : ''}`;
+  if (!gone) return 'NOT removed';
+  return checked ? 'removed, removal verified' : 'removed';
+}
+
 function segregation(view: RunView, { scratch }: RunFacts): string {
   if (view.mode === 'tabletop') return 'No systems were changed.';
   if (view.mode === 'live') return 'None: the run targeted production.';
-  const own = [...scratch].map(
-    ([name, { kind, gone, checked }]) =>
-      `${name} (${kind}), ${gone ? (checked ? 'removed, removal verified' : 'removed') : 'NOT removed'}`,
-  );
+  const own = [...scratch].map(([name, resource]) => `${name} (${resource.kind}), ${describeRemoval(resource)}`);
   return own.length === 0
     ? 'The runbook defines separate targets for rehearsals.'
     : `Created for this rehearsal only: ${own.join('; ')}.`;

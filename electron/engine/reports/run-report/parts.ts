@@ -24,6 +24,7 @@ import { results } from './results-part.ts';
 import { outageCorrectionRows } from '../../../contract/outage-correction.ts';
 import { rebuildParts } from './rebuild-part.ts';
 import { comparisonParts } from './comparison-part.ts';
+import { siteScreenshotParts } from './site-screenshot.ts';
 
 export const REPORT_TYPE_TITLES: Readonly<Record<Report['identity']['type'], string>> = {
   live: 'Live recovery',
@@ -44,6 +45,7 @@ export function reportParts(report: Report): ReportPart[] {
     ...comparisonParts(report),
     ...summaryParts(report),
     ...rebuildParts(report),
+    ...siteScreenshotParts(report),
     part(1, 'Identity', identity(report)),
     part(2, 'Scope', scope(report)),
     part(3, 'Objectives', objectives(report)),

@@ -43,6 +43,7 @@ import { planChecks } from '../../checks/readiness/plan-checks.ts';
 import { orderAttempts } from '../../../contract/incident-summary.ts';
 import { listRunsOfIncident, readIncidentFacts } from './read-incident.ts';
 import { readIncidentRunViews } from '../../recovery/run/manager/read-runs.ts';
+import { readSiteScreenshot } from './site-screenshot.ts';
 
 export interface ReportRecord {
   reader: JournalReader;
@@ -147,6 +148,7 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     live: listRunActionItems(findings, runbook, view.id, clock.now()),
     ...outageOf(record, view),
     tested: view.restored.length === 0 ? [] : readRestoreTestMarks(reader).filter(({ at }) => at <= created.wall),
+    screenshot: readSiteScreenshot(events, reader.blobs),
     hotWash: findings.washes.get(view.id) ?? null,
     signature: { state: signature.data ?? 'unsigned', signers: [] },
     readiness: readinessAtStart(reader, runbook, created),

@@ -9,6 +9,13 @@ import type { TakeoverOrigin } from '../../../contract/run/summary.ts';
 import type { JournalEvent } from '../../audit-log/journal/journal.ts';
 import { describeClockEvent } from '../../recovery/run/manager/clock-changes.ts';
 
+export interface ScratchFacts {
+  kind: string;
+  gone: boolean;
+  checked: boolean;
+  isKept?: true;
+}
+
 export interface RunFacts {
   /** Data from the `run.created` event. */
   created: {
@@ -39,7 +46,7 @@ export interface RunFacts {
   clock: { at: string; what: string }[];
   attested: { source: string; offset_ms: number } | null;
   injects: { id: string; at: string; by: string }[];
-  scratch: Map<string, { kind: string; gone: boolean; checked: boolean }>;
+  scratch: Map<string, ScratchFacts>;
   /** The verifier keys of this run's signing keys. */
   runKeys: string[];
   /** Steps skipped by a person. Steps skipped by a rule were never meant to run. */
@@ -97,6 +104,9 @@ function noteReading({ readings }: RunFacts, { data: { step }, wall, boot, up }:
 }
 
 function noteOther(facts: RunFacts, stored: JournalEvent): void {
+  if (stored.type === 'site.removed')
+    for (const resource of facts.scratch.values())
+      if (resource.isKept === true) resource.checked = stored.data['checked'] === true;
   const what = describeClockEvent(stored);
   if (what !== null) facts.clock.push({ at: stored.wall, what });
   const { vkey } = stored.data;
@@ -182,6 +192,9 @@ function gather(facts: RunFacts, event: RunEvent, readText: (sha256: string) => 
       return;
     case 'scratch.started':
       facts.scratch.set(event.data.name, { kind: event.data.kind, gone: false, checked: false });
+      return;
+    case 'scratch.kept':
+      facts.scratch.set(event.data.name, { kind: 'host', gone: false, checked: false, isKept: true });
       return;
     case 'scratch.gone':
       facts.scratch.set(event.data.name, {

@@ -9,6 +9,7 @@ import { RESULT_LABELS } from '../../../../electron/contract/production-comparis
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
 import { PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { OpenRebuiltSite } from '../../components/RebuiltSite.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
 import { Differences, EverythingElse } from '../comparison/ComparisonTables.tsx';
@@ -26,6 +27,7 @@ export function ComparisonHead({ view: { row, comparisons }, onRehearse }: { vie
       title={SYSTEM.comparisonHeadline(row, listed)}
       detail={first === undefined ? row.because : COMPARISON.times(first, now)}
     >
+      <OpenRebuiltSite runbook={row.main_runbook} />
       <PrimaryButton id={`rehearse ${row.system}`} label={label} onPress={onRehearse} />
     </PageHead>
   );

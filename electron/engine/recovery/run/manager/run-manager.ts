@@ -14,6 +14,7 @@ import type { JournalEvent } from '../../../audit-log/journal/journal.ts';
 import { createSystemKeychain } from '../../../base/secrets/keychain.ts';
 import { type Answers, checkAnswers } from './answers.ts';
 import { type CommandOptions, executeCommand } from './execute-command.ts';
+import type { HostKeeper } from './kept-host.ts';
 import { LiveRun } from './live-run.ts';
 import {
   type FoundRunbook,
@@ -89,6 +90,7 @@ export class RunManager {
   /** Deduplicates concurrent requests to resume the same run. */
   readonly #resuming = new Map<string, Promise<LiveRun>>();
   readonly #edits: RunbookEditTracker;
+  #hostKeeper: HostKeeper | null = null;
 
   constructor(given: RunManagerDeps) {
     this.#deps = given;
@@ -151,6 +153,11 @@ export class RunManager {
       { request, found, pace, answers },
     );
     return this.#startCreatedRun(run);
+  }
+
+  /** Without a keeper, every rehearsal removes its throwaway host. */
+  keepHostsWith(keeper: HostKeeper | null): void {
+    this.#hostKeeper = keeper;
   }
 
   /** See `validateRun`. */
@@ -341,7 +348,7 @@ export class RunManager {
       secrets: createSecretStore(),
       keychain: this.#deps.keychain ?? createSystemKeychain(),
       escrow: this.#deps.escrow ?? null,
-      scratch: createScratchResources(),
+      scratch: createScratchResources((host) => this.#hostKeeper?.(host) ?? false),
       offerRestorePoints: this.#deps.offerRestorePoints ?? (() => Promise.resolve([])),
       ended: () => this.takeRecorded(closeOwnIncident(this.#deps, live.runState, () => this.incidentViews())),
       exerciseSources: { stock: this.#deps.stock ?? (() => []), earlier: (name) => this.#exercise(name) },

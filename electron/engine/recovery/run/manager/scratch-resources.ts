@@ -22,6 +22,7 @@ import { withToolbox } from '../../../checks/readiness/readiness.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
 import type { RunContext } from '../steps/run-context.ts';
 import { discardOutput } from '../steps/run-helper.ts';
+import { type HostKeeper, offerHost } from './kept-host.ts';
 import { startSystemHost } from './throwaway-hosts.ts';
 import type { TemporaryServer } from './guard-clients.ts';
 import { messageOf } from '../../../../contract/errors.ts';
@@ -32,6 +33,8 @@ interface Resource {
   /** Describes what remains of the resource, or returns null if it is gone. */
   left(): string | null;
   server?: TemporaryServer & { isolated: boolean };
+  /** Offers the resource to a new owner, and returns true if it was taken. */
+  offer?(keeper: HostKeeper): boolean;
 }
 
 export interface ScratchResources {
@@ -46,7 +49,7 @@ export interface ScratchResources {
   servers(): TemporaryServer[];
 }
 
-export function createScratchResources(): ScratchResources {
+export function createScratchResources(keeper: HostKeeper): ScratchResources {
   const resources = new Map<string, { spec: ScratchSpec; resource: Resource }>();
   let cancelRemoval: (() => void) | undefined;
   return {
@@ -70,7 +73,9 @@ export function createScratchResources(): ScratchResources {
     async stop(host, why) {
       for (const [name, { spec, resource }] of resources) {
         if (why === 'left' && persistsOnDisk(spec)) continue;
-        await stopOne(host, name, resource);
+        if (why === 'end' && resource.offer?.(keeper) === true)
+          await host.record(() => [{ type: 'scratch.kept', data: { name } }]);
+        else await stopOne(host, name, resource);
         resources.delete(name);
       }
       cancelRemoval?.();
@@ -136,7 +141,10 @@ async function startOne(context: RunContext, name: string, spec: ScratchSpec): P
   if (spec.kind === 'directory') return persistsOnDisk(spec) ? scratchFolder(context, name) : temporaryFolder(parent);
   if (spec.kind === 'host') {
     const host = await startSystemHost(spec, context, context.templateVariables(''));
-    return { values: { path: host.path }, stop: host.stop, left: () => null };
+    // A run that is only resumed in order to abort it leaves its new host empty.
+    const isUsed = context.runState.aborted === null;
+    const offer = (keeper: HostKeeper): boolean => isUsed && offerHost(context, host, keeper);
+    return { values: { path: host.path }, stop: host.stop, left: () => null, offer };
   }
   if (spec.kind === 'namespace') return startNamespace(context, spec);
   const host: ScratchHost = {

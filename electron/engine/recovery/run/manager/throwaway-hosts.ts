@@ -4,8 +4,8 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { withToolbox } from '../../../checks/readiness/readiness.ts';
 import { withoutThrowawayHost } from '../../../runbooks/system-file/for-mode.ts';
-import type { HostSpec } from '../../../sandbox/rebuild-host.ts';
-import { MissingPrerequisiteError, type ThrowawayHost } from '../../../sandbox/throwaway-host.ts';
+import type { HostSpec, SystemHost } from '../../../sandbox/rebuild-host.ts';
+import { MissingPrerequisiteError } from '../../../sandbox/throwaway-host.ts';
 import { showArgv, type TemplateVariables } from '../rules/template-variables.ts';
 import { simulateUnstartableApplications } from './leave-out-application.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
@@ -19,7 +19,7 @@ export async function startSystemHost(
   laptop: Laptop,
   names: TemplateVariables,
   isTrial = false,
-): Promise<ThrowawayHost> {
+): Promise<SystemHost> {
   const { dataDir, processEnv, runTool } = laptop;
   const { startHostFor } = await import('../../../sandbox/rebuild-host.ts');
   const env = withToolbox(toolEnvironment(processEnv, []), dataDir);

@@ -265,6 +265,9 @@ function applyRun(
       });
       if (event.data.isolated !== undefined) run.serverIsolated = event.data.isolated && run.serverIsolated !== false;
       return;
+    case 'scratch.kept':
+      // The run can no longer use the host, and is no longer responsible for removing it.
+      return scratchGone(run, { ...event.data, checked: true, detail: '' });
     case 'scratch.gone':
       return scratchGone(run, event.data);
   }

@@ -6,6 +6,7 @@ import { useNavigation } from '../../../app/navigation.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { Clock } from '../../../components/Clock.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
+import { OpenRebuiltSite } from '../../../components/RebuiltSite.tsx';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { RunClocksPanel } from '../RunClocksPanel.tsx';
 import { NEXT_ACTION, SHORTCUTS } from '../texts.ts';
@@ -59,11 +60,13 @@ interface RunResultProps {
 export function RunResult({ view, received, outcome, offersReport, children, onDetails }: RunResultProps) {
   const { go } = useNavigation();
   const health = readHealth(view);
+  const hasSite = view.mode === 'rehearsal' && view.rebuild?.site === 'server' && view.rebuild.lacking === undefined;
   const debrief = (): void => go({ screen: 'report', run: view.id, ask: 'hot-wash' });
   useShortcuts([{ key: 'w', label: SHORTCUTS.recordDebrief, run: debrief }]);
   return (
     <div className="run-result">
       <OutcomeBanner outcome={outcome}>
+        {hasSite && <OpenRebuiltSite tall runbook={view.runbook.id} />}
         <Button tall onPress={debrief}>
           {END.recordDebrief}
         </Button>

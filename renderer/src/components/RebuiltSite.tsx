@@ -1,0 +1,54 @@
+/** Opens the application of a rehearsal, and shows that it is still running. */
+import type { RunningSite } from '../../../electron/contract/rebuilt-site.ts';
+import { useNavigation } from '../app/navigation.ts';
+import { useAction, useEngine } from '../engine-context.ts';
+import { Button } from './Buttons.tsx';
+import { DialogBox } from './DialogBox.tsx';
+import { ErrorMessage } from './ErrorMessage.tsx';
+import { Notice } from './StatusLabels.tsx';
+import { REBUILT_SITE } from './texts.ts';
+
+/** Rehearses first if no site of this runbook is running. */
+export function OpenRebuiltSite({ runbook, tall = false }: { runbook: string; tall?: boolean }) {
+  const { client } = useEngine();
+  const { go } = useNavigation();
+  const open = useAction(async () => {
+    const { sites } = await client.call('site.list', {});
+    const running = sites.findLast((site) => site.runbook === runbook);
+    if (running === undefined) go({ screen: 'run', ...(await client.call('site.rehearse', { runbook })) });
+    else await client.call('site.open', { run: running.run });
+  });
+  return (
+    <>
+      <Button tall={tall} disabled={open.busy} onPress={open.run}>
+        {open.busy ? REBUILT_SITE.opening : REBUILT_SITE.open}
+      </Button>
+      {open.error !== null && (
+        <DialogBox title={REBUILT_SITE.open} actions={null} onClose={open.clear}>
+          <ErrorMessage error={open.error} />
+        </DialogBox>
+      )}
+    </>
+  );
+}
+
+export function RunningSiteNotice({ site: { run, system, is_open } }: { site: RunningSite }) {
+  const { client } = useEngine();
+  const action = useAction(async (method: 'site.open' | 'site.remove') => void (await client.call(method, { run })));
+  return (
+    <>
+      <Notice tone="grey" shape="alive">
+        <div className="row">
+          <span className="grow">{REBUILT_SITE.running(system, is_open)}</span>
+          <Button look="quiet" disabled={action.busy} onPress={() => action.run('site.open')}>
+            {REBUILT_SITE.show}
+          </Button>
+          <Button look="quiet" disabled={action.busy} onPress={() => action.run('site.remove')}>
+            {REBUILT_SITE.remove}
+          </Button>
+        </div>
+      </Notice>
+      <ErrorMessage error={action.error} />
+    </>
+  );
+}
