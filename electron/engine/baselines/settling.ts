@@ -56,6 +56,8 @@ export class Settling {
   #isStarting(pair: ServicePair): boolean {
     const { state, restarts, uptime_seconds: uptime } = pair.found;
     if (restarts > 0 || (uptime ?? 0) > PATIENCE.start) return false;
+    const isDatabase = this.#occasion.deployment.database_servers.some(({ id }) => id === pair.found.name);
+    if (isDatabase && awaitsHealthCheck(pair)) return true;
     return state === 'starting' || findServiceFault(pair, this.#occasion)?.code === 'ports';
   }
 
@@ -66,7 +68,8 @@ export class Settling {
     const failed = required.filter(({ found }) => this.#watch.hasFailed(found, areOthersStarting));
     const others = required.filter((pair) => !failed.includes(pair));
     const uptimes = others.flatMap(({ found }) => found.uptime_seconds ?? []);
-    this.#hasFailure = failed.some((pair) => this.#isOpen(compareState(pair, this.#occasion)));
+    const failures = failed.map((pair) => compareState(pair, this.#occasion));
+    this.#hasFailure = failures.some((row) => this.#isOpen(row) && row.difference?.effect === 'not-ready');
     this.#isCutOff = required.some((pair) => isCutOff(pair, this.#occasion));
     this.#shortestUptime = uptimes.length === 0 ? elapsed : Math.min(...uptimes);
     return others.flatMap((pair) => this.#pendingService(pair, elapsed));

@@ -7,6 +7,7 @@ import { nonEmptyLines } from '../base/files/characters.ts';
 import { WARNING } from '../databases/core/warning.ts';
 import { engineOfServer } from '../databases/registry.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
+import { ServiceWatch } from './service-watch.ts';
 import {
   type CommandResult,
   nulSeparated,
@@ -31,12 +32,17 @@ export function isManagedServer(context: TaskContext): boolean {
 
 export const waitForDatabase: RebuildTask = async (context) => {
   let state: string[] = [];
-  const reason = await waitUntil(context, START_SECONDS, async () => {
+  const watch = new ServiceWatch(context, serverOfTask(context)?.id, { isAlone: true });
+  const look = async (): Promise<string | null> => {
     const { ok, stdout, error } = await context.run();
     state = stdout.trim().split('|');
     return ok ? (state[0] === 't' ? null : 'The server is still initialising.') : error;
-  });
-  if (reason !== null) return { problem: `The server did not start within ${START_SECONDS / 60} minutes. ${reason}` };
+  };
+  const reason = await waitUntil(context, START_SECONDS, look, () => watch.isHopeless());
+  if (reason !== null) {
+    const timeout = `The server did not start within ${START_SECONDS / 60} minutes. ${reason}`;
+    return { problem: await watch.explain(watch.hasGivenUp ? 'The server did not start.' : timeout) };
+  }
   const [, archiveMode = 'off', hasArchiveCommand] = state;
   const name = context.args['place'] ?? '';
   if (archiveMode !== 'off' && isManagedServer(context))

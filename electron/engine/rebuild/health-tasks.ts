@@ -11,6 +11,7 @@ import { parseAddressMap } from './addresses.ts';
 import { describeRenewal, isOfHealthCheck } from './expired-certificates.ts';
 import { isInstallerPage } from './installer-pages.ts';
 import { isWildcard } from './judge-host.ts';
+import { ServiceWatch } from './service-watch.ts';
 import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
 
 const SERVES_PAGES: readonly Workload['role'][] = ['proxy', 'application'];
@@ -58,16 +59,18 @@ export const findEndpoint: RebuildTask = async ({ args, values, snapshot, print 
 export const trustAnchorsOf = ({ certificates }: Snapshot): string =>
   [...certificates.map(({ chain }) => chain), ...rootCertificates].join('\n');
 
+/** @param comparesSites The comparison with production then tells an installer from the application. */
 export function findFault(
   { ok, stdout, stderr, error }: CommandResult,
   status: string,
   contains: string,
+  comparesSites = false,
 ): string | null {
   if (!ok) return error;
   // Before version 7.63, which RHEL 8 does not have, curl appends the status to the page.
   const [, found = ''] = /HTTP (\d+)$/u.exec(stderr.trim()) ?? /HTTP (\d{3})$/u.exec(stdout.slice(-8)) ?? [];
   if (found !== status) return `The HTTP status is ${found}, not ${status}.`;
-  if (isInstallerPage(stdout)) return 'The page is an installer, so the application does not see its data.';
+  if (!comparesSites && isInstallerPage(stdout)) return 'The page is an installer, so the application does not see its data.';
   return stdout.includes(contains) ? null : `The page does not contain “${contains}”.`;
 }
 
@@ -82,10 +85,12 @@ interface PageVerdict {
 
 async function judgePage(context: TaskContext, result: CommandResult): Promise<PageVerdict> {
   const { status = '', contains = '' } = context.args;
+  const sites = context.comparing?.baseline()?.baseline.measurement.sites ?? [];
+  const comparesSites = sites.some(({ page }) => page?.status === 200);
   const lines = nonEmptyLines(result.stderr);
   const mark = lines.indexOf(UNVERIFIED_MARK);
-  if (mark < 0) return { fault: findFault(result, status, contains), rejection: null };
-  const fault = findFault({ ...result, ok: true, stderr: lines.slice(0, mark).join('\n') }, status, contains);
+  if (mark < 0) return { fault: findFault(result, status, contains, comparesSites), rejection: null };
+  const fault = findFault({ ...result, ok: true, stderr: lines.slice(0, mark).join('\n') }, status, contains, comparesSites);
   const rejection = /curl: \(\d+\) (.{1,300})/u.exec(result.stderr)?.[1] ?? 'no reason given';
   if (!/certificate (?:has )?expired/iu.test(rejection)) return { fault, rejection };
   const expired = await findExpiredCertificates(context.snapshot(), context.clock.now());
@@ -93,20 +98,24 @@ async function judgePage(context: TaskContext, result: CommandResult): Promise<P
 }
 
 /** A proxy may serve a placeholder certificate while it starts, but waiting does not help an expired one. */
-async function waitForPage(context: TaskContext): Promise<PageVerdict> {
+async function waitForPage(context: TaskContext, watch: ServiceWatch): Promise<PageVerdict> {
   const bytes = Buffer.from(trustAnchorsOf(context.snapshot()));
   let last: PageVerdict = { fault: 'The page was not requested.', rejection: null };
-  await waitUntil(context, durationSeconds(context.args['within'] ?? ''), async () => {
+  const look = async (): Promise<string | null> => {
     last = await judgePage(context, await context.run({ bytes }));
     return last.fault ?? (last.expired === undefined ? last.rejection : null);
-  });
+  };
+  await waitUntil(context, durationSeconds(context.args['within'] ?? ''), look, () => watch.isHopeless());
   return last;
 }
 
 export const requestPage: RebuildTask = async (context) => {
   const { status = '', contains = '', within = '' } = context.args;
   const { health_url: url = '', health_endpoint: endpoint = '' } = context.values;
-  const { fault, rejection, expired } = await waitForPage(context);
+  const asked = context.snapshot().workloads.find(({ ports }) => ports.some(({ port }) => endpoint.endsWith(`:${port}`)));
+  const watch = new ServiceWatch(context, asked?.name);
+  const { fault, rejection, expired } = await waitForPage(context, watch);
+  const outcome = watch.hasGivenUp ? 'failed' : `did not pass within ${within}`;
   const isVerified = url.startsWith('https:') && rejection === null;
   const facts = [
     `status ${status}`,
@@ -116,7 +125,7 @@ export const requestPage: RebuildTask = async (context) => {
   const ofData =
     fault === null
       ? `${url} answered at ${endpoint} on the new site, with ${facts.join(', ')}.`
-      : `The health check did not pass within ${within}. ${fault}`;
+      : await watch.explain(`The health check ${outcome}. ${toSentence(fault)}`);
   if (rejection === null) {
     if (fault !== null) return { problem: ofData };
     context.print(ofData);

@@ -1,4 +1,4 @@
-/** Recognises the setup pages that applications show, with status 200, when their database is empty. */
+/** Recognises the setup pages that applications show when their database is empty. A baseline makes this unnecessary. */
 import { APPLICATIONS } from '../applications/catalogue.ts';
 
 /** A title such as "Installation - Gitea" or "WordPress › Installation", but not "Installation guide". */

@@ -4,6 +4,7 @@ import type { Deployment, Snapshot } from '../../contract/snapshot.ts';
 import type { SnapshotSettings, SystemFile } from '../../contract/system.ts';
 import type { Clock } from '../base/platform/clock.ts';
 import type { ToolInput } from '../base/tool/tool.ts';
+import type { MeasuredService } from '../baselines/services/measured.ts';
 import type { HostAddress } from '../runbooks/system-file/rebuild/host-params.ts';
 import type { OpenedSnapshot } from '../snapshots/store/source.ts';
 import type { SnapshotStore } from '../snapshots/store/store.ts';
@@ -60,6 +61,8 @@ export interface TaskContext {
   comparing?: RunComparison | undefined;
   /** Masks the run's secrets, and after `open` also the snapshot's. */
   mask?: (text: string) => string;
+  /** Absent on paper and in a cluster. */
+  services?: RebuiltServices;
   /** Adds a line to the step's output. */
   print: (line: string) => void;
   /** The environment for programs on this laptop. */
@@ -84,6 +87,13 @@ export interface RunComparison {
     comparison: ProductionComparison,
     extent: Pick<ComparisonSummary, 'has_baseline' | 'uncompared'>,
   ): Promise<void>;
+}
+
+/** Both return an empty list if the host cannot be read. */
+export interface RebuiltServices {
+  list(): Promise<MeasuredService[]>;
+  /** Returns the last lines of a listed service's log, with secrets masked. */
+  readLog(name: string): Promise<string[]>;
 }
 
 export interface RebuildRecords {
@@ -118,12 +128,13 @@ export const resultOf = ({ ok, error }: CommandResult): TaskResult => (ok ? {} :
 
 /**
  * Repeats `look` until it returns null, at short intervals at first.
- * @returns The last reason that `look` gave if the time ran out, otherwise null.
+ * @returns The last reason that `look` gave if the time ran out or waiting is hopeless, otherwise null.
  */
 export async function waitUntil(
   { clock, signal, print }: TaskContext,
   seconds: number,
   look: () => Promise<string | null>,
+  isHopeless?: () => Promise<boolean>,
 ): Promise<string | null> {
   const begun = clock.uptime();
   const shown = new Set<string>();
@@ -131,6 +142,7 @@ export async function waitUntil(
     const reason = await look();
     const waited = clock.uptime() - begun;
     if (reason === null || signal.aborted || waited >= seconds * 1000) return reason;
+    if ((await isHopeless?.()) === true) return reason;
     if (waited > 4_000 && shown.size < 5 && !shown.has(reason)) {
       shown.add(reason);
       print(`Not ready yet: ${reason}`);

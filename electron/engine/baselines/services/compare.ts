@@ -8,6 +8,7 @@ import {
   awaitsHealthCheck,
   findExemption,
   findServiceFault,
+  hasCompleted,
   pairServices,
   type ServiceFault,
   type ServicePair,
@@ -61,7 +62,9 @@ export function compareState(pair: ServicePair, occasion: Occasion): ComparisonR
     const failed = { ...cells, ...describeFault(fault, pair) };
     if (isCutOff(pair, occasion)) return expected(failed, 'no internet in a rehearsal');
     const identity = [production.name, fault.code, ...subjectsOf(fault)];
-    return different(failed, { identity, effect: 'not-ready', log: found.log });
+    // An initialiser may only have failed because its work is already in the restored data.
+    const effect = hasCompleted(production) ? 'at-risk' : 'not-ready';
+    return different(failed, { identity, effect, log: found.log });
   }
   if (found.health === 'unhealthy') return expected(cells, 'unhealthy in production too');
   if (awaitsHealthCheck(pair)) return notCompared(cells, 'Its own health check had no result yet.');

@@ -54,6 +54,12 @@ export const isCrashLooping = ({ restarts, uptime_seconds }: MeasuredService): b
 
 export const isUp = (service: MeasuredService): boolean => service.state === 'running' && !isCrashLooping(service);
 
+/** Production may be measured soon after a deployment, in which a service restarted until its database was up. */
+function hasStarted(service: MeasuredService): boolean {
+  const isServing = service.health === 'healthy' || (service.ports ?? []).length > 0;
+  return isUp(service) || (isServing && (service.uptime_seconds ?? 0) >= UPTIME_SECONDS.withEvidence);
+}
+
 /** Returns why the service does not have to run after a rebuild, or null if it must. */
 export function findExemption({ production, found, history }: ServicePair, occasion: Occasion): string | null {
   const { name } = production;
@@ -64,7 +70,7 @@ export function findExemption({ production, found, history }: ServicePair, occas
   const hasFailed = found.state === 'exited' && !hasCompleted(found);
   if (hasCompleted(production) && hasFailed) return null;
   if (['exited', 'stopped', 'missing'].includes(production.state)) return 'not running in production';
-  if (!isUp(production) && !isUp(found)) return 'not stable in production either';
+  if (!hasStarted(production) && !isUp(found)) return 'not stable in production either';
   // A server that was once stopped for maintenance has also exited with status 0.
   const hasRunOnce = production.ports?.length === 0 && history.some(hasCompleted);
   const isTask = production.is_one_shot || hasRunOnce || (workload.role === 'job' && !workload.is_running);

@@ -14,6 +14,8 @@ export class StartWatch {
     if (isDown && this.#exitedAt.get(name) === restarts) return true;
     if (isDown) this.#exitedAt.set(name, restarts);
     if (areOthersStarting || !this.#lastChance.has(name)) this.#lastChance.set(name, restarts + 2);
-    return isCrashLooping(service) && restarts >= (this.#lastChance.get(name) ?? 0);
+    // The attempt that is running may be the one that succeeds.
+    const allowance = state === 'running' ? 1 : 0;
+    return isCrashLooping(service) && restarts >= (this.#lastChance.get(name) ?? 0) + allowance;
   }
 }

@@ -4,6 +4,7 @@ import type { SiteHandover } from '../../../../contract/rebuild.ts';
 import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
 import { upOptions } from '../../../runbooks/system-file/platforms/compose/compose-target.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
+import { explainStart, judgeStart, judgeStopped } from '../../../rebuild/failed-services.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
@@ -73,12 +74,14 @@ const removeContainers: RebuildTask = async ({ snapshot, run }) => {
 /** Compose waits for a service to become healthy without any limit, and Podman only runs health checks under systemd. */
 const UP_MS = 10 * 60_000;
 
-const up: RebuildTask = async ({ args, open, run }) => {
+const up: RebuildTask = async (context) => {
+  const { args, values, open, run } = context;
   // Without a list of services, Compose would start all of them.
   if (args['services'] === '') return {};
   // An error message of Compose can quote a secret.
   await open();
-  return resultOf(await run(undefined, UP_MS));
+  const judge = args['services'] === values['compose_started'] ? judgeStart : explainStart;
+  return judge(context, await run(undefined, UP_MS), (args['services'] ?? '').split(' '));
 };
 
 const verifyRunning: RebuildTask = async (context) => {
@@ -90,7 +93,7 @@ const verifyRunning: RebuildTask = async (context) => {
   const paused = pausedServices(snapshot, context.settings);
   const problems = serviceImages(snapshot).flatMap(({ service, id }) => {
     const own = containers.filter(([, name]) => name === service);
-    if (own.length === 0) return running.includes(service) ? [`${service} is not running. Check its log.`] : [];
+    if (own.length === 0) return [];
     if (paused.includes(service)) return [`${service} is running, although it is paused. Stop it.`];
     return own.every(([image = '']) => isStoredImage(snapshot, id, image))
       ? []
@@ -104,7 +107,9 @@ const verifyRunning: RebuildTask = async (context) => {
     );
   if (problems.length === 0 && running.length === 0 && paused.length === 0)
     problems.push('Nothing was started, because no service was running in this snapshot. Choose another snapshot.');
-  return problems.length === 0 ? {} : { problem: problems.join(' ') };
+  if (problems.length > 0) return { problem: problems.join(' ') };
+  const stopped = running.filter((service) => !containers.some(([, name]) => name === service));
+  return judgeStopped(context, stopped);
 };
 
 function listPaused({ snapshot: get, settings, system, values }: TaskContext): SiteHandover['paused'] {

@@ -9,6 +9,7 @@ import { archivingCapture } from '../../../runbooks/system-file/rebuild/database
 import { pauseFile } from '../../../runbooks/system-file/platforms/systemd/systemd-target.ts';
 import { archiveOf } from '../../../snapshots/store/files-archive.ts';
 import { parseAddressMap, withNewAddresses } from '../../../rebuild/addresses.ts';
+import { explainStart, judgeStart, judgeStopped } from '../../../rebuild/failed-services.ts';
 import { dataFolders } from '../../../rebuild/host-facts.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
 import {
@@ -91,14 +92,22 @@ const putBack: RebuildTask = async (context) => {
   return {};
 };
 
-const startUnits = withWords(async (context) => {
+const startDatabases: RebuildTask = async (context) => {
+  const snapshot = context.snapshot();
+  const units = unitsOf(snapshot).filter(({ name, role }) => role === 'database' || loadedServers(context).includes(name));
+  if (units.length === 0) return {};
+  const input = units.flatMap(({ name, is_enabled }) => [name, mainConfigOf(snapshot, name) ?? '', is_enabled ? 'enable' : '']);
+  return explainStart(context, await context.run(nulSeparated(input)), namesOf(units));
+};
+
+const startUnits: RebuildTask = async (context) => {
   // A unit's log can quote a secret.
   await context.open();
   const started = namesOf(released(context).filter((unit) => unit.is_running || unit.is_enabled));
   const paused = pausedUnits(unitsOf(context.snapshot()), context.settings).map(({ unit }) => unit.name);
   context.print(`Starting: ${started.join(', ') || 'nothing'}. Paused: ${paused.join(', ') || 'nothing'}.`);
-  return started;
-});
+  return started.length === 0 ? {} : judgeStart(context, await context.run(nulSeparated(started)), started);
+};
 
 const verifyRunning: RebuildTask = async (context) => {
   const units = unitsOf(context.snapshot());
@@ -106,15 +115,14 @@ const verifyRunning: RebuildTask = async (context) => {
   if (!result.ok) return resultOf(result);
   const states = result.stdout.split('\n').map((line) => line.split(' '));
   const started = namesOf(released(context));
-  const problems = units.flatMap(({ name, role, is_running: wasRunning }) => {
-    const state = states.find(([one]) => one === name)?.[1] ?? 'unknown';
-    if (role !== 'database' && !started.includes(name))
-      return ['inactive', 'failed'].includes(state) ? [] : [`${name} is running, although it is paused. Stop it.`];
-    return wasRunning && state !== 'active'
-      ? [`${name} is ${state}. On the target, run: journalctl --unit=${shellWord(name)}`]
-      : [];
-  });
-  return problems.length === 0 ? {} : { problem: problems.join(' ') };
+  const stateOf = (unit: Unit): string => states.find(([name]) => name === unit.name)?.[1] ?? 'unknown';
+  const isPaused = ({ name, role }: Unit): boolean => role !== 'database' && !started.includes(name);
+  const problems = units
+    .filter((unit) => isPaused(unit) && !['inactive', 'failed'].includes(stateOf(unit)))
+    .map(({ name }) => `${name} is running, although it is paused. Stop it.`);
+  if (problems.length > 0) return { problem: problems.join(' ') };
+  const stopped = units.filter((unit) => !isPaused(unit) && unit.is_running && stateOf(unit) !== 'active');
+  return judgeStopped(context, namesOf(stopped));
 };
 
 function listPaused({ snapshot: get, settings, system, values }: TaskContext): SiteHandover['paused'] {
@@ -163,15 +171,7 @@ export const SYSTEMD: HostPlatform = {
     'systemd-tmpfiles': withWords(({ snapshot }) =>
       snapshot().files.flatMap(({ path }) => (path.startsWith('/etc/tmpfiles.d/') ? [path] : [])),
     ),
-    'systemd-database': withWords((context) =>
-      unitsOf(context.snapshot())
-        .filter(({ name, role }) => role === 'database' || loadedServers(context).includes(name))
-        .flatMap(({ name, is_enabled: isEnabled }) => [
-          name,
-          mainConfigOf(context.snapshot(), name) ?? '',
-          isEnabled ? 'enable' : '',
-        ]),
-    ),
+    'systemd-database': startDatabases,
     'systemd-put-back': putBack,
     'systemd-release': withWords((context) => namesOf(released(context))),
     'systemd-enable': withWords((context) => namesOf(released(context).filter((unit) => unit.is_enabled))),

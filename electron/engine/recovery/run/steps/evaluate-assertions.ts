@@ -166,7 +166,7 @@ export async function pollUntil(
   step: StepState,
   wait: WaitUntil,
   given: ExecutionEnvironment,
-  early: () => string | null = () => null,
+  early: () => Promise<string | null> | string | null = () => null,
 ): Promise<PollResult> {
   const end = context.clock.uptime() + durationSeconds(wait.within) * 1000;
   const every = durationSeconds(wait.every) * 1000;
@@ -195,7 +195,7 @@ export async function pollUntil(
       ),
     );
     if (result.ok) return { ok: true, results: [result], reason: '' };
-    const why = early() ?? refusals[0] ?? (given.signal.aborted ? 'The step was stopped.' : null);
+    const why = (await early()) ?? refusals[0] ?? (given.signal.aborted ? 'The step was stopped.' : null);
     if (why !== null) return { ok: false, results: [result], reason: why };
     if (context.clock.uptime() + every > end)
       return {

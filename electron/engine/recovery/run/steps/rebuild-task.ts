@@ -1,6 +1,7 @@
 /** Executes the task of a rebuild action, with access to the run's snapshot, secrets and host. */
 import { describeError, EngineError } from '../../../../contract/errors.ts';
 import type { SnapshotTask } from '../../../../contract/rebuild.ts';
+import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { runbookOf } from '../state/plan.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { requireSnapshots } from '../../../runbooks/system-file/rebuild/compile-rebuild.ts';
@@ -12,7 +13,7 @@ import type { TaskContext, TaskResult } from '../../../rebuild/task.ts';
 import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { fillWithVariables } from '../rules/template-variables.ts';
-import { type Attempt, runPreparedProgram } from './program-step.ts';
+import { type Attempt, judgeProgram, runPreparedProgram } from './program-step.ts';
 import { findRestorePointOfRun } from './restore-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput } from './run-helper.ts';
@@ -25,13 +26,17 @@ const REASON_CHARACTERS = 1_800;
 /** Masking a shorter secret would garble ordinary words. */
 const SHORTEST_SECRET = 6;
 
-export async function executeTaskAction(
+interface ActionAttempt {
+  attempt: Attempt;
+  print: (text: string) => void;
+}
+
+async function createTaskContext(
   context: RunContext,
   execution: StepExecution,
-  { name, args }: SnapshotTask,
-  { attempt, print }: { attempt: Attempt; print: (text: string) => void },
-): Promise<ResultData> {
-  const { runTask } = await import('../../../platforms/tasks.ts');
+  args: SnapshotTask['args'],
+  { attempt, print }: ActionAttempt,
+): Promise<TaskContext & { mask(text: string): string }> {
   const { comparisonOfRun } = await import('./run-comparison.ts');
   const { step, signal } = execution;
   const runbook = runbookOf(context.runState.plan, step.plan.scope);
@@ -46,7 +51,7 @@ export async function executeTaskAction(
   let selected: ReturnType<TaskContext['snapshot']> | undefined;
   const snapshot: TaskContext['snapshot'] = () =>
     (selected ??= store.get(system.system, fillWithVariables('{{snapshot_id}}', names, 'text')));
-  const task: TaskContext = {
+  return {
     system,
     settings,
     store,
@@ -87,10 +92,42 @@ export async function executeTaskAction(
     mask,
     print: (line) => print(`${mask(line)}\n`),
   };
-  const { captures = {}, problem } = withinLimit(await runTask(name, task).catch(asProblem));
-  const reason = signal.aborted ? 'The step was stopped.' : problem && mask(problem).slice(0, REASON_CHARACTERS);
-  const result = { ...emptyResult(step, attempt.number, 'work'), captures };
+}
+
+export async function executeTaskAction(
+  context: RunContext,
+  execution: StepExecution,
+  { name, args }: SnapshotTask,
+  action: ActionAttempt,
+): Promise<ResultData> {
+  const { runTask } = await import('../../../platforms/tasks.ts');
+  const { withRebuiltServices } = await import('../../../platforms/rebuilt-services.ts');
+  const { step, signal } = execution;
+  const task = await createTaskContext(context, execution, args, action);
+  const outcome = await withRebuiltServices(task, (watched) => runTask(name, watched)).catch(asProblem);
+  const { captures = {}, problem } = withinLimit(outcome);
+  const reason = signal.aborted ? 'The step was stopped.' : problem && task.mask(problem).slice(0, REASON_CHARACTERS);
+  const result = { ...emptyResult(step, action.attempt.number, 'work'), captures };
   return reason === undefined ? result : { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason };
+}
+
+/** Polls the command of a health check, and gives up as soon as the service behind it has failed. */
+export async function judgeHealthCommand(
+  context: RunContext,
+  execution: StepExecution,
+  outcome: ToolOutcome,
+  action: ActionAttempt,
+): ReturnType<typeof judgeProgram> {
+  const { withRebuiltServices } = await import('../../../platforms/rebuilt-services.ts');
+  const { watchHealthCommand } = await import('../../../rebuild/service-watch.ts');
+  return withRebuiltServices(await createTaskContext(context, execution, {}, action), async (task) => {
+    const watch = watchHealthCommand(task);
+    const findReasonToStop = async (): Promise<string | null> => ((await watch.isHopeless()) ? 'The health check failed.' : null);
+    const judged = await judgeProgram(context, execution, action.attempt, outcome, findReasonToStop);
+    if (judged.data.reason === null || execution.signal.aborted) return judged;
+    const reason = await watch.explain(judged.data.reason);
+    return { ...judged, data: { ...judged.data, reason: reason.slice(0, REASON_CHARACTERS) } };
+  });
 }
 
 function asProblem(thrown: unknown): TaskResult {

@@ -18,7 +18,7 @@ import {
   runPreparedProgram,
 } from './program-step.ts';
 import { selectPrograms, showStages } from './programs.ts';
-import { executeTaskAction } from './rebuild-task.ts';
+import { executeTaskAction, judgeHealthCommand } from './rebuild-task.ts';
 import { executeStageAction, restoreEvents, withoutRows, withStagingFolder } from './restore-step.ts';
 import { isLeftOut, type RowStep, rowStepsOf } from './row-steps.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
@@ -210,5 +210,8 @@ async function runRow(
     },
   };
   const outcome = await runPreparedProgram(context, execution, tried, { sink, offset: output.size });
-  return judgeProgram(context, execution, tried, outcome);
+  const { block, path } = execution.step.plan;
+  if (block.at?.verb !== 'health-check') return judgeProgram(context, execution, tried, outcome);
+  const print = (text: string): void => printInto(output, context, path, text);
+  return judgeHealthCommand(context, execution, outcome, { attempt: tried, print });
 }

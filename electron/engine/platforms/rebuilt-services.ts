@@ -1,0 +1,59 @@
+/** Reads the state and the logs of the services on a rebuilt host, to explain why a step fails. */
+import { EngineError } from '../../contract/errors.ts';
+import type { RebuiltServices, TaskContext } from '../rebuild/task.ts';
+import type { Instance } from '../snapshots/sources/measure/services/instance.ts';
+import { describeServices, selectInstance } from '../snapshots/sources/measure/services/measure-services.ts';
+import { readLog } from '../snapshots/sources/measure/services/read-log.ts';
+import { ProductionHost } from '../snapshots/sources/production-host.ts';
+import { platformOf } from './registry.ts';
+
+/** A failed explanation must not replace the failure that it explains. */
+async function orNothing<T>(signal: AbortSignal, read: () => Promise<T[]>): Promise<T[]> {
+  try {
+    return await read();
+  } catch (thrown) {
+    if (thrown instanceof EngineError || signal.aborted) return [];
+    throw thrown;
+  }
+}
+
+/** Adds `services` to the context. It logs in once, and only if they are read. */
+export async function withRebuiltServices<T>(context: TaskContext, work: (context: TaskContext) => Promise<T>): Promise<T> {
+  const { comparing, mask, settings, signal } = context;
+  const { measuring } = platformOf(settings);
+  if (comparing === undefined || mask === undefined || measuring === undefined) return work(context);
+  const login = Promise.withResolvers<ProductionHost>();
+  const finished = Promise.withResolvers<void>();
+  let session: Promise<void> | undefined;
+  let instances: Instance[] = [];
+  const logIn = (): Promise<ProductionHost> => {
+    session ??= ProductionHost.use(comparing.access, measuring.subject(settings), signal, (host) => {
+      login.resolve(host);
+      return finished.promise;
+    }).catch(login.reject);
+    return login.promise;
+  };
+  const services: RebuiltServices = {
+    list: () =>
+      orNothing(signal, async () => {
+        const deployment = context.snapshot();
+        const listed = await measuring.instances(await logIn(), deployment);
+        if ('unmeasured' in listed) return [];
+        instances = listed;
+        return describeServices(listed, { deployment, site: 'live' });
+      }),
+    readLog: (name) =>
+      orNothing(signal, async () => {
+        // The secrets are only masked once the snapshot is open.
+        await context.open();
+        const instance = selectInstance(instances, name, 'live');
+        return instance === undefined ? [] : readLog(await logIn(), instance, mask);
+      }),
+  };
+  try {
+    return await work({ ...context, services });
+  } finally {
+    finished.resolve();
+    await session;
+  }
+}

@@ -1,0 +1,72 @@
+/** Reports the services that have failed on a rebuilt host, with their logs. */
+import { toSentence } from '../../contract/wording.ts';
+import { describeState } from '../baselines/services/describe-state.ts';
+import { hasCompleted, isUp } from '../baselines/services/judge-state.ts';
+import { lastMessage } from '../baselines/services/log-evidence.ts';
+import { isMeasuredService, type MeasuredService } from '../baselines/services/measured.ts';
+import type { CommandResult, TaskContext, TaskResult } from './task.ts';
+
+const MAX_LOGS = 4;
+
+/** Prints the logs into the step's output, and returns each service's state and last message. */
+export async function reportServices(context: TaskContext, services: readonly MeasuredService[]): Promise<string> {
+  const sentences: string[] = [];
+  for (const service of services.slice(0, MAX_LOGS)) {
+    const log = (await context.services?.readLog(service.name)) ?? [];
+    sentences.push(`Service ${service.name}: ${describeState(service)}.`);
+    if (log.length === 0) continue;
+    context.print(`Last log lines of ${service.name}:`);
+    for (const line of log) context.print(`  ${line}`);
+    sentences.push(toSentence(`Its log ends with: ${lastMessage(log).slice(0, 200).toWellFormed()}`));
+  }
+  return sentences.join(' ');
+}
+
+/** Returns the service as production ran it. If there is one, the comparison judges it at the end of the run. */
+export function inBaseline({ comparing }: TaskContext, name: string): MeasuredService | undefined {
+  const measured = comparing?.baseline()?.baseline.measurement.services.filter(isMeasuredService);
+  return measured?.find((service) => service.name === name);
+}
+
+/**
+ * Decides whether services that are down stop the run. It continues if they are compared later, because the difference
+ * may be expected or accepted. Without a baseline, a live recovery continues if other services are up.
+ */
+export async function judgeStopped(context: TaskContext, stopped: readonly string[]): Promise<TaskResult> {
+  if (stopped.length === 0) return {};
+  const services = (await context.services?.list()) ?? [];
+  const details = await reportServices(context, services.filter(({ name }) => stopped.includes(name)));
+  const problem = [...stopped.map((name) => `${name} is not running.`), details].join(' ').trim();
+  const uncompared = stopped.filter((name) => inBaseline(context, name) === undefined);
+  const mayContinue = uncompared.length === 0 || (context.isLive && services.some(isUp));
+  if (!mayContinue) return { problem };
+  context.print(`Warning: ${problem}`);
+  context.records?.raiseActionItems(uncompared.map((name) => `Fix the service ${name.slice(0, 100)}, which did not start`));
+  return {};
+}
+
+/** Adds the logs of the services that have failed to a failed start command. */
+export async function explainStart(context: TaskContext, { ok, error }: CommandResult, started: readonly string[]): Promise<TaskResult> {
+  if (ok) return {};
+  const failed = (await listNotRunning(context, started)).filter(({ state }) => state !== 'missing');
+  return { problem: `${error} ${await reportServices(context, failed)}`.trim() };
+}
+
+async function listNotRunning({ services }: TaskContext, started: readonly string[]): Promise<MeasuredService[]> {
+  const own = ((await services?.list()) ?? []).filter(({ name }) => started.includes(name));
+  return own.filter((service) => service.health === 'unhealthy' || !(isUp(service) || hasCompleted(service)));
+}
+
+/** The start command also fails if just one service does. If it has tried them all, the next action judges that one. */
+export async function judgeStart(context: TaskContext, result: CommandResult, started: readonly string[]): Promise<TaskResult> {
+  if (result.ok) return {};
+  const down = await listNotRunning(context, started);
+  const { workloads } = context.snapshot();
+  const isJudgedNext = ({ name, state }: MeasuredService): boolean =>
+    ['exited', 'restarting'].includes(state) &&
+    workloads.some((workload) => workload.name === name && workload.is_running && workload.role !== 'proxy' && workload.role !== 'database') &&
+    (context.isLive || inBaseline(context, name) !== undefined);
+  if (down.length === 0 || !down.every(isJudgedNext)) return explainStart(context, result, started);
+  context.print(`Warning: ${result.error}`);
+  return {};
+}
