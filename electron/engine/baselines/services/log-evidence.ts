@@ -22,10 +22,10 @@ export function lacksInternet(
 ): boolean {
   const line = lastMessage(found.log);
   if (!NO_NETWORK.test(line)) return false;
+  const peers = services.filter((name) => name !== found.name);
+  if (line.split(/[^\w./-]+|\/\//u).some((word) => peers.includes(word))) return false;
   const names = line.match(HOST_NAME) ?? [];
-  if (names.some((name) => !NOT_PUBLIC.test(name) && !services.includes(name))) return true;
-  const namesService = line.split(/[^\w.-]+/u).some((word) => services.includes(word));
-  return production.uses_internet && !namesService;
+  return production.uses_internet || names.some((name) => !NOT_PUBLIC.test(name));
 }
 
 export function keepsFailingToConnect({ log = [] }: MeasuredService): boolean {

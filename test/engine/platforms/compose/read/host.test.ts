@@ -6,10 +6,13 @@ import type { TargetOf, SnapshotSettings } from '../../../../../electron/contrac
 import type { Reading } from '../../../../../electron/engine/snapshots/store/source.ts';
 import { discover } from '../../../../../electron/engine/platforms/discover.ts';
 import { openSource } from '../../../../../electron/engine/platforms/open-source.ts';
+import { subjectOfProject } from '../../../../../electron/engine/platforms/compose/read/subject.ts';
+import { ProductionHost } from '../../../../../electron/engine/snapshots/sources/production-host.ts';
 import { commandFolder } from '../../../../support/command-folder.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../../../support/hosts/host-lab.ts';
 import type { Host } from '../../../../support/hosts/host.ts';
 import { loadImage } from '../../../../support/hosts/images.ts';
+import { measureServicesOn } from '../../../../support/hosts/measured-services.ts';
 import { installBilling } from '../../../../support/hosts/projects/billing.ts';
 import { installShop, SHOP } from '../../../../support/hosts/projects/shop.ts';
 import { retried, runProgram } from '../../../../support/hosts/shell.ts';
@@ -214,6 +217,76 @@ it('reads the same through the read-only key, which can do nothing else', SLOW, 
   expect(await host.run('ls /tmp')).not.toContain('ran');
 });
 
+it('measures a site through its proxy with the read-only key, with or without curl', SLOW, async () => {
+  const settings = { compose: 'shop', on: 'server' };
+  const reading = await open('shop').read(signal);
+  const identity = await installReadOnlyKey(host, reading, settings);
+  const access = { folder: sourceFolder(lab.env), place: server, identity };
+  const { baseline } = await measureServicesOn(access, settings, reading);
+  expect(baseline.sites[0]).toMatchObject({
+    url: 'https://shop.example.com/',
+    page: { status: 200 },
+    certificate: { covers_name: true, is_self_signed: false },
+  });
+  await host.run('mv /usr/bin/curl /root/curl');
+  onTestFinished(async () => void (await host.run('mv /root/curl /usr/bin/curl')));
+  expect((await measureServicesOn(access, settings, reading)).baseline.sites).toEqual(baseline.sites);
+  const [id = '', pid = ''] = (await host.run("docker inspect -f '{{.Id}} {{.State.Pid}}' shop-web-1")).trim().split(' ');
+  const answers = await ProductionHost.use(access, subjectOfProject(settings), signal, (restricted) =>
+    Promise.all([
+      restricted.ask('log', [id]),
+      restricted.ask('processes', [id, '1']),
+      restricted.ask('write_access', ['/root', '0', '0', 'plain', 'writable']),
+      restricted.ask('site', [id, pid, '127.0.0.1', '22', 'localhost', 'http', 'localhost', '', '1']),
+    ]),
+  );
+  expect(answers.map(({ isRefused }) => isRefused)).toEqual([true, true, true, true]);
+});
+
+it('names a crash loop, another mount source, a folder that a worker cannot write to, and an installer', SLOW, async () => {
+  await loadImage(host, 'busybox');
+  await host.write(
+    '/srv/desk/compose.yaml',
+    `services:
+  web:
+    image: busybox:1
+    stop_signal: SIGKILL
+    command: [sh, -c, 'httpd -f -u 1200:1200 -p 8000 -h /www -c /www/httpd.conf & wait']
+    labels: ['traefik.http.routers.desk.rule=Host(\`desk.example.com\`)']
+    volumes: ['./www:/www']
+  signer:
+    image: busybox:1
+    stop_signal: SIGKILL
+    restart: always
+    command: [sh, -c, 'cat /keys/signing && sleep 900 | nc web 8000']
+    depends_on: [web]
+    volumes: ['./keys:/keys', /scratch]
+  once: { image: 'busybox:1', command: ['true'] }
+`,
+  );
+  await host.write('/srv/desk/www/cgi-bin/index.cgi', '#!/bin/sh\nprintf "Status: 302 Found\\r\\nLocation: https://desk.example.com/login?state=one-time\\r\\n\\r\\n"', '755');
+  await host.write('/srv/desk/www/login/index.html', '<title>Desk</title><input name=user><input name=pin type=password>', '644');
+  await host.run(`cd /srv/desk; mkdir -p keys www/files/scans; touch keys/signing www/httpd.conf; chown -R 1200 www
+    docker compose up -d`);
+  onTestFinished(async () => void (await host.run('cd /srv/desk; docker compose down')));
+  const access = { folder: sourceFolder(lab.env), place: server };
+  const { baseline, listFindings } = await measureServicesOn(access, { compose: 'desk', on: 'server' }, await open('desk').read(signal));
+  expect(baseline.services).toMatchObject([
+    { name: 'once', state: 'exited' },
+    { name: 'signer', ports: [], connected_to: ['web'] },
+    { name: 'web', ports: [{ port: 8000 }], users: ['0', '1200'] },
+  ]);
+  expect(JSON.stringify(baseline)).not.toContain('one-time');
+  await host.run(`cd /srv/desk; chown 1300 www/files/scans; sed -i s/user/db_host/ www/login/index.html
+    sed -i s,./keys:,./empty:, compose.yaml; docker compose up -d --renew-anon-volumes signer`);
+  expect(await listFindings()).toEqual([
+    expect.stringMatching(/^Service signer: Restarted \d+ times: cat: .*signing/u),
+    'Mount /keys of signer: /srv/desk/empty',
+    'Write access of web to /www: User 1200 cannot write to /www/files/scans',
+    'http://desk.example.com:8000/: 302 to https://desk.example.com/login/, “Desk”, form with db_host, pin',
+  ]);
+});
+
 it('explains a refused login, a missing project, a denied socket and an unknown host key', SLOW, async () => {
   const from = (ssh: string) => discover(sourceFolder(lab.env), { host: { ssh } }, signal);
   await expect(from(`nobody@${host.address}`)).rejects.toMatchObject({ reason: 'login-refused' });
@@ -244,4 +317,11 @@ it('reads a systemd service through the read-only key', SLOW, async () => {
   let size = 0;
   for await (const chunk of source.fetchImages(reading.deployment.images.slice(0, 1), signal)) size += chunk.length;
   expect(size).toBeGreaterThan(0);
+  const access = { folder: sourceFolder(lab.env), place: request.definition.places.server, identity };
+  const { baseline, listFindings } = await measureServicesOn(access, settings, reading);
+  expect(baseline.sites[0]).toMatchObject({ url: 'https://billing.example.com/', page: { status: 200 } });
+  expect(await listFindings()).toEqual([]);
+  await other.write('/etc/systemd/system/billing.service.d/broken.conf', '[Service]\nRestart=no\nExecStart=\nExecStart=sh -c "echo No licence; sleep 0.2; exit 3"\n');
+  await other.run('systemctl daemon-reload; systemctl restart billing');
+  expect(await listFindings()).toContain('Service billing.service: Exited with status 3: No licence');
 });
