@@ -12,9 +12,9 @@ export async function measureSystem(access: HostAccess, request: MeasureRequest)
   const { measuring } = platformOf(request.settings);
   if (measuring === undefined) return NOTHING_MEASURED;
   return ProductionHost.use(access, measuring.subject(request.settings), request.signal, async (host) => {
-    const instances = await measuring.instances(host, request.deployment);
-    const services = await measureServices(host, request, instances);
-    const sites = await measureSites(host, request, instances);
+    const sites = await measureSites(host, request, await measuring.instances(host, request.deployment));
+    // The requests have started the workers that only run on demand.
+    const services = await measureServices(host, request, await measuring.instances(host, request.deployment));
     const databases = await measuring.databases(host, request);
     const files = await measuring.files(host, request);
     return { services, sites, databases, files };

@@ -18,7 +18,10 @@ async function orNothing<T>(signal: AbortSignal, read: () => Promise<T[]>): Prom
 }
 
 /** Adds `services` to the context. It logs in once, and only if they are read. */
-export async function withRebuiltServices<T>(context: TaskContext, work: (context: TaskContext) => Promise<T>): Promise<T> {
+export async function withRebuiltServices<T>(
+  context: TaskContext,
+  work: (context: TaskContext) => Promise<T>,
+): Promise<T> {
   const { comparing, mask, settings, signal } = context;
   const { measuring } = platformOf(settings);
   if (comparing === undefined || mask === undefined || measuring === undefined) return work(context);

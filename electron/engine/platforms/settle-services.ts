@@ -91,6 +91,8 @@ async function waitUntilSettled(
     // The sites are requested while the services only lack uptime, so that the requests add no time.
     if (isOver || pending.every(({ seconds }) => seconds !== undefined)) {
       options.onStarted?.();
+      // A request can start a worker or crash a service, so the services are measured once more after it.
+      if (sites === null && expected.sites.length > 0) pending.push({ reason: 'The sites were requested', seconds: 0 });
       sites ??= await measureSites(host, request, instances);
       const wrong = settling.pendingSites({ expected: expected.sites, found: sites, history: earlierSites }, elapsed);
       pending.push(...wrong);

@@ -35,18 +35,27 @@ export function inBaseline({ comparing }: TaskContext, name: string): MeasuredSe
 export async function judgeStopped(context: TaskContext, stopped: readonly string[]): Promise<TaskResult> {
   if (stopped.length === 0) return {};
   const services = (await context.services?.list()) ?? [];
-  const details = await reportServices(context, services.filter(({ name }) => stopped.includes(name)));
+  const details = await reportServices(
+    context,
+    services.filter(({ name }) => stopped.includes(name)),
+  );
   const problem = [...stopped.map((name) => `${name} is not running.`), details].join(' ').trim();
   const uncompared = stopped.filter((name) => inBaseline(context, name) === undefined);
   const mayContinue = uncompared.length === 0 || (context.isLive && services.some(isUp));
   if (!mayContinue) return { problem };
   context.print(`Warning: ${problem}`);
-  context.records?.raiseActionItems(uncompared.map((name) => `Fix the service ${name.slice(0, 100)}, which did not start`));
+  context.records?.raiseActionItems(
+    uncompared.map((name) => `Fix the service ${name.slice(0, 100)}, which did not start`),
+  );
   return {};
 }
 
 /** Adds the logs of the services that have failed to a failed start command. */
-export async function explainStart(context: TaskContext, { ok, error }: CommandResult, started: readonly string[]): Promise<TaskResult> {
+export async function explainStart(
+  context: TaskContext,
+  { ok, error }: CommandResult,
+  started: readonly string[],
+): Promise<TaskResult> {
   if (ok) return {};
   const failed = (await listNotRunning(context, started)).filter(({ state }) => state !== 'missing');
   return { problem: `${error} ${await reportServices(context, failed)}`.trim() };
@@ -58,13 +67,20 @@ async function listNotRunning({ services }: TaskContext, started: readonly strin
 }
 
 /** The start command also fails if just one service does. If it has tried them all, the next action judges that one. */
-export async function judgeStart(context: TaskContext, result: CommandResult, started: readonly string[]): Promise<TaskResult> {
+export async function judgeStart(
+  context: TaskContext,
+  result: CommandResult,
+  started: readonly string[],
+): Promise<TaskResult> {
   if (result.ok) return {};
   const down = await listNotRunning(context, started);
   const { workloads } = context.snapshot();
   const isJudgedNext = ({ name, state }: MeasuredService): boolean =>
     ['exited', 'restarting'].includes(state) &&
-    workloads.some((workload) => workload.name === name && workload.is_running && workload.role !== 'proxy' && workload.role !== 'database') &&
+    workloads.some(
+      (workload) =>
+        workload.name === name && workload.is_running && workload.role !== 'proxy' && workload.role !== 'database',
+    ) &&
     (context.isLive || inBaseline(context, name) !== undefined);
   if (down.length === 0 || !down.every(isJudgedNext)) return explainStart(context, result, started);
   context.print(`Warning: ${result.error}`);

@@ -70,7 +70,8 @@ export function findFault(
   // Before version 7.63, which RHEL 8 does not have, curl appends the status to the page.
   const [, found = ''] = /HTTP (\d+)$/u.exec(stderr.trim()) ?? /HTTP (\d{3})$/u.exec(stdout.slice(-8)) ?? [];
   if (found !== status) return `The HTTP status is ${found}, not ${status}.`;
-  if (!comparesSites && isInstallerPage(stdout)) return 'The page is an installer, so the application does not see its data.';
+  if (!comparesSites && isInstallerPage(stdout))
+    return 'The page is an installer, so the application does not see its data.';
   return stdout.includes(contains) ? null : `The page does not contain “${contains}”.`;
 }
 
@@ -90,7 +91,12 @@ async function judgePage(context: TaskContext, result: CommandResult): Promise<P
   const lines = nonEmptyLines(result.stderr);
   const mark = lines.indexOf(UNVERIFIED_MARK);
   if (mark < 0) return { fault: findFault(result, status, contains, comparesSites), rejection: null };
-  const fault = findFault({ ...result, ok: true, stderr: lines.slice(0, mark).join('\n') }, status, contains, comparesSites);
+  const fault = findFault(
+    { ...result, ok: true, stderr: lines.slice(0, mark).join('\n') },
+    status,
+    contains,
+    comparesSites,
+  );
   const rejection = /curl: \(\d+\) (.{1,300})/u.exec(result.stderr)?.[1] ?? 'no reason given';
   if (!/certificate (?:has )?expired/iu.test(rejection)) return { fault, rejection };
   const expired = await findExpiredCertificates(context.snapshot(), context.clock.now());
@@ -112,7 +118,9 @@ async function waitForPage(context: TaskContext, watch: ServiceWatch): Promise<P
 export const requestPage: RebuildTask = async (context) => {
   const { status = '', contains = '', within = '' } = context.args;
   const { health_url: url = '', health_endpoint: endpoint = '' } = context.values;
-  const asked = context.snapshot().workloads.find(({ ports }) => ports.some(({ port }) => endpoint.endsWith(`:${port}`)));
+  const asked = context
+    .snapshot()
+    .workloads.find(({ ports }) => ports.some(({ port }) => endpoint.endsWith(`:${port}`)));
   const watch = new ServiceWatch(context, asked?.name);
   const { fault, rejection, expired } = await waitForPage(context, watch);
   const outcome = watch.hasGivenUp ? 'failed' : `did not pass within ${within}`;

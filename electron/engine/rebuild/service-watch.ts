@@ -54,7 +54,8 @@ export class ServiceWatch {
     this.#impairedSince = isImpaired ? (this.#impairedSince ?? clock.uptime()) : null;
     const applications = ((await this.#relevant) ?? []).filter(({ role }) => role === 'application');
     const hasFailed = (name: string | undefined): boolean => failed.some((service) => service.name === name);
-    const isCertain = hasFailed(this.#asked) || (applications.length > 0 && applications.every(({ name }) => hasFailed(name)));
+    const isCertain =
+      hasFailed(this.#asked) || (applications.length > 0 && applications.every(({ name }) => hasFailed(name)));
     const isOverdue = this.#impairedSince !== null && clock.uptime() - this.#impairedSince >= GRACE_MS;
     if (isCertain || isOverdue) this.#failed = failed;
     return this.hasGivenUp;
@@ -96,8 +97,14 @@ async function listRelevant(context: TaskContext, asked: string | undefined): Pr
   const reached = new Set([first]);
   for (const { name, mounts } of reached) {
     const { command = [], environment = {} } = values.workloads[name] ?? {};
-    const mounted = files.filter(({ path }) => mounts.some(({ kind, source }) => kind === 'bind' && isInside(path, source)));
-    const texts = [...command, ...Object.values(environment), ...mounted.map(({ content }) => Buffer.from(content).toString())];
+    const mounted = files.filter(({ path }) =>
+      mounts.some(({ kind, source }) => kind === 'bind' && isInside(path, source)),
+    );
+    const texts = [
+      ...command,
+      ...Object.values(environment),
+      ...mounted.map(({ content }) => Buffer.from(content).toString()),
+    ];
     const terms = new Set(texts.flatMap((text) => text.split(/[^\w.-]+/u)));
     for (const workload of running) if (terms.has(workload.name)) reached.add(workload);
   }
@@ -111,6 +118,8 @@ export function watchHealthCommand(context: TaskContext): ServiceWatch {
   const { works, places = {} } = context.system;
   const target = places[works?.on ?? ''];
   const parent = target === undefined ? undefined : places[parentNameOf(target) ?? ''];
-  const [service] = [target, parent].flatMap((place) => (typeof place === 'object' && 'container' in place ? (place.container ?? []) : []));
+  const [service] = [target, parent].flatMap((place) =>
+    typeof place === 'object' && 'container' in place ? (place.container ?? []) : [],
+  );
   return new ServiceWatch(context, service);
 }

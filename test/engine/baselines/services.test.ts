@@ -12,19 +12,41 @@ import { sampleImage, sampleReading } from '../../support/snapshots.ts';
 
 const image = await sampleImage('desk:1');
 const { deployment } = await sampleReading({ images: { web: image, db: image } });
-const REHEARSAL: Occasion = { reference: 'production', subject: 'rehearsal', deployment, excluded: [], paused: [], addresses: new Map() };
+const REHEARSAL: Occasion = {
+  reference: 'production',
+  subject: 'rehearsal',
+  deployment,
+  excluded: [],
+  paused: [],
+  addresses: new Map(),
+};
 
 type Change = Partial<MeasuredService>;
 const PORT = { port: 80, protocol: 'tcp', is_loopback: false } as const;
 const EXITED: Change = { state: 'exited', exit_status: 1, uptime_seconds: null, ports: null };
 const looping = (restarts: number): Change => ({ ...EXITED, state: 'restarting', restarts });
-const service = (change: Change = {}): MeasuredService => ({ ...missingService('web'), state: 'running', uptime_seconds: 900, ports: [PORT], ...change });
+const service = (change: Change = {}): MeasuredService => ({
+  ...missingService('web'),
+  state: 'running',
+  uptime_seconds: 900,
+  ports: [PORT],
+  ...change,
+});
 
 function site(...responses: string[]): MeasuredSite {
   const url = 'http://desk.example.com/';
   const answer = responses.map((text) => `${Buffer.from(`HTTP/1.1 ${text}`).toString('base64')}\n`).join('');
   const page = parsePage(answer, new URL(url), Buffer.alloc(32));
-  return { url, service: 'web', inner_port: 80, is_published: true, aliases: [], endpoint: null, page, certificate: null };
+  return {
+    url,
+    service: 'web',
+    inner_port: 80,
+    is_published: true,
+    aliases: [],
+    endpoint: null,
+    page,
+    certificate: null,
+  };
 }
 const html = (title: string, body = '<h1>Desk</h1>'): string => `200 OK\r\n\r\n<title>${title}</title>${body}`;
 const redirect = (to: string): string => `302 Found\r\nLocation: ${to}\r\n\r\n`;
@@ -32,7 +54,10 @@ const GATEWAY = '502 Bad Gateway\r\n\r\n';
 
 describe('services', () => {
   const resultsOf = (before: Change, after: Change, occasion = REHEARSAL, history: Change[] = []): string =>
-    compareServices({ expected: [service(before)], found: [service(after)], history: history.map((change) => [service(change)]) }, occasion)
+    compareServices(
+      { expected: [service(before)], found: [service(after)], history: history.map((change) => [service(change)]) },
+      occasion,
+    )
       .map(({ result }) => result)
       .join();
   const offline = 'Error: getaddrinfo EAI_AGAIN licence.example.com';
@@ -53,7 +78,12 @@ describe('services', () => {
     ['needs the internet', {}, { ...EXITED, log: [offline, '    at lookup (dns.js:1)'] }, 'expected'],
     ['fails after an update check', {}, { ...EXITED, log: [offline, 'Bad key file'] }, 'different'],
     ['cannot resolve another service', {}, { ...EXITED, log: ['main.go:7 lookup db: no such host'] }, 'different'],
-    ['has a logger with a dotted name', {}, { ...EXITED, log: ['ERROR desk.queue could not resolve host "db"'] }, 'different'],
+    [
+      'has a logger with a dotted name',
+      {},
+      { ...EXITED, log: ['ERROR desk.queue could not resolve host "db"'] },
+      'different',
+    ],
   ])('judges a service that %s', (_, before, after, result) => {
     expect(resultsOf(before, after)).toBe(result);
   });
@@ -71,33 +101,59 @@ describe('services', () => {
 });
 
 describe('sites', () => {
-  const rowsOf = (before: MeasuredSite, after: MeasuredSite) => compareSites({ expected: [before], found: [after], history: [] }, REHEARSAL);
+  const rowsOf = (before: MeasuredSite, after: MeasuredSite) =>
+    compareSites({ expected: [before], found: [after], history: [] }, REHEARSAL);
   const login = '<input name="user"><input type="password" name="pass">';
   const posts = '<h1>Desk</h1><li>Pears</li><li>Plums</li>';
 
   it.each<[string, string[], string[], string]>([
-    ['an installer with the same title', [html('Desk', login)], [html('Desk', `${login}<input name=site>`)], 'different'],
-    ['another route of one script', [redirect('/ui/login'), html('Desk')], [redirect('/ui/setup'), html('Desk')], 'different'],
+    [
+      'an installer with the same title',
+      [html('Desk', login)],
+      [html('Desk', `${login}<input name=site>`)],
+      'different',
+    ],
+    [
+      'another route of one script',
+      [redirect('/ui/login'), html('Desk')],
+      [redirect('/ui/setup'), html('Desk')],
+      'different',
+    ],
     ['an error with status 200', [html('', posts)], [html('', 'No database')], 'different'],
     ['a default title', [html('Desk')], [html('Welcome')], 'different'],
     ['no response', [html('Desk')], [], 'different'],
-    ['a counter and a date', [html('(3) Desk, Monday 1 March, 2 tasks')], [html('Desk, Sunday 28 February, 1 task')], 'matches'],
+    [
+      'a counter and a date',
+      [html('(3) Desk, Monday 1 March, 2 tasks')],
+      [html('Desk, Sunday 28 February, 1 task')],
+      'matches',
+    ],
     ['older content', [html('Desk', `${posts}<li><b>Figs</b></li>`)], [html('Desk', posts)], 'matches'],
     ['an older headline', [html('Figs | Desk', `${posts}<li>Figs</li>`)], [html('Plums | Desk', posts)], 'expected'],
-    ['a new address and token', [redirect('http://192.0.2.1/s/a81f3c?t=1')], [redirect('http://192.0.2.2/s/9be0d2?t=2')], 'matches'],
+    [
+      'a new address and token',
+      [redirect('http://192.0.2.1/s/a81f3c?t=1')],
+      [redirect('http://192.0.2.2/s/9be0d2?t=2')],
+      'matches',
+    ],
     ['a failure in production too', [GATEWAY], [GATEWAY], 'not-compared'],
   ])('judges %s', (_, before, after, result) => {
     expect(rowsOf(site(...before), site(...after))).toMatchObject([{ result }]);
   });
 
   it('stores no token and no random field name', () => {
-    const pageWith = (token: string) => site(redirect(`/s/${token};id=${token}?t=${token}`), html('Desk', `<input name=${token}>`)).page;
+    const pageWith = (token: string) =>
+      site(redirect(`/s/${token};id=${token}?t=${token}`), html('Desk', `<input name=${token}>`)).page;
     expect(JSON.stringify(commonPart(pageWith('qwzx') ?? expect.fail(), pageWith('plmk')))).not.toContain('qwzx');
   });
 
   it('reports a placeholder certificate, but not a renewed one', () => {
     const certificate = { subject: 'desk.example.com', covers_name: true, is_self_signed: false, is_expired: false };
-    const served = (change: object) => ({ ...site(html('Desk')), url: 'https://desk.example.com/', certificate: { ...certificate, ...change } });
+    const served = (change: object) => ({
+      ...site(html('Desk')),
+      url: 'https://desk.example.com/',
+      certificate: { ...certificate, ...change },
+    });
     expect(rowsOf(served({}), served({ subject: '*.example.com' }))).toHaveLength(1);
     expect(rowsOf(served({}), served({ is_self_signed: true }))[1]?.result).toBe('different');
   });
@@ -105,12 +161,22 @@ describe('sites', () => {
 
 describe('settling', () => {
   /** Returns the second at which nothing is pending any more. */
-  function settlesAt(production: Change[], at: (second: number) => Change[], response = (_second: number) => html('Desk')): number {
+  function settlesAt(
+    production: Change[],
+    at: (second: number) => Change[],
+    response = (_second: number) => html('Desk'),
+  ): number {
     const settling = new Settling(REHEARSAL, []);
     return Array.from({ length: 300 }).findIndex((_, second) => {
       const found = at(second).map((change) => service({ uptime_seconds: second, ...change }));
-      const services = settling.pendingServices(pairServices({ expected: production.map(service), found, history: [] }), second);
-      const sites = settling.pendingSites({ expected: [site(html('Desk'))], found: [site(response(second))], history: [] }, second);
+      const services = settling.pendingServices(
+        pairServices({ expected: production.map(service), found, history: [] }),
+        second,
+      );
+      const sites = settling.pendingSites(
+        { expected: [site(html('Desk'))], found: [site(response(second))], history: [] },
+        second,
+      );
       return services.length + sites.length === 0;
     });
   }
@@ -123,19 +189,41 @@ describe('settling', () => {
 
   it('waits for a port, a health check and a gateway error', () => {
     expect(settlesAt([{}], (second) => [{ ports: second < 70 ? [] : [PORT] }])).toBe(70);
-    expect(settlesAt([{ health: 'healthy' }], (second) => [{ health: second < 200 ? 'starting' : 'healthy' }])).toBe(200);
-    expect(settlesAt([{}], () => [{}], (second) => (second < 90 ? GATEWAY : html('Desk')))).toBe(90);
+    expect(settlesAt([{ health: 'healthy' }], (second) => [{ health: second < 200 ? 'starting' : 'healthy' }])).toBe(
+      200,
+    );
+    expect(
+      settlesAt(
+        [{}],
+        () => [{}],
+        (second) => (second < 90 ? GATEWAY : html('Desk')),
+      ),
+    ).toBe(90);
   });
 
   it('gives up early on an exit, a crash loop and a wrong page', () => {
-    expect(settlesAt([{}], () => [EXITED], () => GATEWAY)).toBe(1);
+    expect(
+      settlesAt(
+        [{}],
+        () => [EXITED],
+        () => GATEWAY,
+      ),
+    ).toBe(1);
     expect(settlesAt([{}], (second) => [looping(second)])).toBe(3);
-    expect(settlesAt([{}], () => [{}], () => html('Setup'))).toBe(10);
+    expect(
+      settlesAt(
+        [{}],
+        () => [{}],
+        () => html('Setup'),
+      ),
+    ).toBe(10);
   });
 
   it('lets a service restart while its database starts', () => {
     const at = (second: number): Change[] =>
-      second < 20 ? [looping(second), { name: 'db', ports: [] }] : [{ restarts: 20, uptime_seconds: second - 20 }, { name: 'db' }];
+      second < 20
+        ? [looping(second), { name: 'db', ports: [] }]
+        : [{ restarts: 20, uptime_seconds: second - 20 }, { name: 'db' }];
     expect(settlesAt([{}, { name: 'db' }], at)).toBe(50);
   });
 });

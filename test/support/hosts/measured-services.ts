@@ -14,23 +14,49 @@ import type { Reading } from '../../../electron/engine/snapshots/store/source.ts
 export async function measureServicesOn(access: HostAccess, settings: SnapshotSettings, reading: Reading) {
   const { deployment } = reading;
   const addresses = new Map<string, string>();
-  const request = { deployment, settings, addresses, key: Buffer.alloc(32), now: Date.now(), signal: new AbortController().signal };
+  const request = {
+    deployment,
+    settings,
+    addresses,
+    key: Buffer.alloc(32),
+    now: Date.now(),
+    signal: new AbortController().signal,
+  };
   const siteHints = findSiteHints(reading);
-  const baseline = Measurement.parse(await measureSystem(access, { ...request, siteHints, site: 'production', references: [] }));
-  const occasion: Occasion = { reference: 'production', subject: 'live', deployment, addresses, excluded: [], paused: [] };
+  const baseline = Measurement.parse(
+    await measureSystem(access, { ...request, siteHints, site: 'production', references: [] }),
+  );
+  const occasion: Occasion = {
+    reference: 'production',
+    subject: 'live',
+    deployment,
+    addresses,
+    excluded: [],
+    paused: [],
+  };
 
   /** Returns the rows that differ or were not compared. */
   async function listFindings(): Promise<string[]> {
     const found = await settleServices(
       { ...access, identity: undefined },
       { ...request, site: 'live', references: [baseline] },
-      { expected: baseline, history: [], occasion, accepted: [], clock: systemClock(), mask: (text) => text, print: () => undefined },
+      {
+        expected: baseline,
+        history: [],
+        occasion,
+        accepted: [],
+        clock: systemClock(),
+        mask: (text) => text,
+        print: () => undefined,
+      },
     );
     const rows = [
       ...compareServices({ expected: baseline.services, found: found.services, history: [] }, occasion),
       ...compareSites({ expected: baseline.sites, found: found.sites, history: [] }, occasion),
     ];
-    return rows.filter(({ result }) => ['different', 'not-compared'].includes(result)).map((row) => `${row.item}: ${row.found}`);
+    return rows
+      .filter(({ result }) => ['different', 'not-compared'].includes(result))
+      .map((row) => `${row.item}: ${row.found}`);
   }
   return { baseline, listFindings };
 }

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import { type Cells, different, notCompared } from '../rows.ts';
-import type { ServicePair } from './judge-state.ts';
+import { isUp, type ServicePair } from './judge-state.ts';
 import type { MeasuredMount, WriteAccess } from './measured.ts';
 
 const NAMED_PATHS = 3;
@@ -63,7 +63,7 @@ export function compareMounts(pair: ServicePair): ComparisonRow[] {
     if (found === undefined) return [differs('Not mounted')];
     if (!isSameSource(production, found)) return [differs(describeSource(found))];
     if (found.is_read_only && !production.is_read_only) return [differs('Read-only')];
-    if (pair.found.state !== 'running') return [];
+    if (!isUp(pair.found)) return [];
     if (production.access.length > 0 || found.access.every(({ denied }) => denied.length === 0))
       return compareAccess(pair, production, found);
     const item = `Write access of ${name} to ${target}`;

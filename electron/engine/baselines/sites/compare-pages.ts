@@ -56,7 +56,8 @@ export function findPageFault(production: MeasuredPage, found: MeasuredPage): Pa
   if (destinationOf(production) !== destinationOf(found)) return 'redirect';
   if (!hasSameTitle(production, found)) return 'title';
   if (production.media_type !== found.media_type || (found.is_empty && !production.is_empty)) return 'content';
-  const hasFrame = found.layout.length > 0 && countShared(found.layout, production.layout) === found.layout.length;
+  const smaller = Math.min(found.layout.length, production.layout.length);
+  const hasFrame = smaller > 0 && 2 * countShared(found.layout, production.layout) > smaller;
   const isRelated = hasSameLayout(production, found) || isMostlyIn(found.texts, production.texts);
   return isRelated || (hasFrame && countShared(found.texts, production.texts) > 0) ? null : 'content';
 }

@@ -94,9 +94,15 @@ const putBack: RebuildTask = async (context) => {
 
 const startDatabases: RebuildTask = async (context) => {
   const snapshot = context.snapshot();
-  const units = unitsOf(snapshot).filter(({ name, role }) => role === 'database' || loadedServers(context).includes(name));
+  const units = unitsOf(snapshot).filter(
+    ({ name, role }) => role === 'database' || loadedServers(context).includes(name),
+  );
   if (units.length === 0) return {};
-  const input = units.flatMap(({ name, is_enabled }) => [name, mainConfigOf(snapshot, name) ?? '', is_enabled ? 'enable' : '']);
+  const input = units.flatMap(({ name, is_enabled }) => [
+    name,
+    mainConfigOf(snapshot, name) ?? '',
+    is_enabled ? 'enable' : '',
+  ]);
   return explainStart(context, await context.run(nulSeparated(input)), namesOf(units));
 };
 

@@ -273,7 +273,8 @@ export async function judgeProgram(
     return { data: { ...result, ...faultIn(prepared, outcome, outcome.reason) }, results: [] };
   const given = { env: prepared.env, cwd: prepared.cwd, files: prepared.files.paths, attempt, signal };
   const begun = context.clock.uptime();
-  const waited = block.wait_until === undefined ? null : await pollUntil(context, step, block.wait_until, given, findReasonToStop);
+  const waited =
+    block.wait_until === undefined ? null : await pollUntil(context, step, block.wait_until, given, findReasonToStop);
   const results: AssertionResult[] = waited === null ? [] : waited.results;
   if (waited === null || waited.ok)
     results.push(

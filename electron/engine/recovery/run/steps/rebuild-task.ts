@@ -122,7 +122,8 @@ export async function judgeHealthCommand(
   const { watchHealthCommand } = await import('../../../rebuild/service-watch.ts');
   return withRebuiltServices(await createTaskContext(context, execution, {}, action), async (task) => {
     const watch = watchHealthCommand(task);
-    const findReasonToStop = async (): Promise<string | null> => ((await watch.isHopeless()) ? 'The health check failed.' : null);
+    const findReasonToStop = async (): Promise<string | null> =>
+      (await watch.isHopeless()) ? 'The health check failed.' : null;
     const judged = await judgeProgram(context, execution, action.attempt, outcome, findReasonToStop);
     if (judged.data.reason === null || execution.signal.aborted) return judged;
     const reason = await watch.explain(judged.data.reason);

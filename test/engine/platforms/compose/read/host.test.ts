@@ -231,7 +231,9 @@ it('measures a site through its proxy with the read-only key, with or without cu
   await host.run('mv /usr/bin/curl /root/curl');
   onTestFinished(async () => void (await host.run('mv /root/curl /usr/bin/curl')));
   expect((await measureServicesOn(access, settings, reading)).baseline.sites).toEqual(baseline.sites);
-  const [id = '', pid = ''] = (await host.run("docker inspect -f '{{.Id}} {{.State.Pid}}' shop-web-1")).trim().split(' ');
+  const [id = '', pid = ''] = (await host.run("docker inspect -f '{{.Id}} {{.State.Pid}}' shop-web-1"))
+    .trim()
+    .split(' ');
   const answers = await ProductionHost.use(access, subjectOfProject(settings), signal, (restricted) =>
     Promise.all([
       restricted.ask('log', [id]),
@@ -243,11 +245,14 @@ it('measures a site through its proxy with the read-only key, with or without cu
   expect(answers.map(({ isRefused }) => isRefused)).toEqual([true, true, true, true]);
 });
 
-it('names a crash loop, another mount source, a folder that a worker cannot write to, and an installer', SLOW, async () => {
-  await loadImage(host, 'busybox');
-  await host.write(
-    '/srv/desk/compose.yaml',
-    `services:
+it(
+  'names a crash loop, another mount source, a folder that a worker cannot write to, and an installer',
+  SLOW,
+  async () => {
+    await loadImage(host, 'busybox');
+    await host.write(
+      '/srv/desk/compose.yaml',
+      `services:
   web:
     image: busybox:1
     stop_signal: SIGKILL
@@ -263,29 +268,42 @@ it('names a crash loop, another mount source, a folder that a worker cannot writ
     volumes: ['./keys:/keys', /scratch]
   once: { image: 'busybox:1', command: ['true'] }
 `,
-  );
-  await host.write('/srv/desk/www/cgi-bin/index.cgi', '#!/bin/sh\nprintf "Status: 302 Found\\r\\nLocation: https://desk.example.com/login?state=one-time\\r\\n\\r\\n"', '755');
-  await host.write('/srv/desk/www/login/index.html', '<title>Desk</title><input name=user><input name=pin type=password>', '644');
-  await host.run(`cd /srv/desk; mkdir -p keys www/files/scans; touch keys/signing www/httpd.conf; chown -R 1200 www
+    );
+    await host.write(
+      '/srv/desk/www/cgi-bin/index.cgi',
+      '#!/bin/sh\nprintf "Status: 302 Found\\r\\nLocation: https://desk.example.com/login?state=one-time\\r\\n\\r\\n"',
+      '755',
+    );
+    await host.write(
+      '/srv/desk/www/login/index.html',
+      '<title>Desk</title><input name=user><input name=pin type=password>',
+      '644',
+    );
+    await host.run(`cd /srv/desk; mkdir -p keys www/files/scans; touch keys/signing www/httpd.conf; chown -R 1200 www
     docker compose up -d`);
-  onTestFinished(async () => void (await host.run('cd /srv/desk; docker compose down')));
-  const access = { folder: sourceFolder(lab.env), place: server };
-  const { baseline, listFindings } = await measureServicesOn(access, { compose: 'desk', on: 'server' }, await open('desk').read(signal));
-  expect(baseline.services).toMatchObject([
-    { name: 'once', state: 'exited' },
-    { name: 'signer', ports: [], connected_to: ['web'] },
-    { name: 'web', ports: [{ port: 8000 }], users: ['0', '1200'] },
-  ]);
-  expect(JSON.stringify(baseline)).not.toContain('one-time');
-  await host.run(`cd /srv/desk; chown 1300 www/files/scans; sed -i s/user/db_host/ www/login/index.html
+    onTestFinished(async () => void (await host.run('cd /srv/desk; docker compose down')));
+    const access = { folder: sourceFolder(lab.env), place: server };
+    const { baseline, listFindings } = await measureServicesOn(
+      access,
+      { compose: 'desk', on: 'server' },
+      await open('desk').read(signal),
+    );
+    expect(baseline.services).toMatchObject([
+      { name: 'once', state: 'exited' },
+      { name: 'signer', ports: [], connected_to: ['web'] },
+      { name: 'web', ports: [{ port: 8000 }], users: ['0', '1200'] },
+    ]);
+    expect(JSON.stringify(baseline)).not.toContain('one-time');
+    await host.run(`cd /srv/desk; chown 1300 www/files/scans; sed -i s/user/db_host/ www/login/index.html
     sed -i s,./keys:,./empty:, compose.yaml; docker compose up -d --renew-anon-volumes signer`);
-  expect(await listFindings()).toEqual([
-    expect.stringMatching(/^Service signer: Restarted \d+ times: cat: .*signing/u),
-    'Mount /keys of signer: /srv/desk/empty',
-    'Write access of web to /www: User 1200 cannot write to /www/files/scans',
-    'http://desk.example.com:8000/: 302 to https://desk.example.com/login/, “Desk”, form with db_host, pin',
-  ]);
-});
+    expect(await listFindings()).toEqual([
+      expect.stringMatching(/^Service signer: Restarted \d+ times: cat: .*signing/u),
+      'Mount /keys of signer: /srv/desk/empty',
+      'Write access of web to /www: User 1200 cannot write to /www/files/scans',
+      'http://desk.example.com:8000/: 302 to https://desk.example.com/login/, “Desk”, form with db_host, pin',
+    ]);
+  },
+);
 
 it('explains a refused login, a missing project, a denied socket and an unknown host key', SLOW, async () => {
   const from = (ssh: string) => discover(sourceFolder(lab.env), { host: { ssh } }, signal);
@@ -321,7 +339,10 @@ it('reads a systemd service through the read-only key', SLOW, async () => {
   const { baseline, listFindings } = await measureServicesOn(access, settings, reading);
   expect(baseline.sites[0]).toMatchObject({ url: 'https://billing.example.com/', page: { status: 200 } });
   expect(await listFindings()).toEqual([]);
-  await other.write('/etc/systemd/system/billing.service.d/broken.conf', '[Service]\nRestart=no\nExecStart=\nExecStart=sh -c "echo No licence; sleep 0.2; exit 3"\n');
+  await other.write(
+    '/etc/systemd/system/billing.service.d/broken.conf',
+    '[Service]\nRestart=no\nExecStart=\nExecStart=sh -c "echo No licence; sleep 0.2; exit 3"\n',
+  );
   await other.run('systemctl daemon-reload; systemctl restart billing');
   expect(await listFindings()).toContain('Service billing.service: Exited with status 3: No licence');
 });
