@@ -11,6 +11,7 @@ import type { Target } from '../../contract/system.ts';
 import type { DatabaseId, DatabaseTarget } from '../../contract/databases.ts';
 import type { StepAction } from '../../contract/step.ts';
 import type { TargetBehaviour } from '../base/shell/target-behaviour.ts';
+import type { Measuring } from './measuring.ts';
 import type { ServerEngine } from './server-engine.ts';
 import type { LoadTarget } from './core/load-target.ts';
 import type { ManualStaging } from './core/manual-staging.ts';
@@ -36,6 +37,8 @@ export interface DatabaseEngine<T = DatabaseTarget> {
   loading: Loading<T>;
   /** How the printed steps stage a backup for `load` without Blackstart. */
   staging: ManualStaging;
+  /** How production, a rebuilt system and a restored backup are measured, so that they can be compared. */
+  measuring: Measuring;
 
   /** Missing if the engine has no SQL. Its data is then not searched for encrypted values or for a health check's text. */
   sql?: SqlEngine<T>;

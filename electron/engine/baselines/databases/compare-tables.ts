@@ -47,9 +47,11 @@ function judgePresent(table: MeasuredTable, restored: MeasuredTable, pair: Datab
       : judgeAgainstProduction(table, restored, timeline);
   if (verdict === null || verdict.is === 'explained') return verdict;
   const isEmpty = found.tables.every(({ rows }) => rows?.max === 0);
-  const excuse = occasion.subject === 'backup' ? null : excuseDrained(restored, timeline, !isEmpty);
+  const excuse = occasion.subject === 'backup' ? null : excuseDrained(table, restored, timeline, !isEmpty);
+  if (excuse !== null) return excuse;
+  const hasExpiringRows = engineOf(found.engine).measuring.hasImplicitTables === true && found.tables.length > 0;
   // A database without any rows does not get the benefit of the doubt.
-  return excuse ?? (isEmpty && table.rows.min > 0 ? LOST : verdict);
+  return isEmpty && !hasExpiringRows && table.rows.min > 0 ? LOST : verdict;
 }
 
 function missingTableJudge({ wanted, found, timeline, occasion }: DatabasePair): (table: MeasuredTable) => Verdict {
@@ -88,7 +90,7 @@ export function compareTables(pair: DatabasePair): ComparisonRow[] {
   const { units, hasImplicitTables } = engineOf(wanted.engine).measuring;
   const judgeMissing = missingTableJudge(pair);
   const rows = wanted.tables.flatMap((table) => {
-    const implicit = hasImplicitTables === true ? { name: table.name, rows: exactly(0) } : undefined;
+    const implicit = hasImplicitTables === true ? { name: table.name, rows: exactly(0), deleted: { rows: found.deleted ?? 0 } } : undefined;
     const restored = found.byName.get(table.name) ?? implicit;
     const verdict = restored === undefined ? judgeMissing(table) : judgePresent(table, restored, pair);
     if (verdict === null) return [];

@@ -77,7 +77,7 @@ function isStale(table: MeasuredTable, found: MeasuredTable, { all, cutoff }: Ti
   const earlier = all.findLast(({ at }) => at < cutoff - DAY_MS)?.byName.get(table.name);
   if (earlier?.keys === undefined || table.keys === undefined || found.position === undefined) return false;
   const hasKeptRows = (countSurvivors(earlier, table) ?? 0) > 0 && table.keys.high >= earlier.keys.high;
-  return hasKeptRows && found.position < earlier.keys.high;
+  return hasKeptRows && found.position < Math.min(earlier.keys.high, earlier.position ?? 0);
 }
 
 /**
@@ -109,10 +109,11 @@ export function judgeAgainstBackup(table: MeasuredTable, found: MeasuredTable): 
 }
 
 /** Returns why a rebuilt system may have removed rows after the restore, or null. */
-export function excuseDrained(found: MeasuredTable, timeline: Timeline, hasOtherRows: boolean): Verdict | null {
+export function excuseDrained(table: MeasuredTable, found: MeasuredTable, timeline: Timeline, hasOtherRows: boolean): Verdict | null {
   if (found.lifetime !== undefined) return explained('the server removes its rows by itself');
   if (!isVolatile(found.name, timeline)) return null;
-  if ((found.deleted?.rows ?? 0) > 0) return explained('the application deletes its rows, as in production');
+  const deleted = found.deleted?.rows ?? 0;
+  if (deleted > 0 && !lacksRows(most(found) + deleted, fewest(table))) return explained('the application deletes its rows, as in production');
   if (!hasOtherRows) return null;
   return {
     is: 'undecided',

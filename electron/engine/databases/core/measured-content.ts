@@ -58,6 +58,8 @@ export const DatabaseContent = z.object({
   /** Missing in a backup, and if there are too many. */
   objects: z.array(MeasuredObject).max(DATABASE_LIMITS.objects).optional(),
   locale: MeasuredName.optional(),
+  /** With implicit tables, the deletions on the whole server. They stand in for those of a table that has vanished. */
+  deleted: Count.optional(),
 });
 export type DatabaseContent = z.infer<typeof DatabaseContent>;
 

@@ -14,10 +14,11 @@ const CLIENT = [
   scriptFile(new URL('./client.sh', import.meta.url)),
 ].join('\n');
 
-export const READ_MONGODB = [
+/** The start of the scripts that read or measure a server. */
+export const READ_SESSION = [
   'user= options= from_env=yes',
   LOGIN,
-  scriptFile(new URL('./read.sh', import.meta.url)),
+  scriptFile(new URL('./session.sh', import.meta.url)),
 ].join('\n');
 
 /** Returns a command that runs JavaScript in whichever shell the target has. */

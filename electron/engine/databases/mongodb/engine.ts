@@ -1,11 +1,13 @@
 /** MongoDB, alone or as a replica set with one member. */
 import { type DatabaseTarget, EVERY_DATABASE } from '../../../contract/databases.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
 import type { DatabaseEngine } from '../engine.ts';
 import type { ServerEngine } from '../server-engine.ts';
 import { factsIn } from '../core/database-reading.ts';
 import { summarizeRestore, SYSTEM_DATABASES } from './clients.ts';
 import { intoMongoDb } from './load.ts';
-import { connectMongoDb, READ_MONGODB, mongoScript } from './connect.ts';
+import { connectMongoDb, READ_SESSION, mongoScript } from './connect.ts';
+import { MONGODB_MEASURING } from './measuring.ts';
 import { MONGODB_STAGING } from './staging.ts';
 import { parseMongoDb } from './parse.ts';
 import { PRINT_STATE, PREPARE, prepareMongoDb } from './prepare.ts';
@@ -26,7 +28,7 @@ const server: ServerEngine<DatabaseTarget<'mongodb'>> = {
   productOf: () => 'mongodb',
   // An image creates no database, because one exists as soon as a client writes to it.
   expect: ({ command }) => ({ databases: [], facts: factsIn(command, 'dbpath') }),
-  readScript: READ_MONGODB,
+  readScript: [READ_SESSION, scriptFile(new URL('./read.sh', import.meta.url))].join('\n'),
   needsCommand: true,
   parse: parseMongoDb,
   targetFor: ({ port }, { name, is_whole_server }, { password_from_env }) => ({
@@ -59,6 +61,7 @@ export const mongodb = {
   words: /^mongo/u,
   connect: connectMongoDb,
   load: intoMongoDb,
+  measuring: MONGODB_MEASURING,
   staging: MONGODB_STAGING,
   loading: {
     isAtomic: false,

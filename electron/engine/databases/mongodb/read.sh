@@ -1,8 +1,5 @@
 #!/bin/sh
-# Follows login.sh. Prints one JSON object.
-port=$(printf '%s\n' "$BLACKSTART_COMMAND" | tr '\n' ' ' | sed -nE 's/.*--port[ =]([0-9]+).*/\1/p')
-# shellcheck disable=SC2034
-uri=mongodb://127.0.0.1:${BLACKSTART_PORT:-${port:-${MONGODB_PORT_NUMBER:-27017}}}
+# Follows session.sh. Prints one JSON object.
 if [ "$0" = tables ]; then
   shell '
     for (const entry of db.getSiblingDB(args[0]).getCollectionInfos())

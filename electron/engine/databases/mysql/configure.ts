@@ -13,7 +13,7 @@ export const StoredSetting = z.object({
 });
 type StoredSetting = z.infer<typeof StoredSetting>;
 
-const HELD_BACK = [
+export const HELD_BACK = [
   // These reach or wait for production's other servers.
   /^(?:rpl_|group_replication_|replica_|slave_|gtid_|relay_log|clone_)/u,
   // The server does not check that these files, or this much memory, exist on the new host.

@@ -48,3 +48,6 @@ export function connectMysql(place: DatabaseTarget<'mysql'>): TargetBehaviour {
     }),
   };
 }
+
+/** The start of the scripts that read or measure a server. */
+export const READ_SESSION = [LOG_IN, scriptFile(new URL('./session.sh', import.meta.url))].join('\n');

@@ -11,7 +11,8 @@ import { PACKAGED_MYSQL } from './packaged.ts';
 import { mysqlStateQuery } from './prepare.ts';
 import { configureMysql, NEEDS_RESTART } from './configure.ts';
 import { intoMysql } from './load.ts';
-import { MYSQL_QUOTES, connectMysql, LOG_IN } from './connect.ts';
+import { MYSQL_QUOTES, connectMysql, READ_SESSION } from './connect.ts';
+import { MYSQL_MEASURING } from './measuring.ts';
 import { MYSQL_STAGING } from './staging.ts';
 
 const clientOf = (target: DatabaseTarget<'mysql'>): string[] => [
@@ -40,7 +41,7 @@ const server: ServerEngine<DatabaseTarget<'mysql'>> = {
     const database = environment.get('MARIADB_DATABASE') ?? environment.get('MYSQL_DATABASE');
     return { databases: database === undefined ? [] : [database] };
   },
-  readScript: [LOG_IN, scriptFile(new URL('./read.sh', import.meta.url))].join('\n'),
+  readScript: [READ_SESSION, scriptFile(new URL('./read.sh', import.meta.url))].join('\n'),
   parse: parseMysql,
   targetFor({ engine, version }, { name }, login) {
     // The program named mariadb first appeared in 10.4.
@@ -84,6 +85,7 @@ export const mysql = {
   words: /^(?:mysql|mariadb|mydumper)/u,
   connect: connectMysql,
   load: intoMysql,
+  measuring: MYSQL_MEASURING,
   staging: MYSQL_STAGING,
   loading: {
     isAtomic: false,

@@ -8,7 +8,7 @@ const MYSQL_SETTINGS = [
   '/etc/my.cnf.d',
   ...['conf.d', 'mariadb.conf.d', 'mysql.conf.d'].map((name) => `/etc/mysql/${name}`),
 ];
-const MYSQL_KEPT =
+export const MYSQL_KEPT =
   /^(?:bind_address|sql_mode|max_allowed_packet|max_connections|character_set_server|collation_server)$/u;
 const MYSQL_FILE = /^\/etc\/(?:mysql\/.*|my\.cnf\.d\/.*|my)\.cnf$/u;
 /** Of the folders that exist, the server reads the first of these last. */

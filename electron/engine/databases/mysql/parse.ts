@@ -6,7 +6,7 @@ import { StoredSetting } from './configure.ts';
 
 const SYSTEM_DATABASES = ['information_schema', 'mysql', 'performance_schema', 'sys'];
 /** A new server creates these accounts itself, with passwords that its own scripts depend on. */
-const SYSTEM_ACCOUNT = /^(?:mariadb\.sys|mysql\.\w+|healthcheck|debian-sys-maint)@|^(?:root|mysql)@localhost$/u;
+export const SYSTEM_ACCOUNT = /^(?:mariadb\.sys|mysql\.\w+|healthcheck|debian-sys-maint)@|^(?:root|mysql)@localhost$/u;
 /** Other folders, such as #innodb_redo and lost+found, contain characters that a server would have encoded. */
 const DATABASE_FOLDER = /^(?:\w|@[\da-f]{4})+$/u;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', 0: '\0' };

@@ -1,13 +1,7 @@
 #!/bin/sh
 # Prints rows whose first column is their type. A random root password leaves only the application's account, which
 # cannot see other databases, so the folders of the data directory are listed too.
-client=$(command -v mariadb || command -v mysql) || { echo "no database client was found" >&2; exit 1; }
-run() { "$client" --user="$user" --connect-timeout=10 --default-character-set=utf8mb4 -BN "$@"; }
-user=root
-if ! log_in root "$client"; then
-  account=$(setting MARIADB_USER MYSQL_USER)
-  [ -z "$account" ] || log_in "$account" "$client"
-fi
+# shellcheck disable=SC2154 # session.sh sets the variables.
 if [ "$0" = tables ]; then
   run --database="$1" -r -e "select table_name from information_schema.tables
     where table_schema = database() and table_type not in ('VIEW', 'SEQUENCE')"

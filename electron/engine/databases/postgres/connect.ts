@@ -88,3 +88,6 @@ export function connectPostgres(place: DatabaseTarget<'postgres'>, { parent }: C
     }),
   };
 }
+
+/** The start of the scripts that read or measure a server. */
+export const READ_SESSION = [LOG_IN, scriptFile(new URL('./session.sh', import.meta.url))].join('\n');

@@ -13,7 +13,8 @@ import { POSTGRES_CONFIGURATION } from './configure.ts';
 import { PACKAGED_POSTGRES } from './packaged.ts';
 import { postgresStateQuery, preparePostgres } from './prepare.ts';
 import { intoPostgres } from './load.ts';
-import { connectPostgres, LOG_IN } from './connect.ts';
+import { connectPostgres, READ_SESSION } from './connect.ts';
+import { POSTGRES_MEASURING } from './measuring.ts';
 import { POSTGRES_STAGING } from './staging.ts';
 
 const server: ServerEngine<DatabaseTarget<'postgres'>> = {
@@ -37,7 +38,7 @@ const server: ServerEngine<DatabaseTarget<'postgres'>> = {
     const administrator = environment.has('BITNAMI_DEBUG') ? undefined : user;
     return { administrator, databases: [environment.get('POSTGRES_DB') ?? user ?? 'postgres'] };
   },
-  readScript: [LOG_IN, scriptFile(new URL('./read.sh', import.meta.url))].join('\n'),
+  readScript: [READ_SESSION, scriptFile(new URL('./read.sh', import.meta.url))].join('\n'),
   parse: parsePostgres,
   targetFor({ databases, port }, { name }, login) {
     const owner = databases.find((database) => database.name === name)?.owner || undefined;
@@ -74,6 +75,7 @@ export const postgres = {
   words: /^(?:postgres|pg)/u,
   connect: connectPostgres,
   load: intoPostgres,
+  measuring: POSTGRES_MEASURING,
   staging: POSTGRES_STAGING,
   loading: {
     isAtomic: true,

@@ -10,7 +10,7 @@ import { textOfSettings, keptLines, replaceSettings } from '../core/settings-fil
 export const POSTGRES_OVERRIDES = 'blackstart.conf';
 const POSTGRES_SETTINGS = ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf', 'conf.d', POSTGRES_OVERRIDES];
 
-const POSTGRES_KEPT =
+export const POSTGRES_KEPT =
   /^(?:listen_addresses|max_connections|max_locks_per_transaction|shared_preload_libraries|timezone|datestyle|archive_command)$/u;
 /** Any build of the same major version replaces these. */
 const POSTGRES_PACKAGE = /^postgresql(?:-common|-?\d*(?:-server|-contrib|-libs)?|-client-[\w]+)$/u;

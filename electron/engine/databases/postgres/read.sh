@@ -1,21 +1,6 @@
 #!/bin/sh
 # Prints one JSON object for the server, then one for each database, and one for the jobs of pg_cron.
-[ -z "$BLACKSTART_PORT" ] || export PGPORT="$BLACKSTART_PORT"
-for bin in /usr/lib/postgresql/*/bin /usr/pgsql-*/bin; do [ ! -x "$bin/psql" ] || PATH=$bin:$PATH; done
-export PGDATABASE=postgres PGCONNECT_TIMEOUT=10 PGCLIENTENCODING=UTF8
-export PGOPTIONS="-c default_transaction_read_only=on -c search_path=pg_catalog -c statement_timeout=60s"
-runner=''
-run() { $runner psql -XqAtw -v ON_ERROR_STOP=1 "$@"; }
-
-# Bitnami's image can leave the superuser without a password, so the application's account is the last resort.
-is_superuser=off ordinary=''
-for user in "$(setting POSTGRES_USER)" postgres "$(setting POSTGRESQL_USERNAME POSTGRESQL_USER POSTGRES_USERNAME)"; do
-  if [ -n "$user" ] && log_in "$user"; then
-    is_superuser=$(run -c 'show is_superuser')
-    [ "$is_superuser" != on ] || break
-    ordinary=${ordinary:-$user}
-  fi
-done
+# shellcheck disable=SC2154 # session.sh sets the variables.
 if [ "$is_superuser" = on ]; then
   roles=pg_authid
   # Files outside the data directory come back with the image or the configuration files. A packaged server keeps its own
@@ -34,8 +19,6 @@ if [ "$is_superuser" = on ]; then
       'templates', array(select datname from pg_database where datistemplate and datname !~ '^template[01]' order by 1)))"
 else
   roles=pg_roles files=null
-  user=${ordinary:-$(setting POSTGRES_USER)}
-  log_in "${user:-postgres}"
 fi
 
 each="select jsonb_build_object('database', current_database(),

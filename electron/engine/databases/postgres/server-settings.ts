@@ -6,7 +6,7 @@ import { DEFINE_PIPE, literal, RELOAD, warnIf } from './sql.ts';
 
 const TRY_SETTINGS = scriptFile(new URL('./try-settings.sh', import.meta.url));
 
-const HELD_BACK = [
+export const HELD_BACK = [
   // These reach production's archive, or wait for its other servers.
   /^(?:archive_|restore_command$|recovery_|primary_|promote_|synchronous_standby_names$|synchronized_standby_slots$)/u,
   // These would hide the server or its files from the rebuild.

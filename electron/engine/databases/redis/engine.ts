@@ -5,6 +5,7 @@ import type { DatabaseEngine } from '../engine.ts';
 import type { ServerEngine } from '../server-engine.ts';
 import { parseRedis } from './parse.ts';
 import { statedFacts } from './stated-facts.ts';
+import { REDIS_MEASURING } from './measuring.ts';
 import { REDIS_STAGING } from './staging.ts';
 import { intoRedis } from './load.ts';
 import { REDIS_LOGIN, connectRedis } from './connect.ts';
@@ -60,6 +61,7 @@ export const redis = {
   words: /^(?:redis|valkey)/u,
   connect: connectRedis,
   load: intoRedis,
+  measuring: REDIS_MEASURING,
   staging: REDIS_STAGING,
   loading: { isAtomic: false, describeInput: () => ({ data: 'the snapshot', others: [] }) },
   server,

@@ -5,6 +5,7 @@ import type { DatabaseEngine } from '../engine.ts';
 import { STANDARD_QUOTES } from '../core/connect.ts';
 import { intoSqlite } from './load.ts';
 import { connectSqlite } from './connect.ts';
+import { SQLITE_MEASURING } from './measuring.ts';
 import { SQLITE_STAGING } from './staging.ts';
 
 export const sqlite = {
@@ -14,6 +15,7 @@ export const sqlite = {
   words: /^sqlite/u,
   connect: connectSqlite,
   load: intoSqlite,
+  measuring: SQLITE_MEASURING,
   staging: SQLITE_STAGING,
   loading: {
     isAtomic: true,

@@ -30,7 +30,7 @@ export async function loadIntoRedis(
   isOfValkey: boolean,
   context: BackupContext,
   image: ServerImage | undefined,
-): Promise<{ counts: KeyCounts; expired: number }> {
+): Promise<{ counts: KeyCounts; expiring: KeyCounts; expired: number }> {
   const names = isOfValkey ? ['valkey-server', 'redis-server'] : ['redis-server', 'valkey-server'];
   const [installed] = names.flatMap((name) => findProgramPath(name, context.env) ?? []);
   const program = image === undefined ? installed : requireInImage(image, 'redis-server', 'valkey-server');
@@ -67,9 +67,10 @@ export async function loadIntoRedis(
     });
     const clientSocket = image === undefined ? socket : pinSocket(folder, socket);
     const info = await askInfo(clientSocket, context.signal).finally(() => server.stop());
-    const databases = [...info.matchAll(/^(db\d+):keys=(\d+)/gmu)];
+    const databases = [...info.matchAll(/^(db\d+):keys=(\d+),expires=(\d+)/gmu)];
     return {
       counts: new Map(databases.map(([, name = '', keys]) => [name, Number(keys)])),
+      expiring: new Map(databases.map(([, name = '', , keys]) => [name, Number(keys)])),
       expired: Number(/^rdb_last_load_keys_expired:(\d+)/mu.exec(info)?.[1] ?? 0),
     };
   } finally {

@@ -95,10 +95,11 @@ export const redis: FileFormat = {
         `Redis requires ${formatBytes(needed)} of memory to load this snapshot, but this laptop has only ${formatBytes(freemem())} free. Test it on a machine with more memory.`,
       );
     return restoreOnMatchingServer(context, { family: 'redis', series: null }, async ({ image }) => {
-      const { counts, expired } = await loadIntoRedis(path, head.includes('valkey-ver'), context, image);
+      const { counts, expiring, expired } = await loadIntoRedis(path, head.includes('valkey-ver'), context, image);
       const query = queryKeyCounts(counts);
+      const answers = new Map([...expiring].map(([name, keys]) => [`expiring ${name}`, keys])).set('expired', expired);
       return {
-        query: async (question: string) => (question === 'expired' ? String(expired) : query(question)),
+        query: async (question: string) => answers.get(question)?.toString() ?? query(question),
         stop: async () => {},
         detail: 'into a temporary server',
         isIsolated: image !== undefined || withoutNetwork().length > 0,

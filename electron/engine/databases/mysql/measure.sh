@@ -1,0 +1,79 @@
+#!/bin/sh
+# Follows session.sh. Measures the server and the databases in the arguments, and prints one JSON object a line.
+# shellcheck disable=SC2154,SC2016 # session.sh sets the variables, and the backticks are SQL.
+counted_rows=20000
+deadline=$(($(date +%s) + 60))
+
+session="set session transaction read only; set sql_mode = '', lock_wait_timeout = 1, group_concat_max_len = 100000;
+  /*M!100101 set max_statement_time = 10 */; /*!50708 set max_execution_time = 10000 */;
+  /*!80003 set information_schema_stats_expiry = 0 */;"
+
+# A statement that fails leaves out only its own lines.
+ask() {
+  {
+    echo "$session"
+    cat
+  } | run --raw --force --binary-mode "$@"
+}
+
+quoted() { printf 'concat("`", replace(%s, "`", "``"), "`")' "$1"; }
+is_table="table_schema = database() and table_type in ('BASE TABLE', 'SYSTEM VERSIONED')"
+
+server="select json_object('now', round(unix_timestamp(now(3)) * 1000), 'user', substring_index(current_user(), '@', 1));
+  select json_object('listed', schema_name) from information_schema.schemata;"
+# A value from SET GLOBAL is left out, because production would lose it at its next restart too.
+privileged="select json_object('account', concat(user, '@', host)) from mysql.user;
+  /*M!100101 select json_object('setting', lower(variable_name), 'value', global_value, 'is_plain', variable_type <> 'VARCHAR')
+    from information_schema.system_variables where global_value_origin in ('CONFIG', 'COMMAND-LINE') */;
+  /*!80011 select json_object('setting', variable_name, 'value', g.variable_value, 'is_persisted', p.variable_value is not null,
+      'is_plain', max_value <> '0' or g.variable_value in ('ON', 'OFF'))
+    from performance_schema.variables_info join performance_schema.global_variables g using (variable_name)
+      left join performance_schema.persisted_variables p using (variable_name)
+    where variable_source not in ('COMPILED', 'DYNAMIC') or p.variable_value is not null */;"
+
+# Generates the statements for each table. A key's range is probed in 16 windows, which gives the size of a large table.
+windows=$(seq 0 15 | sed 's/.*/(select count(*) from @table where @key between @low + @step * & and @low + @step * & + 499)/' | tr '\n' ,)
+windows=$(echo "${windows%,}" | sed "s/@table/', name, '/g; s/@key/', counter, '/g")
+counts="select concat(
+    'select json_object(''counted'', ', label, ', ''in'', database(), ''rows'', count(*), ''is_cut'', count(*) = $counted_rows,',
+    ' ''mean_date'', avg(nullif(unix_timestamp(created), 0)), ''hashes'', (select group_concat(hash) from (select hash from (select crc32(concat_ws(0x1f, ',
+      identity, ')) as hash from ', name, ' limit 2000) first order by hash limit 16) lowest))',
+    ' from (select ', created, ' as created from ', name, ' where unix_timestamp() < $deadline limit $counted_rows) sample',
+    ' having unix_timestamp() < $deadline;',
+    coalesce(concat(' set @low = null; select min(', counter, '), max(', counter, ') into @low, @high from ', name,
+      '; set @step = (@high - @low - 499) div 15; select json_object(''probed'', ', label, ', ''in'', database(), ''low'', @low, ''high'', @high,',
+      ' ''windows'', if(@step > 500, concat_ws('','', $windows), null));'), ''))
+  from (select min($(quoted table_name)) as name, min(quote(table_name)) as label,
+      if(sum(column_key = 'PRI') = 1, min(if(column_key = 'PRI' and extra like '%auto_increment%', $(quoted column_name), null)), null) as counter,
+      coalesce(min(if(column_name regexp 'creat|insert' and data_type in ('date', 'datetime', 'timestamp'), $(quoted column_name), null)), 'null') as created,
+      coalesce(group_concat(if(column_key = 'PRI' or ordinal_position <= 3 and data_type not regexp 'medium[bt]|long|json', $(quoted column_name), null)
+        order by ordinal_position), '0') as identity
+    from information_schema.columns where table_schema = database()
+      and table_name in (select table_name from information_schema.tables where $is_table and engine not in ('FEDERATED', 'CONNECT', 'SPIDER'))
+    group by hex(table_name) limit 5000) listed;"
+
+# The last line says that the lists before it are complete.
+catalogue="select json_object('table', table_name, 'in', database(), 'estimate', table_rows, 'next', auto_increment, 'engine', engine,
+    'created', unix_timestamp(create_time), 'updated', unix_timestamp(update_time)) from information_schema.tables where $is_table;
+  select json_object('kind', 'view', 'name', table_name, 'in', database()) from information_schema.views where table_schema = database();
+  select json_object('kind', 'routine', 'name', routine_name, 'in', database(), 'created', unix_timestamp(created))
+    from information_schema.routines where routine_schema = database();
+  select json_object('kind', 'trigger', 'name', trigger_name, 'in', database(), 'of', event_object_table, 'created', floor(unix_timestamp(created)))
+    from information_schema.triggers where event_object_schema = database();
+  select json_object('kind', 'index', 'name', concat(table_name, '.', index_name), 'in', database(), 'of', table_name)
+    from information_schema.statistics where table_schema = database() and seq_in_index = 1;
+  select json_object('database', database(), 'locale', @@collation_database);"
+
+run --raw -e "$server" || exit
+[ "$user" != root ] || echo "$privileged" | ask
+for name; do
+  printf '%s\n' "$counts" | ask --database="$name" | ask --database="$name"
+  # The times are read after the counts, so that they include every row that was counted.
+  echo "$catalogue" | ask --database="$name" --skip-force
+done
+
+# MariaDB has a file for the definition of each table and view, whose time is more exact than the catalogue's.
+if cd "$(run --raw -e 'select @@datadir')mysql/.."; then
+  find . -maxdepth 2 -name '*.frm' | head -n 50000 | xargs -r stat -c 'file %s %Z %z %n'
+fi
+echo end

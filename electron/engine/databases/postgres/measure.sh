@@ -1,0 +1,107 @@
+#!/bin/sh
+# Follows session.sh. Measures the server and the databases in the arguments, and prints one JSON object a line.
+# shellcheck disable=SC2154 # session.sh and measuring.ts set the variables.
+
+# A table with more pages is sampled. One with children, such as a hypertable, is counted up to a limit.
+sample_pages=400
+counted_rows=100000
+deadline=$(($(date +%s) + 60))
+
+# Options of the connection would hide the server's own values of these settings.
+unset PGOPTIONS
+session="set default_transaction_read_only = on; set search_path = pg_catalog; set row_security = off;
+  set statement_timeout = '20s'; set lock_timeout = '200ms';
+  select from pg_settings, set_config(name, '0', false) where name in ('jit', 'max_parallel_workers_per_gather');
+  select txid_snapshot_xmax(txid_current_snapshot()) + 100000000 as horizon \\gset"
+
+# Prints an expression for the full 64-bit form of the transaction id $1.
+full_xid() { echo "(:horizon - ((:horizon - $1::text::bigint) & 4294967295))"; }
+milliseconds() { echo "ceil(extract(epoch from $1) * 1000)"; }
+is_own() { echo "$1.oid >= 16384 and not exists (select from pg_depend where classid = $1.tableoid and objid = $1.oid and deptype in ('e', 'i'))"; }
+
+server="select json_build_object('now', $(milliseconds 'now()'), 'has_wrapped', :horizon > 4294967295,
+    'is_superuser', current_setting('is_superuser')::bool, 'names', array(select datname from pg_database));
+  select json_build_object('account', rolname) from pg_roles where rolname !~ '^pg_';
+  select json_build_object('setting', lower(name), 'value', reset_val || coalesce(' (' || unit || ')', ''),
+      'is_plain', vartype <> 'string' or name ~* '^((log_)?timezone|datestyle|lc_[a-z]+|[a-z]+_preload_libraries)\$',
+      'is_persisted', sourcefile like '%/postgresql.auto.conf')
+    from pg_settings where reset_val is distinct from boot_val and name <> 'default_transaction_read_only'
+      and (source in ('configuration file', 'command line', 'environment variable') or source = 'session' and sourcefile is not null);
+  select distinct on (lower(name)) json_build_object('setting', lower(name), 'value', setting, 'is_persisted', true)
+    from pg_file_settings where name like '%.%' and lower(name) not in (select lower(name) from pg_settings) order by lower(name), seqno desc;
+  select json_build_object('setting', concat(lower(split_part(entry, '=', 1)), ' for ' || rolname), 'value', entry, 'is_persisted', true)
+    from pg_db_role_setting left join pg_roles r on r.oid = setrole, unnest(setconfig) entry where setdatabase = 0;
+  select json_build_object('xid', $(full_xid "split_part(next_xid, ':', 2)") - 1, 'by', $(milliseconds checkpoint_time) + 999)
+    from pg_control_checkpoint();"
+
+# The row of a table's type changes only if the table is renamed or given away, so it dates the name.
+catalogue="select json_build_object('database', datname,
+    'locale', concat_ws(' ', pg_encoding_to_char(encoding), datcollate, nullif(datctype, datcollate), j ->> 'datlocale', j ->> 'daticulocale'),
+    'tables', array(select json_build_object('name', $table_name, 'oid', c.oid::bigint, 'xid', $(full_xid t.xmin),
+        'is_original', exists (select from pg_depend p where classid = t.tableoid and objid = t.oid and p.xmin = t.xmin),
+        'file', pg_relation_filepath(c.oid), 'is_unlogged', relpersistence = 'u',
+        'inserted', pg_stat_get_tuples_inserted(c.oid), 'updated', pg_stat_get_tuples_updated(c.oid),
+        'deleted', case when current_setting('track_counts')::bool and not pg_is_in_recovery() and not relhassubclass
+          then pg_stat_get_tuples_deleted(c.oid) end)
+      from pg_class c join pg_namespace n on n.oid = relnamespace join pg_type t on t.oid = reltype where $is_measured),
+    'epoch', concat(pg_postmaster_start_time(), pg_stat_get_db_stat_reset_time(d.oid)),
+    'objects', array(
+      select json_build_object('kind', 'extension', 'name', extname, 'oid', oid::bigint, 'xid', $(full_xid xmin)) from pg_extension
+      union all select json_build_object('kind', 'view', 'name', $table_name, 'oid', c.oid::bigint, 'xid', $(full_xid c.xmin))
+        from pg_class c join pg_namespace n on n.oid = relnamespace where relkind in ('v', 'm') and $is_own_schema and $(is_own c)
+      union all select json_build_object('kind', 'routine', 'name', nspname || '.' || proname, 'oid', p.oid::bigint, 'xid', $(full_xid p.xmin))
+        from pg_proc p join pg_namespace n on n.oid = pronamespace where $is_own_schema and $(is_own p)
+      union all select json_build_object('kind', kind, 'name', label, 'table', $table_name, 'oid', id::bigint, 'xid', $(full_xid writer))
+        from (select 'trigger' as kind, tgname as label, oid as id, xmin as writer, tgrelid as parent from pg_trigger where not tgisinternal
+          union all select 'index', relname, i.oid, i.xmin, indrelid from pg_index join pg_class i on i.oid = indexrelid where indisvalid) o
+        join pg_class c on c.oid = parent join pg_namespace n on n.oid = relnamespace where $is_measured and not relispartition))
+    from pg_database d, to_jsonb(d) j where datname = current_database();
+  select json_build_object('setting', concat(lower(split_part(entry, '=', 1)), ' for ' || rolname, ' in ', datname), 'value', entry, 'is_persisted', true)
+    from pg_db_role_setting join pg_database d on d.oid = setdatabase left join pg_roles r on r.oid = setrole, unnest(setconfig) entry
+    where datname = current_database();"
+
+# PostgreSQL records no time for a row. These lines date some transactions, and with them all earlier ones.
+anchors="select json_build_object('xid', min($(full_xid a.xmin)), 'created_file', pg_relation_filepath(attrelid))
+    from pg_attribute a join pg_class c on c.oid = attrelid where attrelid >= 16384 and relkind in ('r', 't') and attnum = -1
+      and exists (select from pg_depend p where classid = c.tableoid and objid = c.oid and p.xmin = a.xmin)
+    group by attrelid order by attrelid desc limit 5000;
+  select json_build_object('xid', min($(full_xid xmin)),
+      'by', $(milliseconds 'greatest(pg_stat_get_last_analyze_time(starelid), pg_stat_get_last_autoanalyze_time(starelid))'))
+    from pg_statistic where starelid >= 16384 group by starelid order by starelid desc limit 5000;"
+
+# Generates one statement for each table. Even asking for its size would wait for an exclusive lock.
+counts="set statement_timeout = '5s';
+  select case when relhassubclass then
+      format('select json_build_object(''counted'', %s, ''in'', current_database(), ''rows'', count(*), ''is_cut'', count(*) = $counted_rows)
+        from (select from %s limit $counted_rows) sample having now() < to_timestamp($deadline)', id, id::regclass)
+    else format('with sample as (select (ctid::text::point)[0] as page, %3\$s - ((%3\$s - xmin::text::bigint) & 4294967295) as xid, %4\$s as created
+          from %2\$s tablesample system (%5\$s) repeatable (1) where now() < to_timestamp($deadline))
+        select json_build_object(''counted'', %1\$s, ''in'', current_database(), ''rows'', count(*), ''percent'', %5\$s,
+          ''squares'', (select sum(n * n) from (select count(*) as n from sample group by page) pages),
+          ''xids'', percentile_disc(array[0, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7, 0.8, 0.9, 1]) within group (order by xid),
+          ''mean_date'', avg(date_part(''epoch'', created)) filter (where isfinite(created)), ''bytes'', %8\$s,
+          ''last_page_xid'', (select %3\$s - ((%3\$s - xmin::text::bigint) & 4294967295) from %2\$s where ctid = ''(%6\$s,1)'') %7\$s)
+        from sample having now() < to_timestamp($deadline)',
+      id, id::regclass, :horizon, coalesce(created, 'null::date'), least(100, 100.0 * $sample_pages / pages), pages - 1, keys, bytes) end
+  from (select c.oid as id, relhassubclass, pg_relation_size(c.oid) as bytes,
+      (select quote_ident(attname) from pg_attribute where attrelid = c.oid and attname ~* 'creat|insert' and not attisdropped
+        and atttypid in ('date'::regtype, 'timestamp'::regtype, 'timestamptz'::regtype) order by attnum limit 1) as created,
+      (select format(', ''low'', (select min(%1\$I) from %2\$s), ''high'', (select max(%1\$I) from %2\$s),
+        ''position'', coalesce(pg_sequence_last_value(%3\$s), 0)', attname, c.oid::regclass, seqrelid) $from_generated_key) as keys
+    from pg_class c join pg_namespace n on n.oid = relnamespace where $is_measured
+      and c.oid not in (select relation from pg_locks where mode = 'AccessExclusiveLock' and relation is not null)
+    order by relpages limit 5000) listed,
+    greatest(1, bytes / current_setting('block_size')::int) pages \\gexec"
+
+printf '%s\n' "$session" '\set ON_ERROR_STOP 0' "$server" | run || exit
+for name; do
+  # Percent-encoding keeps the name from selecting another server.
+  encoded=$(printf %s "$name" | od -An -v -tx1 | tr -d '\n' | tr ' ' %)
+  printf '%s\n' "$session" '\set ON_ERROR_STOP 0' "$catalogue" "$anchors" "$counts" | run -d "postgresql:///$encoded"
+done
+
+# These times are read last, so that they include every change that the statements have seen.
+if cd "$(run -c 'show data_directory' || echo "$PGDATA")/base" && cd ..; then
+  find base -type f -name '[0-9][0-9][0-9][0-9][0-9]*' ! -name '*[_.]*' | head -n 50000 | xargs -r stat -c 'file %s %Z %z %n'
+fi
+echo end
