@@ -9,6 +9,7 @@ import { ENGINES as BACKUP_FORMATS, FORMATS } from '../../../electron/engine/bac
 import type { DatabaseEngine } from '../../../electron/engine/databases/engine.ts';
 import { databaseOf, engineOfServer, engineOfUnit, ENGINES } from '../../../electron/engine/databases/registry.ts';
 import { databaseFamily } from '../../../electron/engine/snapshots/inventory/recognise.ts';
+import { compareMeasured, itemsWith, measureDump, measureLocalDatabase } from '../../support/measure-databases.ts';
 import { RestoreBench } from '../../support/restore-step.ts';
 import { useCheapScryptStandIn } from '../../support/scrypt.ts';
 import { filesWith } from '../../support/secret-traces.ts';
@@ -16,13 +17,11 @@ import { execute, FIXTURES, PASSWORD, type RunningDatabase } from './fixtures.ts
 
 useCheapScryptStandIn();
 
-function expectReading(engine: DatabaseEngine, { env, target }: RunningDatabase): void {
-  const { id, server, file } = engine;
-  const { item, table } = FIXTURES[id];
-  const run = (...args: string[]): string =>
-    execute(['sh', '-c', server?.readScript ?? file?.tablesScript ?? '', ...args], env).toString();
-  expect(run('tables', server === undefined ? databaseOf(target).address : item).trim()).toBe(table);
+function expectReading(engine: DatabaseEngine, { env }: RunningDatabase): void {
+  const { id, server } = engine;
   if (server === undefined) return;
+  const { item } = FIXTURES[id];
+  const run = (): string => execute(['sh', '-c', server.readScript], env).toString();
   const reading = server.parse('db', run());
   if (reading === null) throw new Error('The output of the read script is not valid.');
   expect(engineOfServer(reading.server)).toBe(engine);
@@ -46,33 +45,49 @@ describe.each(ENGINES)('$id', (engine) => {
     expect(new Set(engine.formats)).toEqual(new Set(alike));
   });
 
-  it('is read, keeps its data if a dump is truncated, and loads an intact one', { timeout: 600_000 }, async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'engine-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const database = await fixture.start(folder);
-    await database.add('lantern');
-    expectReading(engine, database);
-    const dump = database.dump();
-    await database.add('compass');
+  it(
+    'is read and measured, keeps its data if a dump is truncated, and loads an intact one',
+    { timeout: 600_000 },
+    async () => {
+      const folder = mkdtempSync(join(tmpdir(), 'engine-'));
+      onTestFinished(() => rmSync(folder, { recursive: true }));
+      const database = await fixture.start(folder);
+      await database.add('lantern');
+      expectReading(engine, database);
+      const name = engine.file === undefined ? fixture.item : databaseOf(database.target).address;
+      const local = { engine: engine.id, name, env: database.env };
+      const dump = database.dump();
+      const period = { startedMs: null, endedMs: Date.now() };
+      const production = await measureLocalDatabase(local);
+      expect(production[0]).toMatchObject({ tables: [{ name: fixture.table, rows: { min: 1, max: 1 } }] });
+      expect(JSON.stringify(production)).not.toMatch(/lantern|made-up/u);
+      if (engine.measuring.kind === 'server') expect(engine.measuring.parse('Segmentation fault', String)).toBeNull();
+      await database.add('compass');
 
-    const bench = new RestoreBench(database.env);
-    onTestFinished(() => bench.cli.remove());
-    mkdirSync(bench.at('backups'));
-    const at = bench.at('backups/shop.dump');
-    const env_pass = Object.keys(database.env).filter((name) => name.endsWith('PASSWORD'));
-    bench.write({ backups: { shop: { at } }, places: { db: database.target }, env_pass }, [
-      { backup: 'shop', on: 'db' },
-    ]);
-    writeFileSync(at, dump.subarray(0, -100));
-    const refused = await bench.run('live');
-    expect(refused.steps[0]?.state, refused.why).toBe('failed');
-    expect(Number(await database.count())).toBe(2);
+      const bench = new RestoreBench(database.env);
+      onTestFinished(() => bench.cli.remove());
+      mkdirSync(bench.at('backups'));
+      const at = bench.at('backups/shop.dump');
+      const env_pass = Object.keys(database.env).filter((name) => name.endsWith('PASSWORD'));
+      bench.write({ backups: { shop: { at } }, places: { db: database.target }, env_pass }, [
+        { backup: 'shop', on: 'db' },
+      ]);
+      writeFileSync(at, dump.subarray(0, -100));
+      const refused = await bench.run('live');
+      expect(refused.steps[0]?.state, refused.why).toBe('failed');
+      expect(Number(await database.count())).toBe(2);
 
-    writeFileSync(at, dump);
-    const loaded = await bench.retry();
-    expect(loaded.status, loaded.why).toBe(0);
-    expect(Number(await database.count())).toBe(1);
-    expect(loaded.events('backup.restored')[0]?.['kept']).toMatch(/before_/u);
-    expect(filesWith(bench.cli.data, PASSWORD)).toEqual([]);
-  });
+      writeFileSync(at, dump);
+      const loaded = await bench.retry();
+      expect(loaded.status, loaded.why).toBe(0);
+      expect(Number(await database.count())).toBe(1);
+      expect(loaded.events('backup.restored')[0]?.['kept']).toMatch(/before_/u);
+      expect(filesWith(bench.cli.data, PASSWORD)).toEqual([]);
+
+      const backup = await measureDump(local, { engine: engine.formats[0], at }, period);
+      expect(itemsWith('matches', compareMeasured(production, backup))).toEqual([`Database ${fixture.item}`]);
+      const rebuilt = compareMeasured(production, await measureLocalDatabase(local), { subject: 'live' });
+      expect(rebuilt.filter(({ result }) => result !== 'matches')).toEqual([]);
+    },
+  );
 });

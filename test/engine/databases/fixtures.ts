@@ -152,7 +152,7 @@ export const FIXTURES: Record<DatabaseId, Fixture> = {
     image: 'docker.io/library/postgres:17',
     unit: 'postgresql@17-main.service',
     item: 'ampora',
-    table: 'public.items',
+    table: 'items',
     async start() {
       const bench = makeBench();
       onTestFinished(() => bench.remove());

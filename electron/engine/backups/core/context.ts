@@ -8,6 +8,7 @@ import type { StoredCredentials } from './credential-lookup.ts';
 import { InconclusiveError } from './outcome.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
+import type { CountedTable } from '../../../contract/prove.ts';
 import type { RestoredContent } from './restored.ts';
 import type { ProgressTracker } from './track-progress.ts';
 import type { ProductionImages } from '../servers/production-image.ts';
@@ -23,6 +24,8 @@ export interface OpenedContent {
   /** Path of the decrypted backup, or null for a repository. */
   path: string | null;
   restored: RestoredContent | null;
+  /** The result of a restore test's counting. The tables of all databases but the first have theirs in `part`. */
+  counts?: { tables: readonly CountedTable[]; databases: readonly { name: string }[] } | undefined;
   /** Creation time of the outermost backup. */
   madeMs: number;
   /** Server name and version, such as "PostgreSQL 16". */

@@ -131,6 +131,7 @@ export async function openBackup(
         engine: spec.engine,
         path,
         restored,
+        counts: 'error' in content.counts ? undefined : content.counts,
         madeMs,
         dumpedFrom: reading.facts.dumped_from,
       });

@@ -90,7 +90,10 @@ export function compareTables(pair: DatabasePair): ComparisonRow[] {
   const { units, hasImplicitTables } = engineOf(wanted.engine).measuring;
   const judgeMissing = missingTableJudge(pair);
   const rows = wanted.tables.flatMap((table) => {
-    const implicit = hasImplicitTables === true ? { name: table.name, rows: exactly(0), deleted: { rows: found.deleted ?? 0 } } : undefined;
+    const implicit =
+      hasImplicitTables === true
+        ? { name: table.name, rows: exactly(0), deleted: { rows: found.deleted ?? 0 } }
+        : undefined;
     const restored = found.byName.get(table.name) ?? implicit;
     const verdict = restored === undefined ? judgeMissing(table) : judgePresent(table, restored, pair);
     if (verdict === null) return [];

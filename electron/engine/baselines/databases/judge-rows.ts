@@ -109,11 +109,17 @@ export function judgeAgainstBackup(table: MeasuredTable, found: MeasuredTable): 
 }
 
 /** Returns why a rebuilt system may have removed rows after the restore, or null. */
-export function excuseDrained(table: MeasuredTable, found: MeasuredTable, timeline: Timeline, hasOtherRows: boolean): Verdict | null {
+export function excuseDrained(
+  table: MeasuredTable,
+  found: MeasuredTable,
+  timeline: Timeline,
+  hasOtherRows: boolean,
+): Verdict | null {
   if (found.lifetime !== undefined) return explained('the server removes its rows by itself');
   if (!isVolatile(found.name, timeline)) return null;
   const deleted = found.deleted?.rows ?? 0;
-  if (deleted > 0 && !lacksRows(most(found) + deleted, fewest(table))) return explained('the application deletes its rows, as in production');
+  if (deleted > 0 && !lacksRows(most(found) + deleted, fewest(table)))
+    return explained('the application deletes its rows, as in production');
   if (!hasOtherRows) return null;
   return {
     is: 'undecided',

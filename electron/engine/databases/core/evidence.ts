@@ -4,7 +4,13 @@ import { HOUR_MS } from '../../../contract/wording.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { KeyedDigest } from '../measuring.ts';
-import { DATABASE_LIMITS, type MeasuredObject, type MeasuredSetting, type MeasuredTable, type RowCount } from './measured-content.ts';
+import {
+  DATABASE_LIMITS,
+  type MeasuredObject,
+  type MeasuredSetting,
+  type MeasuredTable,
+  type RowCount,
+} from './measured-content.ts';
 
 /** With this many standard errors, about one bound in 4,000 is wrong. */
 const STANDARD_ERRORS = 3.5;
@@ -14,7 +20,10 @@ const SHARE_ERROR = 0.05;
 const TICK_MS = 10;
 
 /** A number that a script prints as null if it is unknown. */
-export const MaybeNumber = z.number().nullish().transform((value) => value ?? undefined);
+export const MaybeNumber = z
+  .number()
+  .nullish()
+  .transform((value) => value ?? undefined);
 
 export function jsonLines(output: string): unknown[] {
   const lines = nonEmptyLines(output).filter((line) => line.startsWith('{'));
@@ -107,4 +116,5 @@ export function settingsIn(lines: readonly unknown[], digest: KeyedDigest): Meas
 
 const AccountLine = z.object({ account: z.string() });
 
-export const accountsIn = (lines: readonly unknown[]): string[] => linesOf(lines, AccountLine).map(({ account }) => account);
+export const accountsIn = (lines: readonly unknown[]): string[] =>
+  linesOf(lines, AccountLine).map(({ account }) => account);

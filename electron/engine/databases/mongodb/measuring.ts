@@ -1,8 +1,24 @@
 /** Measures a MongoDB server. An ObjectId starts with its creation time, which dates documents and collections. */
 import { z } from 'zod';
 import { scriptFile } from '../../base/shell/script-file.ts';
-import { accountsIn, endOfSecond, jsonLines, linesOf, marksOf, MaybeNumber, settingsIn, sharesByTime, unlessTooMany } from '../core/evidence.ts';
-import { type DatabaseContent, exactly, type MeasuredObject, type MeasuredTable, type RowCount } from '../core/measured-content.ts';
+import {
+  accountsIn,
+  endOfSecond,
+  jsonLines,
+  linesOf,
+  marksOf,
+  MaybeNumber,
+  settingsIn,
+  sharesByTime,
+  unlessTooMany,
+} from '../core/evidence.ts';
+import {
+  type DatabaseContent,
+  exactly,
+  type MeasuredObject,
+  type MeasuredTable,
+  type RowCount,
+} from '../core/measured-content.ts';
 import type { KeyedDigest, ServerMeasurement, ServerMeasuring } from '../measuring.ts';
 import { READ_SESSION } from './connect.ts';
 
@@ -32,7 +48,10 @@ function countDocuments({ rows, is_cut: isCut, estimate = 0 }: Collection): RowC
 }
 
 function describeContent({ views, collections }: z.infer<typeof Database>, digest: KeyedDigest): DatabaseContent {
-  const uses = Map.groupBy(collections.flatMap(({ hashes }) => hashes), (hash) => hash);
+  const uses = Map.groupBy(
+    collections.flatMap(({ hashes }) => hashes),
+    (hash) => hash,
+  );
   const tables = collections.map((collection): MeasuredTable => {
     // A migration that copies documents keeps their ids, which then say nothing about the age of the copy.
     const mayBeCopy = collection.hashes.some((hash) => uses.get(hash)?.length !== 1);

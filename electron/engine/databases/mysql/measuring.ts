@@ -1,15 +1,37 @@
 /** Measures a MariaDB or MySQL server. */
 import { z } from 'zod';
 import { scriptFile } from '../../base/shell/script-file.ts';
-import { accountsIn, endOfSecond, extrapolate, jsonLines, keyRange, linesOf, marksOf, MaybeNumber, parseFileTimes, roundedToHour, settingsIn, unlessTooMany } from '../core/evidence.ts';
-import { type DatabaseContent, exactly, MeasuredObject, type MeasuredTable, type RowCount } from '../core/measured-content.ts';
+import {
+  accountsIn,
+  endOfSecond,
+  extrapolate,
+  jsonLines,
+  keyRange,
+  linesOf,
+  marksOf,
+  MaybeNumber,
+  parseFileTimes,
+  roundedToHour,
+  settingsIn,
+  unlessTooMany,
+} from '../core/evidence.ts';
+import {
+  type DatabaseContent,
+  exactly,
+  MeasuredObject,
+  type MeasuredTable,
+  type RowCount,
+} from '../core/measured-content.ts';
 import type { KeyedDigest, ServerMeasurement, ServerMeasuring } from '../measuring.ts';
 import { HELD_BACK } from './configure.ts';
 import { READ_SESSION } from './connect.ts';
 import { MYSQL_KEPT } from './packaged.ts';
 import { SYSTEM_ACCOUNT } from './parse.ts';
 
-const Numbers = z.string().nullable().transform((list) => list?.split(',').map(Number) ?? []);
+const Numbers = z
+  .string()
+  .nullable()
+  .transform((list) => list?.split(',').map(Number) ?? []);
 const Server = z.object({ now: z.number(), user: z.string() });
 const Listed = z.object({ listed: z.string() });
 const Database = z.object({ database: z.string(), locale: z.string() });
@@ -23,16 +45,28 @@ const Table = z.object({
   updated: MaybeNumber,
 });
 type Table = z.infer<typeof Table>;
-const Sample = z.object({ counted: z.string(), rows: z.number(), is_cut: z.coerce.boolean(), mean_date: MaybeNumber, hashes: Numbers });
+const Sample = z.object({
+  counted: z.string(),
+  rows: z.number(),
+  is_cut: z.coerce.boolean(),
+  mean_date: MaybeNumber,
+  hashes: Numbers,
+});
 type Sample = z.infer<typeof Sample>;
 const Probe = z.object({ probed: z.string(), low: z.number(), high: z.number(), windows: Numbers });
 type Probe = z.infer<typeof Probe>;
-const Definition = z.object({ kind: MeasuredObject.shape.kind, name: z.string(), of: z.string().optional(), created: MaybeNumber });
+const Definition = z.object({
+  kind: MeasuredObject.shape.kind,
+  name: z.string(),
+  of: z.string().optional(),
+  created: MaybeNumber,
+});
 
 /** The width of a window in `measure.sh`. */
 const WINDOW_KEYS = 500;
 /** These name the host, its paths or its place among production's servers. */
-const OF_THE_HOST = /^(?:hostname|pid_file|socket|port|server_id|report_\w+|wsrep_\w+|open_files_limit|log_error|\w+_log_file|log_bin_(?:basename|index))$/u;
+const OF_THE_HOST =
+  /^(?:hostname|pid_file|socket|port|server_id|report_\w+|wsrep_\w+|open_files_limit|log_error|\w+_log_file|log_bin_(?:basename|index))$/u;
 
 const LIST_RESTORED = `SELECT json_quote(table_name), json_quote(table_name), greatest(auto_increment, 1) - 1
   FROM information_schema.tables WHERE table_schema = database() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')`;
@@ -47,7 +81,11 @@ function countRows({ estimate = 0 }: Table, { rows, is_cut: isCut }: Sample, pro
   return { estimate: likely, min: Math.max(rows, Math.floor(likely / 2)), max };
 }
 
-function describeContent(lines: readonly unknown[], definedBy: (name: string) => number | undefined, digest: KeyedDigest): DatabaseContent {
+function describeContent(
+  lines: readonly unknown[],
+  definedBy: (name: string) => number | undefined,
+  digest: KeyedDigest,
+): DatabaseContent {
   const samples = new Map(linesOf(lines, Sample).map((sample) => [sample.counted, sample]));
   const probes = new Map(linesOf(lines, Probe).map((probe) => [probe.probed, probe]));
   const tables = linesOf(lines, Table).map((table): MeasuredTable => {
@@ -60,7 +98,10 @@ function describeContent(lines: readonly unknown[], definedBy: (name: string) =>
       created_by: definedBy(name) ?? (created ? endOfSecond(created) : undefined),
       lifetime: table.engine === 'MEMORY' ? 'unlogged' : undefined,
       // Other engines report the time of a file, which they write later.
-      existed: updated && table.engine === 'InnoDB' ? [{ at: endOfSecond(Math.max(updated, created ?? 0)), share: 1 }] : undefined,
+      existed:
+        updated && table.engine === 'InnoDB'
+          ? [{ at: endOfSecond(Math.max(updated, created ?? 0)), share: 1 }]
+          : undefined,
       position: next === undefined ? undefined : next - 1,
       keys: keyRange(probe?.low, probe?.high),
       marks: sample && marksOf(sample.hashes, digest),

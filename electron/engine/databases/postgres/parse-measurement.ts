@@ -1,10 +1,33 @@
 /** Parses the output of `measure.sh`, and dates tables and rows by the ids of the transactions that wrote them. */
 import { z } from 'zod';
-import { accountsIn, estimated, jsonLines, keyRange, linesOf, MaybeNumber, parseFileTimes, roundedToHour, settingsIn, sharesByTime, unlessTooMany } from '../core/evidence.ts';
-import { type DatabaseContent, exactly, MeasuredObject, type MeasuredTable, type RowCount } from '../core/measured-content.ts';
+import {
+  accountsIn,
+  estimated,
+  jsonLines,
+  keyRange,
+  linesOf,
+  MaybeNumber,
+  parseFileTimes,
+  roundedToHour,
+  settingsIn,
+  sharesByTime,
+  unlessTooMany,
+} from '../core/evidence.ts';
+import {
+  type DatabaseContent,
+  exactly,
+  MeasuredObject,
+  type MeasuredTable,
+  type RowCount,
+} from '../core/measured-content.ts';
 import type { KeyedDigest, ServerMeasurement } from '../measuring.ts';
 
-const Server = z.object({ now: z.number(), has_wrapped: z.boolean(), is_superuser: z.boolean(), names: z.array(z.string()) });
+const Server = z.object({
+  now: z.number(),
+  has_wrapped: z.boolean(),
+  is_superuser: z.boolean(),
+  names: z.array(z.string()),
+});
 const Written = z.object({ name: z.string(), oid: z.number(), xid: z.number() });
 const Table = Written.extend({
   is_original: z.boolean(),
@@ -58,7 +81,9 @@ export function parseMeasurement(output: string, digest: KeyedDigest): ServerMea
   const samples = new Map(linesOf(lines, Sample).map((sample) => [`${sample.counted} ${sample.in}`, sample]));
   const sampleOf: SampleOf = ({ database }, { oid }) => samples.get(`${oid} ${database}`);
   // After a wraparound, an old id can look recent, and would make new rows look old.
-  const anchors = server.has_wrapped ? [] : [...linesOf(lines, Anchor), ...anchorsInFiles(output, lines, measured, sampleOf)];
+  const anchors = server.has_wrapped
+    ? []
+    : [...linesOf(lines, Anchor), ...anchorsInFiles(output, lines, measured, sampleOf)];
   const timeOf = clockOf(anchors);
   const databases = new Map<string, DatabaseContent | null>(server.names.map((name) => [name, null]));
   for (const database of measured) {
@@ -66,7 +91,11 @@ export function parseMeasurement(output: string, digest: KeyedDigest): ServerMea
       ...describeTable(table, timeOf, digest(database.epoch + table.file)),
       ...describeRows(sampleOf(database, table), timeOf),
     }));
-    const objects = database.objects.map(({ oid, xid, ...object }) => ({ ...object, order: oid, created_by: timeOf(xid) }));
+    const objects = database.objects.map(({ oid, xid, ...object }) => ({
+      ...object,
+      order: oid,
+      created_by: timeOf(xid),
+    }));
     databases.set(database.database, { tables, objects: unlessTooMany(objects), locale: database.locale });
   }
   // Without a superuser, a snapshot has neither accounts nor settings.
@@ -75,7 +104,12 @@ export function parseMeasurement(output: string, digest: KeyedDigest): ServerMea
 }
 
 /** Rows reach a file only at a checkpoint, but it is created and extended at once. */
-function anchorsInFiles(output: string, lines: readonly unknown[], databases: readonly Database[], sampleOf: SampleOf): Anchor[] {
+function anchorsInFiles(
+  output: string,
+  lines: readonly unknown[],
+  databases: readonly Database[],
+  sampleOf: SampleOf,
+): Anchor[] {
   const files = parseFileTimes(output);
   const anchors: Anchor[] = [];
   for (const { xid, created_file: path } of linesOf(lines, Creation)) {
@@ -84,7 +118,9 @@ function anchorsInFiles(output: string, lines: readonly unknown[], databases: re
   }
   for (const database of databases) {
     // In any other table, the first row of the last page need not be the one that extended the file.
-    const appended = database.tables.filter(({ inserted, updated, deleted }) => inserted > 0 && updated === 0 && deleted === 0);
+    const appended = database.tables.filter(
+      ({ inserted, updated, deleted }) => inserted > 0 && updated === 0 && deleted === 0,
+    );
     for (const table of appended) {
       const { last_page_xid: xid, bytes } = sampleOf(database, table) ?? {};
       const file = files.get(table.file);

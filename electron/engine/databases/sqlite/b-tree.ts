@@ -30,9 +30,12 @@ function parsePage(bytes: Buffer, isFirst: boolean): TreePage {
   const start = isFirst ? FILE_HEADER_BYTES : 0;
   const type = bytes.readUInt8(start);
   const isLeaf = type === INDEX_LEAF || type === TABLE_LEAF;
-  if (!isLeaf && type !== INDEX_INTERIOR && type !== TABLE_INTERIOR) throw new RangeError('The page is not part of a b-tree.');
+  if (!isLeaf && type !== INDEX_INTERIOR && type !== TABLE_INTERIOR)
+    throw new RangeError('The page is not part of a b-tree.');
   const pointers = start + (isLeaf ? 8 : 12);
-  const cells = Array.from({ length: bytes.readUInt16BE(start + 3) }, (_, index) => bytes.readUInt16BE(pointers + 2 * index));
+  const cells = Array.from({ length: bytes.readUInt16BE(start + 3) }, (_, index) =>
+    bytes.readUInt16BE(pointers + 2 * index),
+  );
   const children = isLeaf ? [] : [...cells, start + 8].map((offset) => bytes.readUInt32BE(offset));
   return { bytes, type, cells, children };
 }
@@ -71,9 +74,9 @@ function readVarint(bytes: Buffer, start: number): { value: number; end: number 
 
 export interface Cell {
   rowid: number | undefined;
-  /** The part of the record that is on the page itself. */
+  /** The part of the payload that is on the page itself. */
   local: Buffer;
-  /** The page on which the record continues, or 0. */
+  /** The page on which the payload continues, or 0. */
   overflow: number;
 }
 

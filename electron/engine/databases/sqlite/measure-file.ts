@@ -1,7 +1,13 @@
 /** Measures a live SQLite database from a sample of its pages. They stay in memory. */
 import { crc32 } from 'node:zlib';
 import { extrapolate, keyRange, marksOf, unlessTooMany } from '../core/evidence.ts';
-import { type DatabaseContent, exactly, type MeasuredObject, type MeasuredTable, type RowCount } from '../core/measured-content.ts';
+import {
+  type DatabaseContent,
+  exactly,
+  type MeasuredObject,
+  type MeasuredTable,
+  type RowCount,
+} from '../core/measured-content.ts';
 import type { DatabaseFile, FileMeasuring, KeyedDigest } from '../measuring.ts';
 import { readCell, readRecords, type Tree, walkTree } from './b-tree.ts';
 import { openPages, type Pages } from './pages.ts';
@@ -51,7 +57,12 @@ async function withTimes({ tables, objects }: DatabaseContent, file: DatabaseFil
 
 async function measurePages(pages: Pages, digest: KeyedDigest): Promise<DatabaseContent> {
   const records = await readRecords(pages, 1, 4);
-  const schema = records.map(([type, name, table, root]): SchemaEntry => ({ type: String(type), name: String(name), table: String(table), root: Number(root) }));
+  const schema = records.map(([type, name, table, root]): SchemaEntry => ({
+    type: String(type),
+    name: String(name),
+    table: String(table),
+    root: Number(root),
+  }));
   const sequences = schema.find(({ name }) => name === 'sqlite_sequence');
   const issued = sequences === undefined ? [] : await readRecords(pages, sequences.root, 2);
   const positions = new Map(issued.map(([name, position]) => [name, Number(position) || 0]));
@@ -61,7 +72,8 @@ async function measurePages(pages: Pages, digest: KeyedDigest): Promise<Database
   for (const { type, name, table, root } of schema.filter((entry) => !entry.name.startsWith('sqlite_'))) {
     if (type === 'index' || type === 'trigger') objects.push({ kind: type, name, table });
     else if (root === 0) objects.push({ kind: 'view', name });
-    else if (!isSearchIndex(name, virtual)) tables.push({ name, ...(await measureTable(pages, root, positions.get(name), digest)) });
+    else if (!isSearchIndex(name, virtual))
+      tables.push({ name, ...(await measureTable(pages, root, positions.get(name), digest)) });
   }
   return { tables, objects: unlessTooMany(objects) };
 }
@@ -75,17 +87,26 @@ function isSearchIndex(name: string, virtual: ReadonlySet<string>): boolean {
 function countRows({ leaves, leafCount, interiorRows }: Tree): RowCount {
   const counts = leaves.map(({ cells }) => cells.length);
   if (leafCount === leaves.length) return exactly(counts.reduce((sum, count) => sum + count, interiorRows));
-  return extrapolate(counts.map((count) => count + Math.sign(interiorRows)), leafCount);
+  return extrapolate(
+    counts.map((count) => count + Math.sign(interiorRows)),
+    leafCount,
+  );
 }
 
-async function measureTable(pages: Pages, root: number, position: number | undefined, digest: KeyedDigest): Promise<Omit<MeasuredTable, 'name'>> {
+async function measureTable(
+  pages: Pages,
+  root: number,
+  position: number | undefined,
+  digest: KeyedDigest,
+): Promise<Omit<MeasuredTable, 'name'>> {
   if (pages.isExhausted()) return { rows: null };
   const tree = await walkTree(pages, root, pages.isComplete ? Infinity : SAMPLED_PAGES);
   const { leaves } = tree;
   const hashes: number[] = [];
   // Of a sample, only the first leaf is the same in the next measurement.
   for (const leaf of tree.leafCount === leaves.length ? leaves : leaves.slice(0, 1)) {
-    for (const offset of leaf.cells.slice(0, HASHED_ROWS - hashes.length)) hashes.push(crc32(readCell(leaf, offset, pages.usableBytes).local));
+    for (const offset of leaf.cells.slice(0, HASHED_ROWS - hashes.length))
+      hashes.push(crc32(readCell(leaf, offset, pages.usableBytes).local));
   }
   const rowidAt = (end: 0 | -1): number | undefined => {
     const leaf = leaves.at(end);

@@ -37,7 +37,8 @@ function pagesInLog(log: Buffer, pageBytes: number): Map<number, Buffer> {
   return committed;
 }
 
-const hasCurrentSalt = (log: Buffer, frame: number): boolean => log.subarray(frame + 8, frame + 16).equals(log.subarray(16, 24));
+const hasCurrentSalt = (log: Buffer, frame: number): boolean =>
+  log.subarray(frame + 8, frame + 16).equals(log.subarray(16, 24));
 
 /** A log keeps its largest size, so it is read only up to its last current frame. Returns null if that is too far. */
 async function readLog(file: DatabaseFile, pageBytes: number): Promise<Buffer | null> {
@@ -47,7 +48,8 @@ async function readLog(file: DatabaseFile, pageBytes: number): Promise<Buffer | 
     const part = await file.read('-wal', WHOLE_FILE_BYTES, [block]);
     log = Buffer.concat([log, part]);
     const frames = Math.floor((log.length - LOG_HEADER_BYTES) / frameBytes);
-    if (part.length < WHOLE_FILE_BYTES || !hasCurrentSalt(log, LOG_HEADER_BYTES + (frames - 1) * frameBytes)) return log;
+    if (part.length < WHOLE_FILE_BYTES || !hasCurrentSalt(log, LOG_HEADER_BYTES + (frames - 1) * frameBytes))
+      return log;
   }
   return null;
 }
@@ -57,7 +59,8 @@ export async function openPages(file: DatabaseFile, size: number): Promise<Pages
   const isComplete = size <= WHOLE_FILE_BYTES;
   const start = await file.read('', isComplete ? WHOLE_FILE_BYTES : 65_536, [0]);
   const pageBytes = start.readUInt16BE(16) === 1 ? 65_536 : start.readUInt16BE(16);
-  if (start.toString('latin1', 0, 16) !== 'SQLite format 3\0' || pageBytes < 512) throw new RangeError('The header is not valid.');
+  if (start.toString('latin1', 0, 16) !== 'SQLite format 3\0' || pageBytes < 512)
+    throw new RangeError('The header is not valid.');
   const log = await readLog(file, pageBytes);
   if (log === null) return null;
   const known = pagesInLog(log, pageBytes);
@@ -74,14 +77,20 @@ export async function openPages(file: DatabaseFile, size: number): Promise<Pages
     isExhausted: () => sampledBytes > MAX_SAMPLED_BYTES,
     async read(numbers) {
       visits += numbers.length;
-      if (visits > 2 * count || sampledBytes > 2 * MAX_SAMPLED_BYTES || numbers.includes(0)) throw new RangeError('The pages do not form a tree.');
+      if (visits > 2 * count || sampledBytes > 2 * MAX_SAMPLED_BYTES || numbers.includes(0))
+        throw new RangeError('The pages do not form a tree.');
       const unread = numbers.filter((number) => !known.has(number));
       if (unread.length * pageBytes > 2 * WHOLE_FILE_BYTES) throw new RangeError('The schema is too large.');
       if (unread.length > 0) {
         sampledBytes += unread.length * pageBytes;
-        const bytes = await file.read('', pageBytes, unread.map((number) => number - 1));
+        const bytes = await file.read(
+          '',
+          pageBytes,
+          unread.map((number) => number - 1),
+        );
         if (bytes.length !== unread.length * pageBytes) throw new RangeError('A page is missing.');
-        for (const [index, number] of unread.entries()) known.set(number, bytes.subarray(index * pageBytes, (index + 1) * pageBytes));
+        for (const [index, number] of unread.entries())
+          known.set(number, bytes.subarray(index * pageBytes, (index + 1) * pageBytes));
       }
       return numbers.flatMap((number) => known.get(number) ?? []);
     },

@@ -34,7 +34,7 @@ export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
     subject: subjectOfProject,
     instances: listContainers,
     files: async (host, request) => (await import('./measure/files.ts')).measureFiles(host, request),
-    databases: async () => [],
+    databases: async (host, request) => (await import('./measure/databases.ts')).measureDatabases(host, request),
   },
   files: COMPOSE_FILES,
   hostAccess,

@@ -1,5 +1,6 @@
 /** The read script's part for one Compose project. */
 import { scriptFile } from '../../../base/shell/script-file.ts';
+import { DATABASE_VERBS } from '../../../snapshots/sources/measure/databases/verbs.ts';
 import { SERVICE_VERBS } from '../../../snapshots/sources/measure/services/instance.ts';
 import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
 import type { ComposeSettings } from './assemble.ts';
@@ -9,6 +10,8 @@ const MEASURING_VERBS = [
   SERVICE_VERBS,
   scriptFile(new URL('../measure/services.sh', import.meta.url)),
   scriptFile(new URL('../measure/files.sh', import.meta.url)),
+  DATABASE_VERBS,
+  scriptFile(new URL('../measure/databases.sh', import.meta.url)),
 ];
 
 const PROJECT_LABEL = /(?<="com\.docker\.compose\.project": ?")[^"]*/gu;

@@ -1,0 +1,41 @@
+/** Measures the databases of a Compose project. */
+import { posix } from 'node:path';
+import { ADDRESSING } from '../../../../contract/databases.ts';
+import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
+import type { MeasuredDatabases } from '../../../baselines/databases/measured.ts';
+import { measureDatabasesWith, SERVER_ANSWER } from '../../../snapshots/sources/measure/databases/measure-databases.ts';
+import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
+import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import { locatePath } from '../../../snapshots/store/locate-path.ts';
+import { type Container, labelOf, parseContainers } from '../read/inspect.ts';
+
+export async function measureDatabases(host: ProductionHost, request: MeasureRequest): Promise<MeasuredDatabases> {
+  const { deployment } = request;
+  const { runtime, data, database_servers: servers } = deployment;
+  if (runtime.kind !== 'compose' || (servers.length === 0 && data.every(({ file }) => file === undefined))) return [];
+  const containers = parseContainers(await host.ask('containers'), runtime.engine, host.address);
+  return measureDatabasesWith(host, request, {
+    async ask(server, engine, databases) {
+      const running = containers.find(
+        (container) => labelOf(container, 'service') === server.id && container.State.Running,
+      );
+      if (running === undefined) return null;
+      const ask = (login: string) => host.ask('measure_server', [running.Id, login, ...databases], SERVER_ANSWER);
+      const answer = await ask(engine);
+      return answer.status === 0 || ADDRESSING[engine].account === undefined ? answer : ask(`${engine}-peer`);
+    },
+    pathOf: (holder) =>
+      mountedPathOf(holder, deployment, containers) ?? (holder.kind === 'folder' ? holder.path : null),
+  });
+}
+
+/** Returns what a container has mounted where the snapshot has this volume or folder. */
+function mountedPathOf(holder: DataItem, deployment: Deployment, containers: readonly Container[]): string | undefined {
+  for (const container of containers) {
+    for (const { Source, Destination } of container.Mounts ?? []) {
+      const stored = locatePath(deployment, labelOf(container, 'service'), Destination);
+      if (stored?.holder === holder && stored.path === '') return posix.resolve('/', Source);
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,147 @@
+/** Measures the database servers and database files of a system. Its platform says how to reach them. */
+import type { DatabaseId } from '../../../../../contract/databases.ts';
+import type { DatabaseServer, DataItem, Deployment } from '../../../../../contract/snapshot.ts';
+import {
+  type DatabaseEntry,
+  type MeasuredDatabases,
+  unmeasuredDatabase,
+  withinLimits,
+} from '../../../../baselines/databases/measured.ts';
+import { wholeServerItem } from '../../../../databases/core/database-reading.ts';
+import { parseFileTimes } from '../../../../databases/core/evidence.ts';
+import type { DatabaseContent } from '../../../../databases/core/measured-content.ts';
+import type { DatabaseFile, KeyedDigest, ServerMeasurement } from '../../../../databases/measuring.ts';
+import { engineOf, engineOfServer } from '../../../../databases/registry.ts';
+import { isOn } from '../../../../runbooks/system-file/rebuild/data-of-target.ts';
+import { locateDirectory } from '../../../store/locate-path.ts';
+import type { ProductionHost } from '../../production-host.ts';
+import type { HostAnswer } from '../../script/read-script.ts';
+import type { MeasureRequest } from '../request.ts';
+import { shortDigest } from '../short-digest.ts';
+import { NO_DATABASE } from './verbs.ts';
+
+export interface DatabaseAccess {
+  /** Runs the engine's measuring script next to the server. Returns null if the server is not running. */
+  ask(server: DatabaseServer, engine: DatabaseId, databases: readonly string[]): Promise<HostAnswer | null>;
+  /** Returns where a volume or folder really is on this host, or null. */
+  pathOf(holder: DataItem): string | null;
+}
+
+type Request = Pick<MeasureRequest, 'deployment' | 'key' | 'now'>;
+type Item = Pick<DataItem, 'id' | 'name' | 'is_whole_server'> & { is_in_files?: true };
+
+interface FileReading {
+  host: ProductionHost;
+  digest: KeyedDigest;
+  budget: { bytes: number };
+}
+
+/** All database files together must stay well below what one login may receive. */
+const FILE_BYTES = 256 * 1024 ** 2;
+export const SERVER_ANSWER = { maxBytes: 128 * 1024 ** 2, timeoutMs: 300_000 };
+
+/** A client's error is left out, because it can quote a row or a setting. */
+const REASONS = {
+  stopped: 'Its server is not running.',
+  failed: 'Its server could not be queried. Allow the administrator to log in locally.',
+  refused: 'The read-only key cannot measure it. To update the key, run: blackstart system access NAME',
+  tooLarge: 'The database files of this system are too many or too large to sample.',
+  unreadable: 'Its file is not readable. Log in as root, or set "sudo: true" for the host.',
+};
+
+export async function measureDatabasesWith(
+  host: ProductionHost,
+  request: Request,
+  access: DatabaseAccess,
+): Promise<MeasuredDatabases> {
+  const { deployment, key } = request;
+  const digest: KeyedDigest = (value) => shortDigest(key, value);
+  const entries: DatabaseEntry[] = [];
+  for (const server of deployment.database_servers)
+    entries.push(...(await measureServer(server, deployment, access, digest)));
+  const reading = { host, digest, budget: { bytes: FILE_BYTES } };
+  for (const item of deployment.data) {
+    if (item.file === undefined) continue;
+    const { engine, holder: holderId, path } = item.file;
+    const holder = deployment.data.find(({ id }) => id === holderId);
+    const folder = holder === undefined ? null : access.pathOf(holder);
+    const content =
+      folder === null
+        ? { reason: 'No service has its volume mounted.' }
+        : await measureFile(reading, `${folder}/${path}`, engine);
+    if (content === null) continue;
+    if ('reason' in content) entries.push(unmeasuredDatabase(item, content.reason));
+    else entries.push({ ...content, kind: 'database', item: item.id, name: item.name, engine, at: request.now });
+  }
+  return entries.map(withinLimits);
+}
+
+/** A server that only a copy of its files can restore has no data item of its own, but must still come back with its data. */
+function itemsOf(server: DatabaseServer, deployment: Deployment): Item[] {
+  const items = deployment.data.filter((item) => item.file === undefined && isOn(item, server.id));
+  if (items.length > 0 || server.persistence === 'none' || server.load_obstacle === 'replica') return items;
+  const holder = locateDirectory(deployment, server).stored?.holder;
+  return holder === undefined ? [] : [{ ...wholeServerItem(server.id), id: holder.id, is_in_files: true }];
+}
+
+async function measureServer(
+  server: DatabaseServer,
+  deployment: Deployment,
+  access: DatabaseAccess,
+  digest: KeyedDigest,
+): Promise<DatabaseEntry[]> {
+  const { id: engine, measuring } = engineOfServer(server);
+  if (measuring.kind !== 'server') return [];
+  const items = itemsOf(server, deployment);
+  const unmeasured = (reason: string): DatabaseEntry[] => items.map((item) => unmeasuredDatabase(item, reason));
+  const names = items.filter(({ is_whole_server }) => is_whole_server !== true).map(({ name }) => name);
+  const answer = await access.ask(server, engine, names);
+  if (answer === null) return unmeasured(REASONS.stopped);
+  const measured = answer.status === 0 ? measuring.parse(answer.stdout.toString(), digest) : null;
+  if (measured === null) return unmeasured(answer.isRefused ? REASONS.refused : REASONS.failed);
+  const { at, accounts, settings } = measured;
+  const databases = items.flatMap((item): DatabaseEntry[] => {
+    const content = item.is_whole_server === true ? wholeServer(measured) : measured.databases.get(item.name);
+    if (content === undefined && measured.isPartial !== true) return [];
+    if (content == null) return [unmeasuredDatabase(item, REASONS.failed)];
+    return [
+      { ...content, kind: 'database', item: item.id, name: item.name, engine, at, is_in_files: item.is_in_files },
+    ];
+  });
+  return [...databases, { kind: 'server', item: `server:${server.id}`, name: server.id, engine, accounts, settings }];
+}
+
+function wholeServer({ databases }: ServerMeasurement): DatabaseContent {
+  const tables = [...databases].flatMap(([database, content]) =>
+    (content?.tables ?? []).map((table) => ({ ...table, name: `${database}.${table.name}` })),
+  );
+  return databases.get('') ?? { tables, objects: [] };
+}
+
+/** Returns null if the file does not exist. */
+async function measureFile(
+  { host, digest, budget }: FileReading,
+  path: string,
+  engine: DatabaseId,
+): Promise<DatabaseContent | { reason: string } | null> {
+  const { measuring, file: { companions = [] } = {} } = engineOf(engine);
+  const answers = await Promise.all(['', ...companions].map((suffix) => host.ask('database_stat', [path, suffix])));
+  if (answers[0]?.status === NO_DATABASE || measuring.kind !== 'file') return null;
+  // Without its log, the database would seem to have fewer rows.
+  const failed = answers.find(({ status }) => status !== 0 && status !== NO_DATABASE);
+  if (failed !== undefined) return { reason: failed.isRefused ? REASONS.refused : REASONS.unreadable };
+  const file: DatabaseFile = {
+    async stat(suffix) {
+      const { stdout } = await host.ask('database_stat', [path, suffix]);
+      return parseFileTimes(stdout.toString()).get('.') ?? null;
+    },
+    async read(suffix, blockBytes, blocks) {
+      if (budget.bytes <= 0) return Buffer.of();
+      const { stdout } = await host.ask('database_blocks', [path, suffix, String(blockBytes), ...blocks.map(String)]);
+      budget.bytes -= stdout.length;
+      return stdout;
+    },
+  };
+  const content = await measuring.measure(file, digest);
+  return budget.bytes > 0 ? content : { reason: REASONS.tooLarge };
+}
