@@ -58,8 +58,6 @@ interface FileEngine<T> {
   companions: readonly string[];
   /** Returns the absolute path of the database that an application's variable names, or null. */
   namedBy(variable: string, value: string): string | null;
-  /** A POSIX shell script that lists the tables of the file `$1` without a client. It may also list dropped ones. */
-  tablesScript: string;
   targetFor(path: string, owner: string | undefined): T;
 }
 

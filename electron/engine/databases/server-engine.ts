@@ -21,8 +21,7 @@ export interface ServerEngine<T = DatabaseTarget> {
 
   /**
    * A POSIX shell script that runs next to the server with `sh -c`, and describes it without changing it. It finds the
-   * login itself, and exits with an error if none works. Outside a container, `$BLACKSTART_PORT` is set. If `$0` is `tables`,
-   * it lists the tables of the database `$1` instead.
+   * login itself, and exits with an error if none works. Outside a container, `$BLACKSTART_PORT` is set.
    */
   readScript: string;
   /** True if the script needs the container's arguments, one a line, in `$BLACKSTART_COMMAND`. */

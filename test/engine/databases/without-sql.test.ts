@@ -13,6 +13,7 @@ import { databaseOf } from '../../../electron/engine/databases/registry.ts';
 import { readLocalProject } from '../../../electron/engine/platforms/compose/read/read-local-project.ts';
 import { BackupSamples } from '../../../electron/engine/snapshots/checks/data/backup-samples.ts';
 import { judgeServerRestores } from '../../../electron/engine/snapshots/checks/judge-server-restores.ts';
+import { measureLocalDatabase } from '../../support/measure-databases.ts';
 import { mongoArchive } from '../../support/mongo-dump.ts';
 import { installMongoDb } from '../../support/mongodb.ts';
 import { makeBench } from '../../support/probe.ts';
@@ -163,7 +164,15 @@ describe('MongoDB', { timeout: 600_000 }, () => {
     if (reading === null) throw new Error('The server was not read.');
     old.ask('db.createUser({user: "late", pwd: "two", roles: []}); db.items.insertOne({})');
     expect(reading.server.version).toMatch(shell === 'mongosh' ? /^8\./u : /^4\./u);
-    expect(execute(['sh', '-c', server.readScript, 'tables', 'shop'], old.env).toString()).toBe('items\n');
+    old.ask('db.visits.insertMany(Array.from({length: 3000}, () => ({})))');
+    const [measured] = await measureLocalDatabase({ engine: 'mongodb', name: 'shop', env: old.env });
+    const tables = measured?.kind === 'database' ? measured.tables : [];
+    expect(Object.fromEntries(tables.map(({ name, rows }) => [name, rows?.estimate]))).toEqual({
+      items: 1,
+      visits: 3000,
+    });
+    expect(tables.map(({ existed }) => existed?.at(-1)?.share)).toEqual(expect.arrayContaining([1, 0.95]));
+    old.ask('db.visits.drop()');
 
     expect(execute(wrap(fresh, server.stateCommand(fresh.target, true)), fresh.env).toString()).toBe('t\n');
     const statements = server.prepare(

@@ -1,12 +1,5 @@
 #!/bin/sh
 # Follows session.sh. Prints one JSON object.
-if [ "$0" = tables ]; then
-  shell '
-    for (const entry of db.getSiblingDB(args[0]).getCollectionInfos())
-      if (entry.type !== "view" && !entry.name.startsWith("system.")) say(entry.name);
-  ' "$1"
-  exit
-fi
 shell '
   const settings = ask({ getCmdLineOpts: 1 }).parsed;
   const state = ask({ isMaster: 1 });

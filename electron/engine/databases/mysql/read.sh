@@ -2,11 +2,6 @@
 # Prints rows whose first column is their type. A random root password leaves only the application's account, which
 # cannot see other databases, so the folders of the data directory are listed too.
 # shellcheck disable=SC2154 # session.sh sets the variables.
-if [ "$0" = tables ]; then
-  run --database="$1" -r -e "select table_name from information_schema.tables
-    where table_schema = database() and table_type not in ('VIEW', 'SEQUENCE')"
-  exit
-fi
 run -e "select 'server', version(), @@port, substring_index(current_user(), '@', 1);
   select 'database', schema_name, default_character_set_name, default_collation_name from information_schema.schemata" || exit
 if [ "$user" = root ]; then

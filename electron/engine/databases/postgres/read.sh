@@ -35,13 +35,6 @@ each="select jsonb_build_object('database', current_database(),
     from pg_extension where extname = 'pg_cron' and current_setting('is_superuser')::bool \\gexec"
 names=$(run -c "select regexp_replace(encode(convert_to(datname, 'UTF8'), 'hex'), '..', '%\\&', 'g')
   from pg_database where datallowconn and not datistemplate and has_database_privilege(oid, 'connect')") || exit
-if [ "$0" = tables ]; then
-  export PGDATABASE="$1"
-  run -c "select oid::regclass from pg_class c where relkind in ('r', 'p') and oid >= 16384
-    and not exists (select from pg_inherits where inhrelid = c.oid)
-    and not exists (select from pg_depend where objid = c.oid and deptype = 'e')"
-  exit
-fi
 {
   echo "select jsonb_build_object('version', current_setting('server_version'), 'user', current_user,
     'port', current_setting('port')::int, 'archiving', current_setting('archive_mode') <> 'off',

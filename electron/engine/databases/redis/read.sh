@@ -1,9 +1,5 @@
 #!/bin/sh
 # Follows login.sh. Prints NAME:VALUE lines.
-if [ "$0" = tables ]; then
-  $BLACKSTART_CLIENT info keyspace | sed -n 's/^\(db[0-9]*\):.*/\1/p'
-  exit
-fi
 $BLACKSTART_CLIENT info | tr -d '\r' | grep -E '^((redis|valkey)_version|(redis|server)_mode|tcp_port|role|aof_enabled):' || exit
 # CONFIG may be disabled, and these lines are then missing.
 for name in save dir; do

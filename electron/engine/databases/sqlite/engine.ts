@@ -1,6 +1,5 @@
 /** SQLite. A database is a file, so there is no server. */
 import type { DatabaseTarget } from '../../../contract/databases.ts';
-import { scriptFile } from '../../base/shell/script-file.ts';
 import type { DatabaseEngine } from '../engine.ts';
 import { STANDARD_QUOTES } from '../core/connect.ts';
 import { intoSqlite } from './load.ts';
@@ -33,7 +32,6 @@ export const sqlite = {
       // Other embedded stores also name their files *.db.
       return path !== undefined && /sqlite|^DATABASE_URL /iu.test(`${variable} ${value}`) ? path : null;
     },
-    tablesScript: scriptFile(new URL('./tables.sh', import.meta.url)),
     targetFor: (path, owner) => ({ sqlite: path, owner }),
   },
 } satisfies DatabaseEngine<DatabaseTarget<'sqlite'>>;

@@ -13,9 +13,6 @@ function caseOf({ id, server }: EngineWithServer): string {
   return `${products.join(' | ')}) account=${account} needs_command=${server.needsCommand === true ? 'yes' : ''} script=${shellText(server.readScript)} ;;`;
 }
 
-const FILE_CASES = ENGINES.flatMap(({ id, file }) =>
-  file === undefined ? [] : `${id}) account= script=${shellText(file.tablesScript)} ;;`,
-);
 const FILE_KINDS = ENGINES.flatMap(
   ({ id, file }) => file?.endings.map((ending) => `${id} ${ending} ${file.header}`) ?? [],
 );
@@ -24,7 +21,6 @@ export const DATABASE_SCRIPTS = [
   `file_kinds=${shellText(FILE_KINDS.join('\n'))}`,
   'reader() { case $1 in',
   ...SERVER_ENGINES.map(caseOf),
-  ...FILE_CASES,
   '*) refuse "$1" ;;',
   'esac; }',
 ].join('\n');
