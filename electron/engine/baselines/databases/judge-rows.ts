@@ -9,6 +9,11 @@ const FAR_FEWER = 0.8;
 /** This many rows may belong to transactions that were open when the backup started. */
 const IN_FLIGHT = { steady: 1, volatile: 10 };
 
+const TOO_LARGE: Verdict = {
+  is: 'undecided',
+  reason: 'It is too large to count, and the server has no reliable estimate. Run ANALYZE on it.',
+};
+
 const fewest = (table: MeasuredTable): number => table.rows?.min ?? 0;
 const most = (table: MeasuredTable): number => table.rows?.max ?? Infinity;
 
@@ -87,7 +92,8 @@ function isStale(table: MeasuredTable, found: MeasuredTable, { all, cutoff }: Ti
 export function judgeAgainstProduction(table: MeasuredTable, found: MeasuredTable, timeline: Timeline): Verdict | null {
   const isBusy = isVolatile(table.name, timeline);
   if (!isBusy && isStale(table, found, timeline)) return { is: 'lost', note: 'its data is older than the backup' };
-  if (!looksSmaller(found, table)) return null;
+  const hasNoEstimate = table.rows?.max === null && table.rows.estimate === table.rows.min;
+  if (!looksSmaller(found, table)) return hasNoEstimate ? TOO_LARGE : null;
   if (table.lifetime === 'unlogged') return explained('its rows do not survive a crash');
   const lacks = (required: number | null): boolean => lacksRows(most(found), required ?? 0, isBusy);
   if (timeline.after === undefined) return !isBusy && lacks(fewest(table)) ? LOST_UNLESS_DELETED : MAY_BE_DELETED;
@@ -105,7 +111,7 @@ export function judgeAgainstProduction(table: MeasuredTable, found: MeasuredTabl
 export function judgeAgainstBackup(table: MeasuredTable, found: MeasuredTable): Verdict | null {
   if (!looksSmaller(found, table)) return null;
   if (lacksRows(most(found), fewest(table))) return LOST;
-  return { is: 'undecided', reason: 'It is too large to count, and the server has no reliable estimate.' };
+  return TOO_LARGE;
 }
 
 /** Returns why a rebuilt system may have removed rows after the restore, or null. */

@@ -18,8 +18,8 @@ export interface Timeline {
   after: IndexedDatabase | undefined;
 }
 
-/** A slow dump writes about this many rows in a millisecond. */
-const ROWS_PER_MS = 20;
+/** A compressed dump writes about this many rows in a millisecond. */
+const ROWS_PER_MS = 200;
 /** A file without a recorded start may have been copied this long after the dump. */
 const COPY_DELAY_MS = 6 * HOUR_MS;
 

@@ -45,11 +45,11 @@ export function estimated(estimate: number, standardError: number, seen: number)
   };
 }
 
-/** Estimates a total from the counts in some of its equally sized parts. */
+/** Estimates a total from the counts in evenly spaced parts. Neighbours give the error, so one long gap adds little. */
 export function extrapolate(counts: readonly number[], parts: number): RowCount {
   const seen = counts.reduce((sum, count) => sum + count, 0);
   const mean = seen / counts.length;
-  const squares = counts.reduce((sum, count) => sum + (count - mean) ** 2, 0);
+  const squares = counts.reduce((sum, count, index) => sum + (count - (counts[index - 1] ?? count)) ** 2 / 2, 0);
   // Equal counts do not prove that all other parts are equal too, so one empty part is assumed.
   return estimated(mean * parts, (parts * Math.sqrt(squares + mean ** 2)) / counts.length, seen);
 }

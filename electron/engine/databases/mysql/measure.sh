@@ -31,8 +31,8 @@ privileged="select json_object('account', concat(user, '@', host)) from mysql.us
       left join performance_schema.persisted_variables p using (variable_name)
     where variable_source not in ('COMPILED', 'DYNAMIC') or p.variable_value is not null */;"
 
-# Generates the statements for each table. A key's range is probed in 16 windows, which gives the size of a large table.
-windows=$(seq 0 15 | sed 's/.*/(select count(*) from @table where @key between @low + @step * & and @low + @step * & + 499)/' | tr '\n' ,)
+# Generates the statements for each table. A key's range is probed in 32 windows, which gives the size of a large table.
+windows=$(seq 0 31 | sed 's/.*/(select count(*) from @table where @key between @low + @step * & and @low + @step * & + 499)/' | tr '\n' ,)
 windows=$(echo "${windows%,}" | sed "s/@table/', name, '/g; s/@key/', counter, '/g")
 counts="select concat(
     'select json_object(''counted'', ', label, ', ''in'', database(), ''rows'', count(*), ''is_cut'', count(*) = $counted_rows,',
@@ -41,7 +41,7 @@ counts="select concat(
     ' from (select ', created, ' as created from ', name, ' where unix_timestamp() < $deadline limit $counted_rows) sample',
     ' having unix_timestamp() < $deadline;',
     coalesce(concat(' set @low = null; select min(', counter, '), max(', counter, ') into @low, @high from ', name,
-      '; set @step = (@high - @low - 499) div 15; select json_object(''probed'', ', label, ', ''in'', database(), ''low'', @low, ''high'', @high,',
+      '; set @step = (@high - @low - 499) div 31; select json_object(''probed'', ', label, ', ''in'', database(), ''low'', @low, ''high'', @high,',
       ' ''windows'', if(@step > 500, concat_ws('','', $windows), null));'), ''))
   from (select min($(quoted table_name)) as name, min(quote(table_name)) as label,
       if(sum(column_key = 'PRI') = 1, min(if(column_key = 'PRI' and extra like '%auto_increment%', $(quoted column_name), null)), null) as counter,
@@ -52,9 +52,17 @@ counts="select concat(
       and table_name in (select table_name from information_schema.tables where $is_table and engine not in ('FEDERATED', 'CONNECT', 'SPIDER'))
     group by hex(table_name) limit 5000) listed;"
 
+# InnoDB has no update time for a table that is unchanged since the server started, or that has left a full cache.
+uptime=$(run -e "show global status like 'Uptime'" | cut -f 2)
+started=null
+[ -z "$uptime" ] || started=$(($(date +%s) - uptime))
+
 # The last line says that the lists before it are complete.
-catalogue="select json_object('table', table_name, 'in', database(), 'estimate', table_rows, 'next', auto_increment, 'engine', engine,
-    'created', unix_timestamp(create_time), 'updated', unix_timestamp(update_time)) from information_schema.tables where $is_table;
+catalogue="select if(count(*) < @@table_definition_cache / 2, $started, null) into @started from information_schema.tables
+    where table_schema not in ('information_schema', 'performance_schema', 'sys');
+  select json_object('table', table_name, 'in', database(), 'estimate', table_rows, 'next', auto_increment, 'engine', engine,
+    'created', unix_timestamp(create_time), 'updated', coalesce(unix_timestamp(update_time), if(create_options like '%partitioned%', null, @started)))
+    from information_schema.tables where $is_table;
   select json_object('kind', 'view', 'name', table_name, 'in', database()) from information_schema.views where table_schema = database();
   select json_object('kind', 'routine', 'name', routine_name, 'in', database(), 'created', unix_timestamp(created))
     from information_schema.routines where routine_schema = database();

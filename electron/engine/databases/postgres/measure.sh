@@ -72,8 +72,9 @@ anchors="select json_build_object('xid', min($(full_xid a.xmin)), 'created_file'
 # Generates one statement for each table. Even asking for its size would wait for an exclusive lock.
 counts="set statement_timeout = '5s';
   select case when relhassubclass then
-      format('select json_build_object(''counted'', %s, ''in'', current_database(), ''rows'', count(*), ''is_cut'', count(*) = $counted_rows)
-        from (select from %s limit $counted_rows) sample having now() < to_timestamp($deadline)', id, id::regclass)
+      format('select json_build_object(''counted'', %s, ''in'', current_database(), ''rows'', count(*), ''is_cut'', count(*) = $counted_rows,
+          ''estimate'', (select sum(greatest(reltuples, 0)::bigint) from pg_inherits join pg_class c on c.oid = inhrelid where inhparent = %1\$s))
+        from (select from %2\$s limit $counted_rows) sample having now() < to_timestamp($deadline)', id, id::regclass)
     else format('with sample as (select (ctid::text::point)[0] as page, %3\$s - ((%3\$s - xmin::text::bigint) & 4294967295) as xid, %4\$s as created
           from %2\$s tablesample system (%5\$s) repeatable (1) where now() < to_timestamp($deadline))
         select json_build_object(''counted'', %1\$s, ''in'', current_database(), ''rows'', count(*), ''percent'', %5\$s,

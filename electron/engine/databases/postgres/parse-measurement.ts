@@ -52,6 +52,7 @@ const Sample = z.object({
   rows: z.number(),
   is_cut: z.boolean().default(false),
   percent: z.number().positive().default(100),
+  estimate: MaybeNumber,
   squares: MaybeNumber,
   xids: z.array(z.number()).nullish(),
   mean_date: MaybeNumber,
@@ -161,8 +162,8 @@ function describeRows(sample: Sample | undefined, timeOf: TimeOf): Omit<Measured
 }
 
 /** Each page is in the sample with the same probability. This needs no statistics, and is right for a bloated table. */
-function countRows({ rows, is_cut: isCut, percent, squares = 0 }: Sample): RowCount {
-  if (isCut) return { estimate: rows, min: rows, max: null };
+function countRows({ rows, is_cut: isCut, estimate = 0, percent, squares = 0 }: Sample): RowCount {
+  if (isCut) return { estimate: Math.max(rows, estimate), min: rows, max: null };
   if (percent >= 100) return exactly(rows);
   const share = percent / 100;
   const count = estimated(rows / share, Math.sqrt(squares * (1 - share)) / share, rows);
