@@ -3,8 +3,11 @@ import type { Snapshot } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
 
 /** A job is paused even if the system file does not list it, because it may have been added since. */
-export function pausedServices({ workloads }: Snapshot, { paused = [], not_paused = [] }: SnapshotSettings): string[] {
+export function pausedServices({ workloads, runtime }: Snapshot, { paused = [], not_paused = [] }: SnapshotSettings): string[] {
+  // A system file may name a unit without its suffix.
+  const isListed = (name: string, list: readonly string[]): boolean =>
+    list.includes(name) || (runtime.kind === 'systemd' && list.includes(name.replace(/\.service$/u, '')));
   return workloads
-    .filter(({ name, role }) => paused.includes(name) || (role === 'job' && !not_paused.includes(name)))
+    .filter(({ name, role }) => isListed(name, paused) || (role === 'job' && !isListed(name, not_paused)))
     .map(({ name }) => name);
 }

@@ -1,0 +1,90 @@
+import { expect, it } from 'vitest';
+import { SnapshotManifest } from '../../../electron/contract/snapshot.ts';
+import { missingService } from '../../../electron/engine/baselines/services/judge-state.ts';
+import type { MeasuredService } from '../../../electron/engine/baselines/services/measured.ts';
+import { waitForDatabase } from '../../../electron/engine/rebuild/database-tasks.ts';
+import { judgeStopped } from '../../../electron/engine/rebuild/failed-services.ts';
+import { requestPage } from '../../../electron/engine/rebuild/health-tasks.ts';
+import type { TaskContext } from '../../../electron/engine/rebuild/task.ts';
+import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
+import { sampleImage, sampleReading, sampleWorkload } from '../../support/snapshots.ts';
+import { steppedClock } from '../../support/stepped-clock.ts';
+
+const image = await sampleImage('desk:1');
+const reading = await sampleReading({ values: { workloads: { proxy: { command: ['--to', 'web:80'], environment: {} } } } });
+const manifest = SnapshotManifest.parse({
+  ...reading.deployment,
+  workloads: [
+    sampleWorkload('proxy', image, { role: 'proxy', ports: [{ address: '', port: 80, inner_port: 80, protocol: 'tcp' }] }),
+    sampleWorkload('db', image, { role: 'database' }),
+    sampleWorkload('web', image),
+    sampleWorkload('metrics', image),
+  ],
+  database_servers: [
+    { id: 'db', engine: 'postgres', version: '15', administrator: 'desk', port: 5432, available_extensions: [], databases: [], accounts: [] },
+  ],
+  format: 1,
+  system: 'desk',
+  taken_at: '2026-01-01T00:00:00Z',
+  files: [],
+  secrets: [],
+  commands: [],
+  private_digest: image.id,
+  settings_digest: image.id,
+  sealed: { recipient: '', files: image.id, values: image.id },
+  stored_images: [],
+});
+
+/** Stands in for a host on which one service has exited, and every check fails. */
+function standInHost(exited: string, isLive = false) {
+  const clock = steppedClock(0);
+  const printed: string[] = [];
+  const snapshot = { ...manifest, id: 'latest' };
+  const services = manifest.workloads.map(({ name }): MeasuredService => ({ ...missingService(name), state: name === exited ? 'exited' : 'running' }));
+  const context: TaskContext = {
+    args: { status: '200', within: '5m', place: 'data' },
+    values: { health_endpoint: '127.0.0.1:80' },
+    defaults: {},
+    isLive,
+    system: { system: 'desk', places: { db: { container: 'db', on: 'server' }, data: { postgres: 'desk', on: 'db' } } },
+    settings: { compose: 'desk', on: 'server' },
+    hosts: null,
+    records: null,
+    store: new SnapshotStore('/nonexistent'),
+    snapshot: () => snapshot,
+    measure: async () => snapshot,
+    open: async () => ({ ...reading, snapshot }),
+    run: async () => ({ ok: false, isStarted: true, hostKey: undefined, stdout: '', stderr: '', error: 'No answer.' }),
+    findRestorePoint: async () => null,
+    services: { list: async () => services, readLog: async (name) => [`Log of ${name}`] },
+    print: (line) => void printed.push(line),
+    env: {},
+    runDir: '',
+    clock: { ...clock, sleep: async (ms) => clock.suspend(ms) },
+    signal: new AbortController().signal,
+  };
+  return { context, printed, seconds: () => clock.now() / 1000 };
+}
+
+it.each([
+  ['proxy', requestPage],
+  ['web', requestPage],
+  ['db', waitForDatabase],
+])('stops waiting when %s has exited, and shows its log', async (name, task) => {
+  const { context, printed, seconds } = standInHost(name);
+  expect((await task(context)).problem).toContain(`Service ${name}: Exited. Its log ends with: Log of ${name}`);
+  expect(printed).toContain(`  Log of ${name}`);
+  expect(seconds()).toBeLessThan(6);
+});
+
+it('gives a slow application its time although a side service has exited', async () => {
+  const { context, printed, seconds } = standInHost('metrics');
+  await requestPage(context);
+  expect(seconds()).toBeGreaterThanOrEqual(300);
+  expect(printed).toContain('  Log of web');
+});
+
+it('lets a stopped side service fail a rehearsal without a baseline, but not a live recovery', async () => {
+  expect((await judgeStopped(standInHost('metrics').context, ['metrics'])).problem).toContain('Log of metrics');
+  expect(await judgeStopped(standInHost('metrics', true).context, ['metrics'])).toEqual({});
+});
