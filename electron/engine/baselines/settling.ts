@@ -81,7 +81,6 @@ export class Settling {
     const uptime = pair.found.uptime_seconds ?? elapsed;
     const waitUpTo = (seconds: number): Pending[] => (uptime < this.#limit(seconds) ? [pendingOf(row)] : []);
     if (fault !== null && !this.#isOpen(row)) return waitUpTo(UPTIME_SECONDS.withoutEvidence);
-    if (fault === null && this.#hasFailure) return [];
     if (fault?.code === 'down' || awaitsHealthCheck(pair)) return waitUpTo(PATIENCE.total);
     if (fault !== null) return waitUpTo(fault.code === 'ports' ? PATIENCE.start : PATIENCE.recovery);
     const seconds = secondsToProve(pair);

@@ -11,7 +11,7 @@ import { parseAddressMap } from './addresses.ts';
 import { describeRenewal, isOfHealthCheck } from './expired-certificates.ts';
 import { isInstallerPage } from './installer-pages.ts';
 import { isWildcard } from './judge-host.ts';
-import { ServiceWatch } from './service-watch.ts';
+import { serviceOnPort, ServiceWatch } from './service-watch.ts';
 import { type CommandResult, type RebuildTask, type TaskContext, waitUntil } from './task.ts';
 
 const SERVES_PAGES: readonly Workload['role'][] = ['proxy', 'application'];
@@ -118,10 +118,7 @@ async function waitForPage(context: TaskContext, watch: ServiceWatch): Promise<P
 export const requestPage: RebuildTask = async (context) => {
   const { status = '', contains = '', within = '' } = context.args;
   const { health_url: url = '', health_endpoint: endpoint = '' } = context.values;
-  const asked = context
-    .snapshot()
-    .workloads.find(({ ports }) => ports.some(({ port }) => endpoint.endsWith(`:${port}`)));
-  const watch = new ServiceWatch(context, asked?.name);
+  const watch = new ServiceWatch(context, serviceOnPort(context, Number(endpoint.split(':').at(-1))));
   const { fault, rejection, expired } = await waitForPage(context, watch);
   const outcome = watch.hasGivenUp ? 'failed' : `did not pass within ${within}`;
   const isVerified = url.startsWith('https:') && rejection === null;

@@ -3,7 +3,10 @@ import type { Snapshot } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
 
 /** A job is paused even if the system file does not list it, because it may have been added since. */
-export function pausedServices({ workloads, runtime }: Snapshot, { paused = [], not_paused = [] }: SnapshotSettings): string[] {
+export function pausedServices(
+  { workloads, runtime }: Snapshot,
+  { paused = [], not_paused = [] }: SnapshotSettings,
+): string[] {
   // A system file may name a unit without its suffix.
   const isListed = (name: string, list: readonly string[]): boolean =>
     list.includes(name) || (runtime.kind === 'systemd' && list.includes(name.replace(/\.service$/u, '')));

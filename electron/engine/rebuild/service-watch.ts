@@ -113,7 +113,15 @@ async function listRelevant(context: TaskContext, asked: string | undefined): Pr
   return [...new Set([...reached, ...running.filter(({ role }) => role === 'database')])];
 }
 
-/** Watches the container in which the health check's command runs, or else all services. */
+export const serviceOnPort = ({ snapshot }: TaskContext, wanted: number): string | undefined =>
+  snapshot().workloads.find(({ ports }) => ports.some(({ port }) => port === wanted))?.name;
+
+function portInCommand(command: readonly string[]): number {
+  const url = URL.parse(/https?:\/\/[^\s'"]+/u.exec(command.join(' '))?.[0] ?? '');
+  return url === null ? Number.NaN : Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+}
+
+/** Watches the container in which the health check's command runs, the service that it requests, or else all services. */
 export function watchHealthCommand(context: TaskContext): ServiceWatch {
   const { works, places = {} } = context.system;
   const target = places[works?.on ?? ''];
@@ -121,5 +129,6 @@ export function watchHealthCommand(context: TaskContext): ServiceWatch {
   const [service] = [target, parent].flatMap((place) =>
     typeof place === 'object' && 'container' in place ? (place.container ?? []) : [],
   );
-  return new ServiceWatch(context, service);
+  const command = works !== undefined && 'run' in works ? works.run : [];
+  return new ServiceWatch(context, service ?? serviceOnPort(context, portInCommand(command)));
 }

@@ -5,23 +5,38 @@ import type { MeasuredService } from '../../../electron/engine/baselines/service
 import { waitForDatabase } from '../../../electron/engine/rebuild/database-tasks.ts';
 import { judgeStopped } from '../../../electron/engine/rebuild/failed-services.ts';
 import { requestPage } from '../../../electron/engine/rebuild/health-tasks.ts';
+import { watchHealthCommand } from '../../../electron/engine/rebuild/service-watch.ts';
 import type { TaskContext } from '../../../electron/engine/rebuild/task.ts';
 import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
 import { sampleImage, sampleReading, sampleWorkload } from '../../support/snapshots.ts';
 import { steppedClock } from '../../support/stepped-clock.ts';
 
 const image = await sampleImage('desk:1');
-const reading = await sampleReading({ values: { workloads: { proxy: { command: ['--to', 'web:80'], environment: {} } } } });
+const reading = await sampleReading({
+  values: { workloads: { proxy: { command: ['--to', 'web:80'], environment: {} } } },
+});
 const manifest = SnapshotManifest.parse({
   ...reading.deployment,
   workloads: [
-    sampleWorkload('proxy', image, { role: 'proxy', ports: [{ address: '', port: 80, inner_port: 80, protocol: 'tcp' }] }),
+    sampleWorkload('proxy', image, {
+      role: 'proxy',
+      ports: [{ address: '', port: 80, inner_port: 80, protocol: 'tcp' }],
+    }),
     sampleWorkload('db', image, { role: 'database' }),
     sampleWorkload('web', image),
     sampleWorkload('metrics', image),
   ],
   database_servers: [
-    { id: 'db', engine: 'postgres', version: '15', administrator: 'desk', port: 5432, available_extensions: [], databases: [], accounts: [] },
+    {
+      id: 'db',
+      engine: 'postgres',
+      version: '15',
+      administrator: 'desk',
+      port: 5432,
+      available_extensions: [],
+      databases: [],
+      accounts: [],
+    },
   ],
   format: 1,
   system: 'desk',
@@ -40,7 +55,10 @@ function standInHost(exited: string, isLive = false) {
   const clock = steppedClock(0);
   const printed: string[] = [];
   const snapshot = { ...manifest, id: 'latest' };
-  const services = manifest.workloads.map(({ name }): MeasuredService => ({ ...missingService(name), state: name === exited ? 'exited' : 'running' }));
+  const services = manifest.workloads.map(({ name }): MeasuredService => ({
+    ...missingService(name),
+    state: name === exited ? 'exited' : 'running',
+  }));
   const context: TaskContext = {
     args: { status: '200', within: '5m', place: 'data' },
     values: { health_endpoint: '127.0.0.1:80' },
@@ -75,6 +93,18 @@ it.each([
   expect((await task(context)).problem).toContain(`Service ${name}: Exited. Its log ends with: Log of ${name}`);
   expect(printed).toContain(`  Log of ${name}`);
   expect(seconds()).toBeLessThan(6);
+});
+
+it('gives up on a command that requests the port of an exited service', async () => {
+  const { context } = standInHost('proxy');
+  const watch = watchHealthCommand({
+    ...context,
+    system: { system: 'desk', works: { run: ['curl', 'http://localhost/'] } },
+  });
+  await context.clock.sleep(2_000);
+  expect(await watch.isHopeless()).toBe(false);
+  await context.clock.sleep(2_000);
+  expect(await watch.isHopeless()).toBe(true);
 });
 
 it('gives a slow application its time although a side service has exited', async () => {
