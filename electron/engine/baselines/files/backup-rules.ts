@@ -2,6 +2,7 @@
 import { parentOf } from '../../backups/streamed/entry-tree.ts';
 import { BackupTimeline, type Order } from './backup-timeline.ts';
 import { countPresences, type Fate, type FileRules } from './findings.ts';
+import { fingerprintsOf } from './fingerprints.ts';
 import type { FileGroup, MeasuredTree, TreeEntry } from './measured.ts';
 import { LIKENESS, Moves } from './moves.ts';
 import { below, isDatabaseFile, isWithin, lineageOf } from './paths.ts';
@@ -73,8 +74,10 @@ class LaterBaselineRules implements FileRules {
   readonly #timeline: BackupTimeline;
   /** The baselines from before the backup, oldest first. */
   readonly #earlier: readonly TreeIndex[];
+  readonly #untouched: Moves;
+  readonly #rotated: Moves;
   readonly #moves: readonly Moves[];
-  readonly #possibleMoves: Moves;
+  readonly #possibleMoves: readonly Moves[];
   readonly #emptyBefore = new Map<string, boolean>();
   /** How many files of the backup may be production's under another name, where names are not all known. */
   #spare: number | undefined;
@@ -88,12 +91,10 @@ class LaterBaselineRules implements FileRules {
     const gone = backup.files.filter((file) => !production.has(file));
     const replaced = backup.files.filter(({ path }) => (production.get(path)?.born ?? 0) > timeline.latestStart);
     const vacated = backup.files.filter((file) => production.find(file) !== 'present');
-    this.#moves = [
-      new Moves(vacated, LIKENESS.untouched),
-      new Moves(gone, LIKENESS.name),
-      new Moves([...gone, ...replaced], LIKENESS.stem),
-    ];
-    this.#possibleMoves = new Moves(gone, LIKENESS.kind);
+    this.#untouched = new Moves(vacated, LIKENESS.untouched);
+    this.#rotated = new Moves(vacated, (file) => `${LIKENESS.name(file)}/${LIKENESS.untouched(file)}`);
+    this.#moves = [new Moves(gone, LIKENESS.name), new Moves(replaced, LIKENESS.stem)];
+    this.#possibleMoves = [new Moves(gone, LIKENESS.stem), new Moves(gone, LIKENESS.kind)];
   }
 
   absent(file: TreeEntry): Fate {
@@ -102,11 +103,15 @@ class LaterBaselineRules implements FileRules {
     if (atPath === 'before') return 'missing';
     const created = timeline.orderOfArrival(file, this.#inVolumeSince(file));
     if (this.#wasAlwaysThere(file) || this.#isInUnchangedFolder(file)) return 'missing';
+    // Rotated folders such as daily.0 and daily.1 swap their names, and have many file names in common.
+    if (timeline.hasStayed(file)) return this.#rotated.claim(file) ? 'moved' : 'missing';
+    if (this.#untouched.claim(file)) return 'moved';
     if (created !== 'after' && this.#moves.some((moves) => moves.claim(file))) return 'moved';
-    if (created === 'before') return this.#possibleMoves.claim(file) || this.#takeSpare(1) ? 'undated' : 'missing';
+    if (created === 'before')
+      return this.#possibleMoves.some((moves) => moves.claim(file)) || this.#takeSpare(1) ? 'undated' : 'missing';
     if (this.#isInOmittedFolder(file)) return 'missing';
     if (atPath === 'around' || created === 'around') return 'concurrent';
-    if (timeline.orderOf(file.born ?? file.mtime) === 'after' || this.#moves[0]?.claim(file) === true) return 'newer';
+    if (timeline.orderOf(file.born ?? file.mtime) === 'after') return 'newer';
     return this.#earlier.at(-1)?.find(file) === 'absent' ? 'newer' : 'undated';
   }
 
@@ -124,15 +129,25 @@ class LaterBaselineRules implements FileRules {
     return timeline.isCopied ? 'altered' : 'undated';
   }
 
-  grouped({ ctime, since }: FileGroup, presence: 'absent' | 'resized', count: number): Fate {
+  grouped(group: FileGroup, presence: 'absent' | 'resized', count: number): Fate {
+    const { ctime, since } = group;
     const orderOf = (time: number): Order => {
       const order = this.#timeline.orderOf(time);
       return order === 'around' && this.#timeline.isFresh ? 'before' : order;
     };
+    if (orderOf(ctime) === 'before' && this.#hadSamePaths(group, presence)) return presence === 'absent' ? 'missing' : 'altered';
     if (presence === 'resized') return orderOf(Math.max(ctime, since)) === 'before' ? 'altered' : 'undated';
     if (orderOf(since) === 'before') return 'missing';
     // A group's time is that of its newest file, which says nothing about the others.
     return orderOf(ctime) === 'before' && !this.#takeSpare(count) ? 'missing' : 'undated';
+  }
+
+  /** Whether the last baseline before the backup rules out that a folder was renamed. */
+  #hadSamePaths(group: FileGroup, presence: 'absent' | 'resized'): boolean {
+    const before = this.#earlier.at(-1);
+    const affected = fingerprintsOf(group).filter((fingerprint) => this.#backup.findFingerprint(fingerprint) === presence);
+    // A few fingerprints match by chance.
+    return affected.filter((fingerprint) => before?.findFingerprint(fingerprint) === 'present').length * 2 > affected.length;
   }
 
   /** The file may have had another name then. Its birth only counts if its last change cannot have moved it here. */

@@ -11,10 +11,16 @@ export type Order = 'before' | 'around' | 'after';
 /** The speed of a slow backup job. */
 const SLOW = { bytesPerMs: 2_000, msPerFile: 5, pauseMs: 600_000 };
 /** For a volume that was filled within the hour before its backup. */
-const FRESH = { batchMs: 1_000, pauseMs: 10_000, backdatedMs: 60_000 };
+const FRESH = { batchMs: 1_000, pauseMs: 10_000, backdatedMs: 60_000, busyFiles: 3 };
 
 const arrivalOf = ({ born, since }: TreeEntry): number => born ?? since;
 const latestOf = (times: readonly number[]): number => times.reduce((a, b) => Math.max(a, b), -Infinity);
+
+function findBusyFolders(files: readonly TreeEntry[], end: number): Set<string> {
+  const next = files.filter(({ ctime }) => ctime > end && ctime < end + FRESH.pauseMs);
+  const byFolder = Map.groupBy(next, ({ path }) => parentOf(path));
+  return new Set([...byFolder].flatMap(([folder, { length }]) => (length >= FRESH.busyFiles ? folder : [])));
+}
 
 export class BackupTimeline {
   /** The backup started between these two times. */
@@ -43,8 +49,7 @@ export class BackupTimeline {
     this.#readMs = backup.tree.bytes / SLOW.bytesPerMs + backup.tree.files * SLOW.msPerFile;
     this.#filledAt = arrivals[arrivals.length >>> 1] ?? this.end;
     this.#heldEndings = new Set(held.map(({ path }) => endingOf(path)));
-    const next = production.files.filter(({ ctime }) => ctime > this.end && ctime < this.end + FRESH.pauseMs);
-    this.#busy = new Set(next.map(({ path }) => parentOf(path)));
+    this.#busy = findBusyFolders(production.files, this.end);
     for (const file of held) this.#noteListing(file, backup.get(file.path));
 
     // A backup's time may be that of a later copy or of another clock, but it did run after its newest content.
@@ -69,7 +74,7 @@ export class BackupTimeline {
   orderOfChange(file: TreeEntry, time: number): Order {
     const order = this.orderOf(time);
     if (order !== 'around' || !this.isFresh) return order;
-    if (file.mtime < time - FRESH.backdatedMs) return 'before';
+    if (file.mtime < time - FRESH.backdatedMs || time <= this.#filledAt) return 'before';
     if (this.#busy.has(parentOf(file.path))) return order;
     const isEarly = time <= this.#filledAt + FRESH.batchMs || time < this.end - this.#readMs - FRESH.pauseMs;
     return isEarly ? 'before' : order;
@@ -84,6 +89,11 @@ export class BackupTimeline {
     if (listedAfter !== undefined && time < listedAfter) return 'before';
     const isUnusual = listedAfter === undefined || !this.#heldEndings.has(endingOf(file.path));
     return this.isFresh && isUnusual && !this.#busy.has(folder) ? 'before' : order;
+  }
+
+  /** Whether neither the file nor its folder can have been renamed since the backup. */
+  hasStayed(file: TreeEntry): boolean {
+    return this.#listedAfter.has(parentOf(file.path)) && this.orderOfArrival(file, file.ctime) === 'before';
   }
 
   #noteListing(file: TreeEntry, copy: TreeEntry | undefined): void {

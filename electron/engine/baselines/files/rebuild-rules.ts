@@ -24,7 +24,7 @@ export function rebuildRules(backup: TreeIndex, rebuilt: TreeIndex, history: rea
   const later = history.findLast((tree) => tree.incomplete === undefined && isMeasuredAfter(tree, backup.tree));
   const production = later && new TreeIndex(later);
   // An application that starts in an empty folder also creates files, which must not explain the absent ones.
-  const isRestored = backup.files.some((file) => rebuilt.find(file) === 'present');
+  const isRestored = backup.files.some((file) => rebuilt.has(file));
 
   const isWrittenSince = (now: TreeEntry, before: TreeEntry): boolean =>
     now.mtime === now.ctime || (now.mtime > backup.tree.at && wholeSeconds(now.mtime) > wholeSeconds(before.mtime));
