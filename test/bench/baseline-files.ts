@@ -1,6 +1,7 @@
 /** Compares the baseline of 1,000,000 files in 200,000 folders with `find -printf` over SSH. Requires root. */
-import { execFileSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -42,7 +43,7 @@ try {
   const theirs: number[] = [];
   const ours: number[] = [];
   for (let round = 0; round < 3; round += 1) {
-    theirs.push(await secondsOf(() => execFileSync('ssh', [...login, find], { stdio: 'ignore' })));
+    theirs.push(await secondsOf(() => once(spawn('ssh', [...login, find], { stdio: 'ignore' }), 'close')));
     ours.push(await secondsOf(() => measure(top)));
   }
   const ratio = median(ours) / median(theirs);

@@ -135,7 +135,8 @@ class LaterBaselineRules implements FileRules {
       const order = this.#timeline.orderOf(time);
       return order === 'around' && this.#timeline.isFresh ? 'before' : order;
     };
-    if (orderOf(ctime) === 'before' && this.#hadSamePaths(group, presence)) return presence === 'absent' ? 'missing' : 'altered';
+    if (orderOf(ctime) === 'before' && this.#hadSamePaths(group, presence))
+      return presence === 'absent' ? 'missing' : 'altered';
     if (presence === 'resized') return orderOf(Math.max(ctime, since)) === 'before' ? 'altered' : 'undated';
     if (orderOf(since) === 'before') return 'missing';
     // A group's time is that of its newest file, which says nothing about the others.
@@ -145,9 +146,13 @@ class LaterBaselineRules implements FileRules {
   /** Whether the last baseline before the backup rules out that a folder was renamed. */
   #hadSamePaths(group: FileGroup, presence: 'absent' | 'resized'): boolean {
     const before = this.#earlier.at(-1);
-    const affected = fingerprintsOf(group).filter((fingerprint) => this.#backup.findFingerprint(fingerprint) === presence);
+    const affected = fingerprintsOf(group).filter(
+      (fingerprint) => this.#backup.findFingerprint(fingerprint) === presence,
+    );
     // A few fingerprints match by chance.
-    return affected.filter((fingerprint) => before?.findFingerprint(fingerprint) === 'present').length * 2 > affected.length;
+    return (
+      affected.filter((fingerprint) => before?.findFingerprint(fingerprint) === 'present').length * 2 > affected.length
+    );
   }
 
   /** The file may have had another name then. Its birth only counts if its last change cannot have moved it here. */

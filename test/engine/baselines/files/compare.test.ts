@@ -13,7 +13,11 @@ import { locateFolder } from '../../../../electron/engine/baselines/files/locate
 import { measureBackupFiles, sampledIn } from '../../../../electron/engine/baselines/files/measure-backup.ts';
 import { MeasuredFiles, treesOf } from '../../../../electron/engine/baselines/files/measured.ts';
 import type { BackupPeriod, Occasion } from '../../../../electron/engine/baselines/occasion.ts';
-import { encodeRequest, readScript, REFUSED } from '../../../../electron/engine/snapshots/sources/script/read-script.ts';
+import {
+  encodeRequest,
+  readScript,
+  REFUSED,
+} from '../../../../electron/engine/snapshots/sources/script/read-script.ts';
 import { FILES_KEY, type FolderMeasuring, measureFolder, volumeItem } from '../../../support/measure-folder.ts';
 import { makeBench } from '../../../support/probe.ts';
 import { sampleReading } from '../../../support/snapshots.ts';
@@ -23,9 +27,21 @@ const bench = makeBench({});
 afterAll(() => bench.remove());
 
 const item = volumeItem();
-const database = { ...item, id: 'database:data/app.db', kind: 'database', file: { engine: 'sqlite', holder: item.id, path: 'app.db' } } as const;
+const database = {
+  ...item,
+  id: 'database:data/app.db',
+  kind: 'database',
+  file: { engine: 'sqlite', holder: item.id, path: 'app.db' },
+} as const;
 const deployment = { ...(await sampleReading()).deployment, data: [item, database] };
-const OCCASION: Occasion = { reference: 'production', subject: 'backup', deployment, excluded: [], paused: [], addresses: new Map() };
+const OCCASION: Occasion = {
+  reference: 'production',
+  subject: 'backup',
+  deployment,
+  excluded: [],
+  paused: [],
+  addresses: new Map(),
+};
 const MONTH_MS = 30 * 86_400_000;
 const FILL = String.raw`mkdir -p scans/2020 notes log
   for n in 1 2 3; do echo "scan $n" >scans/2020/$n.bin; echo "note $n" >notes/$n.txt; echo "card $n" >notes/$n.vcf; done
@@ -62,18 +78,24 @@ class Volume {
   async measure(options: FolderMeasuring = {}): Promise<MeasuredFiles> {
     const measured = await measureFolder(join(this.top, 'data'), options);
     const age = (name: string, value: unknown): unknown =>
-      this.#isOld && ['ctime', 'since', 'born'].includes(name) && Number(value) < this.#filledMs ? Number(value) - MONTH_MS : value;
+      this.#isOld && ['ctime', 'since', 'born'].includes(name) && Number(value) < this.#filledMs
+        ? Number(value) - MONTH_MS
+        : value;
     return MeasuredFiles.parse(JSON.parse(JSON.stringify(measured), age));
   }
 
   async open<T>(references: MeasuredFiles[], look: (files: RestoredFiles) => Promise<T>): Promise<T[]> {
     const results: T[] = [];
     const { engine = 'tar', ...probe } = BackupToProve.parse({ kind: 'backup', level: 'restored', ...this.backup });
-    await verifyBackup({ ...probe, engine }, bench.context({ streamsFiles: true, digestsFile: sampledIn(references) }), {
-      name: 'data',
-      against: 'nothing',
-      whileRestored: async (_query, _tables, files) => void (files && results.push(await look(files))),
-    });
+    await verifyBackup(
+      { ...probe, engine },
+      bench.context({ streamsFiles: true, digestsFile: sampledIn(references) }),
+      {
+        name: 'data',
+        against: 'nothing',
+        whileRestored: async (_query, _tables, files) => void (files && results.push(await look(files))),
+      },
+    );
     expect(results).toHaveLength(1);
     return results;
   }
@@ -83,7 +105,11 @@ class Volume {
     return MeasuredFiles.parse(await this.open(references, (files) => measureBackupFiles({ ...request, files })));
   }
 
-  async compare(baseline?: MeasuredFiles, history: MeasuredFiles[] = [], separate: string[] = []): Promise<ComparisonRow[]> {
+  async compare(
+    baseline?: MeasuredFiles,
+    history: MeasuredFiles[] = [],
+    separate: string[] = [],
+  ): Promise<ComparisonRow[]> {
     const expected = baseline ?? (await this.measure());
     const found = await this.measureBackup([expected, ...history], separate);
     return compareFiles({ expected, found, history }, OCCASION);
@@ -176,7 +202,9 @@ onLinux('a backup', () => {
     volume.backUp();
     volume.run('echo new >new');
     volume.period.endedMs += MONTH_MS / 10 - 500;
-    expect(results(await volume.compare(await volume.measure({ now: Date.now() + MONTH_MS / 10 })))).toEqual(['expected']);
+    expect(results(await volume.compare(await volume.measure({ now: Date.now() + MONTH_MS / 10 })))).toEqual([
+      'expected',
+    ]);
   });
 
   it('must have a file that is always replaced, but not a branch that git has packed', async () => {
@@ -195,7 +223,10 @@ onLinux('a backup', () => {
     volume.run('rm notes/1.txt');
     volume.backUp('--exclude=scans --exclude=2.txt');
     expect(await volume.compare(before)).toMatchObject([{ item: 'Folder data/scans' }, { result: 'not-compared' }]);
-    expect(differences(await volume.compare(before, [await volume.measure()]))).toEqual(['File data/notes/2.txt', 'Folder data/scans']);
+    expect(differences(await volume.compare(before, [await volume.measure()]))).toEqual([
+      'File data/notes/2.txt',
+      'Folder data/scans',
+    ]);
   });
 
   it('keeps the id of a difference while a folder grows, but not if another file goes missing', async () => {
@@ -227,7 +258,9 @@ onLinux('a backup', () => {
     const before = await volume.measure({ budget });
     volume.backUp('--exclude=many/77');
     volume.run('rm many/78; : >new');
-    expect(await volume.compare(await volume.measure({ budget }), [before])).toContainEqual(expect.objectContaining({ result: 'different', production: '1 file, 0 bytes' }));
+    expect(await volume.compare(await volume.measure({ budget }), [before])).toContainEqual(
+      expect.objectContaining({ result: 'different', production: '1 file, 0 bytes' }),
+    );
     volume.backUp();
     volume.run('mv many renamed');
     expect(differences(await volume.compare(await volume.measure({ budget })))).toEqual([]);
@@ -243,17 +276,27 @@ onLinux('a backup', () => {
     volume.run('mkdir ../all; cp -a . ../all/a; cp -a . ../all/b; echo b >../all/a/ledger');
     volume.backUp('-C ../all');
     const production = await volume.measure();
-    const [candidates] = await volume.open([], (files) => locateFolder({ files, item, production, key: FILES_KEY, period: volume.period }));
-    expect(candidates).toMatchObject([{ folder: 'b', isMatch: true }, { folder: 'a', isMatch: false }]);
+    const [candidates] = await volume.open([], (files) =>
+      locateFolder({ files, item, production, key: FILES_KEY, period: volume.period }),
+    );
+    expect(candidates).toMatchObject([
+      { folder: 'b', isMatch: true },
+      { folder: 'a', isMatch: false },
+    ]);
   });
 });
 
 onLinux('a rebuilt volume', () => {
   const TAG = `python3 -c "import glob, os; os.setxattr(glob.glob('notes/-*')[0], 'user.type', b'a')"`;
-  const asRoot: [string, string, string[]][] = process.getuid?.() === 0 ? [['chown -R 1234 notes', '', ['Owners in data']]] : [];
+  const asRoot: [string, string, string[]][] =
+    process.getuid?.() === 0 ? [['chown -R 1234 notes', '', ['Owners in data']]] : [];
 
   it.each<[string, string, string[]]>([
-    ['echo b >>ledger; : >log/app.log; rm app.pid tmp/a MANIFEST-1; echo >MANIFEST-2', 'mkdir tmp; touch tmp/a MANIFEST-1', []],
+    [
+      'echo b >>ledger; : >log/app.log; rm app.pid tmp/a MANIFEST-1; echo >MANIFEST-2',
+      'mkdir tmp; touch tmp/a MANIFEST-1',
+      [],
+    ],
     ['rm -r scans', '', ['Folder data/scans']],
     ['rm -r ../new', '', ['Volume data']],
     ['echo b >ledger; touch -r film ledger', '', ['File data/ledger']],
@@ -270,7 +313,10 @@ onLinux('a rebuilt volume', () => {
     volume.run('chmod -R u+w ..');
     const rows = [
       ...compareFiles({ expected: baseline, found, history: [] }, { ...OCCASION, subject: 'rehearsal' }),
-      ...compareFiles({ expected: backup, found, history: [baseline] }, { ...OCCASION, subject: 'rehearsal', reference: 'backup' }),
+      ...compareFiles(
+        { expected: backup, found, history: [baseline] },
+        { ...OCCASION, subject: 'rehearsal', reference: 'backup' },
+      ),
     ];
     expect(differences(rows)).toEqual(names);
   });
@@ -292,11 +338,16 @@ onLinux('the read script', () => {
     const { top } = new Volume('echo a >../outside; ln -s .. up; ln -s ../outside link');
     const data = join(top, 'data');
     const script = readScript({ verbs: '', variables: {} }, { paths: [data], images: [], units: [] });
-    const ask = (verb: string, ...args: string[]) => spawnSync('sh', ['-c', script], { input: encodeRequest('-', verb, args), encoding: 'utf8' });
+    const ask = (verb: string, ...args: string[]) =>
+      spawnSync('sh', ['-c', script], { input: encodeRequest('-', verb, args), encoding: 'utf8' });
     expect(ask('tree', data, '9').stdout).toContain('ledger');
     expect(ask('tree', `${data}/up`, '9').status).toBe(REFUSED);
     for (const name of ['./../outside', './up/outside', '--version'])
-      expect([ask('file_times', data, name), ask('file_attributes', data, name), ask('file_digests', data, '0', name)]).toMatchObject(Array.from({ length: 3 }, () => ({ status: REFUSED })));
+      expect([
+        ask('file_times', data, name),
+        ask('file_attributes', data, name),
+        ask('file_digests', data, '0', name),
+      ]).toMatchObject(Array.from({ length: 3 }, () => ({ status: REFUSED })));
     expect(ask('file_digests', data, '0', './link', './ledger').stdout.match(/\.\/\w+/gu)).toEqual(['./ledger']);
   });
 });

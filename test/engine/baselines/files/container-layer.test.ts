@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
-import { compareLayer, summarizeLayer, type WrittenFile } from '../../../../electron/engine/baselines/files/container-layer.ts';
+import {
+  compareLayer,
+  summarizeLayer,
+  type WrittenFile,
+} from '../../../../electron/engine/baselines/files/container-layer.ts';
 
 const START = Date.UTC(2026, 0, 1);
 const DAY = 86_400_000;
@@ -13,13 +17,21 @@ it.each([
   [written('/root/.local/share/q/blob', 5e6), '/root/.local/share/q'],
   [written('/work/order', 10, DAY), '/work'],
 ])('reports %j until its folder is excluded', (file, folder) => {
-  expect(compareLayer(layerOf([file]), undefined, [])).toMatchObject([{ item: `Folder ${folder} in the container web` }]);
+  expect(compareLayer(layerOf([file]), undefined, [])).toMatchObject([
+    { item: `Folder ${folder} in the container web` },
+  ]);
   expect(compareLayer(layerOf([file]), undefined, [`container:web${folder}`])).toEqual([]);
   expect(layerOf([file], [`container:web${folder}`]).folders).toEqual([]);
 });
 
 it('is quiet about what every container writes', () => {
-  const late = ['/etc/nginx/a.conf', '/app/__pycache__/a.pyc', '/app/out.log', '/root/.cache/a.png', '/root/.ash_history'];
+  const late = [
+    '/etc/nginx/a.conf',
+    '/app/__pycache__/a.pyc',
+    '/app/out.log',
+    '/root/.cache/a.png',
+    '/root/.ash_history',
+  ];
   const files = [
     ...late.map((path) => written(path, 5e6, DAY)),
     ...['a.js', 'b.js', 'c.css', 'img/logo.png'].map((name) => written(`/app/static/${name}`)),

@@ -8,6 +8,7 @@ import { discover } from '../../../../../electron/engine/platforms/discover.ts';
 import { openSource } from '../../../../../electron/engine/platforms/open-source.ts';
 import { subjectOfProject } from '../../../../../electron/engine/platforms/compose/read/subject.ts';
 import { ProductionHost } from '../../../../../electron/engine/snapshots/sources/production-host.ts';
+import { measureFiles } from '../../../../../electron/engine/platforms/compose/measure/files.ts';
 import { commandFolder } from '../../../../support/command-folder.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../../../support/hosts/host-lab.ts';
 import type { Host } from '../../../../support/hosts/host.ts';
@@ -45,6 +46,23 @@ const withoutSizes = (reading: Reading): Reading => ({
   started: {},
   deployment: { ...reading.deployment, data: reading.deployment.data.map((item) => ({ ...item, size: null })) },
 });
+
+const onProject = <T>(compose: string, work: (production: ProductionHost) => Promise<T>): Promise<T> =>
+  ProductionHost.use({ folder: sourceFolder(lab.env), place: server }, subjectOfProject({ compose }), signal, work);
+
+const measureFilesOf = ({ deployment }: Reading, compose: string) =>
+  onProject(compose, (production) =>
+    measureFiles(production, {
+      deployment,
+      settings: { compose, on: 'server' },
+      key: Buffer.alloc(32),
+      site: 'production',
+      references: [],
+      addresses: new Map(),
+      now: Date.now(),
+      signal,
+    }),
+  );
 
 /** Follows the steps that `system access` prints, and returns the path of the private key. */
 async function installReadOnlyKey(on: Host, { deployment }: Reading, snapshot: SnapshotSettings): Promise<string> {
@@ -125,7 +143,7 @@ it('finds variables from the shell, links, stopped services and data outside vol
   app:
     image: busybox:\${TAG}
     init: true
-    command: [sh, -c, 'mkdir -p /app/uploads; echo a >/app/uploads/a; echo a >/kept/a; sleep 900']
+    command: [sh, -c, 'mkdir -p /app/uploads; echo a >/app/uploads/a.pdf; echo a >/kept/a; sleep 900']
     environment: { URL: 'x://\${WHO:-me}/y', MASTER_KEY: '\${KEY}' }
     env_file: app.env
     volumes: [/kept, /unused, '/etc/letsencrypt/live/odd/fullchain.pem:/c.pem:ro', '/etc/letsencrypt/live/odd/privkey.pem:/k.pem:ro']
@@ -152,9 +170,19 @@ it('finds variables from the shell, links, stopped services and data outside vol
   ]);
   expect(data.map(({ id }) => id)).toEqual(['volume:app/kept']);
   expect(certificates).toMatchObject([{ path: '/etc/letsencrypt/live/odd/fullchain.pem', key_matches: true }]);
-  expect(gapsOf(reading)).toEqual([
-    expect.stringMatching(/^backups warn The service app has written to \/app\/uploads,/u),
+  expect(gapsOf(reading)).toEqual([]);
+  const baseline = await measureFilesOf(reading, 'odd');
+  expect(baseline).toMatchObject([
+    { item: 'volume:app/kept', files: 1, host: { detached: [] } },
+    { item: 'container:app', folders: [{ path: '/app/uploads', bytes: 2, evidence: 'documents' }] },
+    { item: 'container:once', folders: [] },
   ]);
+  const id = (await host.run('docker ps -q --no-trunc --filter name=odd-app-1')).trim();
+  const changed = await onProject('odd', (production) => production.ask('changed_files', [id]));
+  expect(changed.stdout.toString()).toContain('/root/app/uploads/a.pdf');
+  await host.run('cd /srv/odd; TAG=1 KEY=a docker compose -f stack.yaml up -d --timeout 0 --renew-anon-volumes app');
+  await host.run(retried('docker exec odd-app-1 rm /kept/a'));
+  expect((await measureFilesOf(reading, 'odd'))[0]).toMatchObject({ item: 'volume:app/kept', files: 0 });
   await host.write(
     '/tmp/recovered.env',
     Buffer.from(reading.files.find(({ path }) => path.endsWith('blackstart.env'))?.content ?? []),
