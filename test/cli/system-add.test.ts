@@ -136,6 +136,7 @@ it('adds a system without a health check, says what Ready needs, and takes a com
   expect((await cli.add(...FROM, ...UPLOADS, '--yes')).stdout).toContain('To become Ready, it needs a health check');
   expect(cli.read('shop.system.yaml')).not.toContain('works');
   expect(cli.read('shop.runbook.md')).toContain('Confirm that the data is back');
+  expect((await cli.run('rehearse', 'shop', '--keep')).stderr).toContain('Shop has no known website to open.');
   const addCheck = (pin: string) =>
     cli.add('--yes', '--check-command', `curl --resolve ${pin} https://shop.example.com/`);
   for (const pin of ['shop.example.com:80:127.0.0.1', 'shop.example.com:443:203.0.113.7'])

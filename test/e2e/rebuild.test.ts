@@ -138,6 +138,10 @@ beforeAll(async () => {
     '--yes',
     '--sign',
     '--no-rehearse',
+    '--health-check',
+    `https://${SHOP.hostName}/`,
+    '--expect',
+    SHOP.order,
     '--vault-passphrase-env',
     'PASSPHRASE',
   );

@@ -38,6 +38,7 @@ it('is only rehearsed on a cluster that is not production and isolates it', { ti
     expect(await laptop.status()).toMatchObject({ verdict: 'not-rehearsed' });
   }
   const output = await rehearseOn('staging');
+  expect((await laptop.run('rehearse', 'shop', '--keep')).stderr).toContain('Shop runs in a cluster');
   expect(await laptop.status(), output).toMatchObject({ verdict: 'ready' });
   for (const cluster of [prod, open, staging])
     expect(await cluster.kubectl(['get', 'namespaces', '--output=name'])).not.toContain('rehearsal');

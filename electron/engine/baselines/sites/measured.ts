@@ -43,6 +43,8 @@ const MeasuredSite = z.object({
   inner_port: z.int().min(0).max(65_535),
   /** False if only the container's own address has the port. */
   is_published: z.boolean(),
+  /** The settings say that users reach this name over HTTPS on port 443, but that is not this site. */
+  is_behind_https: z.literal(true).optional(),
   /** The system's host names. A redirect to one of them stays within the site. */
   aliases: z.array(Text).max(SITE_LIMITS.names),
   /** Where the measured host reaches it, such as 127.0.0.1:443. Null without a response. */

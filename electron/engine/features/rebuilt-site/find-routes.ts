@@ -57,16 +57,22 @@ export function findRoutes(
   return { sites: [first, ...others], addresses: [...new Set(['127.0.0.1', SANDBOX_ADDRESS, '::1', ...published])] };
 }
 
-function routesOfBaseline(sites: MeasuredSites): SiteRoute[] {
+export function routesOfBaseline(sites: MeasuredSites): SiteRoute[] {
   const first = firstSite(sites);
   if (first === undefined) return [];
   const others = sites.filter((site) => site !== first && site.page !== null);
-  return [first, ...others].flatMap((site) => {
+  const routes = [first, ...others].flatMap((site) => {
     const url = parseWebUrl(site.url);
     if (url === null) return [];
     const port = Number(/:(\d{1,5})$/u.exec(site.endpoint ?? '')?.[1] ?? site.inner_port);
     return { url, port, isTls: isTls(url), ...(site.is_published ? {} : { service: site.service }) };
   });
+  const [main] = routes;
+  if (main === undefined || first.is_behind_https !== true) return routes;
+  // A login with secure cookies or an origin check only works at the public address.
+  const url = new URL(`https://${main.url.hostname}/`);
+  const measured = routes.find((route) => route.url.origin === url.origin);
+  return [measured ?? { ...main, url }, ...routes.filter((route) => route !== measured)];
 }
 
 /** @param requested The URL with its parameters filled in, if the check has run. */

@@ -60,8 +60,9 @@ export class Forwarder {
     const outgoing = this.#request(url, incoming);
     if (outgoing === null) return void response.writeHead(400).end();
     outgoing.on('error', (error) => {
-      // The browser repeats a request whose reused connection was closed.
-      if (response.headersSent || outgoing.reusedSocket) return void response.destroy();
+      if (response.headersSent || response.destroyed) return void response.destroy();
+      // The application may have closed an idle connection before its relay could report that.
+      if (outgoing.reusedSocket && incoming.method === 'GET') return this.forward(url, incoming, response);
       response.writeHead(502, { 'Content-Type': 'text/plain; charset=utf-8' });
       response.end(`The rehearsal did not answer. ${error.message}\n`);
     });

@@ -67,6 +67,13 @@ it('serves the public HTTPS address from a plain port, and reuses the connection
   expect(seen.at(-1)?.headers).not.toHaveProperty('proxy-authorization');
 });
 
+it('reconnects after the application has closed an idle connection', async () => {
+  const url = 'http://wiki.invalid:3000/';
+  await curl('-U', login(), url);
+  application.closeIdleConnections();
+  expect((await curl('-U', login(), url)).stdout).toBe(`${url}\n`);
+});
+
 it('survives an invalid response, and names a closed port', async () => {
   await curl('-U', login(), 'http://wiki.invalid:3000/invalid');
   expect((await curl('-U', login(), 'http://wiki.invalid:81/')).stdout).toContain(

@@ -39,6 +39,8 @@ export interface SiteHints {
   names: string[];
   /** The ports in the settings that hold the site's address. */
   ports: number[];
+  /** The names that the settings use with HTTPS on its default port. */
+  httpsNames?: string[];
 }
 
 export const hostAddressOf = ({ host }: Deployment): string => host?.address.replace(/^.*@/u, '') ?? 'localhost';
@@ -59,7 +61,9 @@ export function findSiteHints(reading: Reading, healthUrl = ''): SiteHints {
   const [first = hostAddressOf(reading.deployment)] = names;
   const urls = [...checked, ...stated.map(({ url }) => url)];
   const own = urls.filter(({ hostname }) => [first, 'localhost'].includes(hostname));
-  return { names: [...names], ports: own.map(({ port }) => Number(port)) };
+  const origins = new Set(`${healthUrl}\n${configText(reading)}`.toLowerCase().match(/https:\/\/[\w.:-]+/gu));
+  const httpsNames = [...names].filter((name) => origins.has(`https://${name}`));
+  return { names: [...names], ports: own.map(({ port }) => Number(port)), httpsNames };
 }
 
 /** Returns origins such as https://shop.example.com, the likeliest first. */

@@ -85,7 +85,8 @@ async function discoverSites(
     );
     const isWeb = [80, 443].includes(inner_port) || earlier.some((other) => isSameSite(site, other));
     if (site.page === null && site.unmeasured === undefined && !isWeb) continue;
-    sites.push(site);
+    const isBehindHttps = siteHints?.httpsNames?.includes(name) === true && site.url !== `https://${name}/`;
+    sites.push(isBehindHttps ? { ...site, is_behind_https: true } : site);
     const isProxy = deployment.workloads.some((workload) => workload.name === service && workload.role === 'proxy');
     const otherNames = isProxy || service === ports[0]?.service ? configured.filter((other) => other !== name) : [];
     ofOtherNames.push(...otherNames.map((other) => addressOf(other, site.url.startsWith('https:'))));
