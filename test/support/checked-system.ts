@@ -43,13 +43,13 @@ export class CheckedSystem {
   /** @param restores the backup to restore into each target */
   define(
     fields: { places?: object; snapshot?: object } & Record<string, unknown>,
-    restores: Record<string, string> = {},
+    restores: Record<string, string | { backup: string; only?: string }> = {},
   ): void {
     const steps = Object.entries(restores).map(([on, backup]) => ({
       id: `restore-${on}`,
       kind: 'restore',
       on,
-      backup,
+      ...(typeof backup === 'string' ? { backup } : backup),
     }));
     const system = {
       ...fields,

@@ -12,6 +12,11 @@ import { type Source, startSource } from '../../../support/postgres.ts';
 import { makeBench } from '../../../support/probe.ts';
 import { sealedSample } from '../../../support/secret-traces.ts';
 import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleImage, sampleReading } from '../../../support/snapshots.ts';
+import { backupComparisonOf } from '../../../../electron/contract/backup-comparison.ts';
+import type { MeasuredDatabases } from '../../../../electron/engine/baselines/databases/measured.ts';
+import { NOTHING_MEASURED } from '../../../../electron/engine/baselines/measurement.ts';
+import { BaselineStore } from '../../../../electron/engine/baselines/store.ts';
+import { exactly } from '../../../../electron/engine/databases/core/measured-content.ts';
 
 const PASSWORD = 'made-up$password';
 const EXTENSIONS = 'usr/share/postgresql/extension';
@@ -147,4 +152,30 @@ describe('a rebuild', () => {
     expect((await verify({ secrets: { DB_PASSWORD: 'changed' } })).outcome).toBe('fail');
     expect((await verify({ secrets: { APP_KEY: 'another key' } })).outcome).toBe('fail');
   });
+});
+
+it('compares a nested dump with production, and reports a dump that nothing restores', async () => {
+  const id = 'database:db/ampora';
+  const { database_servers } = await take();
+  const item = { id, name: 'ampora', path: null, workloads: [], owner: null, size: null, files_of: null };
+  const data = [{ ...item, kind: 'database' as const }];
+  const snapshot = await shop.snapshot(await sampleReading({ deployment: { database_servers, data } }), Date.now() + 2000);
+  const dump = source.dump([]).toString();
+  writeFileSync(join(shop.backups, 'store.sql'), dump);
+  writeFileSync(join(shop.backups, 'wiki.sql'), dump.replaceAll('Orders', 'Pages'));
+  shop.backUp('host.tar', Date.now(), (path) => execFileSync('tar', ['-cf', path, '-C', shop.backups, 'store.sql', 'wiki.sql']));
+  const at = Date.now() + 2000;
+  const tables = [{ name: 'Orders', rows: exactly(90_000), existed: [{ at: hoursAgo(100), share: 1 }] }];
+  const databases: MeasuredDatabases = [{ kind: 'database', item: id, name: 'ampora', engine: 'postgres', at, tables }];
+  const baseline = { system: 'shop', snapshot: snapshot.id, measured_at: new Date(at).toISOString(), key: Buffer.alloc(32) };
+  new BaselineStore(shop.folder.dataDir).save({ ...baseline, measurement: { ...NOTHING_MEASURED, databases } });
+  shop.define(
+    { places: { db: { postgres: 'ampora', on: 'server' } }, backups: { host: { at: join(shop.backups, 'host.tar') } } },
+    { db: { backup: 'host', only: 'store.sql' } },
+  );
+  const { rows = [] } = backupComparisonOf([await shop.check('backups')]) ?? {};
+  expect(rows.filter(({ result }) => result === 'different')).toMatchObject([
+    { item: expect.stringContaining('Orders'), difference: { effect: 'not-ready', data_item: id } },
+    { item: 'Dump wiki.sql', difference: { effect: 'at-risk' } },
+  ]);
 });
