@@ -43,7 +43,7 @@ export class CheckedSystem {
   /** @param restores the backup to restore into each target */
   define(
     fields: { places?: object; snapshot?: object } & Record<string, unknown>,
-    restores: Record<string, string | { backup: string; only?: string }> = {},
+    restores: Record<string, string | { backup: string; only?: string; database?: string }> = {},
   ): void {
     const steps = Object.entries(restores).map(([on, backup]) => ({
       id: `restore-${on}`,

@@ -216,6 +216,7 @@ export class FoundBackups {
       backup,
       passphrase,
       productionImages: this.#productionImages,
+      isSearch: true,
       by: search.by,
       signal: search.signal,
       onProgress: (progress) => search.onProgress({ ...progress, doing: `Testing ${name}: ${progress.doing}` }),

@@ -16,7 +16,7 @@ import { isVerified } from '../../../contract/nightly.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { imagesOfSystem } from '../../snapshots/store/database-images.ts';
-import { concernsSystem } from '../../backups/core/restore-scope.ts';
+import { concernsSystem, scopeOf } from '../../backups/core/restore-scope.ts';
 
 /** Kept short, because the test report truncates long check titles. */
 const LOWERED = ' (only 1 for older backups)';
@@ -44,6 +44,8 @@ export type RestorePointsRequest = Pick<
   | 'warnOf'
 > & {
   runbook?: string | undefined;
+  /** The test looks for further data, so the checks of a system that restores only some of the backup do not apply. */
+  isSearch?: boolean;
 };
 
 /** Applies the runbook's checks, if any, so that a retry cannot pass with weaker checks. */
@@ -57,7 +59,9 @@ export async function proveWithKeptChecks(
   const copy = copies.find((one) => name === undefined || one.name === name);
   const { time } = request;
   const forTime = time === undefined ? undefined : { by: 'person' as const, among: copies.length, time };
-  if (own === null || copy === undefined) return folder.proofs.prove({ ...request, copy: name, choice: forTime });
+  const isOfOtherPart = request.isSearch === true && own !== null && scopeOf(own.check, own.runbook) !== undefined;
+  if (own === null || isOfOtherPart || copy === undefined)
+    return folder.proofs.prove({ ...request, copy: name, choice: forTime });
   const { max_age, rpo, wal_rpo, sha256 } = own.check;
   const isNewest = name === undefined && !isSingledOut(own, request.backup);
   const check = isNewest ? { max_age, rpo, wal_rpo, sha256 } : {};

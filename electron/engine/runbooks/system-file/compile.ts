@@ -94,7 +94,7 @@ function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
     case 'restore': {
       const { actions, needs_alive } = compileRestore(step, placer);
       const written = { backup: undefined, before: undefined, copy: undefined, only: undefined, replace: undefined };
-      const options = { time: undefined, all_databases: undefined, new_host: undefined };
+      const options = { time: undefined, database: undefined, all_databases: undefined, new_host: undefined };
       return { kind: 'run', ...written, ...options, needs_alive, ...withActions(step, actions, placer) };
     }
     case 'rebuild':

@@ -23,7 +23,10 @@ import { NOTHING_MEASURED } from '../../../../electron/engine/baselines/measurem
 import { BaselineStore } from '../../../../electron/engine/baselines/store.ts';
 import { waiveDifferences } from '../../../../electron/engine/checks/readiness/waive-differences.ts';
 import { chosenOffers } from '../../../../electron/engine/features/add-system/propose-system.ts';
-import { type BackupContents, collectContents } from '../../../../electron/engine/features/system-plan/backup-contents.ts';
+import {
+  type BackupContents,
+  collectContents,
+} from '../../../../electron/engine/features/system-plan/backup-contents.ts';
 import { proposeCovers } from '../../../../electron/engine/features/system-plan/offer-backups.ts';
 import { offerWithImports } from '../../../../electron/engine/features/system-plan/offer-imports.ts';
 import { periodOf } from '../../../../electron/engine/snapshots/checks/comparison/backup-period.ts';
@@ -57,7 +60,13 @@ function standInTree(item: string, files: Files): MeasuredTree {
   const state = { mtime: WRITTEN, ctime: WRITTEN, since: WRITTEN, uid: 0, gid: 0, mode: 0o755 };
   for (const path of foldersAround([Object.keys(files)])) builder.add({ ...state, path, type: 'folder', size: 0 });
   for (const [path, content] of Object.entries(files))
-    builder.add({ ...state, path, type: 'file', size: content.length, digest: keyDigest(KEY, hash('sha256', content)) });
+    builder.add({
+      ...state,
+      path,
+      type: 'file',
+      size: content.length,
+      digest: keyDigest(KEY, hash('sha256', content)),
+    });
   return { ...builder.finish(), item, key_id: keyIdOf(KEY) };
 }
 
@@ -65,7 +74,16 @@ function standInTree(item: string, files: Files): MeasuredTree {
 async function measure(folders: Record<string, Files>) {
   const data = Object.keys(folders).map((name): DataItem => {
     const path = `/srv/${name}`;
-    return { id: `folder:${path}`, kind: 'folder', name: path, path, workloads: [], owner: null, size: null, files_of: null };
+    return {
+      id: `folder:${path}`,
+      kind: 'folder',
+      name: path,
+      path,
+      workloads: [],
+      owner: null,
+      size: null,
+      files_of: null,
+    };
   });
   const deployment = await shop.snapshot(await sampleReading({ deployment: { data } }));
   const files = Object.entries(folders).map(([name, content]) => standInTree(`folder:/srv/${name}`, content));
@@ -88,12 +106,15 @@ function pack(files: Files): Buffer {
 
 const dayName = (hoursEarlier: number): string => `east-${iso(hoursAgo(hoursEarlier + 2)).slice(0, 10)}.tar`;
 const archive = (): string => join(shop.backups, 'host.tar');
-const backUp = (files: Files, madeAt = hoursAgo(0.1)): void => shop.backUp('host.tar', madeAt, (path) => writeFileSync(path, pack(files)));
+const backUp = (files: Files, madeAt = hoursAgo(0.1)): void =>
+  shop.backUp('host.tar', madeAt, (path) => writeFileSync(path, pack(files)));
 
 /** @param steps The value of `only` for each folder. */
 function restore(steps: Record<string, string | undefined>): void {
   const places = Object.fromEntries(Object.keys(steps).map((name) => [name, { folder: `/srv/${name}`, on: 'server' }]));
-  const restores = Object.entries(steps).map(([name, only]) => [name, { backup: 'host', ...(only && { only }) }] as const);
+  const restores = Object.entries(steps).map(
+    ([name, only]) => [name, { backup: 'host', ...(only && { only }) }] as const,
+  );
   shop.define({ places, backups: { host: { at: archive(), max_age: '30d' } } }, Object.fromEntries(restores));
 }
 
@@ -126,7 +147,10 @@ it.each<[string | undefined, (files: Files) => Files]>([
 });
 
 it('reads the backup once, applies an acceptance at once, and never blocks a run', async () => {
-  const wards = Array.from({ length: 12 }, (_, index) => [`${'long-'.repeat(45)}${index}/${'x'.repeat(200)}`, 'x'] as const);
+  const wards = Array.from(
+    { length: 12 },
+    (_, index) => [`${'long-'.repeat(45)}${index}/${'x'.repeat(200)}`, 'x'] as const,
+  );
   restore({ east: '.' });
   const { measured } = await measure({ east: { ...EAST, ...Object.fromEntries(wards) } });
   backUp(EAST);
@@ -158,7 +182,9 @@ it('says how to get the comparison if production was never measured', async () =
   await measure({ east: EAST });
   rmSync(baselinesFolder(shop.folder.dataDir, 'shop'), { recursive: true });
   expect((await shop.check('backups')).outcome).toBe('pass');
-  expect(shownRows()).toMatchObject([{ result: 'not-compared', reason: expect.stringContaining('system refresh shop') }]);
+  expect(shownRows()).toMatchObject([
+    { result: 'not-compared', reason: expect.stringContaining('system refresh shop') },
+  ]);
 });
 
 it('judges a system only by its own part of a shared backup', async () => {
@@ -172,7 +198,8 @@ it('judges a system only by its own part of a shared backup', async () => {
 
   const whole = await prove();
   expect(whole.outcome).toBe('fail');
-  const concerns = (only: string) => concernsSystem(whole.evidence, { restores: [{ into: 'folder', only }] }, shop.runbook);
+  const concerns = (only: string) =>
+    concernsSystem(whole.evidence, { restores: [{ into: 'folder', only }] }, shop.runbook);
   expect([concerns('east'), concerns('dumps')]).toEqual([false, true]);
   expect(concernsSystem(own?.evidence ?? {}, {}, {})).toBe(false);
   restore({ east: 'dumps' });
@@ -216,7 +243,11 @@ it.each([
 ])('does not date %s by the time at which it was copied', (name, fileMs, statedMs, startedMs) => {
   const stated = statedMs === undefined ? undefined : { at: statedMs, by: 'its header', local: true };
   const timing = { ...dateBackup({ name, fileMs, stated }), copies: [] };
-  const period = periodOf({ engine: 'postgres-custom', restored: null, origin: originOf({ timing, facts: {} }, undefined, 0) });
+  const period = periodOf({
+    engine: 'postgres-custom',
+    restored: null,
+    origin: originOf({ timing, facts: {} }, undefined, 0),
+  });
   expect(period.startedMs).toBe(startedMs);
   expect(period.endedMs).toBeGreaterThanOrEqual(march(4, 2));
   expect(period.endedMs).toBeLessThan(march(7));

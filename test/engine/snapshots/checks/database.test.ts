@@ -159,19 +159,29 @@ it('compares a nested dump with production, and reports a dump that nothing rest
   const { database_servers } = await take();
   const item = { id, name: 'ampora', path: null, workloads: [], owner: null, size: null, files_of: null };
   const data = [{ ...item, kind: 'database' as const }];
-  const snapshot = await shop.snapshot(await sampleReading({ deployment: { database_servers, data } }), Date.now() + 2000);
+  const snapshot = await shop.snapshot(
+    await sampleReading({ deployment: { database_servers, data } }),
+    Date.now() + 2000,
+  );
   const dump = source.dump([]).toString();
   writeFileSync(join(shop.backups, 'store.sql'), dump);
   writeFileSync(join(shop.backups, 'wiki.sql'), dump.replaceAll('Orders', 'Pages'));
-  shop.backUp('host.tar', Date.now(), (path) => execFileSync('tar', ['-cf', path, '-C', shop.backups, 'store.sql', 'wiki.sql']));
+  shop.backUp('host.tar', Date.now(), (path) =>
+    execFileSync('tar', ['-cf', path, '-C', shop.backups, 'store.sql', 'wiki.sql']),
+  );
   const at = Date.now() + 2000;
   const tables = [{ name: 'Orders', rows: exactly(90_000), existed: [{ at: hoursAgo(100), share: 1 }] }];
   const databases: MeasuredDatabases = [{ kind: 'database', item: id, name: 'ampora', engine: 'postgres', at, tables }];
-  const baseline = { system: 'shop', snapshot: snapshot.id, measured_at: new Date(at).toISOString(), key: Buffer.alloc(32) };
+  const baseline = {
+    system: 'shop',
+    snapshot: snapshot.id,
+    measured_at: new Date(at).toISOString(),
+    key: Buffer.alloc(32),
+  };
   new BaselineStore(shop.folder.dataDir).save({ ...baseline, measurement: { ...NOTHING_MEASURED, databases } });
   shop.define(
     { places: { db: { postgres: 'ampora', on: 'server' } }, backups: { host: { at: join(shop.backups, 'host.tar') } } },
-    { db: { backup: 'host', only: 'store.sql' } },
+    { db: { backup: 'host', only: 'store.sql', database: 'ampora' } },
   );
   const { rows = [] } = backupComparisonOf([await shop.check('backups')]) ?? {};
   expect(rows.filter(({ result }) => result === 'different')).toMatchObject([
