@@ -1,4 +1,5 @@
 /** Measures one database of a backup while a restore test has it open. */
+import { statSync } from 'node:fs';
 import { z } from 'zod';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { DataItem } from '../../../contract/snapshot.ts';
@@ -32,7 +33,7 @@ const TABLES_PER_QUERY = 50;
 export async function measureBackupDatabase(
   opened: OpenedContent,
   item: Item,
-  period: BackupPeriod,
+  stated: BackupPeriod,
   database: string = item.name,
 ): Promise<MeasuredDatabases> {
   const { restored } = opened;
@@ -46,11 +47,19 @@ export async function measureBackupDatabase(
     const tables = await (dialect === undefined ? measureWithoutSql(source, item) : measureWithSql(source, dialect));
     if (tables === null) return [];
     const { id, name } = item;
+    const period = withExactEnd(stated, opened);
     return [withinLimits({ kind: 'database', item: id, name, engine: engine.id, at: period.endedMs, period, tables })];
   } catch (thrown) {
     if (!(thrown instanceof QueryFailed)) throw thrown;
     return [unmeasuredDatabase(item, 'The tables of the restored backup could not be counted.')];
   }
+}
+
+/** A dump states its time in whole seconds. The time of its file is more exact, unless that is a later copy. */
+function withExactEnd(period: BackupPeriod, { path }: OpenedContent): BackupPeriod {
+  if (path === null || period.endedMs % 1000 !== 0) return period;
+  const delay = (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) - period.endedMs;
+  return delay > 0 && delay < 2000 ? { ...period, endedMs: period.endedMs + Math.min(delay, 999) } : period;
 }
 
 function selectDatabase({ restored, database }: Source): Pick<RestoredDatabase, 'name' | 'query'> | undefined {

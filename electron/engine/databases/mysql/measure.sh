@@ -40,13 +40,15 @@ counts="select concat(
       identity, ')) as hash from ', name, ' limit 2000) first order by hash limit 16) lowest))',
     ' from (select ', created, ' as created from ', name, ' where unix_timestamp() < $deadline limit $counted_rows) sample',
     ' having unix_timestamp() < $deadline;',
-    coalesce(concat(' set @low = null; select min(', counter, '), max(', counter, ') into @low, @high from ', name,
-      '; set @step = (@high - @low - 499) div 31; select json_object(''probed'', ', label, ', ''in'', database(), ''low'', @low, ''high'', @high,',
+    coalesce(concat(' set @low = null; select cast(min(', counter, ') as signed), cast(max(', counter, ') as signed) into @low, @high from ', name,
+      '; set @step = (@high - @low - 499) div 31; select json_object(''probed'', ', label, ', ''in'', database(),',
+      ' ''low'', @low + 0, ''high'', @high + 0,',
       ' ''windows'', if(@step > 500, concat_ws('','', $windows), null));'), ''))
   from (select min($(quoted table_name)) as name, min(quote(table_name)) as label,
       if(sum(column_key = 'PRI') = 1, min(if(column_key = 'PRI' and extra like '%auto_increment%', $(quoted column_name), null)), null) as counter,
       coalesce(min(if(column_name regexp 'creat|insert' and data_type in ('date', 'datetime', 'timestamp'), $(quoted column_name), null)), 'null') as created,
-      coalesce(group_concat(if(column_key = 'PRI' or ordinal_position <= 3 and data_type not regexp 'medium[bt]|long|json', $(quoted column_name), null)
+      coalesce(group_concat(if(column_key = 'PRI' or ordinal_position <= 3 and data_type not regexp 'medium[bt]|long|json',
+        concat('hex(', $(quoted column_name), ')'), null)
         order by ordinal_position), '0') as identity
     from information_schema.columns where table_schema = database()
       and table_name in (select table_name from information_schema.tables where $is_table and engine not in ('FEDERATED', 'CONNECT', 'SPIDER'))
