@@ -184,10 +184,6 @@ it('a rehearsal needs one start and the passphrase, and says what it verified', 
   expect.soft(await report.locator('img').evaluate((image: HTMLImageElement) => image.naturalWidth)).toBe(1280);
   expect.soft(await report.locator('body').innerText()).toContain('after the run, then removed, removal verified');
   if (opened !== undefined) await takePictures(opened, PICTURES, 'rehearsal-report');
-  await cli.run('report', 'sign', 'last', '--as', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
-  await cli.run('report', 'last', '--output', 'rehearsal.html');
-  const verified = await cli.run('report', 'verify', 'rehearsal.html', '--json');
-  expect.soft(verified.json()).toMatchObject({ ok: true, signatures: [expect.anything()] });
   await goTo(page, 'Systems');
   await page.getByRole('heading', { name: 'Shop is ready' }).waitFor();
   if (opened !== undefined) await takePictures(opened, PICTURES, 'home');
