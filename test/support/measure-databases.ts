@@ -101,7 +101,11 @@ export function measureLocalDatabase(
   database: LocalDatabase,
   key: Buffer = Buffer.alloc(32, 7),
 ): Promise<MeasuredDatabases> {
-  const folder = { dataDir: tmpdir(), journal: { events: noJournal, head: noJournal }, options: { env: process.env } };
+  const folder = {
+    dataDir: tmpdir(),
+    journal: { events: noJournal, head: { size: 0, hash: '' } },
+    options: { env: process.env },
+  };
   const request = { deployment: deploymentOf(database), key, now: Date.now() };
   return ProductionHost.use({ folder, place: 'laptop' }, subjectOfUnits([]), new AbortController().signal, (host) =>
     measureDatabasesWith(host, request, {
@@ -122,7 +126,7 @@ export async function measureDump(
     measured.push(await measureBackupDatabase(opened, itemOf(database), period));
   };
   const base = bench.context();
-  const context = { ...base, env: { ...base.env, PATH: database.env?.['PATH'] ?? base.env['PATH'] }, onOpened };
+  const context = { ...base, env: { ...base.env, PATH: database.env?.['PATH'] ?? base.env['PATH'] ?? '' }, onOpened };
   const { tree } = await openBackup({ kind: 'backup', level: 'restored', ...dump }, context).finally(() =>
     bench.remove(),
   );
