@@ -29,6 +29,7 @@ async function archive(folders: Record<string, number>, parts: Counts[] = []): P
     list,
     links: () => new Map(),
     folders: () => [],
+    outline: () => ({ folders: new Map(), links: [] }),
     head: () => null,
     sample: () => [],
     onDisk: async () => '',

@@ -34,6 +34,7 @@ async function measure(...lists: SampledFile[][]): Promise<CountedCopy> {
     list: all.map(({ name, head }) => ({ name, size: head.length, mtimeMs: 0 })),
     links: () => new Map(),
     folders: () => [],
+    outline: () => ({ folders: new Map(), links: [] }),
     head: () => null,
     sample: () => sample.items(),
     onDisk: async () => '',

@@ -39,7 +39,7 @@ function treeOf(paths: string[]): MeasuredTree {
 }
 
 function backupOf(paths: string[]): MeasuredFiles {
-  return [{ ...treeOf(paths), at: BACKUP_AT, backup: { started: BACKUP_AT, shows_links: true, separate: [] } }];
+  return [{ ...treeOf(paths), at: BACKUP_AT, backup: { started: BACKUP_AT, separate: [] } }];
 }
 
 /** @param backup Null if no step restores the volume. */
