@@ -106,7 +106,7 @@ it('selects last/ among rotation folders, and names the folder and the option if
   expect((await bench.cli.run('cover', 'project/compose.yaml')).stdout).toContain('which passed its restore test');
 
   for (const site of ['east', 'west']) save(`sites/${site}/db.sql`, source.dump([]));
-  const refused = await add('--backups', 'sites', '--yes');
-  expect(refused.stdout).toContain('Not selected: east/db.sql');
-  expect(refused.stderr).toContain('--backup-for');
+  const undecided = await add('--backups', 'sites', '--yes');
+  expect(undecided.stdout).toContain('Not selected: east/db.sql');
+  expect(undecided.stdout).toContain('--backup-for');
 });

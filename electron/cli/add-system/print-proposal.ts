@@ -55,9 +55,7 @@ function describeData(terminal: Terminal, item: ProposedData, settings: AddSetti
     ];
   if (reason !== undefined) return [`- ${label}: excluded (${reason})`];
   const doubtful = item.choices.slice(0, 3).map(({ title, evidence }) => `    Not selected: ${title} ${evidence}.`);
-  const hint = item.choices.some(({ is_match }) => is_match)
-    ? [`    To select one, use --backup-for ${item.id}=PATH.`]
-    : [];
+  const hint = item.choices.length > 0 ? [`    To select one, use --backup-for ${item.id}=PATH.`] : [];
   return [terminal.paint('red', `✕ ${label}: not backed up`), ...doubtful, ...hint];
 }
 

@@ -96,7 +96,7 @@ it.each([
 
 it('recognises a described application whose image is not on this laptop', async () => {
   const reading = await read({ vault: { image: 'vaultwarden/server:1' } });
-  expect(listNotes(reading, []).join(' ')).toContain('run inside vault');
+  expect(listNotes(reading, [], []).join(' ')).toContain('run inside vault');
 });
 
 it('only reports the variables that Compose needs', async () => {
@@ -112,7 +112,7 @@ it.each([
 ])('says whether the name of a database is a guess (%#)', async (environment, name, isGuess) => {
   const reading = await read({ ledger: { image, environment }, db: { image: 'postgres:17' } });
   expect(reading.deployment.data.map(({ id }) => id)).toContain(`database:db/${name}`);
-  const notes = listNotes(reading, []).join(' ');
+  const notes = listNotes(reading, [], []).join(' ');
   expect(notes.includes('is a guess')).toBe(isGuess);
   expect(notes).toContain('cannot pause');
 });
