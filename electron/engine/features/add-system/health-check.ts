@@ -35,7 +35,7 @@ const COMPARED = 'Every rehearsal is compared with production, so a health check
 const NOT_COMPARED =
   'This system is not compared with production. To become Ready, it needs a health check that finds stored data.';
 
-const isMeasured = ({ access }: Scan): boolean => access !== null;
+const isMeasured = ({ measured }: Scan): boolean => measured !== null;
 
 export function listCheckKinds({ existing, reading: { deployment } }: Scan): CheckKind[] {
   const isPossible: Record<CheckKind, boolean> = {
