@@ -107,7 +107,7 @@ it.each(ENGINES)('rebuilds the shop from restic with %s', OPTIONS, async (engine
   await old.run(`${inService(old, 'shop', 'db')} psql -U shop -c 'ALTER SYSTEM SET max_connections = 61'`);
   const staging = join(lab.folder, 'staging');
   backUpWithRestic(staging, laptop.nas, await shop.backUp(staging));
-  await laptop.add(old, '--no-rehearse', '--passphrase-env', 'BACKUP_PASSPHRASE');
+  await laptop.add(old, '--no-rehearse', '--expect', 'Storm lantern', '--passphrase-env', 'BACKUP_PASSPHRASE');
   const { kit, follow, succeed, rebuild, release, inPlace } = await loseLaptop(lab, laptop);
   for (const secret of [SHOP.databasePassword, SHOP.appKey, BACKUP_PASSPHRASE, 'SCRAM-SHA-256$']) {
     expect(filesWith(join(kit, 'rebuild'), secret)).toEqual([]);
@@ -149,7 +149,7 @@ it.runIf(isLongRun).each([
   const [old, registry] = await Promise.all([lab.startHost({ engine: 'docker' }), startRegistry(lab)]);
   const project = await install(lab, old, registry);
   await project.backUp(laptop.nas);
-  await laptop.add(old, '--no-rehearse');
+  await laptop.add(old, '--no-rehearse', '--health-check', `https://${project.hostName}/`);
   await Promise.all([old.destroy(), registry.host.destroy()]);
   const { succeed, rebuild } = await loseLaptop(lab, laptop);
   const daemon = { features: { 'containerd-snapshotter': name === 'gitea' } };
@@ -164,7 +164,7 @@ it.runIf(isLongRun)('rebuilds a systemd service on a host where its uid is taken
   const old = await lab.startHost({ systemd: true });
   const billing = await installBilling(lab, old);
   await billing.backUp(laptop.nas);
-  await laptop.add(old, '--no-rehearse');
+  await laptop.add(old, '--no-rehearse', '--expect', 'handbook');
   await old.destroy();
   const { succeed, rebuild, release } = await loseLaptop(lab, laptop);
   const empty = await lab.startHost({ systemd: true });
