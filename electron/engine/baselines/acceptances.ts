@@ -9,6 +9,7 @@ import {
   type DifferentRow,
   type ProductionComparison,
 } from '../../contract/production-comparison.ts';
+import type { EventType } from '../audit-log/journal/event-types.ts';
 import type { Journal, JournalReader } from '../audit-log/journal/journal.ts';
 
 export const DIFFERENCE_ACCEPTED = 'difference.accepted';
@@ -39,7 +40,7 @@ export function withdrawAcceptance(journal: Journal, decision: Decision): void {
   record(journal, ACCEPTANCE_WITHDRAWN, decision, {});
 }
 
-function record(journal: Journal, type: string, { system, row, by }: Decision, more: Record<string, string>): void {
+function record(journal: Journal, type: EventType, { system, row, by }: Decision, more: Record<string, string>): void {
   const data = { system, id: row.difference.id, difference: describeDifference(row), by, ...more };
   journal.append({ type, run: null, actor: `person/${by}`, data });
 }

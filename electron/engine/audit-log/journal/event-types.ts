@@ -43,6 +43,8 @@ const BY_TOPIC = {
   site: ['screenshot', 'opened', 'removed'],
   program: ['changing', 'changed'],
   snapshot: ['storing', 'refreshed', 'accepted', 'removing', 'rehearsed', 'unrehearsed'],
+  baseline: ['storing', 'removing'],
+  difference: ['accepted', 'reopened'],
   escrow: [
     'printing',
     'enrolled',
