@@ -10,8 +10,11 @@ import { KitOverview, KitStatus, type PackedKit } from '../../electron/contract/
 import { parseRegisterCopy, planRegisterCopy } from '../../electron/engine/keys/register/copy-register.ts';
 import { dueVerifications } from '../../electron/engine/keys/register/due-verifications.ts';
 import { reduceRegisterEvents } from '../../electron/engine/keys/register/register-state.ts';
+import { listBaselines } from '../../electron/engine/baselines/catalog.ts';
+import { BaselineStore } from '../../electron/engine/baselines/store.ts';
 import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
+import { sampleBaseline } from '../support/baselines.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
 import { OPERATOR_ENV, UNLOCK } from '../support/hosts/operator.ts';
 import { ageBackup } from '../support/paper-sheets.ts';
@@ -28,6 +31,8 @@ if (!isLongRun) useCheapScryptStandIn();
 const SLOW = 240_000;
 const TOKEN = 'token-from-a-variable-5d1c7e';
 const PASSWORD = 'password-from-the-store-90ab3f';
+const EARLIER_BASELINE = sampleBaseline(Date.now() - 60_000);
+const BASELINE = sampleBaseline(Date.now());
 
 const outside = commandFolder();
 const nas = join(outside.folder, 'nas');
@@ -112,6 +117,7 @@ beforeAll(async () => {
   const added = await first.run('runbook', 'add', folder, '--link', '--sign');
   expect(added.status, added.stdout + added.stderr).toBe(0);
   await storeSnapshot(first.data, await sampleReading(), { now: Date.now() - 60_000 });
+  new BaselineStore(first.data).save(EARLIER_BASELINE);
   seen.unshared = await pack(first, drive, '--kept-at', 'Safe, room 2');
   oldSheets = await printSnapshotKey(first);
   seen.first = await pack(first, drive);
@@ -119,6 +125,7 @@ beforeAll(async () => {
 
   sheets = await printSnapshotKey(first, '--reshare');
   await storeSnapshot(first.data, await sampleReading({ images: { web: await sampleImage('shop/web:2') } }));
+  new BaselineStore(first.data).save(BASELINE);
   utimesSync(keyFile, 1, 1);
   first.write('shop/notes.txt', `The token is still ${TOKEN}.\n`);
   first.write('shop/restore.runbook.md', `${RUNBOOK}\nCall the customers.\n`);
@@ -221,6 +228,25 @@ it('continues on a fresh laptop with three share sheets', { timeout: SLOW }, asy
   for (const snapshot of store.list('shop')) expect(await store.images.verify(snapshot)).toEqual([]);
   for (const secret of [backupKey, TOKEN, PASSWORD, SAMPLE_KEY]) expect(filesWith(second.data, secret)).toEqual([]);
   expect(await second.run('audit-log', 'verify')).toMatchObject({ status: 0 });
+});
+
+it('takes over the baselines of each kit once, also if the kit needs no opening', { timeout: SLOW }, async () => {
+  const second = freshLaptop();
+  const baselines = new BaselineStore(second.data);
+  await second.run('kit', 'setup', ...trust(earlier));
+  expect(baselines.latest('shop')).toBeNull();
+  await second.run('kit', 'open', '--secret-file', second.write('key', SAMPLE_KEY));
+  expect(baselines.latest('shop')).toEqual(EARLIER_BASELINE);
+
+  await second.run('kit', 'import', ...trust());
+  const store = new SnapshotStore(second.data);
+  const openSnapshot = () => store.open(store.get('shop', snapshots[0] ?? ''), SAMPLE_KEY);
+  await openSnapshot();
+  expect(baselines.latest('shop')).toEqual(BASELINE);
+
+  for (const { path } of listBaselines(second.data, 'shop')) rmSync(path);
+  await openSnapshot();
+  expect(baselines.latest('shop')).toBeNull();
 });
 
 it.runIf(isLongRun)(

@@ -10,7 +10,7 @@ import { encryptTo, findIdentity } from '../../snapshots/store/key.ts';
 import { saltPath } from '../../snapshots/store/paths.ts';
 import type { SystemSteps } from '../printed-steps/system-steps.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { baselinesToPack } from './kit-baselines.ts';
+import { baselinesToPack } from '../../snapshots/store/kit-baselines.ts';
 import type { KitDraft } from './kit-draft.ts';
 
 /** The salt is encrypted, because with it the digests in a snapshot would allow guessing a password. */

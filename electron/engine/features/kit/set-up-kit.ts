@@ -39,7 +39,7 @@ import { saltPath, snapshotsFolder } from '../../snapshots/store/paths.ts';
 import { adoptKit } from '../../data-folder/open/adopt-kit.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readDeviceVkey, readTrustedKeys } from '../../data-folder/open/trusted-keys.ts';
-import { adoptBaselines } from './kit-baselines.ts';
+import { adoptBaselines } from '../../snapshots/store/kit-baselines.ts';
 import { addKeySample, planKitTrials, recordSealedCopy } from './kit-trials.ts';
 import { SnapshotSecrets } from './seal-secrets.ts';
 
@@ -140,7 +140,7 @@ export async function openKit(folder: DataFolder, { by, brought }: OpenRequest):
     if (sealedCopy !== undefined && opener !== null)
       await recordSealedCopy(folder, contents, { key: opener.key, sheet: sealedCopy, by });
     await keepKeys(folder, { identity, recipient, stored, by });
-    await adoptBaselines(dataDir, identity, recipient);
+    for (const { system } of contents.systems) await adoptBaselines(dataDir, system, identity);
     if (opener !== null && snapshotRecipient(dataDir) === recipient) await addKeySample(folder, opener.key, by);
     journal.append({ type: KIT_OPENED, run: null, actor: 'engine', data: { number, recipient, by } });
     return {

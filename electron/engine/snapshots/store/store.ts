@@ -58,11 +58,19 @@ export class SnapshotStore extends SnapshotCatalog {
     const { filesOfArchive } = await import('./files-archive.ts');
     const files = await filesOfArchive(await decrypt('files'));
     const values = PrivateValues.safeParse(parseJson((await decrypt('values')).toString('utf8'))).data;
+    await this.#adoptBaselines(snapshot.system, key);
     return {
       // A person reviews the manifest, so nothing else may be installed.
       files: files !== null && listOf(files) === listOf(snapshot.files) ? files : corrupt('files'),
       values: values ?? corrupt('values'),
     };
+  }
+
+  /** A newer kit is imported without its key, so its baselines wait until the key is next used. */
+  async #adoptBaselines(system: string, key: Uint8Array | string): Promise<void> {
+    const { adoptBaselines } = await import('./kit-baselines.ts');
+    // A full disk must not stop a recovery, whose result is then Not compared.
+    await adoptBaselines(this.dataDir, system, key).catch(() => undefined);
   }
 
   #ciphertext(snapshot: Snapshot, part: SealedPart): Buffer | null {
