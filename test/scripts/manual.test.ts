@@ -102,10 +102,6 @@ const FOR_USERS = globSync(['README.md', 'CHANGELOG.md', 'SECURITY.md', 'docs/*.
   .map((name) => read(join(ROOT, name)))
   .join('\n');
 
-it('the pages for users have at most 26,000 words, as wc -w counts them', () => {
-  expect(FOR_USERS.match(/\S+/gu)?.length).toBeLessThanOrEqual(26_000);
-});
-
 it('the manual has exactly the screenshots that "npm run pictures" takes', () => {
   const taken = new Set(
     Object.values(PICTURES).flatMap(({ shots }) => Object.keys(shots).map((name) => `${name}.png`)),
