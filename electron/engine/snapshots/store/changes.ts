@@ -33,10 +33,11 @@ function comparablePart(server: DatabaseServer, other: ProductionState): Databas
 const countEmpty = ({ database_servers: servers }: ProductionState): number =>
   servers.flatMap(({ databases }) => databases).filter((database) => database.is_empty === true).length;
 
-/** Without a change, a reading still replaces a snapshot if it adds settings, or cannot confirm an empty database. */
+/** Without a change, a reading still replaces a snapshot if it adds settings, has other gaps, or cannot confirm an empty database. */
 export function supersedes(reading: ProductionState, snapshot: ProductionState): boolean {
   const addsSettings = reading.database_settings?.some(({ server }) => !hasSettingsOf(snapshot, server)) === true;
-  return addsSettings || countEmpty(reading) < countEmpty(snapshot);
+  const hasOtherGaps = JSON.stringify(reading.gaps) !== JSON.stringify(snapshot.gaps);
+  return addsSettings || hasOtherGaps || countEmpty(reading) < countEmpty(snapshot);
 }
 
 /** Most important first. */
@@ -218,6 +219,15 @@ export function isRoutine({ what, name }: SnapshotChange, { certificates }: Prod
   );
 }
 
+/** A new version of Blackstart may reword a gap or stop reporting it, while production stays the same. */
+function hasMoreGaps(state: ProductionState, other: ProductionState): boolean {
+  return state.gaps.some(({ prerequisite, severity }) => {
+    const countIn = ({ gaps }: ProductionState): number =>
+      gaps.filter((gap) => gap.prerequisite === prerequisite && gap.severity === severity).length;
+    return countIn(state) > countIn(other);
+  });
+}
+
 function findUnnamed(
   before: ProductionState,
   after: ProductionState,
@@ -231,17 +241,17 @@ function findUnnamed(
     (before.private_digest !== after.private_digest && !isExplained)
   )
     return [{ ...unnamed, prerequisite: 'keys', name: 'A secret, an environment variable or a file' }];
-  // A gap often comes or goes with a named change.
-  const [old, now] = [before, after].map(({ runtime, host, gaps, images, workloads }) =>
+  const [old, now] = [before, after].map(({ runtime, host, images, workloads }) =>
     JSON.stringify([
       runtime,
       host,
-      named.length === 0 ? gaps : [],
       images.map(({ size: _, ...image }) => image),
       // A role is inferred, so a new version of Blackstart may change it while production stays the same.
       workloads.map(({ role: _role, missing_image: _name, ...workload }) => workload),
     ]),
   );
   const name = modelOf(after).texts.otherChange;
-  return old === now ? [] : [{ ...unnamed, prerequisite: 'config', name }];
+  // A gap often comes with a named change.
+  const hasNewGap = named.length === 0 && hasMoreGaps(after, before);
+  return old === now && !hasNewGap ? [] : [{ ...unnamed, prerequisite: 'config', name }];
 }

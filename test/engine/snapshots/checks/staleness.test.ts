@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { RefreshResult, Snapshot } from '../../../../electron/contract/snapshot.ts';
 import { passed, summarize } from '../../../../electron/engine/snapshots/checks/finding.ts';
 import { judgeFreshness } from '../../../../electron/engine/snapshots/checks/judge-freshness.ts';
-import { compareSnapshots, isRoutine } from '../../../../electron/engine/snapshots/store/changes.ts';
+import { compareSnapshots, isRoutine, supersedes } from '../../../../electron/engine/snapshots/store/changes.ts';
 import { CheckedSystem } from '../../../support/checked-system.ts';
 import { sampleFile, sampleReading } from '../../../support/snapshots.ts';
 
@@ -32,6 +32,21 @@ it('warns under Images of a new service in production', async () => {
   expect(judgeFreshness(snapshot, { last, accepted: null, confirmed: {} }, 'images', Date.parse(at))).toMatchObject([
     { outcome: 'warn', text: expect.stringContaining('Service search was added') },
   ]);
+});
+
+it('replaces a snapshot whose warning is gone or reworded, and only calls a new one drift', async () => {
+  const clean = await take();
+  const warning = (text: string): Snapshot => ({
+    ...clean,
+    gaps: [{ prerequisite: 'backups', severity: 'warn', text }],
+  });
+  const released = warning('The service web has written to /app/uploads.');
+  for (const reading of [clean, warning('The folder /app/uploads is not a volume.')]) {
+    expect(compareSnapshots(released, reading)).toEqual([]);
+    expect(supersedes(reading, released)).toBe(true);
+  }
+  expect(supersedes(released, released)).toBe(false);
+  expect(compareSnapshots(clean, released)).toMatchObject([{ prerequisite: 'config' }]);
 });
 
 it('does not let a renewed certificate hide another change', async () => {
