@@ -24,12 +24,18 @@ export function withComparison(result: ProbeResult, comparison: ProductionCompar
   const effect = effectOf(comparison.rows);
   if (effect === null) return { outcome, summary, evidence };
   const own = effect === 'not-ready' ? 'fail' : 'warn';
-  const text = `The latest backup differs from production. ${describeDifferences(comparison)}`;
+  const text = `The latest backup differs from production. ${describeDifferences(comparison)}${adviseRefresh(comparison)}`;
   if (WORST_FIRST.indexOf(outcome) <= WORST_FIRST.indexOf(own))
     return { outcome, summary: `${summary} ${text}`, evidence };
   const advice = 'Correct the backup job and make a new backup, or accept the difference.';
   const others = outcome === 'pass' ? [] : [summary];
   return { outcome: own, summary: [text, advice, ...others].join(' '), evidence };
+}
+
+/** Only a refresh measures production, so data may have been deleted on purpose since then. */
+function adviseRefresh({ measured_at: measured, backup_at: made }: ProductionComparison): string {
+  if (measured === null || made === null || Date.parse(measured) >= Date.parse(made)) return '';
+  return ' Production was last measured before this backup. If it has changed, refresh the snapshot and run the checks again.';
 }
 
 /** Names the first differences that nobody has accepted. */

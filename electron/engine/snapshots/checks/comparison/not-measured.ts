@@ -7,7 +7,7 @@ import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 
 export function howToMeasure(system: string, settings: SnapshotSettings): string {
   if (isFromLocalFile(settings))
-    return `To read it from its server, run: blackstart system add ${system} --from ssh://USER@HOST`;
+    return 'To read it from its server, add it under a new name: blackstart system add NAME --from ssh://USER@HOST';
   const refresh = `blackstart system refresh ${system}`;
   if (settings.identity === undefined) return `To measure it, run: ${refresh}`;
   return `Install the current read-only script (blackstart system access ${system}), then run: ${refresh}`;
