@@ -15,8 +15,10 @@ const NOTES = {
   /** When the files with the secrets of the first snapshot were last written in production. */
   'secrets-written': z.object({
     snapshot: z.string(),
-    secrets: z.array(z.object({ name: z.string(), at: z.number() })),
+    secrets: z.array(z.object({ name: z.string(), at: z.number(), installed_at: z.number().optional() })),
   }),
+  /** The encrypted columns that the reason in `master_key.none` covers. */
+  'excused-columns': z.object({ reason: z.string(), columns: z.array(z.string()) }),
   /** The last result of the Keys check that had the snapshot key. */
   keys: z.object({
     at: z.iso.datetime(),

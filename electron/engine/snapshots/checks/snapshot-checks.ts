@@ -198,7 +198,11 @@ export class SnapshotChecks implements SnapshotProber {
     );
     const data = await this.#samples.collect({ ...probe, restores }, host.masterKey, host.context);
     let inData: Promise<string[]> | undefined;
-    const searching = { ...host, findKeysInData: () => (inData ??= findKeysInData(probe, host.context)) };
+    const searching = {
+      ...host,
+      hasAllData: data.problems.length === 0,
+      findKeysInData: () => (inData ??= findKeysInData(probe, host.context)),
+    };
     const { snapshot, keys } = await findFittingSnapshot(latest, data, searching);
     const earlier = passed(`The latest backup belongs to snapshot ${snapshot.id}.`, { fits: snapshot.id });
     return [...data.problems, ...keys, ...(snapshot.id === latest.id ? [] : [earlier])];

@@ -11,8 +11,8 @@ import type { Subject } from './script/read-script.ts';
 
 export interface ServerSurvey {
   tls: TlsSurvey;
-  /** When the files that have each secret were last written. */
-  secrets: { name: string; at: number }[];
+  /** When the files that have each secret were last written, and when their folders were created (0 if unknown). */
+  secrets: { name: string; at: number; installed_at: number }[];
 }
 
 interface Listener {
@@ -106,12 +106,19 @@ async function dateSecrets(host: ProductionHost, { files, values }: Reading): Pr
     return { name, paths: contents.filter(({ bytes }) => bytes.includes(value)).map(({ path }) => path) };
   });
   const times = new Map<string, number>();
+  const births = new Map<string, number>();
   const readTime = async (path: string): Promise<void> => {
     const { stdout } = await host.ask('modified', [path]);
-    times.set(path, Number.parseInt(stdout.toString(), 10) * 1000);
+    const [written = '', born = ''] = stdout.toString().split('\n');
+    times.set(path, Number.parseInt(written, 10) * 1000);
+    births.set(path, Number.parseInt(born, 10) * 1000 || 0);
   };
   await Promise.all([...new Set(sources.flatMap(({ paths }) => paths))].map(readTime));
   return sources
-    .map(({ name, paths }) => ({ name, at: Math.max(...paths.map((path) => times.get(path) ?? Number.NaN)) }))
+    .map(({ name, paths }) => ({
+      name,
+      at: Math.max(...paths.map((path) => times.get(path) ?? Number.NaN)),
+      installed_at: Math.min(...paths.map((path) => births.get(path) ?? 0)),
+    }))
     .filter(({ at }) => Number.isFinite(at));
 }

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SNAPSHOT_KEY } from '../../../../electron/contract/snapshot.ts';
+import { NOTHING_MEASURED } from '../../../../electron/engine/baselines/measurement.ts';
+import { BaselineStore } from '../../../../electron/engine/baselines/store.ts';
 import { CheckNotes } from '../../../../electron/engine/snapshots/checks/check-notes.ts';
 import { passed } from '../../../../electron/engine/snapshots/checks/finding.ts';
 import { judgeLockedKeys, rememberKeys } from '../../../../electron/engine/snapshots/checks/locked-keys.ts';
@@ -40,6 +42,21 @@ function backUp(cards: readonly string[], madeAt = hoursAgo(2)): void {
     database.close();
   });
 }
+
+function measure(snapshot: { id: string }): void {
+  const baseline = {
+    system: 'shop',
+    snapshot: snapshot.id,
+    measured_at: new Date().toISOString(),
+    key: Buffer.alloc(32),
+  };
+  new BaselineStore(shop.store.dataDir).save({ ...baseline, measurement: NOTHING_MEASURED });
+}
+
+const alterBackup = (sql: string, madeAt = hoursAgo(2)): void =>
+  shop.backUp('shop.db', madeAt, (path) => new Database(path).exec(sql).close());
+
+const FOREIGN_TOKEN = `gAAAAA${'B'.repeat(94)}`;
 const cardsFor = (key: string, count = 3): string[] => Array.from({ length: count }, () => sealedSample(key));
 
 beforeEach(() => {
@@ -168,16 +185,62 @@ describe('the master key', () => {
     expect((await shop.check('keys')).outcome).toBe(outcome);
   });
 
-  it.each([undefined, { none: 'Nothing is encrypted' }, { secret: 'APP_KEY' }])(
-    'is never OK for ciphertext that no secret decrypts, with %j',
-    async (masterKey) => {
-      await shop.snapshot(await withKey(OLD), hoursAgo(30));
-      define(masterKey);
-      backUp([`gAAAAA${'B'.repeat(94)}`, ...cardsFor(OLD)]);
-      const summary = expect.stringContaining('No stored secret decrypts orders.payment');
-      expect(await shop.check('keys')).toMatchObject({ outcome: 'unknown', summary });
-    },
-  );
+  it.each([
+    [undefined, 'unknown'],
+    [{ secret: 'APP_KEY' }, 'pass'],
+  ])('names ciphertext that no secret decrypts with %j, which is not OK once measured', async (masterKey, outcome) => {
+    const snapshot = await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    define(masterKey);
+    backUp([FOREIGN_TOKEN, ...cardsFor(OLD)]);
+    expect(await shop.check('keys')).toMatchObject({ outcome, summary: expect.stringMatching(/no stored secret/iu) });
+    measure(snapshot);
+    const summary = expect.stringContaining('No stored secret decrypts orders.payment');
+    expect(await shop.check('keys')).toMatchObject({ outcome: 'unknown', summary });
+  });
+
+  it('accepts a reason for the ciphertext of its time, but not for a later column', async () => {
+    const snapshot = await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    define({ none: 'The payment provider holds the key' });
+    backUp([FOREIGN_TOKEN]);
+    const excused = {
+      outcome: 'pass',
+      evidence: { is_not_needed: true },
+      summary: expect.stringContaining('orders.payment'),
+    };
+    expect(await shop.check('keys')).toMatchObject(excused);
+    measure(snapshot);
+    expect(await shop.check('keys')).toMatchObject(excused);
+    alterBackup(`CREATE TABLE notes AS SELECT '${FOREIGN_TOKEN}' AS body`);
+    const summary = expect.stringMatching(/decrypts notes\.body in .*--not-needed master-key/u);
+    expect(await shop.check('keys')).toMatchObject({ outcome: 'unknown', summary });
+    define({ none: 'The provider and the clients hold the keys' });
+    expect(await shop.check('keys')).toMatchObject(excused);
+  });
+
+  it('accepts no reason for a column that a stored secret used to decrypt', async () => {
+    await shop.snapshot(await withKey(OLD), hoursAgo(30));
+    backUp(cardsFor(OLD));
+    await shop.check('keys');
+    define({ none: 'Nothing is encrypted' });
+    backUp(cardsFor(NEW));
+    expect((await shop.check('keys')).outcome).toBe('unknown');
+  });
+
+  it('doubts the secrets of readable data only if a possible key was edited after the backup', async () => {
+    define(undefined);
+    const { id } = await shop.snapshot(await sampleReading({ secrets: { APP_KEY: OLD, DB_PASSWORD: NEW } }));
+    alterBackup("CREATE TABLE notes AS SELECT 'Buy rope' AS body", hoursAgo(12));
+    const outcomeIfWritten = async (name: string, installedAt: number) => {
+      const secrets = [{ name, at: hoursAgo(1), installed_at: installedAt }];
+      new CheckNotes(shop.store.dataDir, 'shop').write('secrets-written', { snapshot: id, secrets });
+      return (await shop.check('keys')).outcome;
+    };
+    const summary = expect.not.stringContaining('from the time of');
+    expect(await shop.check('keys')).toMatchObject({ outcome: 'pass', summary });
+    expect(await outcomeIfWritten('APP_KEY', hoursAgo(1))).toBe('pass');
+    expect(await outcomeIfWritten('DB_PASSWORD', hoursAgo(90))).toBe('pass');
+    expect(await outcomeIfWritten('APP_KEY', hoursAgo(90))).toBe('unknown');
+  });
 
   it('finds a key in the restored files', async () => {
     const [, , , ciphertext = ''] = ENCRYPTED_VALUES[0] ?? [];

@@ -3,6 +3,7 @@ import { describeError, EngineError } from '../../../../contract/errors.ts';
 import { SNAPSHOT_KEY, type Snapshot } from '../../../../contract/snapshot.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
 import { requireSecret } from '../../../backups/core/context.ts';
+import { listBaselines } from '../../../baselines/catalog.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { findIdentity } from '../../store/key.ts';
 import type { OpenedSnapshot } from '../../store/source.ts';
@@ -25,6 +26,8 @@ export interface DataHost {
   masterKey: MasterKey | undefined;
   context: ProbeContext;
   findKeysInData?: () => Promise<string[]>;
+  /** True if every database of the system was sampled. */
+  hasAllData?: boolean;
 }
 
 export async function openSnapshot(
@@ -65,9 +68,10 @@ export async function judgeSecrets(
   const keyInData = describeKeyInData({ deployment: snapshot, ...opened });
   const doubtful = madeAt === undefined ? null : findDoubtfulSecrets(snapshot, opened, madeAt, host);
   const keySearches = [async () => findKeysInConfig(opened), async () => (await host.findKeysInData?.()) ?? []];
+  const isMeasured = listBaselines(host.store.dataDir, snapshot.system).length > 0;
   return [
     await judgeMasterKey(
-      { system: snapshot.system, secrets, encrypted, subject, keyInData, doubtful, keySearches },
+      { system: snapshot.system, secrets, encrypted, subject, keyInData, doubtful, isMeasured, keySearches },
       host,
     ),
     ...(await judgePasswords(snapshot, opened, databases)),

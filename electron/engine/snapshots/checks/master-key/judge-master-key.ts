@@ -1,16 +1,17 @@
 /** Tries the master key on real values. Only their number is reported, and nothing that is decrypted is kept. */
 import type { KeyProof, KnownAnswer } from '../../../../contract/known-answer.ts';
 import type { MasterKey } from '../../../../contract/system.ts';
-import { pluralize } from '../../../../contract/wording.ts';
+import { pluralize, toSentence } from '../../../../contract/wording.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { proveKnownAnswer, toSample } from '../../../keys/verify/known-answer.ts';
 import type { ProbeContext } from '../../../checks/readiness/probe.ts';
 import { proveByCommand } from '../../../checks/readiness/prove-by-command.ts';
 import type { CheckNotes } from '../check-notes.ts';
-import { failed, type Finding, notChecked, passed, warned } from '../finding.ts';
+import { failed, type Finding, notChecked, notNeeded, passed, warned } from '../finding.ts';
+import { listDescribedColumns, listExcusedColumns } from './excused-columns.ts';
 import type { ColumnValues, EncryptedValues } from './find-values.ts';
 import type { MasterKeyValue } from './scheme.ts';
-import type { DoubtfulSecret } from './secret-age.ts';
+import { type DoubtfulSecret, isLogin } from './secret-age.ts';
 import { findDecryptingSecret, findUndecryptable, isCiphertext, isLabelledEncrypted } from './try-secrets.ts';
 
 interface Trial {
@@ -24,6 +25,8 @@ interface Trial {
   keyInData: string | undefined;
   /** The secrets that production may not have had at the time of the backup. Null if there is no such time. */
   doubtful: readonly DoubtfulSecret[] | null;
+  /** Without a baseline, Ready needs a health check that reads stored data. */
+  isMeasured: boolean;
   /** Each returns possible keys besides the secrets. The cheapest comes first. */
   keySearches: readonly (() => Promise<string[]>)[];
 }
@@ -32,6 +35,16 @@ interface Host {
   masterKey: MasterKey | undefined;
   notes: CheckNotes;
   context: ProbeContext;
+  hasAllData?: boolean;
+}
+
+interface KeyFacts {
+  /** Why the system has no master key. */
+  reason: string | undefined;
+  /** Set if the master key has passed its test. */
+  tested: Finding | null;
+  /** The ids of the columns that a key has decrypted before. */
+  proven: readonly string[];
 }
 
 interface Tally {
@@ -67,17 +80,49 @@ export async function judgeMasterKey(trial: Trial, host: Host): Promise<Finding>
     (column) => isCiphertext(column) || proven.includes(idOf(column)) || (trustsLabels && isLabelledEncrypted(column)),
   );
   const locked = trial.keyInData === undefined ? await findLocked(encrypted, trial) : [];
-  if (locked.length > 0)
-    return notChecked(
-      'no-proof',
-      `No stored secret decrypts ${namesOf(locked)} in ${trial.subject}. Add the key's file to snapshot.include in the system file, or describe the cipher under master_key. If someone else holds the key, run: blackstart system not-needed ${trial.system} keys --reason TEXT`,
-    );
-  if (tested !== null) return tested;
+  const finding = judgeLocked(locked, { reason, tested, proven }, trial, host) ?? tested;
+  if (finding !== null) return finding;
   if (trial.keyInData === undefined && encrypted.length > 0)
     return passed(`A key in the snapshot or the restored files decrypts ${namesOf(encrypted)}.`);
   const stated = named === undefined ? (reason ?? trial.keyInData) : undefined;
   if (stated === undefined) return judgeUntested(named?.secret, trial);
   return passed(`The snapshot key opens the secrets. No master key: ${stated.replace(/\.$/u, '')}. ${NOT_TESTED}.`);
+}
+
+/** Judges the columns that no secret decrypts. Returns null if there is none, which a new reason still has to record. */
+function judgeLocked(locked: readonly ColumnValues[], facts: KeyFacts, trial: Trial, host: Host): Finding | null {
+  const { reason, tested, proven } = facts;
+  const described = listDescribedColumns(trial.encrypted);
+  // A client or another service may hold the key of these.
+  const foreign = locked.filter((column) => !described.includes(column) && !proven.includes(idOf(column)));
+  const excused = findExcused(foreign, facts, trial, host);
+  if (locked.length === 0) return null;
+  const open = locked.filter((column) => !excused.includes(column));
+  const hasKey = tested !== null || (host.masterKey !== undefined && reason === undefined);
+  if (open.length > 0) return reportLocked(open, !hasKey && foreign.length === locked.length, trial);
+  const note = `Values in ${namesOf(locked)} look encrypted, and no stored secret decrypts them.`;
+  if (tested !== null) return { ...tested, text: `${tested.text} ${note}` };
+  return notNeeded(`No master key: ${toSentence(reason ?? '')} ${note}`);
+}
+
+function findExcused(
+  foreign: readonly ColumnValues[],
+  { reason, tested }: KeyFacts,
+  { isMeasured }: Trial,
+  { masterKey, notes, hasAllData = false }: Host,
+): readonly ColumnValues[] {
+  if (isMeasured) return reason === undefined ? [] : listExcusedColumns(notes, reason, foreign, hasAllData);
+  return reason !== undefined || (tested !== null && masterKey !== undefined) ? foreign : [];
+}
+
+function reportLocked(columns: readonly ColumnValues[], takesReason: boolean, { system, subject }: Trial): Finding {
+  const command = takesReason
+    ? `add ${system} --not-needed master-key=REASON`
+    : `not-needed ${system} keys --reason REASON`;
+  return notChecked(
+    'no-proof',
+    `No stored secret decrypts ${namesOf(columns)} in ${subject}. Add the key's file to snapshot.include in the system file, or describe the cipher under master_key. If the system never decrypts these values, give a new reason: blackstart system ${command}`,
+  );
 }
 
 async function findLocked(
@@ -106,9 +151,9 @@ function judgeUntested(name: string | undefined, trial: Trial): Finding {
   // Only the columns that an application file names can show that the key is not in use.
   if (name !== undefined && encrypted.some(({ described }) => described === 'empty'))
     return passed(`The master key ${name} is in the snapshot. Nothing in ${subject} is encrypted with it yet.`);
-  const changed = (doubtful ?? []).filter(
-    (secret) => name === undefined || (secret.name === name && secret.hasSignOfChange),
-  );
+  const undated = (doubtful ?? []).filter((secret) => (name === undefined ? !isLogin(secret) : secret.name === name));
+  const hasOpaqueValues = encrypted.some(({ columns }) => columns.length > 0);
+  const changed = undated.filter(({ hasSignOfChange }) => hasSignOfChange || hasOpaqueValues);
   if (changed.length > 0)
     return notChecked(
       'no-proof',
@@ -116,7 +161,7 @@ function judgeUntested(name: string | undefined, trial: Trial): Finding {
     );
   const why = `${NOT_TESTED}, because no encrypted value was found.`;
   if (name !== undefined) return passed(`The master key ${name} is in the snapshot. ${why}`);
-  if (doubtful === null) return passed(`The snapshot key opens the secrets. ${why}`);
+  if (doubtful === null || doubtful.length > 0) return passed(`The snapshot key opens the secrets. ${why}`);
   return passed(`The snapshot has the secrets from the time of ${subject}. ${why}`);
 }
 

@@ -17,6 +17,11 @@ interface History {
   notes: CheckNotes;
 }
 
+const LOGIN = /(?:DB|DATABASE|SQL|POSTGRES|PG|REDIS|SMTP|MAIL|ADMIN|ROOT)_*(?:PASS(?:WORD|WD)?|URL)$/iu;
+
+/** The password of an account encrypts nothing, so its age does not matter. */
+export const isLogin = ({ name }: DoubtfulSecret): boolean => LOGIN.test(name);
+
 /** Files and backups are dated in whole seconds. */
 const isLater = (time: number, madeAt: number): boolean => Math.floor(time / 1000) > Math.floor(madeAt / 1000);
 
@@ -53,10 +58,13 @@ export function findDoubtfulSecrets(
     );
     const times = users.flatMap(([workload]) => starts[workload] ?? []);
     const isDated = dated !== undefined && hasSame(dated, snapshot, secret);
-    const writtenAt = isDated ? written?.secrets.find((entry) => entry.name === name)?.at : undefined;
-    if (writtenAt !== undefined) times.push(writtenAt);
+    const file = isDated ? written?.secrets.find((entry) => entry.name === name) : undefined;
+    if (file !== undefined) times.push(file.at);
     if (times.length === 0 && Object.keys(starts).length > 0) times.push(Math.max(...Object.values(starts)));
     if (times.some((time) => !isLater(time, madeAt))) return [];
-    return { name, hasSignOfChange: before !== undefined || writtenAt !== undefined };
+    // If the system was installed or moved after the backup, all its files are new, whatever they contain.
+    const isEdited = file !== undefined && !isLater(file.installed_at ?? 0, madeAt);
+    const wasOther = all.some((other) => other.taken_at < snapshot.taken_at && !hasSame(other, snapshot, secret));
+    return { name, hasSignOfChange: isEdited || wasOther };
   });
 }

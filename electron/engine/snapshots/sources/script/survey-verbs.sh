@@ -41,6 +41,7 @@ do_handshakes() {
   wait
 }
 
+# Prints when a file was written, and when its folder was created.
 do_modified() {
-  stat -L -c %Y -- "$1"
+  stat -L -c %Y -- "$1" && stat -L -c %W -- "${1%/*}/"
 }
