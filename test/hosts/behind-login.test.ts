@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { BaselineStore } from '../../electron/engine/baselines/store.ts';
 import { blackstart } from '../integration/command-line.ts';
 import { bundleWithout } from '../support/bundle-without.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
@@ -88,10 +89,12 @@ it("becomes Ready with only the backup's path, and without its application file"
 });
 
 it.runIf(isLongRun)('reads a private issue in the rehearsal with a stored password', SLOW, async () => {
-  const url = `http://git.example.com:3000/api/v1/repos/${USER.name}/plans/issues`;
+  const url = `http://api.example.com:3000/api/v1/repos/${USER.name}/plans/issues`;
   const login = ['--check-user', USER.name, '--check-token-env', 'GITEA_PASSWORD'];
   const { stdout } = await laptop.add(host, '--health-check', url, '--expect', 'Pay the invoice', ...login);
   expect((await laptop.status()).verdict, stdout).toBe('ready');
+  const sites = new BaselineStore(laptop.data).latest('forge')?.measurement.sites;
+  expect(sites?.map((site) => site.url)).toContain('http://api.example.com:3000/');
   expect(filesWith(laptop.data, 'with status 200, the expected text')).not.toEqual([]);
   expect(filesWith(laptop.folder, USER.password)).toEqual([]);
 });

@@ -34,3 +34,12 @@ export async function measureData(
     return { databases, files };
   });
 }
+
+/** @throws EngineError if the host cannot be read */
+export async function measureOnlySites(access: HostAccess, request: MeasureRequest): Promise<Measurement['sites']> {
+  const { measuring } = platformOf(request.settings);
+  if (measuring === undefined) return [];
+  return ProductionHost.use(access, measuring.subject(request.settings), request.signal, async (host) =>
+    measureSites(host, request, await measuring.instances(host, request.deployment)),
+  );
+}

@@ -44,10 +44,8 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
   const { scan, settings, covers, sandbox, earlyImages, survey, token } = confirmed;
   const { by, signal } = work;
   const system = scan.existing?.definition.system ?? systemIdOf(settings.name);
-  const source = openSource(folder, {
-    ...scan.source,
-    settings: { ...scan.source.settings, exclude: settings.exclude },
-  });
+  const request = { ...scan.source, settings: { ...scan.source.settings, exclude: settings.exclude } };
+  const source = openSource(folder, request);
   const reading = changesReading(scan.reading.deployment, settings) ? await source.read(signal) : scan.reading;
   // The files may be created or edited while the images are copied, so they are planned again under the lock.
   const plan = () => {
@@ -78,11 +76,13 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
     source,
     reading,
     earlyImages,
-    // Other exclusions change the data items, which the scan has then not measured.
-    measure: async () =>
-      reading === scan.reading
-        ? scan.measured
-        : measureProduction(folder, { system, request: scan.source, access: scan.access, reading, signal }),
+    async measure() {
+      // Other exclusions change the data items, and a health check can name a site that the scan did not know.
+      const earlier = reading === scan.reading ? scan.measured : null;
+      const healthUrl = settings.check === 'page' ? settings.url : undefined;
+      if (earlier !== null && healthUrl === undefined) return earlier;
+      return measureProduction(folder, { system, request, access: scan.access, reading, healthUrl, earlier, signal });
+    },
     by,
     signal,
     onProgress,
@@ -96,8 +96,7 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
       await saveAndLink(folder, systemPath, plans);
       // The proposal does not show what changed since an earlier snapshot, so only a first one counts as reviewed.
       if (isFirst) acceptSnapshot(folder, system, id, by);
-      if (isFirst)
-        new CheckNotes(folder.dataDir, system).write('secrets-written', { snapshot: id, secrets: survey.secrets });
+      if (isFirst) noteKeys(new CheckNotes(folder.dataDir, system), id, confirmed);
       return { ...planned, ...describeAdded(folder, plans[0], systemPath, id) };
     } catch (thrown) {
       if (isFirst && outcome === 'stored') attempt(() => discardSnapshot(folder, system, id));
@@ -109,6 +108,12 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
   if (token !== undefined) unsaved.push(...(await folder.exclusively(() => saveToken(folder, definition, token, by))));
   const added: AddedSystem = { ...saved, unsaved_credentials: unsaved, rehearsal: null };
   return { added, typed: typedPassphrases(backups), gaps: reading.deployment.gaps };
+}
+
+function noteKeys(notes: CheckNotes, snapshot: string, { survey, settings: { master_key: key } }: Confirmed): void {
+  notes.write('secrets-written', { snapshot, secrets: survey.secrets });
+  // Nobody has been shown an encrypted column yet, so this reason cannot be about one.
+  if (key !== null && 'none' in key) notes.write('excused-columns', { reason: key.none, columns: [] });
 }
 
 /** The scan left out the mounts inside a data folder, because the backup of that folder would have restored them. */

@@ -6,8 +6,9 @@ import type { Baseline, MeasuredProduction } from '../../baselines/baseline.ts';
 import { findUnneededBaselines, listBaselines } from '../../baselines/catalog.ts';
 import { BaselineStore } from '../../baselines/store.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { measureSystem } from '../../platforms/measure-system.ts';
+import { measureOnlySites, measureSystem } from '../../platforms/measure-system.ts';
 import { platformOf } from '../../platforms/registry.ts';
+import type { MeasureRequest } from '../../snapshots/sources/measure/request.ts';
 import { findSiteHints } from '../../snapshots/sources/site/site-address.ts';
 import { fillerOf, type SourceRequest } from '../../snapshots/sources/source-request.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
@@ -20,6 +21,10 @@ interface ProductionRequest {
   /** Replaces the login that the request selects. */
   access?: HostAccess | null;
   reading: Reading;
+  /** Replaces the URL of the health check in the system file. */
+  healthUrl?: string | undefined;
+  /** A measurement of the same reading. Only its sites are measured again. */
+  earlier?: MeasuredProduction | null;
   signal: AbortSignal;
 }
 
@@ -29,29 +34,31 @@ interface ProductionRequest {
  */
 export async function measureProduction(
   folder: Pick<DataFolder, 'dataDir' | 'journal' | 'options'>,
-  { system, request, access: given, reading, signal }: ProductionRequest,
+  { system, request, access: given, reading, healthUrl, earlier, signal }: ProductionRequest,
 ): Promise<MeasuredProduction | null> {
   const { settings } = request;
   const platform = platformOf(settings);
   const access = given ?? platform.hostAccess(folder, request);
   if (access === null || platform.measuring === undefined) return null;
   const previous = new BaselineStore(folder.dataDir).latest(system);
-  const key = previous?.key ?? randomBytes(32);
+  const key = earlier?.key ?? previous?.key ?? randomBytes(32);
   const now = folder.options.clock.now();
   const { works } = request.definition;
-  const healthUrl = works !== undefined && 'http' in works ? fillerOf(request)(works.http) : undefined;
-  const measurement = await measureSystem(access, {
+  const url = healthUrl ?? (works !== undefined && 'http' in works ? works.http : undefined);
+  const wanted: MeasureRequest = {
     deployment: reading.deployment,
     settings,
     key,
     site: 'production',
     references: previous === null ? [] : [previous.measurement],
-    siteHints: findSiteHints(reading, healthUrl),
+    siteHints: findSiteHints(reading, fillerOf(request)(url)),
     addresses: new Map(),
     now,
     signal,
-  });
-  return { measured_at: iso(now), key, measurement };
+  };
+  if (!earlier) return { measured_at: iso(now), key, measurement: await measureSystem(access, wanted) };
+  const sites = await measureOnlySites(access, wanted);
+  return { ...earlier, measurement: { ...earlier.measurement, sites } };
 }
 
 /** @throws EngineError `refused` if the baseline exceeds a limit, or `disk` */
