@@ -2,7 +2,7 @@
 import { DEFAULT_TOKEN_HEADER } from '../../contract/application.ts';
 import { authProblem, type CheckKind, type CheckSettings, urlProblem } from '../../contract/check-settings.ts';
 import type { Dialog } from '../prove/dialog.ts';
-import { askSecret } from '../secret-input.ts';
+import { untilAccepted } from '../ask-line.ts';
 import type { Draft } from './draft.ts';
 
 const required = (text: string): string | null => (text === '' ? 'Enter a value.' : null);
@@ -30,8 +30,10 @@ async function askAuth(dialog: Dialog, draft: Draft): Promise<CheckSettings['aut
     kind === 'basic'
       ? { user: await dialog.askValue('User name', '', (user) => authProblem({ user })) }
       : { header: await dialog.askValue('Header', DEFAULT_TOKEN_HEADER, (header) => authProblem({ header })) };
-  const token = await askSecret(dialog.session.io, 'Token or password (input hidden): ');
-  if (token !== null) draft.addition.useToken(token);
+  await untilAccepted(dialog.session, async () => {
+    const token = await dialog.askHidden('Token or password (input hidden): ');
+    draft.addition.useToken(Buffer.from(token));
+  });
   return auth;
 }
 
@@ -58,8 +60,8 @@ export async function askHealthCheck(dialog: Dialog, draft: Draft): Promise<void
   for (;;) {
     const check = await askChoice(dialog, 'Health check', draft.proposal.check_kinds, draft.settings.check);
     const details = await askDetails(dialog, draft, check);
-    const text =
-      check === 'none' ? '' : await dialog.askValue('Expected text ("-" for none)', draft.settings.text, () => null);
+    const before = check === draft.settings.check ? draft.settings.text : '';
+    const text = check === 'none' ? '' : await dialog.askValue('Expected text ("-" for none)', before, () => null);
     draft.settings = { ...draft.settings, ...details, check, text, accepts_unverified_text: false };
     const problem = await draft.withProgress((search) => draft.addition.healthProblem(search));
     if (problem === null || (await acceptsUnverified(dialog, draft, problem))) return;
