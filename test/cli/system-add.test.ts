@@ -14,6 +14,7 @@ import { readBesideOnDisk } from '../../electron/engine/runbooks/format/includes
 import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
 import { withExposedParams } from '../../electron/engine/runbooks/system-file/open-values.ts';
 import { hostAddressOf, paramsOfAddress } from '../../electron/engine/runbooks/system-file/rebuild/host-params.ts';
+import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { addSmallSystem } from '../support/small-systems.ts';
 import { loadRunbook } from '../support/load-runbook.ts';
@@ -29,13 +30,11 @@ services:
 volumes: { uploads: {}, exports: {} }
 `;
 
+// DOCKER_HOST keeps the test away from any container engine on this machine.
+const ENV = { VAULT: 'a long passphrase of Kim', BLACKSTART_CREDENTIALS: 'vault', DOCKER_HOST: 'unix:///nonexistent' };
+
 function shop() {
-  // DOCKER_HOST keeps the test away from any container engine on this machine.
-  const cli = commandFolder({
-    VAULT: 'a long passphrase of Kim',
-    BLACKSTART_CREDENTIALS: 'vault',
-    DOCKER_HOST: 'unix:///nonexistent',
-  });
+  const cli = commandFolder(ENV);
   onTestFinished(cli.remove);
   for (const folder of ['project', 'nas', 'uploads/2026', 'exports'])
     mkdirSync(join(cli.folder, folder), { recursive: true });
@@ -168,6 +167,59 @@ it('stores the token of a health check, and sends it in a header or as a passwor
   );
   cli.write('token', '');
   expect(filesWith(cli.folder, 'made-up ')).toEqual([]);
+});
+
+it('asks for a health check at a terminal, and repeats a prompt after an invalid answer', async () => {
+  const cli = shop();
+  const options = [
+    '--exclude',
+    'exports=Made on request',
+    '--no-rehearse',
+    '--sign',
+    '--vault-passphrase-env',
+    'VAULT',
+  ];
+  const argv = ['system', 'add', 'shop', ...FROM, ...UPLOADS, ...options, '--data-dir', cli.data];
+  const terminal = spawnInTerminal(argv, { env: ENV, cwd: cli.folder });
+  const answers = [
+    ['Press Enter to add Shop', '5'],
+    ['Health check (none, page, command)', 'query'],
+    ['Health check (none, page, command)', 'command'],
+    ['Command on the rebuilt server', 'echo up'],
+    ['Expected text', 'up'],
+    ['Press Enter to add Shop', '5'],
+    ['Health check (none, page, command)', 'page'],
+    ['URL', ''],
+    ['Authentication', 'basic'],
+    ['User name', 'kim'],
+    ['Token or password', ''],
+    ['Token or password', 'made-up-password'],
+    ['for none): ', 'Welcome'],
+    ['Use this health check anyway?', 'y'],
+    ['Press Enter to add Shop', ''],
+  ] as const;
+  for (const [question, answer] of answers) await terminal.at(question, answer);
+  const { shown } = await terminal.end();
+  expect(shown).not.toContain('made-up-password');
+  expect(cli.read('shop.system.yaml'), shown).toMatch(/contains: Welcome[^]*user: kim/u);
+});
+
+it("uses a shared backup although another project's file in it is corrupt", async () => {
+  const cli = shop();
+  const folders = COMPOSE.replace(/'(uploads|exports):/gu, "'/mnt/shop/$1:").replace(/^volumes.*/mu, '');
+  cli.write('project/compose.yaml', folders);
+  cli.write('exports/all.json', `[${'{"id":1},'.repeat(5000)}`);
+  execFileSync('tar', ['-czf', 'nas/host.tar.gz', 'uploads', 'exports'], { cwd: cli.folder });
+  execFileSync('tar', ['-czf', 'nas/exports.tar.gz', 'exports'], { cwd: cli.folder });
+  expect(errorOf(await cli.add(...FROM, '--backup-for', '/mnt/shop/exports=nas/exports.tar.gz', '--yes')).code).toBe(
+    'refused',
+  );
+  const shared = ['--backup-for', '/mnt/shop/uploads=nas/host.tar.gz', '--yes'];
+  const added = await cli.add(...FROM, ...shared, '--exclude', '/mnt/shop/exports=Of another project');
+  expect(added.stdout, added.stderr).toContain('Only some parts of the backup');
+  expect(added.json(), added.stdout).toMatchObject({ status: { prerequisites: { backups: { state: 'ok' } } } });
+  const own = await cli.add('--backup-for', '/mnt/shop/exports=nas/host.tar.gz', '--yes');
+  expect(own.json(), own.stdout).toMatchObject({ status: { prerequisites: { backups: { state: 'failed' } } } });
 });
 
 it('needs no backup for a system without data', async () => {

@@ -3,6 +3,9 @@ import { capitalize, countOf } from '../../../contract/wording.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { MainFiles } from '../parts/main-files.ts';
 
+/** The value of `by` in a level that fails for a main file. */
+export const BY_MAIN_FILES = 'main files';
+
 const MAX_SHOWN = 2;
 
 /** @param onlyWarns never fail the backup on a file, for example because its main content is an embedded database */

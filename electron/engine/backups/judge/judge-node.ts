@@ -10,7 +10,7 @@ import type { BackupNode, NodeContent, OpenedNode } from '../tree/node.ts';
 import { type AgeDemands, withAge } from './judge-age.ts';
 import { factsOfAnswers, judgeAsserted, type JudgedCounts, withCounts } from './judge-content.ts';
 import { factsWithLevels, judgeLevels, type Wording } from './judge-levels.ts';
-import { judgeMainFiles } from './judge-main-files.ts';
+import { BY_MAIN_FILES, judgeMainFiles } from './judge-main-files.ts';
 import { type JudgedParts, judgeParts } from './judge-parts.ts';
 import { type NodeVerdict, withoutContent } from './node-verdict.ts';
 import { describeImageUse } from '../servers/production-image.ts';
@@ -82,7 +82,7 @@ function judgeRestored(
   }
   const ofFiles = judgeMainFiles(content.mainFiles, parts.hasRows);
   if (ofFiles.fault !== undefined) {
-    setRestored(levelFailed('main files', ofFiles.fault));
+    setRestored(levelFailed(BY_MAIN_FILES, ofFiles.fault));
     return judgeLevels(climb, wording);
   }
   addNotes(climb.facts, ofFiles.note, parts.facts.server_image);

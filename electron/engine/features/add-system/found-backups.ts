@@ -4,14 +4,7 @@ import { resolve } from 'node:path';
 import type { FoundBackup } from '../../../contract/add-system.ts';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import { isVerified } from '../../../contract/nightly.ts';
-import {
-  type BackupProof,
-  type BackupSource,
-  ownTables,
-  type RecognisedBackup,
-  unitsOf,
-  locationOf,
-} from '../../../contract/prove.ts';
+import { type BackupSource, ownTables, type RecognisedBackup, unitsOf, locationOf } from '../../../contract/prove.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
@@ -41,7 +34,7 @@ import { EarlyImages } from '../../snapshots/store/early-images.ts';
 import { openSource } from '../../platforms/open-source.ts';
 import type { ProductionImages } from '../../backups/servers/production-image.ts';
 import type { Production } from '../system-plan/match-contents.ts';
-import { factsOf } from '../../../contract/backup-facts.ts';
+import { findUsableContents } from './usable-contents.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { sampledIn } from '../../baselines/files/measure-backup.ts';
 
@@ -65,12 +58,6 @@ const MAX_KNOWN = 10;
 
 /** The server and the restore test format a table's name differently. */
 const plainTable = (name: string): string => name.replaceAll('"', '').replace(/^public\./u, '');
-
-/** A part that fails or cannot be opened does not make the others unusable. */
-function hasUsableParts({ outcome, evidence }: BackupProof): boolean {
-  const { failed_parts: failed, fault, reason } = factsOf(evidence);
-  return isVerified(outcome) || (failed !== undefined && fault !== 'ransomware') || reason === 'part-not-opened';
-}
 
 const subjectOf = ({ host, data }: Deployment): string =>
   JSON.stringify([host?.address, data.map(({ id, path }) => [id, path])]);
@@ -225,8 +212,9 @@ export class FoundBackups {
     });
     search.signal.throwIfAborted();
     const problem = isVerified(proof.outcome) ? null : proof.summary;
-    const tested = { ...contents, proof, passphrase, ownKey: this.#ownKeys.get(passphrase) };
-    const result = hasUsableParts(proof) ? { problem, tested } : { problem };
+    const usable = findUsableContents(contents, proof);
+    const tested = usable && { ...usable, proof, passphrase, ownKey: this.#ownKeys.get(passphrase) };
+    const result = tested === null ? { problem } : { problem, tested };
     this.#found.set(keyOf(source), { name, source, needs, ...result });
   }
 

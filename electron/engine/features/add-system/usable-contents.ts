@@ -1,0 +1,32 @@
+/** Decides what a system may restore from a backup that has failed its test as a whole. No side effects. */
+import { factsOf } from '../../../contract/backup-facts.ts';
+import { isVerified } from '../../../contract/nightly.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
+import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import { BY_MAIN_FILES } from '../../backups/judge/judge-main-files.ts';
+import type { BackupContents } from '../system-plan/backup-contents.ts';
+
+/**
+ * A fault inside an intact archive may be another system's. The system's own check then judges the paths that it restores.
+ * @returns null if nothing can be used.
+ */
+export function findUsableContents(
+  contents: BackupContents,
+  { outcome, evidence }: BackupProof,
+): BackupContents | null {
+  if (isVerified(outcome)) return contents;
+  const { failed_parts: failed, fault, reason, level, rungs = [] } = factsOf(evidence);
+  if (fault === 'ransomware') return null;
+  if (failed !== undefined || reason === 'part-not-opened') return contents;
+  const isIntact = isRestoredLevel(level) || rungs.some(({ by }) => by === BY_MAIN_FILES);
+  if (outcome !== 'fail' || !isIntact || !contents.folders.some(({ part }) => part === '')) return null;
+  return { ...contents, exports: [], folders: contents.folders.map(withoutWholeBackup) };
+}
+
+/** A folder that has all the files also has the fault. */
+function withoutWholeBackup(tree: BackupContents['folders'][number]): BackupContents['folders'][number] {
+  if (tree.part !== '') return tree;
+  const leavesOutFiles = (folder: string): boolean =>
+    folder !== '' && tree.files.some(({ name }) => !name.startsWith(`${folder}/`));
+  return { ...tree, matches: tree.matches.filter(({ folder }) => leavesOutFiles(folder)) };
+}
