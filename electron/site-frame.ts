@@ -19,6 +19,7 @@ const STYLE = `
   header span { overflow: hidden; text-overflow: ellipsis; }
   nav { height: 45px; padding: 0 8px; border-bottom: 1px solid GrayText; }
   form, input { flex: 1; min-width: 0; margin: 0; }
+  :focus-visible { outline: 2px solid var(--violet); }
   form[hidden] { display: none; }
   a, input, button { padding: 4px 10px; border: 1px solid GrayText; border-radius: 5px; font: inherit; color: inherit;
     background: light-dark(#fff, #111418); text-decoration: none; }`;
@@ -33,7 +34,7 @@ export function framePage({ system, urls }: ViewerRequest): string {
 <span id="status" role="status"></span></header>
 <nav><a href="${COMMAND}/back">Back</a><a href="${COMMAND}/reload">Reload</a>
 <form action="${COMMAND}/go"><input id="address" name="url" aria-label="Address" list="sites"></form>
-<form id="login" action="${COMMAND}/login" hidden><input name="user" aria-label="User" placeholder="User">
+<form id="login" action="${COMMAND}/login" hidden><input id="user" name="user" aria-label="User" placeholder="User">
 <input name="password" type="password" aria-label="Password" placeholder="Password"><button>Log in</button></form>
 <a href="${COMMAND}/close">Close and remove</a></nav>
 <datalist id="sites">${options.join('')}</datalist></body></html>`;

@@ -38,6 +38,7 @@ export async function openSiteWindow(request: ViewerRequest, siteSession: Sessio
   confinePage(page, request.proxy);
   showProgress(window, page);
   serveCommands(window, page, request.urls[0]);
+  serveFocusKeys(window, page);
   page.once('destroyed', () => window.isDestroyed() || window.close());
   loadPage(page, request.urls[0]);
   window.show();
@@ -45,10 +46,33 @@ export async function openSiteWindow(request: ViewerRequest, siteSession: Sessio
   return window;
 }
 
+function runInFrame(window: BrowserWindow, script: string): void {
+  if (!window.isDestroyed()) window.webContents.mainFrame.executeJavaScript(script).catch(() => undefined);
+}
+
 function updateFrame(window: BrowserWindow, id: string, properties: Record<string, string | boolean>): void {
-  if (window.isDestroyed()) return;
-  const script = `void Object.assign(document.getElementById(${JSON.stringify(id)}), ${JSON.stringify(properties)})`;
-  window.webContents.mainFrame.executeJavaScript(script).catch(() => undefined);
+  runInFrame(
+    window,
+    `void Object.assign(document.getElementById(${JSON.stringify(id)}), ${JSON.stringify(properties)})`,
+  );
+}
+
+function focusField(window: BrowserWindow, id: 'address' | 'user'): void {
+  window.webContents.focus();
+  runInFrame(window, `document.getElementById('${id}').focus(); document.activeElement.select()`);
+}
+
+/** A page can trap the Tab key, so F6 and Ctrl+L work as in a browser. */
+function serveFocusKeys(window: BrowserWindow, page: WebContents): void {
+  for (const contents of [page, window.webContents]) {
+    contents.on('before-input-event', (event, { type, key, control, meta }) => {
+      const isAddressKey = (control || meta) && key === 'l';
+      if (type !== 'keyDown' || (key !== 'F6' && !isAddressKey)) return;
+      event.preventDefault();
+      if (isAddressKey || contents === page) focusField(window, 'address');
+      else page.focus();
+    });
+  }
 }
 
 function showProgress(window: BrowserWindow, page: WebContents): void {
@@ -76,6 +100,7 @@ function serveCommands(window: BrowserWindow, page: WebContents, firstUrl: strin
     waitingLogins.push(answer);
     updateFrame(window, 'login', { hidden: false });
     updateFrame(window, 'status', { textContent: 'The site asks for a user and password.' });
+    if (waitingLogins.length === 1) focusField(window, 'user');
   });
   const execute = ({ pathname, searchParams }: URL): void => {
     const field = (name: string): string => searchParams.get(name) ?? '';
@@ -87,6 +112,7 @@ function serveCommands(window: BrowserWindow, page: WebContents, firstUrl: strin
       case '/go':
         return goTo(page, field('url').trim(), firstUrl);
       case '/login':
+        page.focus();
         return waitingLogins.splice(0).forEach((answer) => answer(field('user'), field('password')));
       case '/close':
         return window.close();

@@ -20,6 +20,13 @@ export async function attachToViewer(dataDir: string): Promise<{ frame: Page; si
   return { frame: await pageAt('data:'), site: await pageAt('http') };
 }
 
+/** Without a native key code, Chromium would only send the key to the page, and not to its window. */
+export async function pressF6(page: Page): Promise<void> {
+  const session = await page.context().newCDPSession(page);
+  const key = { key: 'F6', code: 'F6', windowsVirtualKeyCode: 117, nativeVirtualKeyCode: 72 };
+  await session.send('Input.dispatchKeyEvent', { type: 'rawKeyDown', ...key });
+}
+
 /** Makes the page try to reach Blackstart, and listeners that this test starts on the laptop. */
 export async function expectConfined(site: Page, file: string): Promise<void> {
   const reached: string[] = [];
