@@ -1,6 +1,7 @@
 // @needs hosts, postgres, mariadb
 /** Rehearses and rebuilds services of real systemd hosts. */
 import { hash } from 'node:crypto';
+import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -12,6 +13,7 @@ import { SnapshotStore } from '../../electron/engine/snapshots/store/store.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
+import { keepAndLogIn, listLeftovers } from '../support/hosts/kept-site.ts';
 import { BILLING, installBilling, takeBillingUid } from '../support/hosts/projects/billing.ts';
 import { installNotes, NOTES, NOTES_HOST } from '../support/hosts/projects/notes.ts';
 import { ATTACHMENT, openBrowser, tarOf } from '../support/hosts/projects/project.ts';
@@ -19,6 +21,7 @@ import { filesWith } from '../support/secret-traces.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { expectMatch } from '../support/hosts/expect-match.ts';
 
+const VAULT = { BLACKSTART_CREDENTIALS: 'vault', PASSWORD: 'a long passphrase of Kim' };
 const UNLOCK = ['--vault-passphrase-env', 'PASSWORD'];
 const DRIFTED = ['--proceed-not-ready', 'Production changed after the snapshot'];
 const ANSWERS = { confirmations: { fence: {}, cutover: {} } };
@@ -60,6 +63,19 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     return { shown, snapshot: new SnapshotStore(cli.data).latest(system) ?? expect.fail(shown) };
   }
 
+  async function rehearseAndVisit(): Promise<RunDocument> {
+    const { child, stdout } = await keepAndLogIn(cli.data, { ...lab.env, ...VAULT }, [...UNLOCK, '--json']);
+    const locking = await cli.run('system', 'snapshots', 'billing', '--accept', '--by', 'Kim');
+    expect(locking.status, locking.stderr).toBe(0);
+    expect(listLeftovers(cli.data)).not.toEqual([]);
+    child.kill('SIGINT');
+    await once(child, 'exit');
+    expect(child.exitCode, stdout).toBe(0);
+    expect(listLeftovers(cli.data)).toEqual([]);
+    expect(await cli.run('audit-log', 'verify')).toMatchObject({ status: 0 });
+    return z.object({ run: RunDocument }).parse(JSON.parse(stdout)).run;
+  }
+
   async function useReadOnlyKey(system: string): Promise<void> {
     const access = z
       .object({ script: z.string(), script_path: z.string(), authorized_keys: z.string(), identity: z.string() })
@@ -79,7 +95,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
 
   beforeEach(async () => {
     lab = await startHostLab();
-    cli = commandFolder({ ...lab.env, BLACKSTART_CREDENTIALS: 'vault', PASSWORD: 'a long passphrase of Kim' });
+    cli = commandFolder({ ...lab.env, ...VAULT });
     mkdirSync(at('nas'));
     await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSWORD');
   }, FIRST_START_MS);
@@ -98,7 +114,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     const mails = lab.mail.messages.length;
     const before = backups();
 
-    const rehearsal = await carry(['rehearse', 'billing-rebuild']);
+    const rehearsal = await rehearseAndVisit();
     expect(rehearsal.coverage?.scope, unfinished(rehearsal)).toBe('full');
     expectMatch(rehearsal);
 

@@ -22,6 +22,7 @@ import type { CommandFolder } from '../support/command-folder.ts';
 import { sampleReading, storeSnapshot } from '../support/snapshots.ts';
 import { REBUILT } from '../support/system-row.ts';
 import { addTill, openFolder } from '../support/till.ts';
+import { forEachPrerequisite } from '../../electron/contract/prerequisites.ts';
 import { alarmOf } from '../../electron/engine/features/nightly/alarm.ts';
 import { LOG_LINE, recordSampleComparison, sampleComparison, summaryOf } from '../support/sample-comparison.ts';
 
@@ -190,6 +191,20 @@ it('a refresh records its failure, and runs the snapshot checks that have no cur
   expect(stderr).toContain('Checking the prerequisites');
   expect([await images(), stdout]).toEqual(['ok', expect.stringContaining('\n  Not checked: ')]);
   expect((await refresh()).stderr).not.toContain('Checking the prerequisites');
+});
+
+it('a failed measurement of production raises a warning, and its cause stays on the laptop', async () => {
+  const { cli } = await addTillWithSnapshots();
+  const { result } = await night(cli);
+  const [till = expect.fail()] = result.systems ?? [];
+  const refresh = { ...(till.refresh ?? expect.fail()), error: null };
+  const prerequisites = forEachPrerequisite((one) => ({ ...till.prerequisites[one], state: 'ok' as const }));
+  const measured = { ...till, verdict: 'ready' as const, prerequisites, refresh, rehearsal: null, problems: [] };
+  const unmeasured = { ...measured, refresh: { ...refresh, baseline_error: 'Cannot list /srv/payroll.' } };
+  expect([alarmOf(measured), alarmOf(unmeasured)]).toEqual(['pass', 'warn']);
+  const sent = JSON.stringify(toWebhookDocument({ ...result, systems: [unmeasured] }));
+  expect(sent).toContain('- Till: Production was not measured.');
+  expect(sent).not.toContain('payroll');
 });
 
 it('a difference is listed, raises the nightly alarm without its log, and counts until it is accepted', async () => {

@@ -1,7 +1,6 @@
 // @needs hosts, postgres, docker
 /** Rehearses the rebuild of a real Compose project in the window, and then rebuilds it on an empty host. */
 import { once } from 'node:events';
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
@@ -19,18 +18,20 @@ import { choose, press, write } from '../support/fill-in.ts';
 import { goTo } from '../support/go-to.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host } from '../support/hosts/host.ts';
+import { listLeftovers } from '../support/hosts/kept-site.ts';
 import { largeImages } from '../support/hosts/large-images.ts';
 import { ATTACHMENT, type Project } from '../support/hosts/projects/project.ts';
 import { installShop, SHOP } from '../support/hosts/projects/shop.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { isLongRun } from '../support/property-seed.ts';
-import { attachToViewer, expectConfined } from '../support/site-viewer.ts';
+import { attachToViewer, expectConfined, pressF6 } from '../support/site-viewer.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { TEXTS } from '../support/texts.ts';
 
 const PASSPHRASE = 'a long passphrase of Kim';
 const PICTURES = join(ROOT, 'screenshots', 'rebuild');
+const MATCHES = 'The rebuild matches production.';
 const SLOW = { timeout: 300_000, interval: 200 };
 /** Like many applications, this login redirects to production's address and sets a secure cookie. */
 const LOGIN_PAGES = `default_type text/html;
@@ -90,7 +91,7 @@ async function drive(page: LaunchedConsole['page'], isThere: () => Promise<boole
   }
 }
 
-const leftovers = (): string[] => readdirSync(join(cli.data, 'scratch')).filter((name) => /^(?:host|bs)-/u.test(name));
+const leftovers = (): string[] => listLeftovers(cli.data);
 
 async function visitRebuiltSite(page: LaunchedConsole['page']): Promise<void> {
   await press(page, page.getByRole('button', { name: REBUILT_SITE.open }));
@@ -101,10 +102,13 @@ async function visitRebuiltSite(page: LaunchedConsole['page']): Promise<void> {
     await frame.keyboard.press('Enter');
   };
   await site.getByText(SHOP.order).waitFor();
+  await pressF6(site);
+  await frame.locator('#address:focus').waitFor();
   await enter('Address', '/login');
   await site.getByRole('button', { name: 'Log in' }).click();
   await site.getByText('Logged in with __Host-user=kim').waitFor();
   await enter('Address', `${SHOP.hostName}/admin`);
+  await frame.locator('#user:focus').waitFor();
   await enter('User', 'ada');
   await site.getByText('Administrator ada').waitFor();
   await expectConfined(site, cli.write('private.txt', 'private'));
@@ -116,6 +120,10 @@ async function visitRebuiltSite(page: LaunchedConsole['page']): Promise<void> {
   await frame.getByRole('link', { name: 'Close and remove' }).click().catch(String);
   await page.getByText(REBUILT_SITE.running('shop', true)).waitFor({ state: 'hidden' });
   expect(leftovers()).toEqual([]);
+}
+
+async function openComparison(page: LaunchedConsole['page']): Promise<void> {
+  for (const name of ['Shop', 'Comparison']) await page.getByRole('button', { name, exact: true }).first().click();
 }
 
 beforeAll(async () => {
@@ -175,6 +183,9 @@ it('a rehearsal needs one start and the passphrase, and says what it verified', 
   expect
     .soft(await page.getByRole('region', { name: REHEARSAL.verified }).innerText())
     .toContain(REHEARSAL.health(`https://${SHOP.hostName}/`, true));
+  expect.soft(await page.locator('.run-comparison h2').first().innerText()).toBe(MATCHES);
+  const compared = await page.locator('.compared-item').allInnerTexts();
+  expect.soft(compared.join()).toContain(`https://${SHOP.hostName}/`);
   const result = await page.locator('.run-result').innerText();
   await visitRebuiltSite(page);
   expect.soft(await page.locator('.run-result').innerText()).toBe(result);
@@ -187,6 +198,9 @@ it('a rehearsal needs one start and the passphrase, and says what it verified', 
   await goTo(page, 'Systems');
   await page.getByRole('heading', { name: 'Shop is ready' }).waitFor();
   if (opened !== undefined) await takePictures(opened, PICTURES, 'home');
+  await openComparison(page);
+  await expect.poll(() => page.locator('.compared-item').allInnerTexts()).toEqual(expect.arrayContaining(compared));
+  if (opened !== undefined) await takePictures(opened, PICTURES, 'comparison');
 });
 
 it.runIf(isLongRun)(
@@ -194,9 +208,7 @@ it.runIf(isLongRun)(
   { timeout: 600_000 },
   async () => {
     const page = await launch();
-    await page.getByRole('button', { name: 'Shop', exact: true }).first().click();
-    await page.getByText('Comparison', { exact: true }).first().click();
-    await look('system');
+    await openComparison(page);
     await press(page, page.getByRole('button', { name: REBUILT_SITE.open }));
     expect(await drive(page, () => page.locator('.outcome').isVisible())).toEqual(['check-target secret']);
     await page.getByText(REBUILT_SITE.running('shop', true)).waitFor();
@@ -284,11 +296,12 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await records.waitFor();
   expect.soft(stops.length, stops.join()).toBeLessThanOrEqual(2);
   expect.soft(await records.locator('td').allTextContents()).toEqual([SHOP.hostName, 'A', old.address, fresh.address]);
-  await page.locator('.run-comparison').waitFor();
+  expect.soft(await page.locator('.run-comparison').innerText()).toContain(MATCHES);
   await look('cutover');
   expect.soft(await drive(page, () => page.locator('.outcome').isVisible())).toEqual(['cutover confirmation']);
 
   await page.getByText('Backups of the new site are not running yet').waitFor();
+  expect.soft(await page.locator('.run-comparison').innerText()).toContain(MATCHES);
   await look('end');
   await page.getByRole('cell', { name: earlierCopy }).scrollIntoViewIfNeeded();
   await look('kept');

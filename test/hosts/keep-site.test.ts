@@ -1,17 +1,14 @@
 // @needs hosts, postgres
-// @long variant of test/e2e/rebuild.test.ts
-/** Keeps a rehearsed systemd service from a terminal without a display, and uses the command that it prints. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { appendFileSync, readdirSync } from 'node:fs';
+// @long variant of test/cli/rebuild-systemd.test.ts
+/** Keeps a rehearsed systemd service on a sandbox server. */
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
-import { BLACKSTART } from '../integration/command-line.ts';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
+import { keepAndLogIn, listLeftovers } from '../support/hosts/kept-site.ts';
 import { type Laptop, laptopFor } from '../support/hosts/laptop.ts';
-import { ENROLL, OPERATOR_ENV, UNLOCK } from '../support/hosts/operator.ts';
+import { OPERATOR_ENV, UNLOCK } from '../support/hosts/operator.ts';
 import { installBilling } from '../support/hosts/projects/billing.ts';
-import { USER } from '../support/hosts/projects/project.ts';
 import { runProgram } from '../support/hosts/shell.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
@@ -35,33 +32,6 @@ afterAll(async () => {
   laptop.remove();
 });
 
-const leftovers = (): string[] =>
-  readdirSync(join(laptop.data, 'scratch')).filter((name) => /^(?:host|bs)-/u.test(name));
-
-async function keepAndLogIn(): Promise<{ child: ChildProcess; output: string }> {
-  const env = { ...lab.env, ...OPERATOR_ENV, PATH: process.env['PATH'] };
-  const child = spawn(BLACKSTART, ['rehearse', 'billing', '--keep', '--data-dir', laptop.data, ...UNLOCK], { env });
-  onTestFinished(() => void child.kill());
-  let output = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += String(text)));
-  await vi.waitUntil(() => output.includes('press Ctrl-C') || child.exitCode !== null, SLOW);
-  const curl = /^ {2}(curl --proxy .*)$/mu.exec(output)?.[1] ?? expect.fail(output);
-  const account = await runProgram(['sh', '-c', `${curl}api/v1/user --user ${USER.name}:${USER.password}`]);
-  expect(account).toContain(`"login":"${USER.name}"`);
-  return { child, output };
-}
-
-it('serves the site without the folder lock, and removes it on Ctrl-C', SLOW, async () => {
-  const { child } = await keepAndLogIn();
-  expect(await laptop.run(...ENROLL)).toMatchObject({ status: 0 });
-  expect(leftovers()).not.toEqual([]);
-  child.kill('SIGINT');
-  await once(child, 'exit');
-  expect(leftovers()).toEqual([]);
-  expect(await laptop.run('audit-log', 'verify')).toMatchObject({ status: 0 });
-  expect(child.exitCode).toBe(0);
-});
-
 it(
   'serves a site with differences from a sandbox server, and removes it there if Blackstart is killed',
   SLOW,
@@ -77,11 +47,11 @@ it(
     const dropAttachments =
       'gunzip <"$0" | tar --delete --wildcards "*attachments*" | gzip >"$0.new" && mv "$0.new" "$0"';
     await runProgram(['sh', '-c', dropAttachments, filesBackup]);
-    const { child, output } = await keepAndLogIn();
-    expect.soft(output).toContain('differs from production');
+    const { child, stdout } = await keepAndLogIn(laptop.data, { ...lab.env, ...OPERATOR_ENV }, UNLOCK);
+    expect.soft(stdout).toContain('differs from production');
     expect(await hosts()).not.toBe('');
     child.kill('SIGKILL');
     await expect.poll(hosts, { timeout: 30_000, interval: 500 }).toBe('');
-    await expect.poll(leftovers, { timeout: 30_000 }).toEqual([]);
+    await expect.poll(() => listLeftovers(laptop.data), { timeout: 30_000 }).toEqual([]);
   },
 );
