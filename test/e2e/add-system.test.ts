@@ -2,7 +2,7 @@
 /** Adds a real Compose project in the window, from the first-launch page to its verdict. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { FIELDS } from '../../renderer/src/components/texts.ts';
+import { FIELDS, REBUILT_SITE } from '../../renderer/src/components/texts.ts';
 import { ADD_SYSTEM, ADDED, DATA, SETTINGS, SOURCE } from '../../renderer/src/screens/add-system/texts.ts';
 import { GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 import { HOST_KEY } from '../../renderer/src/screens/run/questions/texts.ts';
@@ -13,6 +13,7 @@ import { startHostLab } from '../support/hosts/host-lab.ts';
 import { installShop } from '../support/hosts/projects/shop.ts';
 import { pathWithCompose } from '../support/hosts/roots.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
+import { answerStart } from '../support/start-run.ts';
 
 const SLOW = { timeout: 240_000 };
 
@@ -67,5 +68,11 @@ it('adds a project from its server, and rehearses it', { timeout: 900_000 }, asy
   await page.getByRole('button', { name: /^Sign as/u }).click();
   await page.getByText(ADDED.signed, { exact: true }).waitFor();
   await expect.poll(() => page.locator('h1').textContent()).toBe(ADDED.headline('Shop', 'Ready'));
+
+  // The notice of the rehearsal's site must not cover the button that starts the next run.
+  await page.getByText(REBUILT_SITE.running('shop', false)).waitFor();
+  await answerStart(page, { runbook: 'shop', mode: 'rehearsal' });
+  await page.locator('.start-actions [data-primary]').hover();
+  await takePictures(opened, join(ROOT, 'screenshots', 'add-system'), 'again');
   expect(opened.complaints).toEqual([]);
 });

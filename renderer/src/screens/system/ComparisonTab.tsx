@@ -27,7 +27,7 @@ export function ComparisonHead({ view: { row, comparisons }, onRehearse }: { vie
       title={SYSTEM.comparisonHeadline(row, listed)}
       detail={first === undefined ? row.because : COMPARISON.times(first, now)}
     >
-      <OpenRebuiltSite runbook={row.main_runbook} />
+      {row.source !== 'kubernetes' && <OpenRebuiltSite runbook={row.main_runbook} />}
       <PrimaryButton id={`rehearse ${row.system}`} label={label} onPress={onRehearse} />
     </PageHead>
   );
