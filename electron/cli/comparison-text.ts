@@ -33,7 +33,7 @@ function formatRow(terminal: Terminal, row: ComparisonRow, subject: ProductionCo
   if (reason !== undefined || difference?.accepted !== undefined) details.push(describeRowResult(row));
   if (isOpenDifference(row)) details.push(...(row.difference.log ?? []).map((line) => `| ${line}`));
   const id = difference === undefined ? '' : ` (ID ${difference.id})`;
-  // A log can contain the NUL character that marks our own colours, so it is escaped before it joins them.
+  // An imported run can contain the NUL character that marks our own colours, so it is escaped before it joins them.
   return [`  ${sign} ${escapeInvisible(item)}${id}`, ...details.map((line) => `      ${escapeInvisible(line)}`)];
 }
 

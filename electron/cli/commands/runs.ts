@@ -1,3 +1,5 @@
+import { hasFailedComparison } from '../../contract/recovery-time.ts';
+import type { RunSummary } from '../../contract/run/summary.ts';
 import { toRunDocument } from '../../engine/recovery/run/state/run-document.ts';
 import { formatUtcDateTime } from '../../contract/wording.ts';
 import { compareCodeUnits } from '../../contract/compare-code-units.ts';
@@ -32,7 +34,7 @@ export function runsCommand(): CliCommand {
       });
       for (const run of all)
         terminal.line(
-          `${run.id}  ${run.mode.padEnd(9)}  ${run.state.padEnd(11)}  ${run.declared_at === null ? '' : formatUtcDateTime(run.declared_at)}  ${run.runbook.id}${run.tabletop === undefined || run.finished_at === null ? '' : `  ${OUTCOME_WORDS[run.tabletop.outcome].toLowerCase()}`}${run.imported === null ? '' : `  from ${run.imported.device}${run.imported.known ? '' : ' (unknown device key)'}`}`,
+          `${run.id}  ${run.mode.padEnd(9)}  ${run.state.padEnd(11)}  ${run.declared_at === null ? '' : formatUtcDateTime(run.declared_at)}  ${run.runbook.id}${formatResult(run)}${run.imported === null ? '' : `  from ${run.imported.device}${run.imported.known ? '' : ' (unknown device key)'}`}`,
         );
       for (const { run, device, problems } of broken)
         terminal.line(
@@ -40,4 +42,11 @@ export function runsCommand(): CliCommand {
         );
       if (all.length === 0) terminal.line('No runs yet. To try the demo, run: blackstart demo');
     });
+}
+
+/** An exercise can fail although its state is "succeeded". */
+function formatResult(run: Pick<RunSummary, 'coverage' | 'tabletop' | 'finished_at'>): string {
+  if (hasFailedComparison(run.coverage)) return '  failed: differs from production';
+  if (run.tabletop === undefined || run.finished_at === null) return '';
+  return `  ${OUTCOME_WORDS[run.tabletop.outcome].toLowerCase()}`;
 }

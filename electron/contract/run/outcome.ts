@@ -3,7 +3,7 @@ import { describeLateBackup } from '../copies.ts';
 import { exampleOfDemo } from '../demo.ts';
 import type { RunView, StepView } from '../run.ts';
 import { formatDuration, pluralize, systemName, toSentence } from '../wording.ts';
-import { formatRecoveryTime, hasFailedComparison, recoveryTimeOf } from '../recovery-time.ts';
+import { formatRecoveryTime, hasFailedComparison, recoveryTimeOf, type RunCoverage } from '../recovery-time.ts';
 import { describeComparisons, nameOpenDifferences } from '../comparison-view.ts';
 
 const DEVIATION_LABELS = {
@@ -60,6 +60,16 @@ export function isServiceRecovered({ steps, state, rto }: Pick<RunView, 'steps' 
     (step) => step.kind !== 'notify' && ![null, 'manual', 'substituted'].includes(deviationOf(step)),
   );
   return state === 'succeeded' && rto.achieved_s !== null && !hasGaps;
+}
+
+export const DATA_NOT_VERIFIED =
+  'The restored data was not verified: the comparison with production is incomplete, and no health check found its content.';
+
+/** The step that compares always succeeds. In a live recovery without a baseline, the operator checks the data instead. */
+export function isDataUnverified(coverage: RunCoverage | undefined): boolean {
+  if (coverage?.comparison === undefined || coverage.is_content_verified) return false;
+  const { uncompared, has_baseline: hasBaseline } = coverage.comparison;
+  return uncompared.length > 0 && (hasBaseline || coverage.scope !== 'live');
 }
 
 /** Returns the services to show as down. A recovery replaces what its runbook lists as lost, and nothing else. */
@@ -123,6 +133,7 @@ export function judgeRun(view: RunView): RunOutcome | null {
       summary: differences ?? 'The rebuild differs from production.',
       warnings,
     };
+  if (isDataUnverified(view.coverage)) warnings.unshift(DATA_NOT_VERIFIED);
   if (differences !== null) warnings.unshift(differences);
   if (exampleOfDemo(view.runbook.id) !== undefined) {
     const summary = `This was a demo on sample data. It does not show that ${name} or any of your systems can be recovered.`;

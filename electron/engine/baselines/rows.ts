@@ -9,7 +9,9 @@ interface FoundDifference extends Omit<Difference, 'id' | 'accepted'> {
   identity: readonly string[];
 }
 
-function shorten(text: string): string {
+function shorten(measured: string): string {
+  // A log or a page title can contain NUL, which marks our own colours in the terminal.
+  const text = measured.replaceAll('\0', '\uFFFD');
   if (text.length <= COMPARISON_LIMITS.text) return text;
   return `${text.slice(0, COMPARISON_LIMITS.text - 1).toWellFormed()}…`;
 }

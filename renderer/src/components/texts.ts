@@ -111,6 +111,7 @@ export const RUN_LABELS: Readonly<Record<RunStatus, StatusLabel>> = {
   interrupted: { word: 'Interrupted', shape: 'unknown', tone: 'amber' },
 };
 
+export const FAILED_COMPARISON_LABEL: StatusLabel = { word: 'Failed', shape: 'failed', tone: 'red' };
 export const FAILED_BACKUP_LABEL: StatusLabel = { word: FAILED_BACKUP, shape: 'failed', tone: 'amber' };
 
 export const READINESS_LABELS: Readonly<Record<ReadinessState, StatusLabel>> = {

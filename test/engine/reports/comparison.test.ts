@@ -1,9 +1,11 @@
 /** Tests how a comparison with production is worded at the end of a run and in its reports. */
 import { expect, it } from 'vitest';
+import { toPrintable, withColour } from '../../../electron/cli/printable.ts';
 import { listDifferences, summarizeComparisons } from '../../../electron/contract/comparison-view.ts';
-import type { ComparisonRow } from '../../../electron/contract/production-comparison.ts';
+import { type ComparisonRow, describeDifference } from '../../../electron/contract/production-comparison.ts';
 import type { RunView } from '../../../electron/contract/run.ts';
 import { judgeRun } from '../../../electron/contract/run/outcome.ts';
+import { matching } from '../../../electron/engine/baselines/rows.ts';
 import { buildReport } from '../../../electron/engine/reports/run-report/build-report.ts';
 import { headlineOf } from '../../../electron/engine/reports/run-report/headline.ts';
 import { renderReport } from '../../../electron/engine/reports/run-report/render-report.ts';
@@ -60,4 +62,20 @@ it.each(['rehearsal', 'live'] as const)('the report of a %s run has the differen
   expect(renderReport(report, 'csv')).toContain("'=1+1");
   for (const format of ['html', 'md', 'csv', 'json'] as const)
     expect(renderReport(report, format)).toContain('7 are newer');
+});
+
+it.each([
+  { is_content_verified: false, result: 'warning', met: null },
+  { is_content_verified: true, result: 'success', met: true },
+])('an incomplete comparison needs a health check to end as a success: %o', ({ is_content_verified, result, met }) => {
+  const rows = [ROWS.site, ROWS.gap];
+  const comparison = { ...summaryOf(sampleComparison({ rows })), uncompared: [ROWS.gap.part] };
+  const view = { ...comparedRun('rehearsal', rows), coverage: { ...FULL_REHEARSAL, is_content_verified, comparison } };
+  expect(judgeRun(view)?.result).toBe(result);
+  expect(headlineOf(buildReport(sourcesOf({ view }))).met).toBe(met);
+});
+
+it('a page title cannot pass as one of our colours in the terminal', () => {
+  const row = matching({ ...ROWS.site, found: withColour('8', 'Hidden') });
+  expect(toPrintable(describeDifference(row))).not.toContain('\u001b');
 });

@@ -1,5 +1,6 @@
 /** Normalises all tests recorded on this laptop to one format. */
 import type { RunView } from '../../../contract/run.ts';
+import { isDataUnverified } from '../../../contract/run/outcome.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { RecordedTest, TestKind } from '../../../contract/year.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -60,9 +61,11 @@ function ofRun(view: RunView, { folder, clock, exampleIds, nameOf }: YearSources
 
 type Judgement = Pick<RecordedTest, 'result' | 'detail'>;
 
-function judgeRecovery({ state, rto, steps }: RunView, { results, execution }: Report): Judgement {
+function judgeRecovery({ state, rto, steps, coverage }: RunView, { results, execution }: Report): Judgement {
+  const isChecked = steps.some(({ verb }) => verb === 'health-check') || !isDataUnverified(coverage);
   const isCarriedOut =
     state === 'succeeded' &&
+    isChecked &&
     rto.achieved_s !== null &&
     execution.some(({ verdict }) => verdict === 'pass') &&
     execution.every(({ verdict }) => verdict !== 'fail');

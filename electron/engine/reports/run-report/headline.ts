@@ -4,6 +4,7 @@
  */
 import { metRpo, metRto } from '../../../contract/incident-summary.ts';
 import type { Report } from '../../../contract/report.ts';
+import { DATA_NOT_VERIFIED, isDataUnverified } from '../../../contract/run/outcome.ts';
 import type { ReportSheet } from '../../base/document/sheet.ts';
 import { assessRto } from './results-part.ts';
 import { isOpenDifference } from '../../../contract/production-comparison.ts';
@@ -20,6 +21,8 @@ export function headlineOf({ results, identity, outage, rebuild }: Report): Repo
   if (judged.includes(false))
     return { met: false, sentence: 'The system was recovered, but the incident exceeded its RTO or RPO.' };
   if (rebuild?.comparison?.rows.some(isOpenDifference) === true) return { met: null, answer: 'Differences', sentence };
+  if (isDataUnverified(results.coverage))
+    return { met: null, answer: 'Partly assessed', sentence: `${sentence} ${DATA_NOT_VERIFIED}` };
   if (!judged.includes(null)) return { met, sentence };
   const open = rpo.met !== null ? '' : rpo.target_s === null ? ' No RPO is defined.' : ' Data loss was not measured.';
   return { met: null, answer: 'Partly assessed', sentence: `${sentence}${open}` };

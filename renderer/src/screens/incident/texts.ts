@@ -1,9 +1,10 @@
 /** UI strings for a running incident. */
 import type { IncidentMember, IncidentView, OperatorNeed } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
+import { hasFailedComparison } from '../../../../electron/contract/recovery-time.ts';
 import { isServiceRecovered, judgeRun } from '../../../../electron/contract/run/outcome.ts';
 import { formatDuration, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
-import { RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
+import { FAILED_COMPARISON_LABEL, RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
 import { formatHourMinute, formatMinutes, nameSystems, systemName } from '../../wording.ts';
 import { describeDoneSteps, describeRunningSteps } from '../run/comms/texts.ts';
 import { isDeferredStepDue } from '../run/waiting-label.ts';
@@ -95,6 +96,7 @@ export const ROWS = {
 
 function recoveredLabel({ run }: IncidentMember, view: RunView | undefined): StatusLabel {
   if (run !== null && run.finished_at === null && run.state !== 'running') return RUN_LABELS[run.state];
+  if (hasFailedComparison(view?.coverage)) return FAILED_COMPARISON_LABEL;
   if (view === undefined || !isServiceRecovered(view)) return { word: 'Not verified', shape: 'unknown', tone: 'amber' };
   return (judgeRun(view)?.result ?? 'success') === 'success'
     ? { word: 'Recovered', shape: 'sensed', tone: 'green' }

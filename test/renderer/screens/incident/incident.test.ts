@@ -11,6 +11,7 @@ import {
 } from '../../../../renderer/src/screens/incident/end/judge-incident.ts';
 import { chooseShown, hasEnded, listHeld } from '../../../../renderer/src/screens/incident/members.ts';
 import { runView, stepView } from '../../../support/run-view.ts';
+import { ROWS, sampleComparison } from '../../../support/sample-comparison.ts';
 
 const OUTAGE = '2026-09-15T01:12:00.000Z';
 const RUN = {
@@ -143,6 +144,16 @@ describe('the result', () => {
     const all = results(SKIPPED);
     expect(all.map(({ isRtoMet }) => isRtoMet)).toEqual([true, null]);
     expect(all.map((one) => readSystemHealth(one).status.word)).toEqual(['Passed', 'Not run']);
+  });
+
+  it.each([
+    ['site', 'Passed'],
+    ['odd', 'Different'],
+    ['service', 'Failed'],
+  ] as const)('without a health check, a comparison with the row "%s" counts as %s', (row, word) => {
+    const comparison = sampleComparison({ rows: [ROWS[row]] });
+    const all = results({ rebuild: { site: 'server', server: null, snapshot: null, handover: null, comparison } });
+    expect(all.map((one) => readSystemHealth(one).status.word)).toEqual(['Passed', word]);
   });
 
   it('proposes a status for closing only where the runs have shown it', () => {

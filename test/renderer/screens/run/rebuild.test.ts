@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { asListItems, splitStatement } from '../../../../electron/contract/run/confirm-statement.ts';
 import { formatTransfer, secondsLeftIn } from '../../../../electron/contract/transfer-progress.ts';
+import { runLabel } from '../../../../renderer/src/screens/reports/texts.ts';
 import { withTransferEnd } from '../../../../renderer/src/screens/run/lines/line-steps.ts';
 import { readProgress } from '../../../../renderer/src/screens/run/lines/progress.ts';
 import {
@@ -11,6 +12,7 @@ import {
 } from '../../../../renderer/src/screens/run/rebuild/rebuild-facts.ts';
 import { HEALTH, REHEARSAL } from '../../../../renderer/src/screens/run/rebuild/texts.ts';
 import { FULL_REHEARSAL, runView, stepView } from '../../../support/run-view.ts';
+import { ROWS, sampleComparison, summaryOf } from '../../../support/sample-comparison.ts';
 
 const SITE = 'https://shop.example.com/';
 const health = (part: Partial<StepView> = {}): StepView =>
@@ -75,6 +77,18 @@ it('a rehearsal claims only what its steps did', () => {
     health({ simulated: true }),
   ];
   expect(listVerifiedFacts(runView({ steps }))).toEqual([REHEARSAL.fact('install')]);
+});
+
+it('does not claim that the application starts if a service did not stay up', () => {
+  const comparison = sampleComparison({ rows: [ROWS.service] });
+  const rebuild = { site: 'server', server: null, snapshot: null, handover: null, comparison } as const;
+  const steps = [stepView({ id: 'start', number: 1, verb: 'start' })];
+  expect(listVerifiedFacts(runView({ steps, rebuild }))).toEqual([]);
+});
+
+it('lists a rehearsal that lacks data as failed, although its steps succeeded', () => {
+  const coverage = { ...FULL_REHEARSAL, comparison: summaryOf(sampleComparison()) };
+  expect(runLabel(runView({ steps: [], state: 'succeeded', coverage })).tone).toBe('red');
 });
 
 it('refers to a cluster if the system runs in one', () => {

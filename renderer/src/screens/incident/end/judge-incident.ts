@@ -4,6 +4,7 @@ import { metRpo, metRto, type IncidentSystem } from '../../../../../electron/con
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import {
   deviationOf,
+  isDataUnverified,
   isServiceRecovered,
   judgeRun,
   type RunOutcome,
@@ -12,6 +13,8 @@ import type { StatusLabel } from '../../../components/texts.ts';
 import { recoveryTime } from '../../run/objectives.ts';
 import { hasExpiredCertificate, readHealth } from '../../run/rebuild/rebuild-facts.ts';
 import { HEALTH_LABELS, VERDICT } from './texts.ts';
+import { COMPARISON_TITLE } from '../../../../../electron/contract/comparison-view.ts';
+import { effectOf } from '../../../../../electron/contract/production-comparison.ts';
 import { hasFailedComparison } from '../../../../../electron/contract/recovery-time.ts';
 
 export interface SystemResult extends IncidentSystem {
@@ -72,7 +75,15 @@ export function judgeIncident(incident: IncidentView, systems: readonly SystemRe
     : { result: 'success', title: VERDICT.complete(noun), summary, warnings };
 }
 
-/** Without an automated health check, the step that stopped the RTO clock is the check. */
+/** Returns null if the run does not rely on a comparison. */
+function judgeComparison({ rebuild, coverage }: RunView): StatusLabel | null {
+  const effect = effectOf(rebuild?.comparison?.rows ?? []);
+  if (effect !== null) return effect === 'not-ready' ? HEALTH_LABELS.failed : HEALTH_LABELS.different;
+  if (isDataUnverified(coverage)) return HEALTH_LABELS.incomplete;
+  return rebuild?.comparison?.measured_at == null ? null : HEALTH_LABELS.passed;
+}
+
+/** Without an automated health check, the comparison is the check, or else the step that stopped the RTO clock. */
 export function readSystemHealth({ view, said }: SystemResult): { check: string; status: StatusLabel } {
   const steps = view?.steps.filter(({ off_path }) => off_path !== true) ?? [];
   const automated = view === undefined ? null : readHealth(view);
@@ -81,6 +92,8 @@ export function readSystemHealth({ view, said }: SystemResult): { check: string;
   );
   const check = step?.captures['health_url']?.replace(/^https?:\/\//u, '') ?? step?.title ?? '';
   if (said === 'no' || said === 'partly') return { check, status: HEALTH_LABELS.disputed };
+  const compared = view !== undefined && automated === null ? judgeComparison(view) : null;
+  if (compared !== null) return { check: COMPARISON_TITLE, status: compared };
   if (step === undefined) return { check, status: view === undefined ? HEALTH_LABELS.notRun : HEALTH_LABELS.none };
   const deviation = deviationOf(step);
   const isManual = deviation === 'manual' || (deviation === null && step.asks !== null);

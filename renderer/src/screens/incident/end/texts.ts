@@ -82,6 +82,7 @@ export const HEALTH_LABELS = {
   expired: { word: 'Certificate expired', shape: 'unknown', tone: 'amber' },
   manual: { word: 'Confirmed', shape: 'confirmed', tone: 'green' },
   failed: { word: 'Failed', shape: 'failed', tone: 'red' },
+  different: { word: 'Different', shape: 'needs', tone: 'amber' },
   disputed: { word: 'Not working', shape: 'failed', tone: 'red' },
   notRun: { word: 'Not run', shape: 'unknown', tone: 'amber' },
   none: { word: 'No check', shape: 'unknown', tone: 'amber' },

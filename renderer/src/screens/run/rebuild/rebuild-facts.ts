@@ -1,4 +1,5 @@
 /** Pure functions that describe what a rebuild has verified. A step only counts if it ran as written. */
+import { effectOf } from '../../../../../electron/contract/production-comparison.ts';
 import { HEALTH_CERTIFICATE, type SiteHandover } from '../../../../../electron/contract/rebuild.ts';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { deviationOf } from '../../../../../electron/contract/run/outcome.ts';
@@ -35,7 +36,9 @@ export function readHealth({ steps, mode, coverage, rebuild }: RunView) {
 }
 
 export function listVerifiedFacts({ steps, restored, coverage, rebuild }: RunView): string[] {
+  const services = rebuild?.comparison?.rows.filter(({ part }) => part === 'services') ?? [];
   return steps.filter(ranAsWritten).flatMap(({ id, verb, captures }) => {
+    if (verb === 'start' && effectOf(services) === 'not-ready') return [];
     if (verb === 'health-check')
       return REHEARSAL.health(captures['health_url'], coverage?.is_content_verified === true);
     if (verb !== undefined) return REHEARSAL.fact(verb, rebuild?.site) ?? [];
