@@ -22,6 +22,8 @@ export interface ComposeMount {
 export interface ComposeReader {
   paths: Pick<PlatformPath, 'dirname' | 'resolve'>;
   expand(text: string): string;
+  /** What `~` stands for, if that is known. */
+  home?: string | undefined;
   /** Returns the text of an included or extended file, or null. */
   read(file: string): string | null;
   /** Called for each file of the project, possibly more than once. */
@@ -100,10 +102,14 @@ export class ComposeModel {
     return text === undefined ? undefined : this.expand(text);
   }
 
-  /** `~` and unknown variables refer to the server's environment, so they are not resolved. */
   path(from: Omit<ComposePart, 'value'>, written: string): string {
-    const path = this.expand(written);
-    return /^(?:[~$]|[A-Z]:)/u.test(path) ? path : this.#reader.paths.resolve(this.#folderOf(from), path);
+    return this.#resolve(this.#folderOf(from), this.expand(written));
+  }
+
+  /** An unknown home or variable refers to the server's environment, so it is not resolved. */
+  #resolve(folder: string, expanded: string): string {
+    const path = expanded.replace(/^~(?=\/|$)/u, (tilde) => this.#reader.home ?? tilde);
+    return /^(?:[~$]|[A-Z]:)/u.test(path) ? path : this.#reader.paths.resolve(folder, path);
   }
 
   envFilesOf(parts: readonly ComposePart[]): { path: string; isOptional: boolean; isRaw: boolean }[] {
@@ -125,8 +131,7 @@ export class ComposeModel {
     const describe = (source: string, text: string, isReadOnly: boolean, isBind = false): ComposeMount => {
       const isNamed = !isBind && /^\w[\w.-]*$/u.test(source);
       const folder = this.#folderOf(part);
-      const isResolved = isNamed || source === '' || /^(?:[~$]|[A-Z]:)/u.test(source);
-      const path = isResolved ? source : this.#reader.paths.resolve(folder, source);
+      const path = isNamed || source === '' ? source : this.#resolve(folder, source);
       return { source: path, isNamed, isReadOnly, written: { text, folder } };
     };
     if (typeof mount !== 'string') {

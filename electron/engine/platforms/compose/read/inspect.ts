@@ -68,7 +68,11 @@ const Image = z.object({
 });
 export type Image = z.infer<typeof Image>;
 
-const Volume = z.object({ Name: z.string(), Mountpoint: Text });
+const Volume = z.object({
+  Name: z.string(),
+  Mountpoint: Text,
+  Options: z.object({ device: Text }).catch({ device: '' }),
+});
 const Network = z.union([
   z
     .object({ IPAM: z.object({ Config: z.array(z.object({ Subnet: Text })).catch([]) }) })

@@ -94,6 +94,7 @@ function parse(
   return new ComposeModel(parts, {
     paths: posix,
     expand: (text) => interpolate(text, variables),
+    home: variables.get('HOME'),
     read: (file) => config.text(file),
     onFile: (file) => want(file),
     onUnread(from, file) {

@@ -36,6 +36,7 @@ import {
 } from './services.ts';
 import { completeEnvFile, findShellVariables } from './shell-variables.ts';
 import { findUnappliedEdits } from './unapplied-edits.ts';
+import { findAccountVariables } from './account-variables.ts';
 
 export async function readProject(
   host: ProductionHost,
@@ -61,14 +62,15 @@ export async function readProject(
     return container === undefined ? declared : runningService(files, declared, container);
   };
   const written = await readProjectFiles(config, location, { shell: new Map(), isExcluded });
-  const shell = findShellVariables(
-    written,
-    config,
-    [...containers.keys()].map((name) => describe(written, name)),
-  );
+  const running = [...containers.keys()].map((name) => describe(written, name));
+  const shell = findShellVariables(written, config, running);
+  const devices = await listDevices(host, written);
+  const account = findAccountVariables({ ...location, contents: config, services: running, devices });
+  const recovered = new Map([...account.values, ...shell]);
   // Without those variables, some paths were wrong, so the files and their gaps are collected again.
-  if (shell.size > 0) config = new ConfigFiles(hostFiles);
-  const files = shell.size === 0 ? written : await readProjectFiles(config, location, { shell, isExcluded });
+  if (recovered.size > 0) config = new ConfigFiles(hostFiles);
+  const files =
+    recovered.size === 0 ? written : await readProjectFiles(config, location, { shell: recovered, isExcluded });
   const { profiles, active } = selectProfiles(files, [...containers.keys()]);
   const orphans = [...containers]
     .filter(([name, { State }]) => State.Running && !active.includes(name))
@@ -96,7 +98,7 @@ export async function readProject(
     // Compose would download a remote file that the project includes, which is one of the files' gaps.
     findUnappliedEdits(
       engine === 'docker' && files.gaps.length === 0 ? host : null,
-      { files, config, shell },
+      { files, config, shell: recovered },
       services,
     ),
   ]);
@@ -173,6 +175,12 @@ async function locate(host: HostFiles, project: string, containers: readonly Con
     if (listings.every(({ problem }) => problem === null)) return location;
   }
   return latest;
+}
+
+/** A container does not show the folder that its volume is bound to. */
+async function listDevices(host: ProductionHost, files: ProjectFiles): Promise<string[]> {
+  const isAnyBound = [...volumeKeys(files).values()].some((key) => files.model.deviceOf(key) !== undefined);
+  return isAnyBound ? parseVolumes(await host.ask('volumes')).map(({ Options }) => Options.device) : [];
 }
 
 export async function imageNamed(host: ProductionHost, name: string): Promise<Image | null> {

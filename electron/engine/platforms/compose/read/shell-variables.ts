@@ -78,7 +78,7 @@ function pairsOf({ model, variables }: ProjectFiles, config: ConfigFiles, servic
 }
 
 /** Returns the values of the unknown variables with which `written` expands to `actual`. */
-function solve(written: string, actual: string, known: ReadonlyMap<string, string>): [string, string][] {
+export function solve(written: string, actual: string, known: ReadonlyMap<string, string>): [string, string][] {
   const names: string[] = [];
   const escape = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/gu, '\\$&');
   let pattern = '';

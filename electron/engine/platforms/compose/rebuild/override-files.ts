@@ -1,4 +1,4 @@
-/** Generates the Compose files that a rebuild merges after the project's own. Those stay as they were written. */
+/** Generates the Compose files that a rebuild merges after the project's own. */
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { shellWord } from '../../../../contract/quoting.ts';
@@ -16,6 +16,7 @@ import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
 import { anonymousVolumes } from './resources.ts';
 import { detectApplications } from '../../../applications/detect.ts';
 import { selectInitialisers } from '../../../snapshots/compose-file/service-relations.ts';
+import { withPinnedPaths } from './pin-paths.ts';
 
 function modelOf(snapshot: Snapshot, files: OpenedSnapshot['files']): ComposeModel {
   const { folder, files: paths } = projectOf(snapshot);
@@ -131,7 +132,7 @@ export function withOverrideFiles(context: TaskContext, { files, values }: Opene
   return [
     ...devices,
     ...dataDirectories(context),
-    ...files.filter(({ path }) => !isGenerated(path)),
+    ...withPinnedPaths(snapshot, files).filter(({ path }) => !isGenerated(path)),
     generate(IMAGES_FILE, 'It pins the loaded images, and names anonymous volumes.', images, named),
     ...(mayArchive(snapshot)
       ? [
