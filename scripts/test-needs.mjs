@@ -29,6 +29,7 @@ export const NEEDS = {
   age: need('age age-keygen', 'age'),
   aws: need('aws', 'awscli'),
   borg: need('borg', 'borgbackup'),
+  busybox: need('busybox', 'busybox'),
   bubblewrap: need('bwrap', 'bubblewrap'),
   cryptsetup: need('cryptsetup', 'cryptsetup-bin'),
   duplicity: need('duplicity'),

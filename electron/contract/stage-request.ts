@@ -54,14 +54,17 @@ export const STAGE_FACTS = [
   'form', // `archive`, `sql` or `folder`; for files, `folder` or `files`
   'new', // name that the data is loaded under; the same for all attempts
   'kept', // name that the existing data is preserved under; unique per attempt
-  'owners', // source of ownership: the `backup`, the target (`place`) or the existing data (`present`)
+  'owners', // source of ownership: the `backup`, `production`, the target (`place`) or the existing data (`present`)
   'main_owner', // the most common owner in the backup
+  'writer', // in a rebuild, the UID:GID that writes in the folder in production, if the snapshot shows it
   'encoding',
   'timescale', // `true` if the dump creates the extension timescaledb
   'cron', // the same for pg_cron
   'databases', // names of the databases that the dump creates
   'files',
   'mode', // permissions of the folder, if the backup stores them
+  'attributes', // `true` if files have extended attributes or ACLs, otherwise `false`
+  'acl_option', // the tar option that reads the staged ACLs: `acls` or `xattrs`
   'staged_sha256', // for an SQLite file
 ] as const;
 export type StageFact = (typeof STAGE_FACTS)[number];

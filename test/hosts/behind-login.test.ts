@@ -23,7 +23,8 @@ const COMPOSE = `services:
     image: gitea/gitea:1
     container_name: gitea
     ports: ['3000:3000']
-    volumes: ['./data:/data']
+    volumes: ['~/data:/data']
+    env_file: ['$HOME/forge.env']
     environment:
       GITEA__database__DB_TYPE: sqlite3
       GITEA__database__PATH: /data/gitea/gitea.db
@@ -50,11 +51,12 @@ beforeAll(async () => {
   host = await lab.startHost({ engine: 'docker' });
   await loadImage(host, 'gitea');
   await host.write('/srv/forge/compose.yaml', COMPOSE);
-  await host.run('cd /srv/forge; docker compose up --detach');
+  // The rebuild runs Compose with another home, and the backup has the owner of a NAS account.
+  await host.run('cd /srv/forge; echo TZ=UTC >forge.env; HOME=/srv/forge docker compose up --detach');
   await waitForGitea(browse);
   await host.run(`docker exec --user git gitea gitea ${CREATE_USER}`);
   await fillGitea(lab, browse);
-  const archive = await host.run('docker stop gitea >/dev/null; tar -C /srv/forge/data -cz . | base64');
+  const archive = await host.run('docker stop gitea >/dev/null; tar -C /srv/forge/data -cz --owner=1030 . | base64');
   mkdirSync(laptop.nas);
   writeFileSync(join(laptop.nas, 'forge.tar.gz'), archive, 'base64');
   await host.run('docker start gitea');
@@ -86,6 +88,7 @@ it("becomes Ready with only the backup's path, and without its application file"
       prerequisites: { tls: { state: 'not-needed' }, keys: { summary: expect.stringContaining('decrypts 2 of 2') } },
     },
   });
+  expect(filesWith(laptop.data, "owners replace the backup's")).not.toEqual([]);
 });
 
 it.runIf(isLongRun)('reads a private issue in the rehearsal with a stored password', SLOW, async () => {

@@ -13,6 +13,7 @@ import type { RestoredContent } from './restored.ts';
 import type { ProgressTracker } from './track-progress.ts';
 import type { ProductionImages } from '../servers/production-image.ts';
 import type { ContentOrigin } from './content-origin.ts';
+import type { FileOwners } from './restored-files.ts';
 
 /** A backup, or one nested in it. It is only valid until the callback that receives it returns. */
 export interface OpenedContent {
@@ -58,6 +59,8 @@ export interface BackupContext {
   streamsFiles?: boolean | undefined;
   /** Selects the files whose digests a streamed backup computes on the way, which saves a second pass. */
   digestsFile?: ((name: string, size: number) => boolean) | undefined;
+  /** In a rebuild, returns the owners that the target's files have in production, or null if they are unknown. */
+  productionOwners?: () => FileOwners | null;
   /** If true, the restored files are kept, so modes and links are preserved, as are owners when running as root. */
   keepsFiles?: boolean;
   /**

@@ -14,6 +14,8 @@ export interface PassedEntry {
   stored: number;
   mtimeMs: number;
   owner?: FileOwner;
+  /** The pax records of a tar member. Each character of an attribute or ACL is one byte. */
+  records?: ReadonlyMap<string, string>;
 }
 
 /**

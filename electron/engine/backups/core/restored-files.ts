@@ -5,6 +5,7 @@ import { listFiles, readAt, withFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { FileSample, type SampledFile } from './file-sample.ts';
 import type { FileScan } from './file-scan.ts';
+import type { FileAttributes } from './file-attributes.ts';
 
 export const HEAD_BYTES = 1024;
 
@@ -19,10 +20,14 @@ export interface FileOwner {
   uid: number;
   gid: number;
   mode: number;
+  attributes?: FileAttributes | undefined;
 }
 
 /** Owners by path for every file, link and folder. The top-level folder has the empty path. */
-export type FileOwners = ReadonlyMap<string, FileOwner>;
+export interface FileOwners extends ReadonlyMap<string, FileOwner> {
+  /** True if the backup may have extended attributes or ACLs that this laptop could not read. */
+  hasUnreadAttributes?: boolean;
+}
 
 /** What a real restore creates besides regular files. */
 export interface Outline {

@@ -9,7 +9,7 @@ import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { type FoundFile, isFolder, listFiles } from '../../base/files/file-access.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { FILES } from '../contents/content.ts';
-import { ownersOnDisk } from '../streamed/file-owners.ts';
+import { ownersWithAttributes } from './tar/folder-attributes.ts';
 import { copyFiles } from '../contents/copy-files.ts';
 import { restoreIntoFolder } from '../contents/restore-into-folder.ts';
 import { faultCorrupt } from '../core/fault.ts';
@@ -40,7 +40,7 @@ export const folder: FileFormat = {
     const restored = await restoreIntoFolder(
       context,
       (target) => (context.keepsFiles === true ? copyTree : copyFiles)(path, target, context.signal),
-      async () => ownersOnDisk(path),
+      () => ownersWithAttributes(path, context),
     );
     // The copy for a restore test has neither links nor empty folders.
     if (restored.files !== undefined) restored.files.outline = () => outlineOnDisk(path);

@@ -14,10 +14,11 @@ import { levelVerified, PROOF_LEVELS } from '../core/ladder.ts';
 import { shouldStream, withStreamedFiles, useStreamed } from '../streamed/read-streamed.ts';
 import type { FilePass } from '../core/file-pass.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
-import { isRoot, ownersInPass, ownersOnDisk } from '../streamed/file-owners.ts';
+import { isRoot, ownersOnDisk } from '../streamed/file-owners.ts';
 import { InconclusiveError, type Verdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { type ReadTask, exactTiming } from '../core/reading.ts';
+import type { FileOwners } from '../core/restored-files.ts';
 
 /** Each method throws FaultError if the backup is at fault, or InconclusiveError for a local problem. */
 export interface SnapshotReader {
@@ -39,6 +40,8 @@ export interface OpenedSnapshot {
   size: number;
   /** Set if the tool can stream files without extracting them. Requires `check`. */
   pass?: FilePass;
+  /** Without it, the owners are only known if root has restored the files. */
+  owners?(context: BackupContext): Promise<FileOwners>;
   restore(target: string, context: BackupContext): Promise<void>;
 }
 
@@ -142,12 +145,10 @@ async function readLatest(
   }
   await withFreeSpace(context, size, async (guarded) => {
     const start = context.clock.uptime();
-    const { pass } = opened;
     const restored = await restoreIntoFolder(
       guarded,
       (target) => opened.restore(target, guarded),
-      async (target) =>
-        pass === undefined ? (isRoot() ? ownersOnDisk(target) : new Map()) : ownersInPass(pass, guarded),
+      async (target) => opened.owners?.(guarded) ?? (isRoot() ? ownersOnDisk(target) : new Map()),
     );
     try {
       reading.noteRestoreRate(start, size);

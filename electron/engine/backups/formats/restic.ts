@@ -30,7 +30,8 @@ import { withFreeSpace } from '../core/with-free-space.ts';
 import { fileSystemLimit } from '../core/system-limits.ts';
 import { backupFailed, faultCorrupt, faultEmpty, prefixFault } from '../core/fault.ts';
 import type { RepositoryRestorePoint, RepositoryFormat, RepositoryListing } from './format.ts';
-import { isRoot, ownersInPass, ownersOnDisk } from '../streamed/file-owners.ts';
+import { isRoot, ownersInPass } from '../streamed/file-owners.ts';
+import { ownersWithAttributes } from './tar/folder-attributes.ts';
 import { FILES } from '../contents/content.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { filesInFolder, type RestoredFiles } from '../core/restored-files.ts';
@@ -464,7 +465,8 @@ async function restoreSnapshot(repository: RepositoryTask, newest: Snapshot): Pr
     return reading.fail('restored', 'restic restore', prefixFault('the restore failed', found));
   }
   if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
-  const owners = async () => (isRoot() ? ownersOnDisk(target) : ownersInPass(repository.passOver(newest), context));
+  const owners = async () =>
+    isRoot() ? ownersWithAttributes(target, context) : ownersInPass(repository.passOver(newest), context);
   const files = { ...filesInFolder(target), owners };
   reading.noteRestoreRate(start, reading.facts.size ?? 0);
   if (files.list.length === 0)

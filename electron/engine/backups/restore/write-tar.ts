@@ -1,6 +1,6 @@
 /**
  * Writes a folder as a tar archive with caller-supplied owners. It uses GNU long names, which preserve every byte and
- * which BusyBox can read.
+ * which BusyBox can read. Only attributes and ACLs are pax records, which BusyBox skips.
  */
 import {
   chmodSync,
@@ -24,7 +24,7 @@ export interface Packing {
   /** Entries of `top` to include, or null for all. */
   names: readonly string[] | null;
   /** @param name path relative to `top`, or an empty string for `top` itself */
-  ownerOf(name: string, mode: number): FileOwner;
+  ownerOf(name: string, staged: { mode: number; isFolder: boolean }): FileOwner;
 }
 
 interface Entry extends FileOwner {
@@ -96,7 +96,7 @@ export function* tarOfFiles(files: Iterable<TarFile>, { isEnded = true } = {}): 
 }
 
 function describe(name: Buffer, state: Stats, packing: Packing): Entry {
-  const owner = packing.ownerOf(name.toString().slice(2), state.mode & 0o7777);
+  const owner = packing.ownerOf(name.toString().slice(2), { mode: state.mode & 0o7777, isFolder: state.isDirectory() });
   return {
     ...owner,
     name,
@@ -116,7 +116,21 @@ function headers(entry: Entry): Buffer {
     const name = Buffer.from('././@LongLink');
     return [header({ ...entry, name, flag, size, target: Buffer.alloc(0) }), text, Buffer.alloc(1), padding(size)];
   };
-  return Buffer.concat([...long('K', entry.target), ...long('L', entry.name), header(entry)]);
+  return Buffer.concat([...paxHeader(entry), ...long('K', entry.target), ...long('L', entry.name), header(entry)]);
+}
+
+function paxHeader(entry: Entry): Buffer[] {
+  if (entry.attributes === undefined) return [];
+  const records = Buffer.concat(Array.from(entry.attributes, ([key, value]) => paxRecord(key, value)));
+  const size = records.length;
+  return [header({ ...entry, name: Buffer.from('././@PaxHeader'), flag: 'x', size }), records, padding(size)];
+}
+
+/** The length at the start of a record includes its own digits. */
+function paxRecord(key: string, value: string): Buffer {
+  const body = Buffer.concat([Buffer.from(` ${key}=`), Buffer.from(`${value}\n`, 'latin1')]);
+  const estimate = body.length + String(body.length).length;
+  return Buffer.concat([Buffer.from(String(body.length + String(estimate).length)), body]);
 }
 
 function header({ name, mode, uid, gid, size, mtime, flag, target }: Entry): Buffer {

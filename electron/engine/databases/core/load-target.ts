@@ -26,6 +26,8 @@ export interface LoadTarget {
   isTemporary?: boolean;
   /** In a rebuild, existing data is only kept if the capture `target_occupied` is true. */
   isNewHost?: boolean;
+  /** The rebuild has created the folder with its owner in production. */
+  hasProductionOwner?: boolean;
   /** Wraps a database client command so that it connects to the target from this laptop. */
   client(argv: string[], readsInput?: boolean): string[];
   /** Adds only the login options, for a client started by a script on the target's host. */

@@ -3,9 +3,13 @@ import type { StepAction } from '../../../contract/step.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { keptName, type LoadTarget, onFailure, script, stagedFile } from '../core/load-target.ts';
 import { requireEmpty } from '../core/require-empty.ts';
+import { ATTRIBUTES_OUTCOME } from '../../../contract/run/lost-attributes.ts';
 
 export const IF_ROOT = 'if [ "$(id -u)" = 0 ]; then';
 const CARRY_OVER = scriptFile(new URL('./carry-over.sh', import.meta.url));
+const EXTRACT = scriptFile(new URL('./extract.sh', import.meta.url));
+const TOP_ATTRIBUTES = scriptFile(new URL('./top-attributes.sh', import.meta.url));
+const ADOPT_FILES = scriptFile(new URL('./adopt-files.sh', import.meta.url));
 const ENTRIES = ['-mindepth', '1', '-maxdepth', '1'];
 const moveInto = (folder: string): string[] => ['-exec', 'sh', '-c', 'mv -- "$@" "$0"', folder, '{}', '+'];
 
@@ -42,6 +46,7 @@ export function intoFolder(target: LoadTarget): StepAction[] {
   const fresh = `{{${named('room')}}}${fact('new')}`;
   const kept = `{{${named('room')}}}${fact('kept')}`;
   const form = (is: string): StepAction['only_if'] => ({ name: named('form'), is });
+  const ifAttributes = (is: boolean): StepAction['only_if'] => ({ name: named('attributes'), is: String(is) });
   const others = ['!', '-name', 'lost+found', '!', '-name', '.blackstart-*'];
   const remove = there(['rm', '-rf', fresh]);
   const incomplete = { run: remove, left: `The incomplete folder ${fresh} may still exist. Delete it.` };
@@ -59,15 +64,28 @@ export function intoFolder(target: LoadTarget): StepAction[] {
     ...onFailure(incomplete, [
       { title: 'Create the staging folder', run: there(['mkdir', '-m', '700', fresh]) },
       {
-        title: 'Extract the files',
+        title: 'Extract the files (if they have no extended attributes or ACLs)',
+        only_if: ifAttributes(false),
         run: there(['tar', '-x', '-p', '--numeric-owner', '-f', '-', '-C', fresh], true),
         stdin: stagedFile(target, 'data'),
+      },
+      {
+        title: 'Extract the files with their extended attributes and ACLs (if they have any)',
+        only_if: ifAttributes(true),
+        run: there(script([EXTRACT], fresh, fact('acl_option')), true),
+        stdin: stagedFile(target, 'data'),
+        capture: { [named(ATTRIBUTES_OUTCOME)]: { regex: '^Attributes: (.+)$', type: 'string' } },
       },
       ...giveFiles(target, fresh),
       {
         title: 'Count the files',
         run: there(script([String.raw`find "$1" -type f -print0 | tr -dc '\000' | wc -c`], fresh)),
         verify: [{ title: 'The file count matches the backup', number: { equals: fact('files') } }],
+      },
+      {
+        title: "Set the folder's extended attributes and ACLs (if it has any)",
+        only_if: ifAttributes(true),
+        run: there(script([TOP_ATTRIBUTES], path, fresh, fact('form'))),
       },
       {
         title: "Set the folder's owner and mode",
@@ -111,13 +129,19 @@ export function intoFolder(target: LoadTarget): StepAction[] {
 }
 
 /** On a rebuilt host, the application's UID may differ from the one in the backup. */
-function giveFiles({ name: path, owner, named, fact, onMachine }: LoadTarget, fresh: string): StepAction[] {
+function giveFiles(target: LoadTarget, fresh: string): StepAction[] {
+  const { name: path, owner, named, fact, onMachine } = target;
   const likeFolder: StepAction = {
     title: "Assign the files to the folder's owner (if the backup has no owners)",
     only_if: { name: named('owners'), is: 'present' },
     run: onMachine(script([`${IF_ROOT} chown -hR "$(stat -c %u:%g "$1/.")" "$2"; fi`], path, fresh)),
   };
-  if (owner === undefined) return [likeFolder];
+  const likeProduction: StepAction = {
+    title: "Assign the files to the folder's owner (if one other account owns the whole backup)",
+    only_if: { name: named('owners'), is: 'backup' },
+    run: onMachine(script([ADOPT_FILES], path, fresh, fact('main_owner'), fact('writer'))),
+  };
+  if (owner === undefined) return target.hasProductionOwner === true ? [likeFolder, likeProduction] : [likeFolder];
   const chown = ['-exec', 'chown', '-h', '--', owner, '{}', '+'];
   return [
     likeFolder,

@@ -32,6 +32,20 @@ else
   fact owners present
 fi
 
+# With --acls, tar would write the account names of this computer instead of ids.
+fact acl_option xattrs
+options=(--numeric-owner --xattrs '--xattrs-include=user.*' '--xattrs-include=system.posix_acl_*')
+tar -Pcvvvf /dev/null "${options[@]}" --xattrs-include=security.capability "$BACKUP" > listing
+if grep -q '^  x: [0-9]* security' listing; then
+  echo 'Warning: file capabilities are not restored. If you trust the files, use setcap.' >&2
+fi
+if grep -qE '^  x: [0-9]* (user|system)' listing; then
+  fact attributes true
+else
+  fact attributes false
+  options=(--numeric-owner)
+fi
+
 # The top folder must be writable, so that the restored files can be moved out of it.
-tar -cf data --numeric-owner --owner=":$user" --group=":$group" --mode=u+rwx --no-recursion -C "$top" .
-tar -rf data --numeric-owner -C "$top" --null -T - < members
+tar -cf data "${options[@]}" --owner=":$user" --group=":$group" --mode=u+rwx --no-recursion -C "$top" .
+tar -rf data "${options[@]}" -C "$top" --null -T - < members

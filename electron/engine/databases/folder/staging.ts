@@ -3,9 +3,9 @@ import type { ManualStaging } from '../core/manual-staging.ts';
 
 export const FOLDER_STAGING: ManualStaging = {
   script: scriptFile(new URL('./stage.sh', import.meta.url)),
-  facts: ['form', 'files', 'mode', 'main_owner', 'owners'],
+  facts: ['form', 'files', 'mode', 'main_owner', 'owners', 'attributes', 'acl_option'],
   formats: { tar: ['tar', 'tgz'], zip: ['zip'], '7z': ['7z'] },
   clients: [],
   programs: [],
-  withoutKit: "move the target's content aside, and run “rsync -a --numeric-ids UNPACKED/ TARGET/” as root",
+  withoutKit: "move the target's content aside, and run “rsync -aAX --numeric-ids UNPACKED/ TARGET/” as root",
 };

@@ -201,7 +201,8 @@ export class BackupOpener {
       // The format takes a path that starts with a variable for a relative one.
       const absolute = (word: string): string => (word.startsWith(`../${this.#source.at}`) ? word.slice(3) : word);
       if (argv[0] === 'borg') return argv.map(absolute).toSpliced(2, 0, '--numeric-ids');
-      return argv[0] === 'tar' ? [...argv, '--numeric-owner', '-vR', '--index-file=tar.log', ...incremental] : argv;
+      const preserving = ['--numeric-owner', '--xattrs', '--acls'];
+      return argv[0] === 'tar' ? [...argv, ...preserving, '-vR', '--index-file=tar.log', ...incremental] : argv;
     };
     const { run, pipe } = command;
     return { ...command, ...(run && { run: adapt(run) }), ...(pipe && { pipe: pipe.map(adapt) }) };

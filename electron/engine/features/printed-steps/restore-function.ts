@@ -16,6 +16,8 @@ import type { StepList } from './printed-step.ts';
 import { PrintingPlacer } from './printing-placer.ts';
 import type { Procedure } from './procedure.ts';
 import { quote, quoteAll, showWord, toIdentifier, variable } from './shell-syntax.ts';
+import { ATTRIBUTES_LOST, ATTRIBUTES_OUTCOME } from '../../../contract/run/lost-attributes.ts';
+import { writerOfTarget } from '../../rebuild/folder-writer.ts';
 
 const STAGING_FUNCTIONS = scriptFile(new URL('./staging-functions.sh', import.meta.url));
 const ACCOUNT_WAS_CREATED = 'ACTION NEEDED: the account of the owner was created. Set its password, and unlock it.';
@@ -57,6 +59,10 @@ export function defineRestore(restore: Restore, hasOwners: boolean): string {
     if (actions.some((action) => action.capture?.[name] !== undefined)) lines.push(line(values.declare(name)));
   };
   report(CREATED, (created) => `[[ $${created} != *=* ]] || echo ${quote(ACCOUNT_WAS_CREATED)}`);
+  report(
+    ATTRIBUTES_OUTCOME,
+    (outcome) => `[ "\${${outcome}-}" != lost ] || echo ${quote(`Warning: ${ATTRIBUTES_LOST}`)}`,
+  );
   report(PREVIOUS, (previous) => `echo "Kept: \${${previous}:-nothing}"`);
   lines.push(`echo ${quote(IS_RESTORED)}`);
   const short = step.id.replace(/^restore-/u, '');
@@ -92,6 +98,9 @@ function assignFacts(restore: Restore, values: ActionValues, [, ...actions]: rea
   values.set(named('staged'), variable('_staged'));
   // All attempts load under the same name, so each cleans up after the last. The name of the kept data is never reused.
   values.set(named('new'), `${start}new_manual`);
+  const { system, facts } = restore.procedure;
+  const writer = system && facts.snapshot && writerOfTarget(system, restore.step.on, facts.snapshot);
+  values.set(named('writer'), writer ?? '');
   const sources = new Map(staging.facts.map((fact) => [named(fact), `$(_fact ${fact})`]));
   sources.set(named('kept'), `${start}before_$(date -u +%Y%m%d_%H%M%S)_$RANDOM`);
   const lines = [...sources].flatMap(([name, source]) => (used.has(name) ? `${values.declare(name)}=${source}` : []));

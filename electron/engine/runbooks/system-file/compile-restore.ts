@@ -47,6 +47,7 @@ export function compileRestore(
     name: target,
     isTemporary: place.isTemporary,
     isNewHost,
+    hasProductionOwner: hasProductionOwner(isNewHost, placer.resolver),
     databaseFiles: databaseFilesIn(place, placer.resolver),
     program: database?.engine.loading.programOf?.(database.target),
     client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
@@ -123,6 +124,9 @@ function newIdsOf({ into, isNewHost }: LoadTarget, { system }: ResolvedTargets):
   const hasAccounts = isNewHost === true && modelOf(system?.snapshot)?.hasContainers === false;
   return hasAccounts && into === 'folder' ? { users: `{{${USER_MAP}}}`, groups: `{{${GROUP_MAP}}}` } : undefined;
 }
+
+const hasProductionOwner = (isNewHost: boolean, { system }: ResolvedTargets): boolean =>
+  isNewHost && 'compose' in (system?.snapshot ?? {});
 
 const isNewFolder = (place?: Target): boolean => typeof place === 'object' && 'folder' in place && place.new === true;
 

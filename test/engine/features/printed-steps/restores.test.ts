@@ -12,6 +12,7 @@ import { type Source, startSource } from '../../../support/postgres.ts';
 import { flatSteps, followSteps, shellCheck, stepsIn, writeStepFiles } from '../../../support/printed-steps.ts';
 import { makeBench } from '../../../support/probe.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
+import { createAttributedFolder, listAttributes, portableAttributes } from '../../../support/file-attributes.ts';
 
 let cli: CommandFolder;
 const at = (...names: string[]): string => join(cli.folder, ...names);
@@ -214,6 +215,14 @@ it('leaves a folder intact for an archive that is cut between two files', async 
   await restore(archive);
   expect(shell('ls live; stat -c %a live')).toBe('link\nzeros\n750');
   expect(shellCheck(at('kit'))).toBe('');
+});
+
+it('restores extended attributes and ACLs', async () => {
+  createAttributedFolder(at('source'));
+  shell('tar --xattrs --acls -cf source.tar -C source .');
+  const { restore } = await printRestore('files.tar', { folder: at('live') }, { backup: { only: '.' } });
+  await restore(readFileSync(at('source.tar')));
+  expect(listAttributes(at('live'))).toEqual(portableAttributes(at('source')));
 });
 
 it.each(['site', 'site/uploads'])('follows a link to %s only within the backup', async (only) => {

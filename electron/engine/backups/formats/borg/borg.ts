@@ -24,6 +24,8 @@ import { type BorgRunner, borgRunner, withoutPlaceholders } from './run-borg.ts'
 import { lastTransaction, makeShadowRepository } from './shadow-repository.ts';
 import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { Verdict } from '../../core/outcome.ts';
+import { ownersInPass } from '../../streamed/file-owners.ts';
+import { readArchiveOwners } from './archive-owners.ts';
 
 const MARK = /\/(?:integrity|hints)\.\d+$/u;
 /** Borg writes the archive list last, just before the commit segments. */
@@ -109,8 +111,8 @@ async function listArchives(run: BorgRunner, shadow: string): Promise<Repository
 }
 
 /**
- * Skips devices and FIFOs. Also skips flags, ACLs and extended attributes, which could make a file impossible to
- * delete.
+ * Skips devices and FIFOs. Flags, ACLs and extended attributes are not set on this laptop, where they could make a file
+ * impossible to delete.
  */
 async function openArchive(run: BorgRunner, archive: string, home: string): Promise<OpenedSnapshot> {
   const listed = await run(['list', '--format', '{type} {size} {health} {path}{NUL}', archive]);
@@ -131,6 +133,16 @@ async function openArchive(run: BorgRunner, archive: string, home: string): Prom
   return {
     size,
     pass: run.passOver(archive),
+    async owners(context) {
+      const items = join(home, 'items.json');
+      try {
+        await run(['debug', 'dump-archive', archive, items], context);
+        return await readArchiveOwners(items);
+      } catch {
+        // Borg does not promise that its debug commands are stable.
+        return Object.assign(await ownersInPass(run.passOver(archive), context), { hasUnreadAttributes: true });
+      }
+    },
     async restore(target, context) {
       const leftOut = join(home, 'left-out');
       writeFileSync(leftOut, specials.join(''));

@@ -123,6 +123,7 @@ function describe(header: Header, block: Buffer, records: Records): Member {
       gid: Number(records.get('gid') ?? numberIn(block, 116, 8)),
       mode: numberIn(block, 100, 8) & 0o7777,
     },
+    records,
     isSparse,
     isPax: records.has('ctime'),
     listing: flag === 'D' ? '' : records.get('GNU.dumpdir'),
@@ -236,7 +237,7 @@ function paxRecords(bytes: Buffer): Map<string, string> {
     if (space < 0 || !Number.isInteger(length) || length < 5 || at + length > bytes.length || equals < 0)
       throw new TarFault('a pax record is malformed');
     const key = bytes.toString('utf8', space + 1, equals);
-    const value = bytes.toString('utf8', equals + 1, at + length - 1);
+    const value = bytes.toString(key.startsWith('SCHILY.') ? 'latin1' : 'utf8', equals + 1, at + length - 1);
     // Sparse format 0.0 repeats two keys, whereas 0.1 uses a single list.
     if (key === 'GNU.sparse.offset' || key === 'GNU.sparse.numbytes')
       records.set(SPARSE_MAP, records.has(SPARSE_MAP) ? `${records.get(SPARSE_MAP)},${value}` : value);

@@ -1,4 +1,4 @@
-/** Packs staged files into a single archive of the folder's content, with the owners recorded in the backup. */
+/** Packs staged files into a single archive of the folder's content, with their owners and attributes. */
 import { lstatSync, readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { parseIdMap } from '../id-map.ts';
@@ -11,32 +11,60 @@ import { parentOf } from '../../streamed/entry-tree.ts';
 import type { Staged } from '../staged.ts';
 import type { PreparedInput } from '../prepared-input.ts';
 import { STAGED } from '../../../databases/core/load-target.ts';
-import { writeTar } from '../write-tar.ts';
+import { type Packing, writeTar } from '../write-tar.ts';
 import { savedPathsOf } from '../../open/origin-of.ts';
 import { type BackupTree, selectContent, type SelectedContent } from './select-content.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { ACL, CAPABILITY, type FileAttributes } from '../../core/file-attributes.ts';
+import { matchOwners } from './match-owners.ts';
+
+interface Seen {
+  reassigned: number;
+  attributed: number;
+  /** The files that have capabilities. */
+  capable: string[];
+}
+
+type IdMap = ReadonlyMap<number, number>;
 
 export async function prepareFiles(
   staged: Staged,
   request: StageRequest,
-  into: string,
-  signal: AbortSignal,
+  { scratchDir, signal, productionOwners }: Pick<BackupContext, 'scratchDir' | 'signal' | 'productionOwners'>,
 ): Promise<PreparedInput> {
   const { top, names } = chooseContent(staged, request);
   const owners: FileOwners = (staged.kind === 'files' ? staged.owners : undefined) ?? new Map();
   const main = mainOwnerOf(owners, top);
-  const users = parseIdMap(request.new_ids?.users ?? '');
-  const groups = parseIdMap(request.new_ids?.groups ?? '');
+  const { users, groups } = parseNewIds(request);
   // A backup that only root owns has usually lost its owners.
   const isTranslated = main !== undefined && main.uid !== 0 && users.has(main.uid);
-  const ownerOf = (name: string, mode: number): FileOwner => {
-    const old = owners.get(name === '' ? top : posix.join(top, name)) ?? { uid: 0, gid: 0, ...main, mode };
-    const own = { ...old, uid: users.get(old.uid) ?? old.uid, gid: groups.get(old.gid) ?? old.gid };
+  const recordedAt = (name: string): FileOwner | undefined => owners.get(name === '' ? top : posix.join(top, name));
+  const production = request.owner === '' && staged.kind === 'files' ? productionOwners?.() : null;
+  // The folder alone says too little about its content.
+  const match = production != null && production.size > 1 ? matchOwners(production, recordedAt) : null;
+  const seen: Seen = { reassigned: 0, attributed: 0, capable: [] };
+  const ownerOf: Packing['ownerOf'] = (name, state) => {
+    const recorded = recordedAt(name);
+    const assumed = { uid: main?.uid ?? 0, gid: main?.gid ?? 0, mode: state.mode };
+    const { uid, gid, mode } = match?.(name, recorded, state) ?? recorded ?? assumed;
+    const attributes = recorded?.attributes && attributesOnTarget(recorded.attributes, users, groups);
+    if (recorded !== undefined && (uid !== recorded.uid || gid !== recorded.gid)) seen.reassigned += 1;
+    if (recorded?.attributes?.has(CAPABILITY) === true) seen.capable.push(name);
+    if (attributes !== undefined) seen.attributed += 1;
     // The top-level folder must be writable, so that the new files can be moved out of it.
-    return name === '' ? { ...own, mode: own.mode | 0o700 } : own;
+    return {
+      uid: users.get(uid) ?? uid,
+      gid: groups.get(gid) ?? gid,
+      mode: name === '' ? mode | 0o700 : mode,
+      attributes,
+    };
   };
+  const ofBackup = main === undefined ? 'present' : 'backup';
+  const withoutProduction = request.owner === '' || isTranslated ? ofBackup : 'place';
+  const ofTop = production?.get('') ?? recordedAt('');
   const { files, bytes } = await writeTar(
     { top: join(staged.folder, top), names, ownerOf },
-    join(into, STAGED.data),
+    join(scratchDir, STAGED.data),
     signal,
   );
   const what =
@@ -49,12 +77,45 @@ export async function prepareFiles(
       amount: `${countOf(files, 'file', 'files')} (${formatBytes(bytes)})`,
       files: String(files),
       // PostgreSQL rejects a world-readable data folder.
-      mode: staged.kind === 'plain' && staged.file === null ? '700' : (owners.get(top)?.mode.toString(8) ?? ''),
+      mode: staged.kind === 'plain' && staged.file === null ? '700' : (ofTop?.mode.toString(8) ?? ''),
       main_owner: String(main?.uid ?? 0),
-      owners: request.owner === '' || isTranslated ? (main === undefined ? 'present' : 'backup') : 'place',
+      owners: match === null ? withoutProduction : 'production',
+      attributes: String(seen.attributed > 0),
+      acl_option: 'acls',
     },
-    notes: [`${what} in the backup.`, ...(main === undefined ? ['The backup does not record file ownership.'] : [])],
+    notes: [
+      `${what} in the backup.`,
+      ...(main === undefined ? ['The backup does not record file ownership.'] : []),
+      ...describeAccess(seen, owners),
+    ],
   };
+}
+
+function parseNewIds({ new_ids: ids }: StageRequest): { users: IdMap; groups: IdMap } {
+  return { users: parseIdMap(ids?.users ?? ''), groups: parseIdMap(ids?.groups ?? '') };
+}
+
+function attributesOnTarget(recorded: FileAttributes, users: IdMap, groups: IdMap): FileAttributes | undefined {
+  const translate = (_entry: string, tag: string, id: string): string =>
+    `${tag}:${(tag === 'user' ? users : groups).get(Number(id)) ?? id}:`;
+  const attributes = new Map(recorded);
+  attributes.delete(CAPABILITY);
+  for (const [key, value] of attributes)
+    if (key.startsWith(ACL)) attributes.set(key, value.replace(/(user|group):(\d+):/gu, translate));
+  return attributes.size === 0 ? undefined : attributes;
+}
+
+function describeAccess({ reassigned, capable }: Seen, { hasUnreadAttributes }: FileOwners): string[] {
+  const notes: string[] = [];
+  if (reassigned > 0)
+    notes.push(`Production's owners replace the backup's for ${countOf(reassigned, 'path', 'paths')}.`);
+  if (capable.length > 0)
+    notes.push(`Warning: file capabilities are not restored. If you trust ${listSome(capable)}, use setcap.`);
+  if (hasUnreadAttributes === true)
+    notes.push(
+      'Warning: this laptop could not read extended attributes and ACLs. Any that the backup has may be lost.',
+    );
+  return notes;
 }
 
 function mainOwnerOf(owners: FileOwners, top: string): FileOwner | undefined {

@@ -88,7 +88,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     const input =
       staged.kind === 'database' && into !== 'folder'
         ? await prepareDatabase(staged, { content: databaseContentOf(into), owner, rows: order.backup.rows }, context)
-        : await prepareFiles(staged, order, context.scratchDir, context.signal);
+        : await prepareFiles(staged, order, context);
     return describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
   } finally {
     await removeRestoredFolder(scratchDir);

@@ -201,9 +201,11 @@ const PENDING_VALUES = {
   options: 'database options',
   accounts: 'accounts of the owner',
   main_owner: 'owner in the backup',
+  writer: 'owner in production',
   encoding: 'encoding of the backup',
   form: 'folder or files',
   mode: 'mode in the backup',
+  acl_option: 'form of the ACLs',
 };
 
 /** A restore only learns these values as it runs, but the operator reads its commands before that. */

@@ -1,18 +1,32 @@
 /**
- * Lists warnings about parameters that do not match the server, a stale snapshot and an invalid certificate. They
- * remain on the run and in its report until the cause is fixed.
+ * Lists warnings about parameters that do not match the server, a stale snapshot, an invalid certificate and lost file
+ * attributes. They remain on the run and in its report until the cause is fixed.
  */
 import { HEALTH_CERTIFICATE } from '../../../../contract/rebuild.ts';
 import { runbookOf } from '../state/plan.ts';
 import { type RunState, valuesInScope } from '../state/state.ts';
 import { describeHostMismatch } from '../../../runbooks/system-file/health-check-address.ts';
 import { describeStaleCopy, listStaleCopies } from './stale-copies.ts';
+import { ATTRIBUTES_LOST, ATTRIBUTES_OUTCOME } from '../../../../contract/run/lost-attributes.ts';
+import { stageRequestOf } from '../../../../contract/step.ts';
 
 export function listOpenWarnings(runState: RunState): string[] {
-  if (runState.mode !== 'live') return [];
+  if (runState.mode !== 'live') return listLostAttributes(runState);
   const values = valuesInScope(runState, '');
   const mismatch = describeHostMismatch(runbookOf(runState.plan, ''), values);
   const certificate = values[HEALTH_CERTIFICATE] ?? values['certificate_warning'];
   const warnings = [mismatch ?? '', values['snapshot_age_warning'] ?? '', certificate ?? ''];
-  return [...warnings.filter((text) => text !== ''), ...listStaleCopies(runState).map(describeStaleCopy)];
+  return [
+    ...warnings.filter((text) => text !== ''),
+    ...listStaleCopies(runState).map(describeStaleCopy),
+    ...listLostAttributes(runState),
+  ];
+}
+
+function listLostAttributes({ order }: RunState): string[] {
+  return order.flatMap(({ plan, captures }) => {
+    const request = stageRequestOf(plan.block);
+    const isLost = request !== undefined && captures[`${request.prefix}_${ATTRIBUTES_OUTCOME}`] === 'lost';
+    return isLost ? `Step ${plan.number}: ${ATTRIBUTES_LOST}` : [];
+  });
 }

@@ -78,6 +78,7 @@ export async function executeStageAction(
   const mismatches: string[] = [];
   const comparison = snapshotOfRebuild(context, step) && (await import('./run-comparison.ts'));
   const observer = comparison?.observeForComparison(context, step, order);
+  const owners = comparison && (await import('./production-owners.ts'));
   const onOpened = async (content: OpenedContent): Promise<void> => {
     mismatches.push(...(await findMismatches(context, step, content, probing)));
     await observer?.see(content);
@@ -87,6 +88,7 @@ export async function executeStageAction(
     ...probing,
     onOpened,
     productionImages,
+    productionOwners: () => owners?.findProductionOwners(context, step) ?? null,
     digestsFile: observer?.digestsFile,
   });
   const input = 'outcome' in staged || mismatches.length === 0 ? staged : fail(mismatches.join(' '));
@@ -98,7 +100,8 @@ export async function executeStageAction(
     return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...faultOf(found) };
   }
   observer?.save();
-  const facts = { ...input.facts, ...namesOfAttempt(context, step, order), staged: folder };
+  const writer = owners?.findProductionWriter(context, step) ?? '';
+  const facts = { ...input.facts, writer, ...namesOfAttempt(context, step, order), staged: folder };
   const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
   const lines = [
     `Backup ${copy}, created ${formatUtcDateTime(madeAt)}, ${formatBytes(Number(bytes))}: ${amount}.`,

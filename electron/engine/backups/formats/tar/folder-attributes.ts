@@ -1,0 +1,35 @@
+/** Reads the extended attributes and ACLs of a folder on this laptop with GNU tar, because Node has no call for them. */
+import { findProgramPath } from '../../../base/tool/find-program.ts';
+import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
+import type { BackupContext } from '../../core/context.ts';
+import type { FileOwners } from '../../core/restored-files.ts';
+import { ownersInPass, ownersOnDisk } from '../../streamed/file-owners.ts';
+import { streamTarOutput } from './printed-tar.ts';
+
+const PATTERNS = ['user.*', 'system.posix_acl_*', 'security.capability'];
+const CREATE = ['--create', '--xattrs', ...PATTERNS.map((pattern) => `--xattrs-include=${pattern}`)];
+const ENV = { LC_ALL: 'C', TAR_OPTIONS: '' };
+const ATTRIBUTE_LINE = '\n  x: ';
+
+export async function ownersWithAttributes(top: string, context: BackupContext): Promise<FileOwners> {
+  const owners = ownersOnDisk(top);
+  const attributed = await readAttributed(top, context).catch(() => null);
+  context.signal.throwIfAborted();
+  for (const [path, owner] of attributed ?? []) if (owner.attributes !== undefined) owners.set(path, owner);
+  return Object.assign(owners, { hasUnreadAttributes: attributed === null || attributed.hasUnreadAttributes === true });
+}
+
+/** The listing reads no content, so only a folder that has attributes is read a second time. */
+async function readAttributed(cwd: string, context: BackupContext): Promise<FileOwners | null> {
+  const program = findProgramPath('tar', context.env);
+  if (program === null || process.platform !== 'linux') return null;
+  const args = [...CREATE, '-vvv', '--file=/dev/null', '.'];
+  const listing = pipeThroughProgram({ next: async () => null }, program, args, { cwd, env: ENV, host: context });
+  for (let text = ''; !text.includes(ATTRIBUTE_LINE);) {
+    const { done, value } = await listing.next();
+    if (done === true) return value.exitCode === 0 ? new Map() : null;
+    text = text.slice(-ATTRIBUTE_LINE.length) + value.toString('latin1');
+  }
+  await listing.return({ exitCode: null, words: '' });
+  return ownersInPass(streamTarOutput({ program, words: [...CREATE, '--file=-', '.'], cwd, env: ENV }), context);
+}

@@ -1,0 +1,20 @@
+#!/bin/sh
+# Extracts stdin with its extended attributes and ACLs, if the target can take them. Arguments: the staging folder, and
+# the tar option that reads the archive's ACLs, which is acls for text and xattrs for the kernel's form.
+set -e
+outcome=restored
+if tar --version 2>/dev/null | grep -q 'GNU tar'; then
+  set -- "$1" "--$2" --xattrs '--xattrs-include=user.*' '--xattrs-include=system.posix_acl_*' --warning=no-timestamp
+else
+  set -- "$1"
+  outcome=lost
+fi
+status=0
+messages=$(tar -x -p --numeric-owner -f - -C "$@" 2>&1) || status=$?
+# tar only warns about an attribute that it cannot set.
+if [ -n "$messages" ]; then
+  printf '%s\n' "$messages" | tail -n 20 >&2
+  outcome=lost
+fi
+echo "Attributes: $outcome"
+exit "$status"
