@@ -3,7 +3,13 @@ import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import type { Compared, Occasion } from '../occasion.ts';
 import { type Cells, different, expected, matching, notCompared } from '../rows.ts';
 import { destinationOf, findPageFault, type PageFault, showsOtherContent, steadyText } from './compare-pages.ts';
-import type { MeasuredCertificate, MeasuredPage, MeasuredSite, MeasuredSites } from './measured.ts';
+import {
+  isServed,
+  type MeasuredCertificate,
+  type MeasuredPage,
+  type MeasuredSite,
+  type MeasuredSites,
+} from './measured.ts';
 
 /** A site behind a login answers with these. */
 const LOGIN_STATUSES = [401, 403];
@@ -13,14 +19,17 @@ export const isSameSite = (a: MeasuredSite, b: MeasuredSite): boolean => a.url =
 
 export function compareSites(compared: Compared<MeasuredSites>, occasion: Occasion): ComparisonRow[] {
   if (occasion.subject === 'backup') return [];
-  return compared.expected.flatMap((production) => {
-    const found = compared.found.find((site) => isSameSite(site, production));
-    const history = compared.history.flat().flatMap((site) => (isSameSite(site, production) ? (site.page ?? []) : []));
+  return compared.expected.flatMap((measured) => {
+    const found = compared.found.find((site) => isSameSite(site, measured));
+    const neighbours = compared.history.flat().filter((site) => isSameSite(site, measured));
+    const history = neighbours.flatMap(({ page }) => page ?? []);
+    // An outage during the measurement must not hide that the rebuilt site fails or shows an installer.
+    const production = isServed(measured) ? measured : (neighbours.findLast(isServed) ?? measured);
     return [compareSite(production, found, history, occasion), ...compareCertificates(production, found)];
   });
 }
 
-function describeSite(site: MeasuredSite | undefined, fault?: PageFault): string {
+export function describeSite(site: MeasuredSite | undefined, fault?: PageFault): string {
   if (site?.unmeasured !== undefined) return 'Not measured';
   const page = site?.page ?? null;
   if (page === null) return 'No response';

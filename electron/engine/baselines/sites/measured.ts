@@ -63,6 +63,8 @@ export type MeasuredSite = z.infer<typeof MeasuredSite>;
 export const MeasuredSites = z.array(MeasuredSite).max(SITE_LIMITS.sites);
 export type MeasuredSites = z.infer<typeof MeasuredSites>;
 
+export const isServed = ({ page }: MeasuredSite): boolean => page !== null && page.status < 500;
+
 /** Returns the site to show to a person: the first one that serves a page, or else the first that answers. */
 export function firstSite(sites: MeasuredSites): MeasuredSite | undefined {
   return sites.find(({ page }) => page !== null && page.status < 300) ?? sites.find(({ page }) => page !== null);

@@ -4,6 +4,7 @@ import { findServer } from '../../runbooks/system-file/rebuild/data-of-target.ts
 import { archivingCapture } from '../../runbooks/system-file/rebuild/database-actions.ts';
 import { hostAddressOf } from '../../runbooks/system-file/rebuild/host-params.ts';
 import { processorOfPlatform } from '../../snapshots/store/processors.ts';
+import { baselineText } from './baseline-text.ts';
 import { OLD_SITE_IS_SILENT, oldSiteScript, publishedPorts, SERVER_IS_READY } from './check-script.ts';
 import { ADDRESS, isLoopback } from './health-check.ts';
 import { HostScripts, IS_INSTALLED, IS_STARTED, type ScriptParts } from './host-scripts.ts';
@@ -47,6 +48,8 @@ export abstract class HostSteps implements SiteSteps {
 
   abstract load(list: StepList): void;
   abstract startDatabase(list: StepList): void;
+  /** Returns the line that shows the state of each service. */
+  protected abstract statusLine(): string;
 
   protected on(...argv: string[]): string[] {
     const { procedure, settings } = this.rebuild;
@@ -134,6 +137,19 @@ export abstract class HostSteps implements SiteSteps {
     );
     for (const output of this.#texts.startOutput) list.expect(output);
     list.run(this.script('start.sh', this.scripts.start)).expect(`The last line is “${IS_STARTED}”`);
+  }
+
+  /** The figures are in the kit, so that daily growth does not outdate the printed plan. */
+  compare(list: StepList): void {
+    const { procedure, snapshot } = this.rebuild;
+    const print = procedure.secretFile('production.txt', () => baselineText(procedure.facts.store.dataDir, snapshot));
+    list.say(
+      'The first command shows what production had, and the second shows the new services. Repeat it after a minute. Then count the listed files and rows on the new server.',
+    );
+    list.run(procedure.line(print), this.statusLine());
+    list.expect(
+      'Each service that ran in production stays up, unless it is paused. The counts differ only by the changes between the measurement and the backup.',
+    );
   }
 
   #paused() {

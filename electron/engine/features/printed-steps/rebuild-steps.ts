@@ -71,9 +71,7 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
       addRebuildHealthCheck(rebuild, list);
       return list.steps;
     case 'compare':
-      list.say(
-        'Only Blackstart has the measurements of production. Check that no service has exited or keeps restarting.',
-      );
+      site.compare?.(list);
       return list.steps;
     case 'hand-over':
       return [verifyManually(rebuild), changeDns(rebuild)];

@@ -12,6 +12,8 @@ export interface SiteSteps {
   startDatabase(list: StepList): void;
   importBackups?(list: StepList): void;
   start(list: StepList): void;
+  /** Shows production's baseline and the state of the rebuilt services. */
+  compare?(list: StepList): void;
   /** Returns what stays paused, with the command that releases it. */
   releases(): { name: string; line: string }[];
 }

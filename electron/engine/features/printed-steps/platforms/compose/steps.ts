@@ -11,7 +11,7 @@ import { blobName } from '../../../../snapshots/store/oci.ts';
 import { listPreparers } from '../../../../platforms/compose/rebuild/preparers.ts';
 import { databasesOf } from '../../database-steps.ts';
 import { offlineContext, type Rebuild } from '../../recorder.ts';
-import { ARGUMENTS, FILES, quoteAll } from '../../shell-syntax.ts';
+import { ARGUMENTS, FILES, quoteAll, shellScript } from '../../shell-syntax.ts';
 import type { StepList } from '../../printed-step.ts';
 import { HostSteps, type HostTexts, IMAGES } from '../../host-steps.ts';
 import { composeScripts } from './scripts.ts';
@@ -106,6 +106,12 @@ export class ComposeSteps extends HostSteps {
   override start(list: StepList): void {
     this.#putBack(list, false);
     super.start(list);
+  }
+
+  protected statusLine(): string {
+    const { engine, project } = this.#project;
+    const command = [engine, 'ps', '--all', `--filter=label=com.docker.compose.project=${project}`];
+    return this.script('status.sh', () => shellScript([quoteAll(command)]));
   }
 
   protected override releaseLine(name: string, command: string): string {

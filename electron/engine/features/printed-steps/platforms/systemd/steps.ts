@@ -6,11 +6,11 @@ import { contains } from '../../../../runbooks/system-file/rebuild/data-of-targe
 import { blobName } from '../../../../snapshots/store/oci.ts';
 import { installCommand, isPackageName } from '../../../../snapshots/store/packages.ts';
 import type { Rebuild } from '../../recorder.ts';
-import { ARGUMENTS, quote, quoteAll } from '../../shell-syntax.ts';
+import { ARGUMENTS, quote, quoteAll, shellScript } from '../../shell-syntax.ts';
 import type { StepList } from '../../printed-step.ts';
 import { HostSteps, type HostTexts, IMAGES, KEEPS_FILES } from '../../host-steps.ts';
 import { systemdScripts } from './scripts.ts';
-import { servicesOf } from '../../../../platforms/systemd/rebuild/units.ts';
+import { servicesOf, unitsOf } from '../../../../platforms/systemd/rebuild/units.ts';
 
 function textsOf({ packages, package_manager, other_packages }: SystemdServices): HostTexts {
   const optional = other_packages.filter(isPackageName);
@@ -60,6 +60,12 @@ export class SystemdSteps extends HostSteps {
     if (hasPrograms) list.run('install_programs --skip-old-files');
     if (hasSettings) this.config(list, '--skip-old-files');
     super.start(list);
+  }
+
+  protected statusLine(): string {
+    const units = unitsOf(this.rebuild.snapshot).map(({ name }) => name);
+    const command = ['systemctl', 'show', '--property=Id,ActiveState,NRestarts', '--', ...units];
+    return this.script('status.sh', () => shellScript([quoteAll(command)]));
   }
 
   startDatabase(list: StepList): void {
