@@ -66,7 +66,10 @@ async function listNotRunning({ services }: TaskContext, started: readonly strin
   return own.filter((service) => service.health === 'unhealthy' || !(isUp(service) || hasCompleted(service)));
 }
 
-/** The start command also fails if just one service does. If it has tried them all, the next action judges that one. */
+/**
+ * The start command also fails if just one service does. The run continues unless that is a database, a proxy or an
+ * initialiser, whose work the others need. A later action judges the service.
+ */
 export async function judgeStart(
   context: TaskContext,
   result: CommandResult,
@@ -74,15 +77,15 @@ export async function judgeStart(
 ): Promise<TaskResult> {
   if (result.ok) return {};
   const down = await listNotRunning(context, started);
+  const failed = down.filter(({ state }) => state !== 'stopped');
   const { workloads } = context.snapshot();
-  const isJudgedNext = ({ name, state }: MeasuredService): boolean =>
-    ['exited', 'restarting'].includes(state) &&
-    workloads.some(
-      (workload) =>
-        workload.name === name && workload.is_running && workload.role !== 'proxy' && workload.role !== 'database',
-    ) &&
-    (context.isLive || inBaseline(context, name) !== undefined);
-  if (down.length === 0 || !down.every(isJudgedNext)) return explainStart(context, result, started);
+  const isJudgedLater = ({ name, state }: MeasuredService): boolean => {
+    const workload = workloads.find((candidate) => candidate.name === name);
+    if (state === 'missing' || workload?.is_running !== true) return false;
+    if (workload.role === 'proxy' || workload.role === 'database') return false;
+    return context.isLive || inBaseline(context, name) !== undefined;
+  };
+  if (failed.length === 0 || !failed.every(isJudgedLater)) return explainStart(context, result, started);
   context.print(`Warning: ${result.error}`);
   return {};
 }

@@ -2,11 +2,12 @@ import { expect, it } from 'vitest';
 import { SnapshotManifest } from '../../../electron/contract/snapshot.ts';
 import { missingService } from '../../../electron/engine/baselines/services/judge-state.ts';
 import type { MeasuredService } from '../../../electron/engine/baselines/services/measured.ts';
+import { startRemaining } from '../../../electron/engine/platforms/compose/rebuild/start-services.ts';
 import { waitForDatabase } from '../../../electron/engine/rebuild/database-tasks.ts';
-import { judgeStopped } from '../../../electron/engine/rebuild/failed-services.ts';
+import { judgeStart, judgeStopped } from '../../../electron/engine/rebuild/failed-services.ts';
 import { requestPage } from '../../../electron/engine/rebuild/health-tasks.ts';
 import { watchHealthCommand } from '../../../electron/engine/rebuild/service-watch.ts';
-import type { TaskContext } from '../../../electron/engine/rebuild/task.ts';
+import { nulSeparated, type TaskContext } from '../../../electron/engine/rebuild/task.ts';
 import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
 import { sampleImage, sampleReading, sampleWorkload } from '../../support/snapshots.ts';
 import { steppedClock } from '../../support/stepped-clock.ts';
@@ -51,13 +52,13 @@ const manifest = SnapshotManifest.parse({
 });
 
 /** Stands in for a host on which one service has exited, and every check fails. */
-function standInHost(exited: string, isLive = false) {
+function standInHost(exited: string, isLive = false, waiting: string[] = []) {
   const clock = steppedClock(0);
   const printed: string[] = [];
   const snapshot = { ...manifest, id: 'latest' };
   const services = manifest.workloads.map(({ name }): MeasuredService => ({
     ...missingService(name),
-    state: name === exited ? 'exited' : 'running',
+    state: name === exited ? 'exited' : waiting.includes(name) ? 'stopped' : 'running',
   }));
   const context: TaskContext = {
     args: { status: '200', within: '5m', place: 'data' },
@@ -112,6 +113,21 @@ it('gives a slow application its time although a side service has exited', async
   await requestPage(context);
   expect(seconds()).toBeGreaterThanOrEqual(300);
   expect(printed).toContain('  Log of web');
+});
+
+it('starts what waits for a failed side service, but not for a failed database', async () => {
+  const names = ['proxy', 'db', 'web', 'metrics'];
+  const { context } = standInHost('metrics', true, ['proxy', 'web']);
+  const failure = await context.run();
+  expect(await judgeStart(context, failure, names)).toEqual({});
+  const inputs: unknown[] = [];
+  const run: TaskContext['run'] = async (input) => {
+    inputs.push(input);
+    return { ...failure, ok: true };
+  };
+  await startRemaining({ ...context, run, values: { compose_started: names.join(' ') } });
+  expect(inputs).toEqual([nulSeparated(['proxy', 'db', 'web'])]);
+  expect((await judgeStart(standInHost('db', true, ['web']).context, failure, names)).problem).toContain('Log of db');
 });
 
 it('lets a stopped side service fail a rehearsal without a baseline, but not a live recovery', async () => {

@@ -4,7 +4,7 @@ import type { SiteHandover } from '../../../../contract/rebuild.ts';
 import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
 import { upOptions } from '../../../runbooks/system-file/platforms/compose/compose-target.ts';
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
-import { explainStart, judgeStart, judgeStopped } from '../../../rebuild/failed-services.ts';
+import { judgeStopped } from '../../../rebuild/failed-services.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
@@ -15,6 +15,7 @@ import { archivingMark, oneShotServices, withOverrideFiles, wrappedServers } fro
 import { composeOptions, NO_ARCHIVING_FILE, projectOf } from './project.ts';
 import { anonymousVolumes, createNetworks, createVolumes } from './resources.ts';
 import { listPreparers } from './preparers.ts';
+import { startRemaining, up } from './start-services.ts';
 
 const describeProject: RebuildTask = async ({ snapshot: get }) => {
   const snapshot = get();
@@ -69,19 +70,6 @@ const markPaused: RebuildTask = async ({ snapshot, settings, run }) => {
 const removeContainers: RebuildTask = async ({ snapshot, run }) => {
   const words = anonymousVolumes(snapshot()).flatMap(({ service }) => [projectOf(snapshot()).project, service]);
   return words.length === 0 ? {} : resultOf(await run(nulSeparated(words)));
-};
-
-/** Compose waits for a service to become healthy without any limit, and Podman only runs health checks under systemd. */
-const UP_MS = 10 * 60_000;
-
-const up: RebuildTask = async (context) => {
-  const { args, values, open, run } = context;
-  // Without a list of services, Compose would start all of them.
-  if (args['services'] === '') return {};
-  // An error message of Compose can quote a secret.
-  await open();
-  const judge = args['services'] === values['compose_started'] ? judgeStart : explainStart;
-  return judge(context, await run(undefined, UP_MS), (args['services'] ?? '').split(' '));
 };
 
 const verifyRunning: RebuildTask = async (context) => {
@@ -151,6 +139,7 @@ export const COMPOSE: HostPlatform = {
     'compose-services': selectServices,
     'compose-preparers': async (context) => ({ captures: { compose_preparers: listPreparers(context).join(' ') } }),
     'compose-up': up,
+    'compose-remaining': startRemaining,
     'compose-running': verifyRunning,
   },
   inspection: inspectEngine,

@@ -51,6 +51,15 @@ const checkArchiving = ({ there }: RebuildSite): StepAction => ({
   ...task('compose-archiving'),
 });
 
+const inProject = (line: string): string[] => script([`cd -- "$1" && ${line}`], '{{compose_folder}}');
+
+const startRemaining = ({ there }: RebuildSite, upCommand: string): StepAction => ({
+  title: 'Start the remaining services, if one has failed',
+  run: there(['xargs', '-0', '-r', ...inProject(`shift && ${upCommand} "$@"`)], true),
+  by_hand: 'The input is the services that were created, but not started.',
+  ...task('compose-remaining'),
+});
+
 function importAction(site: RebuildSite, engine: Engine, target: string, entry: BackupImport): StepAction {
   const { service, path, ready, run } = entry;
   const folder = site.placer.place(target).behaviour.fields['path'];
@@ -66,14 +75,12 @@ function importAction(site: RebuildSite, engine: Engine, target: string, entry: 
 export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget {
   const { there } = site;
   const databases = site.databases.flatMap(({ parent }) => parent?.behaviour.fields['container'] ?? []);
-  const up = (title: string, services: string): StepAction => {
-    const line = `${composeProgram({ engine }).join(' ')} {{compose_options}} up --detach ${upOptions(engine)} ${services}`;
-    return {
-      title,
-      run: there(script([`cd -- "$1" && ${line}`], '{{compose_folder}}')),
-      ...task('compose-up', { services }),
-    };
-  };
+  const upCommand = `${composeProgram({ engine }).join(' ')} {{compose_options}} up --detach ${upOptions(engine)}`;
+  const up = (title: string, services: string): StepAction => ({
+    title,
+    run: there(inProject(`${upCommand} ${services}`)),
+    ...task('compose-up', { services }),
+  });
   const importFrom = (target: string, entry: BackupImport): StepAction[] => [
     up(`Start ${entry.service} without its data`, asShellLine([...(entry.start ?? []), entry.service])),
     importAction(site, engine, target, entry),
@@ -172,6 +179,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
         ...taskCaptures({ compose_started: 'string' }),
       },
       up('Start the services that are not paused', '{{compose_started}}'),
+      startRemaining(site, upCommand),
       {
         title: 'Verify the running containers',
         run: there(
