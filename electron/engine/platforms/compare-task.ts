@@ -3,21 +3,17 @@ import { describeError } from '../../contract/errors.ts';
 import {
   COMPARISON_LIMITS,
   ComparisonRow,
-  describeDifference,
   isOpenDifference,
   type ProductionComparison,
 } from '../../contract/production-comparison.ts';
-
 import { iso, pluralize } from '../../contract/wording.ts';
 import { withAcceptances } from '../baselines/acceptances.ts';
 import { notCompared } from '../baselines/rows.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
+import { listComparisonItems } from '../rebuild/comparison-items.ts';
 import type { RebuildTask, RunComparison, TaskContext } from '../rebuild/task.ts';
 import { measureRebuild, type RebuildRows } from './measure-rebuild.ts';
 import { howToMeasure } from '../snapshots/checks/comparison/not-measured.ts';
-
-const ACTION_ITEMS = { count: 10, characters: 200 };
-const CHECK_DATA = 'Log in and check the data, because the new site was not fully compared with production';
 
 export const compareWithProduction: RebuildTask = async (context) => {
   const { comparing, isLive, mask = String, print } = context;
@@ -33,14 +29,13 @@ export const compareWithProduction: RebuildTask = async (context) => {
     rows: rows.map((row) => maskRow(row, mask)),
   };
   const comparison = withAcceptances(found, comparing.acceptances());
-  await comparing.record(comparison, { has_baseline: selected !== null, uncompared });
+  const recorded = { comparison, has_baseline: selected !== null, uncompared };
+  await comparing.record(recorded);
   const open = comparison.rows.filter(isOpenDifference);
   if (open.length > 0) print(`The rebuild differs from production in ${pluralize(open.length, 'way', 'ways')}.`);
   if (uncompared.length > 0) print('The rebuild was not fully compared with production.');
   if (open.length === 0 && uncompared.length === 0) print('The rebuild has no open difference from production.');
-  // Without a baseline, the health check or the operator has already checked the data.
-  const isDataUnchecked = selected !== null && uncompared.length > 0;
-  raiseActionItems(context, [...listActionItems(open), ...(isDataUnchecked ? [CHECK_DATA] : [])]);
+  raiseActionItems(context, listComparisonItems(recorded));
   return {};
 };
 
@@ -78,17 +73,6 @@ function maskRow(row: ComparisonRow, mask: (text: string) => string): Comparison
   const clean = (text: string): string => mask(text).slice(0, COMPARISON_LIMITS.text).toWellFormed();
   const masked = { ...row, item: clean(row.item), production: clean(row.production), found: clean(row.found) };
   return row.reason === undefined ? masked : { ...masked, reason: clean(row.reason) };
-}
-
-function listActionItems(open: readonly ComparisonRow[]): string[] {
-  const titles = open.slice(0, ACTION_ITEMS.count).map((row) => {
-    const title = `Fix or accept: ${describeDifference(row)}`.replace(/[\p{C}\s]+/gu, ' ');
-    return title.slice(0, ACTION_ITEMS.characters).toWellFormed().trim();
-  });
-  const rest = open.length - titles.length;
-  return rest === 0
-    ? titles
-    : [...titles, `Review ${pluralize(rest, 'more difference', 'more differences')} from production`];
 }
 
 function raiseActionItems({ records, print }: TaskContext, titles: readonly string[]): void {

@@ -1,5 +1,6 @@
 /** Lists what remains to be done when the new site has passed its health check. */
 import { type KeptItem, SITE_HANDOVER, type SiteHandover } from '../../contract/rebuild.ts';
+import { listComparisonItems } from '../rebuild/comparison-items.ts';
 import { listServerWarnings } from '../rebuild/database-tasks.ts';
 import { listRenewals } from '../rebuild/expired-certificates.ts';
 import { platformOf } from './registry.ts';
@@ -12,14 +13,20 @@ const CAPTURE_BYTES = 7_500;
 /** More than this never fit, and a replaced program folder can have thousands of files. */
 const MAX_ENTRIES = 200;
 
-function shorten(all: SiteHandover & { kept: KeptItem[] }, items: readonly string[]): SiteHandover {
+function shorten(
+  all: SiteHandover & { kept: KeptItem[] },
+  differences: readonly string[],
+  items: readonly string[],
+): SiteHandover {
   const total = all.dns.length + all.paused.length + all.kept.length;
-  for (let count = Math.min(total, MAX_ENTRIES); ; count -= 1) {
+  for (let count = Math.min(total + differences.length, MAX_ENTRIES); ; count -= 1) {
     const dns = all.dns.slice(0, count);
     const paused = all.paused.slice(0, count);
     const kept = all.kept.slice(0, count);
     const rest = total - dns.length - paused.length - kept.length;
     const action_items = [
+      // The step `compare` has raised all of these.
+      ...differences.slice(0, count),
       ...items,
       ...paused.map(({ name }) => `Release ${name}, which is still paused on the new site`),
       ...(rest === 0 ? [] : [`Work through ${rest} more entries in the output of the hand-over step`]),
@@ -34,7 +41,9 @@ export const handOver: RebuildTask = async (context) => {
   const keptData = context.records?.listKeptData() ?? [];
   const all = { ...ofSite, kept: [...keptData, ...(ofSite.kept ?? [])] };
   const renewals = await listRenewals(context);
-  const handover = shorten(all, [
+  const compared = context.comparing?.recorded() ?? null;
+  const differences = compared === null ? [] : listComparisonItems(compared);
+  const handover = shorten(all, differences, [
     ...renewals,
     ...listServerWarnings(context),
     'Backups of the new site are not running yet',

@@ -83,10 +83,13 @@ export interface RunComparison {
   restores(deployment: Deployment, selected: SelectedBaseline): RunRestores;
   acceptances(): Acceptances;
   /** Writes the result to the audit log. */
-  record(
-    comparison: ProductionComparison,
-    extent: Pick<ComparisonSummary, 'has_baseline' | 'uncompared'>,
-  ): Promise<void>;
+  record(result: RecordedComparison): Promise<void>;
+  /** Returns null until the step `compare` has succeeded. */
+  recorded(): RecordedComparison | null;
+}
+
+export interface RecordedComparison extends Pick<ComparisonSummary, 'has_baseline' | 'uncompared'> {
+  comparison: ProductionComparison;
 }
 
 /** Both return an empty list if the host cannot be read. */

@@ -1,10 +1,11 @@
 /** Connects the comparison with production to a run: its host, its baseline and its journal. */
-import { type Difference, effectOf } from '../../../../contract/production-comparison.ts';
+import { type Difference, effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
 import { readAcceptances } from '../../../baselines/acceptances.ts';
+import type { SelectedBaseline } from '../../../baselines/store.ts';
 import { selectBaseline } from '../../../rebuild/select-baseline.ts';
-import type { RunComparison } from '../../../rebuild/task.ts';
+import type { RecordedComparison, RunComparison } from '../../../rebuild/task.ts';
 import { runbookOf } from '../state/plan.ts';
-import type { StepState } from '../state/state.ts';
+import { comparisonOf, type StepState } from '../state/state.ts';
 import { rebuiltHostOf } from './rebuilt-host.ts';
 import type { RunContext } from './run-context.ts';
 import { observeRestore, readRestores, type RestoreObserver } from './measured-restores.ts';
@@ -27,6 +28,15 @@ export function observeForComparison(
   });
 }
 
+function loadRecorded({ runState, journal }: RunContext): RecordedComparison | null {
+  const summary = comparisonOf(runState);
+  if (summary === undefined) return null;
+  return attempt(() => {
+    const text = Buffer.from(journal.blobs.read(summary.blob.sha256)).toString();
+    return { ...summary, comparison: ProductionComparison.parse(JSON.parse(text)) };
+  });
+}
+
 /** Returns undefined if the run does not compare anything. */
 export function comparisonOfRun(context: RunContext, step: StepState): RunComparison | undefined {
   const access = rebuiltHostOf(context, step);
@@ -35,12 +45,18 @@ export function comparisonOfRun(context: RunContext, step: StepState): RunCompar
   const { system } = runbookOf(context.runState.plan, scope).front;
   const { values } = context.templateVariables(scope);
   const restorePoint = Date.parse(values['restore_point_at'] ?? '') || context.clock.now();
+  // A task that polls asks for it repeatedly, and it can have megabytes.
+  const baselines = new Map<string, SelectedBaseline | null>();
   return {
     access,
-    baseline: (id = values['snapshot_id'] ?? '') => selectBaseline(context.dataDir, { system, id }, restorePoint),
+    baseline(id = values['snapshot_id'] ?? '') {
+      if (!baselines.has(id)) baselines.set(id, selectBaseline(context.dataDir, { system, id }, restorePoint));
+      return baselines.get(id) ?? null;
+    },
     restores: (deployment, selected) => readRestores(context, scope, deployment, selected),
     acceptances: () => readAcceptances(context.folderJournal, system),
-    record(comparison, extent) {
+    recorded: () => loadRecorded(context),
+    record({ comparison, ...extent }) {
       const idsWith = (effect: Difference['effect']): string[] =>
         comparison.rows.flatMap(({ difference }) => (difference?.effect === effect ? difference.id : []));
       const summary = {
