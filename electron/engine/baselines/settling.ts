@@ -4,8 +4,10 @@ import type { Compared, Occasion } from './occasion.ts';
 import { compareState, isCutOff } from './services/compare.ts';
 import {
   awaitsHealthCheck,
+  failsOnBothSides,
   findExemption,
   findServiceFault,
+  isUnfinished,
   secondsToProve,
   type ServicePair,
   UPTIME_SECONDS,
@@ -63,7 +65,7 @@ export class Settling {
 
   /** @param elapsed The seconds since the first measurement. */
   pendingServices(pairs: readonly ServicePair[], elapsed: number): Pending[] {
-    const required = pairs.filter((pair) => findExemption(pair, this.#occasion) === null);
+    const required = pairs.filter((pair) => findExemption(pair, this.#occasion) === null && !failsOnBothSides(pair));
     const areOthersStarting = required.some((pair) => this.#isStarting(pair));
     const failed = required.filter(({ found }) => this.#watch.hasFailed(found, areOthersStarting));
     const others = required.filter((pair) => !failed.includes(pair));
@@ -72,7 +74,18 @@ export class Settling {
     this.#hasFailure = failures.some((row) => this.#isOpen(row) && row.difference?.effect === 'not-ready');
     this.#isCutOff = required.some((pair) => isCutOff(pair, this.#occasion));
     this.#shortestUptime = uptimes.length === 0 ? elapsed : Math.min(...uptimes);
-    return others.flatMap((pair) => this.#pendingService(pair, elapsed));
+    const tasks = pairs.filter(isUnfinished).flatMap((pair) => this.#pendingTask(pair));
+    return [...tasks, ...others.flatMap((pair) => this.#pendingService(pair, elapsed))];
+  }
+
+  #pendingTask({ found }: ServicePair): Pending[] {
+    const isOverdue = (found.uptime_seconds ?? 0) >= this.#limit(PATIENCE.recovery);
+    return isOverdue ? [] : [{ reason: `Service ${found.name} has not finished` }];
+  }
+
+  /** Gives a wrong page its full time again. */
+  expectOtherPages(): void {
+    this.#firstSeen.clear();
   }
 
   #pendingService(pair: ServicePair, elapsed: number): Pending[] {
@@ -96,8 +109,9 @@ export class Settling {
       if (row?.difference === undefined) return [];
       const since = this.#firstSeen.get(row.difference.id) ?? elapsed;
       this.#firstSeen.set(row.difference.id, since);
-      const startLimit = this.#isCutOff ? PATIENCE.recovery : PATIENCE.start;
-      const mayStart = isUnreachable(site) && this.#shortestUptime < startLimit;
+      // Many servers open their port first, and show an error or a placeholder until the application has loaded.
+      const startLimit = isUnreachable(site) && !this.#isCutOff ? PATIENCE.start : PATIENCE.recovery;
+      const mayStart = this.#shortestUptime < startLimit;
       return mayStart || elapsed - since < PATIENCE.wrongPage ? [pendingOf(row)] : [];
     });
   }

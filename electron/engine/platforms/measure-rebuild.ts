@@ -2,11 +2,10 @@
 import type { ComparisonRow } from '../../contract/production-comparison.ts';
 import { iso } from '../../contract/wording.ts';
 import { compareMeasurements } from '../baselines/compare.ts';
-import { type Measurement, NOTHING_MEASURED } from '../baselines/measurement.ts';
-import type { Compared, Occasion } from '../baselines/occasion.ts';
+import { NOTHING_MEASURED } from '../baselines/measurement.ts';
+import type { Occasion } from '../baselines/occasion.ts';
 import { arrangeRows, notCompared } from '../baselines/rows.ts';
-import { awaitsHealthCheck, findExemption, pairServices } from '../baselines/services/judge-state.ts';
-import { isMeasuredService } from '../baselines/services/measured.ts';
+import { listUncomparedParts } from '../baselines/services/completeness.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
 import { parseAddressMap } from '../rebuild/addresses.ts';
 import { compareData, type DataRows } from '../rebuild/compare-data.ts';
@@ -18,6 +17,11 @@ import { measureData } from './measure-system.ts';
 import { settleServices } from './settle-services.ts';
 import { describeError } from '../../contract/errors.ts';
 
+type RebuildContext = Pick<
+  TaskContext,
+  'snapshot' | 'settings' | 'isLive' | 'values' | 'clock' | 'print' | 'mask' | 'signal'
+>;
+
 export interface RebuildRows {
   rows: ComparisonRow[];
   uncompared: ComparisonRow['part'][];
@@ -26,8 +30,8 @@ export interface RebuildRows {
 
 /** @throws EngineError if the host cannot be read */
 export async function measureRebuild(
-  context: TaskContext,
-  comparing: RunComparison,
+  context: RebuildContext,
+  comparing: Pick<RunComparison, 'access' | 'restores' | 'acceptances'>,
   selected: SelectedBaseline,
 ): Promise<RebuildRows> {
   const { clock, print, mask = String } = context;
@@ -54,7 +58,7 @@ export async function measureRebuild(
 
   // The data is measured while the started services still have to show that they stay up.
   let early: Promise<DataRows> | undefined;
-  const onStarted = (): void => void (early ??= examineData());
+  const meanwhile = (): Promise<DataRows> => (early = examineData());
   try {
     const expected = { ...baseline.measurement, files: [], databases: [] };
     const settled = await settleServices(access, request, {
@@ -65,13 +69,12 @@ export async function measureRebuild(
       clock,
       mask,
       print,
-      onStarted,
+      meanwhile,
     });
     const first = await early;
     const data = first !== undefined && isFinal(first, accepted) ? first : await examineData();
     const compared = { expected, found: { ...NOTHING_MEASURED, ...settled }, history };
-    const uncompared = new Set(data.uncompared);
-    if (!areServicesCompared(compared, occasion)) uncompared.add('services');
+    const uncompared = new Set([...data.uncompared, ...listUncomparedParts(compared, occasion)]);
     const times = restored.restores.flatMap(({ made_ms }) => made_ms ?? []);
     return {
       rows: arrangeRows([...compareMeasurements(compared, occasion), ...data.rows]),
@@ -84,7 +87,7 @@ export async function measureRebuild(
   }
 }
 
-function occasionOf({ snapshot, settings, isLive, values }: TaskContext): Occasion {
+function occasionOf({ snapshot, settings, isLive, values }: RebuildContext): Occasion {
   return {
     reference: 'production',
     subject: isLive ? 'live' : 'rehearsal',
@@ -107,10 +110,4 @@ function dataNotCompared(error: string): DataRows {
     `Log in and check the data. The comparison failed: ${error}`,
   );
   return { rows: [row], uncompared: ['files', 'databases'], ofRebuild: [] };
-}
-
-function areServicesCompared({ expected, found }: Compared<Measurement>, occasion: Occasion): boolean {
-  if (![...expected.services, ...found.services].every(isMeasuredService)) return false;
-  const pairs = pairServices({ expected: expected.services, found: found.services, history: [] });
-  return !pairs.some((pair) => findExemption(pair, occasion) === null && awaitsHealthCheck(pair));
 }

@@ -100,6 +100,8 @@ export interface PlatformMeasuring<Settings extends SnapshotSettings> {
   subject(settings: Settings): Subject;
   /** Lists the containers or units. The services and the sites are measured from them. */
   instances(host: ProductionHost, deployment: Deployment): Promise<Instances>;
+  /** Shell code for the request `health`. It runs a command in a service, so only a rebuilt host gets it. */
+  healthVerb?: string;
   files(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['files']>;
   databases(host: ProductionHost, request: MeasureRequest<Settings>): Promise<Measurement['databases']>;
 }

@@ -9,10 +9,11 @@ import {
   missingPeers,
   pairServices,
   type ServicePair,
+  UPTIME_SECONDS,
 } from '../baselines/services/judge-state.ts';
 import { isMeasuredService, type MeasuredServices } from '../baselines/services/measured.ts';
 import { isUnreachable, PATIENCE, Settling } from '../baselines/settling.ts';
-import type { MeasuredSites } from '../baselines/sites/measured.ts';
+import { isServed, type MeasuredSites } from '../baselines/sites/measured.ts';
 import type { HostAccess } from '../snapshots/sources/host-access.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import type { Instance, Instances } from '../snapshots/sources/measure/services/instance.ts';
@@ -24,6 +25,7 @@ import {
 import { readLog } from '../snapshots/sources/measure/services/read-log.ts';
 import { measureSites } from '../snapshots/sources/measure/sites/measure-sites.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
+import { EarlyHealth, lacksHealthResult } from './early-health.ts';
 import { platformOf } from './registry.ts';
 
 type Settled = Pick<Measurement, 'services' | 'sites'>;
@@ -38,8 +40,8 @@ export interface SettleOptions {
   /** Masks the system's secrets in a log. */
   mask: (text: string) => string;
   print: (line: string) => void;
-  /** Called whenever the services lack nothing but uptime. */
-  onStarted?: () => void;
+  /** Other work, which starts once the services only lack their last seconds of uptime. They must stay up until it ends. */
+  meanwhile?: () => Promise<unknown>;
 }
 
 const MAX_NOTICES = 8;
@@ -53,7 +55,9 @@ export async function settleServices(
 ): Promise<Settled> {
   const { measuring } = platformOf(request.settings);
   if (measuring === undefined) return { services: [], sites: [] };
-  return ProductionHost.use(access, measuring.subject(request.settings), request.signal, async (host) => {
+  const subject = measuring.subject(request.settings);
+  const verbs = `${subject.verbs}\n\n${measuring.healthVerb ?? ''}`;
+  return ProductionHost.use(access, { ...subject, verbs }, request.signal, async (host) => {
     const list = (): Promise<Instances> => measuring.instances(host, request.deployment);
     const { instances, sites } = await waitUntilSettled(host, request, options, list);
     const measured = await measureServices(host, request, instances);
@@ -76,27 +80,33 @@ async function waitUntilSettled(
   const { clock, expected, history } = options;
   const settling = new Settling(options.occasion, options.accepted);
   const earlierSites = history.map(({ sites }) => sites);
+  const health = new EarlyHealth(host);
   const shown = new Set<string>();
   const begun = clock.uptime();
   let sites: MeasuredSites | null = null;
+  let otherWork: Promise<unknown> | undefined;
   for (;;) {
     request.signal.throwIfAborted();
-    const instances = await list();
-    if ('unmeasured' in instances) return { instances, sites: await measureSites(host, request, instances) };
+    const listed = await list();
+    if ('unmeasured' in listed) return { instances: listed, sites: await measureSites(host, request, listed) };
     const measuredAt = clock.uptime();
+    const instances = await Promise.all(listed.map((instance) => health.check(instance)));
+    // A proxy such as Traefik only routes to a container that its engine reports as healthy.
+    if (listed.some(lacksHealthResult)) settling.expectOtherPages();
     const elapsed = (measuredAt - begun) / 1000;
     const isOver = elapsed >= PATIENCE.total;
     const services = await withLogs(host, instances, describeServices(instances, request), options);
     const pending = settling.pendingServices(pairsOf(services, options), elapsed);
     // The sites are requested while the services only lack uptime, so that the requests add no time.
-    if (isOver || pending.every(({ seconds }) => seconds !== undefined)) {
-      options.onStarted?.();
-      // A request can start a worker or crash a service, so the services are measured once more after it.
-      if (sites === null && expected.sites.length > 0) pending.push({ reason: 'The sites were requested', seconds: 0 });
+    if (isOver || pending.every(({ seconds = Infinity }) => seconds <= UPTIME_SECONDS.withEvidence)) {
+      otherWork ??= options.meanwhile?.();
+      // A service may crash on a request or during the other work, so the services are measured once more afterwards.
+      if (sites === null) pending.push({ reason: 'The sites were requested', seconds: 0 });
       sites ??= await measureSites(host, request, instances);
       const wrong = settling.pendingSites({ expected: expected.sites, found: sites, history: earlierSites }, elapsed);
       pending.push(...wrong);
       if (isOver || pending.length === 0) return { instances, sites };
+      if (wrong.length === 0) await otherWork;
     }
     const starting = pending.filter(({ seconds }) => seconds === undefined);
     if (starting.length > 0) sites = null;
@@ -151,7 +161,7 @@ function explainSites(
     .map(({ found }) => found.name);
   return Promise.all(
     sites.map(async (site) => {
-      if (site.page !== null && site.page.status < 500) return site;
+      if (isServed(site)) return site;
       const cause = offline.find((name) => name === site.service || (site.page !== null && isUnreachable(site)));
       if (cause !== undefined)
         return { ...site, unmeasured: 'Its service needs the internet, which a rehearsal lacks.' };

@@ -10,7 +10,10 @@ export function pausedServices(
   // A system file may name a unit without its suffix.
   const isListed = (name: string, list: readonly string[]): boolean =>
     list.includes(name) || (runtime.kind === 'systemd' && list.includes(name.replace(/\.service$/u, '')));
+  const isTimer = (name: string): boolean => runtime.kind === 'systemd' && /\.(?:timer|path)$/u.test(name);
   return workloads
-    .filter(({ name, role }) => isListed(name, paused) || (role === 'job' && !isListed(name, not_paused)))
+    .filter(
+      ({ name, role }) => isListed(name, paused) || isTimer(name) || (role === 'job' && !isListed(name, not_paused)),
+    )
     .map(({ name }) => name);
 }

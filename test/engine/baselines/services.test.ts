@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Occasion } from '../../../electron/engine/baselines/occasion.ts';
 import { compareServices } from '../../../electron/engine/baselines/services/compare.ts';
+import { listUncomparedParts } from '../../../electron/engine/baselines/services/completeness.ts';
 import { missingService, pairServices } from '../../../electron/engine/baselines/services/judge-state.ts';
 import type { MeasuredService } from '../../../electron/engine/baselines/services/measured.ts';
 import { Settling } from '../../../electron/engine/baselines/settling.ts';
@@ -24,6 +25,7 @@ const REHEARSAL: Occasion = {
 type Change = Partial<MeasuredService>;
 const PORT = { port: 80, protocol: 'tcp', is_loopback: false } as const;
 const EXITED: Change = { state: 'exited', exit_status: 1, uptime_seconds: null, ports: null };
+const COMPLETED: Change = { ...EXITED, exit_status: 0 };
 const looping = (restarts: number): Change => ({ ...EXITED, state: 'restarting', restarts });
 const service = (change: Change = {}): MeasuredService => ({
   ...missingService('web'),
@@ -72,7 +74,15 @@ describe('services', () => {
     ['cannot log in to its database', worker, { ports: [], log: ['Access denied', 'Access denied'] }, 'different'],
     ['has not connected yet', worker, { ports: [], log: ['Waiting for jobs'] }, 'matches'],
     ['restarted twice', {}, { restarts: 2, uptime_seconds: 15 }, 'matches'],
-    ['flaps in production too', looping(90), looping(4), 'expected'],
+    ['flaps in production too', looping(90), looping(4), 'not-compared'],
+    ['keeps failing at a task that production has finished', COMPLETED, looping(4), 'different'],
+    ['has fewer replicas', { replicas: 3 }, { replicas: 1 }, 'matches,different'],
+    [
+      'lacks a neighbour',
+      { uses_internet: true },
+      { ...EXITED, log: ['getaddrinfo ENOTFOUND shared-cache'] },
+      'different',
+    ],
     ['is stopped in production', EXITED, { state: 'missing' }, 'expected'],
     ['runs once', { is_one_shot: true }, { ...EXITED, exit_status: 0 }, 'expected'],
     ['needs the internet', {}, { ...EXITED, log: [offline, '    at lookup (dns.js:1)'] }, 'expected'],
@@ -92,6 +102,26 @@ describe('services', () => {
     expect(resultsOf({}, { state: 'missing' }, { ...REHEARSAL, paused: ['web'] })).toBe('expected');
     expect(resultsOf({ ports: [PORT, { ...PORT, port: 9229 }] }, {}, REHEARSAL, [{}])).toBe('matches');
     expect(resultsOf({}, { ...EXITED, log: [offline] }, { ...REHEARSAL, subject: 'live' })).toBe('different');
+  });
+
+  it('does not excuse a failure with an outage during the measurement', () => {
+    for (const outage of [EXITED, looping(90)])
+      expect(resultsOf(outage, looping(4), REHEARSAL, [{}])).toBe('different');
+    expect(resultsOf(EXITED, { state: 'missing' }, REHEARSAL, [{}])).toBe('expected');
+  });
+
+  it('is incomplete if nothing shows that the application runs', () => {
+    const partsOf = (change: Change, before: MeasuredSite, after = before) => {
+      const services = [service(change)];
+      return listUncomparedParts(
+        { expected: { services, sites: [before] }, found: { services, sites: [after] }, history: [] },
+        REHEARSAL,
+      );
+    };
+    expect(partsOf(looping(9), site(GATEWAY))).toEqual(['services']);
+    expect(partsOf(looping(9), site(html('Desk')))).toEqual([]);
+    expect(partsOf({}, site(GATEWAY))).toEqual([]);
+    expect(partsOf({}, site(html('Desk')), { ...site(), unmeasured: 'It needs the internet.' })).toEqual(['sites']);
   });
 
   it('masks secrets in a log before it shortens the lines', () => {
@@ -139,6 +169,11 @@ describe('sites', () => {
     ['a failure in production too', [GATEWAY], [GATEWAY], 'not-compared'],
   ])('judges %s', (_, before, after, result) => {
     expect(rowsOf(site(...before), site(...after))).toMatchObject([{ result }]);
+  });
+
+  it('compares with a neighbouring baseline if the site was down', () => {
+    const compared = { expected: [site(GATEWAY)], found: [site(html('Setup'))], history: [[site(html('Desk'))]] };
+    expect(compareSites(compared, REHEARSAL)).toMatchObject([{ result: 'different' }]);
   });
 
   it('stores no token and no random field name', () => {
@@ -216,7 +251,18 @@ describe('settling', () => {
         () => [{}],
         () => html('Setup'),
       ),
-    ).toBe(10);
+    ).toBe(30);
+  });
+
+  it('waits for a placeholder page and an initialiser', () => {
+    expect(
+      settlesAt(
+        [{}],
+        () => [{}],
+        (second) => html(second < 22 ? 'Starting' : 'Desk'),
+      ),
+    ).toBe(22);
+    expect(settlesAt([COMPLETED], (second) => [second < 12 ? { ports: [] } : COMPLETED])).toBe(12);
   });
 
   it('lets a service restart while its database starts', () => {

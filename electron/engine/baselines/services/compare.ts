@@ -6,6 +6,7 @@ import { compareMounts } from './compare-mounts.ts';
 import { describeState } from './describe-state.ts';
 import {
   awaitsHealthCheck,
+  failsOnBothSides,
   findExemption,
   findServiceFault,
   hasCompleted,
@@ -21,7 +22,7 @@ export function compareServices(compared: Compared<MeasuredServices>, occasion: 
   const rows = pairServices(compared).flatMap((pair) => {
     const state = compareState(pair, occasion);
     if (pair.found.state === 'missing' || findExemption(pair, occasion) !== null) return [state];
-    return [state, ...compareUsers(pair), ...compareMounts(pair)];
+    return [state, ...compareReplicas(pair), ...compareUsers(pair), ...compareMounts(pair)];
   });
   return [...rows, ...listUnmeasured(compared)];
 }
@@ -60,6 +61,8 @@ export function compareState(pair: ServicePair, occasion: Occasion): ComparisonR
   const fault = findServiceFault(pair, occasion);
   if (fault !== null) {
     const failed = { ...cells, ...describeFault(fault, pair) };
+    if (failsOnBothSides(pair))
+      return notCompared(failed, 'It was not stable in production either. Fix it there, then refresh the system.');
     if (isCutOff(pair, occasion)) return expected(failed, 'no internet in a rehearsal');
     const identity = [production.name, fault.code, ...subjectsOf(fault)];
     // An initialiser may only have failed because its work is already in the restored data.
@@ -87,6 +90,15 @@ function describeFault(fault: ServiceFault, { found }: ServicePair): Partial<Cel
   const cause = message === '' ? '' : `: ${message}`;
   if (fault.code === 'connection') return { production: `Connected to ${subjects}`, found: `Not connected${cause}` };
   return { found: `${describeState(found)}${cause}` };
+}
+
+/** The project's files do not record `up --scale`. */
+function compareReplicas({ production, found }: ServicePair): ComparisonRow[] {
+  const { name, replicas: wanted = 1 } = production;
+  const { replicas: actual = 1 } = found;
+  if (found.state !== 'running' || actual >= wanted) return [];
+  const cells: Cells = { part: 'services', item: `Replicas of ${name}`, production: `${wanted}`, found: `${actual}` };
+  return [different(cells, { identity: [name, 'replicas', cells.found], effect: 'at-risk' })];
 }
 
 /** Workers come and go, so one user in common is enough. */

@@ -42,8 +42,18 @@ export function pairServices(compared: Compared<MeasuredServices>): ServicePair[
   return compared.expected.filter(isMeasuredService).flatMap((production) => {
     const found = compared.found.find(({ name }) => name === production.name) ?? missingService(production.name);
     const history = earlier.filter(({ name }) => name === production.name);
-    return isMeasuredService(found) ? [{ production, found, history }] : [];
+    return isMeasuredService(found) ? [withoutOutage({ production, found, history })] : [];
   });
+}
+
+/** A baseline may be recorded during an outage, or while a backup job has stopped the service. That excuses no failure. */
+function withoutOutage(pair: ServicePair): ServicePair {
+  const { production, found, history } = pair;
+  const wasTried = !['missing', 'stopped'].includes(found.state) && !hasCompleted(found);
+  if (hasStarted(production) || production.is_one_shot || !wasTried) return pair;
+  const usual = history.findLast((earlier) => earlier.image === production.image && isUp(earlier));
+  // The neighbour may be of another snapshot, with other mounts.
+  return usual === undefined ? pair : { ...pair, production: { ...usual, mounts: production.mounts } };
 }
 
 export const hasCompleted = ({ state, exit_status }: MeasuredService): boolean =>
@@ -60,6 +70,13 @@ function hasStarted(service: MeasuredService): boolean {
   return isUp(service) || (isServing && (service.uptime_seconds ?? 0) >= UPTIME_SECONDS.withEvidence);
 }
 
+export const failsOnBothSides = ({ production, found }: ServicePair): boolean =>
+  !hasStarted(production) && !hasCompleted(production) && !isUp(found);
+
+/** Whether a task that has ended in production is still at work. It may yet fail, or change the data. */
+export const isUnfinished = ({ production, found }: ServicePair): boolean =>
+  hasCompleted(production) && isUp(found) && found.uptime_seconds !== null && (found.ports ?? []).length === 0;
+
 /** Returns why the service does not have to run after a rebuild, or null if it must. */
 export function findExemption({ production, found, history }: ServicePair, occasion: Occasion): string | null {
   const { name } = production;
@@ -67,10 +84,9 @@ export function findExemption({ production, found, history }: ServicePair, occas
   const workload = occasion.deployment.workloads.find((candidate) => candidate.name === name);
   if (workload === undefined) return 'not part of this snapshot';
   if (occasion.excluded.includes(name) && !isUp(found)) return 'excluded';
-  const hasFailed = found.state === 'exited' && !hasCompleted(found);
+  const hasFailed = isCrashLooping(found) || (['exited', 'restarting'].includes(found.state) && !hasCompleted(found));
   if (hasCompleted(production) && hasFailed) return null;
   if (['exited', 'stopped', 'missing'].includes(production.state)) return 'not running in production';
-  if (!hasStarted(production) && !isUp(found)) return 'not stable in production either';
   // A server that was once stopped for maintenance has also exited with status 0.
   const hasRunOnce = production.ports?.length === 0 && history.some(hasCompleted);
   const isTask = production.is_one_shot || hasRunOnce || (workload.role === 'job' && !workload.is_running);

@@ -10,6 +10,9 @@ const AFTER_ERROR = /^(?:\s|[\]})]|Node\.js v|goroutine \d|exit status \d|retryi
 const HOST_NAME = /(?<=^|[\s'"=(@]|\/\/)(?:[a-z\d-]{1,63}\.){1,8}[a-z]{2,24}(?=$|[\s'",)/]|:\d|: |\.$)/gu;
 /** Local domains, and the names of source files and exceptions. */
 const NOT_PUBLIC = /\.(?:internal|local|localhost|lan|podman|[cm]?js|ts|py|go|rb|php|sh|java|conf|[a-z]*error)$/u;
+/** A name without a dot or a private address belongs to a neighbour, which a new server lacks too. */
+const LOCAL_PEER =
+  /(?:(?:ENOTFOUND|EAI_AGAIN|resolve host:|UnknownHostException:|getaddrinfo for|tcp: lookup) |(?:host|name|address|upstream|resolve) ['"])[\w-]+(?![\w.-])|(?:ENETUNREACH|dial tcp) (?:10|192\.168|172\.(?:1[6-9]|2\d|3[01]))\./u;
 
 /** An earlier line does not count: many services log a failed update check, and then fail for another reason. */
 export const lastMessage = (log: readonly string[] = []): string =>
@@ -21,7 +24,7 @@ export function lacksInternet(
   services: readonly string[],
 ): boolean {
   const line = lastMessage(found.log);
-  if (!NO_NETWORK.test(line)) return false;
+  if (!NO_NETWORK.test(line) || LOCAL_PEER.test(line)) return false;
   const peers = services.filter((name) => name !== found.name);
   if (line.split(/[^\w./-]+|\/\//u).some((word) => peers.includes(word))) return false;
   const names = line.match(HOST_NAME) ?? [];

@@ -46,6 +46,8 @@ const MeasuredService = z.object({
   /** Null without a health check. */
   health: z.enum(['healthy', 'unhealthy', 'starting']).nullable(),
   restarts: Count,
+  /** How many of its containers are running. */
+  replicas: Count.optional(),
   /** Null without a process, as for a socket unit. */
   uptime_seconds: z.number().min(0).nullable(),
   image: Text,

@@ -7,7 +7,7 @@ import type { HostAccess, SourceFolder } from '../../snapshots/sources/host-acce
 import { type KeyRequest, prepareReadOnlyKey } from '../../snapshots/sources/read-only-key.ts';
 import { accessTo, type SourceRequest } from '../../snapshots/sources/source-request.ts';
 import type { Platform } from '../platform.ts';
-import { listContainers } from './measure/services.ts';
+import { HEALTH_VERB, listContainers } from './measure/services.ts';
 import { COMPOSE_PLANNING } from './planning.ts';
 import type { ComposeSettings } from './read/assemble.ts';
 import { composeSource, localComposeSource } from './read/compose-source.ts';
@@ -33,6 +33,7 @@ export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
   measuring: {
     subject: subjectOfProject,
     instances: listContainers,
+    healthVerb: HEALTH_VERB,
     files: async (host, request) => (await import('./measure/files.ts')).measureFiles(host, request),
     databases: async (host, request) => (await import('./measure/databases.ts')).measureDatabases(host, request),
   },

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import type { Deployment } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
 import { SERVICE_LIMITS } from '../../../baselines/services/measured.ts';
 import { hasGeneratedName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
 import {
@@ -16,6 +17,8 @@ import { readProcesses } from '../../../snapshots/sources/measure/services/proce
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import type { HostAnswer } from '../../../snapshots/sources/script/read-script.ts';
 import { listHostNames } from '../../../snapshots/sources/site/host-names.ts';
+
+export const HEALTH_VERB = scriptFile(new URL('./health.sh', import.meta.url));
 
 const Text = z.string().max(SERVICE_LIMITS.text).catch('');
 const Count = z.int().min(0).catch(0);
@@ -37,7 +40,12 @@ const RunningContainer = z.object({
     /** Podman 3 uses this name. */
     Healthcheck: Health,
   }),
-  Config: z.object({ Image: Text, Labels: z.record(z.string(), z.string()).catch({}) }),
+  Config: z.object({
+    Image: Text,
+    Labels: z.record(z.string(), z.string()).catch({}),
+    Healthcheck: z.object({ Test: z.array(z.string()) }).catch({ Test: [] }),
+    Shell: z.array(z.string()).min(1).catch(['/bin/sh', '-c']),
+  }),
   HostConfig: z.object({ NetworkMode: Text, RestartPolicy: z.object({ Name: Text }).catch({ Name: '' }) }),
   Mounts: z.array(z.object({ Type: Text, Name: Text, Source: Text, Destination: Text, RW: z.boolean() })).catch([]),
   NetworkSettings: z.object({
@@ -123,6 +131,12 @@ function hostNamesOf({ Config }: RunningContainer): string[] {
   return listHostNames([], lines.join('\n'));
 }
 
+function healthCommandOf({ Config }: RunningContainer): string[] {
+  const [form, ...args] = Config.Healthcheck.Test;
+  if (form === 'CMD-SHELL') return [...Config.Shell, args.join(' ')];
+  return form === 'CMD' ? args : [];
+}
+
 async function toInstance(
   host: ProductionHost,
   container: RunningContainer,
@@ -161,6 +175,7 @@ async function toInstance(
     addresses: HostConfig.NetworkMode === 'host' ? null : addresses.filter((address) => isIP(address) !== 0),
     published: publishedPorts(container),
     hostNames: hostNamesOf(container),
+    healthCommand: healthCommandOf(container),
     diagnosis: health?.Status === 'unhealthy' ? (health.Log.at(-1)?.Output ?? '') : State.Error,
   };
 }

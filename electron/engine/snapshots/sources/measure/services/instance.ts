@@ -33,6 +33,8 @@ export interface Instance {
   published: (SocketAddress & { inner_port: number })[];
   /** The host names under which its labels ask a proxy to serve it. */
   hostNames: string[];
+  /** The container's own health check. It may contain secrets. */
+  healthCommand?: string[];
   /** What the engine or the health check reports about a failure. It may contain secrets. */
   diagnosis: string;
 }

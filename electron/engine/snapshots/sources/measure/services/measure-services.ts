@@ -72,6 +72,7 @@ export function describeServices(
     const servers = others.filter((other) => instance.peers.some((peer) => isReachedAt(other, instance, peer)));
     return {
       ...instance.status,
+      replicas: instances.filter(({ status }) => status.name === name && status.state === 'running').length,
       users: instance.users.map((user) => user.name).toSorted(),
       mounts: [],
       ports: listeningPorts(instance, deployment),
