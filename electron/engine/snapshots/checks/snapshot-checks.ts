@@ -98,6 +98,7 @@ export class SnapshotChecks implements SnapshotProber {
       await this.probeBackup(restore.check, backup, { ...context, hidesData: true }, runbook, probe);
     }
     const compared = comparer.compare(probe, context.otherBackups?.() ?? [], context.clock.now());
+    if (restores.length === 0 && compared.comparison.rows.length === 0) return null;
     const acceptances: Acceptances = context.acceptances?.(system) ?? new Map();
     return { ...compared, comparison: withAcceptances(compared.comparison, acceptances) };
   }
