@@ -136,6 +136,17 @@ describe('sites', () => {
   const login = '<input name="user"><input type="password" name="pass">';
   const posts = '<h1>Desk</h1><li>Pears</li><li>Plums</li>';
 
+  it('expects a gateway error only in the rehearsal of a system that is just a proxy', () => {
+    const proxies = deployment.workloads.map((workload) => ({ ...workload, role: 'proxy' as const }));
+    const alone = proxies.filter(({ name }) => name === 'web');
+    const compared = { expected: [site(html('Desk'))], found: [site(GATEWAY)], history: [] };
+    const resultOf = (workloads: typeof proxies, subject: Occasion['subject']) =>
+      compareSites(compared, { ...REHEARSAL, subject, deployment: { ...deployment, workloads } })[0]?.result;
+    expect(resultOf(alone, 'rehearsal')).toBe('expected');
+    expect(resultOf(alone, 'live')).toBe('different');
+    expect(resultOf(proxies, 'rehearsal')).toBe('different');
+  });
+
   it.each<[string, string[], string[], string]>([
     [
       'an installer with the same title',

@@ -13,6 +13,7 @@ import {
 
 /** A site behind a login answers with these. */
 const LOGIN_STATUSES = [401, 403];
+const GATEWAY_STATUSES = [502, 503, 504];
 const NAMED_FIELDS = 6;
 
 export const isSameSite = (a: MeasuredSite, b: MeasuredSite): boolean => a.url === b.url && a.service === b.service;
@@ -60,6 +61,7 @@ function compareSite(
     return notCompared(cells, 'The site failed in production. Fix it there, then refresh the system.');
   if (after === null)
     return different(cells, { identity: [url, service, 'no-response'], effect: 'not-ready', log: found?.log });
+  if (lacksUpstream(after, occasion)) return expected(cells, 'its upstream is not part of this system');
   const fault = findPageFault(before, after);
   if (fault === null) {
     const hasPage = before.status < 400 || LOGIN_STATUSES.includes(before.status);
@@ -78,6 +80,12 @@ function compareSite(
   };
   const identity = [url, service, fault, String(after.status), destinationOf(after), steadyText(after.title ?? '')];
   return different(detailed, { identity, effect: 'not-ready', log: found?.log });
+}
+
+/** A system that is only a proxy forwards to other systems, which its rehearsal does not start. */
+function lacksUpstream({ status }: MeasuredPage, { subject, deployment }: Occasion): boolean {
+  const [only, ...others] = deployment.workloads.filter(({ role }) => role !== 'job');
+  return subject === 'rehearsal' && only?.role === 'proxy' && others.length === 0 && GATEWAY_STATUSES.includes(status);
 }
 
 const CERTIFICATE_FAULTS = { name: 'Not valid for this name', issuer: 'Self-signed', expiry: 'Expired' } as const;
