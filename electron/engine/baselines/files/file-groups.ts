@@ -1,9 +1,7 @@
 /** Collects the files for whose names there is no room. Its memory does not grow with their number. */
 import { DAY_MS, HOUR_MS } from '../../../contract/wording.ts';
-import { parentOf } from '../../backups/streamed/entry-tree.ts';
 import { fingerprintOf, pathHashOf } from './fingerprints.ts';
 import type { FileGroup, TreeEntry } from './measured.ts';
-import { lineageOf } from './paths.ts';
 
 /** Files are grouped by age, so that a new file does not excuse the old ones beside it. */
 const AGES = [32 * DAY_MS, 8 * DAY_MS, 2 * DAY_MS, DAY_MS, 6 * HOUR_MS, HOUR_MS, 60_000, -Infinity];
@@ -17,10 +15,9 @@ interface OpenGroup extends Omit<FileGroup, 'fingerprints'> {
 interface GroupedFolder {
   path: string;
   byAge: (OpenGroup | undefined)[];
+  /** By name. */
+  inner: Map<string, GroupedFolder>;
 }
-
-/** A slice of a string keeps the whole string alive, which here is a chunk of the listing. */
-export const detach = (text: string): string => Buffer.from(text).toString();
 
 export class FileGroups {
   thinning = 1;
@@ -30,10 +27,8 @@ export class FileGroups {
   readonly #fingerprints: Uint32Array;
   readonly #groupIndexes: Uint16Array;
   readonly #groups: OpenGroup[] = [];
-  readonly #top: GroupedFolder = { path: '', byAge: [] };
-  readonly #folders = new Map<string, GroupedFolder>();
+  readonly #top: GroupedFolder = { path: '', byAge: [], inner: new Map() };
   readonly #room = [...FOLDERS_BY_DEPTH];
-  #last = { parent: '', folder: this.#top };
 
   constructor(now: number, capacity: number) {
     this.#now = now;
@@ -70,9 +65,7 @@ export class FileGroups {
   }
 
   #groupOf({ path, ctime }: TreeEntry): OpenGroup {
-    const parent = parentOf(path);
-    if (parent !== this.#last.parent) this.#last = { parent, folder: this.#folderOf(parent) };
-    const { folder } = this.#last;
+    const folder = this.#folderOf(path);
     const age = AGES.findIndex((least) => this.#now - ctime >= least);
     const known = folder.byAge[age];
     if (known !== undefined) return known;
@@ -82,18 +75,22 @@ export class FileGroups {
     return group;
   }
 
-  #folderOf(parent: string): GroupedFolder {
+  #folderOf(path: string): GroupedFolder {
     let nearest = this.#top;
-    for (const [depth, path] of lineageOf(parent).entries()) {
-      let folder = this.#folders.get(path);
+    for (let depth = 0, start = 0; depth < FOLDERS_BY_DEPTH.length; depth += 1) {
+      const end = path.indexOf('/', start);
+      if (end < 0) break;
+      const name = path.slice(start, end);
+      let folder = nearest.inner.get(name);
       if (folder === undefined) {
         const room = this.#room[depth] ?? 0;
         if (room === 0) break;
         this.#room[depth] = room - 1;
-        folder = { path: detach(path), byAge: [] };
-        this.#folders.set(folder.path, folder);
+        folder = { path: path.slice(0, end), byAge: [], inner: new Map() };
+        nearest.inner.set(name, folder);
       }
       nearest = folder;
+      start = end + 1;
     }
     return nearest;
   }

@@ -22,13 +22,16 @@ export function lineageOf(path: string): string[] {
 const DATABASE_ENDINGS = new Set(ENGINES.flatMap(({ file }) => file?.endings ?? []));
 export const isDatabaseFile = (path: string): boolean => DATABASE_ENDINGS.has(endingOf(path));
 
-const UNFINISHED = /(?:\.(?:te?mp|part|partial|sw[op])|-(?:wal|shm|journal)|(?:^|\/)\.nfs[\da-f]{8,})$/u;
-const LOCK = /(?:^|[./_-])(?:lock|lck|pid|sock|socket)$/iu;
+// These run for every file. A pattern of limited length without the flag u is only tried at the end of the path.
+const UNFINISHED = /(?:\.(?:te?mp|part|partial|sw[op])|-(?:wal|shm|journal))$/;
+const DELETED_ON_NFS = /(?:^|\/)\.nfs[\da-f]{8,}$/u;
+const LOCK = /(?:^|[./_-])(?:lock|lck|pid|sock|socket)$/i;
 /** A larger file with such a name has content, as yarn.lock does. */
 const LOCK_BYTES = 1024;
 
 /** Whether the file only has a meaning for the process that wrote it. */
 export function isRuntimeFile({ path, size }: { path: string; size: number }): boolean {
+  if (path.includes('.nfs') && DELETED_ON_NFS.test(path)) return true;
   return UNFINISHED.test(path) || (size <= LOCK_BYTES && LOCK.test(path));
 }
 

@@ -2,7 +2,7 @@
 import { DAY_MS } from '../../../contract/wording.ts';
 import { WHOLE_BYTES } from '../../backups/core/content-digest.ts';
 import { parentOf } from '../../backups/streamed/entry-tree.ts';
-import { detach, FileGroups } from './file-groups.ts';
+import { FileGroups } from './file-groups.ts';
 import { hashPath } from './fingerprints.ts';
 import { FILE_LIMITS, type MeasuredTree, type TreeEntry } from './measured.ts';
 import { fileNameOf, isDatabaseFile, isLossy, isRuntimeFile } from './paths.ts';
@@ -71,10 +71,7 @@ export class TreeBuilder {
     if (entry.path.length > FILE_LIMITS.path) entry.path = entry.path.slice(0, FILE_LIMITS.path);
     const pathHash = hashPath(entry.path);
     const isNamed = this.#takeRoom(entry, pathHash);
-    if (isNamed) {
-      entry.path = detach(entry.path);
-      this.#named.push(entry);
-    }
+    if (isNamed) this.#named.push(entry);
     if (entry.type === 'folder') return;
     this.#files += 1;
     this.#bytes += entry.size;
@@ -98,7 +95,7 @@ export class TreeBuilder {
   }
 
   #takeRoom(entry: TreeEntry, pathHash: number): boolean {
-    if (this.#wanted.has(pathHash) && this.#wantedCount < MAX_WANTED) {
+    if (this.#wanted.size > 0 && this.#wanted.has(pathHash) && this.#wantedCount < MAX_WANTED) {
       this.#wantedCount += 1;
       return true;
     }
@@ -117,7 +114,7 @@ export class TreeBuilder {
 
   #noteCacheTag({ path }: TreeEntry): void {
     const isTag = path.endsWith('.TAG') && fileNameOf(path) === 'CACHEDIR.TAG';
-    if (isTag && this.#caches.length < FILE_LIMITS.list) this.#caches.push(detach(parentOf(path)));
+    if (isTag && this.#caches.length < FILE_LIMITS.list) this.#caches.push(parentOf(path));
   }
 
   /** Old files come first, and then the hash decides, so that the sample is the same from night to night. */
@@ -128,7 +125,6 @@ export class TreeBuilder {
     const limit = isLarge ? SAMPLE.large : SAMPLE.small;
     const rank = this.#at - entry.mtime < RECENT_MS ? 2 ** 28 + pathHash : pathHash;
     if (rank >= (sample[limit - 1]?.rank ?? Infinity) || isLossy(entry.path) || isRuntimeFile(entry)) return false;
-    entry.path = detach(entry.path);
     sample.splice(sample.findLastIndex((other) => other.rank < rank) + 1, 0, { entry, rank, isNamed });
     const dropped = sample.length > limit ? sample.pop() : undefined;
     if (dropped?.isNamed === false) this.#group(dropped.entry, hashPath(dropped.entry.path));

@@ -1,5 +1,4 @@
-/** Parses the answer to `tree` as it arrives. It avoids patterns and splitting, because it runs for every file. */
-import { StringDecoder } from 'node:string_decoder';
+/** Parses the answer to `tree` as it arrives. It reads bytes and only decodes the paths, because it runs for every file. */
 import type { TreeEntry } from '../../../../baselines/files/measured.ts';
 
 export interface ListingHeader {
@@ -7,19 +6,29 @@ export interface ListingHeader {
   ids: number;
 }
 
-const TYPES: Readonly<Record<string, TreeEntry['type']>> = { f: 'file', d: 'folder', l: 'link' };
+const codeOf = (character: string): number => character.charCodeAt(0);
+const TYPES: Readonly<Record<number, TreeEntry['type']>> = {
+  [codeOf('f')]: 'file',
+  [codeOf('d')]: 'folder',
+  [codeOf('l')]: 'link',
+};
 const MAX_RECORD = 1024 ** 2;
-const ZERO = 48;
+const ZERO = codeOf('0');
+const MINUS = codeOf('-');
+const POINT = codeOf('.');
+/** find prints this many decimals of a time. */
+const DECIMALS = 10;
 /** File times come from a clock that lags by a few milliseconds. */
 const TICK_MS = 10;
 
 export class ListingParser {
   header: ListingHeader | undefined;
   readonly #onEntry: (entry: TreeEntry, header: ListingHeader) => void;
-  readonly #decoder = new StringDecoder();
   /** The folders above the current entry, by depth. */
   readonly #folders: TreeEntry[] = [];
-  #text = '';
+  /** The start of a record that the next chunk continues. */
+  #rest: Buffer = Buffer.of();
+  #bytes: Buffer = Buffer.of();
   #at = 0;
 
   constructor(onEntry: (entry: TreeEntry, header: ListingHeader) => void) {
@@ -27,18 +36,30 @@ export class ListingParser {
   }
 
   take(chunk: Buffer): void {
-    const text = this.#text.slice(this.#at, this.#at + MAX_RECORD) + this.#decoder.write(chunk);
-    this.#text = text;
+    const first = chunk.indexOf(0) + 1;
+    const last = chunk.lastIndexOf(0) + 1;
+    if (first > 0) {
+      this.#readRecords(Buffer.concat([this.#rest, chunk.subarray(0, first)]));
+      this.#readRecords(chunk.subarray(first, last));
+      this.#rest = Buffer.of();
+    }
+    if (this.#rest.length < MAX_RECORD) this.#rest = Buffer.concat([this.#rest, chunk.subarray(last)]);
+  }
+
+  /** @param bytes Complete records. */
+  #readRecords(bytes: Buffer): void {
+    this.#bytes = bytes;
     this.#at = 0;
-    for (let end = text.indexOf('\0'); end >= 0; end = text.indexOf('\0', this.#at)) {
-      if (this.header === undefined) this.header = parseHeader(text.slice(this.#at, end));
+    while (this.#at < bytes.length) {
+      const end = bytes.indexOf(0, this.#at);
+      if (this.header === undefined) this.header = parseHeader(bytes.toString('utf8', this.#at, end));
       else this.#readEntry(end, this.header);
       this.#at = end + 1;
     }
   }
 
   #readEntry(end: number, header: ListingHeader): void {
-    const type = TYPES[this.#text.charAt(this.#at)];
+    const type = TYPES[this.#bytes[this.#at] ?? 0];
     this.#at += 1;
     const depth = this.#readNumber(10);
     const size = this.#readNumber(10);
@@ -50,7 +71,7 @@ export class ListingParser {
     if (type === undefined || this.#at > end || depth > this.#folders.length) return;
     const parent = depth === 0 ? undefined : this.#folders[depth - 1];
     const since = parent === undefined ? 0 : existsSince(ctime, parent, header);
-    const path = this.#text.slice(this.#at, end);
+    const path = this.#bytes.toString(undefined, this.#at, end);
     const entry = { path, type, size: type === 'file' ? size : 0, mtime, ctime, since, uid, gid, mode };
     if (type === 'folder') this.#folders[depth] = entry;
     this.#onEntry(entry, header);
@@ -58,10 +79,10 @@ export class ListingParser {
 
   /** Also skips the character after the number. */
   #readNumber(base: number): number {
-    const text = this.#text;
+    const bytes = this.#bytes;
     let at = this.#at;
     let value = 0;
-    for (let digit = text.charCodeAt(at) - ZERO; digit >= 0 && digit <= 9; digit = text.charCodeAt(at) - ZERO) {
+    for (let digit = (bytes[at] ?? 0) - ZERO; digit >= 0 && digit <= 9; digit = (bytes[at] ?? 0) - ZERO) {
       value = value * base + digit;
       at += 1;
     }
@@ -69,13 +90,19 @@ export class ListingParser {
     return Math.min(value, Number.MAX_SAFE_INTEGER);
   }
 
-  /** find prints ten decimals. */
   #readTime(): number {
-    const isNegative = this.#text[this.#at] === '-';
+    const isNegative = this.#bytes[this.#at] === MINUS;
     if (isNegative) this.#at += 1;
     const seconds = this.#readNumber(10);
-    const fraction = this.#text[this.#at - 1] === '.' ? this.#readNumber(10) : 0;
-    return (isNegative ? -seconds : seconds) * 1000 + Math.floor(fraction / 1e7);
+    const milliseconds = this.#bytes[this.#at - 1] === POINT ? this.#readMilliseconds() : 0;
+    return (isNegative ? -seconds : seconds) * 1000 + milliseconds;
+  }
+
+  #readMilliseconds(): number {
+    let value = 0;
+    for (let place = 0; place < 3; place += 1) value = value * 10 + (this.#bytes[this.#at + place] ?? ZERO) - ZERO;
+    this.#at += DECIMALS + 1;
+    return value;
   }
 }
 
