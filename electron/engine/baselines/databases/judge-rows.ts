@@ -71,10 +71,22 @@ function countSurvivors(before: MeasuredTable, after: MeasuredTable): number | n
   return Math.min(fewest(before), Math.max(shared, issuedBy(after, before.position) ?? sampled));
 }
 
-/** An import of old records is no evidence, so the rows must continue where the backup ends. A day covers time zones. */
+/**
+ * An import of old records is no evidence, so the rows must continue where the backup ends, unless it has none. A day
+ * covers time zones.
+ */
 function continuesAfter({ mean_date: mean }: MeasuredTable, found: MeasuredTable, cutoff: number): boolean {
-  if (mean === undefined || found.latest_date === undefined) return false;
-  return mean > found.latest_date + DAY_MS && mean < cutoff - DAY_MS;
+  const latest = most(found) === 0 ? -Infinity : found.latest_date;
+  if (mean === undefined || latest === undefined) return false;
+  return mean > latest + DAY_MS && mean < cutoff - DAY_MS;
+}
+
+/** No tolerance is needed if the table was counted exactly before and after the backup, and no row has come or gone. */
+function lacksUnchangedRows(table: MeasuredTable, found: MeasuredTable, timeline: Timeline): boolean {
+  const before = timeline.before?.byName.get(table.name);
+  if (timeline.after === undefined || before === undefined || before.position !== table.position) return false;
+  const counts = [fewest(before), most(before), most(table), countSurvivors(before, table)];
+  return counts.every((rows) => rows === fewest(table)) && fewest(table) - most(found) > IN_FLIGHT.steady;
 }
 
 /** Returns true if the backup has not reached a key that production had a day earlier, and still has. */
@@ -92,6 +104,7 @@ function isStale(table: MeasuredTable, found: MeasuredTable, { all, cutoff }: Ti
 export function judgeAgainstProduction(table: MeasuredTable, found: MeasuredTable, timeline: Timeline): Verdict | null {
   const isBusy = isVolatile(table.name, timeline);
   if (!isBusy && isStale(table, found, timeline)) return { is: 'lost', note: 'its data is older than the backup' };
+  if (!isBusy && lacksUnchangedRows(table, found, timeline)) return LOST;
   const hasNoEstimate = table.rows?.max === null && table.rows.estimate === table.rows.min;
   if (!looksSmaller(found, table)) return hasNoEstimate ? TOO_LARGE : null;
   if (table.lifetime === 'unlogged') return explained('its rows do not survive a crash');

@@ -22,13 +22,14 @@ export function backupRules(production: TreeIndex, backup: TreeIndex, history: r
 
 /**
  * Looks at the innermost of these folders that the backup has. Adding or removing an entry would have changed its
- * mtime, unless that happened within the same second.
+ * mtime, unless that happened within the same second and the backup has no fractions of seconds.
  */
 function hasSameEntries(folder: string, production: TreeIndex, backup: TreeIndex, until: number): boolean {
   const nearest = lineageOf(folder).findLast((path) => backup.get(path) !== undefined) ?? '';
   const original = production.get(nearest);
   const copy = backup.get(nearest);
   if (original === undefined || copy === undefined) return false;
+  if (copy.mtime % 1000 !== 0 && copy.mtime === original.mtime) return true;
   return hasSameMtime(original, copy) && wholeSeconds(original.mtime) < wholeSeconds(until);
 }
 
@@ -110,6 +111,7 @@ class LaterBaselineRules implements FileRules {
     if (created === 'before')
       return this.#possibleMoves.some((moves) => moves.claim(file)) || this.#takeSpare(1) ? 'undated' : 'missing';
     if (this.#isInOmittedFolder(file)) return 'missing';
+    if (this.#isOldCopy(file)) return 'missing';
     if (atPath === 'around' || created === 'around') return 'concurrent';
     if (timeline.orderOf(file.born ?? file.mtime) === 'after') return 'newer';
     return this.#earlier.at(-1)?.find(file) === 'absent' ? 'newer' : 'undated';
@@ -120,6 +122,9 @@ class LaterBaselineRules implements FileRules {
     if (file.size === 0 || mayBeDatabaseCopy(file, copy)) return 'changed';
     const timeline = this.#timeline;
     const order = timeline.orderOfChange(file, Math.max(file.ctime, file.since));
+    const isCopyLater = copy !== undefined && wholeSeconds(copy.mtime) > wholeSeconds(file.mtime);
+    if (order === 'around' && timeline.isFresh && isCopyLater) return 'altered';
+    if (this.#isOldCopy(file) && !this.#untouched.claim(file)) return 'altered';
     if (order === 'before' || wholeSeconds(file.mtime) >= wholeSeconds(timeline.earliestStart))
       return IF_DIFFERING[order];
     // Only the ctime is new, as after chown -R.
@@ -141,6 +146,26 @@ class LaterBaselineRules implements FileRules {
     if (orderOf(since) === 'before') return 'missing';
     // A group's time is that of its newest file, which says nothing about the others.
     return orderOf(ctime) === 'before' && !this.#takeSpare(count) ? 'missing' : 'undated';
+  }
+
+  /** A plain copy of an SQLite file lacks the commits that are only in its write-ahead log. */
+  needsLog(log: TreeEntry, database: TreeEntry): boolean {
+    const copy = this.#backup.get(database.path);
+    if (copy?.size !== database.size || log.size === 0 || log.mtime <= database.mtime) return false;
+    const isPlainCopy = database.digest === undefined ? hasSameMtime(database, copy) : database.digest === copy.digest;
+    const order = this.#timeline.orderOf(log.mtime);
+    return isPlainCopy && (order === 'before' || (order === 'around' && this.#timeline.isFresh));
+  }
+
+  /** An mtime is the weakest evidence, so it only counts if there is no baseline from before the backup. */
+  #isOldCopy(file: TreeEntry): boolean {
+    return this.#earlier.length === 0 && this.#timeline.isOldCopy(file) && !this.#mayBeRotated(file);
+  }
+
+  /** Whether its name extends that of another file, as that of a rotated or compressed log does. */
+  #mayBeRotated({ path }: TreeEntry): boolean {
+    const endings = [...path.matchAll(/[.-](?=[^/]*$)/gu)];
+    return endings.some(({ index }) => this.#backup.get(path.slice(0, index))?.type === 'file');
   }
 
   /** Whether the last baseline before the backup rules out that a folder was renamed. */
@@ -177,9 +202,9 @@ class LaterBaselineRules implements FileRules {
   }
 
   #isInUnchangedFolder({ path, born = 0 }: TreeEntry): boolean {
-    const { isCopied, latestStart, earliestStart } = this.#timeline;
+    const { isCopied, latestStart, likelyStart } = this.#timeline;
     if (born > latestStart && !isCopied) return false;
-    return hasSameEntries(parentOf(path), this.#production, this.#backup, earliestStart);
+    return hasSameEntries(parentOf(path), this.#production, this.#backup, likelyStart);
   }
 
   /** All files of an old folder can be new. An earlier baseline may show that there was nothing to back up. */
@@ -188,9 +213,15 @@ class LaterBaselineRules implements FileRules {
     const path = lineageOf(parentOf(file.path)).find((folder) => this.#backup.get(folder) === undefined);
     const folder = path === undefined ? undefined : this.#production.get(path);
     if (!recordsFolders || folder === undefined) return false;
-    const wasKnown = this.#earlier.at(-1)?.get(folder.path) !== undefined;
-    const since = wasKnown ? Math.min(folder.since, folder.born ?? Infinity) : folder.since;
-    return this.#timeline.orderOf(since) === 'before' && !this.#wasEmpty(folder.path);
+    const timeline = this.#timeline;
+    const parent = this.#production.get(parentOf(folder.path));
+    const copy = this.#backup.get(parentOf(folder.path));
+    const hasSameParent = parent !== undefined && copy !== undefined && hasSameMtime(parent, copy);
+    const hasKeptName = this.#earlier.at(-1)?.get(folder.path) !== undefined || (timeline.isCopied && hasSameParent);
+    const since = hasKeptName ? Math.min(folder.since, folder.born ?? Infinity) : folder.since;
+    const wasListed = timeline.isFresh && since <= Math.min(copy?.mtime ?? 0, timeline.end);
+    const isOlder = wasListed || timeline.orderOfChange(folder, since) === 'before';
+    return isOlder && !this.#wasEmpty(folder.path);
   }
 
   #wasEmpty(folder: string): boolean {

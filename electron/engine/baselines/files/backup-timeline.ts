@@ -10,11 +10,17 @@ export type Order = 'before' | 'around' | 'after';
 
 /** The speed of a slow backup job. */
 const SLOW = { bytesPerMs: 2_000, msPerFile: 5, pauseMs: 600_000 };
-/** For a volume that was filled within the hour before its backup. */
+/** For a volume that was filled so shortly before its backup that no file is certain to be older. */
 const FRESH = { batchMs: 1_000, pauseMs: 10_000, backdatedMs: 60_000, busyFiles: 3 };
 
 const arrivalOf = ({ born, since }: TreeEntry): number => born ?? since;
 const latestOf = (times: readonly number[]): number => times.reduce((a, b) => Math.max(a, b), -Infinity);
+
+/** Most formats round their start down to a second, and some have no end of their own. */
+function latestStartOf(started: number | null, end: number): number {
+  if (started === null || started % 1000 !== 0) return started ?? end;
+  return end > started ? Math.min(started + 999, end) : started + 999;
+}
 
 function findBusyFolders(files: readonly TreeEntry[], end: number): Set<string> {
   const next = files.filter(({ ctime }) => ctime > end && ctime < end + FRESH.pauseMs);
@@ -22,16 +28,31 @@ function findBusyFolders(files: readonly TreeEntry[], end: number): Set<string> 
   return new Set([...byFolder].flatMap(([folder, { length }]) => (length >= FRESH.busyFiles ? folder : [])));
 }
 
+/** A backup's date may be too early, but it did run after each write of production that it has recorded. */
+function findLastRecordedWrite(production: TreeIndex, backup: TreeIndex, isCopied: boolean): number {
+  const writes = production.tree.named.flatMap((entry) => {
+    const copy = backup.get(entry.path);
+    if (copy === undefined || entry.mtime !== entry.ctime || !hasSameMtime(entry, copy)) return [];
+    // An archive rounds an mtime down, which can be before the volume was filled.
+    return isCopied ? Math.max(copy.mtime, entry.born ?? 0) : copy.mtime;
+  });
+  return latestOf(writes);
+}
+
 export class BackupTimeline {
   /** The backup started between these two times. */
   readonly earliestStart: number;
   readonly latestStart: number;
+  /** When it started if its date is right. */
+  readonly likelyStart: number;
   readonly end: number;
-  /** Production's files were all created after the backup, as on a rebuilt server, so only their mtimes are old. */
+  /** Production's files were all created after the backup's date. The server was rebuilt, or that date is wrong. */
   readonly isCopied: boolean;
   readonly isFresh: boolean;
   readonly #readMs: number;
+  readonly #statedStart: number;
   readonly #filledAt: number;
+  readonly #copiedUntil: number;
   readonly #heldEndings: ReadonlySet<string>;
   /** For each folder, when the last of its files that are in the backup was created. It was listed after that. */
   readonly #listedAfter = new Map<string, number>();
@@ -43,9 +64,12 @@ export class BackupTimeline {
     const started = backup.tree.backup?.started ?? null;
     const held = production.files.filter((file) => backup.find(file) === 'present');
     const arrivals = held.map(arrivalOf).sort((a, b) => a - b);
-    this.end = backup.tree.at - lag;
-    this.isCopied = held.some(({ born }) => born !== undefined) && (arrivals[0] ?? 0) > this.end;
-    this.isFresh = production.tree.named.every((entry) => arrivalOf(entry) > this.end - HOUR_MS);
+    this.#statedStart = latestStartOf(started, backup.tree.at) - lag;
+    this.isCopied = held.some(({ born }) => born !== undefined) && (arrivals[0] ?? 0) > this.#statedStart;
+    this.end = Math.max(backup.tree.at - lag, findLastRecordedWrite(production, backup, this.isCopied));
+    // An upgrade can replace all files too, with the old mtimes of its package, but it keeps the volume.
+    const isNewVolume = this.isCopied && (production.get('')?.born ?? 0) > this.#statedStart;
+    this.#copiedUntil = isNewVolume ? latestOf(arrivals) + FRESH.pauseMs : -Infinity;
     this.#readMs = backup.tree.bytes / SLOW.bytesPerMs + backup.tree.files * SLOW.msPerFile;
     this.#filledAt = arrivals[arrivals.length >>> 1] ?? this.end;
     this.#heldEndings = new Set(held.map(({ path }) => endingOf(path)));
@@ -55,14 +79,26 @@ export class BackupTimeline {
     // A backup's time may be that of a later copy or of another clock, but it did run after its newest content.
     const writes = [...arrivals, ...backup.files.map(({ mtime }) => mtime)];
     const newest = latestOf(writes.filter((time) => time <= this.end));
-    if (started === null) {
+    const isFilledAfter = (time: number): boolean =>
+      production.tree.named.every((entry) => arrivalOf(entry) > Math.min(time, this.end - HOUR_MS));
+    if (started === null || this.isCopied) {
       this.latestStart = this.end;
+      this.likelyStart = this.end - this.#readMs;
       this.earliestStart = Math.max(newest - SLOW.pauseMs, this.end - DAY_MS) - this.#readMs;
+      this.isFresh = isFilledAfter(this.earliestStart);
     } else {
       const start = started - lag;
-      this.latestStart = started % 1000 === 0 ? start + 999 : start;
+      this.latestStart = this.#statedStart;
+      this.likelyStart = start;
+      this.isFresh = isFilledAfter(start);
       this.earliestStart = this.isFresh ? start : Math.min(start, Math.max(newest - SLOW.pauseMs, start - HOUR_MS));
     }
+  }
+
+  /** Whether the file was copied here together with the backup's files, and is older than the backup by its mtime. */
+  isOldCopy(file: TreeEntry): boolean {
+    const isOld = file.mtime < this.#statedStart - this.#readMs - SLOW.pauseMs;
+    return isOld && arrivalOf(file) <= this.#copiedUntil;
   }
 
   orderOf(time: number): Order {

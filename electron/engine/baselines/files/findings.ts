@@ -26,7 +26,11 @@ export interface FileRules {
   /** @param other Undefined if only its fingerprint is known. */
   differing(file: TreeEntry, other: TreeEntry | undefined): Fate;
   grouped(group: FileGroup, presence: 'absent' | 'resized', count: number): Fate;
+  /** Whether an absent write-ahead log is a loss. */
+  needsLog?(log: TreeEntry, database: TreeEntry): boolean;
 }
+
+const LOG_ENDING = '-wal';
 
 /** @param unneeded Files and folders that may be absent. */
 export function traceFiles(
@@ -38,10 +42,16 @@ export function traceFiles(
   const isUnneeded = (path: string): boolean => unneeded.some((outer) => isWithin(path, outer));
   const hasSameKey = expected.tree.key_id === found.tree.key_id;
 
+  const isNeededLog = (file: TreeEntry): boolean => {
+    const database = file.path.endsWith(LOG_ENDING) ? expected.get(file.path.slice(0, -LOG_ENDING.length)) : undefined;
+    return database !== undefined && !isUnneeded(database.path) && rules.needsLog?.(file, database) === true;
+  };
+
   const fateOfFile = (file: TreeEntry, presence: Presence): Fate => {
     if (presence === 'unknown') return 'unsampled';
     const other = found.get(file.path);
     if (presence === 'present' && (file.digest === undefined || file.digest === other?.digest)) return 'same';
+    if (presence === 'absent' && isNeededLog(file)) return 'missing';
     if (isRuntimeFile(file) || isUnneeded(file.path)) return 'unneeded';
     if (presence === 'absent') return rules.absent(file);
     const fate = rules.differing(file, other);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { BackupToProve } from '../../../../electron/contract/check.ts';
 import type { ComparisonRow } from '../../../../electron/contract/production-comparison.ts';
+import { HOUR_MS } from '../../../../electron/contract/wording.ts';
 import type { RestoredFiles } from '../../../../electron/engine/backups/core/restored-files.ts';
 import { verifyBackup } from '../../../../electron/engine/backups/verify/verify-backup.ts';
 import { compareFiles } from '../../../../electron/engine/baselines/files/compare.ts';
@@ -156,6 +157,7 @@ onLinux.each([
     'mv log/app.log log/app.log.1; echo b >>log/app.log.1; echo c >log/app.log; gzip -k log/app.log.1',
     'echo new >new; mv notes memos; sleep 0.02; chmod -R g+w .',
     'echo new >new; cd ..; mv data old; cp -a old data',
+    'cp -a . ../next; touch -d 2001-01-01 ../next/new; find . -mindepth 1 -delete; cp -a ../next/. .',
   ])('raises no alarm after %s', async (script) => {
     const volume = new Volume('', isOld);
     const before = await volume.measure();
@@ -195,6 +197,23 @@ onLinux('a backup', () => {
     volume.run('echo b >new/b.png');
     volume.backUp('--exclude=a.png');
     expect(differences(await volume.compare())).toEqual(['File data/new/a.png']);
+  });
+
+  it('must have all of a volume that was filled at once, two hours before', async () => {
+    const volume = new Volume('', false);
+    volume.backUp('', spoiled(': >ledger; rm -r scans'));
+    volume.period.endedMs += 2 * HOUR_MS;
+    const baseline = treesOf([await volume.measure()], item.id).map((tree) => ({ ...tree, at: tree.at + 3 * HOUR_MS }));
+    expect(differences(await volume.compare(baseline))).toEqual(['File data/ledger', 'Folder data/scans']);
+  });
+
+  it('leaves a nested mount to its own item, and may have the content of a mounted file', async () => {
+    const volume = new Volume(': >settings');
+    const outer = volumeItem('data', '/data');
+    const nested = { data: [outer, volumeItem('scans', '/data/scans')] };
+    volume.backUp('', spoiled('echo mounted >settings; rm -r scans'));
+    const baseline = await volume.measure({ item: outer, deployment: nested });
+    expect(results(await volume.compare(baseline))).toEqual(['expected']);
   });
 
   it('allows for a host whose clock is behind', async () => {

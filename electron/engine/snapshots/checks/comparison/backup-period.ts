@@ -13,6 +13,7 @@ const RECORD_START: readonly OpenedContent['engine'][] = [
 
 /** A file time beyond this is wrong, and does not show that the job was still running. */
 const LONGEST_JOB_MS = 12 * HOUR_MS;
+const MINUTE_MS = 60_000;
 
 type Content = Pick<OpenedContent, 'engine' | 'origin' | 'restored'>;
 
@@ -22,6 +23,9 @@ export function periodOf(content: Content): BackupPeriod {
   if (source === 'file') return { startedMs: null, endedMs: atLatest };
   // If the file was copied on a later day, only the start of the named day is certain.
   if (isDay === true) return { startedMs: atLatest - at > LONGEST_JOB_MS ? at : null, endedMs: atLatest };
+  // A name without seconds is up to a minute too early, so the file time of a short job is more exact.
+  const isShortJob = atLatest > at && atLatest - at < 2 * MINUTE_MS;
+  if (source === 'name' && at % MINUTE_MS === 0 && isShortJob) return { startedMs: null, endedMs: atLatest };
   if (source === 'content' && !RECORD_START.includes(content.engine)) {
     // A much later file time is from a copy or from another time zone. The stated time is not too late in either case.
     return { startedMs: atLatest > at ? at : null, endedMs: atLatest };
