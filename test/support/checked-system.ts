@@ -19,7 +19,7 @@ import { openFolder } from './till.ts';
 
 export const hoursAgo = (hours: number): number => Math.floor((Date.now() - hours * HOUR_MS) / 1000) * 1000;
 
-type Request = CheckRequest & { key?: string | null };
+type Request = CheckRequest & { key?: string | null; known?: Record<string, string> };
 
 export class CheckedSystem {
   readonly #cli = commandFolder();
@@ -76,9 +76,10 @@ export class CheckedSystem {
   }
 
   /** @param request.key null if the snapshot key is locked */
-  run(only: readonly string[], { key = SAMPLE_KEY, ...request }: Request = {}): Promise<ReadinessReport> {
+  run(only: readonly string[], { key = SAMPLE_KEY, known = {}, ...request }: Request = {}): Promise<ReadinessReport> {
     const secrets = createSecretStore();
     if (key !== null) secrets.put(SNAPSHOT_KEY, Buffer.from(key), 'a test');
+    for (const [name, value] of Object.entries(known)) secrets.put(name, Buffer.from(value), 'a test');
     return runReadinessChecks(this.folder, this.runbook, { ...request, only, secrets });
   }
 

@@ -1,0 +1,102 @@
+// @needs postgres, sqlite3
+/** Production is seconds old and has one baseline, so the comparison has as little evidence as it ever gets. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { itemsWith } from '../../support/measure-databases.ts';
+import { MeasuredShop } from '../../support/measured-shop.ts';
+import { isLongRun } from '../../support/property-seed.ts';
+import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+
+useCheapScryptStandIn();
+
+const runs = (count: number) => ({ numRuns: isLongRun ? count * 10 : count, endOnFailure: true });
+const oneOf = <T>(values: readonly T[]) => fc.noBias(fc.constantFrom(...values));
+const draw = <T>(arbitrary: fc.Arbitrary<T>, count: number): T[] => fc.sample(fc.noBias(arbitrary), count);
+
+it('names any folder, file or database file that is removed from an archive', async () => {
+  const shop = new MeasuredShop();
+  const folder = fc.array(oneOf(['media', '2024', '.keys', 'Büro 1', 'cache', 'logs']), { minLength: 1, maxLength: 3 });
+  const folders = draw(folder, 10).map((names) => names.join('/'));
+  const endings = draw(oneOf(['.txt', '.bin', '.log', '']), 3);
+  const files = folders.flatMap((path, index) => endings.map((ending, size) => `${path}/${index}-${size}${ending}`));
+  const databases = ['till.db', 'stock.sqlite3'];
+  const all = new Set(
+    folders.flatMap((path) => path.split('/').map((_, at, names) => names.slice(0, at + 1).join('/'))),
+  );
+  shop.run('while read -r name; do mkdir -p "$name"; done', `${folders.join('\n')}\n`);
+  for (const path of all) writeFileSync(join(shop.site, path, 'index'), path);
+  for (const [index, path] of files.entries()) writeFileSync(join(shop.site, path), path.repeat(index % 7));
+  for (const name of databases) {
+    shop.run(`sqlite3 ${name} 'CREATE TABLE items AS SELECT value FROM generate_series(1, 20)'`);
+    shop.addSqlite(name);
+  }
+  shop.run('cp -a . ../copy; sleep 0.02; touch ../ended; sleep 0.02; echo new >upload');
+  await shop.deploy();
+  shop.record(await shop.measure());
+
+  const differencesWithout = async (path: string): Promise<string[]> => {
+    shop.run(`tar -cf "$BACKUPS/site.tar" -C ../copy --exclude='./${path}' .; touch -r ../ended "$BACKUPS/site.tar"`);
+    const { rows } = await shop.check({ site: { at: 'site.tar', only: '.' } });
+    return rows.flatMap(({ item, difference }) => (difference?.effect === 'not-ready' ? item : []));
+  };
+  expect(await differencesWithout('nothing')).toEqual([]);
+  for (const [kind, paths, count] of [
+    ['Folder', [...all], 5],
+    ['File', files, 8],
+    ['Database file', databases, 2],
+  ] as const) {
+    const isNamed = async (path: string) => expect(await differencesWithout(path)).toEqual([`${kind} /site/${path}`]);
+    await fc.assert(
+      fc.asyncProperty(oneOf(paths), async (path) => void (await isNamed(path))),
+      runs(count),
+    );
+  }
+});
+
+it('names any database, table or majority of rows that is removed from the dump of a server', async () => {
+  const shop = new MeasuredShop();
+  const databases = ['shop', 'ledger'];
+  await shop.startPostgres(databases);
+  const key = oneOf(['serial PRIMARY KEY', 'uuid PRIMARY KEY DEFAULT gen_random_uuid()', 'int']);
+  const tables = draw(fc.record({ key, rows: fc.integer({ min: 10, max: 2_000 }) }), 8).map((table, index) => ({
+    ...table,
+    name: `list_${index}`,
+    database: databases[index % databases.length],
+  }));
+  const statements = tables.map(
+    ({ name, database, key: type, rows }) => `\\connect ${database}
+      CREATE TABLE ${name} (id ${type}, note text); INSERT INTO ${name} (note) SELECT 'row ' || n % 10 || ' of ${name}' FROM generate_series(1, ${rows}) n;`,
+  );
+  shop.sql(statements.join('\n'));
+  shop.run('pg_dumpall >"$BACKUPS/all.sql"');
+  const endedMs = Date.now();
+  const dump = readFileSync(join(shop.system.backups, 'all.sql'), 'utf8');
+  await shop.deploy();
+  shop.record(await shop.measure());
+
+  const check = async (text: string) => {
+    shop.system.backUp('all.sql', endedMs, (path) => writeFileSync(path, text));
+    return (await shop.check({ server: { at: 'all.sql' } })).rows;
+  };
+  const expectNamed = async (item: string, removed: RegExp): Promise<void> => {
+    expect(itemsWith('different', await check(dump.replace(removed, '')))).toEqual([item]);
+  };
+  expect(itemsWith('matches', await check(dump))).toEqual(['Database ledger', 'Database shop']);
+  const withoutDatabase = fc.asyncProperty(oneOf(databases), (name) =>
+    expectNamed(
+      `Database ${name}`,
+      new RegExp(`^-- Database "${name}" dump$.*?(?=^-- Database "|^-- PostgreSQL database cluster)`, 'msu'),
+    ),
+  );
+  const withoutTable = fc.asyncProperty(oneOf(tables), ({ name, database }) =>
+    expectNamed(`Table ${name} in ${database}`, new RegExp(`^-- (?:Data for )?Name: ${name}.*?(?=^-- )`, 'gmsu')),
+  );
+  const withoutRows = fc.asyncProperty(oneOf(tables), oneOf([5, 7, 9]), ({ name, database }, last) =>
+    expectNamed(`Table ${name} in ${database}`, new RegExp(`^.*row [0-${last}] of ${name}\n`, 'gmu')),
+  );
+  await fc.assert(withoutDatabase, runs(1));
+  await fc.assert(withoutTable, runs(2));
+  await fc.assert(withoutRows, runs(3));
+});
