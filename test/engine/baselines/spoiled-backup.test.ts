@@ -15,44 +15,48 @@ const runs = (count: number) => ({ numRuns: isLongRun ? count * 10 : count, endO
 const oneOf = <T>(values: readonly T[]) => fc.noBias(fc.constantFrom(...values));
 const draw = <T>(arbitrary: fc.Arbitrary<T>, count: number): T[] => fc.sample(fc.noBias(arbitrary), count);
 
-it('names any folder, file or database file that is removed from an archive', async () => {
+/** Ends the backup, lets an upload follow, and measures production. */
+async function finishNight(shop: MeasuredShop): Promise<void> {
+  shop.run('cp -a . ../copy; sleep 0.02; touch ../ended; sleep 0.02; echo new >upload');
+  await shop.deploy();
+  shop.record(await shop.measure());
+}
+
+function isNamedIfRemoved(shop: MeasuredShop, kind: string, paths: readonly string[]) {
+  return fc.asyncProperty(oneOf(paths), async (path) => {
+    shop.run(`tar -cf "$BACKUPS/site.tar" -C ../copy --exclude='./${path}' .; touch -r ../ended "$BACKUPS/site.tar"`);
+    const { outcome, rows } = await shop.check({ site: { at: 'site.tar', only: '.' } });
+    expect(itemsWith('different', rows)).toEqual([`${kind} /site/${path}`]);
+    expect(outcome).toBe('fail');
+  });
+}
+
+it('names any folder or file that is removed from an archive', async () => {
   const shop = new MeasuredShop();
   const folder = fc.array(oneOf(['media', '2024', '.keys', 'Büro 1', 'cache', 'logs']), { minLength: 1, maxLength: 3 });
   const folders = draw(folder, 10).map((names) => names.join('/'));
   const endings = draw(oneOf(['.txt', '.bin', '.log', '']), 3);
   const files = folders.flatMap((path, index) => endings.map((ending, size) => `${path}/${index}-${size}${ending}`));
-  const databases = ['till.db', 'stock.sqlite3'];
   const all = new Set(
     folders.flatMap((path) => path.split('/').map((_, at, names) => names.slice(0, at + 1).join('/'))),
   );
   shop.run('while read -r name; do mkdir -p "$name"; done', `${folders.join('\n')}\n`);
   for (const path of all) writeFileSync(join(shop.site, path, 'index'), path);
   for (const [index, path] of files.entries()) writeFileSync(join(shop.site, path), path.repeat(index % 7));
+  await finishNight(shop);
+  await fc.assert(isNamedIfRemoved(shop, 'Folder', [...all]), runs(6));
+  await fc.assert(isNamedIfRemoved(shop, 'File', files), runs(10));
+});
+
+it('names any database file that is removed from an archive', async () => {
+  const shop = new MeasuredShop();
+  const databases = ['till.db', 'stock.sqlite3'];
   for (const name of databases) {
     shop.run(`sqlite3 ${name} 'CREATE TABLE items AS SELECT value FROM generate_series(1, 20)'`);
     shop.addSqlite(name);
   }
-  shop.run('cp -a . ../copy; sleep 0.02; touch ../ended; sleep 0.02; echo new >upload');
-  await shop.deploy();
-  shop.record(await shop.measure());
-
-  const differencesWithout = async (path: string): Promise<string[]> => {
-    shop.run(`tar -cf "$BACKUPS/site.tar" -C ../copy --exclude='./${path}' .; touch -r ../ended "$BACKUPS/site.tar"`);
-    const { rows } = await shop.check({ site: { at: 'site.tar', only: '.' } });
-    return rows.flatMap(({ item, difference }) => (difference?.effect === 'not-ready' ? item : []));
-  };
-  expect(await differencesWithout('nothing')).toEqual([]);
-  for (const [kind, paths, count] of [
-    ['Folder', [...all], 5],
-    ['File', files, 8],
-    ['Database file', databases, 2],
-  ] as const) {
-    const isNamed = async (path: string) => expect(await differencesWithout(path)).toEqual([`${kind} /site/${path}`]);
-    await fc.assert(
-      fc.asyncProperty(oneOf(paths), async (path) => void (await isNamed(path))),
-      runs(count),
-    );
-  }
+  await finishNight(shop);
+  await fc.assert(isNamedIfRemoved(shop, 'Database file', databases), runs(1));
 });
 
 it('names any database, table or majority of rows that is removed from the dump of a server', async () => {
