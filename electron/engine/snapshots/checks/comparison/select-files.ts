@@ -49,7 +49,7 @@ function limitTo(files: RestoredFiles, top: string, names: ReadonlySet<string>):
       const { folders, links } = files.outline();
       return { folders: new Map([...folders].filter(([name]) => isTaken(name))), links: [...links].filter(isTaken) };
     },
-    digests: files.digests,
+    ...(files.digests && { digests: files.digests }),
     head: (name) => files.head(name),
     sample: () => files.sample().filter(({ name }) => isTaken(name)),
     onDisk: (wanted) => files.onDisk(wanted),
