@@ -67,10 +67,12 @@ export class TreeBuilder {
     return [...this.#small, ...this.#large].map(({ entry }) => entry);
   }
 
-  add(entry: TreeEntry): void {
-    if (entry.path.length > FILE_LIMITS.path) entry.path = entry.path.slice(0, FILE_LIMITS.path);
-    const pathHash = hashPath(entry.path);
-    const isNamed = this.#takeRoom(entry, pathHash);
+  add(listed: TreeEntry): void {
+    if (listed.path.length > FILE_LIMITS.path) listed.path = listed.path.slice(0, FILE_LIMITS.path);
+    const pathHash = hashPath(listed.path);
+    const isNamed = this.#takeRoom(listed, pathHash);
+    // If the caller's first objects survived, V8 would allocate all later ones in the old generation.
+    const entry = isNamed ? { ...listed } : listed;
     if (isNamed) this.#named.push(entry);
     if (entry.type === 'folder') return;
     this.#files += 1;
