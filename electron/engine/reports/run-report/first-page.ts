@@ -17,7 +17,7 @@ import { renderPairs, renderStatus, renderTable } from '../../base/document/rend
 import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
 import { describeNoDeviations } from './execution-part.ts';
 import { headlineOf } from './headline.ts';
-import { describeCoverage, isComplete, recoveryTimeOf } from '../../../contract/recovery-time.ts';
+import { describeCoverage, hasFailedComparison, isComplete, recoveryTimeOf } from '../../../contract/recovery-time.ts';
 import { comparisonCells, comparisonColumns } from './comparison-part.ts';
 import { COMPARISON_TITLE, listDifferences, summarizeComparisons } from '../../../contract/comparison-view.ts';
 
@@ -114,6 +114,8 @@ function resultBoxes({ results, execution }: Report): Element {
 }
 
 function judgedRto(results: Report['results']): StatusMark {
+  if (hasFailedComparison(results.coverage) && results.rto.met !== false)
+    return statusMark('quiet', '– not assessed: the rehearsal failed');
   const time = recoveryTimeOf(results);
   return time === null || isComplete(time) || results.rto.met === false
     ? judged(results.rto)
