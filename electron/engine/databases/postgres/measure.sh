@@ -9,7 +9,8 @@ deadline=$(($(date +%s) + 60))
 
 # Options of the connection would hide the server's own values of these settings.
 unset PGOPTIONS
-session="set default_transaction_read_only = on; set search_path = pg_catalog; set row_security = off;
+guards='set default_transaction_read_only = on; set search_path = pg_catalog;'
+session="$guards set row_security = off;
   set statement_timeout = '20s'; set lock_timeout = '200ms';
   select from pg_settings, set_config(name, '0', false) where name in ('jit', 'max_parallel_workers_per_gather');
   select txid_snapshot_xmax(txid_current_snapshot()) + 100000000 as horizon \\gset"
@@ -19,14 +20,16 @@ full_xid() { echo "(:horizon - ((:horizon - $1::text::bigint) & 4294967295))"; }
 milliseconds() { echo "ceil(extract(epoch from $1) * 1000)"; }
 is_own() { echo "$1.oid >= 16384 and not exists (select from pg_depend where classid = $1.tableoid and objid = $1.oid and deptype in ('e', 'i'))"; }
 
+# This runs first, because a setting that the session has changed no longer shows its source.
+configured="select json_build_object('setting', lower(name), 'value', reset_val || coalesce(' (' || unit || ')', ''),
+      'is_plain', vartype <> 'string' or name ~* '^((log_)?timezone|datestyle|lc_[a-z]+|[a-z]+_preload_libraries)\$',
+      'is_persisted', sourcefile like '%/postgresql.auto.conf')
+    from pg_settings where reset_val is distinct from boot_val
+      and source in ('configuration file', 'command line', 'environment variable');"
+
 server="select json_build_object('now', $(milliseconds 'now()'), 'has_wrapped', :horizon > 4294967295,
     'is_superuser', current_setting('is_superuser')::bool, 'names', array(select datname from pg_database));
   select json_build_object('account', rolname) from pg_roles where rolname !~ '^pg_';
-  select json_build_object('setting', lower(name), 'value', reset_val || coalesce(' (' || unit || ')', ''),
-      'is_plain', vartype <> 'string' or name ~* '^((log_)?timezone|datestyle|lc_[a-z]+|[a-z]+_preload_libraries)\$',
-      'is_persisted', sourcefile like '%/postgresql.auto.conf')
-    from pg_settings where reset_val is distinct from boot_val and name <> 'default_transaction_read_only'
-      and (source in ('configuration file', 'command line', 'environment variable') or source = 'session' and sourcefile is not null);
   select distinct on (lower(name)) json_build_object('setting', lower(name), 'value', setting, 'is_persisted', true)
     from pg_file_settings where name like '%.%' and lower(name) not in (select lower(name) from pg_settings) order by lower(name), seqno desc;
   select json_build_object('setting', concat(lower(split_part(entry, '=', 1)), ' for ' || rolname), 'value', entry, 'is_persisted', true)
@@ -94,7 +97,7 @@ counts="set statement_timeout = '5s';
     order by relpages limit 5000) listed,
     greatest(1, bytes / current_setting('block_size')::int) pages \\gexec"
 
-printf '%s\n' "$session" '\set ON_ERROR_STOP 0' "$server" | run || exit
+printf '%s\n' "$guards" "$configured" "$session" '\set ON_ERROR_STOP 0' "$server" | run || exit
 for name; do
   # Percent-encoding keeps the name from selecting another server.
   encoded=$(printf %s "$name" | od -An -v -tx1 | tr -d '\n' | tr ' ' %)

@@ -76,7 +76,7 @@ const FULL_PAGE = 291;
 
 export function parseMeasurement(output: string, digest: KeyedDigest): ServerMeasurement | null {
   const lines = jsonLines(output);
-  const [server] = linesOf(lines.slice(0, 1), Server);
+  const [server] = linesOf(lines, Server);
   if (server === undefined || !output.endsWith('\nend\n')) return null;
   const measured = linesOf(lines, Database);
   const samples = new Map(linesOf(lines, Sample).map((sample) => [`${sample.counted} ${sample.in}`, sample]));
