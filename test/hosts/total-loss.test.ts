@@ -11,6 +11,8 @@ import { pathWithCompose } from '../support/hosts/roots.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { expectMatch } from '../support/hosts/expect-match.ts';
+import { comparerOf } from '../support/hosts/compare-again.ts';
+import { expectEachLossNamed, tuneGitea } from '../support/hosts/spoil-gitea.ts';
 
 const CONTAINERD = { debian: 13, daemon: { features: { 'containerd-snapshotter': true } } } as const;
 
@@ -30,6 +32,7 @@ it.each(isLongRun ? LOSSES : LOSSES.slice(0, 1))(
     onTestFinished(laptop.remove);
     const [old, registry] = await Promise.all([lab.startHost({ engine: 'docker', ...row.from }), startRegistry(lab)]);
     const project = await row.install(lab, old, registry);
+    if (row.name === 'gitea') await tuneGitea(old);
     await project.backUp(laptop.nas);
     const backups = laptop.backupDigests();
     const mails = lab.mail.messages.length;
@@ -46,5 +49,6 @@ it.each(isLongRun ? LOSSES : LOSSES.slice(0, 1))(
     expect(await project.logInAndOpenAttachment(empty.address)).toBe(ATTACHMENT);
     expect(laptop.backupDigests()).toEqual(backups);
     expect(filesWith(laptop.data, row.secret)).toEqual([]);
+    if (row.name === 'gitea') await expectEachLossNamed(empty, await comparerOf(lab, empty, laptop.data, run));
   },
 );

@@ -3,6 +3,7 @@
 import { readFileSync, renameSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
+import { BaselineStore } from '../../electron/engine/baselines/store.ts';
 import { takeLock } from '../../scripts/lock.mjs';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import type { Host, HostOptions } from '../support/hosts/host.ts';
@@ -80,6 +81,9 @@ describe.each(releasesWith('systems.json'))('release %s', { timeout: FIRST_START
       const refreshed: unknown = JSON.parse(await good('system', 'refresh', system, '--skip-checks', '--json'));
       const changes = expect.arrayContaining([expect.objectContaining({ what: 'image' })]);
       expect(refreshed).toMatchObject({ systems: [{ outcome: 'stored', changes }] });
+      expect(refreshed).not.toHaveProperty('systems.0.baseline_error');
+      const [service] = new BaselineStore(inSystems('data')).latest(system)?.measurement.services ?? [];
+      expect(service).toMatchObject({ unmeasured: expect.stringContaining('system access') });
       const snapshots = await readSnapshotContents(inSystems('data'), system, read('key.txt'));
       expect(snapshots.at(-1)).toMatchObject({
         problems: [],
