@@ -56,6 +56,7 @@ export async function saveSystem(folder: DataFolder, confirmed: Confirmed, work:
       host: scan.host,
       tls: survey.tls,
       reopened: scan.reopened,
+      measured: scan.measured?.measurement.databases.flatMap(({ kind, item }) => (kind === 'database' ? item : [])),
       snapshot: scan.source.settings,
       deployment: reading.deployment,
     };

@@ -40,6 +40,8 @@ export interface AddedSystemRequest {
   settings: AddSettings;
   tls: TlsSurvey;
   covers: readonly { item: string; offer: OfferedBackup }[];
+  /** The ids of the databases whose tables are in the baseline. */
+  measured?: readonly string[] | undefined;
   /** The ids of the data items whose backup may be replaced. */
   reopened?: readonly string[] | undefined;
   /** The cluster that rehearses the rebuild of a namespace. */
@@ -105,7 +107,7 @@ export function planAddedSystem(request: AddedSystemRequest): {
   const { system, systemPath, existing, deployment, settings } = request;
   const plan = openRunbook(request, `${system}-rebuild`, rebuildPathOf(systemPath, system), findRebuild(existing));
   const host = existing?.definition.snapshot?.on ?? shareHost(plan, request.host, request.snapshot.on);
-  const { backups, restores: added } = addBackups(plan, restoredCovers(request));
+  const { backups, restores: added } = addBackups(plan, restoredCovers(request), request.measured);
   const earlier = listRestores(existing, deployment);
   const planWith = (restores: Restores, hasHealthCheck: boolean): RebuildPlan =>
     planRebuild({ deployment, host, restores, hasHealthCheck, existing: plan.existing?.places });
@@ -175,9 +177,9 @@ export function restoredFrom(restores: Restores, deployment: Deployment, item: D
   return restores.find((restore) => ids.includes(restore.item))?.backup;
 }
 
-function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers']) {
+function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers'], measured: readonly string[] = []) {
   const groups = [...Map.groupBy(covers, ({ offer }) => offer.tested).values()];
-  const tried = groups.map((group) => toTried(group.map(({ offer }) => offer)));
+  const tried = groups.map((group) => toTried(group, measured));
   const backups = tried.map((one): PlannedBackup => {
     const { pattern, source } = one.proof.backup;
     const [name, entry] =
@@ -202,15 +204,17 @@ function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers']) {
 }
 
 /** The checks are few, so that the system file stays short. Comparing each backup with the one before does the rest. */
-function toTried(offers: readonly OfferedBackup[]): TriedBackup {
+function toTried(covers: AddedSystemRequest['covers'], measured: readonly string[]): TriedBackup {
+  const offers = covers.map(({ offer }) => offer);
   const [first] = offers;
   if (first === undefined) throw new Error('A backup was planned without any data.');
   const { proof: asked, passphrase, ownKey } = first.tested;
   const proof = { ...asked, backup: { ...asked.backup, pattern: toWritablePattern(asked.backup.pattern) } };
-  const hasRows = unitsOf(proof.backup).item === 'row';
+  // The comparison with production knows when a table has shrunk on purpose, and a fixed limit does not.
+  const needsLimits = unitsOf(proof.backup).item === 'row' && !covers.every(({ item }) => measured.includes(item));
   // Nobody reviews these limits, so they leave room for a table that shrinks.
   const checks = proposeChecks(proof)
-    .filter(({ kind, ticked }) => hasRows && kind === 'rows' && ticked)
+    .filter(({ kind, ticked }) => needsLimits && kind === 'rows' && ticked)
     .map((check) => ({ ...check, limit: Math.ceil(check.limit / 2) }));
   const holds = offers.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
   refusePinnedSnapshot(proof, {});
