@@ -29,6 +29,8 @@ export interface LocalDatabase {
   env?: Readonly<Record<string, string>>;
 }
 
+const KEY = Buffer.alloc(32, 7);
+
 const EMPTY_PROJECT: Deployment = {
   runtime: {
     kind: 'compose',
@@ -97,10 +99,7 @@ function noJournal(): never {
 }
 
 /** All times in the result are real, so the periods of the backups must be real too. */
-export function measureLocalDatabase(
-  database: LocalDatabase,
-  key: Buffer = Buffer.alloc(32, 7),
-): Promise<MeasuredDatabases> {
+export function measureLocalDatabase(database: LocalDatabase, key: Buffer = KEY): Promise<MeasuredDatabases> {
   const folder = {
     dataDir: tmpdir(),
     journal: { events: noJournal, head: { size: 0, hash: '' } },
@@ -123,7 +122,7 @@ export async function measureDump(
   const bench = makeBench();
   const measured: MeasuredDatabases[] = [];
   const onOpened = async (opened: OpenedContent): Promise<void> => {
-    measured.push(await measureBackupDatabase(opened, itemOf(database), period));
+    measured.push(await measureBackupDatabase(opened, itemOf(database), period, { key: KEY }));
   };
   const base = bench.context();
   const context = { ...base, env: { ...base.env, PATH: database.env?.['PATH'] ?? base.env['PATH'] ?? '' }, onOpened };

@@ -18,7 +18,8 @@ interface SharedMeasuring {
   hasImplicitTables?: true;
   /**
    * Lists the tables of a restored backup. Each line has the measured name and the name for `SqlDialect.quote`, both as
-   * JSON, and then `MeasuredTable.position`. An engine has this exactly if it has SQL.
+   * JSON, then `MeasuredTable.position`, and optionally the query for `MeasuredTable.texts` as JSON. An engine has this
+   * exactly if it has SQL.
    */
   listRestored?(query: Query): Promise<string>;
   /** Counts the rows in a table of a restored backup that a measurement leaves out because they expire. */

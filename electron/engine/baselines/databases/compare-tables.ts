@@ -6,7 +6,7 @@ import { engineOf } from '../../databases/registry.ts';
 import type { Occasion } from '../occasion.ts';
 import { type Cells, expected, matching } from '../rows.ts';
 import { findRenamed, judgeAbsence, judgeUnrestored, latestRestoredOrder } from './judge-missing.ts';
-import { excuseDrained, judgeAgainstBackup, judgeAgainstProduction } from './judge-rows.ts';
+import { excuseDrained, hasOtherTexts, judgeAgainstBackup, judgeAgainstProduction } from './judge-rows.ts';
 import type { MeasuredDatabase } from './measured.ts';
 import type { IndexedDatabase, Timeline } from './timeline.ts';
 import { LOST, rowOf, type Verdict } from './verdict.ts';
@@ -22,6 +22,7 @@ const NOT_COUNTED: Verdict = {
   is: 'undecided',
   reason: 'It was locked, was not readable or took too long to count. Try again when the server is less busy.',
 };
+const OTHER_ROWS: Verdict = { is: 'lost', note: "none of the sampled rows is production's" };
 
 function describeRows(tables: readonly MeasuredTable[], unit: string): string {
   if (tables.length > 0 && tables.every(({ rows }) => rows === null)) return 'not counted';
@@ -41,6 +42,7 @@ export const describeMissing = ({ subject }: Occasion): string =>
 function judgePresent(table: MeasuredTable, restored: MeasuredTable, pair: DatabasePair): Verdict | null {
   const { found, timeline, occasion } = pair;
   if (table.rows === null || restored.rows === null) return NOT_COUNTED;
+  if (occasion.subject === 'backup' && hasOtherTexts(table, restored, timeline)) return OTHER_ROWS;
   const verdict =
     occasion.reference === 'backup'
       ? judgeAgainstBackup(table, restored)
@@ -103,7 +105,7 @@ export function compareTables(pair: DatabasePair): ComparisonRow[] {
       production: describeRows([table], units.item),
       found: restored === undefined ? describeMissing(occasion) : describeRows([restored], units.item),
     };
-    const identity = [wanted.item, 'table', table.name, faultOf(restored)];
+    const identity = [wanted.item, 'table', table.name, verdict === OTHER_ROWS ? 'other-rows' : faultOf(restored)];
     return rowOf(cells, verdict, { identity, effect: 'not-ready', data_item: wanted.item });
   });
   return rows.every(({ result }) => result === 'expected') ? [summarize(pair), ...rows] : rows;

@@ -8,6 +8,8 @@ import { explained, LOST, LOST_UNLESS_DELETED, MAY_BE_DELETED, MAY_BE_NEWER, typ
 const FAR_FEWER = 0.8;
 /** This many rows may belong to transactions that were open when the backup started. */
 const IN_FLIGHT = { steady: 1, volatile: 10 };
+/** A smaller sample could differ entirely by chance. */
+const MIN_MARKS = 8;
 
 const TOO_LARGE: Verdict = {
   is: 'undecided',
@@ -95,6 +97,14 @@ function isStale(table: MeasuredTable, found: MeasuredTable, { all, cutoff }: Ti
   if (earlier?.keys === undefined || table.keys === undefined || found.position === undefined) return false;
   const hasKeptRows = (countSurvivors(earlier, table) ?? 0) > 0 && table.keys.high >= earlier.keys.high;
   return hasKeptRows && found.position < Math.min(earlier.keys.high, earlier.position ?? 0);
+}
+
+/** Recognises a staging or anonymised copy of the same size: no row is newer than the backup, but none is in it. */
+export function hasOtherTexts(table: MeasuredTable, found: MeasuredTable, { after, safeCutoff }: Timeline): boolean {
+  const { texts } = table;
+  if (after === undefined || texts === undefined || texts.columns !== found.texts?.columns) return false;
+  if (texts.marks.length < MIN_MARKS || looksSmaller(table, found) || looksSmaller(found, table)) return false;
+  return existedAt(table, safeCutoff) >= most(table) && !found.texts.marks.some((mark) => texts.marks.includes(mark));
 }
 
 /**

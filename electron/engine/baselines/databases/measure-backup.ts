@@ -9,10 +9,12 @@ import type { SqlDialect } from '../../backups/contents/sql-dialects.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
 import { QueryFailed, type RestoredContent, type RestoredDatabase } from '../../backups/core/restored.ts';
 import { FORMATS } from '../../backups/formats/formats.ts';
+import { parseTextSample } from '../../databases/core/evidence.ts';
 import { exactly, type MeasuredTable } from '../../databases/core/measured-content.ts';
 import type { DatabaseEngine } from '../../databases/engine.ts';
 import { engineOfFormat } from '../../databases/registry.ts';
 import type { BackupPeriod } from '../occasion.ts';
+import { shortDigest } from '../short-digest.ts';
 import { type MeasuredDatabases, unmeasuredDatabase, withinLimits } from './measured.ts';
 
 type Item = Pick<DataItem, 'id' | 'name' | 'is_whole_server'>;
@@ -22,19 +24,26 @@ interface Source {
   restored: RestoredContent;
   engine: DatabaseEngine;
   database: string;
+  key: Buffer | undefined;
 }
+
+interface BackupOptions {
+  /** The name in the backup. A backup of a single database is used whatever its name. */
+  database?: string;
+  /** The baseline's key. Without it, no texts are sampled. */
+  key?: Buffer | undefined;
+}
+
+type TableQueries = [MeasuredTable, string][];
 
 const TABLES_PER_QUERY = 50;
 
-/**
- * @param database The name in the backup. A backup of a single database is used whatever its name.
- * @returns no entry if the content has no such database.
- */
+/** Returns no entry if the content has no such database. */
 export async function measureBackupDatabase(
   opened: OpenedContent,
   item: Item,
   stated: BackupPeriod,
-  database: string = item.name,
+  { database = item.name, key }: BackupOptions = {},
 ): Promise<MeasuredDatabases> {
   const { restored } = opened;
   const engine = engineOfFormat(opened.engine);
@@ -42,7 +51,7 @@ export async function measureBackupDatabase(
   if (restored === null) return [unmeasuredDatabase(item, 'The backup was not restored on this laptop.')];
   if (restored.unproven?.isPartial === true) return [unmeasuredDatabase(item, restored.unproven.message)];
   const { dialect } = FORMATS[opened.engine].content;
-  const source = { opened, restored, engine, database };
+  const source = { opened, restored, engine, database, key };
   try {
     const tables = await (dialect === undefined ? measureWithoutSql(source, item) : measureWithSql(source, dialect));
     if (tables === null) return [];
@@ -84,27 +93,45 @@ async function measureWithSql(source: Source, dialect: SqlDialect): Promise<Meas
   if (selected === undefined) return null;
   const listing = (await source.engine.measuring.listRestored?.(selected.query)) ?? '';
   const known = knownCounts(source.opened, selected.name);
-  const uncounted: [MeasuredTable, string][] = [];
+  const uncounted: TableQueries = [];
+  const withText: TableQueries = [];
   const tables = nonEmptyLines(listing).map((line) => {
-    const [name, reference, position = ''] = line.split('\t');
+    const [name, reference, position = '', textQuery = '""'] = line.split('\t');
     const table: MeasuredTable = { name: parseName(name), rows: null };
     if (/^-?\d+$/u.test(position)) table.position = Number(position);
     const [counted, namesake] = known.get(toDisplayName(parseName(reference))) ?? [];
-    if (counted === undefined || namesake !== undefined) uncounted.push([table, dialect.quote(parseName(reference))]);
+    if (counted === undefined || namesake !== undefined)
+      uncounted.push([table, `SELECT count(*) FROM ${dialect.quote(parseName(reference))}`]);
     else table.rows = exactly(counted.rows);
     if (counted?.newest != null) table.latest_date = Date.parse(counted.newest.at);
+    if (parseName(textQuery) !== '') withText.push([table, parseName(textQuery)]);
     return table;
   });
-  await countRows(uncounted, selected.query);
+  for await (const [table, count] of askEach(uncounted, selected.query)) table.rows = exactly(Number(count));
+  if (source.key !== undefined) await sampleTexts(withText, selected.query, source.key);
   return tables;
 }
 
-async function countRows(tables: readonly [MeasuredTable, string][], query: RestoredQuery): Promise<void> {
+async function sampleTexts(tables: TableQueries, query: RestoredQuery, key: Buffer): Promise<void> {
+  try {
+    for await (const [table, sample] of askEach(tables, query))
+      table.texts = parseTextSample(sample, (value) => shortDigest(key, value));
+  } catch (thrown) {
+    // A server in FIPS mode has no MD5. The counts are still valid.
+    if (!(thrown instanceof QueryFailed)) throw thrown;
+  }
+}
+
+/** Yields the single value that each table's query returns. */
+async function* askEach(
+  tables: TableQueries,
+  query: RestoredQuery,
+): AsyncGenerator<[MeasuredTable, string | undefined]> {
   for (let first = 0; first < tables.length; first += TABLES_PER_QUERY) {
     const batch = tables.slice(first, first + TABLES_PER_QUERY);
-    const answer = await query(`SELECT ${batch.map(([, from]) => `(SELECT count(*) FROM ${from})`).join(', ')}`);
-    const counts = answer.split('\t');
-    for (const [index, [table]] of batch.entries()) table.rows = exactly(Number(counts[index]));
+    const answer = await query(`SELECT ${batch.map(([, sql]) => `(${sql})`).join(', ')}`);
+    const values = answer.split('\t');
+    for (const [index, [table]] of batch.entries()) yield [table, values[index]];
   }
 }
 

@@ -88,6 +88,12 @@ export function marksOf(hashes: readonly number[], digest: KeyedDigest): string[
   return lowest.map((hash) => digest(`row ${hash}`).slice(0, 6));
 }
 
+/** @param sample A hash of the column names, and then the lowest hashes of the rows, separated by spaces. */
+export function parseTextSample(sample: string | undefined, digest: KeyedDigest): MeasuredTable['texts'] {
+  const [columns = '', ...hashes] = sample?.trim().split(' ') ?? [];
+  return hashes.length === 0 ? undefined : { columns: digest(columns), marks: marksOf(hashes.map(Number), digest) };
+}
+
 export function roundedToHour(seconds: number | undefined): number | undefined {
   return seconds === undefined ? undefined : Math.round((seconds * 1000) / HOUR_MS) * HOUR_MS;
 }

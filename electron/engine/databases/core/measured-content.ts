@@ -1,11 +1,19 @@
 /** What an engine measures of a database and its server. Times are Unix milliseconds on the server's clock. */
 import { z } from 'zod';
 
-export const DATABASE_LIMITS = { tables: 5_000, objects: 5_000, settings: 1_000, name: 512, marks: 16 } as const;
+export const DATABASE_LIMITS = {
+  tables: 5_000,
+  objects: 5_000,
+  settings: 1_000,
+  name: 512,
+  marks: 16,
+  logins: 20,
+} as const;
 
 export const MeasuredName = z.string().max(DATABASE_LIMITS.name);
 const Count = z.number().min(0);
 const Time = z.number();
+const Marks = z.array(z.string().max(16)).max(DATABASE_LIMITS.marks);
 
 const Created = z.object({
   name: MeasuredName,
@@ -38,7 +46,9 @@ export const MeasuredTable = Created.extend({
   /** How many rows the server has deleted. Two values can be subtracted only if they have the same `epoch`. */
   deleted: z.object({ rows: Count, epoch: MeasuredName.optional() }).optional(),
   /** Keyed digests of the sampled rows that have the lowest hashes, so that each measurement selects the same ones. */
-  marks: z.array(z.string().max(16)).max(DATABASE_LIMITS.marks).optional(),
+  marks: Marks.optional(),
+  /** The same for the text columns of a small table, also in a backup. Only samples with equal `columns` are comparable. */
+  texts: z.object({ columns: z.string().max(16), marks: Marks }).optional(),
   /** The mean of the sampled rows' creation dates, to the hour. */
   mean_date: Time.optional(),
   /** In a backup, the latest date of a row. */
@@ -53,10 +63,20 @@ export const MeasuredObject = Created.extend({
 });
 export type MeasuredObject = z.infer<typeof MeasuredObject>;
 
+const Action = z.enum(['select', 'insert', 'update', 'delete']);
+
+/** What an account may do with each table, by a grant, a role or ownership. */
+export const Privileges = z.object({
+  account: MeasuredName,
+  tables: z.array(z.object({ name: MeasuredName, allowed: z.array(Action).max(4) })).max(DATABASE_LIMITS.tables),
+});
+
 export const DatabaseContent = z.object({
   tables: z.array(MeasuredTable).max(DATABASE_LIMITS.tables),
   /** Missing in a backup, and if there are too many. */
   objects: z.array(MeasuredObject).max(DATABASE_LIMITS.objects).optional(),
+  /** Only if the engine's dumps carry privileges. Missing in a backup. */
+  privileges: z.array(Privileges).max(DATABASE_LIMITS.logins).optional(),
   locale: MeasuredName.optional(),
   /** With implicit tables, the deletions on the whole server. They stand in for those of a table that has vanished. */
   deleted: Count.optional(),

@@ -72,7 +72,27 @@ anchors="select json_build_object('xid', min($(full_xid a.xmin)), 'created_file'
       'by', $(milliseconds 'greatest(pg_stat_get_last_analyze_time(starelid), pg_stat_get_last_autoanalyze_time(starelid))'))
     from pg_statistic where starelid >= 16384 group by starelid order by starelid desc limit 5000;"
 
-# Generates one statement for each table. Even asking for its size would wait for an exclusive lock.
+privileges="select json_build_object('login', rolname, 'in', current_database(), 'tables', array(
+      select json_build_object('name', $table_name, 'allowed', allowed)
+      from pg_class c join pg_namespace n on n.oid = relnamespace,
+        lateral (select array_agg(action) as allowed from unnest(array['select', 'insert', 'update', 'delete']) action
+          where has_table_privilege(r.oid, c.oid, action)) granted
+      where $is_measured and allowed is not null and has_schema_privilege(r.oid, n.oid, 'usage')))
+    from (select oid, rolname from pg_roles where rolcanlogin and not rolsuper
+      order by oid in (select refobjid from pg_shdepend join pg_database d on d.oid = dbid where datname = current_database()) desc, rolname
+      limit $max_logins) r;"
+
+# Even asking for the size of a table would wait for an exclusive lock.
+is_unlocked="c.oid not in (select relation from pg_locks where mode = 'AccessExclusiveLock' and relation is not null)"
+
+# These two generate one statement for each table. Texts are read first, so that a row that changes in between is dated as new.
+texts="set statement_timeout = '5s';
+  select format('select json_build_object(''hashed'', %s, ''in'', current_database(), ''texts'', (%s))
+      where now() < to_timestamp($deadline - 40)', id, query)
+  from (select c.oid as id, $text_sample_query as query, pg_relation_size(c.oid) as bytes
+    from pg_class c join pg_namespace n on n.oid = relnamespace where $is_measured and $is_unlocked limit 5000) listed
+  where query is not null and bytes between 1 and $sample_pages * current_setting('block_size')::int \\gexec"
+
 counts="set statement_timeout = '5s';
   select case when relhassubclass then
       format('select json_build_object(''counted'', %s, ''in'', current_database(), ''rows'', count(*), ''is_cut'', count(*) = $counted_rows,
@@ -92,8 +112,7 @@ counts="set statement_timeout = '5s';
         and atttypid in ('date'::regtype, 'timestamp'::regtype, 'timestamptz'::regtype) order by attnum limit 1) as created,
       (select format(', ''low'', (select min(%1\$I) from %2\$s), ''high'', (select max(%1\$I) from %2\$s),
         ''position'', coalesce(pg_sequence_last_value(%3\$s), 0)', attname, c.oid::regclass, seqrelid) $from_generated_key) as keys
-    from pg_class c join pg_namespace n on n.oid = relnamespace where $is_measured
-      and c.oid not in (select relation from pg_locks where mode = 'AccessExclusiveLock' and relation is not null)
+    from pg_class c join pg_namespace n on n.oid = relnamespace where $is_measured and $is_unlocked
     order by relpages limit 5000) listed,
     greatest(1, bytes / current_setting('block_size')::int) pages \\gexec"
 
@@ -101,7 +120,8 @@ printf '%s\n' "$guards" "$configured" "$session" '\set ON_ERROR_STOP 0' "$server
 for name; do
   # Percent-encoding keeps the name from selecting another server.
   encoded=$(printf %s "$name" | od -An -v -tx1 | tr -d '\n' | tr ' ' %)
-  printf '%s\n' "$session" '\set ON_ERROR_STOP 0' "$catalogue" "$anchors" "$counts" | run -d "postgresql:///$encoded"
+  printf '%s\n' "$session" '\set ON_ERROR_STOP 0' "$catalogue" "$privileges" "$anchors" "$texts" "$counts" |
+    run -d "postgresql:///$encoded"
 done
 
 # These times are read last, so that they include every change that the statements have seen.

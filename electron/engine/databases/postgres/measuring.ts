@@ -1,11 +1,13 @@
 /** Measures a PostgreSQL server. In the SQL fragments, `c` is a row of pg_class and `n` its row of pg_namespace. */
 import { shellText } from '../../../contract/quoting.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
+import { DATABASE_LIMITS } from '../core/measured-content.ts';
 import type { ServerMeasuring } from '../measuring.ts';
 import { READ_SESSION } from './connect.ts';
 import { POSTGRES_KEPT } from './packaged.ts';
 import { parseMeasurement } from './parse-measurement.ts';
 import { HELD_BACK, LAUNCH_JOBS } from './server-settings.ts';
+import { TEXT_SAMPLE_QUERY } from './text-sample.ts';
 
 const TABLE_NAME = "concat(nullif(nspname, 'public') || '.', c.relname)";
 const IS_OWN_SCHEMA = "nspname !~ '^(pg_|_timescaledb_|information_schema$)'";
@@ -21,7 +23,7 @@ const FROM_GENERATED_KEY = `from pg_index join pg_attribute on attrelid = indrel
     and seqincrement = 1 and seqcache = 1 and not seqcycle and has_sequence_privilege(seqrelid, 'select') limit 1`;
 
 const LIST_RESTORED = `select to_json(${TABLE_NAME})::text, to_json(c.oid::regclass::text)::text,
-  (select coalesce(pg_sequence_last_value(seqrelid), 0) ${FROM_GENERATED_KEY})
+  (select coalesce(pg_sequence_last_value(seqrelid), 0) ${FROM_GENERATED_KEY}), to_json(coalesce(${TEXT_SAMPLE_QUERY}, ''))::text
   from pg_class c join pg_namespace n on n.oid = relnamespace where ${IS_MEASURED}`;
 
 /** These follow the host's memory or kernel, or are notes that a rebuild leaves for its load. */
@@ -37,6 +39,8 @@ export const POSTGRES_MEASURING: ServerMeasuring = {
     `is_own_schema=${shellText(IS_OWN_SCHEMA)}`,
     `is_measured=${shellText(IS_MEASURED)}`,
     `from_generated_key=${shellText(FROM_GENERATED_KEY)}`,
+    `text_sample_query=${shellText(TEXT_SAMPLE_QUERY)}`,
+    `max_logins=${DATABASE_LIMITS.logins}`,
     scriptFile(new URL('./measure.sh', import.meta.url)),
   ].join('\n'),
   parse: parseMeasurement,

@@ -8,6 +8,7 @@ import {
   linesOf,
   MaybeNumber,
   parseFileTimes,
+  parseTextSample,
   roundedToHour,
   settingsIn,
   sharesByTime,
@@ -18,6 +19,7 @@ import {
   exactly,
   MeasuredObject,
   type MeasuredTable,
+  Privileges,
   type RowCount,
 } from '../core/measured-content.ts';
 import type { KeyedDigest, ServerMeasurement } from '../measuring.ts';
@@ -63,6 +65,8 @@ const Sample = z.object({
   position: MaybeNumber,
 });
 type Sample = z.infer<typeof Sample>;
+const Texts = z.object({ hashed: z.number(), in: z.string(), texts: z.string() });
+const Login = z.object({ login: z.string(), in: z.string(), tables: Privileges.shape.tables });
 /** The transaction, and therefore every earlier one, had started by this time. */
 const Anchor = z.object({ xid: z.number(), by: z.number() });
 type Anchor = z.infer<typeof Anchor>;
@@ -81,6 +85,8 @@ export function parseMeasurement(output: string, digest: KeyedDigest): ServerMea
   const measured = linesOf(lines, Database);
   const samples = new Map(linesOf(lines, Sample).map((sample) => [`${sample.counted} ${sample.in}`, sample]));
   const sampleOf: SampleOf = ({ database }, { oid }) => samples.get(`${oid} ${database}`);
+  const texts = new Map(linesOf(lines, Texts).map((line) => [`${line.hashed} ${line.in}`, line.texts]));
+  const logins = Map.groupBy(linesOf(lines, Login), (line) => line.in);
   // After a wraparound, an old id can look recent, and would make new rows look old.
   const anchors = server.has_wrapped
     ? []
@@ -91,13 +97,15 @@ export function parseMeasurement(output: string, digest: KeyedDigest): ServerMea
     const tables = database.tables.map((table) => ({
       ...describeTable(table, timeOf, digest(database.epoch + table.file)),
       ...describeRows(sampleOf(database, table), timeOf),
+      texts: parseTextSample(texts.get(`${table.oid} ${database.database}`), digest),
     }));
     const objects = database.objects.map(({ oid, xid, ...object }) => ({
       ...object,
       order: oid,
       created_by: timeOf(xid),
     }));
-    databases.set(database.database, { tables, objects: unlessTooMany(objects), locale: database.locale });
+    const privileges = logins.get(database.database)?.map((line) => ({ account: line.login, tables: line.tables }));
+    databases.set(database.database, { tables, objects: unlessTooMany(objects), privileges, locale: database.locale });
   }
   // Without a superuser, a snapshot has neither accounts nor settings.
   if (!server.is_superuser) return { at: server.now, databases, accounts: null, settings: null };

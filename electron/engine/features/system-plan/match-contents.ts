@@ -83,7 +83,10 @@ export async function matchDump(
   for (const alike of Map.groupBy(items, ({ is_whole_server }) => is_whole_server).values()) {
     let entries: MeasuredDatabases | undefined;
     for (const item of alike) {
-      entries ??= await measureBackupDatabase(opened, item, periodOf(opened), name ?? '');
+      entries ??= await measureBackupDatabase(opened, item, periodOf(opened), {
+        database: name ?? '',
+        key: production.measured?.key,
+      });
       const found = entries.map((entry) => ({ ...entry, item: item.id, name: item.name }));
       const tables = tablesOf(found, item.id);
       if (tables !== null)

@@ -78,17 +78,33 @@ it('raises no alarm for changes after a dump, and decides with the next one', as
   expect(itemsWith('different', compareMeasured(first, next))).toEqual(tables('added', 'imports'));
 });
 
+it('names a table with as many other rows, but not one that changed after the dump', async () => {
+  const named = (table: string, prefix: string): string =>
+    `CREATE TABLE ${table} AS SELECT n, '${prefix}' || n AS "it's\\ %s" FROM generate_series(1, 40) n;`;
+  const shared = ['wards', 'rewritten', 'extended'].map((table) => named(table, 'Ward ')).join(' ');
+  const production = createDatabase('clinic');
+  const staging = createDatabase('anonymised');
+  production.sql(`${named('patients', 'Åsa ')} ${shared} ANALYZE;`);
+  staging.sql(`${named('patients', 'Test ')} ${shared}`);
+  const backup = (await staging.dump()).map((entry) => ({ ...entry, item: 'database:db/clinic' }));
+  production.sql(`UPDATE rewritten SET "it's\\ %s" = n; ALTER TABLE extended ADD note text DEFAULT 'new';`);
+  expect(itemsWith('different', compareMeasured(await production.measure(), backup))).toEqual(
+    production.tables('patients'),
+  );
+});
+
 it('names what a rebuilt server lacks, but not a drained queue or a setting that is held back', async () => {
   const { sql, measure, dump, tables } = createDatabase('club');
   sql(`CREATE EXTENSION citext; CREATE ROLE clerk; ${keyed('members', 60)} CREATE INDEX by_n ON members (n);
     ${keyed('jobs', 300)} DELETE FROM jobs WHERE id <= 250; ${keyed('dues', 20)}
+    CREATE USER mailer; GRANT SELECT, UPDATE ON members TO mailer; CREATE USER auditor; GRANT SELECT ON members, dues TO auditor;
     ALTER SYSTEM SET cursor_tuple_fraction = 0.5; ALTER SYSTEM SET archive_timeout = 600; SELECT pg_reload_conf();
     ALTER DATABASE club SET app.token = 'hunter2';`);
   const backup = await dump();
   const production = await measure();
   expect(JSON.stringify(production)).not.toContain('hunter2');
   sql(`DROP EXTENSION citext; DROP ROLE clerk; DROP INDEX by_n; DELETE FROM jobs; DELETE FROM members WHERE id > 20; DROP TABLE dues;
-    ALTER SYSTEM RESET ALL; SELECT pg_reload_conf(); ALTER DATABASE club RESET ALL;`);
+    ALTER SYSTEM RESET ALL; SELECT pg_reload_conf(); ALTER DATABASE club RESET ALL; REVOKE UPDATE ON members FROM mailer;`);
   const rebuilt = await measure();
 
   const data = compareMeasured(backup, rebuilt, { reference: 'backup', subject: 'live', history: [production] });
@@ -103,6 +119,7 @@ it('names what a rebuilt server lacks, but not a drained queue or a setting that
     'Account clerk of db',
     'Extension citext in club',
     'Index by_n in club',
+    'Privileges of mailer in club',
     'Setting app.token in club of db',
     'Setting cursor_tuple_fraction of db',
   ]);

@@ -128,9 +128,12 @@ export class RestoreMeasurement {
     if (engineOfFormat(engine)?.id !== this.#into.kind || !this.#isNamed(origin.path) || this.#isSuperseded(origin))
       return;
     const source = this.#into.all_databases === true ? '' : this.#request.restore.backup.database;
+    const { key } = this.#request.selected.baseline;
     const databases: MeasuredDatabases = [];
     for (const item of this.#items.filter((database) => this.#canLoad(content, database)))
-      databases.push(...(await measureBackupDatabase(content, item, periodOf(content), source || item.name)));
+      databases.push(
+        ...(await measureBackupDatabase(content, item, periodOf(content), { database: source || item.name, key })),
+      );
     this.#add(content, { databases });
   }
 

@@ -17,7 +17,7 @@ import { locateDirectory } from '../../../store/locate-path.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import type { HostAnswer } from '../../script/read-script.ts';
 import type { MeasureRequest } from '../request.ts';
-import { shortDigest } from '../short-digest.ts';
+import { shortDigest } from '../../../../baselines/short-digest.ts';
 import { NO_DATABASE } from './verbs.ts';
 
 export interface DatabaseAccess {

@@ -4,7 +4,7 @@ import { type MeasuredMount, SERVICE_LIMITS, type WriteAccess } from '../../../.
 import { isInside } from '../../host-files.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import type { MeasureRequest } from '../request.ts';
-import { shortDigest } from '../short-digest.ts';
+import { shortDigest } from '../../../../baselines/short-digest.ts';
 import type { Instance, InstanceMount } from './instance.ts';
 import type { ProcessUser } from './processes.ts';
 
