@@ -31,6 +31,7 @@ type LayerFolder = MeasuredLayer['folders'][number];
 /** The folders in which the file system hierarchy allows no lasting data. */
 const SYSTEM_FOLDER =
   /^\/(?:run|dev|etc|s?bin|lib\w*|usr\/(?:local\/)?(?:s?bin|lib\w*|etc|include|share(?!\/nginx\/html))|var\/(?:run|lock|lib\/(?:apt|dpkg|rpm|ucf|systemd|nginx)))\//u;
+const PROGRAM_FOLDER = /^\/(?:usr\/(?:local\/)?)?s?bin\//u;
 const REPRODUCIBLE =
   /\/[._]*(?:(?:py)?caches?|te?mp|sessions?|logs?|node_modules|site-packages|npm|mongodb\/mongosh)_*\/|\.log(?:[.-][^/]*)?$|\/\.\w*(?:history|hst|hsts|viminfo|dbshell)$/u;
 const CODE = /\.(?:py[co]?|php|[cm]?js|css|map|class|jar|so|rb|sh|beam|dll|node|woff2?|ttf)$/u;
@@ -68,7 +69,7 @@ export function summarizeLayer(listing: LayerListing): MeasuredLayer {
   const programFolders = foldersAround([installed.map(({ path }) => path)]);
   const content = own.filter(({ path }) => !CODE.test(path) && !CONFIG.test(path));
   const byFolder = Map.groupBy(content, ({ path }) => stableFolderOf(path));
-  const folders: LayerFolder[] = [];
+  const folders = findAddedPrograms(listing);
   for (const [path, files] of [...byFolder].sort(([a], [b]) => compareCodeUnits(a, b))) {
     // The images and tables of a program that the container installs when it starts are no data.
     const hasInstalled = installed.length >= SEVERAL && programFolders.has(path.split('/', 3).join('/'));
@@ -80,6 +81,23 @@ export function summarizeLayer(listing: LayerListing): MeasuredLayer {
   }
   folders.sort((a, b) => Number(a.evidence === null) - Number(b.evidence === null));
   return { kind: 'layer', item: `container:${service}`, service, folders: folders.slice(0, FILE_LIMITS.list) };
+}
+
+/** A program that did not arrive during a start was added manually, so no rebuild brings it back. */
+function findAddedPrograms({ service, files, starts, excluded }: LayerListing): LayerFolder[] {
+  const isAdded = ({ path, size, modifiedMs }: WrittenFile): boolean => {
+    if (size === 0 || !PROGRAM_FOLDER.test(path) || isExcluded(excluded, service, posix.dirname(path))) return false;
+    // An mtime may be rounded down to the second.
+    const earlier = starts.filter((start) => start < modifiedMs + 1000);
+    return earlier.length > 0 && earlier.every((start) => modifiedMs - start > STARTUP_MS);
+  };
+  const byFolder = Map.groupBy(files.filter(isAdded), ({ path }) => stableFolderOf(path));
+  return Array.from(byFolder, ([path, added]) => ({
+    path,
+    files: added.length,
+    bytes: sizeOf(added),
+    evidence: 'program',
+  }));
 }
 
 const sizeOf = (files: readonly WrittenFile[]): number => files.reduce((sum, { size }) => sum + size, 0);
@@ -118,11 +136,12 @@ export function compareLayer(
   };
   const lost = folders.filter((folder) => isLost(folder) && !isExcluded(excluded, service, folder.path));
   return lost.map((folder) => {
+    const fix = folder.evidence === 'program' ? 'Put these programs into the image' : 'Mount a volume there';
     const cells: Cells = {
       part: 'files',
       item: `Folder ${folder.path} in the container ${service}`,
       production: folder.bytes === 0 ? countOf(folder.files, 'file', 'files') : describeAmount(folder),
-      found: `Missing: it is not a volume and would be lost. Mount a volume there, or add "${item}${folder.path}" to "snapshot.exclude"`,
+      found: `Missing: it is not a volume and would be lost. ${fix}, or add "${item}${folder.path}" to "snapshot.exclude"`,
     };
     return different(cells, { identity: [item, folder.path], effect: 'at-risk' });
   });

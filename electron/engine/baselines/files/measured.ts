@@ -98,7 +98,7 @@ export const MeasuredLayer = z.object({
       files: Count,
       bytes: Count,
       /** Why it counts as data. With null, it only does if a rebuild does not recreate it. */
-      evidence: z.enum(['database', 'documents', 'size', 'age']).nullable(),
+      evidence: z.enum(['database', 'documents', 'size', 'age', 'program']).nullable(),
     }),
   ),
 });

@@ -16,6 +16,7 @@ it.each([
   [written('/opt/q/state.sqlite'), '/opt/q'],
   [written('/root/.local/share/q/blob', 5e6), '/root/.local/share/q'],
   [written('/work/order', 10, DAY), '/work'],
+  [written('/usr/local/bin/export.sh', 10, DAY), '/usr/local/bin'],
 ])('reports %j until its folder is excluded', (file, folder) => {
   expect(compareLayer(layerOf([file]), undefined, [])).toMatchObject([
     { item: `Folder ${folder} in the container web` },
@@ -35,6 +36,8 @@ it('is quiet about what every container writes', () => {
   const files = [
     ...late.map((path) => written(path, 5e6, DAY)),
     ...['a.js', 'b.js', 'c.css', 'img/logo.png'].map((name) => written(`/app/static/${name}`)),
+    written('/usr/local/bin/installed-at-start'),
+    written('/usr/bin/from-a-package', 10, -DAY),
     written('/app/server.pid', 4, DAY),
     written('/app/heartbeat', 10, 2 * DAY),
   ];
