@@ -128,6 +128,7 @@ export class SshLab {
       `ListenAddress ${address}:${port}`,
       `HostKey ${key}`,
       `AuthorizedKeysFile ${this.identity}.pub`,
+      'KexAlgorithms curve25519-sha256', // OpenSSH 9.2's default is most of the cost of a login.
       'PidFile none',
       'StrictModes no',
       'UsePAM no',

@@ -40,7 +40,9 @@ export async function startHostLab(): Promise<HostLab> {
   await runProgram(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', 'laptop', '-f', key]);
   writeFileSync(knownHosts, '');
   const settings = `UserKnownHostsFile ${knownHosts}\nGlobalKnownHostsFile none\nIdentityFile ${key}\n`;
-  writeFileSync(sshConfig, settings, { mode: 0o600 });
+  // OpenSSH 9.2's default key exchange is most of the cost of a login. Benchmarks keep it, because users pay for it too.
+  const keyExchange = process.env['VITEST'] === undefined ? '' : 'KexAlgorithms curve25519-sha256\n';
+  writeFileSync(sshConfig, settings + keyExchange, { mode: 0o600 });
   makeAuthority(folder, AUTHORITY);
   const network = await startNetwork();
   const mail = await startMailSink(network.laptop);
