@@ -61,6 +61,17 @@ describe('a scratch server', () => {
     expect(serversIn(dirname(server.host))).toEqual([]);
   });
 
+  it('is empty when it is unpacked from a copy of an earlier one', async () => {
+    const identifiers: string[] = [];
+    for (let round = 0; round < 3; round++) {
+      const server = await startScratchPostgres(bench.context());
+      await server.query('CREATE ROLE lamplighter; CREATE TABLE wicks ()');
+      identifiers.push(await server.query('SELECT system_identifier FROM pg_control_system()'));
+      await server.stop();
+    }
+    expect(identifiers[2]).toBe(identifiers[1]);
+  });
+
   it('runs alongside another one', async () => {
     const both = await Promise.all([startScratchPostgres(bench.context()), startScratchPostgres(bench.context())]);
     expect(await Promise.all(both.map((server) => server.query('SELECT 1')))).toEqual(['1', '1']);

@@ -10,15 +10,14 @@ import type { PostgresImage } from '../../servers/added-images.ts';
 import { readAddedServer } from '../../servers/added-servers.ts';
 import { postgresAdvice } from '../../servers/install-advice.ts';
 import { mirrorServer } from '../../servers/relocate.ts';
-import { postgresLaptopFault } from '../../core/laptop-faults.ts';
 import { type ScratchServer, readServerLog, type ScratchHost } from '../scratch-server.ts';
-import { lastErrorLine, runProgram } from '../../core/run-program.ts';
 import type { Sandbox } from '../isolation.ts';
 import { isIsolatedIn, ON_LAPTOP, type RuntimeCommand, startContainer } from '../server-runtime.ts';
 import { type SystemAccount, serverAccount, makeFolderFor } from './account.ts';
 import { type PostgresPrograms, findPostgres, findPostgresForDump } from './find-postgres.ts';
+import { initCluster } from './init-cluster.ts';
 import { makeScratchFolder, removeLeftoverScratchFolders, type ScratchFolder } from './scratch-folder.ts';
-import { startPostgresServer, type PostgresCluster, SOCKET_PORT, clientEnv, withPinnedSocket } from './server.ts';
+import { startPostgresServer, type PostgresCluster, SOCKET_PORT, withPinnedSocket } from './server.ts';
 import { ConnectionLost, isDatabaseError, SqlSession, type SqlSessionOptions } from './sql-session.ts';
 import { scratchServerLimit } from '../../core/system-limits.ts';
 import { QueryFailed } from '../../core/restored.ts';
@@ -199,26 +198,6 @@ async function ask(place: SqlSessionOptions, sql: string, signal?: AbortSignal):
       throw new QueryFailed(thrown.message, { cause: thrown });
     throw thrown;
   }
-}
-
-async function initCluster(
-  host: ScratchHost,
-  { programs, account, folder, runtime = ON_LAPTOP }: PostgresCluster,
-  user: string,
-): Promise<void> {
-  const options = ['-A', 'trust', '-E', 'UTF8', '--locale=C', '--no-sync'];
-  if (programs.major >= 18) options.push('--no-data-checksums');
-  const argv = [join(programs.folder, 'initdb'), '-D', folder.dataDir, '-U', user, ...options];
-  const outcome = await runProgram(host, {
-    ...runtime.command(account, argv, { env: clientEnv(folder) }),
-    cwd: folder.base,
-    timeoutMs: START_MS,
-  });
-  if (outcome.ok) return;
-  const fault = postgresLaptopFault(outcome.stderr.text, outcome.stdout.text);
-  throw fault === null
-    ? new EngineError('bad', `Failed to initialise the temporary PostgreSQL server: ${lastErrorLine(outcome)}.`)
-    : new EngineError('disk', fault.message);
 }
 
 async function openDatabase(scratch: ScratchPostgres): Promise<ScratchPostgres> {
