@@ -34,6 +34,11 @@ describe('with a baseline', () => {
     for (const owner of [owned(0), owned(77, 0o4711)]) expect(match('mail/4', owner, FILE)).toEqual(owner);
   });
 
+  it('restores lost execute bits, except for a setuid file', () => {
+    const match = matchOwners(production, (path) => production.get(path));
+    expect([0o640, 0o4600].map((mode) => match('web/a', owned(33, mode), FILE).mode)).toEqual([0o750, 0o4600]);
+  });
+
   it('does not make a program setuid for its new owner', () => {
     const match = matchOwners(production, () => owned(1030));
     expect(match('web/tool', owned(1030, 0o6755), FILE)).toEqual(owned(33, 0o755));

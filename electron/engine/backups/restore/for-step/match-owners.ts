@@ -3,6 +3,7 @@ import type { FileOwner, FileOwners } from '../../core/restored-files.ts';
 import { parentOf } from '../../streamed/entry-tree.ts';
 
 const SET_ID_BITS = 0o6000;
+const EXECUTE_BITS = 0o111;
 
 /** `recorded` is undefined if the backup has no owner for the path. */
 export type OwnerMatcher = (path: string, recorded: FileOwner | undefined, staged: StagedState) => FileOwner;
@@ -13,6 +14,12 @@ interface StagedState {
 }
 
 const idsOf = (owner: FileOwner | undefined): string => (owner === undefined ? '' : `${owner.uid}:${owner.gid}`);
+
+/** Some file systems and archivers drop these bits. A setuid or setgid file is never opened to more users. */
+function withExecuteBits(recorded: FileOwner, listed: FileOwner | undefined): FileOwner {
+  if (listed === undefined || (recorded.mode & SET_ID_BITS) !== 0) return recorded;
+  return { ...recorded, mode: recorded.mode | (listed.mode & EXECUTE_BITS) };
+}
 
 /**
  * Production's listing is a sample, and lacks deleted files. Such a path follows its nearest listed neighbours that have
@@ -34,7 +41,7 @@ export function matchOwners(production: FileOwners, recordedAt: (path: string) =
   return (path, recorded, staged) => {
     const listed = production.get(path);
     const wanted = listed ?? ofNeighbours(path, recorded) ?? recorded;
-    if (recorded !== undefined && idsOf(wanted) === idsOf(recorded)) return recorded;
+    if (recorded !== undefined && idsOf(wanted) === idsOf(recorded)) return withExecuteBits(recorded, listed);
     const { uid, gid } = wanted ?? top;
     // A copy that changed the owner has usually changed the mode too.
     const { mode } = listed ?? recorded ?? staged;
