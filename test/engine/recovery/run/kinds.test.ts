@@ -155,6 +155,13 @@ describe('a run step', () => {
     expect(done.step('never').reason).toContain('Timed out after 1s');
   });
 
+  it('reports the last answer if the deadline cuts a poll short', async () => {
+    const script = 'test -e $0 && sleep 60; touch $0; echo pending';
+    const wait = `{ run: [sh, -c, "${script}", "{{run_dir}}/asked"], expect: { stdout: { equals: done } }, every: 1s, within: 6s }`;
+    const done = await openLab().drive(step('cut', `kind: wait\nwait_until: ${wait}`));
+    expect(done.step('cut').reason).toMatch(/found .*pending/u);
+  });
+
   it("reports its condition's result once while it waits", async () => {
     const lab = openLab();
     const asks = 'wait_until: { run: [sh, -c, "echo role is missing >&2; exit 2"], every: 1s, within: 8s }';

@@ -176,12 +176,14 @@ export async function pollUntil(
     given.files,
   );
   const refusals: string[] = [];
-  let said = '';
+  const last = { said: '', isCut: false };
   const tell = createPollReporter(context, step, wait);
-  const noteRefusal = ({ ssh, reason, stderr }: ToolOutcome): void => {
-    said = summarizeErrors(stderr.text, { lines: 4, characters: 400 });
+  const noteRefusal = ({ how, ssh, reason, stderr }: ToolOutcome): void => {
+    last.isCut = how === 'timed-out';
+    last.said = summarizeErrors(stderr.text, { lines: 4, characters: 400 });
     if (ssh?.kind === 'host-key') refusals.push(`${reason ?? ''} Retry the step to be prompted for the host key.`);
   };
+  let previous: AssertionResult | undefined;
   for (;;) {
     const left = end - context.clock.uptime();
     const result = await judgeAssertion(
@@ -197,15 +199,20 @@ export async function pollUntil(
     if (result.ok) return { ok: true, results: [result], reason: '' };
     const why = (await early()) ?? refusals[0] ?? (given.signal.aborted ? 'The step was stopped.' : null);
     if (why !== null) return { ok: false, results: [result], reason: why };
-    if (context.clock.uptime() + every > end)
-      return {
-        ok: false,
-        results: [result],
-        reason: `Timed out after ${wait.within}: expected ${result.expected}, found ${result.actual}`,
-      };
-    await tell(result.actual.includes(said) ? result.actual : `${result.actual}. ${said}`);
+    // A poll that the deadline has cut short says less than the one before it.
+    if (context.clock.uptime() + every > end) return timedOut(wait, last.isCut ? (previous ?? result) : result);
+    previous = result;
+    await tell(result.actual.includes(last.said) ? result.actual : `${result.actual}. ${last.said}`);
     await context.clock.sleep(every, given.signal);
   }
+}
+
+function timedOut({ within }: WaitUntil, result: AssertionResult): PollResult {
+  return {
+    ok: false,
+    results: [result],
+    reason: `Timed out after ${within}: expected ${result.expected}, found ${result.actual}`,
+  };
 }
 
 export interface CapturedValues {
