@@ -39,6 +39,8 @@ export interface RestoredContent {
   /** Databases named in the backup, largest first. */
   databases?: readonly RestoredDatabase[];
   files?: RestoredFiles;
+  /** Whether a dump grants any privilege. The temporary server does not apply them. */
+  hasGrants?: boolean;
   exported?: DatabaseExport;
   /** Why the restore was incomplete. The content is still queried, but the outcome is `unknown` at best. */
   unproven?: {

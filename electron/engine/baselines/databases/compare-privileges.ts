@@ -1,4 +1,4 @@
-/** Finds the accounts that may do less in a rebuilt database than in production. No side effects. */
+/** Finds the privileges that a backup or a rebuilt database lacks. No side effects. */
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import { countOf } from '../../../contract/wording.ts';
 import type { DatabaseContent } from '../../databases/core/measured-content.ts';
@@ -32,4 +32,19 @@ export function comparePrivileges({ wanted, found, timeline }: DatabasePair): Co
     const identity = [wanted.item, 'privileges', account, ...names];
     return different(cells, { identity, effect: 'at-risk', data_item: wanted.item });
   });
+}
+
+/** A restore test applies no privileges, so only a dump without any grant is reported. */
+export function compareGrants({ wanted, found, timeline }: DatabasePair): ComparisonRow[] {
+  const granted = found.tables.filter(({ name }) =>
+    [timeline.before, timeline.after].every((side) => side?.byName.get(name)?.has_grants === true),
+  );
+  if (granted.length === 0 || granted.some(({ has_grants }) => has_grants !== false)) return [];
+  const cells: Cells = {
+    part: 'databases',
+    item: `Grants in ${wanted.name}`,
+    production: `On ${countOf(granted.length, 'table', 'tables')}`,
+    found: 'Missing: the dump was made without privileges',
+  };
+  return [different(cells, { identity: [wanted.item, 'grants'], effect: 'at-risk', data_item: wanted.item })];
 }

@@ -3,7 +3,7 @@ import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import type { Compared, Occasion } from '../occasion.ts';
 import { type Cells, different, notCompared } from '../rows.ts';
 import { compareAccounts, compareLocale, compareObjects, compareSettings } from './compare-definitions.ts';
-import { comparePrivileges } from './compare-privileges.ts';
+import { compareGrants, comparePrivileges } from './compare-privileges.ts';
 import { compareTables, describeDatabase, describeMissing } from './compare-tables.ts';
 import type { DatabaseEntry, MeasuredDatabase, MeasuredDatabases } from './measured.ts';
 import { indexed, timelineOf } from './timeline.ts';
@@ -54,7 +54,7 @@ function compareDatabase(
   const neighbours = restored.period === undefined ? [] : history.filter(({ at }) => at !== reference.at);
   const timeline = timelineOf([reference, ...neighbours], restored);
   const pair = { wanted: timeline.after ?? timeline.before ?? given, found, timeline, occasion };
-  if (occasion.subject === 'backup') return compareTables(pair);
+  if (occasion.subject === 'backup') return [...compareTables(pair), ...compareGrants(pair)];
   const tables = restored.has_measured_backup === true ? [] : compareTables(pair);
   return [...tables, ...compareLocale({ ...pair, wanted: given }), ...compareObjects(pair), ...comparePrivileges(pair)];
 }

@@ -55,6 +55,7 @@ export async function measureBackupDatabase(
   try {
     const tables = await (dialect === undefined ? measureWithoutSql(source, item) : measureWithSql(source, dialect));
     if (tables === null) return [];
+    if (restored.hasGrants === false) for (const table of tables) table.has_grants = false;
     const { id, name } = item;
     const period = withExactEnd(stated, opened);
     return [withinLimits({ kind: 'database', item: id, name, engine: engine.id, at: period.endedMs, period, tables })];

@@ -49,6 +49,8 @@ export const MeasuredTable = Created.extend({
   marks: Marks.optional(),
   /** The same for the text columns of a small table, also in a backup. Only samples with equal `columns` are comparable. */
   texts: z.object({ columns: z.string().max(16), marks: Marks }).optional(),
+  /** Privileges on it were granted to others than its owner. In a backup, it is only set if there is no grant at all. */
+  has_grants: z.boolean().optional(),
   /** The mean of the sampled rows' creation dates, to the hour. */
   mean_date: Time.optional(),
   /** In a backup, the latest date of a row. */

@@ -43,6 +43,7 @@ catalogue="select json_build_object('database', datname,
     'tables', array(select json_build_object('name', $table_name, 'oid', c.oid::bigint, 'xid', $(full_xid t.xmin),
         'is_original', exists (select from pg_depend p where classid = t.tableoid and objid = t.oid and p.xmin = t.xmin),
         'file', pg_relation_filepath(c.oid), 'is_unlogged', relpersistence = 'u',
+        'has_grants', exists (select from aclexplode(nullif(relacl, '{}')) where grantee <> relowner),
         'inserted', pg_stat_get_tuples_inserted(c.oid), 'updated', pg_stat_get_tuples_updated(c.oid),
         'deleted', case when current_setting('track_counts')::bool and not pg_is_in_recovery() and not relhassubclass
           then pg_stat_get_tuples_deleted(c.oid) end)

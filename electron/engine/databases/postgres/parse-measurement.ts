@@ -35,6 +35,7 @@ const Table = Written.extend({
   is_original: z.boolean(),
   file: z.string().catch(''),
   is_unlogged: z.boolean(),
+  has_grants: z.boolean(),
   inserted: z.number(),
   updated: z.number(),
   deleted: MaybeNumber,
@@ -153,6 +154,7 @@ function describeTable(table: Table, timeOf: TimeOf, epoch: string): Omit<Measur
     name: table.name,
     created_by: timeOf(table.xid),
     order: table.is_original ? table.oid : undefined,
+    has_grants: table.has_grants,
     lifetime: table.is_unlogged ? 'unlogged' : undefined,
     deleted: table.deleted === undefined ? undefined : { rows: table.deleted, epoch },
   };

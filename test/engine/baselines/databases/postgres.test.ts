@@ -30,6 +30,7 @@ function createDatabase(name: string) {
     measure: () => measureLocalDatabase(local),
     dump: (...options: string[]) =>
       backUp(local, 'postgres-custom', () => execute(['pg_dump', '-Fc', ...options], env)),
+    dumpPlain: () => backUp(local, 'postgres-plain', () => execute(['pg_dump', '--no-owner'], env)),
     tables: (...tables: string[]) => tables.map((table) => `Table ${table} in ${name}`),
   };
 }
@@ -91,6 +92,16 @@ it('names a table with as many other rows, but not one that changed after the du
   expect(itemsWith('different', compareMeasured(await production.measure(), backup))).toEqual(
     production.tables('patients'),
   );
+});
+
+it('names a dump without privileges', async () => {
+  const { sql, measure, dump, dumpPlain } = createDatabase('granted');
+  sql(`${keyed('loans', 3)} CREATE USER reporter; GRANT SELECT ON loans TO reporter;`);
+  const history = [await measure()];
+  const backups = [await dump(), await dumpPlain(), await dump('--no-acl')];
+  const production = await measure();
+  const named = backups.map((backup) => itemsWith('different', compareMeasured(production, backup, { history })));
+  expect(named).toEqual([[], [], ['Grants in granted']]);
 });
 
 it('names what a rebuilt server lacks, but not a drained queue or a setting that is held back', async () => {

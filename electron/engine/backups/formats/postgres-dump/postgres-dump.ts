@@ -303,6 +303,7 @@ async function restoreOpened(
     return {
       query: (sql) => queryRestored(scratch, sql, inside),
       databases,
+      hasGrants: restored.hasGrants,
       stop: scratch.stop,
       isIsolated: scratch.isIsolated,
       exported: exportPostgres(scratch, context, {

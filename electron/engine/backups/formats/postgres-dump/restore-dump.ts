@@ -23,6 +23,7 @@ export interface RestoredDump {
   missingLocale: string | null;
   /** True if the dump was created with row security enabled. */
   hidesRows: boolean;
+  hasGrants: boolean;
   /** Sentences without a trailing full stop. */
   warnings: readonly string[];
   notes: readonly string[];
@@ -120,7 +121,7 @@ class DumpRestore {
     await this.#finishParallelWork();
     if (this.#cluster.session.isInTransaction)
       throw new RestoreFailed('the dump is truncated: a transaction is never committed', 'cut-off');
-    const { filled, leftOut, missingExtensions, hidesRows, timescale, outside, programs } = this.#runner;
+    const { filled, leftOut, missingExtensions, hidesRows, hasGrants, timescale, outside, programs } = this.#runner;
     await timescale.end({ hasAllTables: missingExtensions.isEmpty });
     const { warnings, notes } = await outside.end();
     return {
@@ -130,6 +131,7 @@ class DumpRestore {
       leftOut,
       missingExtensions,
       hidesRows,
+      hasGrants,
       hasTimescale: timescale.isUsed,
       missingLocale: this.#cluster.missingLocale,
     };

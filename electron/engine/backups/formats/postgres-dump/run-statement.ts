@@ -31,6 +31,7 @@ export class StatementRunner {
   writtenBy: number | null = null;
   /** True if the dump was created with row security enabled. */
   hidesRows = false;
+  hasGrants = false;
   readonly leftOut: string[] = [];
   readonly missingExtensions = new MissingExtensions();
   readonly timescale: TimescaleRestore;
@@ -52,6 +53,7 @@ export class StatementRunner {
     const statement = readStatement(sql, at);
     const { head, words } = statement;
     for (const role of rolesNamedBy(head, words)) await this.#cluster.ensureRole(role);
+    this.hasGrants ||= head.startsWith('grant ');
     if (isLeftOut(statement) || isOwnerChange(words)) {
       const name = nameOfLeftOut(statement);
       if (name !== null) this.leftOut.push(name);
