@@ -53,7 +53,7 @@ function shop(backUp: string) {
 }
 
 const FIRST = ['--from', 'project/compose.yaml', '--expect', 'Storm lantern'];
-const GPG = `mkdir -m 700 gpg; export GNUPGHOME=$PWD/gpg; trap 'gpgconf --kill all' EXIT
+const GPG = `mkdir -m 700 gpg; echo s2k-count 65536 >gpg/gpg-agent.conf; export GNUPGHOME=$PWD/gpg; trap 'gpgconf --kill all' EXIT
   gpg() { command gpg --batch --pinentry-mode loopback --passphrase-file passphrase --s2k-count 1024 "$@"; }
   gpg --quick-generate-key backup@example.com future-default; gpg --export-secret-keys >key
   tar -cz volumes | gpg -e -r backup@example.com >nas/files.tar.gz.gpg`;

@@ -1,7 +1,8 @@
 /**
- * scrypt is slow by design, and tests repeatedly unlock the same key with the same passphrase. Within a test worker,
- * each result is computed once by Node at full cost and then cached.
+ * scrypt is slow by design, and tests repeatedly unlock the same key with the same passphrase. In a test worker and
+ * in the key processes that it starts, each result is computed once by Node at full cost and then cached.
  */
+import childProcess from 'node:child_process';
 import crypto, { type BinaryLike, type ScryptOptions } from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { afterAll } from 'vitest';
@@ -9,6 +10,15 @@ import { afterAll } from 'vitest';
 const { scrypt, hash } = crypto;
 const answers = new Map<string, Buffer>();
 let isStandIn = false;
+let isKeyProcessUnchanged = false;
+
+/** For tests of the key process itself, such as that it writes no file. */
+export function useUnchangedKeyProcess(): void {
+  isKeyProcessUnchanged = true;
+  afterAll(() => {
+    isKeyProcessUnchanged = false;
+  });
+}
 
 /**
  * Switches to a low scrypt cost, for test files that need many people with passphrases but test something else. Keys
@@ -40,5 +50,13 @@ function rememberingScrypt(
   });
 }
 
+function withPreload(args: unknown): unknown {
+  if (isKeyProcessUnchanged || !Array.isArray(args) || !/escrow-child\.\w+$/u.test(String(args.at(-1)))) return args;
+  return args.toSpliced(-1, 0, `--import=${new URL('./remember-scrypt.mjs', import.meta.url).href}`);
+}
+
+childProcess.spawn = new Proxy(childProcess.spawn, {
+  apply: (spawn, self, [command, args, options]) => Reflect.apply(spawn, self, [command, withPreload(args), options]),
+});
 Object.assign(crypto, { scrypt: rememberingScrypt });
 syncBuiltinESMExports();

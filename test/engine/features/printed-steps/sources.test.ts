@@ -238,7 +238,12 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
   function takeOrders(server: ArchivingServer, archiveCommand: string, backUp: string): string {
     let time = '';
     server.serve(archiveCommand, () => {
-      server.sql('postgres', 'CREATE DATABASE shop', "ALTER SYSTEM SET shared_preload_libraries = 'not_here'");
+      // The default strategy writes several WAL segments, and each costs a start of the archiver.
+      server.sql(
+        'postgres',
+        'CREATE DATABASE shop STRATEGY FILE_COPY',
+        "ALTER SYSTEM SET shared_preload_libraries = 'not_here'",
+      );
       server.sql('shop', 'CREATE TABLE orders AS SELECT 1 AS id');
       server.run('sh', '-ec', backUp);
       server.sql('shop', 'INSERT INTO orders VALUES (2)');

@@ -403,6 +403,7 @@ describe('the age test vectors (C2SP CCTV)', () => {
 describe('an OpenPGP key', () => {
   beforeAll(() => {
     mkdirSync(at('g'), { mode: 0o700 });
+    sh(`echo s2k-count 65536 >${at('g')}/gpg-agent.conf`);
     const gpg = `gpg --homedir ${at('g')} --batch --pinentry-mode loopback`;
     sh(`${gpg} --passphrase '' --quick-generate-key open@lanterns ed25519 default never
         ${gpg} --passphrase geheim --quick-generate-key locked@lanterns rsa2048 sign never

@@ -19,6 +19,9 @@ import {
 import type { ShareSet } from '../../../../electron/engine/keys/quorum/quorum.ts';
 import { vaultShares } from '../../../support/shares.ts';
 import { filesWith } from '../../../support/secret-traces.ts';
+import { useUnchangedKeyProcess } from '../../../support/scrypt.ts';
+
+useUnchangedKeyProcess();
 
 const CHILD = fileURLToPath(new URL('../../../../electron/engine/keys/quorum/escrow-child.ts', import.meta.url));
 
