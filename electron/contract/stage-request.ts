@@ -66,6 +66,7 @@ export const STAGE_FACTS = [
   'attributes', // `true` if files have extended attributes or ACLs, otherwise `false`
   'acl_option', // the tar option that reads the staged ACLs: `acls` or `xattrs`
   'staged_sha256', // for an SQLite file
+  'file_access', // its MODE or MODE/UID:GID in production; empty without a baseline
 ] as const;
 export type StageFact = (typeof STAGE_FACTS)[number];
 

@@ -22,6 +22,9 @@ const OWN_THE_FILE = [
   'set -e',
   'if [ -e "$1" ]; then like=$1; chmod "$(stat -L -c %a "$1")" "$2"; else like=$(dirname -- "$1"); fi',
   `${IF_ROOT} chown "$(stat -L -c %u:%g "$like")" "$2"; fi`,
+  // The fourth argument is the file's MODE or MODE/UID:GID in production, if that is known.
+  '[ -z "$4" ] || chmod "${4%/*}" "$2"',
+  `case $4 in */*) ${IF_ROOT} chown "\${4#*/}" "$2"; fi ;; esac`,
   '[ -z "$3" ] || chown -- "$3" "$2"',
 ];
 
@@ -64,7 +67,10 @@ export function intoSqlite(target: LoadTarget): StepAction[] {
         run: there(['sha256sum', '--', fresh]),
         verify: [{ title: 'The checksum matches the verified backup', stdout: { contains: fact('staged_sha256') } }],
       },
-      { title: "Set the file's owner and mode", run: there(script(OWN_THE_FILE, path, fresh, owner)) },
+      {
+        title: "Set the file's owner and mode",
+        run: there(script(OWN_THE_FILE, path, fresh, owner, fact('file_access'))),
+      },
       { title: 'Save a copy of the existing database and its journal', run: there(script(KEEP_THE_FILE, path, kept)) },
     ]),
     {

@@ -101,6 +101,7 @@ function assignFacts(restore: Restore, values: ActionValues, [, ...actions]: rea
   const { system, facts } = restore.procedure;
   const writer = system && facts.snapshot && writerOfTarget(system, restore.step.on, facts.snapshot);
   values.set(named('writer'), writer ?? '');
+  values.set(named('file_access'), '');
   const sources = new Map(staging.facts.map((fact) => [named(fact), `$(_fact ${fact})`]));
   sources.set(named('kept'), `${start}before_$(date -u +%Y%m%d_%H%M%S)_$RANDOM`);
   const lines = [...sources].flatMap(([name, source]) => (used.has(name) ? `${values.declare(name)}=${source}` : []));

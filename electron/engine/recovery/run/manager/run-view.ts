@@ -202,6 +202,7 @@ const PENDING_VALUES = {
   accounts: 'accounts of the owner',
   main_owner: 'owner in the backup',
   writer: 'owner in production',
+  file_access: 'mode and owner in production',
   encoding: 'encoding of the backup',
   form: 'folder or files',
   mode: 'mode in the backup',

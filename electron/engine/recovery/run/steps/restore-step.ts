@@ -101,7 +101,14 @@ export async function executeStageAction(
   }
   observer?.save();
   const writer = owners?.findProductionWriter(context, step) ?? '';
-  const facts = { ...input.facts, writer, ...namesOfAttempt(context, step, order), staged: folder };
+  const access = owners?.findProductionAccess(context, step) ?? '';
+  const facts = {
+    ...input.facts,
+    writer,
+    file_access: access,
+    ...namesOfAttempt(context, step, order),
+    staged: folder,
+  };
   const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
   const lines = [
     `Backup ${copy}, created ${formatUtcDateTime(madeAt)}, ${formatBytes(Number(bytes))}: ${amount}.`,
