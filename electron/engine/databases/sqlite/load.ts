@@ -22,10 +22,14 @@ const OWN_THE_FILE = [
   'set -e',
   'if [ -e "$1" ]; then like=$1; chmod "$(stat -L -c %a "$1")" "$2"; else like=$(dirname -- "$1"); fi',
   `${IF_ROOT} chown "$(stat -L -c %u:%g "$like")" "$2"; fi`,
-  // The fourth argument is the file's MODE or MODE/UID:GID in production, if that is known.
-  '[ -z "$4" ] || chmod "${4%/*}" "$2"',
-  `case $4 in */*) ${IF_ROOT} chown "\${4#*/}" "$2"; fi ;; esac`,
   '[ -z "$3" ] || chown -- "$3" "$2"',
+];
+
+/** The second argument is MODE, MODE/UID:GID or empty. The third is the target's own owner, which takes precedence. */
+const LIKE_PRODUCTION = [
+  'set -e',
+  '[ -z "$2" ] || chmod "${2%/*}" "$1"',
+  `[ -n "$3" ] || case $2 in */*) ${IF_ROOT} chown "\${2#*/}" "$1"; fi ;; esac`,
 ];
 
 /** Copies rather than moves, so an interruption cannot separate the database from its journal. */
@@ -49,6 +53,10 @@ export function intoSqlite(target: LoadTarget): StepAction[] {
     run: there(['rm', '-f', '--', fresh, ...['', '-wal', '-shm', '-journal'].map((end) => `${kept}${end}`)]),
     left: `The incomplete file ${fresh} may still exist. Delete it.`,
   };
+  const likeProduction = {
+    title: "Apply production's owner and mode, if they were measured",
+    run: there(script(LIKE_PRODUCTION, fresh, fact('file_access'), owner)),
+  };
   return [
     ...(target.mode === 'new'
       ? [requireEmpty('The database does not exist yet', there(script(COUNT_FILE, path)))]
@@ -67,10 +75,8 @@ export function intoSqlite(target: LoadTarget): StepAction[] {
         run: there(['sha256sum', '--', fresh]),
         verify: [{ title: 'The checksum matches the verified backup', stdout: { contains: fact('staged_sha256') } }],
       },
-      {
-        title: "Set the file's owner and mode",
-        run: there(script(OWN_THE_FILE, path, fresh, owner, fact('file_access'))),
-      },
+      { title: "Set the file's owner and mode", run: there(script(OWN_THE_FILE, path, fresh, owner)) },
+      ...(target.isNewHost === true ? [likeProduction] : []),
       { title: 'Save a copy of the existing database and its journal', run: there(script(KEEP_THE_FILE, path, kept)) },
     ]),
     {
