@@ -356,6 +356,8 @@ describe('a physical PostgreSQL backup', { timeout: DOWNLOAD_MS }, () => {
       'compression=gzip',
     ];
     writeFileSync(server.at('barman.conf'), `${settings.join('\n')}\n`);
+    // Barman needs its home for locks, possibly before the first WAL segment arrives.
+    server.run('mkdir', '-p', `${repository}/incoming`);
     const barman = 'barman -c barman.conf';
     takeOrders(
       server,
