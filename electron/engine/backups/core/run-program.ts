@@ -26,6 +26,7 @@ export interface ProgramRequest {
   timeoutMs?: number;
   okExitCodes?: readonly number[];
   keepBytes?: number;
+  onStdout?: (bytes: Uint8Array) => void;
 }
 
 /** Returns the outcome even if the tool failed. Throws the abort reason if the host's signal is aborted. */
@@ -42,6 +43,7 @@ export async function runProgram(host: ProgramHost, run: ProgramRequest): Promis
     ...(run.stdin === undefined ? {} : { stdin: run.stdin }),
     ...(run.timeoutMs === undefined ? {} : { timeoutMs: run.timeoutMs }),
     ...(run.keepBytes === undefined ? {} : { keepBytes: run.keepBytes }),
+    ...(run.onStdout === undefined ? {} : { onStdout: run.onStdout }),
     ...(host.signal === undefined ? {} : { signal: host.signal }),
   });
   host.signal?.throwIfAborted();

@@ -130,7 +130,7 @@ class ToolRun {
     this.#request.signal?.addEventListener('abort', abort, { once: true });
     if (this.#request.signal?.aborted === true) abort(); // The abort happened during startup.
     this.#announce();
-    const stdout = this.#pump(tool.stdout, this.#kept.stdout);
+    const stdout = this.#pump(tool.stdout, this.#kept.stdout, this.#request.onStdout);
     const stderr = this.#pump(tool.stderr, this.#kept.stderr);
     const outcomes = await Promise.race([this.#ended(), this.#letGo(tool)]);
     if (limit !== null) clearTimeout(limit);
@@ -218,7 +218,7 @@ class ToolRun {
   }
 
   /** Masks, captures, displays and stores the output, with backpressure when storage falls behind. */
-  #pump(stream: Readable, kept: CapturedBytes): StreamPump {
+  #pump(stream: Readable, kept: CapturedBytes, onBytes?: (bytes: Uint8Array) => void): StreamPump {
     const masked = this.#request.redactor.stream();
     return pumpStream(stream, masked, async (bytes) => {
       if (bytes.length === 0 || this.#fault !== null) return;
@@ -226,6 +226,7 @@ class ToolRun {
         kept.add(bytes);
         this.#request.output.write(bytes);
         this.#request.onOutput?.(bytes);
+        onBytes?.(bytes);
         await this.#request.output.ready();
       } catch (thrown) {
         this.#fail(thrown);

@@ -65,6 +65,8 @@ export interface ToolRequest {
   onSpawn?: (process: ToolProcess) => void;
   /** The buffer is reused, so copy anything that must be kept. */
   onOutput?: (bytes: Uint8Array) => void;
+  /** Like `onOutput`, but without the error output. */
+  onStdout?: ((bytes: Uint8Array) => void) | undefined;
   signal?: AbortSignal;
   /** Abort this signal to detach the tool. It keeps running, and its further output is discarded. */
   letGo?: AbortSignal;

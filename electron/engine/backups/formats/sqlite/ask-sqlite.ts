@@ -1,20 +1,13 @@
 /** Sends requests to the SQLite child process, and exposes a private SQLite file as a restored backup. */
 import { rmSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
-import { fileURLToPath } from 'node:url';
-import { EngineError } from '../../../../contract/errors.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { createTemporaryFolder } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { lastErrorLine, runProgram } from '../../core/run-program.ts';
-import { type SqliteRequest, SqliteResponse } from './sqlite-protocol.ts';
+import type { SqliteRequest, SqliteResponse } from './sqlite-protocol.ts';
+import { SqliteReader } from './sqlite-reader.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
-
-/** An integrity check reads the whole database. */
-const CHILD_MS = 30 * 60_000;
-/** Resolves to the source file in a checkout and to a bundle in the packaged app. */
-const CHILD = fileURLToPath(new URL('./sqlite-child.ts', import.meta.url));
 
 interface MadeDatabase {
   copy: string;
@@ -34,11 +27,15 @@ export async function restoreSqlite(
   make: (folder: string) => Promise<MadeDatabase>,
 ): Promise<RestoredBackup> {
   const folder = createTemporaryFolder(context.scratchDir);
-  const stop = async (): Promise<void> => rmSync(folder, { recursive: true, force: true });
+  const reader = new SqliteReader(context);
+  const stop = async (): Promise<void> => {
+    await reader.close();
+    rmSync(folder, { recursive: true, force: true });
+  };
   try {
     const { copy, notes: earlier = [], advice } = await make(folder);
     context.progress('checking database integrity');
-    const answer = await askSqlite({ ask: 'integrity', path: copy }, context);
+    const answer = await reader.ask({ ask: 'integrity', path: copy });
     if (answer.said !== 'integrity') throw new RestoreFailed(faultText(answer));
     if (answer.problems[0] !== undefined)
       throw new RestoreFailed(
@@ -46,9 +43,9 @@ export async function restoreSqlite(
       );
     const notes = [...earlier, ...answer.notes];
     return {
-      query: (sql) => rowsOf(copy, sql, context),
+      query: (sql) => rowsOf(copy, sql, reader),
       stop,
-      exported: { database: 'main', isNamed: false, write: (file, _, table) => writeCopy(copy, file, table, context) },
+      exported: { database: 'main', isNamed: false, write: (file, _, table) => writeCopy(copy, file, table, reader) },
       detail: `${how}; SQLite found no corruption`,
       ...(notes.length === 0 ? {} : { warning: summarizeNotes(notes) }),
     };
@@ -59,9 +56,9 @@ export async function restoreSqlite(
 }
 
 /** The integrity check has already checkpointed the WAL into the copy, so the main file is complete. */
-async function writeCopy(path: string, into: string, table: string | null, context: BackupContext): Promise<void> {
+async function writeCopy(path: string, into: string, table: string | null, reader: SqliteReader): Promise<void> {
   if (table === null) return copyFile(path, into);
-  const answer = await askSqlite({ ask: 'table', path, table, into }, context);
+  const answer = await reader.ask({ ask: 'table', path, table, into });
   if (answer.said !== 'rows')
     throw new InconclusiveError(
       'unsupported',
@@ -74,8 +71,8 @@ function summarizeNotes([first = '', ...others]: readonly string[]): string {
 }
 
 /** Throws QueryFailed with SQLite's error message. */
-async function rowsOf(path: string, sql: string, context: BackupContext): Promise<string> {
-  const answer = await askSqlite({ ask: 'query', path, sql }, context);
+async function rowsOf(path: string, sql: string, reader: SqliteReader): Promise<string> {
+  const answer = await reader.ask({ ask: 'query', path, sql });
   if (answer.said === 'rows') return answer.text;
   if (answer.said === 'fault' && answer.missing)
     throw new InconclusiveError(
@@ -85,22 +82,14 @@ async function rowsOf(path: string, sql: string, context: BackupContext): Promis
   throw new QueryFailed(faultText(answer));
 }
 
-/** Spawns one child process per request, so a file that crashes the library only fails that request. */
-export async function askSqlite(question: SqliteRequest, context: BackupContext): Promise<SqliteResponse> {
-  const outcome = await runProgram(context, {
-    argv: [context.nodePath, '--disable-warning=ExperimentalWarning', CHILD],
-    cwd: context.scratchDir,
-    env: { SQLITE_TMPDIR: context.scratchDir },
-    timeoutMs: CHILD_MS,
-    keepBytes: 40 * 1024 * 1024,
-    stdin: { bytes: Buffer.from(JSON.stringify(question), 'utf8') },
-  });
-  if (!outcome.ok)
-    throw new EngineError(
-      'internal',
-      `The SQLite reader process exited without a response: ${lastErrorLine(outcome)}.`,
-    );
-  return SqliteResponse.parse(JSON.parse(outcome.stdout.text));
+/** Sends a single request, to a process of its own. */
+export async function askSqlite(request: SqliteRequest, context: BackupContext): Promise<SqliteResponse> {
+  const reader = new SqliteReader(context);
+  try {
+    return await reader.ask(request);
+  } finally {
+    await reader.close();
+  }
 }
 
 export function faultText(answer: SqliteResponse): string {

@@ -1,8 +1,8 @@
 /**
- * Child process that opens one untrusted SQLite file, handles one request and exits. It always works on a copy, because
+ * Child process that opens an untrusted SQLite file anew for each line of its input. It always works on a copy, because
  * opening a WAL-mode database creates files next to it. No other backup or readiness module imports better-sqlite3.
  */
-import { readFileSync, renameSync, statSync, writeSync } from 'node:fs';
+import { createReadStream, renameSync, statSync, writeFileSync } from 'node:fs';
 import Database from 'better-sqlite3';
 import { z } from 'zod';
 import { sqlName } from '../../../../contract/quoting.ts';
@@ -249,10 +249,18 @@ function printed(value: z.infer<typeof Row>[number]): string {
   return typeof value === 'object' ? `\\x${value.toString('hex')}` : String(value);
 }
 
-let said: SqliteResponse;
-try {
-  said = answer(SqliteRequest.parse(JSON.parse(readFileSync(0, 'utf8'))));
-} catch (thrown) {
-  said = { said: 'fault', message: errorMessage(thrown), missing: isMissing(thrown) };
+function respond(line: string): SqliteResponse {
+  try {
+    return answer(SqliteRequest.parse(JSON.parse(line)));
+  } catch (thrown) {
+    return { said: 'fault', message: errorMessage(thrown), missing: isMissing(thrown) };
+  }
 }
-writeSync(1, JSON.stringify(said));
+
+// Node's readline would also split at U+2028, which JSON does not escape.
+let unread = '';
+for await (const text of createReadStream('', { fd: 0, encoding: 'utf8' })) {
+  const lines = (unread + String(text)).split('\n');
+  unread = lines.pop() ?? '';
+  for (const line of lines) writeFileSync(1, `${JSON.stringify(respond(line))}\n`);
+}
