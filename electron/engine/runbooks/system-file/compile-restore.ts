@@ -126,7 +126,7 @@ function newIdsOf({ into, isNewHost }: LoadTarget, { system }: ResolvedTargets):
 }
 
 const hasProductionOwner = (isNewHost: boolean, { system }: ResolvedTargets): boolean =>
-  isNewHost && 'compose' in (system?.snapshot ?? {});
+  isNewHost && modelOf(system?.snapshot)?.keepsOwners === true;
 
 const isNewFolder = (place?: Target): boolean => typeof place === 'object' && 'folder' in place && place.new === true;
 

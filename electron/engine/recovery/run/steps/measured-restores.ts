@@ -24,7 +24,7 @@ import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
 
-type Reference = Pick<RestoreToMeasure, 'deployment' | 'selected'>;
+export type Reference = Pick<RestoreToMeasure, 'deployment' | 'selected'>;
 
 export interface RestoreObserver extends Pick<BackupContext, 'digestsFile'> {
   see(content: OpenedContent): Promise<void>;

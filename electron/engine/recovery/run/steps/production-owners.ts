@@ -7,7 +7,8 @@ import { dataItemOfTarget } from '../../../runbooks/system-file/rebuild/data-of-
 import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
-import { comparisonOfRun } from './run-comparison.ts';
+import type { Reference } from './measured-restores.ts';
+import { modelOf, runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
 import type { RunContext } from './run-context.ts';
 import { writerOfTarget } from '../../../rebuild/folder-writer.ts';
 
@@ -21,28 +22,27 @@ interface ProductionListing {
   entries: TreeEntry[];
 }
 
-/** Returns null if the rebuild has no baseline of the target. Never throws. */
-function findListing(context: RunContext, step: StepState): ProductionListing | null {
-  return attempt(() => {
-    const { system } = runbookOf(context.runState.plan, step.plan.scope);
-    const baseline = comparisonOfRun(context, step)?.baseline()?.baseline;
-    if (system === undefined || baseline === undefined) return null;
-    const deployment = new SnapshotCatalog(context.dataDir).get(baseline.system, baseline.snapshot);
-    const item = dataItemOfTarget(system.definition, step.plan.block.at?.name ?? '', deployment);
-    if (item === null) return null;
-    const holder = deployment.data.find(({ id }) => id === item.file?.holder) ?? item;
-    const [tree] = treesOf([baseline.measurement.files], holder.id);
-    return { deployment, item, holder, entries: tree?.named ?? [] };
-  });
+/** Returns null if the target is not among the snapshot's data. */
+export function findListing(
+  context: RunContext,
+  { plan }: StepState,
+  { deployment, selected }: Reference,
+): ProductionListing | null {
+  const { system } = runbookOf(context.runState.plan, plan.scope);
+  if (system === undefined) return null;
+  const item = dataItemOfTarget(system.definition, plan.block.at?.name ?? '', deployment);
+  if (item === null) return null;
+  const holder = deployment.data.find(({ id }) => id === item.file?.holder) ?? item;
+  const [tree] = treesOf([selected.baseline.measurement.files], holder.id);
+  return { deployment, item, holder, entries: tree?.named ?? [] };
 }
 
 const hasUsableIds = ({ runState }: RunContext, { uid, gid }: TreeEntry): boolean =>
   runState.mode === 'live' || Math.max(uid, gid) < IDS_IN_REHEARSAL;
 
-/** Returns null if the rebuild has no baseline of the target, or cannot use its ids. */
-export function findProductionOwners(context: RunContext, step: StepState): FileOwners | null {
-  const listing = findListing(context, step);
-  if (listing === null || mayBeRootless(listing)) return null;
+/** Returns null if the rebuild cannot use the ids of the baseline. */
+export function findProductionOwners(context: RunContext, listing: ProductionListing): FileOwners | null {
+  if (hasShiftedIds(listing)) return null;
   const entries = listing.entries.filter((entry) => hasUsableIds(context, entry));
   // The mode of a link must not reach a file that the backup has in its place.
   return new Map(
@@ -51,12 +51,11 @@ export function findProductionOwners(context: RunContext, step: StepState): File
 }
 
 /** Returns MODE/UID:GID or MODE for a database file, or an empty string. Outside containers, accounts may get new ids. */
-export function findProductionAccess(context: RunContext, step: StepState): string {
-  const listing = findListing(context, step);
-  const entry = listing?.entries.find(({ path, type }) => type === 'file' && path === listing.item.file?.path);
-  if (listing === null || entry === undefined) return '';
+export function findProductionAccess(context: RunContext, listing: ProductionListing): string {
+  const entry = listing.entries.find(({ path, type }) => type === 'file' && path === listing.item.file?.path);
+  if (entry === undefined) return '';
   const mode = (entry.mode & 0o777).toString(8);
-  const keepsIds = listing.deployment.runtime.kind === 'compose' && !mayBeRootless(listing);
+  const keepsIds = modelOf(listing.deployment).keepsOwners && !hasShiftedIds(listing);
   return keepsIds && hasUsableIds(context, entry) ? `${mode}/${entry.uid}:${entry.gid}` : mode;
 }
 
@@ -69,8 +68,5 @@ export function findProductionWriter(context: RunContext, { plan }: StepState): 
   return snapshot === null ? '' : writerOfTarget(system, plan.block.at?.name ?? '', snapshot);
 }
 
-/** A baseline has the host's ids, but a volume of rootless Podman is restored inside its user namespace. */
-function mayBeRootless({ deployment: { runtime }, holder: { kind, path } }: ProductionListing): boolean {
-  const isPodman = runtime.kind === 'compose' && runtime.engine === 'podman';
-  return isPodman && kind === 'volume' && path?.startsWith('/var/lib/containers/') !== true;
-}
+const hasShiftedIds = ({ deployment, holder }: ProductionListing): boolean =>
+  runtimeFacts(deployment).hasShiftedIds?.(holder) === true;

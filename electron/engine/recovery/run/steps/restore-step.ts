@@ -76,9 +76,9 @@ export async function executeStageAction(
   const isFirstDown = order.needs_alive.some((name) => context.runState.dead.includes(name));
   const probing = { ...probeContextOf(context, step, attempt, signal), scratchDir: folder, progress };
   const mismatches: string[] = [];
-  const comparison = snapshotOfRebuild(context, step) && (await import('./run-comparison.ts'));
-  const observer = comparison?.observeForComparison(context, step, order);
-  const owners = comparison && (await import('./production-owners.ts'));
+  const forRebuild = snapshotOfRebuild(context, step) && (await import('./restore-reference.ts'));
+  const production = forRebuild?.loadRestoreReference(context, step, order);
+  const observer = production?.observer;
   const onOpened = async (content: OpenedContent): Promise<void> => {
     mismatches.push(...(await findMismatches(context, step, content, probing)));
     await observer?.see(content);
@@ -88,7 +88,7 @@ export async function executeStageAction(
     ...probing,
     onOpened,
     productionImages,
-    productionOwners: () => owners?.findProductionOwners(context, step) ?? null,
+    productionOwners: () => production?.owners() ?? null,
     digestsFile: observer?.digestsFile,
   });
   const input = 'outcome' in staged || mismatches.length === 0 ? staged : fail(mismatches.join(' '));
@@ -100,12 +100,10 @@ export async function executeStageAction(
     return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...faultOf(found) };
   }
   observer?.save();
-  const writer = owners?.findProductionWriter(context, step) ?? '';
-  const access = owners?.findProductionAccess(context, step) ?? '';
   const facts = {
     ...input.facts,
-    writer,
-    file_access: access,
+    writer: production?.writer ?? '',
+    file_access: production?.fileAccess ?? '',
     ...namesOfAttempt(context, step, order),
     staged: folder,
   };

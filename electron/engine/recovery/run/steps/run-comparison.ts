@@ -8,25 +8,8 @@ import { runbookOf } from '../state/plan.ts';
 import { comparisonOf, type StepState } from '../state/state.ts';
 import { rebuiltHostOf } from './rebuilt-host.ts';
 import type { RunContext } from './run-context.ts';
-import { observeRestore, readRestores, type RestoreObserver } from './measured-restores.ts';
-import type { StageRequest } from '../../../../contract/stage-request.ts';
+import { readRestores } from './measured-restores.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
-
-/** Returns null if the restored data will not be compared. Never throws. */
-export function observeForComparison(
-  context: RunContext,
-  step: StepState,
-  { backup }: StageRequest,
-): RestoreObserver | null {
-  return attempt(() => {
-    const selected = comparisonOfRun(context, step)?.baseline() ?? null;
-    if (selected === null) return null;
-    const { system, snapshot } = selected.baseline;
-    const deployment = new SnapshotCatalog(context.dataDir).get(system, snapshot);
-    return observeRestore(context, step, backup, { deployment, selected });
-  });
-}
 
 function loadRecorded({ runState, journal }: RunContext): RecordedComparison | null {
   const summary = comparisonOf(runState);

@@ -2,7 +2,7 @@
  * The pure half of a `Platform` (`platforms/platform.ts`). System files are compiled and snapshots are judged in low
  * layers and at startup, so this half does no I/O and imports almost nothing.
  */
-import type { Deployment, KubernetesNamespace, SystemdServices } from '../../../../contract/snapshot.ts';
+import type { DataItem, Deployment, KubernetesNamespace, SystemdServices } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings, SourceKind } from '../../../../contract/system.ts';
 
 export type Runtime = Deployment['runtime'];
@@ -17,6 +17,8 @@ export interface RuntimeFacts {
   startupPaths?: readonly string[];
   /** The arguments with which the read script finds a workload's container, apart from the workload's name. */
   containerLookup?: readonly string[];
+  /** Whether the data is restored inside a user namespace, where the host's ids in a baseline do not apply. */
+  hasShiftedIds?: (item: DataItem) => boolean;
   /** The networks that come back with the workloads, so their addresses are not the host's. */
   subnets?: readonly string[];
   /** The software that a new host must install, because the snapshot does not store it. */
@@ -47,6 +49,8 @@ export interface PlatformModel<Settings extends SnapshotSettings = SnapshotSetti
   software: 'image' | 'program';
   /** False if workloads use the host's accounts, packages and names, which they share with other systems. */
   hasContainers: boolean;
+  /** True if a rebuild creates each data folder with the numeric owner that it has in production. */
+  keepsOwners: boolean;
   /** True if a workload can have host names that a snapshot does not list. */
   hasAliases: boolean;
   /** True if a running workload without an image is a fault. Otherwise it needs none, or the source reports a gap. */

@@ -8,6 +8,7 @@ export const COMPOSE_MODEL: PlatformModel<SettingsOf<'compose'>, ComposeProject>
   sandbox: 'containers',
   software: 'image',
   hasContainers: true,
+  keepsOwners: true,
   hasAliases: true,
   requiresImages: true,
   nameOf: ({ compose }) => compose,
@@ -15,6 +16,9 @@ export const COMPOSE_MODEL: PlatformModel<SettingsOf<'compose'>, ComposeProject>
     definitionFiles: [...files, ...env_files],
     startupPaths: [folder, ...files, ...env_files],
     containerLookup: [engine, project],
+    // Only rootless Podman keeps its volumes elsewhere.
+    hasShiftedIds: ({ kind, path }) =>
+      engine === 'podman' && kind === 'volume' && path?.startsWith('/var/lib/containers/') !== true,
     subnets: networks.flatMap(({ subnets }) => subnets),
   }),
 };

@@ -9,6 +9,7 @@ export const KUBERNETES_MODEL: PlatformModel<SettingsOf<'kubernetes'>, Kubernete
   sandbox: 'namespace',
   software: 'image',
   hasContainers: true,
+  keepsOwners: false,
   hasAliases: false,
   requiresImages: false,
   needsToolImage: true,

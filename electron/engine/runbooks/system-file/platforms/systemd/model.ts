@@ -8,6 +8,7 @@ export const SYSTEMD_MODEL: PlatformModel<SettingsOf<'systemd'>, SystemdServices
   sandbox: 'systemd',
   software: 'program',
   hasContainers: false,
+  keepsOwners: false,
   hasAliases: false,
   requiresImages: false,
   nameOf: ({ systemd }) => systemd.join(', '),
