@@ -2,11 +2,13 @@
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { countOf, formatUtcDateTime } from '../../../contract/wording.ts';
 import type { Baseline } from '../../baselines/baseline.ts';
+import { describeDatabase } from '../../baselines/databases/compare-tables.ts';
 import type { DatabaseEntry } from '../../baselines/databases/measured.ts';
 import { describeAmount, titleOfItem } from '../../baselines/files/labels.ts';
 import { describeState } from '../../baselines/services/describe-state.ts';
 import { isMeasuredService } from '../../baselines/services/measured.ts';
 import { describeSite } from '../../baselines/sites/compare.ts';
+import { engineOf } from '../../databases/registry.ts';
 import { selectBaseline } from '../../rebuild/select-baseline.ts';
 
 const LARGEST_TABLES = 10;
@@ -28,21 +30,22 @@ function describeBaseline({ measured_at, measurement }: Baseline, { data }: Snap
     `Production on ${formatUtcDateTime(measured_at)}`,
     ...services.filter(isMeasuredService).map((service) => `Service ${service.name}: ${describeState(service)}`),
     ...sites.map((site) => `Site ${site.url}: ${describeSite(site)}`),
-    ...databases.flatMap(describeDatabase),
+    ...databases.flatMap(listTables),
     ...trees.map(
       (tree) => `${titleOfItem(tree.item)}: ${tree.incomplete === undefined ? '' : 'at least '}${describeAmount(tree)}`,
     ),
   ];
 }
 
-function describeDatabase(entry: DatabaseEntry): string[] {
+function listTables(entry: DatabaseEntry): string[] {
   if (entry.kind !== 'database') return [];
+  const { item } = engineOf(entry.engine).measuring.units;
   const largest = entry.tables
     .flatMap(({ name, rows }) => (rows === null ? [] : { name, count: Math.round(rows.estimate) }))
     .toSorted((a, b) => b.count - a.count)
     .slice(0, LARGEST_TABLES);
   return [
-    `Database ${entry.name}: ${countOf(entry.tables.length, 'table', 'tables')}`,
-    ...largest.map(({ name, count }) => `  ${name}: about ${countOf(count, 'row', 'rows')}`),
+    `Database ${entry.name}: ${describeDatabase(entry)}`,
+    ...largest.map(({ name, count }) => `  ${name}: about ${countOf(count, item, `${item}s`)}`),
   ];
 }
