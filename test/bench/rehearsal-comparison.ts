@@ -16,11 +16,17 @@ try {
   await firstSnapshot(shop);
   await shop.host.destroy();
   const rehearse = (expected: string) => shop.blackstart(['rehearse', 'shop', '--operator', 'Kim', '--json'], expected);
-  // The compared rehearsal is first, so that warm caches cannot flatter it.
-  const compared = await rehearse('"uncompared":[]');
   const baselines = baselinesFolder(shop.dataDir, 'shop');
-  renameSync(baselines, `${baselines}-unused`);
-  const plain = await rehearse('"has_baseline":false');
+  const rehearsePlain = async () => {
+    renameSync(baselines, `${baselines}-unused`);
+    const measured = await rehearse('"has_baseline":false');
+    renameSync(`${baselines}-unused`, baselines);
+    return measured;
+  };
+  // The first rehearsal only warms the caches.
+  await rehearsePlain();
+  const compared = await rehearse('"uncompared":[]');
+  const plain = await rehearsePlain();
   const percent = 100 * (compared.seconds / plain.seconds - 1);
   say(`rehearsal ${compared.seconds.toFixed(1)} s   without the comparison ${plain.seconds.toFixed(1)} s`);
   printGoal(`the comparison adds at most ${GOAL_PERCENT} % (${percent.toFixed(0)} %)`, percent <= GOAL_PERCENT);
