@@ -1,5 +1,4 @@
 // @needs hosts, docker
-// @long variant of test/hosts/total-loss.test.ts
 /** A project whose services are unusual: a failed dependency, replicas, a rare health check and an image without a shell. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
