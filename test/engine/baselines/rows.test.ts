@@ -14,7 +14,8 @@ it('shows a difference that follows more matches than a comparison can list', ()
 });
 
 it('counts the differences over the limit as one, whose id changes with them', () => {
-  const [before, after] = [400, 401].map((count) => arrangeRows(many(missing, count)).slice(-1));
+  const before = arrangeRows(many(missing, 400)).slice(-1);
+  const after = arrangeRows(many(missing, 401)).slice(-1);
   expect(effectOf(before ?? [])).toBe('not-ready');
   expect(after?.[0]?.difference?.id).not.toBe(before?.[0]?.difference?.id);
 });

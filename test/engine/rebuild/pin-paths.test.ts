@@ -1,4 +1,4 @@
-/** Tests that a rebuilt Compose project has production's paths, whoever starts it. */
+/** Tests that a rebuilt Compose project has production's paths, under any account. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -241,17 +241,16 @@ function findUnnamed(
     (before.private_digest !== after.private_digest && !isExplained)
   )
     return [{ ...unnamed, prerequisite: 'keys', name: 'A secret, an environment variable or a file' }];
-  const [old, now] = [before, after].map(({ runtime, host, images, workloads }) =>
+  const stateOf = ({ runtime, host, images, workloads }: typeof before): string =>
     JSON.stringify([
       runtime,
       host,
       images.map(({ size: _, ...image }) => image),
       // A role is inferred, so a new version of Blackstart may change it while production stays the same.
       workloads.map(({ role: _role, missing_image: _name, ...workload }) => workload),
-    ]),
-  );
+    ]);
   const name = modelOf(after).texts.otherChange;
   // A gap often comes with a named change.
   const hasNewGap = named.length === 0 && hasMoreGaps(after, before);
-  return old === now && !hasNewGap ? [] : [{ ...unnamed, prerequisite: 'config', name }];
+  return stateOf(before) === stateOf(after) && !hasNewGap ? [] : [{ ...unnamed, prerequisite: 'config', name }];
 }

@@ -27,7 +27,7 @@ function withExecuteBits(recorded: FileOwner, listed: FileOwner | undefined): Fi
  */
 export function matchOwners(production: FileOwners, recordedAt: (path: string) => FileOwner | undefined): OwnerMatcher {
   const keyOf = (folder: string, recorded: FileOwner | undefined): string => `${idsOf(recorded)}/${folder}`;
-  // The top folder of an archive often belongs to the backup job, whoever owns the content.
+  // The top folder of an archive often belongs to the backup job, not to the owner of the content.
   const inner = [...production].filter(([path]) => path !== '');
   const usual = new Map(inner.map(([path, owner]) => [keyOf(path, recordedAt(path)), owner]));
   for (const [key, siblings] of Map.groupBy(inner, ([path]) => keyOf(parentOf(path), recordedAt(path)))) {

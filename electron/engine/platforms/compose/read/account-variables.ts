@@ -1,6 +1,6 @@
 /**
  * Recovers the variables of the account that started a project, such as HOME, from the paths that it mounts. Compose
- * takes them from whoever runs it, and no environment file can override them.
+ * takes them from the current account, and no environment file can override them.
  */
 import { posix } from 'node:path';
 import type { Workload } from '../../../../contract/snapshot.ts';
