@@ -71,18 +71,21 @@ function table64(polynomial: bigint): [Uint32Array, Uint32Array] {
 
 const CASTAGNOLI = 0x82f63b78;
 
+const CASTAGNOLI_TABLE = Int32Array.from({ length: 256 }, (_, index) => {
+  let value = index;
+  for (let bit = 0; bit < 8; bit++) value = (value & 1) === 1 ? (value >>> 1) ^ CASTAGNOLI : value >>> 1;
+  return value;
+});
+
 export class Crc32c {
-  readonly #table = Uint32Array.from({ length: 256 }, (_, index) => {
-    let value = index;
-    for (let bit = 0; bit < 8; bit++) value = (value & 1) === 1 ? (value >>> 1) ^ CASTAGNOLI : value >>> 1;
-    return value >>> 0;
-  });
-  #value = 0xffffffff;
+  #value = -1;
 
   update(bytes: Uint8Array): void {
+    // V8 calls the getter of a Buffer's length in each iteration.
+    const { length } = bytes;
     let value = this.#value;
-    for (let at = 0; at < bytes.length; at++)
-      value = (value >>> 8) ^ (this.#table[(value ^ (bytes[at] ?? 0)) & 0xff] ?? 0);
+    for (let at = 0; at < length; at++)
+      value = (value >>> 8) ^ (CASTAGNOLI_TABLE[(value ^ (bytes[at] ?? 0)) & 0xff] ?? 0);
     this.#value = value;
   }
 
