@@ -1,4 +1,5 @@
 /** Network settings for the S3 client: proxy, trusted certificate authorities and timeouts. */
+import type { SecureContext } from 'node:tls';
 import type { S3ClientConfig } from '@aws-sdk/client-s3';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { networkVariablesOf } from '../../../base/platform/network-environment.ts';
@@ -21,7 +22,7 @@ export async function makeRequestHandler(
   const env = context.credentialsEnv ?? context.env;
   const [http, https] = await Promise.all([import('node:http'), import('node:https')]);
   const options = { keepAlive: true, proxyEnv: networkVariablesOf(env) };
-  const trusted = needsTls ? { ca: [await readAuthorities(env), readPrivateCa(ca)].flat() } : {};
+  const trusted = needsTls ? { secureContext: await createTrust(env, ca) } : {};
   // Node's own error message would include the proxy URL with its password.
   const agents = attempt(() => ({
     httpAgent: new http.Agent(options),
@@ -33,6 +34,15 @@ export async function makeRequestHandler(
       'HTTP_PROXY or HTTPS_PROXY is not a valid URL. Use the form http://HOST:PORT.',
     );
   return { connectionTimeout: CONNECT_MS, socketTimeout: SILENT_MS, ...agents };
+}
+
+/** Given a list of CAs instead, the agent would parse hundreds of certificates for each connection. */
+async function createTrust(
+  env: Readonly<Record<string, string | undefined>>,
+  ca: string | undefined,
+): Promise<SecureContext> {
+  const { createSecureContext } = await import('node:tls');
+  return createSecureContext({ ca: [await readAuthorities(env), readPrivateCa(ca)].flat() });
 }
 
 function readPrivateCa(path: string | undefined): string[] {
