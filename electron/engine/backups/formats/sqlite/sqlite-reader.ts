@@ -74,8 +74,10 @@ export class SqliteReader {
     const requests = new PassThrough();
     const timeout = new AbortController();
     const signal = AbortSignal.any([this.#context.signal, timeout.signal]);
+    // Stopping another program of the same check kills every process with its marker.
+    const marker = `${this.#context.marker}/sqlite`;
     const ended = runProgram(
-      { ...this.#context, redactor: UNMASKED, signal },
+      { ...this.#context, redactor: UNMASKED, signal, marker },
       {
         argv: [nodePath, '--disable-warning=ExperimentalWarning', CHILD],
         cwd: scratchDir,
