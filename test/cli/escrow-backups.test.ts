@@ -15,6 +15,10 @@ import { commandFolder, type CommandFolder } from '../support/command-folder.ts'
 import { filesWith } from '../support/secret-traces.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 import { resticInitStandIn } from '../support/restic.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
+useCheapCommitmentsStandIn();
 
 const RIGHT = 'éight grey herons';
 const WRONG = 'nine white gulls';

@@ -7,6 +7,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { commandFolder, errorOf, type CommandFolder } from '../support/command-folder.ts';
 import { flipped, horcruxParts, slip39Shares } from '../support/shares.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
+useCheapCommitmentsStandIn();
 
 const LONG = 300_000;
 let here: CommandFolder;

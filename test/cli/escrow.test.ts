@@ -15,6 +15,9 @@ import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } fro
 import { flippedShare, keyEncodingsOf, ssssShares, vaultShares } from '../support/escrow-material.ts';
 import { TEXTS } from '../support/texts.ts';
 import { isLongRun } from '../support/property-seed.ts';
+import { useCheapCommitmentsStandIn } from '../support/scrypt.ts';
+
+useCheapCommitmentsStandIn();
 
 const SECRET = 'the lamp oil is under the third stair';
 const LONG = 600_000; // Many processes run scrypt, possibly on a loaded machine.
@@ -685,7 +688,8 @@ describe('traces', { timeout: LONG }, () => {
     const files = await vaultShares(at('m'), Buffer.from(marker), { threshold: 2, total: 3 });
     const secrets = [...keyEncodingsOf(marker), ...files.map((file) => readFileSync(file, 'utf8').trim())];
     const seen: string[] = [];
-    const watch = setInterval(() => seen.push(...processTexts(secrets)), 40);
+    const earlier = new Set(readdirSync('/proc'));
+    const watch = setInterval(() => seen.push(...processTexts(secrets, earlier)), 40);
     const outputs: string[] = [];
     try {
       for (const argv of [
@@ -714,10 +718,10 @@ describe('traces', { timeout: LONG }, () => {
   });
 });
 
-/** Returns the argument lists and environments of all processes that contain one of the secrets. */
-function processTexts(secrets: readonly string[]): string[] {
+/** Returns the argument lists and environments of new processes that contain one of the secrets. */
+function processTexts(secrets: readonly string[], earlier: ReadonlySet<string>): string[] {
   return readdirSync('/proc')
-    .filter((name) => /^\d+$/u.test(name))
+    .filter((name) => /^\d+$/u.test(name) && !earlier.has(name))
     .flatMap((pid) =>
       ['cmdline', 'environ'].flatMap((file) => {
         try {

@@ -21,6 +21,7 @@ import { shellIn } from '../support/restore.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { freePort } from '../support/ssh-host.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 useCheapScryptStandIn();
 
@@ -98,26 +99,32 @@ describe('a saved runbook', { timeout: 240_000 }, () => {
     expect(await cli.live(params)).toMatchObject({ status: 1, stderr: expect.stringContaining('has no data') });
   });
 
-  it.each([
-    ['pgBackRest', pgBackRestSample],
+  // In CI, point-in-time.test.ts saves and restores a pgBackRest repository.
+  const physical = [
     ['pg_basebackup', baseBackupSample],
-  ])('restores %s as a data folder that PostgreSQL starts on', async (_, sample) => {
-    const cli = shop();
-    chmodSync(cli.folder, 0o755);
-    await sample.make(cli.folder, cli.folder);
-    const kept = await cli.save('backup');
-    expect([kept.rehearsal?.ok, kept.steps.map(({ id }) => id)]).toEqual([true, ['restore', 'start']]);
-    const run = await cli.live({ folder: join(cli.folder, 'new') });
-    expect(run.stderr).toContain('Step start requires confirmation');
-    expect(statSync(join(cli.folder, 'new/data')).mode & 0o777).toBe(0o700);
-    const postgres = join(requirePostgres({ PATH: process.env['PATH'] ?? '' }).folder, 'postgres');
-    const asOwner = process.getuid?.() === 0 ? 'chown -R postgres new && runuser -u postgres --' : '';
-    const query = "SELECT 'lamps: ' || (count(*) > 0) FROM lamps";
-    cli.write('query.sql', query);
-    expect(shellIn(cli, `${asOwner} ${postgres} --single -D new/data -c archive_mode=off shop < query.sql`)).toContain(
-      'lamps: true',
-    );
-  });
+    ['pgBackRest', pgBackRestSample],
+  ] as const;
+
+  it.each(physical.slice(0, isLongRun ? 2 : 1))(
+    'restores %s as a data folder that PostgreSQL starts on',
+    async (_, sample) => {
+      const cli = shop();
+      chmodSync(cli.folder, 0o755);
+      await sample.make(cli.folder, cli.folder);
+      const kept = await cli.save('backup');
+      expect([kept.rehearsal?.ok, kept.steps.map(({ id }) => id)]).toEqual([true, ['restore', 'start']]);
+      const run = await cli.live({ folder: join(cli.folder, 'new') });
+      expect(run.stderr).toContain('Step start requires confirmation');
+      expect(statSync(join(cli.folder, 'new/data')).mode & 0o777).toBe(0o700);
+      const postgres = join(requirePostgres({ PATH: process.env['PATH'] ?? '' }).folder, 'postgres');
+      const asOwner = process.getuid?.() === 0 ? 'chown -R postgres new && runuser -u postgres --' : '';
+      const query = "SELECT 'lamps: ' || (count(*) > 0) FROM lamps";
+      cli.write('query.sql', query);
+      expect(
+        shellIn(cli, `${asOwner} ${postgres} --single -D new/data -c archive_mode=off shop < query.sql`),
+      ).toContain('lamps: true');
+    },
+  );
 });
 
 describe('MongoDB', () => {

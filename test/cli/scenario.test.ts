@@ -13,6 +13,10 @@ import { openConsoleEngine } from '../../electron/engine/window-api/page-engine.
 import { ROOT } from '../../scripts/places.mjs';
 import { callEngine } from '../support/call-engine.ts';
 import { type CommandFolder, commandFolder, errorOf, wikiRunbook, wikiStep } from '../support/command-folder.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
+useCheapCommitmentsStandIn();
 
 const ANSWERS = join(ROOT, 'docs', 'examples', 'ransomware.yaml');
 const Shown = z.object({ plan: ExercisePlan, facts: Facts, unknown: z.array(z.string()) });

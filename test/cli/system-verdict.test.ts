@@ -25,6 +25,9 @@ import { addTill, openFolder } from '../support/till.ts';
 import { forEachPrerequisite } from '../../electron/contract/prerequisites.ts';
 import { alarmOf } from '../../electron/engine/features/nightly/alarm.ts';
 import { LOG_LINE, recordSampleComparison, sampleComparison, summaryOf } from '../support/sample-comparison.ts';
+import { useCheapScryptStandIn } from '../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const systemFile = (cli: CommandFolder): string => join(cli.folder, 'till', 'system.yaml');
 

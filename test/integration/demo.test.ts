@@ -51,13 +51,14 @@ beforeAll(async () => {
     expect(enrolled.status, enrolled.stderr).toBe(0);
   }
 });
-beforeEach(async () => {
-  await prepareSampleData(sampleOptions(material.dataDir, { now: Date.now(), fresh: true }));
-  await enroll();
-});
 afterAll(() => {
   rmSync(material.dataDir, { recursive: true, force: true });
 });
+
+async function startAfresh(): Promise<void> {
+  await prepareSampleData(sampleOptions(material.dataDir, { now: Date.now(), fresh: true }));
+  await enroll();
+}
 
 /** Enrolls newly generated shares in the demo's register, as opening the demo does. */
 async function enroll(): Promise<void> {
@@ -85,6 +86,8 @@ function flipBit(share: string): void {
 }
 
 describe('the demo', () => {
+  beforeAll(startAfresh);
+
   it('is ready, with the backup and its key verified', async () => {
     const answer = await ready();
     expect(failed(answer)).toEqual([]);
@@ -125,6 +128,7 @@ describe('the demo', () => {
 });
 
 describe('the demo fails', () => {
+  beforeEach(startAfresh);
   const backup = () => material.path('backup/shop-latest.sqlite.age');
 
   it.runIf(isLongRun)('when a byte of the backup is flipped, and suspects a corrupt backup', async () => {

@@ -10,6 +10,7 @@ import { afterAll } from 'vitest';
 const { scrypt, hash } = crypto;
 const answers = new Map<string, Buffer>();
 let isStandIn = false;
+let isStandInForKeys = false;
 let isKeyProcessUnchanged = false;
 
 /** For tests of the key process itself, such as that it writes no file. */
@@ -22,13 +23,21 @@ export function useUnchangedKeyProcess(): void {
 
 /**
  * Switches to a low scrypt cost, for test files that need many people with passphrases but test something else. Keys
- * encrypted this way cannot be decrypted in another process. Tests of people, device keys, credentials and released
- * data keep the real cost.
+ * encrypted this way cannot be decrypted in another process. Tests of device keys, credentials, commitments and
+ * released data keep the real cost.
  */
 export function useCheapScryptStandIn(): void {
   isStandIn = true;
   afterAll(() => {
     isStandIn = false;
+  });
+}
+
+/** The same for the commitments of escrowed keys, in the key processes that this worker starts. */
+export function useCheapCommitmentsStandIn(): void {
+  isStandInForKeys = true;
+  afterAll(() => {
+    isStandInForKeys = false;
   });
 }
 
@@ -52,7 +61,9 @@ function rememberingScrypt(
 
 function withPreload(args: unknown): unknown {
   if (isKeyProcessUnchanged || !Array.isArray(args) || !/escrow-child\.\w+$/u.test(String(args.at(-1)))) return args;
-  return args.toSpliced(-1, 0, `--import=${new URL('./remember-scrypt.mjs', import.meta.url).href}`);
+  const preload = new URL('./remember-scrypt.mjs', import.meta.url);
+  if (isStandInForKeys) preload.search = 'stand-in';
+  return args.toSpliced(-1, 0, `--import=${preload.href}`);
 }
 
 childProcess.spawn = new Proxy(childProcess.spawn, {

@@ -17,6 +17,9 @@ import {
 import { isApprovalSigned } from '../../../../electron/engine/audit-log/verify/approvals.ts';
 import { PYTHON } from '../../../support/python.ts';
 import { personId } from '../../../../electron/engine/audit-log/people/person-name.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const HOUR = 3_600_000;
 let folder: string;

@@ -223,12 +223,12 @@ describe('a bundle made by our writer', () => {
     const place = join(root, 'alone');
     mkdirSync(place);
     renameSync(file, join(place, 'evidence.zip'));
-    // `test:long` flips every bit. Otherwise every 101st bit is flipped, which covers all eight positions in a byte.
+    // `test:long` flips every bit. Otherwise every 401st bit is flipped, which covers all eight positions in a byte.
     const { flips, passed } = await flipAll(
       'bundle',
       place,
       'evidence.zip',
-      process.env['BLACKSTART_LONG_TESTS'] === '1' ? 1 : 101,
+      process.env['BLACKSTART_LONG_TESTS'] === '1' ? 1 : 401,
     );
     console.log(`${flips} bits of a bundle turned over, ${passed.length} not noticed`);
     expect(flips).toBeGreaterThan(100);

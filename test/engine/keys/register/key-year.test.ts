@@ -15,6 +15,10 @@ import { type CommandFolder, commandFolder, errorOf } from '../../../support/com
 import { vaultShares } from '../../../support/escrow-material.ts';
 import { ageBackup, typedPage } from '../../../support/paper-sheets.ts';
 import { runbookText, writeSystem } from '../../../support/system-folder.ts';
+import { useCheapCommitmentsStandIn, useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
+useCheapCommitmentsStandIn();
 
 const Status = EscrowView.omit({ ceremony: true }).extend({ paper_alone: PaperAlone });
 const Systems = z.object({ systems: z.array(z.object({ system: z.string(), single_points: z.array(SinglePoint) })) });
