@@ -5,7 +5,10 @@
 # EOF without a line means that the owner has died.
 read -r _ && exit
 # shellcheck disable=SC2046 # Each PID is an argument.
-[ -z "$1" ] || kill $(grep -lzxF -- "$1" /proc/[0-9]*/environ | cut -d / -f 3)
+[ -z "$1" ] || kill $({
+  grep -lzxF -- "$1" /proc/[0-9]*/environ
+  grep -lzF -- "$1/" /proc/[0-9]*/environ
+} | cut -d / -f 3)
 shift
 # The owner's servers need time to exit.
 sleep 2

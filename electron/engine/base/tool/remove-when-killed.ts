@@ -9,7 +9,7 @@ const WAIT_AND_REMOVE = scriptFile(new URL('./remove-when-killed.sh', import.met
 
 interface Leftovers {
   scratchDir: string;
-  /** On Linux, programs with this marker are killed. Steps do not set it (see `endingWhenKilled`). */
+  /** On Linux, programs with this marker or `MARKER/…` are killed. Steps do not set it (see `endingWhenKilled`). */
   marker?: string;
 }
 
