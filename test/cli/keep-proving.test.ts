@@ -313,7 +313,8 @@ it('leaves no process or restored data when the nightly run is killed', async ()
     env: { PATH: process.env['PATH'] },
     stdio: 'ignore',
   });
-  const programs = (): number[] => pidsWithMarker(`ready/wiki-restore/restores/${night.pid ?? 0}`);
+  const marker = `ready/wiki-restore/restores/${night.pid ?? 0}`;
+  const programs = (): number[] => [marker, `${marker}/sqlite`].flatMap(pidsWithMarker);
   onTestFinished(() => {
     night.kill('SIGKILL');
     for (const pid of programs()) process.kill(pid);
