@@ -12,6 +12,7 @@ import { type SqliteRequest, SqliteResponse } from './sqlite-protocol.ts';
 const REQUEST_MS = 30 * 60_000;
 /** Resolves to the source file in a checkout and to a bundle in the packaged app. */
 const CHILD = fileURLToPath(new URL('./sqlite-child.ts', import.meta.url));
+const RESPONSE_BYTES = 40 * 1024 * 1024;
 const LINE_FEED = 10;
 /** A masked stream may hold back the end of a response, so each response is masked when it is complete. */
 const UNMASKED: Redactor = { stream: () => ({ push: (bytes) => bytes, end: () => Buffer.of() }), text: String };
@@ -61,8 +62,11 @@ export class SqliteReader {
 
   #nextLine(): Promise<string> {
     const chunks: Buffer[] = [];
+    let size = 0;
     return new Promise((resolve) => {
       this.#onOutput = (bytes) => {
+        size += bytes.length;
+        if (size > RESPONSE_BYTES) throw noResponse('its output exceeded 40 MiB');
         chunks.push(Buffer.from(bytes));
         if (bytes.at(-1) === LINE_FEED) resolve(Buffer.concat(chunks).toString());
       };
