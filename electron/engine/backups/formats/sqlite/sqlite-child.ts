@@ -1,5 +1,5 @@
 /**
- * Child process that opens an untrusted SQLite file anew for each line of its input. It always works on a copy, because
+ * Child process that opens an untrusted SQLite file for each request on stdin. It always works on a copy, because
  * opening a WAL-mode database creates files next to it. No other backup or readiness module imports better-sqlite3.
  */
 import { createReadStream, renameSync, statSync, writeFileSync } from 'node:fs';
