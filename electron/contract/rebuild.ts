@@ -189,12 +189,23 @@ export type SnapshotChoice = z.infer<typeof SnapshotChoice>;
 export const KeptItem = z.object({ original: z.string(), copy: z.string() });
 export type KeptItem = z.infer<typeof KeptItem>;
 
+/** Something that stays off after a rebuild, until the operator releases it. */
+export const PausedJob = z.object({
+  name: z.string(),
+  /** A repeatable shell command for the new host, or for this laptop if the site is a cluster. */
+  release: z.string(),
+  /** When it runs, such as "daily at 06:00". */
+  schedule: z.string().optional(),
+  /** Set if it writes backups. `destination` has no password, and is null if it is not known. */
+  backup: z.object({ destination: z.string().nullable() }).optional(),
+});
+export type PausedJob = z.infer<typeof PausedJob>;
+
 /** What remains to be done when the new site has passed its health check. */
 export const SiteHandover = z.object({
   /** `old` is empty if the old address is not known, and `new` if it must be removed. */
   dns: z.array(z.object({ name: z.string(), type: z.enum(['A', 'AAAA', 'CNAME']), old: z.string(), new: z.string() })),
-  /** `release` is a shell command for the new host, or for this laptop if the site is a cluster. */
-  paused: z.array(z.object({ name: z.string(), release: z.string() })),
+  paused: z.array(PausedJob),
   /** Omitted if nothing was replaced. */
   kept: z.array(KeptItem).optional(),
   action_items: z.array(z.string()),
