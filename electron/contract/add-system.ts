@@ -18,6 +18,8 @@ export const ScanRequest = z.strictObject({
   name: Text,
   /** The Compose project, systemd services or namespace, if the source has several. */
   select: z.array(Text),
+  /** Selects everything that is not a system yet. `name` and `select` are then not used. */
+  all: z.boolean().optional(),
   into: Text,
   via: Text,
   identity: Text,

@@ -1,5 +1,6 @@
 /** The overview of all systems that the Home screen shows. */
 import { z } from 'zod';
+import { ServerStatus } from './not-protected.ts';
 import { IncidentView } from './incident-view.ts';
 import { RunSummary } from './run/summary.ts';
 import { ExerciseKind, ActionItemStatus, ProofLevel } from './vocabulary.ts';
@@ -97,6 +98,8 @@ export const HomeView = z.object({
   }),
   kit_status: KitStatus.optional(),
   systems: z.array(SystemRow), // the user's own systems, without the examples
+  /** The scanned servers of those systems, with what else runs there. */
+  servers: z.array(ServerStatus).optional(),
   /** Whether the printed recovery plan is current. */
   plan: PlanStatus.optional(),
   ...UnloadedRunbooks.partial().shape,

@@ -1,0 +1,44 @@
+/** What runs on a server, belongs to no system, and would be lost with the server. */
+import { z } from 'zod';
+
+export const NOT_PROTECTED = 'Not protected';
+
+export const UnprotectedItem = z.object({
+  /** HOST, or HOST:PORT unless SSH uses port 22. */
+  server: z.string(),
+  /** Stable between scans, such as project:wiki, service:agent.service or port:9000. */
+  id: z.string(),
+  /** For example "Compose project wiki" or "port 9000". */
+  title: z.string(),
+  /** The evidence, as a sentence. */
+  detail: z.string(),
+  /** When a scan first listed it. */
+  since: z.string(),
+  /** Why a person has decided that it needs no protection. */
+  ignored: z.string().nullable(),
+});
+export type UnprotectedItem = z.infer<typeof UnprotectedItem>;
+
+export const ServerStatus = z.object({
+  server: z.string(),
+  /** The options of `system add` that log in to it. */
+  login: z.object({ from: z.string(), via: z.string(), identity: z.string(), sudo: z.boolean() }),
+  /** Null if no scan has succeeded. */
+  scanned_at: z.string().nullable(),
+  /** Why the lists may be incomplete or outdated. */
+  problems: z.array(z.string()),
+  not_protected: z.array(UnprotectedItem),
+  ignored: z.array(UnprotectedItem),
+});
+export type ServerStatus = z.infer<typeof ServerStatus>;
+
+const MAX_NAMED = 8;
+
+/** Returns one sentence for each server that has such items. */
+export function describeUnprotected(servers: readonly ServerStatus[]): string[] {
+  return servers.flatMap(({ server, not_protected: items }) => {
+    const titles = items.slice(0, MAX_NAMED).map(({ title }) => title);
+    const more = items.length > MAX_NAMED ? ` and ${items.length - MAX_NAMED} more` : '';
+    return items.length === 0 ? [] : `${NOT_PROTECTED} on ${server}: ${titles.join(', ')}${more}.`;
+  });
+}
