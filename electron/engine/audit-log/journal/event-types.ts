@@ -44,6 +44,8 @@ const BY_TOPIC = {
   program: ['changing', 'changed'],
   snapshot: ['storing', 'refreshed', 'accepted', 'removing', 'rehearsed', 'unrehearsed'],
   baseline: ['storing', 'removing'],
+  inventory: ['ignored', 'reopened'],
+  access: ['installing'],
   difference: ['accepted', 'reopened'],
   escrow: [
     'printing',

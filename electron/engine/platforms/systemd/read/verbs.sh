@@ -32,20 +32,6 @@ any_name() {
   printf ' )'
 }
 
-do_systemd() {
-  [ -d /run/systemd/system ] && systemctl --version
-}
-
-do_units() {
-  kinds=--type=service,socket,timer,path,target
-  shown=Id,Description,LoadState,ActiveState,UnitFileState,FragmentPath,SourcePath,Type,User
-  shown=$shown,Triggers,Requires,Wants,BindsTo,PartOf,After
-  {
-    systemctl list-units "$kinds" --all --plain --no-legend --full
-    systemctl list-unit-files "$kinds" --no-legend --full
-  } | awk '$1 !~ /@\./ { print $1 }' | sort -u | xargs -r -d '\n' systemctl show --property="$shown" --
-}
-
 do_unit() {
   unit "$1"
   shown=DropInPaths,NeedDaemonReload,MainPID,Group,SupplementaryGroups,DynamicUser,AmbientCapabilities,Environment
@@ -72,14 +58,6 @@ do_process() {
   for process in $(unit_members "$1") $pid; do
     find "/proc/$process/fd" -mindepth 1 -printf 'open %M %l\n' 2>/dev/null
   done | sort -u
-}
-
-# Prints the type, inode and address of each listening socket.
-do_sockets() {
-  cd /proc/net || return
-  awk '$4 == "0A" { print "tcp", $10, $2 }' tcp tcp6
-  awk '$4 == "07" { print "udp", $10, $2 }' udp udp6
-  awk '$4 == "00010000" && $8 ~ /^\// { print "unix", $7, $8 }' unix
 }
 
 # Prints the lines of a proxy's configuration that name a site or an upstream server.
@@ -138,17 +116,6 @@ do_trace() {
 
 do_interpreter() {
   [ -f "$1" ] && [ -x "$1" ] && head -c 200 -- "$1" | sed -n '1s/^#! *//p'
-}
-
-# Prints the packages that own the paths.
-do_owners() {
-  if [ -s /var/lib/dpkg/status ]; then
-    dpkg-query --search -- "$@"
-    return
-  fi
-  for path; do
-    name=$(rpm -qf --queryformat '%{NAME}, ' -- "$path") && printf '%s: %s\n' "${name%, }" "$path"
-  done
 }
 
 do_packages() {

@@ -65,6 +65,7 @@ const CAPABILITIES = SERVER_ENGINES.map(({ id }) => `database:${id}`);
 const GUARDS = scriptFile(new URL('./guards.sh', import.meta.url));
 const FILE_VERBS = scriptFile(new URL('./file-verbs.sh', import.meta.url));
 const TREE_VERBS = scriptFile(new URL('../measure/files/verbs.sh', import.meta.url));
+const SERVER_VERBS = scriptFile(new URL('./server-verbs.sh', import.meta.url));
 const SERVE = scriptFile(new URL('./serve.sh', import.meta.url));
 
 export function subjectDigest({ variables }: Subject): string {
@@ -76,7 +77,7 @@ const asLines = (values: readonly string[] = []): string => values.filter((value
 
 /** @param scope Null for an ordinary login, which can read everything anyway. */
 export function readScript(subject: Subject, scope: ReadScope | null): string {
-  const code = [GUARDS, DATABASE_SCRIPTS, FILE_VERBS, TREE_VERBS, subject.verbs, SERVE].join('\n\n');
+  const code = [GUARDS, DATABASE_SCRIPTS, FILE_VERBS, TREE_VERBS, SERVER_VERBS, subject.verbs, SERVE].join('\n\n');
   const verbs = code.match(/(?<=^do_)\w+(?=\(\))/gmu) ?? [];
   const variables = {
     ...subject.variables,
