@@ -16,7 +16,7 @@ const LAYERS = [
   ['backups', 'recognise applications parts consistency comparison tree read judge open verify plan restore key-trial'],
   ['baselines', ''],
   ['checks', 'readiness restore-test'],
-  ['snapshots', 'compose-file store checks inventory sources'],
+  ['snapshots', 'compose-file store links checks inventory sources'],
   ['sandbox', ''],
   ['rebuild', ''],
   ['platforms', ''],

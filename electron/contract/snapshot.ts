@@ -3,6 +3,7 @@
  * stored in clear, so no field may contain a secret, a command line or the content of a configuration file.
  */
 import { z } from 'zod';
+import { Links } from './links.ts';
 import { Prerequisite } from './prerequisites.ts';
 import { Id } from './scalars.ts';
 import { ServerProduct, DatabaseId } from './databases.ts';
@@ -326,6 +327,8 @@ export const Deployment = z.object({
   data: many(DataItem),
   database_servers: many(DatabaseServer),
   gaps: many(SnapshotGap),
+  /** Missing in a cluster, and in the snapshots of earlier releases. */
+  links: Links.optional(),
 });
 export type Deployment = z.infer<typeof Deployment>;
 

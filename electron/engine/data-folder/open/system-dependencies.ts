@@ -1,9 +1,12 @@
 /** The dependencies between the user's own systems. */
 import { EngineError } from '../../../contract/errors.ts';
 import { type Dependencies, findCycleThrough } from '../../../contract/recovery-order.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { dependenciesOfRunbooks } from '../../runbooks/format/lint/dependency-rules.ts';
+import { linkStoredSystems } from '../../snapshots/links/stored-links.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { RunbookLibrary } from './runbook-library.ts';
 import { refuseCycle } from '../../recovery/incident/recovery-order.ts';
 
@@ -11,6 +14,13 @@ type Library = Pick<RunbookLibrary, 'list'>;
 
 export const readDependencies = (library: Library): Dependencies =>
   dependenciesOfRunbooks(ownRunbooksIn(library.list()));
+
+/** Adds the dependencies that the latest snapshots show to those in the system files. */
+export function dependenciesInUse(dataDir: string, runbooks: readonly Runbook[]): Dependencies {
+  const linked = linkStoredSystems(new SnapshotCatalog(dataDir), runbooks);
+  const declared = [...dependenciesOfRunbooks(runbooks)];
+  return new Map(declared.map(([system, names]) => [system, linked.get(system)?.depends_on ?? names]));
+}
 
 /** Returns the systems that `system` could depend on. */
 export const listOtherSystems = (library: Library, system: string): string[] =>

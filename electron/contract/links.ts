@@ -1,0 +1,86 @@
+/** What a system needs from outside itself. This is part of a snapshot's clear manifest, so it has only names and addresses. */
+
+import { z } from 'zod';
+
+export const LINK_LIMITS = { entries: 200, text: 1_024 } as const;
+
+const Text = z.string().max(LINK_LIMITS.text);
+const many = <T extends z.ZodType>(item: T) => z.array(item).max(LINK_LIMITS.entries);
+const Port = z.int().min(0).max(65_535);
+
+/** The project and the service are empty for a container that Compose did not create. */
+const InContainer = z.object({ container: Text, project: Text, service: Text });
+
+export const Location = z.union([
+  InContainer,
+  z.object({ unit: Text }),
+  /** A process that no unit has started. The name is empty if the login could not see it. */
+  z.object({ program: Text }),
+  /** Another host, with the IP addresses that production resolved its name to. */
+  z.object({ host: Text, port: Port.nullable(), addresses: many(Text) }),
+]);
+export type Location = z.infer<typeof Location>;
+
+export const ProxiedUrl = z.object({
+  /** As users enter it. */
+  url: Text,
+  /** The IP address that the proxy listens on, or empty for all. */
+  address: Text,
+  workload: Text,
+});
+export type ProxiedUrl = z.infer<typeof ProxiedUrl>;
+
+export const Need = z.object({
+  kind: z.enum(['database', 'proxy', 'service']),
+  /** The container, unit, program or host. */
+  name: Text,
+  at: Location,
+  /** Strongest first. A `network` only orders the recovery. A `port` is a possible proxy whose routes are unknown. */
+  found_by: z.enum(['route', 'request', 'setting', 'connection', 'network', 'port']),
+  routes: many(ProxiedUrl),
+  /** The web ports of a possible proxy. */
+  ports: many(Port),
+  /** The site files and certificates of a proxy on the host. */
+  files: many(Text),
+  /** The variables or files that name it. */
+  settings: many(Text),
+  /** Empty if the settings name none. */
+  databases: many(Text),
+});
+export type Need = z.infer<typeof Need>;
+
+/** A proxy of the system that forwards to something outside it. */
+export const SharedProxy = z.object({
+  workload: Text,
+  at: Location,
+  /** What it serves without any other system. */
+  own_urls: many(Text),
+  /** The outside host names without which it does not start. */
+  static_upstreams: many(Text),
+  /** The proxy's own certificate authority. `path` is its root certificate, as the workload sees it. */
+  authority: z.object({ chain: z.string().max(16_384), path: Text, names: many(Text) }).optional(),
+});
+export type SharedProxy = z.infer<typeof SharedProxy>;
+
+export const Links = z.object({
+  needs: many(Need),
+  proxies: many(SharedProxy),
+  /** The system's own proxies whose routes could not be read. */
+  unread_proxies: many(Text),
+  /** Its containers that Compose did not create. */
+  containers: many(Text),
+});
+export type Links = z.infer<typeof Links>;
+
+export const NO_LINKS: Links = { needs: [], proxies: [], unread_proxies: [], containers: [] };
+
+export const needsOf = ({ links }: { links?: Links | undefined }): Need[] => links?.needs ?? [];
+
+export const proxiedUrlsOf = (deployment: { links?: Links | undefined }): ProxiedUrl[] =>
+  needsOf(deployment).flatMap(({ routes }) => routes);
+
+export const portOfUrl = (url: URL): number => Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+
+export function createNeed(fields: Pick<Need, 'kind' | 'name' | 'at' | 'found_by'> & Partial<Need>): Need {
+  return { routes: [], ports: [], files: [], settings: [], databases: [], ...fields };
+}

@@ -1,0 +1,66 @@
+/** The messages about what a system needs from others. */
+
+import type { Need } from '../../../contract/links.ts';
+import { joinWithAnd, systemName } from '../../../contract/wording.ts';
+
+const MAX_NAMES = 6;
+
+function listNames(names: readonly string[]): string {
+  const rest = names.length - MAX_NAMES;
+  return joinWithAnd(rest > 0 ? [...names.slice(0, MAX_NAMES), `${rest} more`] : names);
+}
+
+/** The key in `snapshot.exclude` that says that the system works without it. */
+export const exclusionOf = ({ kind, name }: Need): string => `${kind}:${name}`;
+
+function titleOf({ at }: Need): string {
+  if ('container' in at) return `the container ${at.container}`;
+  if ('host' in at) return at.host === '' ? 'another host' : `the host ${at.host}`;
+  return `${'unit' in at ? at.unit : at.program || 'an unidentified program'} on the host`;
+}
+
+function describeUse(need: Need): string {
+  const { kind, routes, databases, settings } = need;
+  const title = titleOf(need);
+  if (kind === 'proxy')
+    return `Users reach ${listNames(routes.map(({ url }) => url)) || 'this system'} through ${title}`;
+  const source = settings.length === 0 ? '' : ` (${listNames(settings)})`;
+  if (kind === 'service') return `This system uses ${title}${source}`;
+  const noun = databases.length > 1 ? 'databases' : 'database';
+  const what = databases.length === 0 ? 'a database' : `the ${noun} ${listNames(databases)}`;
+  return `This system uses ${what} ${'host' in need.at ? 'on' : 'in'} ${title}${source}`;
+}
+
+function describeFix({ at }: Need): string {
+  if ('container' in at) return `Add ${at.project || at.container} as a system.`;
+  if ('host' in at) return 'Add that server.';
+  if ('unit' in at) return `Add ${at.unit} as a system.`;
+  return at.program === ''
+    ? 'To identify it, log in as root, or set "sudo: true" for the host.'
+    : `Run ${at.program} as a systemd service, add that as a system, and refresh this one.`;
+}
+
+const orExclude = (need: Need, condition: string): string =>
+  `If ${condition}, add "${exclusionOf(need)}" to "snapshot.exclude".`;
+
+export function describeCovered(need: Need, system: string): string {
+  if (need.found_by === 'network') return `This system shares a network with the database of ${systemName(system)}.`;
+  return `${describeUse(need)}, which the system ${systemName(system)} recovers.`;
+}
+
+export function describeUnprotected(need: Need): string {
+  const sentences = [`${describeUse(need)}, which no system protects.`];
+  if (need.files.length > 0) sentences.push(`A rebuild would lack ${listNames(need.files)}.`);
+  sentences.push(describeFix(need));
+  if ('host' in need.at) sentences.push(orExclude(need, 'it is a managed database'));
+  if (need.kind === 'service') sentences.push(orExclude(need, 'this system works without it'));
+  return sentences.join(' ');
+}
+
+export const describeExcluded = (need: Need, system: string, item: string): string =>
+  `${describeUse(need)}, but the system ${systemName(system)} excludes ${item}. Add a backup for it there.`;
+
+export function describeUnconfirmed(need: Need, isProtected: boolean): string {
+  const fix = isProtected ? 'To test the route, add a health check with the public URL.' : describeFix(need);
+  return `Users may reach this system through ${titleOf(need)}, whose routes are unknown. ${fix} ${orExclude(need, 'they do not')}`;
+}

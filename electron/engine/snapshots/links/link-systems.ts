@@ -1,0 +1,136 @@
+/** Matches what each system needs with the other systems. No side effects. */
+
+import { Need, needsOf, portOfUrl, proxiedUrlsOf } from '../../../contract/links.ts';
+import { dependsOnAll, type Dependencies } from '../../../contract/recovery-order.ts';
+import type { SnapshotCertificate } from '../../../contract/snapshot.ts';
+import {
+  describeCovered,
+  describeExcluded,
+  describeUnconfirmed,
+  describeUnprotected,
+  exclusionOf,
+} from './describe-need.ts';
+import { isProvidedBy, type Provider } from './provides.ts';
+
+export interface LinkedSystem {
+  system: string;
+  deployment: Provider;
+  depends_on?: readonly string[] | undefined;
+  /** The keys of `snapshot.exclude`. */
+  excluded?: readonly string[] | undefined;
+  /** The URL of its health check. */
+  healthUrl?: string | undefined;
+}
+
+export interface UnmetNeed {
+  need: Need;
+  text: string;
+  /** It is `unknown` if the need is not certain, or if somebody else may protect it. */
+  outcome: 'fail' | 'unknown';
+  prerequisite: 'backups' | 'config';
+  /** The host of an outside database. */
+  next_server?: string;
+}
+
+export interface SystemLinks {
+  /** Those of the system file, then the ones that were found. The latter never add a cycle. */
+  depends_on: string[];
+  /** Its URLs at the proxies of other systems. */
+  addresses: string[];
+  /** Those of its proxies. */
+  certificates: SnapshotCertificate[];
+  covered: { need: Need; system: string; text: string }[];
+  unmet: UnmetNeed[];
+}
+
+interface Match {
+  client: LinkedSystem;
+  need: Need;
+  provider: LinkedSystem | undefined;
+}
+
+type Provides = (need: Need, client: LinkedSystem, provider: LinkedSystem) => boolean;
+
+const providesNow: Provides = (need, client, provider) => isProvidedBy(need, client.deployment, provider.deployment);
+
+/** Without a proxy that is known to serve the system, its users would find a closed port. */
+export function isExcludedNeed(need: Need, excluded: readonly string[]): boolean {
+  if (need.kind === 'proxy' && need.found_by !== 'port') return false;
+  return excluded.includes(exclusionOf(need));
+}
+
+const countApplications = ({ deployment }: LinkedSystem): number =>
+  deployment.workloads.filter(({ role }) => role === 'application').length;
+
+export function linkSystems(systems: readonly LinkedSystem[], provides = providesNow): Map<string, SystemLinks> {
+  // A server on the host can also be part of an application's system. Its own system is preferred.
+  const candidates = systems.toSorted((a, b) => countApplications(a) - countApplications(b));
+  const matches = systems.flatMap((client) =>
+    needsOf(client.deployment)
+      .filter((need) => !isExcludedNeed(need, client.excluded ?? []))
+      .map((need): Match => {
+        const provider = candidates.find((other) => other !== client && provides(need, client, other));
+        return { client, need, provider };
+      }),
+  );
+  const graph = orderSystems(systems, matches);
+  return new Map(
+    systems.map(({ system, deployment }) => {
+      const own = matches.filter(({ client }) => client.system === system);
+      const proxies = own.flatMap(({ need, provider }) => (need.kind === 'proxy' ? (provider ?? []) : []));
+      const links: SystemLinks = {
+        depends_on: [...(graph.get(system) ?? [])],
+        addresses: proxiedUrlsOf(deployment).map(({ url }) => url),
+        certificates: proxies.flatMap((proxy) => proxy.deployment.certificates),
+        covered: own.flatMap(toCovered),
+        unmet: own.flatMap((match) => findUnmet(match) ?? []),
+      };
+      return [system, links];
+    }),
+  );
+}
+
+/** Where two systems need each other, a database comes first, then a proxy. A guess comes last. */
+function rankOf({ need }: Match): number {
+  const kinds = Need.shape.kind.options;
+  return need.found_by === 'network' || need.found_by === 'port' ? kinds.length : kinds.indexOf(need.kind);
+}
+
+function orderSystems(systems: readonly LinkedSystem[], matches: readonly Match[]): Dependencies {
+  const graph = new Map(systems.map(({ system, depends_on: declared }) => [system, [...new Set(declared)]]));
+  for (const { client, provider } of matches.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+    const own = graph.get(client.system) ?? [];
+    if (provider === undefined || own.includes(provider.system)) continue;
+    if (!dependsOnAll(graph, provider.system).has(client.system)) own.push(provider.system);
+  }
+  return graph;
+}
+
+function toCovered(match: Match): SystemLinks['covered'] {
+  const { need, provider } = match;
+  if (provider === undefined || findUnmet(match) !== null) return [];
+  return [{ need, system: provider.system, text: describeCovered(need, provider.system) }];
+}
+
+function findUnmet({ client, need, provider }: Match): UnmetNeed | null {
+  const about = { need, prerequisite: need.kind === 'database' ? 'backups' : 'config' } as const;
+  if (need.found_by === 'network') return null;
+  if (need.found_by === 'port') {
+    const url = URL.parse(client.healthUrl ?? '');
+    // A tunnel has no port on the server that a health check could use.
+    const isTested = need.ports.length === 0 || (url !== null && need.ports.includes(portOfUrl(url)));
+    if (provider !== undefined && isTested) return null;
+    return { ...about, outcome: 'unknown', text: describeUnconfirmed(need, provider !== undefined) };
+  }
+  if (provider === undefined) {
+    const text = describeUnprotected(need);
+    if (!('host' in need.at)) return { ...about, outcome: 'fail', text };
+    return { ...about, outcome: 'unknown', text, ...(need.at.host === '' ? {} : { next_server: need.at.host }) };
+  }
+  const lost = provider.deployment.data.find(
+    ({ id, kind, name }) => kind === 'database' && need.databases.includes(name) && provider.excluded?.includes(id),
+  );
+  return lost === undefined
+    ? null
+    : { ...about, outcome: 'fail', text: describeExcluded(need, provider.system, lost.id) };
+}
