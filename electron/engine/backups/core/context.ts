@@ -14,6 +14,7 @@ import type { ProgressTracker } from './track-progress.ts';
 import type { ProductionImages } from '../servers/production-image.ts';
 import type { ContentOrigin } from './content-origin.ts';
 import type { FileOwners } from './restored-files.ts';
+import type { SharedReads } from './shared-reads.ts';
 
 /** A backup, or one nested in it. It is only valid until the callback that receives it returns. */
 export interface OpenedContent {
@@ -37,6 +38,8 @@ export interface OpenedContent {
 export interface RestoreScope {
   system: string;
   paths: readonly string[];
+  /** Those that other systems restore from the same backup. */
+  ofOthers?: readonly string[];
 }
 
 export interface BackupContext {
@@ -78,6 +81,8 @@ export interface BackupContext {
   placeholderSizes?: ReadonlyMap<string, number> | undefined;
   /** If set, a fault outside these paths does not affect the verdict. */
   scope?: RestoreScope | undefined;
+  /** Set if other tests may need the same repository. */
+  reads?: SharedReads | undefined;
   /** Called for the backup and for each nested backup that is opened. */
   onOpened?: ((content: OpenedContent) => Promise<void>) | undefined;
   /** Used if this laptop has no server that matches the backup. */

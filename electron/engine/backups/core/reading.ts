@@ -71,6 +71,11 @@ export class Reading {
     Object.assign(this.facts, facts);
   }
 
+  /** Takes over what another read of the same restore point has found. */
+  adopt({ label, levels, facts, timing, remarks }: Reading): void {
+    Object.assign(this, structuredClone({ label, levels, facts, timing, remarks }));
+  }
+
   /** Records where the backup was restored, and the limits of that test. */
   noteServer({ isIsolated, productionImage, note }: RestoredBackup): void {
     if (isIsolated !== undefined) this.note({ server_isolated: isIsolated });

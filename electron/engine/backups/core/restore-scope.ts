@@ -26,6 +26,13 @@ export function scopeOf(check: Check, { system }: Pick<Runbook, 'system'>): Rest
   return { system: system.definition.system, paths: [...new Set(paths)] };
 }
 
+/** @param checks The backup checks of other systems. */
+export function pathsRestoredBy(checks: readonly ProbeOf<'backup'>[], at: string): string[] {
+  return checks
+    .filter((check) => check.at === at)
+    .flatMap(({ restores = [] }) => restores.map(({ only = '' }) => only));
+}
+
 const parentsOf = (only: string): string[] =>
   [...only.matchAll(/(?<=[^./])\//gu)].map(({ index }) => only.slice(0, index));
 

@@ -41,6 +41,8 @@ export interface RestoredFiles {
   owners?(): Promise<FileOwners>;
   /** Regular files, sorted by name. Links, devices and pipes are excluded. */
   readonly list: readonly RestoredFile[];
+  /** The paths that were not restored, because only root can create them. */
+  readonly needsRoot?: readonly string[];
   /** Maps each symlink to its target. */
   links(): ReadonlyMap<string, string>;
   /** Includes empty folders if the backup records them. */

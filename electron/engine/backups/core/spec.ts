@@ -10,9 +10,15 @@ export type BackupSpec = ProbeOf<'backup'> & {
    * Set if `at` is a single backup selected from a listing. Its name in that listing is used to date it consistently.
    */
   listedAs?: string | undefined;
+  /** When the restore points of that listing were created. A schedule is checked against them. */
+  listedTimes?: readonly number[] | undefined;
   /** Makes a listing also read which times the WAL archive covers. */
   wantsCoverage?: boolean;
 };
+
+/** Returns true if a listing has selected one restore point of a repository, so that `stanza` has done its job. */
+export const isListed = ({ listedAs, restore }: BackupSpec): boolean =>
+  listedAs !== undefined && listedAs === restore?.set;
 
 /** Secret name of the backup's passphrase or key. */
 export const BACKUP_SECRET = 'backup_key';

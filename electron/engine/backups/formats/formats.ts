@@ -75,3 +75,6 @@ export function detectEngine(head: Buffer): BackupEngine | null {
     ENGINES.find((engine) => FORMATS[engine].marks[mark]?.test(text));
   return find('bytes') ?? find('weakBytes') ?? null;
 }
+
+export const isFileRepository = (engine: BackupEngine | null): boolean =>
+  engine !== null && repositoryOf(engine) !== null && FORMATS[engine].content.isFiles === true;

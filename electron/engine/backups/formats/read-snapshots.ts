@@ -135,7 +135,8 @@ async function readLatest(
   if (reader.check !== undefined) {
     reading.begin('intact');
     context.progress('verifying the repository');
-    await reader.check();
+    if (context.reads?.intact.has(spec.at) !== true) await reader.check();
+    context.reads?.intact.add(spec.at);
     reading.set('intact', intact);
     if (!reading.wants('restored')) return;
   }

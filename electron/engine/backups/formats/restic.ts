@@ -385,11 +385,15 @@ async function askStats(
 /** Reads and authenticates every byte of every pack. */
 async function check({ call, spec, context, reading }: RepositoryTask): Promise<LevelResult> {
   reading.begin('intact');
-  context.progress('verifying all packs in the repository');
-  const outcome = await call(context, 'check', '--read-data');
-  return outcome.ok
-    ? levelVerified('restic check --read-data', 'all packs were read and match their checksums')
-    : classifyResticError(spec, outcome, 'the repository cannot be opened', 'restic check --read-data');
+  const address = `${spec.endpoint ?? ''} ${spec.at}`;
+  if (context.reads?.intact.has(address) !== true) {
+    context.progress('verifying all packs in the repository');
+    const outcome = await call(context, 'check', '--read-data');
+    if (!outcome.ok)
+      return classifyResticError(spec, outcome, 'the repository cannot be opened', 'restic check --read-data');
+    context.reads?.intact.add(address);
+  }
+  return levelVerified('restic check --read-data', 'all packs were read and match their checksums');
 }
 
 /** Treats a restic error as a repository fault, unless it is a network, local disk or permission problem. */
@@ -467,14 +471,11 @@ async function restoreSnapshot(repository: RepositoryTask, newest: Snapshot): Pr
   if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
   const owners = async () =>
     isRoot() ? ownersWithAttributes(target, context) : ownersInPass(repository.passOver(newest), context);
-  const files = { ...filesInFolder(target), owners };
+  const files = { ...filesInFolder(target), owners, needsRoot: forbidden };
   reading.noteRestoreRate(start, reading.facts.size ?? 0);
   if (files.list.length === 0)
     return reading.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no files'));
   const detail = `${pluralize(files.list.length, 'file', 'files')} into a folder, verified against the repository`;
-  const result = levelVerified('restic restore --verify', detail);
-  if (forbidden[0] !== undefined)
-    result.warning = `Restoring ${forbidden[0]}${forbidden.length === 1 ? '' : ` and ${forbidden.length - 1} more`} requires root (device files, for example). Run as root to test these files`;
-  reading.set('restored', result);
+  reading.set('restored', levelVerified('restic restore --verify', detail));
   await repository.use({ path: null, restored: { query: (question) => queryFolder(files, question), files } });
 }

@@ -33,6 +33,7 @@ import { tryKey } from './try-key.ts';
 import { EVERY_PATH, filterForFiles, type PathFilter } from '../core/restore-scope.ts';
 import type { ContentOrigin } from '../core/content-origin.ts';
 import { type Enclosure, originOf } from './origin-of.ts';
+import { matchesPath } from '../names/selection.ts';
 
 const BLOCK_BYTES = 4096;
 
@@ -187,6 +188,14 @@ async function askQueries(
   return { answers, leftOut };
 }
 
+interface OpenedPart {
+  tree: BackupNode;
+  counts: Tally['counts'];
+}
+
+/** Tests that share a read get the same files. They need not load the dumps of other systems again. */
+const OPENED_PARTS = new WeakMap<RestoredFiles, Map<string, OpenedPart>>();
+
 /** Parts that are not judged are still counted, because all systems share the stored counts of a backup. */
 async function openInner(opening: Opening, files: RestoredFiles, isJudged: PathFilter): Promise<PartNode[]> {
   const { context, request, taker, depth, opened, above, madeMs, isInScope } = opening;
@@ -199,22 +208,34 @@ async function openInner(opening: Opening, files: RestoredFiles, isJudged: PathF
       above,
     );
   const list = async () => [...files.list, ...((await context.lfsStore?.list()) ?? [])];
+  const known = OPENED_PARTS.get(files) ?? new Map<string, OpenedPart>();
+  OPENED_PARTS.set(files, known);
+  const isOfOthers = (name: string): boolean =>
+    !isJudged(name) && context.scope?.ofOthers?.some((only) => matchesPath(only, `${above}${name}`)) === true;
   const open: PartOpener['open'] = async (spec, found) => {
     const { name, mtimeMs } = found;
+    const key = JSON.stringify([name, spec.stanza]);
+    const earlier = known.get(key);
+    if (earlier !== undefined && isOfOthers(name)) {
+      tally?.counts.parts.push(earlier.counts);
+      return earlier.tree;
+    }
     const enclosure = { outer: opening.origin, found };
+    const partTally = tally?.part(context.redactor.text(toDisplayName(name)));
     const { tree, inventory } = await openBackup(
       spec,
       { ...context, hidesData: true, streamsFiles: true, lfsStore: { isPart: true, list } },
       {
         name,
         isOneOfSeveral: true,
-        tally: tally?.part(context.redactor.text(toDisplayName(name))),
+        tally: partTally,
         wantedPaths,
         restoredPaths,
       },
       { depth: depth + 1, opened, above: `${above}${name}/`, madeMs, isInScope, enclosure },
     );
     if (isJudged(name)) taker.inventory.addPart(inventory, name, mtimeMs);
+    if (partTally !== undefined && !context.signal.aborted) known.set(key, { tree, counts: partTally.counts });
     return tree;
   };
   const layouts = await taker.takeFiles(files, context.signal, isJudged);

@@ -23,7 +23,16 @@ export async function findGapsInFiles(
   isJudged: PathFilter,
 ): Promise<string[]> {
   const common = commonFolder(files.list);
-  return [...findLinksOut(files, common, isJudged), ...(await verifyChecksumLists(files, common, context, isJudged))];
+  const mismatches = await verifyChecksumLists(files, common, context, isJudged);
+  return [...findUnrestored(files, isJudged), ...findLinksOut(files, common, isJudged), ...mismatches];
+}
+
+/** Docker keeps a device file next to its volumes, and creates it again on a new host. */
+function findUnrestored({ needsRoot = [] }: RestoredFiles, isJudged: PathFilter): string[] {
+  const [first, ...others] = needsRoot.filter((path) => isJudged(path) && !path.endsWith('/backingFsBlockDev'));
+  if (first === undefined) return [];
+  const more = others.length === 0 ? '' : ` and ${others.length} more`;
+  return [`Restoring ${first}${more} requires root (device files, for example). Run as root to test these files`];
 }
 
 /** Most backup tools store a symlink itself rather than its target. */

@@ -19,6 +19,7 @@ import { readInS3 } from './read-in-s3.ts';
 import { readLatest } from './read-newest.ts';
 import { readRemote } from './read-remote.ts';
 import { takeLocalCopy } from './taken-copy.ts';
+import { readShared } from './read-shared.ts';
 
 export interface ReadRequest extends Omit<ReadTask, 'reading' | 'use'> {
   use(copy: OpenCopy, reading: Reading): Promise<void>;
@@ -39,16 +40,26 @@ export async function readCopy({ isPart, ...request }: ReadRequest): Promise<Bac
       await request.use(copy, reading);
     };
     const task: ReadTask = { ...request, reading, use };
-    const refusal = findRefusal(spec) ?? (await readByLocation(task, isPart));
+    const refusal = findRefusal(spec) ?? (await readOnce(task, isPart));
     if (refusal !== null)
       return masked(closedNode({ ...refusal, evidence: { ...reading.facts, ...refusal.evidence } }));
   } catch (thrown) {
     interruption = withBlame(verdictFromReadError(thrown, context));
     reading.withdraw('restored');
   }
+  if (spec.listedTimes !== undefined && reading.timing !== null) {
+    reading.timing.copies = spec.listedTimes;
+    reading.note({ snapshots: spec.listedTimes.length });
+  }
   const { label, levels, facts, timing, remarks, seriesWarnings } = reading;
   const read = masked({ label, facts, remarks, seriesWarnings, interruption, levels });
   return { state: 'opened', engine: spec.engine, wanted: spec.level, timing, content: null, ...read };
+}
+
+function readOnce(task: ReadTask, isPart: boolean): Promise<Verdict | null> {
+  const { reads } = task.context;
+  if (reads === undefined || isPart) return readByLocation(task, isPart);
+  return readShared(task, reads, (shared) => readByLocation(shared, false));
 }
 
 /** Returns a verdict if there is nothing to read, or null otherwise. */

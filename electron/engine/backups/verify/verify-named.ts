@@ -11,6 +11,7 @@ import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } fr
 import type { BackupSpec } from '../core/spec.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { VerifyRequest } from './verify-backup.ts';
+import { isFileRepository } from '../formats/formats.ts';
 
 type Prove = (spec: BackupSpec, context: BackupContext, request: VerifyRequest) => Promise<Verdict>;
 
@@ -43,6 +44,11 @@ async function proveSource(named: NamedBackup, context: BackupContext, prove: Pr
     cipher: found.cipher,
     listedAs: at === copy.at ? copy.name : undefined,
   };
+  if (isFileRepository(spec.engine) && named.restore?.set === undefined) {
+    spec.restore = { ...named.restore, set: copy.name };
+    spec.listedAs = copy.name;
+    spec.listedTimes = backup.copies.map(({ made_at }) => Date.parse(made_at));
+  }
   const request = { name: copy.name, isCheck: spec.rows === undefined };
   const verdict = await withStoredCredentials(spec, context, (withKeys) => prove(spec, withKeys, request));
   return withNewerMatch(verdict, copy, backup.other_copies ?? []);

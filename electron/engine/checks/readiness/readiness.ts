@@ -90,6 +90,7 @@ export interface CheckOptions {
   /** See `ProbeContext`. */
   hidesData?: boolean | undefined;
   snapshots?: SnapshotProber | undefined;
+  reads?: ProbeContext['reads'];
   /** User-supplied parameter values. A result only applies while the values that its check uses are the same. */
   params?: ValuesByName | undefined;
   /** Substitutes parameter values into a check's templates. If it throws an EngineError, the check is `unknown`. */
@@ -308,7 +309,7 @@ export class ReadinessChecks {
       const otherwise = 'The check cannot run with these values. Correct the runbook parameters.';
       return unknown('not-filled', thrown instanceof EngineError ? describeError(thrown) : otherwise);
     }
-    const context = { ...this.#context(check, run), hidesData: run.hidesData };
+    const context = { ...this.#context(check, run), hidesData: run.hidesData, reads: run.reads };
     const { wrong } = judgeClock(this.#deps.journal, context.clock);
     if (probe.kind !== 'backup') return blameClock(await runProbe(probe, context), probe, context, wrong);
     const coverage = findCoverageProbe(scope.runbook, (other) => run.fill(other, scope));

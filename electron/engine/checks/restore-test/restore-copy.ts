@@ -34,6 +34,7 @@ export interface RestoreTestRequest
   warnOf?: ((copy: DatedRestorePoint) => string[]) | undefined;
   onProgress?: ((progress: RestoreTestProgress) => void) | undefined;
   scope?: BackupContext['scope'];
+  reads?: BackupContext['reads'];
   digestsFile?: BackupContext['digestsFile'];
   onOpened?: BackupContext['onOpened'];
   productionImages?: BackupContext['productionImages'];
@@ -52,6 +53,7 @@ export async function restoreCopy(
     ...given,
     hidesData: true,
     scope: request.scope,
+    reads: request.reads,
     digestsFile: request.digestsFile,
     onOpened: request.onOpened,
     productionImages: request.productionImages,

@@ -38,7 +38,10 @@ export interface CheckSources {
   readonly readiness: ReadinessChecks;
 }
 
-export interface CheckRequest extends Pick<CheckOptions, 'only' | 'prove' | 'hidesData' | 'signal' | 'snapshots'> {
+export interface CheckRequest extends Pick<
+  CheckOptions,
+  'only' | 'prove' | 'hidesData' | 'signal' | 'snapshots' | 'reads'
+> {
   /** Relative paths are resolved against the runbook's folder. */
   params?: Readonly<Record<string, string>> | undefined;
   /** Secrets provided by the user. The rest come from the runbook's sources. The caller must wipe this store. */

@@ -8,7 +8,7 @@ import { type BackupSource, ownTables, type RecognisedBackup, unitsOf, locationO
 import type { Runbook } from '../../../contract/runbook.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import type { OpenedContent } from '../../backups/core/context.ts';
-import { FORMATS } from '../../backups/formats/formats.ts';
+import { FORMATS, isFileRepository } from '../../backups/formats/formats.ts';
 import { parseTypedPath } from '../../base/files/typed-path.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import { matchDatabase } from '../../baselines/databases/match-dump.ts';
@@ -37,6 +37,9 @@ import type { Production } from '../system-plan/match-contents.ts';
 import { findUsableContents } from './usable-contents.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { sampledIn } from '../../baselines/files/measure-backup.ts';
+import { SharedReads } from '../../backups/core/shared-reads.ts';
+import { readSharedPassphrase, sharedCredentialOf } from './known-passphrases.ts';
+import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
 
 /** Recognises a backup, and may prompt for its key. It receives a passphrase that is worth trying first. */
 export type Unlock = (
@@ -55,6 +58,7 @@ export interface BackupSearch extends Work {
 }
 
 const MAX_KNOWN = 10;
+const MAX_SUGGESTED = 8;
 
 /** The server and the restore test format a table's name differently. */
 const plainTable = (name: string): string => name.replaceAll('"', '').replace(/^public\./u, '');
@@ -67,29 +71,55 @@ const keyOf = ({ at, stanza }: BackupSource): string => `${at}\n${stanza ?? ''}`
 const namesKey = ({ key_file, passphrase_file, passphrase_env }: BackupSource): boolean =>
   (key_file ?? passphrase_file ?? passphrase_env) !== undefined;
 
+interface ScannedSystem extends Production {
+  images: ProductionImages;
+  /** Its id, if it has been added before. */
+  existing: string | undefined;
+}
+
+interface Found extends Omit<FoundBackup, 'credentials'> {
+  /** The usable content, as it matches each system. */
+  tested?: Map<string, TestedBackup>;
+}
+
+/** Serves all systems that are added together. The caller identifies each by a key of its own choice. */
 export class FoundBackups {
   readonly images: EarlyImages;
-  #productionImages: ProductionImages | undefined;
-  #production: Production;
+  /** The checks of the saved systems reuse these reads. */
+  readonly reads: SharedReads;
+  readonly #systems = new Map<string, ScannedSystem>();
   /** The backups that were matched with the data of an earlier scan. */
   #outdated: TestedBackup[] = [];
   readonly #folder: DataFolder;
-  readonly #found = new Map<string, Omit<FoundBackup, 'credentials'> & { tested?: TestedBackup }>();
+  readonly #found = new Map<string, Found>();
   readonly #passphrases: Uint8Array[] = [];
-  /** The names of those that are secrets of the existing system. */
-  readonly #ownKeys = new Map<Uint8Array | undefined, string>();
+  readonly #suggested: Uint8Array[] = [];
+  /** The passphrases that are secrets of existing systems. */
+  readonly #ownKeys = new Map<Uint8Array | undefined, { system: string; secret: string }>();
 
-  constructor(folder: DataFolder, { reading, measured }: Scan) {
-    this.#production = { deployment: reading.deployment, measured };
+  constructor(folder: DataFolder) {
     this.#folder = folder;
     this.images = new EarlyImages(folder.dataDir);
+    this.reads = new SharedReads(folder.dataDir);
   }
 
   /** A backup that no server on this laptop matches is then tested in the scanned system's database image. */
-  useScan({ reading, source, measured }: Scan): void {
-    if (subjectOf(reading.deployment) !== subjectOf(this.#production.deployment)) this.#outdated = this.verified();
-    this.#production = { deployment: reading.deployment, measured };
-    this.#productionImages = this.images.offer(reading.deployment, () => openSource(this.#folder, source));
+  useScan(key: string, { reading, source, measured, existing }: Scan): void {
+    const { deployment } = reading;
+    const earlier = this.#systems.get(key);
+    if (earlier === undefined || subjectOf(deployment) !== subjectOf(earlier.deployment))
+      this.#outdated = [...this.#found.values()].flatMap(({ tested }) => tested?.values().next().value ?? []);
+    const images = this.images.offer(deployment, () => openSource(this.#folder, source));
+    this.#systems.set(key, { deployment, measured, images, existing: existing?.definition.system });
+  }
+
+  /** These are tried on a locked backup before anybody is asked. They are copied. */
+  suggestPassphrases(candidates: readonly Uint8Array[]): void {
+    for (const candidate of candidates) {
+      const isKnown = this.#suggested.some((known) => Buffer.compare(known, candidate) === 0);
+      if (isKnown || candidate.length < MIN_SECRET_BYTES || this.#suggested.length >= MAX_SUGGESTED) continue;
+      this.#suggested.push(Uint8Array.from(candidate));
+    }
   }
 
   /** A backup can only be matched while it is open, so other data needs another test. */
@@ -103,17 +133,23 @@ export class FoundBackups {
 
   /** @param offers A backup that has a match among them can be used, whatever is wrong with its other parts. */
   list(offers: readonly OfferedBackup[] = []): FoundBackup[] {
-    return [...this.#found.values()].map(({ tested, ...found }) => ({
-      ...found,
-      problem: offers.some((offer) => offer.tested === tested && offer.is_match) ? null : found.problem,
-      credentials: tested === undefined ? [] : listSessionCredentials(tested, this.#folder.options.env),
-    }));
+    const { env } = this.#folder.options;
+    return [...this.#found.values()].map(({ tested, ...found }) => {
+      const views = [...(tested?.values() ?? [])];
+      return {
+        ...found,
+        problem: offers.some((offer) => views.includes(offer.tested) && offer.is_match) ? null : found.problem,
+        credentials: [...new Set(views.flatMap((view) => listSessionCredentials(view, env)))],
+      };
+    });
   }
 
   /** Includes the backups of which only some parts are verified. */
-  verified(): TestedBackup[] {
-    return [...this.#found.values()].flatMap(({ tested }) => tested ?? []);
+  verified(key: string): TestedBackup[] {
+    return [...this.#found.values()].flatMap(({ tested }) => tested?.get(key) ?? []);
   }
+
+  readonly #productionImages: ProductionImages = () => [...this.#systems.values()].flatMap(({ images }) => images());
 
   /**
    * A backup that fails or is locked is listed with its problem.
@@ -141,7 +177,10 @@ export class FoundBackups {
       const seen: RecognisedBackup[] = [];
       try {
         report(search, `Looking for backups in ${source.at}`);
-        const opened = await unlock(source, last, (backup) => {
+        const isGiven = search.passphrase !== undefined || namesKey(source);
+        // Unlocking reports whatever prevents the search for a passphrase.
+        const known = isGiven ? undefined : await this.#findPassphrase(source, search).catch(() => undefined);
+        const opened = await unlock(source, known ?? last, (backup) => {
           seen.push(backup);
           sources.push(...otherSources(source, backup, sources));
         });
@@ -178,7 +217,7 @@ export class FoundBackups {
           const bytes = secrets.get(secret)?.bytes();
           return bytes && Uint8Array.from(bytes);
         });
-        if (passphrase !== undefined) this.#ownKeys.set(passphrase, secret);
+        if (passphrase !== undefined) this.#ownKeys.set(passphrase, { system: definition.system, secret });
         const check = fillCheck(block, valuesFor(this.#folder, runbook));
         if (check.kind !== 'backup') continue;
         await this.search({ ...locationOf(check), key_file }, { ...search, passphrase });
@@ -198,24 +237,58 @@ export class FoundBackups {
     this.#found.delete(keyOf({ at: pattern }));
     if (needs !== null)
       return void this.#found.set(keyOf(source), { name, source, needs, problem: toSentence(summary) });
-    const contents: BackupContents = { folders: [], databases: [] };
+    const systems = [...this.#systems.values()];
+    const contents = new Map<Production, BackupContents>();
+    for (const system of systems) contents.set(system, { folders: [], databases: [] });
     const { proof } = await proveBackup(this.#folder, {
       backup,
       passphrase,
       productionImages: this.#productionImages,
+      reads: this.reads,
+      // Streamed files would need another pass over the repository whenever a check opens one of them.
+      isTimed: isFileRepository(backup.engine) && this.reads.hasRoomFor(backup.copies[0]?.size ?? 0),
       isSearch: true,
       by: search.by,
       signal: search.signal,
       onProgress: (progress) => search.onProgress({ ...progress, doing: `Testing ${name}: ${progress.doing}` }),
-      digestsFile: sampledIn([this.#production.measured?.measurement.files ?? []]),
-      onOpened: (opened) => collectContents(contents, opened, this.#production, search.signal),
+      digestsFile: sampledIn(systems.map(({ measured }) => measured?.measurement.files ?? [])),
+      onOpened: (opened) => collectContents(contents, opened, search.signal),
     });
     search.signal.throwIfAborted();
+    const credential = this.#credentialOf(backup, passphrase);
+    const own = this.#ownKeys.get(passphrase);
+    const tested = new Map<string, TestedBackup>();
+    for (const [key, system] of this.#systems) {
+      const collected = contents.get(system);
+      const usable = collected && findUsableContents(collected, proof);
+      const ownKey = own?.system === system.existing ? own?.secret : undefined;
+      if (usable != null) tested.set(key, { ...usable, proof, passphrase, ownKey, credential });
+    }
     const problem = isVerified(proof.outcome) ? null : proof.summary;
-    const usable = findUsableContents(contents, proof);
-    const tested = usable && { ...usable, proof, passphrase, ownKey: this.#ownKeys.get(passphrase) };
-    const result = tested === null ? { problem } : { problem, tested };
-    this.#found.set(keyOf(source), { name, source, needs, ...result });
+    this.#found.set(keyOf(source), { name, source, needs, problem, tested });
+  }
+
+  /** Returns undefined if the entry is named after the system. Files with the same passphrase share one entry. */
+  #credentialOf(backup: RecognisedBackup, passphrase: Uint8Array | undefined): string | undefined {
+    if (isFileRepository(backup.engine)) return sharedCredentialOf(backup);
+    if (this.#systems.size === 1) return undefined;
+    const earlier = [...this.#found.values()].flatMap(({ tested }) => [...(tested?.values() ?? [])]);
+    const alike = earlier.find((tested) => passphrase !== undefined && tested.passphrase === passphrase);
+    return alike?.credential ?? sharedCredentialOf(backup);
+  }
+
+  /** Returns the stored or suggested passphrase that opens a locked backup. */
+  async #findPassphrase(source: BackupSource, { signal, onPrompt }: BackupSearch): Promise<Uint8Array | undefined> {
+    const { proofs } = this.#folder;
+    const locked = await proofs.recognise(source, { signal });
+    if (locked.needs !== 'passphrase') return undefined;
+    const stored = await readSharedPassphrase(this.#folder, locked, onPrompt);
+    if (stored !== null) this.#suggested.unshift(stored);
+    for (const passphrase of this.#suggested) {
+      const { needs } = await proofs.recognise(source, { passphrase, signal });
+      if (needs === null) return passphrase;
+    }
+    return undefined;
   }
 
   /** Restores the backups again, because only a sample of their data was kept. */
@@ -253,6 +326,7 @@ export class FoundBackups {
         onProgress,
         onOpened,
         productionImages: this.#productionImages,
+        reads: this.reads,
         against: 'nothing',
       });
       signal.throwIfAborted();
@@ -262,7 +336,8 @@ export class FoundBackups {
   }
 
   forget(): void {
-    for (const passphrase of this.#passphrases) passphrase.fill(0);
+    for (const passphrase of [...this.#passphrases, ...this.#suggested]) passphrase.fill(0);
+    void this.reads.close();
     this.#found.clear();
     this.images.remove();
   }

@@ -1,17 +1,15 @@
 /** Stores the snapshot and the files of a confirmed system, and runs its checks. */
-import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { AddedSystem, AddSettings } from '../../../contract/add-system.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
-import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
-import { rememberFiles } from '../../runbooks/authoring/save-runbook.ts';
 import { SnapshotChecks } from '../../snapshots/checks/snapshot-checks.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
 import { type AddedSystemRequest, planAddedSystem } from '../system-plan/plan-added.ts';
 import { typedPassphrases } from '../system-plan/plan-backup.ts';
-import { linkPlan, requireValidPlan, savePlan, signPathOf } from '../system-plan/save-plan.ts';
+import { requireValidPlan, requireWritableFolder, saveAndLink, signPathOf } from '../system-plan/save-plan.ts';
 import type { SystemPlan } from '../system-plan/system-plan.ts';
 import { acceptSnapshot } from '../refresh/keep-snapshots.ts';
 import { ensureSnapshotKey, readSnapshotKey } from '../refresh/snapshot-key.ts';
@@ -20,7 +18,7 @@ import { removeSnapshots } from '../../snapshots/store/retention.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { openSource } from '../../platforms/open-source.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
+import { type CheckRequest, runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
 import type { BackupSearch } from './found-backups.ts';
 import { saveSessionCredentials, saveToken } from './nightly-access.ts';
 import { findExisting, placeAddedSystem, report, type Scan } from './scan-production.ts';
@@ -127,27 +125,6 @@ function changesReading({ workloads, data }: Deployment, { exclude }: AddSetting
   );
 }
 
-function requireWritableFolder(path: string): void {
-  if (existsSync(path)) withDiskErrors('saving the system', () => accessSync(path, constants.W_OK));
-  else requireWritableFolder(dirname(path));
-}
-
-async function saveAndLink(folder: DataFolder, systemPath: string, plans: readonly SystemPlan[]): Promise<void> {
-  const undo = rememberFiles([systemPath, ...plans.map(({ path }) => path)]);
-  const linked: SystemPlan[] = [];
-  try {
-    for (const plan of plans) savePlan(plan);
-    for (const plan of plans.filter(({ path }) => !folder.library.list().some((entry) => entry.path === path))) {
-      await linkPlan(folder, plan);
-      linked.push(plan);
-    }
-  } catch (thrown) {
-    for (const { path, author } of linked) attempt(() => folder.added.remove(path, author.owner));
-    undo();
-    throw thrown;
-  }
-}
-
 function discardSnapshot({ journal, dataDir }: DataFolder, system: string, id: string): void {
   journal.append({ type: 'snapshot.removing', run: null, actor: 'engine', data: { system, ids: [id] } });
   removeSnapshots(new SnapshotStore(dataDir), system, [id]);
@@ -169,9 +146,9 @@ export async function checkSystem(
   folder: DataFolder,
   added: AddedSystem,
   typed: Record<string, string>,
-  work: BackupSearch,
+  work: BackupSearch & Pick<CheckRequest, 'reads'>,
 ) {
-  const { signal } = work;
+  const { signal, reads } = work;
   const secrets = createSecretStore();
   const snapshots = new SnapshotChecks(folder.dataDir);
   for (const [name, value] of Object.entries(typed)) secrets.put(name, Buffer.from(value), 'prompt');
@@ -186,7 +163,7 @@ export async function checkSystem(
         at === null || runbook.front.id === added.runbook ? id : [],
       );
       if (only.length > 0 && !signal.aborted)
-        await runReadinessChecks(folder, runbook, { only, secrets, snapshots, signal });
+        await runReadinessChecks(folder, runbook, { only, secrets, snapshots, reads, signal });
     }
   } finally {
     secrets.forgetAll();

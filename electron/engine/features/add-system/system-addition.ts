@@ -72,8 +72,8 @@ export class SystemAddition {
   constructor(folder: DataFolder, scan: Scan, earlier?: SystemAddition) {
     this.#folder = folder;
     this.#scan = scan;
-    this.#backups = earlier === undefined ? new FoundBackups(folder, scan) : earlier.#backups;
-    this.#backups.useScan(scan);
+    this.#backups = earlier === undefined ? new FoundBackups(folder) : earlier.#backups;
+    this.#backups.useScan('', scan);
     this.#known = listLikelyBackups(folder, scan);
     this.#proposed = earlier === undefined ? this.#propose() : earlier.#proposed;
     this.settings = earlier?.settings ?? this.#proposed;
@@ -81,7 +81,11 @@ export class SystemAddition {
 
   proposal(): SystemProposal {
     return {
-      notes: listNotes(this.#scan.reading, this.#backups.verified(), chosenOffers(this.#offers, this.settings.covers)),
+      notes: listNotes(
+        this.#scan.reading,
+        this.#backups.verified(''),
+        chosenOffers(this.#offers, this.settings.covers),
+      ),
       ...describeScan(this.#scan, this.#offers),
       health_note: this.#health.note,
       tls: this.#survey.tls,
@@ -158,7 +162,7 @@ export class SystemAddition {
       // The health check may now find its text in this backup.
       return this.#update(search);
     }
-    const given = this.#backups.verified().filter(({ proof }) => found.includes(proof.backup.pattern));
+    const given = this.#backups.verified('').filter(({ proof }) => found.includes(proof.backup.pattern));
     const [aboutExport] = describeExports(reading.deployment, given);
     const failed = this.#backups.list().find((one) => one.problem !== null && found.includes(one.source.at));
     throw new EngineError('refused', `No verified backup at ${source.at} contains the data of ${id}.`, {
@@ -173,12 +177,12 @@ export class SystemAddition {
   }
 
   async #update(search: BackupSearch): Promise<void> {
-    this.#scan = withDumpedDatabases(this.#scan, this.#backups.verified());
+    this.#scan = withDumpedDatabases(this.#scan, this.#backups.verified(''));
     const {
       reading: { deployment },
       measured,
     } = this.#scan;
-    const verified = this.#backups.verified();
+    const verified = this.#backups.verified('');
     this.#offers = offerWithImports(this.#openItems(), { deployment, measured }, verified);
     this.#unmatched = listUnmatched(this.#scan, verified);
     this.#health = await proposeCheck(
@@ -280,7 +284,7 @@ export class SystemAddition {
     );
     this.#typed = typed;
     this.#missingImage = gaps.find((gap) => gap.prerequisite === 'images' && gap.severity === 'fail')?.text;
-    await checkSystem(this.#folder, added, typed, search);
+    await checkSystem(this.#folder, added, typed, { ...search, reads: this.#backups.reads });
     return added;
   }
 

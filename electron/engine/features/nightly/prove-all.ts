@@ -53,7 +53,9 @@ import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
 import { warnOfClock } from '../../../contract/wrong-clock.ts';
-import { scopeOf } from '../../backups/core/restore-scope.ts';
+import { pathsRestoredBy, scopeOf } from '../../backups/core/restore-scope.ts';
+import { type SharedReads, withSharedReads } from '../../backups/core/shared-reads.ts';
+import { listOtherBackups } from '../../checks/readiness/related-checks.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -71,7 +73,13 @@ export interface NightlyRunRequest {
   onSnapshot?: (system: string, doing: 'refresh' | 'check' | 'rehearse') => void;
 }
 
-type NightlyRun = NightlyRunRequest & { snapshots: SnapshotChecks; suspicions(): Suspicions };
+type NightlyRun = NightlyRunRequest & {
+  snapshots: SnapshotChecks;
+  reads: SharedReads;
+  /** The name of the older restore point that was drawn at each address. */
+  draws: Map<string, string>;
+  suspicions(): Suspicions;
+};
 
 /** Only a new alarm makes more backups suspect, so the suspicions are not read again without one. */
 function cacheSuspicions(folder: DataFolder): () => Suspicions {
@@ -84,17 +92,24 @@ function cacheSuspicions(folder: DataFolder): () => Suspicions {
 }
 
 /** Runs tests sequentially, so only one restore at a time needs disk space. A test that cannot run is `unknown`. */
-export async function proveAll(folder: DataFolder, given: NightlyRunRequest): Promise<NightlyResult> {
+export function proveAll(folder: DataFolder, request: NightlyRunRequest): Promise<NightlyResult> {
+  return withSharedReads(folder.dataDir, (reads) => runNight(folder, request, reads));
+}
+
+async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: SharedReads): Promise<NightlyResult> {
   // One instance serves the whole night, so the snapshot checks reuse what the restore tests found.
   const request: NightlyRun = {
     ...given,
     snapshots: new SnapshotChecks(folder.dataDir),
+    reads,
+    draws: new Map(),
     suspicions: cacheSuspicions(folder),
   };
   const { skip = [] } = request;
   const entriesBefore = folder.journal.head.size;
   const items: NightlyItem[] = [];
   const known: OwnBackup[] = [];
+  const due: OwnBackup[] = [];
   const skipped: string[] = [];
   const refreshed = new Map<OwnSystemFile, RefreshResult>();
   for (const file of listSnapshotSystems(folder, skip)) {
@@ -109,13 +124,16 @@ export async function proveAll(folder: DataFolder, given: NightlyRunRequest): Pr
       const id = own.runbook.front.id;
       const check = own.check.id;
       if (isSkipped(own, skip)) skipped.push(`${id}/${check} (skipped with --skip)`);
-      else if (signature.state !== 'altered') items.push(...(await proveBackup(folder, own, request)));
+      else if (signature.state !== 'altered') due.push(own);
       else
         items.push(
           toItem(id, check, unknown('runbook-changed', `${signature.reason ?? ''} ${howToSign(folder, path)}`)),
         );
     }
   }
+  for (const users of Map.groupBy(due, ({ check }) => check.at).values())
+    items.push(...(await proveLocation(folder, users, request)));
+  await reads.makeRoom();
   // The result must be delivered even if the audit log cannot be written.
   attempt(() => recordUntestedBackups(folder.journal, entriesBefore, items));
   for (const application of listNightlyApplications(folder)) {
@@ -149,7 +167,7 @@ function withWrongClock(result: NightlyResult, { journal, options }: DataFolder)
 async function examineSnapshots(
   folder: DataFolder,
   file: OwnSystemFile,
-  { signal, snapshots, onSnapshot }: NightlyRun,
+  { signal, snapshots, reads, onSnapshot }: NightlyRun,
 ): Promise<Omit<SnapshotWork, 'refresh'>> {
   const { system } = file.definition;
   const problems: string[] = [];
@@ -163,7 +181,7 @@ async function examineSnapshots(
     }
   };
   onSnapshot?.(system, 'check');
-  await unlessStopped(() => checkPrerequisites(folder, file, { signal, snapshots, hidesData: true }));
+  await unlessStopped(() => checkPrerequisites(folder, file, { signal, snapshots, reads, hidesData: true }));
   const rehearsal = await unlessStopped(async () => {
     const due = findDueRehearsal(folder, file);
     if (due === null) return null;
@@ -248,38 +266,48 @@ async function startApplication(
   return { ...item, is_application: true, brief, duration_ms: Math.round(folder.options.clock.uptime() - start) };
 }
 
-async function proveBackup(folder: DataFolder, own: OwnBackup, request: NightlyRun): Promise<NightlyItem[]> {
-  request.onBackup?.(own);
-  const items: NightlyItem[] = [];
-  for (const [copy, prove] of [
-    ['newest', proveLatest],
-    ['older', proveOlder],
-  ] as const) {
-    const start = folder.options.clock.uptime();
-    const result = request.signal.aborted
-      ? unknown('cancelled', 'The restore test was cancelled.')
-      : await prove(folder, own, request).catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
-    if (result === null) break;
-    const recoverableAt =
-      findRecoverableAt(result.evidence, iso(folder.options.clock.now())) ??
-      findOldestPart(result.evidence)?.made_at ??
-      null;
-    items.push({
-      ...toItem(own.runbook.front.id, own.check.id, result),
-      ...(recoverableAt === null ? {} : { recoverable_at: recoverableAt }),
-      copy,
-      duration_ms: folder.options.clock.uptime() - start,
-    });
-    if (!isVerified(result.outcome)) break;
+/** All checks of one location test a restore point before the next is opened, so the disk only has to hold one. */
+async function proveLocation(
+  folder: DataFolder,
+  users: readonly OwnBackup[],
+  request: NightlyRun,
+): Promise<NightlyItem[]> {
+  const results = new Map<OwnBackup, NightlyItem[]>();
+  for (const own of users) {
+    request.onBackup?.(own);
+    results.set(own, await proveBackup(folder, own, 'newest', request));
   }
-  return items;
+  for (const [own, items] of results)
+    if (items.every(({ outcome }) => isVerified(outcome)))
+      items.push(...(await proveBackup(folder, own, 'older', request)));
+  return [...results.values()].flat();
+}
+
+/** Returns no item if no test is due. */
+async function proveBackup(
+  folder: DataFolder,
+  own: OwnBackup,
+  copy: NightlyItem['copy'],
+  request: NightlyRun,
+): Promise<NightlyItem[]> {
+  const { clock } = folder.options;
+  const prove = copy === 'newest' ? proveLatest : proveOlder;
+  const start = clock.uptime();
+  const result = request.signal.aborted
+    ? unknown('cancelled', 'The restore test was cancelled.')
+    : await prove(folder, own, request).catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
+  if (result === null) return [];
+  const item = { ...toItem(own.runbook.front.id, own.check.id, result), copy, duration_ms: clock.uptime() - start };
+  const recoverableAt =
+    findRecoverableAt(result.evidence, iso(clock.now())) ?? findOldestPart(result.evidence)?.made_at;
+  return [recoverableAt === undefined ? item : { ...item, recoverable_at: recoverableAt }];
 }
 
 /** Runs the test as a runbook check, so the result also updates the runbook's readiness. */
 async function proveLatest(
   folder: DataFolder,
   { runbook, check }: OwnBackup,
-  { signal, snapshots }: NightlyRun,
+  { signal, snapshots, reads }: NightlyRun,
 ): Promise<ProbeResult> {
   const { checks, wrong_clock: wrongClock } = await runReadinessChecks(folder, runbook, {
     only: [check.id],
@@ -287,6 +315,7 @@ async function proveLatest(
     hidesData: true,
     signal,
     snapshots,
+    reads,
   });
   const result = checks.find(({ id }) => id === check.id);
   if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check returned no result.');
@@ -316,12 +345,13 @@ function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check'], isAgeKn
 
 /** Returns null if no test is due or there is no older backup. */
 async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRun): Promise<ProbeResult | null> {
-  const { by, signal, olderEvery = OLDER_EVERY_DAYS } = request;
+  const { by, signal, reads, draws, olderEvery = OLDER_EVERY_DAYS } = request;
   if (olderEvery === 0) return null;
   // Subtract half a day, because last week's test ended at a slightly later time of day than this one starts.
   const since = folder.options.clock.now() - (olderEvery - 0.5) * DAY_MS;
   const last = folder.proofs
     .list()
+    .filter(({ evidence }) => [undefined, own.runbook.front.system].includes(factsOf(evidence).judged_for))
     .findLast(({ choice, backup, copy }) => choice.by === 'chance' && coversBackup(own, backup, copy));
   if (last !== undefined && isVerified(last.outcome) && Date.parse(last.ended_at) > since) return null;
   return withRunbookSecrets(folder, own.runbook, async (secrets) => {
@@ -338,10 +368,19 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
       .filter((one) => !alarms.some((mark) => matchesRestorePoint(mark, one, place)))
       .filter(({ made_at }) => findSuspicion(suspicions, Date.parse(made_at)) === undefined);
     const among = older.length;
-    const copy = among === 0 ? undefined : older[randomInt(among)];
+    if (among === 0) return null;
+    const copy = older.find(({ name }) => name === draws.get(named.at)) ?? older[randomInt(among)];
     if (copy === undefined) return null;
-    const scope = scopeOf(own.check, own.runbook);
-    return proveCopy(folder, own, { ...access, scope, backup, copy, by, choice: { by: 'chance', among } }, 'lowered');
+    draws.set(named.at, copy.name);
+    const paths = scopeOf(own.check, own.runbook);
+    const others = listOtherBackups(folder.library.runbooks(), own.runbook);
+    const scope = paths && { ...paths, ofOthers: pathsRestoredBy(others, named.at) };
+    return proveCopy(
+      folder,
+      own,
+      { ...access, scope, reads, backup, copy, by, choice: { by: 'chance', among } },
+      'lowered',
+    );
   });
 }
 

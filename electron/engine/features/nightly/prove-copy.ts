@@ -39,6 +39,8 @@ export type RestorePointsRequest = Pick<
   | 'onInventory'
   | 'onOpened'
   | 'digestsFile'
+  | 'reads'
+  | 'isTimed'
   | 'productionImages'
   | 'isBesideData'
   | 'warnOf'

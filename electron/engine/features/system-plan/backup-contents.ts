@@ -42,6 +42,8 @@ export interface TestedBackup extends BackupContents {
   passphrase: Uint8Array | undefined;
   /** The secret of the existing system that the passphrase was read from. */
   ownKey: string | undefined;
+  /** The entry of the passphrase in the credential store, if systems share it. */
+  credential?: string | undefined;
 }
 
 const MAX_DATABASES = 20;
@@ -67,45 +69,46 @@ async function findExports(opened: OpenedContent, signal: AbortSignal): Promise<
   return exports.map(({ application, root }) => ({ application, root, part: partOf(opened) }));
 }
 
+/**
+ * Samples the content once, and matches it with the data of each system.
+ * @param into What has been collected so far for each system.
+ */
 export async function collectContents(
-  into: BackupContents,
+  into: ReadonlyMap<Production, BackupContents>,
   opened: OpenedContent,
-  production: Production,
   signal: AbortSignal,
 ): Promise<void> {
+  const files = opened.restored?.files;
   const exports = await findExports(opened, signal);
-  into.exports = [...(into.exports ?? []), ...exports];
-  const { engine, restored } = opened;
+  const texts = files === undefined ? [] : sampleFileNames(files);
+  const dumps = await sampleDumps(opened);
+  for (const [production, contents] of into) {
+    contents.exports = [...(contents.exports ?? []), ...exports];
+    if (files !== undefined) {
+      const matches = await matchFolders(opened, files, production);
+      contents.folders.push({ part: partOf(opened), files: files.list, texts, matches });
+    }
+    for (const [name, dump] of dumps)
+      contents.databases.push({ ...dump, matches: await matchDump(opened, name, production) });
+  }
+}
+
+/** The result is keyed by the name under which each database was restored. */
+async function sampleDumps(opened: OpenedContent) {
+  const dumps = new Map<string | null, Omit<BackupContents['databases'][number], 'matches'>>();
   const part = partOf(opened);
-  const { dialect } = FORMATS[engine].content;
-  if (restored?.files !== undefined)
-    into.folders.push({
-      part,
-      files: restored.files.list,
-      texts: sampleFileNames(restored.files),
-      matches: await matchFolders(opened, restored.files, production),
-    });
-  const kind = engineOfFormat(engine)?.id ?? null;
+  const { dialect } = FORMATS[opened.engine].content;
+  const kind = engineOfFormat(opened.engine)?.id ?? null;
   // The target selects among the databases of such a dump, so the backup's entry does not have to.
   for (const [name, tables] of await listWithoutSql(opened))
-    into.databases.push({
-      part,
-      kind,
-      name,
-      tables,
-      matches: await matchDump(opened, name, production),
-      isOneOfSeveral: false,
-      texts: [],
-      pages: [],
-      encrypted: [],
-    });
-  if (dialect === undefined) return;
+    dumps.set(name, { part, kind, name, tables, isOneOfSeveral: false, texts: [], pages: [], encrypted: [] });
+  if (dialect === undefined) return dumps;
   const databases = databasesIn(opened);
   const archived = await readArchivedName(opened);
   for (const { name, query } of databases) {
     const about = { part, name: archived ?? name, kind, isOneOfSeveral: databases.length > 1 };
     const { columns: encrypted } = await sampleEncryptedValues(dialect, query);
-    const matches = await matchDump(opened, name, production);
-    into.databases.push({ ...about, matches, encrypted, ...(await sampleDatabase(dialect, query)) });
+    dumps.set(name, { ...about, encrypted, ...(await sampleDatabase(dialect, query)) });
   }
+  return dumps;
 }

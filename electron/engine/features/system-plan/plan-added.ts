@@ -208,7 +208,7 @@ function toTried(covers: AddedSystemRequest['covers'], measured: readonly string
   const offers = covers.map(({ offer }) => offer);
   const [first] = offers;
   if (first === undefined) throw new Error('A backup was planned without any data.');
-  const { proof: asked, passphrase, ownKey } = first.tested;
+  const { proof: asked, passphrase, ownKey, credential } = first.tested;
   const proof = { ...asked, backup: { ...asked.backup, pattern: toWritablePattern(asked.backup.pattern) } };
   // The comparison with production knows when a table has shrunk on purpose, and a fixed limit does not.
   const needsLimits = unitsOf(proof.backup).item === 'row' && !covers.every(({ item }) => measured.includes(item));
@@ -219,7 +219,17 @@ function toTried(covers: AddedSystemRequest['covers'], measured: readonly string
   const holds = offers.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
   refusePinnedSnapshot(proof, {});
   const questions = { holds: holds.length === 0 ? undefined : [...new Set(holds)] };
-  return { proof, asked, passphrase, ownKey, checks: checks.slice(0, 3), questions, database: null, appKey: undefined };
+  return {
+    proof,
+    asked,
+    passphrase,
+    ownKey,
+    credential,
+    checks: checks.slice(0, 3),
+    questions,
+    database: null,
+    appKey: undefined,
+  };
 }
 
 /** Returns the jobs that a person can choose to start in a rebuild. Timers and what they start are always paused. */

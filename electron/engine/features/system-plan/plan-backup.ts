@@ -50,7 +50,14 @@ function addKey(plan: SystemPlan, tried: TriedBackup, name: string, stored: stri
   const prompt = 'Backup passphrase';
   const passphrase: SecretSpec =
     file === undefined
-      ? { sources: [...(env === undefined ? [] : [{ env }]), { keychain: `backup/${stored}` }, 'prompt'], prompt }
+      ? {
+          sources: [
+            ...(env === undefined ? [] : [{ env }]),
+            { keychain: tried.credential ?? `backup/${stored}` },
+            'prompt',
+          ],
+          prompt,
+        }
       : inFile(file, prompt);
   const binary = cipher?.kind === 'openpgp' ? { binary: true } : {};
   const spec = keyFile === undefined ? passphrase : { ...inFile(keyFile, 'Backup key'), ...binary };

@@ -1,13 +1,16 @@
 /** Saves a plan to the user's folder, and links it to this laptop. */
 import { hash } from 'node:crypto';
+import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { AddPlan } from '../../../contract/added-runbooks.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { saveRunbook, withRunbooksLast } from '../../runbooks/authoring/save-runbook.ts';
+import { rememberFiles, saveRunbook, withRunbooksLast } from '../../runbooks/authoring/save-runbook.ts';
 import type { SystemPlan } from './system-plan.ts';
 import { requireWritable } from './writable-text.ts';
 import { parsePlanned, type Untried, writePlan } from './write-plan.ts';
+import { withDiskErrors } from '../../base/files/durable-file.ts';
+import { attempt } from '../../base/platform/attempt.ts';
 
 /** @throws EngineError `refused` if the files would be invalid, for example if a name exceeds what the format allows. */
 export function requireValidPlan(plan: SystemPlan): void {
@@ -31,6 +34,28 @@ export function savePlan(plan: SystemPlan, untried: Untried | null = null): void
 /** Does not sign the files, because a signature means that someone has reviewed them. */
 export async function linkPlan({ added }: DataFolder, { path, author }: SystemPlan): Promise<void> {
   await added.add({ path, digest: added.plan(path).digest, link: true, sign: false, by: author.owner });
+}
+
+export function requireWritableFolder(path: string): void {
+  if (existsSync(path)) withDiskErrors('saving the system', () => accessSync(path, constants.W_OK));
+  else requireWritableFolder(dirname(path));
+}
+
+/** Either all plans are saved and linked, or nothing is changed. */
+export async function saveAndLink(folder: DataFolder, systemPath: string, plans: readonly SystemPlan[]): Promise<void> {
+  const undo = rememberFiles([systemPath, ...plans.map(({ path }) => path)]);
+  const linked: SystemPlan[] = [];
+  try {
+    for (const plan of plans) savePlan(plan);
+    for (const plan of plans.filter(({ path }) => !folder.library.list().some((entry) => entry.path === path))) {
+      await linkPlan(folder, plan);
+      linked.push(plan);
+    }
+  } catch (thrown) {
+    for (const { path, author } of linked) attempt(() => folder.added.remove(path, author.owner));
+    undo();
+    throw thrown;
+  }
 }
 
 /** Returns the path that `runbook add` signs: the runbook, or the folder that was added with it. */

@@ -38,6 +38,8 @@ export interface TriedBackup extends BackupToKeep {
   appKey: AppKeySource | undefined;
   /** The secret of the existing system that opens the backup. */
   ownKey?: string | undefined;
+  /** The entry of the passphrase in the credential store, if systems share it. */
+  credential?: string | undefined;
   questions: Pick<BackupSpec, 'assert' | 'key' | 'max_age' | 'holds'>;
 }
 

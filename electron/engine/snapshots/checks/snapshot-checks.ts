@@ -25,7 +25,7 @@ import { judgeServerRestores } from './judge-server-restores.ts';
 import { judgeUndeclared } from './judge-undeclared.ts';
 import { judgeTls, mayTerminateTls } from './judge-tls.ts';
 import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
-import { scopeOf } from '../../backups/core/restore-scope.ts';
+import { pathsRestoredBy, scopeOf } from '../../backups/core/restore-scope.ts';
 import { BackupComparer, type ComparedBackups, type Observer } from './comparison/backup-comparer.ts';
 import { withoutBaseline } from './comparison/not-measured.ts';
 import { type Acceptances, withAcceptances } from '../../baselines/acceptances.ts';
@@ -58,7 +58,9 @@ export class SnapshotChecks implements SnapshotProber {
   ): Promise<ProbeResult> {
     if (system?.definition.snapshot === undefined) return runBackupProbe(probe, context);
     const { system: name, master_key: masterKey } = system.definition;
-    const scoped = { ...context, scope: scopeOf(probe, { system }) };
+    const own = scopeOf(probe, { system });
+    const scope = own && { ...own, ofOthers: pathsRestoredBy(context.otherBackups?.() ?? [], probe.at) };
+    const scoped = { ...context, scope };
     const test = async (observer: Observer): Promise<ProbeResult> => {
       const { result } = await this.#samples.take({ system: name, check, backup: probe }, masterKey, {
         ...scoped,

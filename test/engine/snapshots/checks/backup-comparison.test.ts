@@ -219,7 +219,9 @@ it('proposes its own folder for each twin, names what it lacks, and reports a sh
   const production = await measure({ east: { ...EAST, 'films/1.txt': 'film' }, west: WEST });
   backUp({ ...below('one', WEST), ...below('two', EAST) });
   const contents: BackupContents = { folders: [], databases: [] };
-  const proof = await prove((opened) => collectContents(contents, opened, production, new AbortController().signal));
+  const proof = await prove((opened) =>
+    collectContents(new Map([[production, contents]]), opened, new AbortController().signal),
+  );
   const tested = { ...contents, proof, passphrase: undefined, ownKey: undefined };
   const offers = offerWithImports(production.deployment.data, production, [tested]);
   expect([...offers.values()].map(({ length }) => length)).toEqual([2, 2]);

@@ -15,6 +15,7 @@ import { engineOfFormat, isMainDatabase } from '../../../databases/registry.ts';
 import { matchDatabase, tablesOf } from '../../../baselines/databases/match-dump.ts';
 import { periodOf } from './backup-period.ts';
 import { selectsEverything } from './select-files.ts';
+import { pathsRestoredBy } from '../../../backups/core/restore-scope.ts';
 
 export interface KnownData {
   deployment: Deployment;
@@ -56,8 +57,7 @@ export async function isDumpOfOtherData(
 
 /** @param checks The backup checks of other systems. */
 export function isRestoredByOthers(at: string, path: string, checks: readonly ProbeOf<'backup'>[]): boolean {
-  const restores = checks.filter((check) => check.at === at).flatMap((check) => check.restores ?? []);
-  return restores.some(({ only = '' }) => selectsEverything(only) || matchesPath(only, path));
+  return pathsRestoredBy(checks, at).some((only) => selectsEverything(only) || matchesPath(only, path));
 }
 
 export function reportUnrestored(path: string): ComparisonRow {
