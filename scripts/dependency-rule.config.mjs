@@ -23,8 +23,9 @@ const LAYERS = [
   ['recovery', 'run/state incident comms point-selection tabletop run/rules run/steps run/ad-hoc run/manager'],
   ['reports', 'signed-pages run-report imported-runs replicate'],
   ['data-folder', 'installation open exercises'],
+  ['features', 'test-targets start-incident rehearsal'],
   ['features', 'coverage refresh system-plan status printed-steps recovery-plan nightly demo year audit-pack'],
-  ['features', 'tasks test-targets add-system kit start-incident plan-tabletop rebuilt-site'],
+  ['features', 'tasks add-system kit plan-tabletop rebuilt-site'],
   ['window-api', ''],
 ];
 export const FLOORS = LAYERS.flatMap(([layer, folders]) =>

@@ -10,7 +10,7 @@ import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import type { SystemsReader } from '../engine/data-folder/open/systems-reader.ts';
 import { loadHome } from '../engine/features/status/collect-home.ts';
 import type { JudgedHome } from '../engine/features/status/home-view.ts';
-import { type NamedSystem, validRunbooksOf } from '../engine/features/tasks/find-system.ts';
+import { type NamedSystem, validRunbooksOf } from '../engine/data-folder/open/find-system.ts';
 import { describeEntry } from './system-argument.ts';
 import type { Session } from './session.ts';
 import type { Colour, Terminal } from './terminal.ts';

@@ -6,7 +6,7 @@ import { systemName } from '../contract/wording.ts';
 import { closestWord } from '../engine/base/files/lint-finding.ts';
 import { listOwnSystemFiles, type OwnSystemFile } from '../engine/data-folder/open/own-system-files.ts';
 import type { RunbookLibrary } from '../engine/data-folder/open/runbook-library.ts';
-import { findSystem, listSystems, type NamedSystem } from '../engine/features/tasks/find-system.ts';
+import { findSystem, listSystems, type NamedSystem } from '../engine/data-folder/open/find-system.ts';
 import { type LibraryEntry, listUnloaded } from '../engine/runbooks/format/library.ts';
 import { chooseFrom } from './run-in-terminal/choose-from.ts';
 import { Questions } from './run-in-terminal/questions.ts';

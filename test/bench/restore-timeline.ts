@@ -15,7 +15,7 @@ import { DAY_MS, iso } from '../../electron/contract/wording.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { prepareIncident } from '../../electron/engine/features/start-incident/prepare-incident.ts';
-import { readRestoreTimeline } from '../../electron/engine/features/tasks/restore-timeline.ts';
+import { readRestoreTimeline } from '../../electron/engine/features/start-incident/restore-timeline.ts';
 import type { NewEvent } from '../../electron/engine/audit-log/journal/journal.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
 

@@ -15,7 +15,7 @@ import { prepareIncident } from '../../electron/engine/features/start-incident/p
 import { recordStart } from '../../electron/engine/features/start-incident/record-start.ts';
 import { findIncident } from '../../electron/engine/recovery/incident/incidents.ts';
 import { START } from '../engine/features/start-incident/company.ts';
-import { readRestoreTimeline } from '../../electron/engine/features/tasks/restore-timeline.ts';
+import { readRestoreTimeline } from '../../electron/engine/features/start-incident/restore-timeline.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { KIM } from '../support/dated-copies.ts';
 import { restoreIn } from '../support/restore.ts';

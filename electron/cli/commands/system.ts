@@ -1,6 +1,6 @@
 import { pluralize } from '../../contract/wording.ts';
 import { loadHome } from '../../engine/features/status/collect-home.ts';
-import { listSystems, validRunbooksOf } from '../../engine/features/tasks/find-system.ts';
+import { listSystems, validRunbooksOf } from '../../engine/data-folder/open/find-system.ts';
 import { listUnloaded } from '../../engine/runbooks/format/library.ts';
 import { CliCommand } from '../cli-command.ts';
 import { paintAnswer, printMissingPaths, printSystem } from '../print-systems.ts';

@@ -22,7 +22,7 @@ import { runInTerminal } from '../run-in-terminal.ts';
 import type { Session } from '../session.ts';
 import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-papers.ts';
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
-import { findSystem, listSystems } from '../../engine/features/tasks/find-system.ts';
+import { findSystem, listSystems } from '../../engine/data-folder/open/find-system.ts';
 import { RUNBOOK_SUFFIX, runbooksIn } from '../../engine/runbooks/format/library.ts';
 import { type RunOptions, withRunOptions } from '../run-options.ts';
 import { startExercise } from './run.ts';

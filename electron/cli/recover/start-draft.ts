@@ -4,7 +4,7 @@ import type { IncidentOutlook, IncidentStart, SystemOutlook } from '../../contra
 import type { RestoreTimeline } from '../../contract/restore-timeline.ts';
 import { iso, systemName } from '../../contract/wording.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
-import { readRestoreTimeline } from '../../engine/features/tasks/restore-timeline.ts';
+import { readRestoreTimeline } from '../../engine/features/start-incident/restore-timeline.ts';
 import { checkIncident } from '../../engine/features/start-incident/check-incident.ts';
 import { prepareIncident } from '../../engine/features/start-incident/prepare-incident.ts';
 import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';

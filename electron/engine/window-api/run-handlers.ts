@@ -10,7 +10,7 @@ import { testTargets } from '../features/test-targets/test-targets.ts';
 import { exercisePaper, paperSourceOf } from '../recovery/tabletop/exercise-papers.ts';
 import { acceptHostKey } from '../audit-log/journal/host-keys.ts';
 import { offerSnapshots } from '../features/tasks/offer-snapshots.ts';
-import { readRestoreTimeline } from '../features/tasks/restore-timeline.ts';
+import { readRestoreTimeline } from '../features/start-incident/restore-timeline.ts';
 
 export function runHandlers(folders: RealAndDemoFolders, runbookDirs: readonly string[]) {
   return {

@@ -16,7 +16,7 @@ import { parseIncidentTime } from '../../recovery/incident/incident-times.ts';
 import type { IncidentRecord } from '../../recovery/incident/read-incidents.ts';
 import { commonRestorePoint } from '../../recovery/incident/view-conduct.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { readRestoreTimeline } from '../tasks/restore-timeline.ts';
+import { readRestoreTimeline } from './restore-timeline.ts';
 import { inheritClusterParams, refuseSharedNamespace } from './cluster-plans.ts';
 import { findIncidentToJoin } from './find-incident.ts';
 import { type SelectedSystem, selectSystems, siteKeyOf } from './select-systems.ts';

@@ -9,7 +9,7 @@ import { closestWord } from '../../base/files/lint-finding.ts';
 import { LAPTOP_SITE, siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { findSystem, listSystems, validRunbooksOf } from '../tasks/find-system.ts';
+import { findSystem, listSystems, validRunbooksOf } from '../../data-folder/open/find-system.ts';
 import { recoveryOrder, withoutCycles } from '../../recovery/incident/recovery-order.ts';
 
 export interface SelectedSystem {

@@ -7,7 +7,7 @@ import type { DataFolderOptions } from '../../data-folder/open/folder-options.ts
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readSystems } from '../../data-folder/open/systems-reader.ts';
 import { loadHome } from '../status/collect-home.ts';
-import { findSystem, listSystems, validRunbooksOf } from './find-system.ts';
+import { findSystem, listSystems, validRunbooksOf } from '../../data-folder/open/find-system.ts';
 
 /** @throws EngineError `not-found` if the system has no valid runbook */
 export async function readComparedSystem(options: DataFolderOptions, system: string) {
