@@ -11,8 +11,10 @@ import { quote, retried, runProgram, type Streams, SYSTEM_PATH } from './shell.t
 export interface HostOptions {
   name?: string;
   engine?: 'docker' | 'podman';
-  /** Boots systemd as PID 1, with Debian's PostgreSQL running, and nginx and git installed. Debian 12 only. */
-  systemd?: boolean;
+  /** Boots systemd as PID 1. Unless it is `bare`, the host also has PostgreSQL, nginx and git. Debian 12 only. */
+  systemd?: boolean | 'bare';
+  /** The only account that can log in, as on a cloud image. It has sudo without a password. */
+  sudoUser?: string;
   /** Debian 12, the default, has Docker 20.10 and Podman 4.3. Debian 13 has Docker 26 and Podman 5.4. */
   debian?: DebianVersion;
   /** Extra settings for Docker's `daemon.json`. */
@@ -27,7 +29,7 @@ export interface HostOptions {
 
 export interface Host {
   address: string;
-  /** `ssh://root@ADDRESS` */
+  /** `ssh://USER@ADDRESS` */
   url: string;
   engine: HostOptions['engine'];
   /** The host key as `TYPE KEY`. */
@@ -46,7 +48,8 @@ export interface Host {
   destroy(): Promise<void>;
 }
 
-const SYSTEMD_PACKAGES = ['systemd', 'systemd-sysv', 'dbus', 'postgresql', 'nginx-light', 'git'];
+const SYSTEMD_PACKAGES = ['systemd', 'systemd-sysv', 'dbus'];
+const SERVICE_PACKAGES = ['postgresql', 'nginx-light', 'git'];
 const PODMAN_PACKAGES = ['podman', 'runc', 'netavark', 'aardvark-dns', 'iptables', 'podman-compose'];
 const ENGINE_PACKAGES = {
   docker: { 12: ['docker.io', 'iptables'], 13: ['docker.io', 'docker-cli', 'iptables'] },
@@ -71,9 +74,10 @@ const ENTER = `for group in $(cat "$0/cgroups"); do for try in 1 2 3; do
 done; done; exec "$@"`;
 
 export async function bootHost(network: Network, authorizedKey: string, options: HostOptions): Promise<Host> {
-  const { name = 'host', engine, systemd = false, debian = 12, packages = [], overlay, diskMb } = options;
+  const { name = 'host', engine, systemd = false, debian = 12, packages = [], overlay, diskMb, sudoUser } = options;
   const engines = engine === undefined ? [] : ENGINE_PACKAGES[engine][debian];
-  const root = await debianRoot(debian, [...engines, ...(systemd ? SYSTEMD_PACKAGES : []), ...packages]);
+  const services = systemd === true ? SERVICE_PACKAGES : [];
+  const root = await debianRoot(debian, [...engines, ...(systemd ? SYSTEMD_PACKAGES : []), ...services, ...packages]);
   const lower = overlay === undefined ? root : `${overlay}:${root}`;
   const folder = mkdtempSync(join(HOSTS_FOLDER, 'running-'));
   const settings = [folder, name, lower, systemd ? 'systemd' : 'tini', String(diskMb ?? '')];
@@ -99,7 +103,7 @@ export async function bootHost(network: Network, authorizedKey: string, options:
   const key = await run('cd /etc/ssh; cat ssh_host_ed25519_key.pub; ssh-keygen -lf ssh_host_ed25519_key.pub');
   const host: Host = {
     address,
-    url: `ssh://root@${address}`,
+    url: `ssh://${sudoUser ?? 'root'}@${address}`,
     engine,
     console,
     run,
@@ -122,6 +126,7 @@ export async function bootHost(network: Network, authorizedKey: string, options:
     // Nothing answers there, so lookups fail at once. Docker would replace a loopback address with a public resolver.
     await host.write('/etc/resolv.conf', `nameserver ${address}\n`);
     await startServices(host, options);
+    if (sudoUser !== undefined) await admitOnly(host, sudoUser);
     return host;
   } catch (error) {
     await host.destroy();
@@ -129,16 +134,22 @@ export async function bootHost(network: Network, authorizedKey: string, options:
   }
 }
 
+async function admitOnly(host: Host, user: string): Promise<void> {
+  await host.run(`useradd --create-home --shell /bin/bash ${user}; mv /root/.ssh ~${user}; chown -R ${user}: ~${user}`);
+  await host.write(`/etc/sudoers.d/${user}`, `${user} ALL=(ALL) NOPASSWD:ALL\n`, '440');
+}
+
 async function startServices(host: Host, { engine, systemd = false, daemon = {} }: HostOptions): Promise<void> {
-  if (systemd) await host.run(retried('systemctl is-active multi-user.target && pg_isready'));
+  if (systemd) await host.run(retried('systemctl is-active multi-user.target'));
   else await host.run('/usr/sbin/sshd -E /var/log/sshd.log </dev/null >/dev/null 2>&1');
+  if (systemd === true) await host.run(retried('pg_isready'));
   if (engine === 'podman') await host.write('/etc/containers/containers.conf', PODMAN_SETTINGS);
   if (engine === 'podman' && !systemd) await host.startDaemon('health', `sh -c ${quote(HEALTH_TIMER_STAND_IN)}`);
   if (engine !== 'docker') return;
   const compose = await readFile(await condaProgram('docker-compose'));
   await host.write('/usr/local/lib/docker/cli-plugins/docker-compose', compose, '755');
   await host.write('/etc/docker/daemon.json', JSON.stringify(daemon));
-  if (systemd) await host.run('systemctl restart docker');
-  else await host.startDaemon('dockerd', 'dockerd');
+  if (!systemd) await host.startDaemon('dockerd', 'dockerd');
+  else if (Object.keys(daemon).length > 0) await host.run('systemctl restart docker');
   await host.run(retried('docker version || { tail /var/log/dockerd.log; false; }'));
 }

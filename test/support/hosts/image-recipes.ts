@@ -69,6 +69,26 @@ export const IMAGES = {
     layers: small('base', 'postgres-client', 'shop'),
     config: { User: 'shop', Env: ['SHOP_VERSION=1.5.0'], Cmd: ['shop', 'serve'], ExposedPorts: { '8080/tcp': {} } },
   },
+  crm: {
+    tag: 'registry.example.com/crm:3',
+    layers: small('base', 'postgres-client', 'crm'),
+    config: { User: 'crm', Cmd: ['crm', 'serve'], ExposedPorts: { '8000/tcp': {} } },
+  },
+  traefik: {
+    tag: 'docker.io/library/traefik:3',
+    layers: [...small('base'), { name: 'traefik', packages: ['binutils'], program: 'traefik' }],
+    config: { Entrypoint: ['/entrypoint.sh'], Cmd: ['traefik'], ExposedPorts: { '80/tcp': {} } },
+  },
+  caddy: {
+    tag: 'docker.io/library/caddy:2',
+    layers: [...small('base'), ...from('caddy')('caddy')],
+    config: {
+      Env: ['XDG_CONFIG_HOME=/config', 'XDG_DATA_HOME=/data'],
+      Cmd: ['caddy', 'run', '--config', '/etc/caddy/Caddyfile', '--adapter', 'caddyfile'],
+      WorkingDir: '/srv',
+      ExposedPorts: { '80/tcp': {}, '443/tcp': {}, '443/udp': {}, '2019/tcp': {} },
+    },
+  },
   mariadb: {
     tag: 'docker.io/library/mariadb:10.11',
     layers: [...small('base'), ...large('mariadb')],

@@ -1,0 +1,2 @@
+take /usr/bin/caddy
+mkdir -p {config,data,etc}/caddy srv
