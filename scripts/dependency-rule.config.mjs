@@ -24,7 +24,7 @@ const LAYERS = [
   ['reports', 'signed-pages run-report imported-runs replicate'],
   ['data-folder', 'installation open exercises'],
   ['features', 'test-targets start-incident rehearsal'],
-  ['features', 'coverage refresh system-plan status printed-steps recovery-plan nightly demo year audit-pack'],
+  ['features', 'coverage refresh servers system-plan status printed-steps recovery-plan nightly demo year audit-pack'],
   ['features', 'tasks add-system kit plan-tabletop rebuilt-site'],
   ['window-api', ''],
 ];

@@ -27,6 +27,7 @@ import { SINGLE_POINTS, type SinglePoint } from '../contract/single-points.ts';
 import { printKitStatus } from './print-kit-status.ts';
 import { combineSinglePoints } from '../engine/features/status/single-points.ts';
 import { toSystemJson } from './system-json.ts';
+import { printUnprotected } from './print-unprotected.ts';
 
 const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
@@ -184,6 +185,7 @@ export function printSystems({ terminal, command }: Output, home: JudgedHome): E
   terminal.document({
     headline,
     systems: systems.map(toSystemJson),
+    servers: home.servers,
     single_points,
     incidents,
     open_runs: open,
@@ -213,6 +215,7 @@ export function printSystems({ terminal, command }: Output, home: JudgedHome): E
     terminal.line('');
     printRow(terminal, row);
   }
+  printUnprotected({ terminal, command }, home.servers ?? []);
   printSinglePoints(terminal, single_points);
   printKitStatus({ terminal, command }, home.kit_status);
   printOutdatedPlan({ terminal, command }, home.plan);

@@ -8,6 +8,7 @@ import { RansomwareAlarm } from './comparison.ts';
 import { Prerequisites, Verdict } from './prerequisites.ts';
 import { RefreshResult } from './snapshot.ts';
 import { SystemComparisons } from './production-comparison.ts';
+import { ServerStatus } from './not-protected.ts';
 
 export const NIGHTLY_RUN_OVERDUE_MS = 2 * DAY_MS;
 
@@ -60,6 +61,8 @@ export const NightlyResult = z.object({
   not_included: z.array(z.string()),
   /** Absent if the run did not finish. */
   systems: z.array(NightlySystem).optional(),
+  /** What else runs on the systems' servers. Absent if no system is read from a server. */
+  servers: z.array(ServerStatus).optional(),
   /** Escrowed keys that are not reliable, or may not decrypt the backups. Absent if there are none. */
   keys: z.array(z.object({ key: z.string(), text: z.string() })).optional(),
 });

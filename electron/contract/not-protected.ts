@@ -42,3 +42,13 @@ export function describeUnprotected(servers: readonly ServerStatus[]): string[] 
     return items.length === 0 ? [] : `${NOT_PROTECTED} on ${server}: ${titles.join(', ')}${more}.`;
   });
 }
+
+export const describeIncomplete = (servers: readonly ServerStatus[]): string[] =>
+  servers.flatMap(({ server, problems }) =>
+    problems.map((text) => `The inventory of ${server} may be incomplete. ${text}`),
+  );
+
+export const describeServers = (servers: readonly ServerStatus[]): string[] => [
+  ...describeUnprotected(servers),
+  ...describeIncomplete(servers),
+];

@@ -22,6 +22,7 @@ import type { Terminal } from '../terminal.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
 import { readSuspicions } from '../../engine/data-folder/open/read-suspicions.ts';
 import { modelOf } from '../../engine/runbooks/system-file/platforms/models.ts';
+import { refreshInventories } from '../../engine/features/servers/refresh-inventory.ts';
 
 const MAX_CHANGES_SHOWN = 20;
 const PROGRESS_MS = 5_000;
@@ -69,6 +70,8 @@ export function refreshCommand(): CliCommand {
             signal.throwIfAborted();
             await printVerdict(session, result.system);
           }
+          const reached = systems.filter((_, index) => results[index]?.error === null);
+          if (options.check !== true) await refreshInventories(folder, reached, signal);
         });
         terminal.document({ systems: results });
         return results.every(({ outcome }) => outcome === 'unchanged' || outcome === 'stored') ? EXIT.good : EXIT.bad;

@@ -12,6 +12,7 @@ import { systemNotNeededCommand } from './system-not-needed.ts';
 import { systemAddCommand } from './system-add.ts';
 import { toSystemJson } from '../system-json.ts';
 import { systemAcceptCommand, systemComparisonCommand } from './system-comparison.ts';
+import { ignoreCommand, inventoryCommand } from './system-inventory.ts';
 
 export function systemCommand(): CliCommand {
   return new CliCommand('system')
@@ -22,6 +23,8 @@ export function systemCommand(): CliCommand {
     .addCommand(systemComparisonCommand())
     .addCommand(systemAcceptCommand())
     .addCommand(refreshCommand())
+    .addCommand(inventoryCommand())
+    .addCommand(ignoreCommand())
     .addCommand(accessCommand())
     .addCommand(snapshotsCommand())
     .addCommand(systemDependsOnCommand())
@@ -68,7 +71,7 @@ function listCommand(): CliCommand {
         terminal.line(`${system.padEnd(width)}  ${terminal.paint('red', `${path} has errors`)}`);
       printMissingPaths({ terminal, command }, missing_paths);
       if (systems.length + invalid.length + missing_paths.length === 0)
-        terminal.line('No systems yet. To add one, run: blackstart system add NAME --from ssh://USER@HOST');
+        terminal.line('No systems yet. To add one, run: blackstart system add --all --from ssh://USER@HOST');
       if (examples.length > 0) terminal.line('', 'Built-in examples:');
       print(examples);
     });

@@ -9,6 +9,7 @@ import { paintState, printPrerequisites } from '../print-systems.ts';
 import { formatComparisons } from '../comparison-text.ts';
 import { listComparisons, listDifferences } from '../../contract/comparison-view.ts';
 import { isOpenDifference } from '../../contract/production-comparison.ts';
+import { describeServers } from '../../contract/not-protected.ts';
 
 const SIGNS: Readonly<Record<NightlyItem['outcome'], readonly [Colour, string]>> = {
   pass: ['green', '✓'],
@@ -50,6 +51,7 @@ export function printNightlyResult(terminal: Terminal, result: DeliveredResult):
   for (const item of result.backups)
     terminal.line(`  ${outcomeSign(terminal, item.outcome)} ${nameItem(item)}`, `      ${item.summary}`);
   for (const { key, text } of result.keys ?? []) terminal.line(`  ${terminal.paint('amber', '!')} Key ${key}: ${text}`);
+  for (const line of describeServers(result.servers ?? [])) terminal.line(`  ${outcomeSign(terminal, 'warn')} ${line}`);
   for (const at of result.not_included) terminal.line(`  Not included: ${at}`);
   for (const system of result.systems ?? []) printSystem(terminal, system);
   for (const { channel, problem } of result.deliveries)

@@ -4,6 +4,9 @@ import type { ExitStatus } from '../../contract/exit-codes.ts';
 import { blocksStart } from '../../contract/incident-check.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
 import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
+import { describeUnprotected } from '../../contract/not-protected.ts';
+import { readServerStatus } from '../../engine/features/servers/server-status.ts';
+import { ownRunbooksIn } from '../../engine/runbooks/format/examples.ts';
 import { askParam, failIfCancelled } from '../run-in-terminal/before-start.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
@@ -43,6 +46,8 @@ export async function recoverSystems(
   const answersOf = readSystemAnswers(session, options.answers, [...new Set([...systems, ...others])]);
   const { wrong } = judgeClock(folder.journal, folder.options.clock);
   if (wrong !== null) draft.questions.say(warnOfClock(wrong));
+  const servers = options.all === true ? readServerStatus(folder, ownRunbooksIn(folder.library.list())) : [];
+  for (const line of describeUnprotected(servers)) draft.questions.say(`${line} This recovery leaves that out.`);
   const isAttended = isInteractiveSession(session) && options.answers === undefined && options.jsonLines !== true;
   if (isInteractiveSession(session)) await failIfCancelled(() => askBeforeRecovery(session, draft, { isAttended }));
   if (!isAttended) await previewUnattended(draft);

@@ -80,6 +80,11 @@ export interface PlatformDiscovery<Settings extends SnapshotSettings> {
     verbs: string;
     /** Finds nothing if the platform is not installed. A search that is denied is returned as a problem. */
     find(host: ProductionHost): Promise<Discovery>;
+    /**
+     * Returns the `ITEM_ID` of everything on the server that the system accounts for, including what it excludes.
+     * @param deployment Null if it could not be read.
+     */
+    items(settings: Settings, deployment: Deployment | null): string[];
   };
   /** @throws EngineError if the cluster cannot be read, or has no workloads. */
   inCluster?(access: ClusterAccess, namespace: string | undefined, signal: AbortSignal): Promise<Candidate[]>;

@@ -19,6 +19,7 @@ import { alarmOf } from './alarm.ts';
 import { describeComparisons, listComparisons, listDifferences } from '../../../contract/comparison-view.ts';
 import { isOpenDifference } from '../../../contract/production-comparison.ts';
 import { escapeInvisible, joinLines } from '../../../contract/escape-invisible.ts';
+import { describeServers } from '../../../contract/not-protected.ts';
 
 const MAX_LINES = 100;
 /** One system must not push the others out of a short message. */
@@ -82,11 +83,12 @@ function describeSystem(nightly: NightlySystem): string[] {
   ].map((line) => `- ${systemName(system)}: ${line}`);
 }
 
-function listLines({ summary, backups, not_included, systems = [], keys = [] }: NightlyResult): string[] {
+function listLines({ summary, backups, not_included, systems = [], keys = [], servers = [] }: NightlyResult): string[] {
   const alarms = systems.filter((one) => alarmOf(one) !== 'pass');
   return [
     summary,
     ...alarms.flatMap(describeSystem),
+    ...describeServers(servers).map((line) => `- ${line}`),
     ...keys.map(({ key, text }) => `- Key ${key}: ${text}`),
     ...backups.map((item) => `- ${nameItem(item)}: ${item.brief}`),
     ...not_included.map((at) => `- Not included: ${at}`),

@@ -52,6 +52,7 @@ import { recordUntestedBackups } from './untested-nights.ts';
 import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
 import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
+import { withServers } from './night-servers.ts';
 import { warnOfClock } from '../../../contract/wrong-clock.ts';
 import { pathsRestoredBy, scopeOf } from '../../backups/core/restore-scope.ts';
 import { type SharedReads, withSharedReads } from '../../backups/core/shared-reads.ts';
@@ -154,7 +155,7 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
     not_included: [...skipped, ...new Set(loose)],
   };
   const complete = withEscrowedKeys(withSystems(result, await readNightlySystems(folder, work)), folder);
-  return withWrongClock(complete, folder);
+  return withWrongClock(await withServers(complete, folder, refreshed, request.signal), folder);
 }
 
 function withWrongClock(result: NightlyResult, { journal, options }: DataFolder): NightlyResult {

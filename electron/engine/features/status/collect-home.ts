@@ -21,6 +21,8 @@ export async function loadHome(folder: SystemsReader, now: number, chosen?: read
   const runs = folder.runs.summaries();
   return judgeHome({
     ...readLaptopFacts(folder.journal, folder.dataDir, escrowed),
+    // What the other systems have would seem to be unprotected.
+    ...(chosen !== undefined && { servers: undefined }),
     runbooks,
     unloaded: listUnloaded(entries),
     runs,

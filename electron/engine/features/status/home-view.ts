@@ -72,6 +72,7 @@ export function judgeHome(facts: HomeFacts): JudgedHome {
       ...(facts.kitKey === undefined ? {} : { kit_key: facts.kitKey }),
     },
     systems,
+    ...(facts.servers && { servers: facts.servers(own) }),
     ...unloaded,
     demo: viewDemo(facts),
     examples: {

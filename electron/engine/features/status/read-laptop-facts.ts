@@ -18,6 +18,8 @@ import { judgeMissingBackups } from './missing-backups.ts';
 import type { PrerequisiteResult } from '../../../contract/prerequisites.ts';
 import type { SystemBackup } from '../../recovery/point-selection/backup-series.ts';
 import { type ComparisonReader, createComparisonReader } from './rebuild-comparison.ts';
+import type { ServerStatus } from '../../../contract/not-protected.ts';
+import { readServerStatus } from '../servers/server-status.ts';
 
 export interface SnapshotFacts {
   latest: string | null;
@@ -34,6 +36,8 @@ export interface LaptopFacts {
   /** @param runbooks The runbooks of one system. */
   singlePoints(runbooks: readonly Runbook[]): SinglePoint[];
   missingBackups(backups: readonly SystemBackup[], runbooks: readonly Runbook[]): PrerequisiteResult[];
+  /** @param runbooks Those of all the user's own systems. */
+  servers?: ((runbooks: readonly Runbook[]) => ServerStatus[]) | undefined;
   kitKey?: HomeView['setup']['kit_key'];
   /** The systems of an imported kit that has not been opened yet. */
   lockedSystems?: readonly string[];
@@ -69,6 +73,7 @@ export function readLaptopFacts(
   return {
     kitKey: judgeKitKey(escrowed, kit),
     lockedSystems: kit?.is_locked === true ? kit.systems : [],
+    servers: (runbooks) => readServerStatus({ journal, dataDir }, runbooks),
     snapshotOf(system) {
       const latest = catalog.ids(system).at(-1) ?? null;
       const last = missed.get(system);

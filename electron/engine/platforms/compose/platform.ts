@@ -17,6 +17,7 @@ import { COMPOSE_VERBS, subjectOfProject } from './read/subject.ts';
 import { COMPOSE } from './rebuild/tasks.ts';
 import { serviceImages } from './rebuild/images.ts';
 import { COMPOSE_FILES } from './read/list-assets.ts';
+import { ITEM_ID } from '../server/server-item.ts';
 
 const hostAccess = (folder: SourceFolder, request: SourceRequest<ComposeSettings>): HostAccess | null =>
   request.settings.file === undefined ? accessTo(folder, request) : null;
@@ -26,7 +27,7 @@ export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
   model: COMPOSE_MODEL,
   discovery: {
     noun: 'Compose project',
-    onHost: { verbs: COMPOSE_VERBS, find: discoverProjects },
+    onHost: { verbs: COMPOSE_VERBS, find: discoverProjects, items: ({ compose }) => [ITEM_ID.project(compose)] },
     inFile: discoverLocalProject,
   },
   planning: COMPOSE_PLANNING,

@@ -13,13 +13,21 @@ import { subjectOfUnits, SYSTEMD_VERBS } from './read/subject.ts';
 import { systemdSource } from './read/systemd-source.ts';
 import { fullUnitName } from './read/units.ts';
 import { SYSTEMD } from './rebuild/tasks.ts';
+import { ITEM_ID } from '../server/server-item.ts';
 
 export const SYSTEMD_PLATFORM: Platform<SettingsOf<'systemd'>, SystemdServices> = {
   ...onHost(SYSTEMD),
   model: SYSTEMD_MODEL,
   discovery: {
     noun: 'systemd service',
-    onHost: { verbs: SYSTEMD_VERBS, find: discoverServices },
+    onHost: {
+      verbs: SYSTEMD_VERBS,
+      find: discoverServices,
+      items({ systemd, exclude = {} }, deployment) {
+        const related = deployment?.workloads.map(({ name }) => name) ?? [];
+        return [...systemd, ...related, ...Object.keys(exclude)].map(fullUnitName).map(ITEM_ID.unit);
+      },
+    },
     isAlias: (name, { workloads }) => workloads.includes(fullUnitName(name)),
     merge(first, second) {
       const systemd = [...new Set([...first.systemd, ...second.systemd])];

@@ -1,0 +1,108 @@
+/** Installs the read-only SSH keys of several systems. Outside a recovery, nothing else writes to production. */
+import { hash } from 'node:crypto';
+import { basename, dirname } from 'node:path';
+import { describeError, EngineError } from '../../../contract/errors.ts';
+import { shellText } from '../../../contract/quoting.ts';
+import { scriptFile } from '../../base/shell/script-file.ts';
+import { lastWords } from '../../base/tool/last-words.ts';
+import { entriesOfSystem, RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
+import { openSource } from '../../platforms/open-source.ts';
+import { prepareReadOnlyAccess } from '../../platforms/read-only-access.ts';
+import { platformOf } from '../../platforms/registry.ts';
+import { withField } from '../../runbooks/authoring/extend-text.ts';
+import { escapeTemplate } from '../../runbooks/authoring/runbook-text.ts';
+import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
+import { type HostAccess, logIn, type SourceFolder } from '../../snapshots/sources/host-access.ts';
+import type { ReadOnlyKey } from '../../snapshots/sources/read-only-key.ts';
+
+const INSTALL = scriptFile(new URL('./install-key.sh', import.meta.url));
+const TIMEOUT_MS = 120_000;
+
+export interface InstalledAccess {
+  system: string;
+  host: string;
+  /** Null if the key is installed, works, and is named in the system file. */
+  problem: string | null;
+}
+
+interface InstallRequest {
+  systems: readonly string[];
+  by: string;
+  signal: AbortSignal;
+}
+
+/** Returns the system's own login, or null if it is not read over SSH. */
+export function sshLoginOf(folder: SourceFolder, { path, definition }: OwnSystemFile): HostAccess | null {
+  const { snapshot: settings } = definition;
+  const access = settings && platformOf(settings).hostAccess(folder, { settings, definition, baseDir: dirname(path) });
+  return !access || access.place === 'laptop' ? null : { ...access, identity: undefined };
+}
+
+async function installKey(access: HostAccess, key: ReadOnlyKey, signal: AbortSignal): Promise<void> {
+  const variables = {
+    script: key.script,
+    script_path: key.script_path,
+    key_line: key.authorized_keys,
+    uses_sudo: access.place !== 'laptop' && access.place.sudo === true ? 'yes' : '',
+  };
+  const assignments = Object.entries(variables).map(([name, value]) => `${name}=${shellText(value)}`);
+  const login = logIn(access);
+  const stop = (): void => login.stop();
+  const timer = setTimeout(stop, TIMEOUT_MS);
+  signal.addEventListener('abort', stop);
+  // The braces make the shell run nothing unless the whole script has arrived.
+  login.write(['{', ...assignments, INSTALL, 'exit', '}', ''].join('\n'));
+  const { exitCode, stderr } = await login.ended;
+  clearTimeout(timer);
+  signal.removeEventListener('abort', stop);
+  stop();
+  if (exitCode !== 0)
+    throw new EngineError('refused', `The key could not be installed on ${key.host} (${lastWords(stderr)}).`, {
+      hint: 'Log in as root or with sudo. To install it manually, run: blackstart system access NAME',
+    });
+}
+
+async function installFor(folder: DataFolder, file: OwnSystemFile, { by, signal }: InstallRequest): Promise<void> {
+  const { path, definition } = file;
+  const { system, snapshot: settings } = definition;
+  const access = sshLoginOf(folder, file);
+  const key = access && (await prepareReadOnlyAccess(folder, file, signal));
+  if (access === null || settings === undefined || key === null || 'manifest' in key)
+    throw new EngineError('refused', `System ${system} is not read over SSH, so no key was installed.`, {
+      hint: `For the role of a namespace, run: blackstart system access ${system}`,
+    });
+  const data = { system, host: key.host, path: key.script_path, sha256: hash('sha256', key.script), by };
+  folder.journal.append({ type: 'access.installing', run: null, actor: `person/${by}`, data });
+  await installKey(access, key, signal);
+  // The system file only names a key that works. sshd may read its authorized keys from another file.
+  const withKey = { settings: { ...settings, identity: key.identity }, definition, baseDir: dirname(path) };
+  await openSource(folder, withKey).read(signal);
+  const [entry] = entriesOfSystem(folder, system).filter(({ runbook }) => runbook.system !== undefined);
+  if (key.is_configured || entry === undefined) return;
+  await folder.exclusively(() => {
+    const editor = new RunbookFileEditor(folder, entry);
+    editor.edit(basename(path), (text) => withField(text, ['snapshot', 'identity'], escapeTemplate(key.identity)));
+    return editor.save(by);
+  });
+}
+
+/** It uses the login that each system file has now, and can be repeated. One failure does not stop the others. */
+export async function installReadOnlyAccess(folder: DataFolder, request: InstallRequest): Promise<InstalledAccess[]> {
+  const files = listOwnSystemFiles(folder.library).filter(({ definition }) =>
+    request.systems.includes(definition.system),
+  );
+  const results: InstalledAccess[] = [];
+  for (const file of files) {
+    const about = { system: file.definition.system, host: siteOfSystem(file.runbooks) ?? '' };
+    try {
+      await installFor(folder, file, request);
+      results.push({ ...about, problem: null });
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError) || request.signal.aborted) throw thrown;
+      results.push({ ...about, problem: describeError(thrown) });
+    }
+  }
+  return results;
+}

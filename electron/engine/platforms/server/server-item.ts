@@ -1,0 +1,42 @@
+/** One thing that runs on a server. `status` loads this. */
+import { z } from 'zod';
+
+export const ServerItem = z.object({
+  /** Ignored items are recorded under this id, so its form is released. */
+  id: z.string(),
+  title: z.string(),
+  detail: z.string(),
+  /** True if a new server brings it along, or gets it back by installing a package. */
+  is_os: z.boolean(),
+  /** The item whose fate it shares, such as the project of a container, or the service behind a port. */
+  part_of: z.string().nullable(),
+});
+export type ServerItem = z.infer<typeof ServerItem>;
+
+export const ITEM_ID = {
+  project: (name: string): string => `project:${name}`,
+  container: (name: string): string => `container:${name}`,
+  unit: (name: string): string => `unit:${name}`,
+  cron: (path: string): string => `cron:${path}`,
+  port: (port: number, protocol: string): string => `port:${port}${protocol === 'tcp' ? '' : `/${protocol}`}`,
+};
+
+/**
+ * Returns the owner of each item that has one: its own, or that of the item that it is part of.
+ * @param claims The ids that each owner names.
+ */
+export function findOwners<Owner>(
+  items: readonly ServerItem[],
+  claims: Iterable<readonly [Owner, readonly string[]]>,
+): Map<string, Owner> {
+  const named = new Map([...claims].flatMap(([owner, ids]) => ids.map((id) => [id, owner] as const)));
+  const owners = new Map<string, Owner>();
+  for (const { id, part_of: whole } of items) {
+    const owner = named.get(id) ?? named.get(whole ?? id);
+    if (owner !== undefined) owners.set(id, owner);
+  }
+  return owners;
+}
+
+/** A part is decided together with its whole, so a person only sees the whole. */
+export const needsOwner = ({ is_os: isOs, part_of: whole }: ServerItem): boolean => !isOs && whole === null;
