@@ -5,7 +5,7 @@ import { schemeOf } from '../../electron/engine/snapshots/checks/master-key/sche
 
 export const LARAVEL_KEY = 'base64:a2tra2tra2tra2tra2tra2tra2tra2tra2tra2tra2s=';
 const FERNET_KEY = 'ZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmZmY=';
-const GITEA_KEY = 'made-up-secret-key-of-gitea-5d1c9e7b3a';
+export const GITEA_KEY = 'made-up-secret-key-of-gitea-5d1c9e7b3a';
 const RAILS_SECRETS = {
   ACTIVE_RECORD_ENCRYPTION_KEY_DERIVATION_SALT: 'rails-salt',
   ACTIVE_RECORD_ENCRYPTION_DETERMINISTIC_KEY: 'rails-deterministic-key',
@@ -52,6 +52,12 @@ export const ENCRYPTED_VALUES: [madeBy: string, column: string, key: string, val
     'credentials_entity.data',
     'n8n-encryption-key',
     'U2FsdGVkX18b5A/bKre9MvHsKpcDeBFOcaizGl0/ckU=',
+  ],
+  [
+    "Python's cryptography, in the format of n8n's data keys",
+    'deployment_key.value',
+    'n8n-encryption-key',
+    'AQABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4fc1Qc41b/XYPbSNNoYJBsfLTurxfE4md141Q6ttqICerGrQdtH8JbmaUPD53BBwqfrrEunSm0tFK/zumRcQGB3AipiKMS926b4YDSWW7EJ+M=',
   ],
   [
     'Gitea 1.25 for a webhook',

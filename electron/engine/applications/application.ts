@@ -8,7 +8,16 @@ import { BACKUP_FIELDS } from './backup-layout.ts';
 import { ContainerPath, Pattern, Text, Texts } from './scalars.ts';
 
 /** Each is implemented in `snapshots/checks/master-key/`. For `unknown`, common ciphers are tried. */
-const CipherName = z.enum(['fernet', 'gitea-md5', 'gitea-sha256', 'laravel', 'n8n', 'rails', 'unknown']);
+const CipherName = z.enum([
+  'fernet',
+  'gitea-md5',
+  'gitea-sha256',
+  'laravel',
+  'n8n',
+  'n8n-data-key',
+  'rails',
+  'unknown',
+]);
 export type CipherName = z.infer<typeof CipherName>;
 
 const DisposableKind = z.enum(['cache', 'sockets', 'logs', 'backups']);

@@ -14,6 +14,7 @@ master_key:
     tables: [credentials_entity, workflow_entity]
     columns:
       credentials_entity.data: n8n
+      deployment_key.value: n8n-data-key
 template:
   name: n8n
   signs:

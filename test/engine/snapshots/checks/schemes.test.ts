@@ -2,7 +2,13 @@ import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { LARAVEL } from '../../../../electron/engine/snapshots/checks/master-key/laravel.ts';
 import { proposeMasterKey } from '../../../../electron/engine/snapshots/checks/master-key/propose-master-key.ts';
-import { ENCRYPTED_VALUES, LARAVEL_KEY, masterKeyOf, schemeOfColumn } from '../../../support/encrypted-values.ts';
+import {
+  ENCRYPTED_VALUES,
+  GITEA_KEY,
+  LARAVEL_KEY,
+  masterKeyOf,
+  schemeOfColumn,
+} from '../../../support/encrypted-values.ts';
 import { sampleImage, sampleReading } from '../../../support/snapshots.ts';
 
 function tryKey(column: string, key: string, value: string) {
@@ -15,6 +21,16 @@ describe('a built-in scheme', () => {
   it.each(ENCRYPTED_VALUES)('accepts only the right key for a value made by %s', (_, column, key, value) => {
     expect(tryKey(column, key, value).opens).toBe(true);
     expect(tryKey(column, `${key.slice(0, 9)}X${key.slice(10)}`, value)).toEqual({ opens: false, isCertain: true });
+  });
+
+  it("stretches only SECRET_KEY for a value that libargon2 and openssl made in Gitea's v2 format", () => {
+    const sample = 'v2:5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a45fc2da608bc76b88942169b303b96534d62939f7893b2824b58c584';
+    const opens = (column: string, name: string, value: string) =>
+      schemeOfColumn(column, sample)?.prepare({ ...masterKeyOf(value), name })(sample);
+    expect(opens('two_factor.secret', 'app.ini/SECRET_KEY', GITEA_KEY)).toBe(true);
+    expect(opens('secret.data', 'app.ini/SECRET_KEY', GITEA_KEY)).toBe(true);
+    expect(opens('secret.data', 'app.ini/SECRET_KEY', 'another key')).toBe(false);
+    expect(opens('secret.data', 'DB_PASSWORD', 'another key')).toBeNull();
   });
 
   it('does not call a key wrong if the application may derive its Fernet key in another way', () => {

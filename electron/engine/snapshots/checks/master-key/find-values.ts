@@ -98,7 +98,7 @@ async function askForValues(query: RestoredQuery, sql: string): Promise<ColumnVa
 async function searchColumns(dialect: SqlDialect, query: RestoredQuery): Promise<EncryptedValues> {
   const chosen = chooseColumns(await listColumns(dialect, query));
   const columns = await sampleColumns(dialect, query, chosen);
-  const described = chosen.filter(({ cipher }) => cipher !== undefined);
+  const described = chosen.filter(({ cipher }) => cipher !== undefined && SCHEMES[cipher].sharesColumn !== true);
   if (described.length === 0) return { columns };
   // The samples leave out values of an unexpected length or form, so they cannot show that a column is empty.
   const counts = described.map(

@@ -4,6 +4,8 @@ export interface Scheme {
   name: string;
   /** True if its values can only be recognised by their column, which an application file must name. */
   needsColumn?: boolean;
+  /** True if its column also has values that are not encrypted. */
+  sharesColumn?: boolean;
   shape: RegExp;
   /**
    * Returns true if the key is used as this scheme describes, so that a value that it does not decrypt proves it wrong.

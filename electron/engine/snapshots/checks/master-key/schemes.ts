@@ -4,7 +4,7 @@ import { FERNET } from './fernet.ts';
 import { GITEA_MD5, GITEA_SHA256 } from './gitea.ts';
 import { GUESSED } from './guessed.ts';
 import { LARAVEL } from './laravel.ts';
-import { N8N } from './n8n.ts';
+import { N8N, N8N_DATA_KEY } from './n8n.ts';
 import { RAILS } from './rails.ts';
 import type { Scheme } from './scheme.ts';
 
@@ -12,6 +12,7 @@ export const SCHEMES: Readonly<Record<CipherName, Scheme>> = {
   'gitea-md5': GITEA_MD5,
   'gitea-sha256': GITEA_SHA256,
   n8n: N8N,
+  'n8n-data-key': N8N_DATA_KEY,
   laravel: LARAVEL,
   fernet: FERNET,
   rails: RAILS,
