@@ -12,7 +12,7 @@ import { listFiles } from '../../electron/engine/base/files/file-access.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { proveAll } from '../../electron/engine/features/nightly/prove-all.ts';
-import { saveRestoreTestsAsSystem } from '../../electron/engine/features/system-plan/keep-proof.ts';
+import { addWithoutSource } from '../../electron/engine/features/add-system/add-without-source.ts';
 import { offerParts } from '../../electron/engine/features/system-plan/offer-parts.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
 import { type ObjectStore, openObjectStore } from '../support/object-store.ts';
@@ -222,7 +222,7 @@ describe('a saved system', { timeout: 240_000 }, () => {
     const parts = [{ id: offerParts(proof)[0]?.id ?? '', to: join(cli.folder, 'pgdata'), owner: '' }];
     const outcomes: string[][] = [];
     try {
-      const kept = await saveRestoreTestsAsSystem(folder, {
+      const kept = await addWithoutSource(folder, {
         backups: [{ proof, checks: [] }],
         name: 'shop',
         into: join(cli.folder, 'shop'),

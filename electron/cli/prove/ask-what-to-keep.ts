@@ -21,7 +21,7 @@ import {
 } from '../../contract/system-answers.ts';
 import { listOtherSystems } from '../../engine/data-folder/open/system-dependencies.ts';
 import { isPartOf } from '../../engine/features/system-plan/choose-parts.ts';
-import type { KeepRequest } from '../../engine/features/system-plan/keep-proof.ts';
+import type { KeepRequest } from '../../engine/features/add-system/add-without-source.ts';
 import { offerParts, proposeSystemName } from '../../engine/features/system-plan/offer-parts.ts';
 import { listOwnSystems, placeSystem, systemIdOf } from '../../engine/features/system-plan/own-systems.ts';
 import { isRehearsalUnisolated } from '../../engine/features/system-plan/rehearse-saved.ts';

@@ -3,7 +3,7 @@ import { describeError, EngineError, type ErrorEnvelope, toEnvelope } from '../.
 import { isVerified } from '../../contract/nightly.ts';
 import type { KeptRunbook, KnownSecret, ProposedCheck } from '../../contract/proposed-check.ts';
 import type { BackupProof } from '../../contract/prove.ts';
-import { saveRestoreTestsAsSystem, type KeepRequest } from '../../engine/features/system-plan/keep-proof.ts';
+import { addWithoutSource, type KeepRequest } from '../../engine/features/add-system/add-without-source.ts';
 import { isServersOwn, offerParts } from '../../engine/features/system-plan/offer-parts.ts';
 import { proposeChecks, proposeRowCount } from '../../engine/features/system-plan/propose-checks.ts';
 import { isRehearsalUnisolated } from '../../engine/features/system-plan/rehearse-saved.ts';
@@ -146,7 +146,7 @@ async function save(session: Session, request: KeepRequest): Promise<KeptRunbook
   const kept = await withProgressLine(session, (onProgress) => {
     const nothing = { done_bytes: null, total_bytes: null, elapsed_ms: 0, left_ms: null, tables: [] };
     const onStage = (doing: string): void => onProgress({ doing, level: 'restored', ...nothing });
-    return saveRestoreTestsAsSystem(folder, { ...request, onProgress, onStage });
+    return addWithoutSource(folder, { ...request, onProgress, onStage });
   });
   printKept(session, kept);
   return kept;

@@ -6,7 +6,7 @@ import type { KeptRunbook } from '../../contract/proposed-check.ts';
 import type { RestoreTestView } from '../../contract/prove-methods.ts';
 import type { BackupProof } from '../../contract/prove.ts';
 import { namesInFolder } from '../base/files/file-access.ts';
-import { checkKeepRequest, saveRestoreTestsAsSystem } from '../features/system-plan/keep-proof.ts';
+import { checkKeepRequest, addWithoutSource } from '../features/add-system/add-without-source.ts';
 import { isRehearsalUnisolated } from '../features/system-plan/rehearse-saved.ts';
 import { offerParts } from '../features/system-plan/offer-parts.ts';
 import { listOwnSystems } from '../features/system-plan/own-systems.ts';
@@ -68,7 +68,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       checkKeepRequest(folder, request); // Reject a duplicate name while the form is still open.
       worker.start({ task: 'keep', ...about(proof) }, async (task) => {
         const backups = [{ proof, checks, knownSecret, passphrase: task.passphrase }];
-        const runbook = await saveRestoreTestsAsSystem(folder, { ...task, ...request, backups });
+        const runbook = await addWithoutSource(folder, { ...task, ...request, backups });
         kept.set(runbook.proof.id, runbook);
         publisher.emit({ event: 'runbooks.changed' });
         return runbook.proof.id;

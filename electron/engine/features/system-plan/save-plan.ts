@@ -31,28 +31,40 @@ export function savePlan(plan: SystemPlan, untried: Untried | null = null): void
   for (const [file, text] of changed) plan.saved.set(file, text);
 }
 
-/** Does not sign the files, because a signature means that someone has reviewed them. */
-export async function linkPlan({ added }: DataFolder, { path, author }: SystemPlan): Promise<void> {
-  await added.add({ path, digest: added.plan(path).digest, link: true, sign: false, by: author.owner });
-}
-
 export function requireWritableFolder(path: string): void {
-  if (existsSync(path)) withDiskErrors('saving the system', () => accessSync(path, constants.W_OK));
+  if (existsSync(path)) withDiskErrors('saving the system', () => accessSync(`${path}/.`, constants.W_OK));
   else requireWritableFolder(dirname(path));
 }
 
-/** Either all plans are saved and linked, or nothing is changed. */
-export async function saveAndLink(folder: DataFolder, systemPath: string, plans: readonly SystemPlan[]): Promise<void> {
+interface SaveOptions {
+  untried?: Untried;
+  /** Records a changed runbook as an addition of its own, even if this laptop already lists it. */
+  linksAgain?: boolean;
+}
+
+/** Saves and links all plans, or changes nothing. It does not sign them, because a signature means that someone has reviewed them. */
+export async function saveAndLink(
+  folder: DataFolder,
+  systemPath: string,
+  plans: readonly SystemPlan[],
+  { untried, linksAgain = false }: SaveOptions = {},
+): Promise<void> {
+  const { added, library } = folder;
   const undo = rememberFiles([systemPath, ...plans.map(({ path }) => path)]);
+  const digests = new Map(plans.map((plan) => [plan, plan.replaces]));
   const linked: SystemPlan[] = [];
   try {
-    for (const plan of plans) savePlan(plan);
-    for (const plan of plans.filter(({ path }) => !folder.library.list().some((entry) => entry.path === path))) {
-      await linkPlan(folder, plan);
-      linked.push(plan);
+    for (const plan of plans) savePlan(plan, untried);
+    const listed = library.list().map(({ path }) => path);
+    for (const plan of plans) {
+      const { path, author, replaces } = plan;
+      const isNew = !listed.includes(path);
+      if (isNew || (linksAgain && replaces !== digests.get(plan)))
+        await added.add({ path, digest: added.plan(path).digest, link: true, sign: false, by: author.owner });
+      if (isNew) linked.push(plan);
     }
   } catch (thrown) {
-    for (const { path, author } of linked) attempt(() => folder.added.remove(path, author.owner));
+    for (const { path, author } of linked) attempt(() => added.remove(path, author.owner));
     undo();
     throw thrown;
   }

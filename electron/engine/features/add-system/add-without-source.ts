@@ -1,8 +1,5 @@
-/**
- * Saves tested backups as a new system or adds them to an existing one. Runs their checks, writes the files, then links
- * and rehearses the runbook.
- */
-import { accessSync, constants, readFileSync } from 'node:fs';
+/** Adds a system from its tested backups alone, or adds them to a system. A person's answers replace the scan of production. */
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { isVerified } from '../../../contract/nightly.ts';
@@ -12,20 +9,25 @@ import { actionsOf, type StepBlock } from '../../../contract/step.ts';
 import type { SystemAnswers } from '../../../contract/system-answers.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { formatStockCommand } from '../../backups/commands/stock-command.ts';
-import { createFolderDurably, withDiskErrors } from '../../base/files/durable-file.ts';
 import { SAVED_CHECK } from '../../runbooks/system-file/released-names.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { chooseParts, isPartOf } from './choose-parts.ts';
-import { openPlan, placeSystem, requireExtendableSystem, type SystemFiles, systemTitleOf } from './own-systems.ts';
-import { addBackup, type PlannedBackup, recordTests, typedPassphrases } from './plan-backup.ts';
-import { addChosenPart, addWholeBackup, type ChosenPart } from './plan-parts.ts';
-import { addHost, planRestoreInPlace } from './plan-service.ts';
-import { refusePinnedSnapshot } from './refuse-pinned.ts';
-import { notRehearsed, type Rehearsed, rehearseSaved } from './rehearse-saved.ts';
-import { linkPlan, requireValidPlan, savePlan, signPathOf } from './save-plan.ts';
-import type { SystemPlan } from './system-plan.ts';
-import { type BackupToKeep, type Progress, type TriedBackup, tryChecks } from './try-checks.ts';
-import type { Untried } from './write-plan.ts';
+import { chooseParts, isPartOf } from '../system-plan/choose-parts.ts';
+import {
+  openPlan,
+  placeSystem,
+  requireExtendableSystem,
+  type SystemFiles,
+  systemTitleOf,
+} from '../system-plan/own-systems.ts';
+import { addBackup, type PlannedBackup, recordTests, typedPassphrases } from '../system-plan/plan-backup.ts';
+import { addChosenPart, addWholeBackup, type ChosenPart } from '../system-plan/plan-parts.ts';
+import { addHost, planRestoreInPlace } from '../system-plan/plan-service.ts';
+import { refusePinnedSnapshot } from '../system-plan/refuse-pinned.ts';
+import { notRehearsed, type Rehearsed, rehearseSaved } from '../system-plan/rehearse-saved.ts';
+import { requireValidPlan, requireWritableFolder, saveAndLink, signPathOf } from '../system-plan/save-plan.ts';
+import type { SystemPlan } from '../system-plan/system-plan.ts';
+import { type BackupToKeep, type Progress, type TriedBackup, tryChecks } from '../system-plan/try-checks.ts';
+import type { Untried } from '../system-plan/write-plan.ts';
 import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
 import { requireDependencies } from '../../data-folder/open/system-dependencies.ts';
 
@@ -72,12 +74,9 @@ function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
     });
 }
 
-export async function saveRestoreTestsAsSystem(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
+export async function addWithoutSource(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
   const { files, parts } = checkKeepRequest(folder, request);
-  withDiskErrors('saving the runbook', () => {
-    createFolderDurably(dirname(files.path));
-    accessSync(dirname(files.path), constants.W_OK);
-  });
+  requireWritableFolder(dirname(files.path));
   const tried = await tryAll(folder, request, files, parts);
   return folder.exclusively(async () => {
     // Validate again, because the files may have been created or edited while the checks were running.
@@ -148,11 +147,11 @@ async function saveAndRehearse(
     steps: plan.steps.map(({ id }) => id).filter((id) => !worked.has(id)),
     why: untried ?? 'Rehearsals skip manual steps on the production server.',
   });
-  const save = async (rehearsed: Rehearsed): Promise<void> => {
-    const before = plan.replaces;
-    savePlan(plan, untriedOf(rehearsed));
-    if (plan.existing === null && plan.replaces !== before) await linkPlan(folder, plan);
-  };
+  const save = (rehearsed: Rehearsed): Promise<void> =>
+    saveAndLink(folder, join(dirname(plan.path), plan.systemFile), [plan], {
+      untried: untriedOf(rehearsed),
+      linksAgain: plan.existing === null,
+    });
   const reason = plan.cannotRehearse ?? (request.rehearse === false ? 'The rehearsal was skipped on request.' : null);
   const programs = plan.steps.filter(({ modes }) => modes === undefined).map(({ id }) => [id, 0] as const);
   await save(reason === null ? { rehearsal: null, untried: null, worked: new Map(programs) } : notRehearsed(reason));
