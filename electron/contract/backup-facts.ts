@@ -30,6 +30,8 @@ const VERDICT = {
   failed_parts: z.array(Text),
   /** Set if only the parts that this system restores were judged. */
   judged_for: Text,
+  /** Set if the file is named after a host that the system had left when it was written. */
+  earlier_host: Text,
   /** Why the outcome is `unknown`. */
   reason: Text,
   reason_of_part: Text,

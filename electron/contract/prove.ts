@@ -112,6 +112,12 @@ export const RecognisedBackup = z.object({
    * result for the latest backup is a warning.
    */
   warnings: z.array(z.string()).optional(),
+  /** Says that a backup of another host was ignored, or that the latest one is named after an earlier host. */
+  host_note: z.string().optional(),
+  /** Set if `pattern` also matches newer files, which a host wrote after the system had left it. */
+  has_strays: z.boolean().optional(),
+  /** The name of that earlier host. */
+  earlier_host: z.string().optional(),
   passed_over: z.array(SkippedFiles).optional(),
   /** The other backup series in the same repository, as values for `source.stanza`. */
   other_stanzas: z.array(z.string()).optional(),

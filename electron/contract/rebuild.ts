@@ -52,6 +52,7 @@ export const TARGET_CAPTURES = {
   target_occupied: 'bool',
   /** The IP address that DNS records should point to. */
   target_address: 'string',
+  target_name: 'string',
   /** Resolved OLD=NEW pairs, separated by commas. */
   address_map: 'string',
   storage_class_map: 'string',
@@ -152,6 +153,8 @@ export const RebuildCheck = z.object({
   /** The target already holds the system, so overwriting it needs a confirmation. */
   is_occupied: z.boolean(),
   target_address: z.string().nullable(),
+  /** The host's own name, under which it will write its backups. */
+  target_name: z.string().optional(),
   /** Addresses of the old site that the configuration contains, and their replacements. */
   addresses: z.record(z.string(), z.string()),
   /** Omitted in a rehearsal, and if the target is the old site. */

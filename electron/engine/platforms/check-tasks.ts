@@ -126,6 +126,7 @@ export const checkTarget: RebuildTask = async (context) => {
     // A throwaway host can have files from the laptop's /etc, but nothing to protect.
     target_occupied: String(context.isLive && check.is_occupied),
     target_address: check.target_address ?? '',
+    target_name: check.target_name ?? '',
     address_map: formatAddressMap(check.addresses),
     storage_class_map: formatClassMap(check.cluster?.storage_classes),
     ingress_class_map: formatClassMap(check.cluster?.ingress_classes),

@@ -57,6 +57,8 @@ export const handOver: RebuildTask = async (context) => {
 export const moveSite: RebuildTask = async (context) => {
   const { records, system, settings, print } = context;
   if (records === null) return {};
+  const name = context.values['target_name'] ?? '';
+  context.store.recordHosts(system.system, [{ name, at: context.clock.now(), is_rebuild: true }]);
   const move = await platformOf(context.snapshot()).move(context);
   if (typeof move === 'string') {
     print(move);

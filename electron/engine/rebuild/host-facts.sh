@@ -18,6 +18,7 @@ require() {
 }
 
 echo "machine $(uname -m)"
+echo "name $(uname -n)"
 echo "uid $(id -u)"
 echo "time $(date +%s)"
 echo "connection $SSH_CONNECTION"

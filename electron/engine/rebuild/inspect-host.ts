@@ -53,6 +53,7 @@ export async function inspectHost(
       remote: request.isLive ? report.remote : [],
     },
     target_address: (await resolveHost(request.hosts?.now.host ?? null)) ?? facts.addresses[0] ?? null,
+    target_name: facts.text('name').slice(0, 253),
     addresses: map,
     disks: disks.filter(({ free }) => !Number.isNaN(free)),
   };

@@ -30,6 +30,8 @@ export interface ComparisonOptions {
   isComplete: boolean;
   /** Outside these paths, only signs of ransomware are reported. */
   isInScope?: PathFilter;
+  /** When the system was last rebuilt. It may have returned to older data, so no earlier backup is a reference. */
+  rebuiltMs?: number | undefined;
 }
 
 /** Returns null if there is no earlier backup and nothing is suspicious. */
@@ -37,12 +39,14 @@ export function compareWithReference(
   kept: CountsStore,
   backup: string,
   copy: CountedCopy,
-  { stamp, against, isComplete, isInScope = EVERY_PATH }: ComparisonOptions,
+  { stamp, against, isComplete, isInScope = EVERY_PATH, rebuiltMs = -Infinity }: ComparisonOptions,
 ): Comparison | null {
   const id = kept.idOf(backup, copy, stamp);
   const all = kept.copiesOf(backup);
   const place = all.findIndex((one) => one.id === id);
-  const earlier = all.filter(({ madeMs }, index) => (place < 0 ? madeMs <= copy.madeMs + SAME_TIME_MS : index < place));
+  const earlier = all
+    .filter(({ madeMs }, index) => (place < 0 ? madeMs <= copy.madeMs + SAME_TIME_MS : index < place))
+    .filter(({ madeMs }) => madeMs >= rebuiltMs);
   const before = earlier.findLast(isTrusted);
   const load = (one: KeptCopy): KeptCopy => kept.withDigests(backup, one);
   const past = pastOf(earlier, load, isComplete);

@@ -15,6 +15,7 @@ import type { ProductionImages } from '../servers/production-image.ts';
 import type { ContentOrigin } from './content-origin.ts';
 import type { FileOwners } from './restored-files.ts';
 import type { SharedReads } from './shared-reads.ts';
+import type { HostStay } from '../names/host-stays.ts';
 
 /** A backup, or one nested in it. It is only valid until the callback that receives it returns. */
 export interface OpenedContent {
@@ -81,6 +82,8 @@ export interface BackupContext {
   placeholderSizes?: ReadonlyMap<string, number> | undefined;
   /** If set, a fault outside these paths does not affect the verdict. */
   scope?: RestoreScope | undefined;
+  /** Returns the hosts that the system has run on, oldest first. */
+  hosts?: (() => readonly HostStay[]) | undefined;
   /** Set if other tests may need the same repository. */
   reads?: SharedReads | undefined;
   /** Called for the backup and for each nested backup that is opened. */

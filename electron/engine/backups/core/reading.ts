@@ -43,6 +43,8 @@ export interface ReadTask {
   reading: Reading;
   /** Files that `use` will read. A streamed backup extracts them during its first pass. */
   wantedFiles?: ReadonlySet<string | null> | undefined;
+  /** A path pattern. If set, a repository may leave out everything else, and verifies only what it extracts. */
+  only?: string | undefined;
   /** Called at most once. The reader stops its server and removes its files afterwards. */
   use(copy: OpenCopy): Promise<void>;
 }

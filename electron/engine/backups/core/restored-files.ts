@@ -41,6 +41,8 @@ export interface RestoredFiles {
   owners?(): Promise<FileOwners>;
   /** Regular files, sorted by name. Links, devices and pipes are excluded. */
   readonly list: readonly RestoredFile[];
+  /** The other regular files of the backup, if only some were extracted. They have no content or time. */
+  readonly omitted?: readonly RestoredFile[] | undefined;
   /** The paths that were not restored, because only root can create them. */
   readonly needsRoot?: readonly string[];
   /** Maps each symlink to its target. */
@@ -61,6 +63,11 @@ export interface RestoredFiles {
    * @returns the folder that their names are relative to, which is the same for every call
    */
   onDisk(names: readonly string[]): Promise<string>;
+}
+
+/** Includes the files that were not extracted. Sorted by name. */
+export function listWholeBackup({ list, omitted }: RestoredFiles): readonly RestoredFile[] {
+  return omitted === undefined ? list : [...list, ...omitted].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 export const readHead = (path: string): Buffer | null =>

@@ -198,11 +198,17 @@ export interface RepositoryRestorePoint {
   size: number;
   madeMs: number;
   series: readonly string[];
+  /** Further values of `stanza` that select it, such as its tags. */
+  aliases?: readonly string[];
+  /** The host that wrote it. */
+  host?: string | undefined;
 }
 
 export interface RepositoryListing {
   /** Sorted latest first. A size that is expensive to compute is 0, except for the latest backup. */
   copies: RepositoryRestorePoint[];
+  /** Says which newer backup was left out as not the system's. */
+  hostNote?: string | undefined;
   /** Version of the source server. */
   version?: string | undefined;
   /** Only set on request, and only for a WAL archive that can be read. */

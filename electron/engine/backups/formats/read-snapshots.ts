@@ -19,6 +19,8 @@ import { InconclusiveError, type Verdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { type ReadTask, exactTiming } from '../core/reading.ts';
 import type { FileOwners } from '../core/restored-files.ts';
+import { type ListedEntry, planExtraction } from './plan-extraction.ts';
+import { type SelectedSeries, selectSeries } from './select-series.ts';
 
 /** Each method throws FaultError if the backup is at fault, or InconclusiveError for a local problem. */
 export interface SnapshotReader {
@@ -27,6 +29,8 @@ export interface SnapshotReader {
   noun: string;
   /** Describes what `check` verifies, or what the restore verifies if there is no `check`. */
   intact: string;
+  /** Set if `list` tells which host wrote each snapshot. */
+  hosts?: BackupContext['hosts'];
   /** If two snapshots have the same time, the later one in the list counts as newer. */
   list(): Promise<RepositoryRestorePoint[]>;
   open(snapshot: RepositoryRestorePoint): Promise<OpenedSnapshot>;
@@ -42,7 +46,10 @@ export interface OpenedSnapshot {
   pass?: FilePass;
   /** Without it, the owners are only known if root has restored the files. */
   owners?(context: BackupContext): Promise<FileOwners>;
-  restore(target: string, context: BackupContext): Promise<void>;
+  /** Set if the tool can extract single paths, and verifies what it extracts. */
+  entries?(): ListedEntry[];
+  /** @param roots Empty to extract everything. */
+  restore(target: string, context: BackupContext, roots: readonly string[]): Promise<void>;
 }
 
 /**
@@ -64,24 +71,26 @@ export function localRepositoryPath(spec: BackupSpec, title: string, context: Ba
 }
 
 /** Returns the snapshots, latest first. `stanza` selects a backup series, and `restore.set` a single snapshot. */
-async function chooseSnapshots(spec: BackupSpec, reader: SnapshotReader): Promise<RepositoryRestorePoint[]> {
-  return (await reader.list())
-    .filter(({ series }) => spec.stanza === undefined || series.includes(spec.stanza))
-    .filter(({ name }) => spec.restore?.set === undefined || name === spec.restore.set)
-    .toSorted((a, b) => a.madeMs - b.madeMs)
-    .reverse();
+async function chooseSnapshots(
+  spec: BackupSpec,
+  reader: SnapshotReader,
+): Promise<SelectedSeries<RepositoryRestorePoint>> {
+  const { copies, hostNote } = selectSeries(await reader.list(), spec, reader);
+  const wanted = copies.filter(({ name }) => spec.restore?.set === undefined || name === spec.restore.set);
+  return { copies: wanted.toSorted((a, b) => a.madeMs - b.madeMs).reverse(), hostNote };
 }
 
 export async function listSnapshots(spec: BackupSpec, reader: SnapshotReader): Promise<RepositoryListing | Verdict> {
   try {
-    const [newest, ...older] = await chooseSnapshots(spec, reader);
-    if (newest === undefined) return { copies: [] };
+    const { copies, hostNote } = await chooseSnapshots(spec, reader);
+    const [newest, ...older] = copies;
+    if (newest === undefined) return { copies, hostNote };
     const opened = await reader.open(newest).catch((thrown: unknown) => {
       // A broken snapshot is still listed. Its restore test reports the fault.
       if (thrown instanceof FaultError && thrown.fault !== 'wrong-key') return newest;
       throw thrown;
     });
-    return { copies: [{ ...newest, size: opened.size }, ...older] };
+    return { copies: [{ ...newest, size: opened.size }, ...older], hostNote };
   } catch (thrown) {
     if (!(thrown instanceof FaultError)) throw thrown;
     return notListable(spec, thrown);
@@ -99,7 +108,8 @@ export async function readSnapshots(task: ReadTask, reader: SnapshotReader): Pro
   try {
     reading.begin('listed');
     context.progress('opening the repository');
-    await readLatest(task, reader, await chooseSnapshots(spec, reader));
+    const { copies } = await chooseSnapshots(spec, reader);
+    await readLatest(task, reader, copies);
   } catch (thrown) {
     if (!(thrown instanceof FaultError)) throw thrown;
     reading.fail(PROOF_LEVELS.find((level) => !reading.holds(level)) ?? 'restored', reader.program, thrown);
@@ -132,7 +142,9 @@ async function readLatest(
   reading.set('listed', levelVerified(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`));
   if (!reading.wants('intact')) return;
   const intact = levelVerified(reader.program, reader.intact);
-  if (reader.check !== undefined) {
+  const extraction = task.only === undefined ? null : planExtraction(opened.entries?.() ?? [], task.only);
+  const { roots = [], omitted, bytes = size } = extraction ?? {};
+  if (reader.check !== undefined && extraction === null) {
     reading.begin('intact');
     context.progress('verifying the repository');
     if (context.reads?.intact.has(spec.at) !== true) await reader.check();
@@ -141,20 +153,21 @@ async function readLatest(
     if (!reading.wants('restored')) return;
   }
   reading.begin('restored');
-  if (opened.pass !== undefined && shouldStream(task, size)) {
+  if (opened.pass !== undefined && shouldStream(task, bytes)) {
     if (await withStreamedFiles(opened.pass, task, (files) => useStreamed(task, files, reader.program))) return;
   }
-  await withFreeSpace(context, size, async (guarded) => {
+  await withFreeSpace(context, bytes, async (guarded) => {
     const start = context.clock.uptime();
     const restored = await restoreIntoFolder(
       guarded,
-      (target) => opened.restore(target, guarded),
+      (target) => opened.restore(target, guarded, roots),
       async (target) => opened.owners?.(guarded) ?? (isRoot() ? ownersOnDisk(target) : new Map()),
     );
     try {
-      reading.noteRestoreRate(start, size);
+      reading.noteRestoreRate(start, bytes);
       reading.set('restored', levelVerified(reader.program, restored.detail));
-      if (!reading.holds('intact')) reading.set('intact', intact);
+      if (!reading.holds('intact') && extraction === null) reading.set('intact', intact);
+      if (restored.files !== undefined) restored.files = { ...restored.files, omitted };
       await task.use({ path: null, restored });
     } finally {
       await restored.stop();

@@ -34,12 +34,15 @@ import { isRoot, ownersInPass } from '../streamed/file-owners.ts';
 import { ownersWithAttributes } from './tar/folder-attributes.ts';
 import { FILES } from '../contents/content.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
-import { filesInFolder, type RestoredFiles } from '../core/restored-files.ts';
+import { commonFolder, type FileOwners, filesInFolder, type RestoredFiles } from '../core/restored-files.ts';
 import { resticRestore } from './restic-commands.ts';
 import { InconclusiveError, type Verdict } from '../core/outcome.ts';
 import { type BackupSpec, emptyBackupFacts } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { type ReadTask, exactTiming } from '../core/reading.ts';
+import { type Extraction, type ListedEntry, planExtraction } from './plan-extraction.ts';
+import { type SelectedSeries, selectSeries } from './select-series.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
 
 const Snapshots = z
   .array(
@@ -54,6 +57,7 @@ const Snapshots = z
   )
   .nullable();
 type Snapshot = NonNullable<z.infer<typeof Snapshots>>[number];
+const Node = z.object({ path: z.string().startsWith('/'), type: z.string(), size: z.number().default(0) });
 const Stats = z.object({ total_size: z.int(), total_file_count: z.int() });
 
 const ASK_EVERY_MS = 60_000;
@@ -64,7 +68,8 @@ interface Repository {
   /** Facts about the repository location. */
   facts: BackupFacts;
   call(host: BackupContext, ...args: string[]): Promise<ToolOutcome>;
-  passOver(snapshot: Snapshot): FilePass;
+  callByLine(args: readonly string[], onLine: (line: string) => void): Promise<ToolOutcome>;
+  passOver(snapshot: Snapshot, folder?: string): FilePass;
   scratch: string;
 }
 
@@ -219,30 +224,47 @@ async function withUnlocked<T>(
     const env = { ...place.env, TMPDIR: scratch, LC_ALL: 'C' };
     const call: Repository['call'] = (host, ...args) =>
       runProgram(host, { argv: [program, ...always, ...place.options, ...args], cwd: scratch, env });
-    const passOver: Repository['passOver'] = ({ id }) =>
+    const callByLine: Repository['callByLine'] = (args, onLine) =>
+      runProgram(context, {
+        argv: [program, ...always, ...place.options, ...args],
+        cwd: scratch,
+        env,
+        onStdout: byLine(onLine),
+      });
+    const passOver: Repository['passOver'] = ({ id }, folder = '') =>
       streamTarOutput({
         program,
-        words: [...always, ...place.options, 'dump', '--archive', 'tar', id, '/'],
+        words: [...always, ...place.options, 'dump', '--archive', 'tar', id, `/${folder}`],
         cwd: scratch,
         env,
       });
-    return await work({ spec, context, facts: { path: spec.at, ...place.facts }, scratch, call, passOver });
+    return await work({ spec, context, facts: { path: spec.at, ...place.facts }, scratch, call, callByLine, passOver });
   } finally {
     rmSync(hidden, { recursive: true, force: true });
     await removeRestoredFolder(scratch);
   }
 }
 
+function byLine(onLine: (line: string) => void): (bytes: Uint8Array) => void {
+  const decoder = new TextDecoder();
+  let rest = '';
+  return (bytes) => {
+    const lines = (rest + decoder.decode(bytes, { stream: true })).split('\n');
+    rest = lines.pop() ?? '';
+    for (const line of lines) onLine(line);
+  };
+}
+
 async function listRepository(repository: Repository): Promise<RepositoryListing | Verdict> {
-  const snapshots = await fetchSnapshots(repository);
-  if (!Array.isArray(snapshots)) return notListable(repository.spec, snapshots);
-  const copies = snapshots.map(toRepositoryRestorePoint);
+  const listed = await fetchSnapshots(repository);
+  if ('ok' in listed) return notListable(repository.spec, listed);
+  const [latest] = listed.copies;
   // Before restic 0.17, snapshots do not record their size.
-  if (snapshots[0] !== undefined && copies[0]?.size === 0) {
-    const stats = await askStats(repository, snapshots[0]);
-    if (!('ok' in stats)) copies[0].size = stats.total_size;
+  if (latest?.size === 0) {
+    const stats = await askStats(repository, latest);
+    if (!('ok' in stats)) latest.size = stats.total_size;
   }
-  return { copies };
+  return listed;
 }
 
 async function readRepository(task: RepositoryTask): Promise<null> {
@@ -251,13 +273,13 @@ async function readRepository(task: RepositoryTask): Promise<null> {
   reading.note(task.facts);
   reading.set('seen', levelVerified('config', 'repository found'));
   reading.begin('listed');
-  const snapshots = await fetchSnapshots(task);
+  const listed = await fetchSnapshots(task);
   const series = spec.stanza === undefined ? '' : ` for ${spec.stanza}`;
-  if (!Array.isArray(snapshots)) reading.set('listed', snapshots);
-  else if (snapshots[0] === undefined)
+  if ('ok' in listed) reading.set('listed', listed);
+  else if (listed.copies[0] === undefined)
     reading.fail('listed', 'restic snapshots', faultEmpty(`the repository contains no snapshots${series}`));
   else {
-    const unlisted = await readSnapshot(task, snapshots[0], snapshots);
+    const unlisted = await readSnapshot(task, listed.copies[0], listed.copies);
     if (unlisted !== null) reading.set('listed', unlisted);
   }
   return null;
@@ -273,6 +295,7 @@ async function readSnapshot(
   snapshots: readonly Snapshot[],
 ): Promise<LevelResult | null> {
   const { context, reading } = repository;
+  const extraction = await selectPaths(repository, newest);
   let checking: Promise<LevelResult> | null = null;
   const isIntact = async (size: number): Promise<boolean> => {
     reading.label = `The snapshot ${newest.id.slice(0, 8)}`;
@@ -284,6 +307,7 @@ async function readSnapshot(
     const detail = `snapshot ${newest.id.slice(0, 8)} from ${newest.hostname}, ${formatBytes(size)}`;
     if (size === 0) reading.fail('listed', 'restic stats', faultEmpty('the snapshot is empty (0 bytes)'));
     else reading.set('listed', levelVerified('restic snapshots', detail));
+    if (extraction !== null) return !reading.isBroken;
     return !reading.isBroken && reading.wants('intact') && reading.set('intact', await (checking ?? check(repository)));
   };
   try {
@@ -296,10 +320,11 @@ async function readSnapshot(
     const stats = await askStats(repository, newest);
     if ('ok' in stats) return stats;
     if (!(await isIntact(stats.total_size)) || !reading.wants('restored')) return null;
-    const isTooLarge = checking === null && shouldStream(repository, stats.total_size);
+    const bytes = extraction?.bytes ?? stats.total_size;
+    const isTooLarge = checking === null && shouldStream(repository, bytes);
     if (isTooLarge && (await stream(repository, newest, async () => true))) return null;
-    await withFreeSpace(context, stats.total_size, (guarded) =>
-      restoreSnapshot({ ...repository, context: guarded }, newest),
+    await withFreeSpace(context, bytes, (guarded) =>
+      restoreSnapshot({ ...repository, context: guarded }, newest, extraction),
     );
     return null;
   } finally {
@@ -329,13 +354,16 @@ function undatedSeriesOf(snapshot: Snapshot): string[] {
   return seriesOf({ ...snapshot, paths: snapshot.paths.map((path) => (isDated(path) ? seriesPattern(path) : path)) });
 }
 
-function toRepositoryRestorePoint(snapshot: Snapshot): RepositoryRestorePoint {
-  const { id, time, summary } = snapshot;
+function toRestorePoint(snapshot: Snapshot): Snapshot & RepositoryRestorePoint {
+  const { id, time, summary, hostname, tags } = snapshot;
   return {
+    ...snapshot,
     name: id.slice(0, 8),
     size: summary?.total_bytes_processed ?? 0,
     madeMs: Date.parse(time),
     series: undatedSeriesOf(snapshot),
+    aliases: [...seriesOf(snapshot), ...(tags ?? [])],
+    host: hostname,
   };
 }
 
@@ -352,7 +380,11 @@ function factsOfSnapshot(newest: Snapshot, snapshots: readonly Snapshot[], size:
 }
 
 /** Returns the snapshots that match the check's series and snapshot ID, latest first. */
-async function fetchSnapshots({ call, spec, context }: Repository): Promise<Snapshot[] | FailedLevel> {
+async function fetchSnapshots({
+  call,
+  spec,
+  context,
+}: Repository): Promise<SelectedSeries<Snapshot & RepositoryRestorePoint> | FailedLevel> {
   context.progress('opening the repository');
   const outcome = await call(context, 'snapshots', '--json');
   if (!outcome.ok)
@@ -363,14 +395,23 @@ async function fetchSnapshots({ call, spec, context }: Repository): Promise<Snap
       'not-understood',
       "Blackstart cannot parse the snapshot list from this restic version. Add a different restic version to the kit's toolbox.",
     );
-  const { stanza, restore } = spec;
-  return (read.data ?? [])
-    .filter(
-      (one) =>
-        stanza === undefined || [...seriesOf(one), ...undatedSeriesOf(one), ...(one.tags ?? [])].includes(stanza),
-    )
-    .filter(({ id }) => restore?.set === undefined || id.startsWith(restore.set))
-    .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
+  const { copies, hostNote } = selectSeries((read.data ?? []).map(toRestorePoint), spec, context);
+  const wanted = copies.filter(({ id }) => id.startsWith(spec.restore?.set ?? ''));
+  return { copies: wanted.toSorted((a, b) => b.madeMs - a.madeMs), hostNote };
+}
+
+/** Lists the snapshot, which reads no file contents. Returns null if the task needs all of it. */
+async function selectPaths({ only, callByLine }: RepositoryTask, { id }: Snapshot): Promise<Extraction | null> {
+  if (only === undefined) return null;
+  const entries: ListedEntry[] = [];
+  let otherLines = 0;
+  const { ok } = await callByLine(['ls', '--json', id], (line) => {
+    const node = Node.safeParse(parseJson(line)).data;
+    if (node === undefined) otherLines += 1;
+    else entries.push({ name: node.path.slice(1), size: node.type === 'file' ? node.size : null });
+  });
+  // The first line describes the snapshot.
+  return ok && otherLines === 1 ? planExtraction(entries, only) : null;
 }
 
 async function askStats(
@@ -453,14 +494,31 @@ function forbiddenPaths({ stderr }: ToolOutcome): string[] | null {
 const CORRUPT_DATA =
   /ciphertext verification failed|(?:invalid|wrong) data returned|not found in (?:repository|index)/iu;
 
-async function restoreSnapshot(repository: RepositoryTask, newest: Snapshot): Promise<void> {
+/** restic leaves the dumped folder itself out of its output, so this dumps the one around the extracted paths. */
+async function readOwners(
+  { passOver, context }: RepositoryTask,
+  snapshot: Snapshot,
+  roots: readonly string[],
+): Promise<FileOwners> {
+  const folder = commonFolder(roots.toSorted().map((name) => ({ name }))).slice(0, -1);
+  const owners = await ownersInPass(passOver(snapshot, folder), context);
+  return folder === '' || roots.every((root) => owners.has(root)) ? owners : ownersInPass(passOver(snapshot), context);
+}
+
+async function restoreSnapshot(
+  repository: RepositoryTask,
+  newest: Snapshot,
+  extraction: Extraction | null,
+): Promise<void> {
   const { spec, reading, context, call, scratch } = repository;
   const target = join(scratch, 'restored');
   mkdirSync(target, { mode: 0o700 });
   reading.begin('restored');
   context.progress('restoring into a folder');
   const start = context.clock.uptime();
-  const outcome = await call(context, 'restore', newest.id, '--target', target, '--verify');
+  const { roots = [], omitted, bytes = reading.facts.size ?? 0 } = extraction ?? {};
+  const includes = roots.map((root) => `--include=/${root}`);
+  const outcome = await call(context, 'restore', newest.id, '--target', target, '--verify', ...includes);
   const forbidden = outcome.ok ? [] : forbiddenPaths(outcome);
   if (forbidden === null) {
     const found = classifyResticError(spec, outcome, 'the repository cannot be opened');
@@ -469,11 +527,10 @@ async function restoreSnapshot(repository: RepositoryTask, newest: Snapshot): Pr
     return reading.fail('restored', 'restic restore', prefixFault('the restore failed', found));
   }
   if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
-  const owners = async () =>
-    isRoot() ? ownersWithAttributes(target, context) : ownersInPass(repository.passOver(newest), context);
-  const files = { ...filesInFolder(target), owners, needsRoot: forbidden };
-  reading.noteRestoreRate(start, reading.facts.size ?? 0);
-  if (files.list.length === 0)
+  const owners = async () => (isRoot() ? ownersWithAttributes(target, context) : readOwners(repository, newest, roots));
+  const files = { ...filesInFolder(target), owners, omitted, needsRoot: forbidden };
+  reading.noteRestoreRate(start, bytes);
+  if (files.list.length === 0 && extraction === null)
     return reading.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no files'));
   const detail = `${pluralize(files.list.length, 'file', 'files')} into a folder, verified against the repository`;
   reading.set('restored', levelVerified('restic restore --verify', detail));

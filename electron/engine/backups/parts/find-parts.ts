@@ -5,7 +5,7 @@ import { type FoundLayout, isRebuilt, layoutOfPart } from '../applications/find-
 import type { FoundRestorePoint } from '../restore-points/find-restore-points.ts';
 import { type JoinedItem, joinFolders } from '../restore-points/join-folders.ts';
 import { possiblePieces } from '../restore-points/split-file.ts';
-import { commonFolder, type RestoredFile, type RestoredFiles } from '../core/restored-files.ts';
+import { commonFolder, listWholeBackup, type RestoredFile, type RestoredFiles } from '../core/restored-files.ts';
 import { FORMATS, repositoryOf } from '../formats/formats.ts';
 import { isOfWorkingCopy } from '../formats/git/scratch-repository.ts';
 import { endsIn, hasBackupName, kindOfEnding } from '../names/endings.ts';
@@ -46,7 +46,9 @@ export async function findParts(files: RestoredFiles, layouts: readonly FoundLay
   const names = files.list.map(({ name }) => name);
   // Pieces of a split file can only be distinguished from numbered backups by their content.
   const root = toSlashes(await files.onDisk(possiblePieces(names)));
-  const parts = chooseParts(files, root, layouts);
+  const found = chooseParts(files, root, layouts);
+  const isExtracted = (part: UndatedPart): boolean => names.some((name) => `${name}/`.startsWith(`${part.name}/`));
+  const parts = files.omitted === undefined ? found : found.filter(isExtracted);
   const chosen = new Set(parts.flatMap(({ name, role }) => (role === 'listed' ? [] : name)));
   const folders = new Set([...chosen].map((name) => posix.dirname(name)));
   const isListBeside = (name: string): boolean => isChecksumList(name) && folders.has(posix.dirname(name));
@@ -56,7 +58,9 @@ export async function findParts(files: RestoredFiles, layouts: readonly FoundLay
 }
 
 function chooseParts(restored: RestoredFiles, root: string, layouts: readonly FoundLayout[]): UndatedPart[] {
-  const { list } = restored;
+  // A part's role depends on its share of the whole backup, and must be the same in a restore as in the test.
+  const unreadable = new Set(possiblePieces(restored.omitted?.map(({ name }) => name) ?? []));
+  const list = listWholeBackup(restored).filter(({ name }) => !unreadable.has(name));
   const common = commonFolder(list);
   const placed = list.map(({ name, size, mtimeMs }) => ({ at: `${root}/${name}`, size, mtimeMs }));
   const all = joinFolders(placed, root, { isInsideBackup: true }).toSorted((a, b) => b.size - a.size);

@@ -3,7 +3,7 @@ import { join, posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../core/context.ts';
-import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
+import { type RestoredFiles, commonFolder, listWholeBackup } from '../core/restored-files.ts';
 import { matchesChecksum, readChecksumFile } from '../core/sums.ts';
 import { isChecksumList } from '../core/sums-beside.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
@@ -22,7 +22,7 @@ export async function findGapsInFiles(
   context: BackupContext,
   isJudged: PathFilter,
 ): Promise<string[]> {
-  const common = commonFolder(files.list);
+  const common = commonFolder(listWholeBackup(files));
   const mismatches = await verifyChecksumLists(files, common, context, isJudged);
   return [...findUnrestored(files, isJudged), ...findLinksOut(files, common, isJudged), ...mismatches];
 }
@@ -41,7 +41,7 @@ function findLinksOut(files: RestoredFiles, common: string, isJudged: PathFilter
     if (!posix.isAbsolute(target)) return !posix.join(posix.dirname(name), target).startsWith('..');
     // The backup may not include the leading folders of an absolute path.
     const end = `/${target.split('/').filter(Boolean).slice(-2).join('/')}`;
-    return files.list.some((file) => `/${file.name}/`.includes(`${end}/`));
+    return listWholeBackup(files).some((file) => `/${file.name}/`.includes(`${end}/`));
   };
   const names = [...files.links()]
     .filter(([name]) => DATA_FOLDER.test(name) && name.slice(common.length).split('/').length <= DEEPEST_LINK)

@@ -67,7 +67,10 @@ export async function buildSpec(
         : { secret: context.passwordSecret ?? BACKUP_SECRET, answer }),
   });
   if (backup.engine !== null && repositoryOf(backup.engine) !== null)
-    return { ...probeOf(backup.engine, backup.pattern, backup.cipher), restore: { ...restore, set: copy.name } };
+    return {
+      ...probeOf(backup.engine, copy.at ?? backup.pattern, backup.cipher),
+      restore: { ...restore, set: copy.name },
+    };
   const at = copy.at ?? backup.source.at;
   // A folder of plain files has no header to detect.
   const isKnown = check?.cipher !== undefined || backup.engine === 'folder';

@@ -55,6 +55,7 @@ export async function recogniseRepository(
     ...traitsOf(engine, closed.cipher),
     version,
     copies,
+    host_note: listed.hostNote,
     needs: null,
     summary: describeBackup(backupTitle(engine, version ?? ''), copies, context.clock.now()),
     ...(others.length === 0

@@ -40,13 +40,22 @@ import { InconclusiveError } from '../core/outcome.ts';
 import { joinPlainFolders } from '../restore-points/plain-folders.ts';
 import { hasBackupName } from '../names/endings.ts';
 import { joinRotations } from '../restore-points/join-rotations.ts';
+import { followHosts } from './follow-hosts.ts';
 
 /** Maximum number of files with inconclusive names that are opened. */
 const MAX_OPENED = 500;
 const MAX_OTHER_COPIES = 20;
 
 /** @param engine the format specified by a check */
-export async function recogniseBackup(
+export function recogniseBackup(
+  source: BackupSource,
+  context: BackupContext,
+  engine?: BackupEngine,
+): Promise<RecognisedBackup> {
+  return followHosts(source.at, context.hosts?.() ?? [], (at) => recogniseAddress({ ...source, at }, context, engine));
+}
+
+async function recogniseAddress(
   given: BackupSource,
   context: BackupContext,
   engine?: BackupEngine,

@@ -27,7 +27,13 @@ export type ListedRepository = {
   | { state: 'locked'; lack: 'passphrase' | 'key' | 'right-key' }
   | { state: 'failed'; result: Verdict }
   /** `copies` belong to the series with the latest backup. If there are several series, `stanzas` names all of them. */
-  | { state: 'listed'; copies: RepositoryRestorePoint[]; stanzas: string[]; version: string | null }
+  | {
+      state: 'listed';
+      copies: RepositoryRestorePoint[];
+      stanzas: string[];
+      version: string | null;
+      hostNote: string | undefined;
+    }
 );
 
 /**
@@ -67,10 +73,17 @@ export async function listRepository(
       : { ...about, state: 'failed', result: { ...listed, summary: context.redactor.text(listed.summary) } };
   if (listed.copies.length === 0) {
     const series = spec.stanza === undefined ? '' : ` for ${spec.stanza}`;
-    const result = backupFailed('empty', `The ${format.repository.title} contains no completed backup${series}.`, {});
+    const sentences = [`The ${format.repository.title} contains no completed backup${series}.`, listed.hostNote ?? []];
+    const result = backupFailed('empty', sentences.flat().join(' '), {});
     return { ...about, state: 'failed', result };
   }
-  return { ...about, state: 'listed', ...splitSeries(listed.copies), version: listed.version ?? null };
+  return {
+    ...about,
+    state: 'listed',
+    ...splitSeries(listed.copies),
+    version: listed.version ?? null,
+    hostNote: listed.hostNote,
+  };
 }
 
 /**

@@ -7,7 +7,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { createTemporaryFolder } from '../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../core/context.ts';
-import type { RestoredFiles } from '../core/restored-files.ts';
+import { listWholeBackup, type RestoredFiles } from '../core/restored-files.ts';
 import { FILES } from '../contents/content.ts';
 import { moveTree } from '../contents/copy-tree.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
@@ -29,6 +29,7 @@ import { isEssential, isSuperseded } from '../parts/find-parts.ts';
 import { timeOfPart } from '../parts/date-parts.ts';
 import type { ContentOrigin } from '../core/content-origin.ts';
 import type { Enclosure } from '../open/origin-of.ts';
+import { kindOfEnding } from '../names/endings.ts';
 
 /** The verdict for the backup itself (`part` is empty) or for a part. */
 export interface LevelFinding extends Verdict {
@@ -108,8 +109,8 @@ async function stageLevel(
   const asked: BackupSpec = { ...spec, database: undefined, level: wanted };
   const request = { spec: asked, context: { ...context, dataFolderTo }, isPart: way.length > 1 };
   const replacesData = order.step !== undefined && order.target.kind === 'folder' && order.only === null;
-  const paths = order.step === undefined || order.only === null ? [] : [order.only];
-  const node = await openForRestore({ ...request, replacesData, paths, enclosure }, async (copy, origin) => {
+  const only = order.step === undefined ? undefined : (order.only ?? undefined);
+  const node = await openForRestore({ ...request, replacesData, only, enclosure }, async (copy, origin) => {
     const { path, restored } = copy;
     if (path !== null) level.isFolder = isFolder(path);
     if (restored?.files !== undefined) await keepRefusal(work, stageFiles(inWork, restored.files, origin));
@@ -168,8 +169,9 @@ async function stageFiles(
   const above = way.length > 1 ? `${partOf(way)}/` : '';
   const isWanted = (path: string): boolean => order.only === null || matchesPath(order.only, `${above}${path}`);
   const parts = await listParts(files, way, context);
-  order.step?.wanted.see(files.list, above);
+  order.step?.wanted.see(listWholeBackup(files), above);
   work.archivesLeft += parts.filter((part) => (contentOf(part) ?? FILES) === FILES).length;
+  work.archivesLeft += files.omitted?.filter(({ name }) => kindOfEnding(name) === 'archive').length ?? 0;
   if (way.length > 1) work.archivesLeft -= 1;
   const note = ({ found }: InnerBackup, node: BackupNode): void =>
     void work.nodes.push({ part: `${above}${found.name}`, node });

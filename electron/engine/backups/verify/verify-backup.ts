@@ -70,6 +70,7 @@ export async function verifyBackup(
     against: isComplete ? against : 'nothing',
     isComplete,
     isInScope,
+    rebuiltMs: context.hosts?.().findLast(({ isRebuilt, since }) => isRebuilt && since <= madeMs)?.since,
   });
   return comparison === null ? verdict : { ...judgeComparison(verdict, comparison, copy.name), comparison };
 }

@@ -1,6 +1,6 @@
 /** Runs a check on a backup whose format is detected from its content, as `prove` does. */
 import { isVerified } from '../../../contract/nightly.ts';
-import type { DatedRestorePoint } from '../../../contract/prove.ts';
+import type { DatedRestorePoint, RecognisedBackup } from '../../../contract/prove.ts';
 import { toDisplayName } from '../contents/count-tables.ts';
 import { seriesPattern } from '../names/series.ts';
 import { verdictFromError } from '../core/finding-of.ts';
@@ -36,7 +36,8 @@ async function proveSource(named: NamedBackup, context: BackupContext, prove: Pr
   const found = await buildSpec({ backup }, copy, context);
   if ('outcome' in found) return found;
   // The schedule is checked against the whole series, unless a single file was requested.
-  const at = copy.at === backup.source.at ? copy.at : backup.pattern;
+  const isSingle = copy.at === backup.source.at || backup.has_strays === true;
+  const at = isSingle ? (copy.at ?? backup.pattern) : backup.pattern;
   const spec: BackupSpec = {
     ...named,
     at,
@@ -51,7 +52,13 @@ async function proveSource(named: NamedBackup, context: BackupContext, prove: Pr
   }
   const request = { name: copy.name, isCheck: spec.rows === undefined };
   const verdict = await withStoredCredentials(spec, context, (withKeys) => prove(spec, withKeys, request));
-  return withNewerMatch(verdict, copy, backup.other_copies ?? []);
+  return withHostNote(withNewerMatch(verdict, copy, backup.other_copies ?? []), backup);
+}
+
+function withHostNote(verdict: Verdict, { host_note: note, earlier_host }: RecognisedBackup): Verdict {
+  if (note === undefined) return verdict;
+  const evidence = earlier_host === undefined ? verdict.evidence : { earlier_host, ...verdict.evidence };
+  return { ...verdict, evidence, summary: `${verdict.summary} ${note}` };
 }
 
 /** A recovery also offers a newer backup that matches the pattern, so the check must say that it did not test it. */

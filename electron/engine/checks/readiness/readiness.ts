@@ -90,6 +90,7 @@ export interface CheckOptions {
   /** See `ProbeContext`. */
   hidesData?: boolean | undefined;
   snapshots?: SnapshotProber | undefined;
+  hostsOf?: (runbook: Runbook) => ProbeContext['hosts'];
   reads?: ProbeContext['reads'];
   /** User-supplied parameter values. A result only applies while the values that its check uses are the same. */
   params?: ValuesByName | undefined;
@@ -334,6 +335,7 @@ export class ReadinessChecks {
       scratchDir,
       lastClock: run.lastClock,
       pinned: this.#pins,
+      hosts: run.hostsOf?.(runbook),
       acceptances: (system) => readAcceptances(this.#deps.journal, system),
       otherBackups: () => listOtherBackups(this.#deps.runbooks?.() ?? [], runbook),
       ...(escrow === undefined ? {} : { escrow }),

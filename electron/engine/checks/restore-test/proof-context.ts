@@ -36,6 +36,7 @@ export interface BackupAccess {
   passphrase?: Uint8Array | string | undefined;
   /** The secrets that `key` and `source.credentials` refer to. */
   secrets?: SecretStore | undefined;
+  hosts?: BackupContext['hosts'];
   signal?: AbortSignal | undefined;
 }
 
@@ -66,6 +67,7 @@ export async function withProofContext<T>(
       containerEnv: engineVariablesOf(deps.env),
       marker: `prove/${process.pid}`,
       resolve: (path) => resolve(path),
+      hosts: access.hosts,
       progress: () => {},
       signal: access.signal ?? new AbortController().signal,
     };

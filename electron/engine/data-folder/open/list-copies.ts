@@ -15,6 +15,7 @@ import { builtInsOf, type CheckSources, withRunbookSecrets } from './run-readine
 import { unknown } from '../../backups/core/outcome.ts';
 import { withCoverage } from '../../backups/recognise/select-for-time.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
+import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 
 /** An unresponsive store must not block a recovery. */
 const LIST_TIMEOUT_MS = 20_000;
@@ -37,6 +38,7 @@ export function recogniseOwnBackup(
       return folder.proofs.withContext({ at: backup.at }, { secrets, signal }, async (given) => {
         const context: BackupContext = {
           ...given,
+          hosts: hostsOfSystem(folder.dataDir, runbook.system?.definition),
           passwordSecret: backup.cipher?.secret,
           resolve: (path) => (isAbsolute(path) ? path : resolve(runbookFolder(runbook), path)),
         };

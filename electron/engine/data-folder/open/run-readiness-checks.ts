@@ -28,6 +28,7 @@ import type { CheckOptions, ReadinessChecks } from '../../checks/readiness/readi
 import { type CheckScope, type ValuesByName, valuesInScope } from '../../checks/readiness/check-scopes.ts';
 import { chooseChecks } from '../../checks/readiness/plan-checks.ts';
 import { SnapshotChecks } from '../../snapshots/checks/snapshot-checks.ts';
+import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 
 /** The parts of a data folder that checks depend on. */
 export interface CheckSources {
@@ -77,6 +78,7 @@ export async function runReadinessChecks(
     return await folder.readiness.check(runbook, {
       ...request,
       snapshots: request.snapshots ?? new SnapshotChecks(folder.dataDir),
+      hostsOf: ({ system }) => hostsOfSystem(folder.dataDir, system?.definition),
       fill: (block, scope) => fillCheck(block, roundOf(scope).values),
       secrets: (scope) => roundOf(scope).store,
       redactor: createRedactor([...secrets, ...proxyPasswordSecrets(folder.options.env)]),

@@ -40,6 +40,7 @@ import { sampledIn } from '../../baselines/files/measure-backup.ts';
 import { SharedReads } from '../../backups/core/shared-reads.ts';
 import { readSharedPassphrase, sharedCredentialOf } from './known-passphrases.ts';
 import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
+import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 
 /** Recognises a backup, and may prompt for its key. It receives a passphrase that is worth trying first. */
 export type Unlock = (
@@ -220,7 +221,11 @@ export class FoundBackups {
         if (passphrase !== undefined) this.#ownKeys.set(passphrase, { system: definition.system, secret });
         const check = fillCheck(block, valuesFor(this.#folder, runbook));
         if (check.kind !== 'backup') continue;
-        await this.search({ ...locationOf(check), key_file }, { ...search, passphrase });
+        const source = { ...locationOf(check), key_file };
+        const hosts = hostsOfSystem(this.#folder.dataDir, definition);
+        const followed = await this.#folder.proofs.recognise(source, { passphrase, hosts, signal: search.signal });
+        if (followed.needs === null && hosts().length > 1) await this.#test(followed, passphrase, search);
+        else await this.search(source, { ...search, passphrase });
       } catch (thrown) {
         if (!(thrown instanceof EngineError) || search.signal.aborted) throw thrown;
         const source = { at: entry.at };
@@ -336,7 +341,7 @@ export class FoundBackups {
   }
 
   forget(): void {
-    for (const passphrase of [...this.#passphrases, ...this.#suggested]) passphrase.fill(0);
+    for (const passphrase of [...this.#passphrases, ...this.#suggested, ...this.#ownKeys.keys()]) passphrase?.fill(0);
     void this.reads.close();
     this.#found.clear();
     this.images.remove();

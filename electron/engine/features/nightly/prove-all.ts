@@ -57,6 +57,7 @@ import { warnOfClock } from '../../../contract/wrong-clock.ts';
 import { pathsRestoredBy, scopeOf } from '../../backups/core/restore-scope.ts';
 import { type SharedReads, withSharedReads } from '../../backups/core/shared-reads.ts';
 import { listOtherBackups } from '../../checks/readiness/related-checks.ts';
+import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -357,7 +358,8 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightlyRu
   if (last !== undefined && isVerified(last.outcome) && Date.parse(last.ended_at) > since) return null;
   return withRunbookSecrets(folder, own.runbook, async (secrets) => {
     const { database, cipher, ...named } = sourcesOf(own.check)[0] ?? own.check;
-    const access = { secrets, signal, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
+    const hosts = hostsOfSystem(folder.dataDir, own.runbook.system?.definition);
+    const access = { secrets, signal, hosts, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
     const backup = await folder.proofs.recognise({ ...locationOf(named), database }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);
     // A backup from a past attack must not trigger the alert again.

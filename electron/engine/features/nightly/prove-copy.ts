@@ -17,6 +17,9 @@ import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import { hasWalArchive } from '../../../contract/point-in-time.ts';
 import { imagesOfSystem } from '../../snapshots/store/database-images.ts';
 import { concernsSystem, scopeOf } from '../../backups/core/restore-scope.ts';
+import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
+import { type HostStay, isSameHost } from '../../backups/names/host-stays.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 /** Kept short, because the test report truncates long check titles. */
 const LOWERED = ' (only 1 for older backups)';
@@ -78,15 +81,25 @@ export async function proveWithKeptChecks(
 
 /** The check must fail once the latest backup fails, and pass again after a complete successful test. */
 function updateCheck(
-  { readiness }: DataFolder,
+  { readiness, dataDir }: DataFolder,
   { runbook, check }: OwnBackup,
   proof: BackupProof,
   isComplete: boolean,
 ): void {
   if (!concernsSystem(proof.evidence, check, runbook)) return;
+  const stays = hostsOfSystem(dataDir, runbook.system?.definition)();
+  if ((check.stanza === undefined || stays.length > 1) && isOfOtherHost(proof, stays)) return;
   const hasFailed = readiness.view(runbook).checks.some((one) => one.id === check.id && isFailedBackup(one));
   if (proof.outcome === 'fail' || (hasFailed && isComplete && isVerified(proof.outcome)))
     readiness.recordProof(runbook, check.id, proof);
+}
+
+/** In a repository with several series, that of another host says nothing about the one that the check follows. */
+function isOfOtherHost({ backup, evidence }: BackupProof, stays: readonly HostStay[]): boolean {
+  const { host } = factsOf(evidence);
+  const current = stays.at(-1);
+  if (backup.source.stanza === undefined || host === undefined || current === undefined) return false;
+  return !isSameHost(current.name, host);
 }
 
 /** Returns true if the user specified a single file from the runbook's series, which may not be the latest. */
@@ -110,12 +123,13 @@ export function proveCopy(
   const { assert = [], key, cipher, sums, restore, database, full_size: fullSize } = own.check;
   const time = hasWalArchive(engine, backup.source.wal) ? request.time : undefined;
   const isNewest = copy === backup.copies[0] && time === undefined && !isSingledOut(own, backup);
-  const dated = engine === null ? assert : assert.map((one) => withClockAt(one, engine, time ?? copy.made_at));
+  const dated = assert.map((one) => (engine === null ? one : withClockAt(one, engine, time ?? copy.made_at)));
   const isLowered = minimums === 'lowered' && !isNewest;
   const asked = isLowered ? dated.map(lowerMinimum) : dated;
   const secret = cipher && secrets?.get(cipher.secret);
   // If the check does not specify the encryption, detect it from the backup.
   const isByContent = isRecognisedByContent(own.check);
+  const definition = own.runbook.system?.definition;
   return folder.proofs.prove({
     ...request,
     passphrase: request.passphrase ?? (isByContent ? secret?.bytes() : undefined),
@@ -125,7 +139,8 @@ export function proveCopy(
       source: { ...backup.source, database: backup.source.database ?? database },
     },
     runbook: own.runbook.front.id,
-    productionImages: request.productionImages ?? imagesOfSystem(folder.dataDir, own.runbook.system?.definition.system),
+    productionImages: request.productionImages ?? imagesOfSystem(folder.dataDir, definition?.system),
+    hosts: hostsOfSystem(folder.dataDir, definition),
     assert: asked,
     laterChecks: isLowered ? findLaterChecks(asked, dated, own, copy, folder.proofs.list()) : [],
     key,

@@ -16,6 +16,8 @@ import { DAY_MS } from '../../../contract/wording.ts';
 import type { BackupImport } from '../../../contract/system.ts';
 import type { Production } from './match-contents.ts';
 import type { ComparisonRow } from '../../../contract/production-comparison.ts';
+import { isSameHost } from '../../backups/names/host-stays.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 export interface OfferedBackup extends BackupChoice, Pick<DataMatch, 'distance'> {
   /** What it lacks, compared with production. */
@@ -54,6 +56,12 @@ export function offerBackups(
   production: Production,
   backups: readonly TestedBackup[],
 ): OfferedBackup[] {
+  // Another server with the same layout may write to the same repository.
+  const { host } = production.deployment;
+  const isOfOtherHost = ({ tested }: OfferedBackup): boolean =>
+    host !== null && !isSameHost(host.name, factsOf(tested.proof.evidence).host ?? host.name);
+  const compareHosts = (a: OfferedBackup, b: OfferedBackup): number =>
+    a.backup === b.backup ? Number(isOfOtherHost(a)) - Number(isOfOtherHost(b)) : 0;
   const offers = backups
     .flatMap((tested) => {
       const { backup } = tested.proof;
@@ -75,6 +83,7 @@ export function offerBackups(
     .toSorted(
       (a, b) =>
         Number(b.is_match) - Number(a.is_match) ||
+        compareHosts(a, b) ||
         compareRanks(a, b) ||
         Number(a.isAnonymous) - Number(b.isAnonymous) ||
         compareDistances(a, b) ||

@@ -5,6 +5,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { backupsOf } from '../nightly/own-backups.ts';
 import { proveCopy } from '../nightly/prove-copy.ts';
+import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
 
 /**
  * Applies the runbook's checks.
@@ -23,7 +24,11 @@ export async function proveOfferedRestorePoint(
   const { at, database, cipher } = own.check;
   return withRunbookSecrets(folder, runbook, async (secrets) => {
     const passphrase = secrets.get(cipher?.secret ?? '')?.bytes();
-    const series = await folder.proofs.recognise({ ...locationOf(own.check), database }, { secrets, passphrase });
+    const hosts = hostsOfSystem(folder.dataDir, runbook.system?.definition);
+    const series = await folder.proofs.recognise(
+      { ...locationOf(own.check), database },
+      { secrets, passphrase, hosts },
+    );
     // The backups of other series come last, because none of them may count as the latest of this one.
     const backup = { ...series, copies: [...series.copies, ...(series.other_copies ?? [])] };
     const found = backup.copies.find(({ name }) => name === copy);

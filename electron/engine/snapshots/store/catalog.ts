@@ -13,6 +13,9 @@ import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
 import { earliestStarts, findUpgrade, Software, StartTimes } from './upgrades.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { compactSightings, HostSighting, listStays, sightingsOf } from './host-history.ts';
+import type { HostStay } from '../../backups/names/host-stays.ts';
+import type { SystemFile } from '../../../contract/system.ts';
 
 /** Each note has its own file, because different processes write them without a lock. */
 const NOTES = {
@@ -23,6 +26,7 @@ const NOTES = {
   }),
   accepted: z.object({ id: SnapshotId }),
   fits: z.array(z.object({ made_at: z.number(), id: SnapshotId, is_decisive: z.boolean().optional() })),
+  hosts: z.array(HostSighting),
   rebuilt: z.object({ at: z.number(), cluster_id: z.string().nullable() }),
 };
 export const NOTE_FILES = Object.keys(NOTES).map((note) => `${note}.json`);
@@ -168,6 +172,25 @@ export class SnapshotCatalog {
     this.#write(system, 'refresh', { last, confirmed, started });
   }
 
+  /** Returns the hosts that the system has run on, oldest first. */
+  hosts(system: string): HostStay[] {
+    return listStays(this.#sightings(system));
+  }
+
+  /** This note outlives the snapshots, because a system file can name a backup series after its first host. */
+  recordHosts(system: string, more: readonly HostSighting[]): void {
+    if (more.length > 0) this.#write(system, 'hosts', compactSightings([...this.#sightings(system), ...more]));
+  }
+
+  /** Earlier releases only recorded the host in each snapshot. */
+  #sightings(system: string): HostSighting[] {
+    const recorded = NOTES.hosts.safeParse(this.#read(system, 'hosts')).data;
+    return (
+      recorded ??
+      compactSightings(this.list(system).flatMap((snapshot) => sightingsOf(snapshot, Date.parse(snapshot.taken_at))))
+    );
+  }
+
   recordAccepted(system: string, id: string): void {
     this.#write(system, 'accepted', { id });
   }
@@ -206,6 +229,7 @@ export class SnapshotCatalog {
       this.recordAccepted(system, theirs.accepted);
     const fits = new Map([...other.#fits(system), ...this.#fits(system)].map((one) => [one.made_at, one]));
     if (fits.size > 0) this.#write(system, 'fits', [...fits.values()].slice(-MAX_FITS));
+    this.recordHosts(system, other.#sightings(system));
     const [rebuilt, rebuiltThere] = [this, other].map(
       (one) => NOTES.rebuilt.safeParse(one.#read(system, 'rebuilt')).data,
     );
@@ -237,4 +261,14 @@ export class SnapshotCatalog {
       writeFileDurably(join(folder, `${note}.json`), `${JSON.stringify(value)}\n`);
     });
   }
+}
+
+/** Returns the `hosts` of a backup context. They are read on first use. */
+export function hostsOfSystem(
+  dataDir: string,
+  definition: Pick<SystemFile, 'system' | 'snapshot'> | undefined,
+): () => HostStay[] {
+  if (definition?.snapshot === undefined) return () => [];
+  let stays: HostStay[] | undefined;
+  return () => (stays ??= new SnapshotCatalog(dataDir).hosts(definition.system));
 }

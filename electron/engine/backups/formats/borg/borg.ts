@@ -26,11 +26,15 @@ import { type BackupSpec, emptyBackupFacts } from '../../core/spec.ts';
 import type { Verdict } from '../../core/outcome.ts';
 import { ownersInPass } from '../../streamed/file-owners.ts';
 import { readArchiveOwners } from './archive-owners.ts';
+import { hostPattern, type HostStay, isSameHost } from '../../names/host-stays.ts';
 
 const MARK = /\/(?:integrity|hints)\.\d+$/u;
 /** Borg writes the archive list last, just before the commit segments. */
 const LAST_SEGMENTS = 3;
-const Archives = z.object({ archives: z.array(z.object({ name: z.string(), start: z.string() })) });
+const ITEM = /(\S) (\d+) (\w*) ([^\0]*)\0/gu;
+const Archives = z.object({
+  archives: z.array(z.object({ name: z.string(), start: z.string(), hostname: z.string().optional() })),
+});
 
 export const borg: RepositoryFormat = {
   title: () => 'Borg archive',
@@ -81,9 +85,12 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
           program: 'borg',
           noun: 'archive',
           intact: 'borg check read all segments and found no missing chunks in any archive',
+          hosts: context.hosts,
           list: async () => {
             await run.importPaperKey();
-            return listArchives(run, shadow);
+            const archives = await listArchives(run, shadow);
+            const stays = context.hosts?.() ?? [];
+            return stays.length < 2 ? archives : withHosts(archives, run, stays);
           },
           open: ({ name }) => openArchive(run, `::${withoutPlaceholders(name)}`, home),
           check: async () => void (await run(['check'])),
@@ -110,6 +117,23 @@ async function listArchives(run: BorgRunner, shadow: string): Promise<Repository
   }));
 }
 
+/** Borg in a container records the container's host name, and the index of a remote repository has none. Then the archive's name decides. */
+async function withHosts(
+  archives: readonly RepositoryRestorePoint[],
+  run: BorgRunner,
+  stays: readonly HostStay[],
+): Promise<RepositoryRestorePoint[]> {
+  const listed = await run(['list', '--json', '--format', '{hostname}']).catch(() => 'null');
+  const recorded = new Map(
+    Archives.safeParse(JSON.parse(listed)).data?.archives.map(({ name, hostname }) => [name, hostname]),
+  );
+  return archives.map((archive) => {
+    const host = recorded.get(archive.name);
+    const isKnown = stays.some(({ name }) => isSameHost(name, host));
+    return { ...archive, host: isKnown ? host : (hostPattern(stays).exec(archive.name)?.[0] ?? host) };
+  });
+}
+
 /**
  * Skips devices and FIFOs. Flags, ACLs and extended attributes are not set on this laptop, where they could make a file
  * impossible to delete.
@@ -119,7 +143,7 @@ async function openArchive(run: BorgRunner, archive: string, home: string): Prom
   const links = new Set<string>();
   const specials = new Array<string>();
   let size = 0;
-  for (const [, type = '', bytes, health, path = ''] of listed.matchAll(/(\S) (\d+) (\w*) ([^\0]*)\0/gu)) {
+  for (const [, type = '', bytes, health, path = ''] of listed.matchAll(ITEM)) {
     if (health === 'broken')
       throw new FaultError('the archive is corrupt: a repair replaced lost file data with zeros');
     if (links.has(path) || [...path.matchAll(/\//gu)].some(({ index }) => links.has(path.slice(0, index))))
@@ -133,6 +157,11 @@ async function openArchive(run: BorgRunner, archive: string, home: string): Prom
   return {
     size,
     pass: run.passOver(archive),
+    entries: () =>
+      Array.from(listed.matchAll(ITEM), ([, type, bytes, , name = '']) => ({
+        name,
+        size: type === '-' || type === 'h' ? Number(bytes) : null,
+      })),
     async owners(context) {
       const items = join(home, 'items.json');
       try {
@@ -143,11 +172,20 @@ async function openArchive(run: BorgRunner, archive: string, home: string): Prom
         return Object.assign(await ownersInPass(run.passOver(archive), context), { hasUnreadAttributes: true });
       }
     },
-    async restore(target, context) {
+    async restore(target, context, roots) {
       const leftOut = join(home, 'left-out');
       writeFileSync(leftOut, specials.join(''));
       await run(
-        ['extract', '--noflags', '--noacls', '--noxattrs', '--exclude-from', leftOut, archive],
+        [
+          'extract',
+          '--noflags',
+          '--noacls',
+          '--noxattrs',
+          '--exclude-from',
+          leftOut,
+          archive,
+          ...roots.map((root) => `pp:${root}`),
+        ],
         context,
         target,
       );

@@ -165,7 +165,7 @@ function describeInput(
       newest_of: newest.at === null ? (inner.recovered_to === undefined ? 'copy' : 'wal') : 'row',
     },
     notes: [
-      ...(copy === backup.copies[0] ? (backup.warnings ?? []) : []),
+      ...(copy === backup.copies[0] ? notesOnLatest(backup) : []),
       ...findings.filter(({ outcome }) => outcome !== 'pass').map(describeCaveat),
       ...(staged.kind === 'files' || (staged.kind === 'database' && staged.owned === undefined)
         ? [staged.way.at(-1)?.evidence.note ?? []].flat()
@@ -179,6 +179,8 @@ function describeInput(
     ],
   };
 }
+
+const notesOnLatest = ({ warnings = [], host_note: note }: RecognisedBackup): string[] => warnings.concat(note ?? []);
 
 const isOfDatedPart = ({ way }: Staged): boolean => way.some(({ madeMs }) => madeMs !== undefined);
 

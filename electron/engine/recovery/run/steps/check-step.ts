@@ -33,6 +33,7 @@ import { isBlamedOnClock } from '../../../checks/readiness/with-clock-status.ts'
 import { judgeClock } from '../../../audit-log/journal/judge-clock.ts';
 import { engineVariablesOf } from '../../../backups/servers/container-engine.ts';
 import { imagesOfSystem } from '../../../snapshots/store/database-images.ts';
+import { hostsOfSystem } from '../../../snapshots/store/catalog.ts';
 
 export async function executeCheckStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;
@@ -174,6 +175,7 @@ export function probeContextOf(
     marker: processMarker(context.id, step.plan.path, attempt),
     progress: () => {},
     signal,
+    hosts: hostsOfSystem(context.dataDir, runbookOf(context.runState.plan, step.plan.scope).system?.definition),
     pinned: readPinnedTools(context.journal),
     escrow: (key) => viewEscrowKey(context.journal, key, context.clock.now()),
     snapshot: (probe, probing) =>

@@ -1,0 +1,67 @@
+/** Decides which paths a restore step extracts from a repository that may hold a whole server. No side effects. */
+import { posix } from 'node:path';
+import type { RestoredFile } from '../core/restored-files.ts';
+import { isChecksumList } from '../core/sums-beside.ts';
+import { leadsInto, pathPattern } from '../names/selection.ts';
+import { LEVEL_WORD, seriesPattern } from '../names/series.ts';
+
+/** The roots become arguments of a program. */
+const MAX_ROOTS = 200;
+/** The tools interpret these characters, or the listing did not preserve them. */
+const NOT_LITERAL = /[*?[\]\\\p{Cc}\uFFFD‹]/u;
+
+const LEVEL = new RegExp(LEVEL_WORD, 'iu');
+
+export interface ListedEntry {
+  name: string;
+  /** Null unless it is a regular file. */
+  size: number | null;
+}
+
+export interface Extraction {
+  /** Each is extracted with everything below it. */
+  roots: string[];
+  bytes: number;
+  omitted: RestoredFile[];
+}
+
+/** Returns null if everything must be extracted. */
+export function planExtraction(entries: readonly ListedEntry[], only: string): Extraction | null {
+  const matches = findMatches(entries, only);
+  if (matches.size === 0 || matches.size > MAX_ROOTS) return null;
+  // An incremental backup may build on any other file or folder.
+  if ([...matches].some((name) => LEVEL.test(name))) return null;
+  const roots = new Set([...matches, ...findCompanions(entries, matches)]);
+  if (roots.size > MAX_ROOTS || [...roots].some((root) => NOT_LITERAL.test(root))) return null;
+  const extraction: Extraction = { roots: [...roots], bytes: 0, omitted: [] };
+  for (const { name, size } of entries) {
+    if (size === null) continue;
+    if (pathsTo(name).some((path) => roots.has(path))) extraction.bytes += size;
+    else extraction.omitted.push({ name, size, mtimeMs: 0 });
+  }
+  return extraction.omitted.length === 0 ? null : extraction;
+}
+
+/** Returns the folders above a path, outermost first, and then the path. */
+const pathsTo = (name: string): string[] => [...name.matchAll(/\/|$/gu)].map(({ index }) => name.slice(0, index));
+
+function findMatches(entries: readonly ListedEntry[], only: string): Set<string> {
+  const pattern = pathPattern(only);
+  const selected = entries.filter(({ name }) => pattern.test(name));
+  if (selected.length > 0)
+    return new Set(selected.flatMap(({ name }) => pathsTo(name).find((path) => pattern.test(path)) ?? []));
+  return new Set(entries.flatMap(({ name, size }) => (size !== null && leadsInto(only, name) ? name : [])));
+}
+
+/** A dump needs its checksums, journal and other pieces, and the earlier links of its chain. */
+function findCompanions(entries: readonly ListedEntry[], matches: ReadonlySet<string>): string[] {
+  const folders = new Set([...matches].map((name) => posix.dirname(name)));
+  const siblings = entries.filter(({ name }) => folders.has(posix.dirname(name)));
+  const files = siblings.filter(({ name, size }) => size !== null && matches.has(name));
+  const stems = files.map(({ name }) => name.replace(/(?<=[^/])\.[^./]*$/u, ''));
+  const series = new Set([...matches].map(seriesPattern));
+  const belongsToFile = (name: string): boolean => stems.some((stem) => name.startsWith(stem) || isChecksumList(name));
+  return siblings
+    .filter(({ name, size }) => series.has(seriesPattern(name)) || (size !== null && belongsToFile(name)))
+    .map(({ name }) => name);
+}

@@ -1,0 +1,52 @@
+/** Tells from the recorded checks whether the backups that a rebuilt system has written are verified. */
+import { factsOf, findOldestPart } from '../../../contract/backup-facts.ts';
+import type { CheckResult } from '../../../contract/readiness.ts';
+import type { Runbook } from '../../../contract/runbook.ts';
+import { isRestoredLevel } from '../../backups/core/ladder.ts';
+import type { ReadinessChecks } from '../../checks/readiness/readiness.ts';
+import { timeOfMark, toMark } from '../../recovery/point-selection/proof-marks.ts';
+
+export interface FirstNewBackup {
+  state: 'verified' | 'failed' | 'waiting' | 'not-needed';
+  text: string;
+}
+
+const NOT_TESTED: FirstNewBackup = { state: 'waiting', text: 'No backup of the new site has been tested yet.' };
+/** Many backups are dated to the second. */
+const PRECISION_MS = 1000;
+
+/**
+ * @param runbooks Those of one system.
+ * @param sinceMs The end of its live rebuild.
+ */
+export function findFirstNewBackup(
+  { readiness }: { readiness: Pick<ReadinessChecks, 'view'> },
+  runbooks: readonly Runbook[],
+  sinceMs: number,
+): FirstNewBackup {
+  const checks = runbooks.flatMap((runbook) => readiness.view(runbook).checks).filter(({ kind }) => kind === 'backup');
+  if (checks.length === 0) return { state: 'not-needed', text: 'The system has no backups.' };
+  const results = checks.map((check) => judgeCheck(check, sinceMs));
+  const open = results.find(({ state }) => state === 'failed') ?? results.find(({ state }) => state === 'waiting');
+  return open ?? { state: 'verified', text: 'A backup of the new site is verified.' };
+}
+
+function judgeCheck({ outcome, summary, evidence, checked_at: at }: CheckResult, sinceMs: number): FirstNewBackup {
+  if (at === null || Date.parse(at) < sinceMs || outcome === 'overridden') return NOT_TESTED;
+  const { level, earlier_host: earlierHost } = factsOf(evidence);
+  if (outcome === 'unknown' || earlierHost !== undefined) return { state: 'waiting', text: summary };
+  const madeMs = timeOfMark(toMark(evidence, { at, outcome, summary, check: null }));
+  if (madeMs < sinceMs - PRECISION_MS)
+    return {
+      state: 'waiting',
+      text: 'The latest backup is from before the rebuild. Run the backup job on the new site.',
+    };
+  if (outcome === 'fail') return { state: 'failed', text: summary };
+  const dump = findOldestPart(evidence);
+  if (dump !== undefined && Date.parse(dump.made_at) < sinceMs - PRECISION_MS)
+    return {
+      state: 'waiting',
+      text: `${dump.path} in the latest backup is from before the rebuild. Run its dump job.`,
+    };
+  return isRestoredLevel(level) && !Number.isNaN(madeMs) ? { state: 'verified', text: summary } : NOT_TESTED;
+}

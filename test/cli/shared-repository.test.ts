@@ -1,0 +1,84 @@
+// @needs restic, sqlite3
+/** Two systems share one restic repository. A wrapper logs each call before it runs the real restic. */
+import { execFileSync } from 'node:child_process';
+import { chmodSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { NightlyResult } from '../../electron/contract/nightly.ts';
+import { commandFolder } from '../support/command-folder.ts';
+import { resticInitStandIn } from '../support/restic.ts';
+
+const PASSWORD = 'password of the office repository';
+const VOLUMES = 'var/lib/docker/volumes';
+const VAULT = ['--vault-passphrase-env', 'VAULT'];
+
+it('reads a shared repository once for an addition and once a night, and judges each system by its own parts', async () => {
+  const tools = commandFolder();
+  const log = tools.write('calls', '');
+  const real = execFileSync('sh', ['-c', 'command -v restic'], { encoding: 'utf8' }).trim();
+  chmodSync(tools.write('restic', `#!/bin/sh\necho "$*" >>${log}\nexec ${real} "$@"\n`), 0o755);
+  const takeReads = (): string[] => {
+    const reads = readFileSync(log, 'utf8').match(/(?<= )(?:check|restore|dump)(?= )/gu) ?? [];
+    tools.write('calls', '');
+    return reads;
+  };
+  const env = {
+    PATH: `${tools.folder}:${process.env['PATH']}`,
+    VAULT: 'a long passphrase of Kim',
+    TYPED: PASSWORD,
+    BLACKSTART_CREDENTIALS: 'vault',
+    DOCKER_HOST: 'unix:///nonexistent',
+  };
+  const cli = commandFolder(env);
+  onTestFinished(tools.remove);
+  onTestFinished(cli.remove);
+  const run = (...argv: string[]) => execFileSync('env', [`RESTIC_PASSWORD=${PASSWORD}`, ...argv], { cwd: cli.folder });
+  const backUp = () => run(real, 'backup', '-q', '--no-cache', '-r', 'nas', VOLUMES);
+  const databaseOf = (name: string): string => `${VOLUMES}/${name}_data/_data/${name}.sqlite`;
+  for (const name of ['notes', 'tasks']) {
+    for (const folder of [name, `${VOLUMES}/${name}_data/_data`])
+      mkdirSync(join(cli.folder, folder), { recursive: true });
+    cli.write(
+      `${name}/compose.yaml`,
+      `name: ${name}\nservices: { web: { image: 'web:1', volumes: ['data:/data'] } }\nvolumes: { data: {} }\n`,
+    );
+    run(
+      'sqlite3',
+      databaseOf(name),
+      `CREATE TABLE ${name} AS SELECT 'Entry ' || value AS title FROM generate_series(1, 900)`,
+    );
+  }
+  resticInitStandIn(join(cli.folder, 'nas'), PASSWORD);
+  backUp();
+
+  const add = async (name: string, ...more: string[]): Promise<string[]> => {
+    const from = ['--from', `${name}/compose.yaml`, '--backup-for', 'data=nas'];
+    const { stderr } = await cli.run('system', 'add', name, ...from, '--yes', '--no-rehearse', ...VAULT, ...more);
+    expect(takeReads(), stderr).toEqual(['check', 'restore']);
+    return (
+      readFileSync(join(cli.folder, `${name}.system.yaml`), 'utf8').match(/keychain: backup\/[\w-]+|\bat: \S+/gu) ?? []
+    );
+  };
+  const entries = await add('notes', '--passphrase-env', 'TYPED');
+  expect(entries).toHaveLength(2);
+  expect(await add('tasks')).toEqual(entries);
+
+  const night = async (): Promise<string[]> => {
+    const { stdout } = await cli.run('prove', '--all', '--json', ...VAULT);
+    const { backups } = NightlyResult.loose().parse(JSON.parse(stdout));
+    return backups.map(({ runbook, copy, outcome }) => `${runbook.replace(/-.*/u, '')} ${copy} ${outcome}`);
+  };
+  backUp();
+  expect(await night()).toEqual(['notes newest pass', 'notes older pass', 'tasks newest pass', 'tasks older pass']);
+  expect(takeReads()).toEqual(['check', 'restore', 'restore']);
+
+  run('truncate', '-s', '9000', databaseOf('notes'));
+  backUp();
+  expect(await night()).toEqual([expect.stringMatching(/^notes newest (?:fail|warn)$/u), 'tasks newest pass']);
+  expect(takeReads()).toEqual(['check', 'restore']);
+
+  const path = join(cli.folder, 'tasks.system.yaml');
+  cli.write('tasks.system.yaml', readFileSync(path, 'utf8').replace(/keychain: backup\/[\w-]+/u, 'env: VAULT'));
+  expect(await night()).toContain('tasks newest fail');
+  expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+});
