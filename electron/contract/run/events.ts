@@ -102,6 +102,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     dead: z.array(z.string()).optional(),
     /** The latest backup faults that the readiness checks found for this runbook. */
     faults: z.array(ObservedFault.extend({ check: Id })).optional(),
+    /** Set on a throwaway host that several runs share. It lists the system's dependencies that were running. */
+    rehearsed_with: z.array(z.string()).optional(),
     run_dir: z.string(),
     /** The operator's description of the incident. */
     what: z.string().optional(),
@@ -184,8 +186,8 @@ export const RunEventBody = z.discriminatedUnion('type', [
     values: z.record(z.string(), z.string()),
     isolated: z.boolean().optional(),
   }),
-  /** The host outlives the run, so that the user can open its site. `site.removed` follows. */
-  defineEvent('scratch.kept', { name: Name }),
+  /** The host outlives the run, for the user to open its site or for the other systems on it. `site.removed` follows. */
+  defineEvent('scratch.kept', { name: Name, is_shared: z.boolean().optional() }),
   defineEvent('scratch.gone', { name: Name, checked: z.boolean(), detail: z.string() }),
 
   /** A step's state on the original laptop at the takeover. `head` is the root hash of that laptop's audit log. */

@@ -12,7 +12,7 @@ const RELAY = scriptFile(new URL('./scripts/relay.sh', import.meta.url));
 const CONNECTED = '+'.charCodeAt(0);
 const REFUSED = 1;
 const POLL_MS = 200;
-const CONTAINER_ADDRESSES = `docker ps -qf "label=com.docker.compose.service=$0" |
+const CONTAINER_ADDRESSES = `docker ps -qf "label=com.docker.compose.service=$0" \${1:+-f "label=com.docker.compose.project=$1"} |
 xargs docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}'`;
 
 export interface HostPort {
@@ -33,11 +33,12 @@ interface HostCommands {
   shell(script: string, ...args: string[]): Promise<{ stdout: string }>;
 }
 
-export function createConnector(laptop: Laptop, host: HostCommands): ConnectToHost {
+/** @param project Tells a service from one of the same name in another system. */
+export function createConnector(laptop: Laptop, host: HostCommands, project = ''): ConnectToHost {
   const containers = new Map<string, Promise<string[]>>();
   const addressesOf = (service: string): Promise<string[]> => {
     const found =
-      containers.get(service) ?? host.shell(CONTAINER_ADDRESSES, service).then(({ stdout }) => stdout.split(/\s+/u));
+      containers.get(service) ?? host.shell(CONTAINER_ADDRESSES, service, project).then(({ stdout }) => stdout.split(/\s+/u));
     containers.set(service, found);
     return found;
   };

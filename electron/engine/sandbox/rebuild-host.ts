@@ -1,114 +1,151 @@
-/** Starts the throwaway host for a rebuild, and makes sure that a failure on it is not due to the machine. */
-import { join } from 'node:path';
-import { describeError, EngineError } from '../../contract/errors.ts';
-import type { ScratchSpec } from '../../contract/front-matter.ts';
+/** Starts the throwaway host for the systems of one server, and makes sure that a failure on it is not due to the machine. */
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { lastWords } from '../base/tool/last-words.ts';
-import { askProgram, type ProgramAnswer } from '../base/tool/start-attached.ts';
 import { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { processorOfMachine, processorOfPlatform } from '../snapshots/store/processors.ts';
-import { type ConnectToHost, createConnector } from './connect-to-host.ts';
-import { findMemoryShortage, FREE_MEMORY, planStorage, type StoragePlan } from './plan-storage.ts';
-import { type Laptop, SandboxServer } from './sandbox-server.ts';
+import type { ConnectToHost } from './connect-to-host.ts';
+import { Machine } from './machine.ts';
+import { findMemoryShortage, FREE_MEMORY, planStorage } from './plan-storage.ts';
+import type { Laptop } from './sandbox-server.ts';
 import { MISSING_PROGRAMS, TRY_ENGINE } from './scripts/engine.ts';
 import { installStandIns, standInMounts } from './stand-ins.ts';
-import {
-  enterHost,
-  enterNetwork,
-  type HostPlan,
-  MissingPrerequisiteError,
-  startLocalHost,
-  type ThrowawayHost,
-} from './throwaway-host.ts';
-
-export type HostSpec = Extract<ScratchSpec, { kind: 'host' }>;
+import { type HostPlan, type HostSpec, MissingPrerequisiteError, type ThrowawayHost } from './throwaway-host.ts';
 
 export interface SystemHost extends ThrowawayHost {
   connect: ConnectToHost;
 }
 
-/**
- * @param isTrial Whether to test that the latest snapshot can run there.
- * @throws MissingPrerequisiteError for this laptop, or EngineError `refused` for a sandbox server.
- */
-export async function startHostFor(
-  { system, runs, on }: HostSpec,
-  laptop: Laptop,
-  isTrial: boolean,
-): Promise<SystemHost> {
-  const snapshots = new SnapshotCatalog(laptop.dataDir).list(system).toSorted((a, b) => a.id.localeCompare(b.id));
-  const latest = snapshots.at(-1);
-  const storage = planStorage(snapshots, on === undefined);
-  const shared = on === undefined ? standInMounts(latest, laptop.env) : [];
-  const plan: HostPlan = { kind: runs, mounts: [...storage.mounts, ...shared] };
-  const server = on === undefined ? null : new SandboxServer(on, laptop);
-  await server?.refuseProduction(snapshots);
-  let host: ThrowawayHost | undefined;
+/** A system that is rebuilt on a throwaway host. */
+export interface Guest extends HostSpec {
+  /** Oldest first. A rehearsal may select any of them. */
+  snapshots: Snapshot[];
+}
+
+interface HostRequest extends Pick<HostPlan, 'network'> {
+  /** In recovery order, so that a dependency gets the machine's space first. */
+  guests: readonly Guest[];
+  /** Those on the machine's other hosts. */
+  neighbours?: readonly Guest[];
+  /** Whether to test that the latest snapshots can run there. */
+  isTrial: boolean;
+}
+
+interface StartedHost {
+  /** Null if no guest can run. */
+  host: ThrowawayHost | null;
+  /** What the machine lacks for each guest that it cannot run. */
+  lacking: Map<Guest, string>;
+}
+
+export function readGuest(spec: HostSpec, dataDir: string): Guest {
+  const snapshots = new SnapshotCatalog(dataDir).list(spec.system);
+  return { ...spec, snapshots: snapshots.toSorted((a, b) => a.id.localeCompare(b.id)) };
+}
+
+/** @throws MissingPrerequisiteError for this laptop, or EngineError `refused` for a sandbox server. */
+export async function startHostFor(spec: HostSpec, laptop: Laptop, isTrial: boolean): Promise<SystemHost> {
+  const machine = new Machine(spec.on, laptop);
+  const guest = readGuest(spec, laptop.dataDir);
+  await machine.server?.refuseProduction(guest.snapshots);
+  const { host, lacking } = await startHost(machine, { guests: [guest], isTrial });
+  if (host === null) throw machine.toError(lacking.get(guest) ?? '');
+  return { ...host, connect: machine.connectorOf(host) };
+}
+
+export async function startHost(machine: Machine, request: HostRequest): Promise<StartedHost> {
+  const { guests, neighbours = [], isTrial } = request;
+  const { host, lacking } = await bootForMost(machine, request);
+  if (host === null) return { host, lacking };
+  const admitted = [...neighbours];
+  const trials = new Map<Guest['runs'], string | null>();
+  const prepare = async (guest: Guest): Promise<string | null> => {
+    if (isTrial) {
+      const mismatch = findOtherProcessor(machine, host, guest) ?? (await findShortage(machine, host, [...admitted, guest]));
+      if (mismatch !== null) return mismatch;
+      if (!trials.has(guest.runs)) trials.set(guest.runs, await tryPrograms(machine, host, guest.runs));
+    }
+    return trials.get(guest.runs) ?? prepareStandIns(machine, host, guest);
+  };
   try {
-    host = await (server?.start(plan) ?? startLocalHost(plan, join(laptop.dataDir, 'scratch'), laptop.env));
-    if (isTrial) await requireFit(host, { runs, latest, storage }, server ?? laptop);
-    const machine = { where: server?.name ?? 'this laptop', env: laptop.env };
-    const lacking = latest && (await installStandIns(latest, shellIn(host, server ?? laptop), machine));
-    if (typeof lacking === 'string') throw new MissingPrerequisiteError(lacking);
-    return { ...host, connect: connectorOf(host, server, laptop) };
+    for (const guest of guests.filter((one) => !lacking.has(one))) {
+      const need = await prepare(guest);
+      if (need === null) admitted.push(guest);
+      else lacking.set(guest, need);
+    }
   } catch (thrown) {
-    await host?.stop();
-    if (server === null || !(thrown instanceof MissingPrerequisiteError)) throw thrown;
-    throw new EngineError('refused', `${server.name} cannot be used as a sandbox. Requires: ${describeError(thrown)}`, {
-      hint: 'Fix this, or remove the server from "rehearsal.places" to rehearse on this laptop.',
-    });
+    await host.stop();
+    throw thrown;
   }
+  if (lacking.size < guests.length) return { host, lacking };
+  await host.stop();
+  return { host: null, lacking };
 }
 
-function connectorOf(host: ThrowawayHost, server: SandboxServer | null, laptop: Laptop): ConnectToHost {
-  const inNetwork = (command: string[]): string[] => {
-    const argv = [...enterNetwork(host), ...command];
-    return server?.shell(argv.slice(1)) ?? argv;
+const LEFT_OUT: readonly Guest['runs'][][] = [[], ['systemd'], ['containers'], ['systemd', 'containers']];
+
+/** A machine that cannot run systemd may still run the containers, and the reverse. */
+async function bootForMost(machine: Machine, { guests, network }: HostRequest): Promise<StartedHost> {
+  const lacking = new Map<Guest, string>();
+  for (const kinds of LEFT_OUT) {
+    const tried = guests.filter(({ runs }) => !kinds.includes(runs));
+    const isNew = kinds.every((kind) => guests.some(({ runs }) => runs === kind));
+    if (!isNew || tried.length === 0) continue;
+    try {
+      const host = await machine.start({ ...planHost(machine, tried), network });
+      for (const guest of tried) lacking.delete(guest);
+      return { host, lacking };
+    } catch (thrown) {
+      if (!(thrown instanceof MissingPrerequisiteError)) throw thrown;
+      for (const guest of tried) lacking.set(guest, thrown.message);
+    }
+  }
+  return { host: null, lacking };
+}
+
+const storageOf = ({ server }: Machine, guests: readonly Guest[]) =>
+  planStorage(guests.flatMap(({ snapshots }) => snapshots), server === null);
+
+function planHost(machine: Machine, guests: readonly Guest[]): HostPlan {
+  const local = machine.server === null ? guests : [];
+  const programs = local.flatMap(({ snapshots }) => standInMounts(snapshots.at(-1), machine.laptop.env));
+  return {
+    kind: [...new Set(guests.map(({ runs }) => runs))],
+    mounts: [...storageOf(machine, guests).mounts, ...programs],
   };
-  return createConnector(laptop, { inNetwork, shell: shellIn(host, server ?? laptop) });
 }
 
-function shellIn(host: ThrowawayHost, on: SandboxServer | Laptop): (...args: string[]) => Promise<ProgramAnswer> {
-  return async (...args) => {
-    const argv = [...enterHost(host), 'sh', '-c', ...args];
-    if (!(on instanceof SandboxServer)) return askProgram(argv, on.env);
-    const { ok, stdout, stderr } = await on.ask(...argv.slice(1));
-    return { status: ok ? 0 : 1, stdout: stdout.text, stderr: stderr.text };
-  };
+async function prepareStandIns(machine: Machine, host: ThrowawayHost, { snapshots }: Guest): Promise<string | null> {
+  const latest = snapshots.at(-1);
+  if (latest === undefined) return null;
+  return installStandIns(latest, (script) => machine.shell(host, script), { where: machine.name, env: machine.laptop.env });
 }
 
-async function requireFit(
-  host: ThrowawayHost,
-  { runs, latest, storage }: { runs: HostSpec['runs']; latest: Snapshot | undefined; storage: StoragePlan },
-  on: SandboxServer | Laptop,
-): Promise<void> {
-  const where = on instanceof SandboxServer ? on.name : 'this laptop';
-  const inside = shellIn(host, on);
-  const mismatch = latest === undefined ? null : findMismatch(latest, host, where);
-  if (mismatch !== null) throw new MissingPrerequisiteError(mismatch);
-  const shortage =
-    storage.inMemory.length === 0 ? null : findMemoryShortage(storage, (await inside(FREE_MEMORY)).stdout);
-  if (shortage !== null) throw new MissingPrerequisiteError(shortage);
-  const missing = (await inside(MISSING_PROGRAMS, runs)).stdout.trim();
-  if (missing !== '')
-    throw new MissingPrerequisiteError(
-      `Packages on ${where}. Install: ${missing.split('\n').join(', ').slice(0, 400)}.`,
-    );
-  const tried = runs === 'containers' ? await inside(TRY_ENGINE, 'bridge') : null;
-  if (tried !== null && tried.status !== 0)
-    throw new MissingPrerequisiteError(
-      `A container engine on ${where} that works in a user namespace. Error: ${lastWords(tried.stderr)}.`,
-    );
+async function tryPrograms(machine: Machine, host: ThrowawayHost, runs: Guest['runs']): Promise<string | null> {
+  const missing = (await machine.shell(host, MISSING_PROGRAMS, runs)).stdout.trim();
+  if (missing !== '') return `Packages on ${machine.name}. Install: ${missing.split('\n').join(', ').slice(0, 400)}.`;
+  if (runs !== 'containers') return null;
+  const { status, stderr } = await machine.shell(host, TRY_ENGINE, 'bridge');
+  if (status === 0) return null;
+  return `A container engine on ${machine.name} that works in a user namespace. Error: ${lastWords(stderr)}.`;
 }
 
-function findMismatch({ host, images, data }: Snapshot, sandbox: ThrowawayHost, where: string): string | null {
+function findOtherProcessor({ name }: Machine, sandbox: ThrowawayHost, { snapshots }: Guest): string | null {
+  const { host, images = [] } = snapshots.at(-1) ?? {};
   const processor = processorOfMachine(sandbox.processor);
   const other = [host, ...images]
     .map((one) => processorOfPlatform(one?.platform ?? '') || processor)
     .find((one) => one !== processor);
-  if (other !== undefined)
-    return `A sandbox server with an ${other} processor under "rehearsal.places". The processor of ${where} is ${processor}.`;
+  if (other === undefined) return null;
+  return `A sandbox server with an ${other} processor under "rehearsal.places". The processor of ${name} is ${processor}.`;
+}
+
+async function findShortage(machine: Machine, host: ThrowawayHost, guests: readonly Guest[]): Promise<string | null> {
+  const latest = guests.flatMap(({ snapshots }) => snapshots.slice(-1));
   // Loading an image needs room for its archive as well.
-  const needed = [...images, ...images, ...data].reduce((sum, { size }) => sum + (size ?? 0), 0);
-  return needed <= sandbox.freeBytes ? null : `${Math.ceil(needed / 1e9)} GB of free disk space on ${where}.`;
+  const items = latest.flatMap(({ images, data }) => [...images, ...images, ...data]);
+  const needed = items.reduce((sum, { size }) => sum + (size ?? 0), 0);
+  if (needed > host.freeBytes) return `${Math.ceil(needed / 1e9)} GB of free disk space on ${machine.name}.`;
+  const storage = storageOf(machine, guests);
+  if (storage.inMemory.length === 0) return null;
+  return findMemoryShortage(storage, (await machine.shell(host, FREE_MEMORY)).stdout);
 }

@@ -16,6 +16,13 @@ disk=$6
 # The remaining arguments are the extensions that the databases use.
 shift 6
 
+# Several systems of one host can use the same server.
+exit_if_started() {
+  systemctl is-active --quiet -- "$unit" || return 0
+  echo started
+  exit
+}
+
 account() {
   getent passwd "$1" >/dev/null || useradd --system --user-group "$1"
 }

@@ -43,7 +43,7 @@ function programFolderFor(server: DatabaseServer, env: Readonly<Record<string, s
 
 /** Shares the servers that are installed outside /usr, such as those from `kit add`. */
 export function standInMounts(snapshot: Snapshot | undefined, env: Readonly<Record<string, string>>): HostMount[] {
-  if (snapshot === undefined || modelOf(snapshot).hasContainers) return [];
+  if (snapshot === undefined || modelOf(snapshot).sandbox !== 'systemd') return [];
   const servers = snapshot.database_servers;
   const folders = servers.flatMap((server) => programFolderFor(server, env) ?? []).map((folder) => dirname(folder));
   return [...new Set(folders)].filter((folder) => folder !== '/usr/local').map((folder) => ['ro', folder, folder]);
@@ -58,7 +58,7 @@ export async function installStandIns(
   inside: (script: string) => Promise<{ stdout: string }>,
   { where, env }: { where: string; env: Readonly<Record<string, string>> },
 ): Promise<string | null> {
-  if (modelOf(snapshot).hasContainers) return null;
+  if (modelOf(snapshot).sandbox !== 'systemd') return null;
   const { packages = [] } = runtimeFacts(snapshot);
   const servers = snapshot.database_servers;
   const run = async (script: string, args: readonly string[]): Promise<string> =>

@@ -6,6 +6,7 @@ import { makeOwnedFolder } from '../base/tool/owned-folder.ts';
 import { startHeld } from '../base/tool/start-attached.ts';
 import { HOST_FOLDER, removeLeftoverHosts } from '../base/tool/subordinate-ids.ts';
 import { START_HOST } from './scripts/host-scripts.ts';
+import type { ScratchSpec } from '../../contract/front-matter.ts';
 
 /** Thrown if a rehearsal cannot run here. The message names the missing prerequisite. */
 export class MissingPrerequisiteError extends Error {
@@ -15,8 +16,13 @@ export class MissingPrerequisiteError extends Error {
 /** `ro` and `rw` share a path, `link` creates a symlink, and `disk` or `memory` says where a folder is stored. */
 export type HostMount = [how: 'ro' | 'rw' | 'link' | 'disk' | 'memory', source: string, target: string];
 
+export type HostSpec = Extract<ScratchSpec, { kind: 'host' }>;
+
 export interface HostPlan {
-  kind: 'containers' | 'systemd' | 'command';
+  /** A list is what the systems of one host need. A `network` is no host, but is kept and removed like one. */
+  kind: HostSpec['runs'] | HostSpec['runs'][] | 'command' | 'network';
+  /** The `path` of the network that it joins. */
+  network?: string | undefined;
   mounts: readonly HostMount[];
 }
 
@@ -33,7 +39,7 @@ export interface ThrowawayHost {
 /** Runs the script that keeps a host until it is released. */
 export type Keeper = (onOutput: (text: string) => void) => { ended: Promise<unknown>; release(): void };
 
-export const hostArgs = ({ kind, mounts }: HostPlan): string[] => [kind, ...mounts.flat()];
+export const hostArgs = ({ kind, network = '', mounts }: HostPlan): string[] => [[kind].flat().join('+'), network, ...mounts.flat()];
 export const enterHost = ({ path }: Pick<ThrowawayHost, 'path'>): string[] => ['/bin/sh', `${path}/enter`, '--'];
 export const enterNetwork = (host: Pick<ThrowawayHost, 'path'>): string[] => enterHost(host).with(-1, '--network');
 

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { runTool } from '../../../electron/engine/base/tool/run-tool.ts';
 import { TARGET_OPTION } from '../../../electron/contract/ssh-place.ts';
 import { SshTransport } from '../../../electron/engine/base/tool/ssh/ssh-transport.ts';
-import { type HostSpec, startHostFor } from '../../../electron/engine/sandbox/rebuild-host.ts';
+import { startHostFor } from '../../../electron/engine/sandbox/rebuild-host.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../support/hosts/host-lab.ts';
 import type { Host, HostOptions } from '../../support/hosts/host.ts';
 import { imageArchive } from '../../support/hosts/images.ts';
@@ -16,6 +16,7 @@ import { MAIL_PORT } from '../../support/hosts/mail-sink.ts';
 import { quote } from '../../support/hosts/shell.ts';
 import { sampleReading, storeSnapshot } from '../../support/snapshots.ts';
 import { isLongRun } from '../../support/property-seed.ts';
+import type { HostSpec } from '../../../electron/engine/sandbox/throwaway-host.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
 const PROJECT = `services:

@@ -39,11 +39,13 @@ map_subordinate() {
 }
 
 # `as_owner COMMAND...` replaces the shell with a command that owns all of the host's ids, in a private mount namespace.
+# Only a common owner can connect two hosts, so those on the network in the folder HOST_NETWORK get that network's.
 as_owner() {
   [ "$(id -u)" != 0 ] || exec unshare --mount "$@"
   # Ubuntu allows user namespaces only to certain programs, among them Podman.
   if ! unshare --map-root-user true 2>/dev/null && has podman; then
     exec podman unshare unshare --mount "$@"
   fi
+  [ -z "$HOST_NETWORK" ] || exec sh "$HOST_NETWORK/enter" --owner unshare --mount "$@"
   with_map map_subordinate unshare --mount "$@"
 }

@@ -2,6 +2,7 @@
 # Starts an empty server on a throwaway host. The variables and functions come from sandbox/stand-in.sh.
 # shellcheck disable=SC2154
 PATH=$PATH:/usr/libexec
+exit_if_started
 account mysql
 mkdir -p /var/lib/mysql /var/log/mysql
 chown mysql: /var/lib/mysql /var/log/mysql

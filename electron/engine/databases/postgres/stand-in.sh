@@ -18,6 +18,7 @@ for name; do
   exit
 done
 
+exit_if_started
 account postgres
 for name in psql pg_restore pg_dump pg_isready; do
   ln -sf "$bin/$name" /usr/local/bin

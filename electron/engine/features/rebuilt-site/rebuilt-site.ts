@@ -76,7 +76,7 @@ export class RebuiltSite {
       await this.#host.stop();
       checked = true;
     } finally {
-      this.#record('site.removed', { checked });
+      if (this.#host.isShared !== true) this.#record('site.removed', { checked });
     }
   }
 

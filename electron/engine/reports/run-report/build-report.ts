@@ -216,8 +216,9 @@ function scope(
   };
 }
 
-function describeRemoval({ gone, checked, isKept }: ScratchFacts): string {
-  if (isKept === true) return `kept for inspection after the run${checked ? ', then removed, removal verified' : ''}`;
+function describeRemoval({ gone, checked, isKept, isShared }: ScratchFacts): string {
+  const kept = isShared === true ? 'kept for the other systems of the rehearsal' : 'kept for inspection after the run';
+  if (isKept === true) return `${kept}${checked ? ', then removed, removal verified' : ''}`;
   if (!gone) return 'NOT removed';
   return checked ? 'removed, removal verified' : 'removed';
 }

@@ -14,6 +14,7 @@ export interface ScratchFacts {
   gone: boolean;
   checked: boolean;
   isKept?: true;
+  isShared?: boolean | undefined;
 }
 
 export interface RunFacts {
@@ -194,7 +195,7 @@ function gather(facts: RunFacts, event: RunEvent, readText: (sha256: string) => 
       facts.scratch.set(event.data.name, { kind: event.data.kind, gone: false, checked: false });
       return;
     case 'scratch.kept':
-      facts.scratch.set(event.data.name, { kind: 'host', gone: false, checked: false, isKept: true });
+      facts.scratch.set(event.data.name, { kind: 'host', gone: false, checked: false, isKept: true, isShared: event.data.is_shared });
       return;
     case 'scratch.gone':
       facts.scratch.set(event.data.name, {

@@ -45,7 +45,7 @@ list_boot_units() (
   ls sysinit.target.wants sockets.target.wants multi-user.target.wants timers.target.wants | grep '\.[a-z]*$'
 )
 
-if [ "$kind" = systemd ]; then
+if runs systemd; then
   mkdir -p /etc/systemd/system
   for unit in $(list_boot_units); do
     case $unit in

@@ -78,11 +78,10 @@ without_private() {
 # Programs need these files in order to run at all.
 basic_etc='ld.so.cache ld.so.conf ld.so.conf.d alternatives os-release debian_version localtime nsswitch.conf services
   protocols ssl pki ca-certificates crypto-policies pam.d security login.defs shells selinux'
-names=
 case $kind in
-  containers) names=$basic_etc ;;
-  systemd) names="$basic_etc $(list_packaged_etc)" ;;
+  *systemd*) names="$basic_etc $(list_packaged_etc)" ;;
   command) names=$(ls /etc) ;;
+  *) names=$basic_etc ;;
 esac
 # shellcheck disable=SC2046 # Each name is an argument.
 copy_etc $(without_private "$names" | sort -u)
@@ -103,9 +102,11 @@ ln -s fd/0 root/dev/stdin
 ln -s fd/1 root/dev/stdout
 ln -s fd/2 root/dev/stderr
 cp boot root/run/boot
-[ "$kind" != containers ] || sh ./install-engine
+if runs containers; then
+  sh ./install-engine
+fi
 # Only folders that exist in the upper layer are writable, because the host does not own those of the laptop.
-[ "$kind" != systemd ] || (
+[ "$kind" = command ] || (
   mkdir root/run/usr
   cd root/run/usr
   mkdir -p work upper/bin upper/sbin upper/libexec upper/share upper/local upper/lib/systemd/system
@@ -151,7 +152,7 @@ done
 if [ "$kind" != command ]; then
   # The host keeps its own /usr/local, which the laptop's /usr would hide.
   mount --bind root/usr/local root/mnt
-  if [ "$kind" != systemd ] || ! overlay_usr; then
+  if [ "$kind" = containers ] || ! overlay_usr; then
     share ro /usr /usr
   fi
   mount --bind root/mnt root/usr/local
@@ -160,7 +161,7 @@ if [ "$kind" != command ]; then
     share ro "$from" "$to"
   done <programs
 fi
-if [ "$kind" = systemd ]; then
+if runs systemd; then
   for path in /var/lib/dpkg /var/lib/rpm; do
     [ ! -d $path ] || share ro $path $path
   done
@@ -195,7 +196,7 @@ join_new_cgroup() {
   echo $$ >"$1/cgroup.procs"
 }
 
-if [ "$kind" = systemd ]; then
+if runs systemd; then
   group=$(findmnt -nfo TARGET -t cgroup2)$(sed -n 's/^0:://p' /proc/self/cgroup)/blackstart-$$
   join_new_cgroup "$group" || fail 'A systemd user session with cgroup v2. Log in, or run: loginctl enable-linger'
   chown "$first:$first" "$group" "$group/cgroup.procs" "$group/cgroup.subtree_control" "$group/cgroup.threads"

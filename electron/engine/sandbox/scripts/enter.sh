@@ -1,7 +1,8 @@
 #!/bin/sh
 # `enter [--file PATH]... -- COMMAND...` runs a command as the host's root, with a clean environment. Each file is first
 # copied to the same path in the host's memory.
-# With `enter --network COMMAND...`, the command only joins the network, and still sees this machine's files.
+# With `enter --network COMMAND...`, the command only joins the network, and still sees this machine's files. With
+# `enter --owner COMMAND...`, it only joins the user namespace.
 
 # A process id can be reused, and the command must never run anywhere else.
 find_host() {
@@ -17,6 +18,10 @@ find_host() {
 if ! find_host; then
   echo 'The sandbox host is not running.' >&2
   exit 255
+fi
+if [ "$1" = --owner ]; then
+  shift
+  exec nsenter -t "$pid" -U --preserve-credentials "$@"
 fi
 if [ "$1" = --network ]; then
   shift

@@ -11,8 +11,11 @@ const BUILD = scriptFile(new URL('./build.sh', import.meta.url));
 const BOOT = scriptFile(new URL('./boot.sh', import.meta.url));
 const FIND_ENGINE = scriptFile(new URL('./find-engine.sh', import.meta.url));
 const INSTALL_ENGINE = scriptFile(new URL('./install-engine.sh', import.meta.url));
+const SWITCH = scriptFile(new URL('./switch.sh', import.meta.url));
+const KIND = scriptFile(new URL('./kind.sh', import.meta.url));
 const SERVICES = scriptFile(new URL('./services.sh', import.meta.url));
 
+const withKind = (script: string): string => `${KIND}\n${script}`;
 const withFunctions = (script: string): string => `${ID_FUNCTIONS}\n${script}`;
 
 function withVariables(variables: Readonly<Record<string, string>>, script: string): string {
@@ -22,14 +25,15 @@ function withVariables(variables: Readonly<Record<string, string>>, script: stri
 
 /** Each script is a file in the host's folder, and finds the others there. */
 const FILES = {
-  keep: withFunctions(KEEP),
+  keep: withFunctions(withKind(KEEP)),
+  switch: withFunctions(SWITCH),
   remove: REMOVE_HOST,
   enter: ENTER,
-  build: withVariables({ ON_DISK: ON_DISK.join(' '), SANDBOX_ADDRESS }, withFunctions(BUILD)),
-  boot: withVariables({ SANDBOX_ADDRESS }, BOOT),
+  build: withVariables({ ON_DISK: ON_DISK.join(' '), SANDBOX_ADDRESS }, withFunctions(withKind(BUILD))),
+  boot: withVariables({ SANDBOX_ADDRESS }, withKind(BOOT)),
   'find-engine': withFunctions(FIND_ENGINE),
   'install-engine': withFunctions(INSTALL_ENGINE),
-  services: withVariables({ DATA_DISK }, SERVICES),
+  services: withVariables({ DATA_DISK }, withKind(SERVICES)),
 };
 
 /** Takes an empty folder, then the arguments of `keep`. */

@@ -1,9 +1,13 @@
 #!/bin/sh
-# `keep KIND [MOUNT...]` starts the host, prints `ready PROCESSOR FREE_KIB FOLDER`, and removes it when stdin ends. That
-# also happens if Blackstart is killed or the SSH connection is lost. KIND is `containers`, `systemd` or `command`.
-# It follows id-functions.sh.
+# `keep KIND NETWORK [MOUNT...]` starts the host, prints `ready PROCESSOR FREE_KIB FOLDER`, and removes it when stdin
+# ends. That also happens if Blackstart is killed or the SSH connection is lost. It follows id-functions.sh.
+#
+# KIND is `command`, or any of `containers`, `systemd` and `plain`, joined by `+`. The kind `network` only starts a
+# private network. NETWORK is the folder of one that the host joins, or empty.
 folder=$(dirname "$0")
 kind=$1
+export HOST_NETWORK="$2"
+shift 2
 cd "$folder" || exit
 echo $$ >keeper
 
@@ -34,6 +38,16 @@ fail_with_log() {
   exit 1
 }
 
+fail_without_namespaces() {
+  if grep -qs 1 /proc/sys/kernel/apparmor_restrict_unprivileged_userns && [ "$(id -u)" != 0 ] &&
+    ! unshare --map-root-user true 2>/dev/null; then
+    fix='run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0'
+    [ "$kind" = command ] || has podman || fix="install Podman, which AppArmor allows to create them, or $fix"
+    fail "User namespaces on HERE, which AppArmor restricts. To allow them, $fix"
+  fi
+  fail_with_log 'Permission to create user, mount and network namespaces on HERE.'
+}
+
 host=
 trap end EXIT
 trap exit HUP INT TERM PIPE
@@ -48,13 +62,13 @@ if [ "$kind" != command ] && [ "$(id -u)" != 0 ]; then
       'Add them with usermod --add-subuids and --add-subgids.'
   fi
 fi
-case $kind in
-  containers) sh ./find-engine || exit ;;
-  systemd) [ -x /usr/lib/systemd/systemd ] || [ -x /lib/systemd/systemd ] || fail 'Program systemd on HERE.' ;;
-esac
+if runs containers; then
+  sh ./find-engine || exit
+fi
 
 scope=
-if [ "$kind" = systemd ]; then
+if runs systemd; then
+  [ -x /usr/lib/systemd/systemd ] || [ -x /lib/systemd/systemd ] || fail 'Program systemd on HERE.'
   scope='systemd-run --scope --quiet --property=Delegate=yes'
   if [ "$(id -u)" != 0 ]; then
     XDG_RUNTIME_DIR=/run/user/$(id -u)
@@ -63,16 +77,24 @@ if [ "$kind" = systemd ]; then
   fi
   $scope true 2>/dev/null || scope=
 fi
-$scope sh ./build start "$@" </dev/null >log 2>&1 &
+script=build
+[ "$kind" != network ] || script=switch
+$scope sh ./$script start "$kind" "$@" </dev/null >log 2>&1 &
 host=$!
 until [ -s pid ]; do
-  is_running "$host" || fail_with_log 'Permission to create user, mount and network namespaces on HERE.'
+  is_running "$host" || fail_without_namespaces
   sleep 0.02
 done
 
-network=$(readlink /proc/"$(cut -d ' ' -f 1 pid)"/ns/net)
-[ "$network" != "$(readlink /proc/$$/ns/net)" ] || fail 'An isolated network namespace.'
-sh ./enter -- sh -s "$@" <services >log 2>&1 || fail_with_log 'A working sandbox on HERE.'
+read -r init _ <pid
+[ "$(readlink /proc/"$init"/ns/net)" != "$(readlink /proc/$$/ns/net)" ] || fail 'An isolated network namespace.'
+if [ -n "$HOST_NETWORK" ]; then
+  sh "$HOST_NETWORK/enter" --network ip link add "host$init" master switch up type veth peer name eth0 netns "$init" \
+    >log 2>&1 || fail_with_log 'The kernel modules bridge and veth on HERE.'
+fi
+if [ "$kind" != network ]; then
+  sh ./enter -- sh -s "$kind" "$@" <services >log 2>&1 || fail_with_log 'A working sandbox on HERE.'
+fi
 echo "ready $(uname -m) $(df -Pk . | awk 'NR == 2 { print $4 }') $folder"
 while read -r _; do
   :

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs inside the host with the arguments of `keep`, and returns when its services answer. `disk - PATH` puts a folder on
+# Runs inside the host with its kind and mounts, and returns when its services answer. `disk - PATH` puts a folder on
 # disk, below DATA_DISK, and `memory - PATH` puts it in memory.
 kind=$1
 shift
@@ -46,31 +46,43 @@ while [ $# -gt 0 ]; do
   shift 3
 done
 
-case $kind in
-  systemd)
-    await systemctl is-active multi-user.target ||
-      fail "A systemd that starts in a user namespace. Error: $(systemctl is-system-running 2>&1)"
-    ;;
-  containers)
-    if [ -e /etc/docker/daemon.json ]; then
-      hold_secrets_in_memory /var/lib/docker/containers
-      hold_secrets_in_memory /var/lib/docker/containerd/daemon/io.containerd.metadata.v1.bolt
-      XDG_RUNTIME_DIR=/run setsid dockerd --config-file /etc/docker/daemon.json --host unix:///run/docker.sock \
-        --data-root /var/lib/docker --exec-root /run/docker --pidfile /run/docker.pid \
-        </dev/null >/var/log/engine.log 2>&1 &
-    else
-      for name in libpod overlay-containers vfs-containers; do
-        hold_secrets_in_memory /var/lib/containers/storage/$name
-      done
-      setsid podman system service --time=0 unix:///run/docker.sock </dev/null >/var/log/engine.log 2>&1 &
-    fi
+# Production's units may require the engine's unit. Under systemd, the engine must also be in one of the host's cgroups.
+start_engine() {
+  if ! runs systemd; then
+    setsid env "$@" </dev/null >/var/log/engine.log 2>&1 &
     daemon=$!
-    await_engine ||
-      fail "A container engine on HERE that starts in a user namespace. Error: $(tail -n 1 /var/log/engine.log)"
-    # Podman relies on systemd timers for health checks.
-    [ -e /etc/docker/daemon.json ] || setsid sh -c '
-      while sleep 2; do
-        podman ps -q --filter health=starting --filter health=unhealthy | xargs -rn1 podman healthcheck run
-      done' </dev/null >/dev/null 2>&1 &
-    ;;
-esac
+    return
+  fi
+  printf '%s\n' '[Service]' "ExecStart=/usr/bin/env $*" Environment=HOME=/root Delegate=yes TasksMax=infinity \
+    "LimitNOFILE=$(awk '/open files/ { print $5 }' /proc/self/limits)" \
+    StandardOutput=file:/var/log/engine.log >/etc/systemd/system/docker.service
+  systemctl daemon-reload
+  systemctl start docker.service
+  daemon=$(systemctl show --property=MainPID --value docker.service)
+}
+
+if runs systemd; then
+  await systemctl is-active multi-user.target ||
+    fail "A systemd that starts in a user namespace. Error: $(systemctl is-system-running 2>&1)"
+fi
+runs containers || exit 0
+
+if [ -e /etc/docker/daemon.json ]; then
+  hold_secrets_in_memory /var/lib/docker/containers
+  hold_secrets_in_memory /var/lib/docker/containerd/daemon/io.containerd.metadata.v1.bolt
+  start_engine XDG_RUNTIME_DIR=/run dockerd --config-file /etc/docker/daemon.json --host unix:///run/docker.sock \
+    --data-root /var/lib/docker --exec-root /run/docker --pidfile /run/docker.pid \
+    --exec-opt native.cgroupdriver=cgroupfs
+else
+  for name in libpod overlay-containers vfs-containers; do
+    hold_secrets_in_memory /var/lib/containers/storage/$name
+  done
+  start_engine podman system service --time=0 unix:///run/docker.sock
+fi
+await_engine ||
+  fail "A container engine on HERE that starts in a user namespace. Error: $(tail -n 1 /var/log/engine.log)"
+# Podman relies on systemd timers for health checks.
+[ -e /etc/docker/daemon.json ] || setsid sh -c '
+  while sleep 2; do
+    podman ps -q --filter health=starting --filter health=unhealthy | xargs -rn1 podman healthcheck run
+  done' </dev/null >/dev/null 2>&1 &

@@ -57,13 +57,13 @@ export const readWhatHappened = ({ what }: Pick<StartRequest, 'what'>): string |
 async function freezeRun(
   deps: RunManagerDeps,
   { sources, measured }: Pick<Surroundings, 'sources' | 'measured'>,
-  { request: { mode }, found, answers }: Omit<NewRun, 'pace'>,
-  { run, given }: { run: string; given: StartRequest['params'] },
+  { request: { mode, placement }, found, answers }: Omit<NewRun, 'pace'>,
+  { run, given, triesSandbox }: { run: string; given: StartRequest['params']; triesSandbox: boolean },
 ): Promise<RunSnapshot> {
   const options = { given, mode, runDir: runDirPath(deps.dataDir, run), complete: true };
   const freeze = (context: StartContext, root: Runbook) => createRunSnapshot(context, root, options, measured);
   const snapshot =
-    mode === 'rehearsal' ? await freezeRehearsal(freeze, sources, found.runbook, deps) : freeze(sources, found.runbook);
+    triesSandbox ? await freezeRehearsal(freeze, sources, { root: found.runbook, placement }, deps) : freeze(sources, found.runbook);
   if (answers !== undefined) checkAnswers(answers, planRun(snapshot));
   return snapshot;
 }
@@ -88,7 +88,7 @@ export async function validateRun(
   );
   const now = deps.clock.now();
   validateStart(request, found, { readiness: state, report, deps, now, offers });
-  const { root } = await freezeRun(deps, surroundings, wanted, { run: createRunId(now), given: params });
+  const { root } = await freezeRun(deps, surroundings, wanted, { run: createRunId(now), given: params, triesSandbox: false });
   const times = Object.entries(root.params).filter(
     ([name]) => name in params && root.runbook.front.params?.[name]?.type === 'datetime',
   );
@@ -112,7 +112,8 @@ export async function createRun(
   const short_of = validateStart(request, found, { readiness: state, report, deps, now, offers });
   const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
   const run = createRunId(clock.now());
-  const snapshot = await freezeRun(deps, { sources, measured }, { request, found, answers }, { run, given: params });
+  const triesSandbox = request.mode === 'rehearsal';
+  const snapshot = await freezeRun(deps, { sources, measured }, { request, found, answers }, { run, given: params, triesSandbox });
   const down = findDownAtStart(
     request.mode,
     request.dead ?? [],
@@ -157,6 +158,7 @@ export async function createRun(
       ...(what === undefined ? {} : { what }),
       ...(admitted === null ? {} : { incident: { ...admitted.incident } }),
       ...(request.isContinuous === true ? { continuous: true } : {}),
+      ...(request.placement?.host === undefined ? {} : { rehearsed_with: request.placement.host.rehearsedWith }),
       ...(faults.length === 0 ? {} : { faults }),
       ...(request.mode === 'live' || down.length > 0 ? { dead: down } : {}),
       ...(short_of.length === 0 ? {} : { short_of: short_of.map((row) => ({ ...row })) }),

@@ -70,6 +70,8 @@ import { createRun, keepReadiness, validateRun } from './create-run.ts';
 import { describeDoubt, findUnchecked, judgeStart, startsUnisolatedServer } from './judge-start.ts';
 import { closeOwnIncident, type Entering, enterOutage } from './outage-of-run.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
+import type { SharedHost } from './shared-host.ts';
+import { sandboxAccessOf } from './throwaway-hosts.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
@@ -152,7 +154,11 @@ export class RunManager {
       },
       { request, found, pace, answers },
     );
-    return this.#startCreatedRun(run);
+    return this.#startCreatedRun(run, request.placement?.host);
+  }
+
+  sandboxAccess(): ReturnType<typeof sandboxAccessOf> {
+    return sandboxAccessOf(this.#deps);
   }
 
   /** Without a keeper, every rehearsal removes its throwaway host. */
@@ -166,8 +172,8 @@ export class RunManager {
     return validateRun(this.#deps, { sources: this.#sources(), measured: {} }, wanted, listings);
   }
 
-  async #startCreatedRun(run: string): Promise<LiveRun> {
-    const live = this.#createLiveRun(run);
+  async #startCreatedRun(run: string, shared?: SharedHost): Promise<LiveRun> {
+    const live = this.#createLiveRun(run, shared);
     await this.#orRelease(live, async () => {
       live.signCheckpoint('run.created');
       await this.#startLiveRun(live);
@@ -341,14 +347,14 @@ export class RunManager {
     live.start();
   }
 
-  #createLiveRun(run: string): LiveRun {
+  #createLiveRun(run: string, shared?: SharedHost): LiveRun {
     const live: LiveRun = new LiveRun(this.#index.runState(run), {
       ...this.#deps,
       nodePath: this.#deps.nodePath ?? process.execPath,
       secrets: createSecretStore(),
       keychain: this.#deps.keychain ?? createSystemKeychain(),
       escrow: this.#deps.escrow ?? null,
-      scratch: createScratchResources((host) => this.#hostKeeper?.(host) ?? false),
+      scratch: createScratchResources((host) => this.#hostKeeper?.(host) ?? false, shared),
       offerRestorePoints: this.#deps.offerRestorePoints ?? (() => Promise.resolve([])),
       ended: () => this.takeRecorded(closeOwnIncident(this.#deps, live.runState, () => this.incidentViews())),
       exerciseSources: { stock: this.#deps.stock ?? (() => []), earlier: (name) => this.#exercise(name) },

@@ -25,7 +25,9 @@ import { discardOutput } from '../steps/run-helper.ts';
 import { type HostKeeper, offerHost } from './kept-host.ts';
 import { startSystemHost } from './throwaway-hosts.ts';
 import type { TemporaryServer } from './guard-clients.ts';
-import { messageOf } from '../../../../contract/errors.ts';
+import { messageOf, EngineError } from '../../../../contract/errors.ts';
+import type { SharedHost } from './shared-host.ts';
+import type { HostSpec } from '../../../sandbox/throwaway-host.ts';
 
 interface Resource {
   values: Record<string, string>;
@@ -35,6 +37,8 @@ interface Resource {
   server?: TemporaryServer & { isolated: boolean };
   /** Offers the resource to a new owner, and returns true if it was taken. */
   offer?(keeper: HostKeeper): boolean;
+  /** Other runs use it too, so `stop` only gives up this run's share. */
+  isShared?: true;
 }
 
 export interface ScratchResources {
@@ -49,7 +53,7 @@ export interface ScratchResources {
   servers(): TemporaryServer[];
 }
 
-export function createScratchResources(keeper: HostKeeper): ScratchResources {
+export function createScratchResources(keeper: HostKeeper, shared?: SharedHost): ScratchResources {
   const resources = new Map<string, { spec: ScratchSpec; resource: Resource }>();
   let cancelRemoval: (() => void) | undefined;
   return {
@@ -57,9 +61,11 @@ export function createScratchResources(keeper: HostKeeper): ScratchResources {
     async start(host) {
       const renewed: string[] = [];
       for (const [name, spec] of Object.entries(allSpecs(host.runState.plan.snapshot))) {
+        const { aborted, created } = host.runState;
+        if (spec.kind === 'host' && aborted !== null && created.rehearsed_with !== undefined) continue;
         if (!persistsOnDisk(spec))
           cancelRemoval ??= scheduleRemovalOnKill({ scratchDir: join(host.dataDir, 'scratch') });
-        const resource = await startOne(host, name, spec);
+        const resource = await (spec.kind === 'host' ? startHost(host, spec, shared) : startOne(host, name, spec));
         resources.set(name, { spec, resource });
         const before = host.runState.scratch.get(name);
         if (before !== undefined && (!persistsOnDisk(spec) || before.gone)) renewed.push(name);
@@ -75,6 +81,7 @@ export function createScratchResources(keeper: HostKeeper): ScratchResources {
         if (why === 'left' && persistsOnDisk(spec)) continue;
         if (why === 'end' && resource.offer?.(keeper) === true)
           await host.record(() => [{ type: 'scratch.kept', data: { name } }]);
+        else if (resource.isShared === true) await leaveShared(host, name, resource);
         else await stopOne(host, name, resource);
         resources.delete(name);
       }
@@ -93,6 +100,11 @@ export function allSpecs({ root, calls }: Pick<RunSnapshot, 'root' | 'calls'>): 
   return Object.fromEntries(
     [...Object.values(calls), root].flatMap(({ runbook }) => Object.entries(runbook.front.scratch ?? {})),
   );
+}
+
+async function leaveShared(context: RunContext, name: string, resource: Resource): Promise<void> {
+  await context.record(() => [{ type: 'scratch.kept', data: { name, is_shared: true } }]);
+  await resource.stop().catch((thrown: unknown) => context.fault(thrown));
 }
 
 async function stopOne(context: RunContext, name: string, resource: Resource): Promise<void> {
@@ -136,16 +148,26 @@ function persistsOnDisk(spec: ScratchSpec): boolean {
   return spec.kind === 'directory' && spec.temporary !== true;
 }
 
-async function startOne(context: RunContext, name: string, spec: ScratchSpec): Promise<Resource> {
+async function startHost(context: RunContext, spec: HostSpec, shared: SharedHost | undefined): Promise<Resource> {
+  const { aborted, created } = context.runState;
+  if (spec.system === shared?.system) {
+    const share = { connect: shared.connect, stop: shared.hold(context.id), isShared: true } as const;
+    const offer = (keeper: HostKeeper): boolean => !shared.isDependency && offerHost(context, share, keeper);
+    return { ...share, values: { path: shared.path }, left: () => null, offer };
+  }
+  if (shared === undefined && (created.rehearsed_with ?? []).length > 0)
+    throw new EngineError('refused', 'The systems that this one depends on were removed when the rehearsal stopped.', {
+      hint: 'Start the rehearsal again.',
+    });
+  const host = await startSystemHost(spec, context, context.templateVariables(''));
+  // A run that is only resumed in order to abort it leaves its new host empty.
+  const offer = (keeper: HostKeeper): boolean => aborted === null && offerHost(context, host, keeper);
+  return { values: { path: host.path }, stop: host.stop, left: () => null, offer };
+}
+
+async function startOne(context: RunContext, name: string, spec: Exclude<ScratchSpec, HostSpec>): Promise<Resource> {
   const parent = join(context.dataDir, 'scratch');
   if (spec.kind === 'directory') return persistsOnDisk(spec) ? scratchFolder(context, name) : temporaryFolder(parent);
-  if (spec.kind === 'host') {
-    const host = await startSystemHost(spec, context, context.templateVariables(''));
-    // A run that is only resumed in order to abort it leaves its new host empty.
-    const isUsed = context.runState.aborted === null;
-    const offer = (keeper: HostKeeper): boolean => isUsed && offerHost(context, host, keeper);
-    return { values: { path: host.path }, stop: host.stop, left: () => null, offer };
-  }
   if (spec.kind === 'namespace') return startNamespace(context, spec);
   const host: ScratchHost = {
     clock: context.clock,

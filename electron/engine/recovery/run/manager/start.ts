@@ -28,6 +28,7 @@ import { isRebuild, stageRequestOf } from '../../../../contract/step.ts';
 import type { ClusterParams } from '../../../../contract/cluster-address.ts';
 import { siteParamsOf } from '../../../runbooks/system-file/rebuild/host-params.ts';
 import { RECOVERY_TIME } from '../../../../contract/point-in-time.ts';
+import type { Placement } from './shared-host.ts';
 
 export interface FoundRunbook {
   runbook: Runbook;
@@ -60,6 +61,8 @@ export interface StartRequest {
   by?: string | undefined;
   /** An attended run goes from stage to stage by itself. */
   isContinuous?: boolean | undefined;
+  /** Without it, a rehearsal starts a throwaway host of its own. */
+  placement?: Placement | undefined;
 }
 
 export interface StartPreparation {

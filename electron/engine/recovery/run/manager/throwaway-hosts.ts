@@ -4,14 +4,20 @@ import type { Runbook } from '../../../../contract/runbook.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
 import { withToolbox } from '../../../checks/readiness/readiness.ts';
 import { withoutThrowawayHost } from '../../../runbooks/system-file/for-mode.ts';
-import type { HostSpec, SystemHost } from '../../../sandbox/rebuild-host.ts';
-import { MissingPrerequisiteError } from '../../../sandbox/throwaway-host.ts';
+import type { SystemHost } from '../../../sandbox/rebuild-host.ts';
+import { type HostSpec, MissingPrerequisiteError } from '../../../sandbox/throwaway-host.ts';
 import { showArgv, type TemplateVariables } from '../rules/template-variables.ts';
 import { simulateUnstartableApplications } from './leave-out-application.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import type { FindRunbook, StartContext } from './start.ts';
+import type { Placement } from './shared-host.ts';
 
 type Laptop = Pick<RunManagerDeps, 'dataDir' | 'processEnv' | 'runTool'>;
+
+/** Returns what the sandbox needs in order to run programs on this laptop. */
+export function sandboxAccessOf({ dataDir, processEnv, runTool }: Laptop) {
+  return { dataDir, runTool, env: withToolbox(toolEnvironment(processEnv, []), dataDir) };
+}
 
 /** @throws MissingPrerequisiteError, or EngineError if a sandbox server is refused. */
 export async function startSystemHost(
@@ -20,21 +26,19 @@ export async function startSystemHost(
   names: TemplateVariables,
   isTrial = false,
 ): Promise<SystemHost> {
-  const { dataDir, processEnv, runTool } = laptop;
   const { startHostFor } = await import('../../../sandbox/rebuild-host.ts');
-  const env = withToolbox(toolEnvironment(processEnv, []), dataDir);
-  return startHostFor({ ...spec, on: spec.on && showArgv(spec.on, names) }, { dataDir, runTool, env }, isTrial);
+  return startHostFor({ ...spec, on: spec.on && showArgv(spec.on, names) }, sandboxAccessOf(laptop), isTrial);
 }
 
 /** Leaves out the steps that this laptop cannot rehearse, so that they count as not verified instead of failed. */
 export async function freezeRehearsal(
   freeze: (sources: StartContext, root: Runbook) => RunSnapshot,
   sources: StartContext,
-  root: Runbook,
+  { root, placement }: { root: Runbook; placement: Placement | undefined },
   laptop: RunManagerDeps,
 ): Promise<RunSnapshot> {
   const hosted = freeze(sources, root);
-  const lacking = await findWhatHostsLack(hosted, laptop);
+  const lacking = placement?.lacking ?? (await findWhatHostsLack(hosted, laptop, placement?.host?.system));
   if (lacking === null) return simulateUnstartableApplications(hosted, laptop);
   const findRunbook: FindRunbook = (id) => {
     const called = sources.findRunbook(id);
@@ -45,13 +49,15 @@ export async function freezeRehearsal(
 }
 
 /**
+ * @param placed The system whose host is already running.
  * @returns What this laptop lacks, or null if all hosts can start.
  * @throws EngineError if a sandbox server is refused.
  */
-async function findWhatHostsLack({ root, calls }: RunSnapshot, laptop: Laptop): Promise<string | null> {
+async function findWhatHostsLack({ root, calls }: RunSnapshot, laptop: Laptop, placed?: string): Promise<string | null> {
   for (const { runbook, params } of [root, ...Object.values(calls)])
     for (const spec of Object.values(runbook.front.scratch ?? {}).filter((one) => one.kind === 'host'))
       try {
+        if (spec.system === placed) continue;
         await (await startSystemHost(spec, laptop, { values: params, captures: new Set() }, true)).stop();
       } catch (thrown) {
         if (thrown instanceof MissingPrerequisiteError) return thrown.message;

@@ -1,0 +1,48 @@
+/** The machine that throwaway hosts run on: this laptop, or a sandbox server. */
+import { join } from 'node:path';
+import { EngineError } from '../../contract/errors.ts';
+import { askProgram, type ProgramAnswer } from '../base/tool/start-attached.ts';
+import { type ConnectToHost, createConnector } from './connect-to-host.ts';
+import { type Laptop, SandboxServer } from './sandbox-server.ts';
+import { enterHost, enterNetwork, type HostPlan, type HostSpec, MissingPrerequisiteError, startLocalHost, type ThrowawayHost } from './throwaway-host.ts';
+
+export class Machine {
+  readonly laptop: Laptop;
+  readonly server: SandboxServer | null;
+  readonly name: string;
+
+  constructor(on: HostSpec['on'], laptop: Laptop) {
+    this.laptop = laptop;
+    this.server = on === undefined ? null : new SandboxServer(on, laptop);
+    this.name = this.server?.name ?? 'this laptop';
+  }
+
+  /** @throws MissingPrerequisiteError */
+  start(plan: HostPlan): Promise<ThrowawayHost> {
+    return this.server?.start(plan) ?? startLocalHost(plan, join(this.laptop.dataDir, 'scratch'), this.laptop.env);
+  }
+
+  /** Runs `sh -c` with these arguments in the host. */
+  async shell(host: ThrowawayHost, ...args: string[]): Promise<ProgramAnswer> {
+    const argv = [...enterHost(host), 'sh', '-c', ...args];
+    if (this.server === null) return askProgram(argv, this.laptop.env);
+    const { ok, stdout, stderr } = await this.server.ask(...argv.slice(1));
+    return { status: ok ? 0 : 1, stdout: stdout.text, stderr: stderr.text };
+  }
+
+  connectorOf(host: ThrowawayHost, project?: string): ConnectToHost {
+    const inNetwork = (command: string[]): string[] => {
+      const argv = [...enterNetwork(host), ...command];
+      return this.server?.shell(argv.slice(1)) ?? argv;
+    };
+    return createConnector(this.laptop, { inNetwork, shell: (...args) => this.shell(host, ...args) }, project);
+  }
+
+  /** A laptop falls back to restoring only the data. A server was chosen for the purpose, so it is refused. */
+  toError(lacking: string): Error {
+    if (this.server === null) return new MissingPrerequisiteError(lacking);
+    return new EngineError('refused', `${this.name} cannot be used as a sandbox. Requires: ${lacking}`, {
+      hint: 'Fix this, or remove the server from "rehearsal.places" to rehearse on this laptop.',
+    });
+  }
+}
