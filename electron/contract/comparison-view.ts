@@ -9,7 +9,7 @@ import {
   RESULT_LABELS,
   type SystemComparisons,
 } from './production-comparison.ts';
-import { capitalize, formatUtcDateTime, joinWithAnd, pluralize } from './wording.ts';
+import { capitalize, formatUtcDateTime, joinWithAnd, pluralize, systemName } from './wording.ts';
 
 export const COMPARISON_TITLE = 'Comparison with production';
 
@@ -117,7 +117,12 @@ export function describeTimes(comparison: ProductionComparison, formats = IN_UTC
   const backup = backupAt === null ? 'backup' : `backup of ${formats.time(backupAt)}`;
   if (subject === 'backup') return `The ${backup} was tested ${formats.when(at)}. ${measured}`;
   const source = backupAt === null ? '' : `, from the ${backup}`;
-  return `${subject === 'live' ? 'Rebuilt' : 'Rehearsed'} ${formats.when(at)}${source}. ${measured}`;
+  return `${subject === 'live' ? 'Rebuilt' : 'Rehearsed'} ${formats.when(at)}${describeCompany(comparison)}${source}. ${measured}`;
+}
+
+function describeCompany({ rehearsed_with: present = [], rehearsed_without: absent = [] }: ProductionComparison): string {
+  const list = (word: string, systems: string[]): string[] => (systems.length === 0 ? [] : [` ${word} ${joinWithAnd(systems.map(systemName))}`]);
+  return [...list('with', present), ...list('without', absent)].join(' but');
 }
 
 export const describeAcceptance = ({ by, at, reason }: Acceptance): string =>

@@ -87,7 +87,7 @@ export const SystemOutlook = z.object({
   site: z.string().nullable(),
   /** The new address, or null for a restore in place. */
   target: z.string().nullable(),
-  /** The selected systems that it waits for. */
+  /** The selected systems that it waits for, and those that a rehearsal starts for it. */
   after: z.array(z.string()),
   /** Its dependencies that are not selected. They are assumed to be up. */
   assumed_up: z.array(z.string()),

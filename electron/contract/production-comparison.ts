@@ -59,6 +59,9 @@ export const ProductionComparison = z.object({
   measured_at: Time.nullable(),
   /** When the oldest of the compared backups was made. Null if the system has no data. */
   backup_at: Time.nullable(),
+  /** The dependencies that were running in a rehearsal, and those that it could not rebuild. */
+  rehearsed_with: z.array(Text).optional(),
+  rehearsed_without: z.array(Text).optional(),
   /** Differences come first, the worst at the top. */
   rows: z.array(ComparisonRow).max(COMPARISON_LIMITS.rows),
 });

@@ -157,6 +157,8 @@ export const RebuildCheck = z.object({
   target_name: z.string().optional(),
   /** Addresses of the old site that the configuration contains, and their replacements. */
   addresses: z.record(z.string(), z.string()),
+  /** The IP addresses on a host's interfaces. */
+  host_addresses: z.array(z.string()).optional(),
   /** Omitted in a rehearsal, and if the target is the old site. */
   old_site: OldSiteProbe.optional(),
   /** The disks of a host that receive data, in bytes. */

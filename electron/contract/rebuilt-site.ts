@@ -15,8 +15,8 @@ export const REBUILT_SITE_METHODS = {
   'site.list': { params: none, result: z.object({ sites: z.array(RunningSite) }) },
   /** Opens the viewer, or brings it to the front. */
   'site.open': { params: run, result: none },
-  /** Starts a rehearsal, and opens its site when it ends. */
-  'site.rehearse': { params: z.strictObject({ runbook: z.string() }), result: run },
+  /** Starts a rehearsal, and opens its site when it ends. A system with dependencies is rehearsed in an incident. */
+  'site.rehearse': { params: z.strictObject({ runbook: z.string() }), result: z.union([run, z.strictObject({ incident: z.string() })]) },
   'site.remove': { params: run, result: none },
 } as const;
 

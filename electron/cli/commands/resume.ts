@@ -11,6 +11,9 @@ import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
 import { isInteractiveSession } from '../terminal.ts';
+import { rehearseWithDependencies } from '../rehearse-together.ts';
+import { abortUnfinished } from '../../engine/features/rehearsal/conduct-rehearsal.ts';
+import { findIncident } from '../../engine/recovery/incident/incidents.ts';
 
 interface Options {
   answers?: string;
@@ -42,6 +45,7 @@ export function resumeCommand(): CliCommand {
       if (incident !== undefined) return resumeIncident(session, folder, incident, options);
       const run = findRunToResume(session, folder, name);
       const { mode, operator, finished, plan, created } = folder.runs.stateOf(run);
+      if (finished === null && (created.rehearsed_with ?? []).length > 0) return rehearseAgain(session, folder, run, options);
       warnOfOtherSystems(session, folder, created.incident?.id);
       const named = options.operator ?? operator?.id;
       const who =
@@ -64,6 +68,18 @@ export function resumeCommand(): CliCommand {
           }),
       );
     });
+}
+
+/** A resumed rebuild starts on an empty host anyway, and this one also needs its dependencies there. */
+async function rehearseAgain(session: Session, folder: DataFolder, run: string, options: Options): Promise<ExitStatus> {
+  const { id, created } = folder.runs.stateOf(run);
+  const { plans } = findIncident(folder.journal, created.incident?.id ?? '');
+  const { path = created.runbook.id, params = {} } = plans.get(created.runbook.id) ?? {};
+  const operator = options.operator ?? created.operator?.name;
+  session.terminal.progress(`The hosts of run ${id} were removed, so the rehearsal starts again as a new run.`);
+  await abortUnfinished(folder, [id], operator ?? 'Blackstart');
+  const request = { id: path, mode: 'rehearsal', params, operator } as const;
+  return rehearseWithDependencies(session, folder, request, { ...options, simulateDown: created.dead ?? [] });
 }
 
 /** `last` stands for an unfinished live recovery of several systems, if there is one. */

@@ -10,7 +10,7 @@ import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answer
 import type { StartRequest } from '../../engine/recovery/run/manager/start.ts';
 import { CliCommand } from '../cli-command.ts';
 import { refuseStrayClusterOptions } from '../rebuild-options.ts';
-import type { RecoverOptions } from '../recover/read-request.ts';
+import { isForSeveral, type RecoverOptions } from '../recover/read-request.ts';
 import { recoverSystems } from '../recover/recover-systems.ts';
 import { paceAtTerminal, runInTerminal } from '../run-in-terminal.ts';
 import { askBeforeRehearsal } from '../run-in-terminal/before-start.ts';
@@ -18,8 +18,10 @@ import { readRunParams, readStartFields, type RunOptions, withRunOptions } from 
 import type { Session } from '../session.ts';
 import { chooseRunbook, SYSTEM_OR_RUNBOOK } from '../system-argument.ts';
 import { isInteractiveSession } from '../terminal.ts';
+import { rehearseSeveral, rehearseWithDependencies } from '../rehearse-together.ts';
+import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
 
-type ExerciseOptions = RunOptions & { keep?: boolean };
+type ExerciseOptions = RecoverOptions & { keep?: boolean };
 
 const ALL_MODES: readonly Mode[] = ['live', 'rehearsal', 'tabletop'];
 
@@ -37,10 +39,24 @@ export function recoverCommand(): CliCommand {
 export function rehearseCommand(): CliCommand {
   return withRunOptions(new CliCommand('rehearse'), ['rehearsal'])
     .description('rehearse a recovery in a sandbox, and measure the recovery time')
-    .argument(...SYSTEM_OR_RUNBOOK)
+    .argument('[system...]', 'system names, runbook IDs or runbook paths; their dependencies are started too')
+    .option('--all', 'rehearse all your systems together, in dependency order')
     .option('--keep', 'then open the rebuilt site, and keep it running until you close it')
     .example('blackstart rehearse shop')
-    .handle((session, name: string, options: ExerciseOptions) => startExercise(session, name, 'rehearsal', options));
+    .example('blackstart rehearse --all')
+    .handle((session, names: string[], options: ExerciseOptions) => rehearse(session, names, options));
+}
+
+function rehearse(session: Session, names: readonly string[], options: ExerciseOptions): Promise<ExitStatus> {
+  const [only] = names;
+  if (only !== undefined && !isForSeveral(names, options)) return startExercise(session, only, 'rehearsal', options);
+  refuseLiveOptions(options);
+  const { keep, time, snapshot, incident, simulateDown } = options;
+  const ofOne = { '--keep': keep, '--time': time, '--snapshot': snapshot, '--incident': incident, '--simulate-down': simulateDown };
+  const [option] = Object.entries(ofOne).find(([, value]) => value !== undefined) ?? [];
+  if (option !== undefined)
+    throw new EngineError('usage', `${option} is only for one system.`, { hint: `Name one system, or remove ${option}.` });
+  return rehearseSeveral(session, names, options);
 }
 
 export function runCommand(): CliCommand {
@@ -86,6 +102,8 @@ async function runExercise(
   const isAsked = isInteractiveSession(session) && mode === 'rehearsal';
   const isScripted = options.answers !== undefined || options.jsonLines === true;
   const complete = isAsked ? await askBeforeRehearsal(session, folder, request, { isScripted }) : request;
+  if (mode === 'rehearsal' && selectSystems(folder, { systems: [id], mode, incident: options.incident }).length > 1)
+    return rehearseWithDependencies(session, folder, complete, options);
   return runInTerminal(session, folder, options, (answers, text) => {
     // Scripts pass `{}` or the null device to state explicitly that there are no answers.
     if (mode === 'tabletop' && options.answers !== undefined && options.answers !== devNull && isBlankYaml(text))
@@ -110,7 +128,7 @@ function warnOfOpenIncident({ terminal }: Session, { incidents }: DataFolder, ru
   const open = incidents
     .list()
     .find(
-      (one) => one.state === 'open' && one.mode === mode && one.members.some((member) => member.runbook === runbook),
+      (one) => one.state === 'open' && one.is_joint !== true && one.mode === mode && one.members.some((member) => member.runbook === runbook),
     );
   if (open !== undefined)
     terminal.progress(

@@ -3,7 +3,7 @@ import { describeError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { IncidentView } from '../../contract/incident-view.ts';
 import type { DataFolder } from '../../engine/data-folder/open/open-data-folder.ts';
-import { IncidentConductor } from '../../engine/features/start-incident/conductor.ts';
+import type { IncidentConductor } from '../../engine/features/start-incident/conductor.ts';
 import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
 import { type DrivenRun, reportRun } from '../run-in-terminal.ts';
 import { type AttendOptions, attendRuns } from '../run-in-terminal/attend-runs.ts';
@@ -11,6 +11,7 @@ import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { reportIncident } from './report-incident.ts';
 import type { AnswersOf } from './system-answers.ts';
+import { driveIncident } from '../../engine/features/start-incident/drive-incident.ts';
 
 export async function conductInTerminal(
   session: Session,
@@ -21,33 +22,12 @@ export async function conductInTerminal(
   const { answersOf, namesSystems = false } = options;
   if (namesSystems && isInteractiveSession(session)) await unlockCredentialFile(folder);
   return attendRuns(session, folder, options, async ({ drive, say, signal }) => {
-    const driving = new Set<Promise<unknown>>();
-    const driven: DrivenRun[] = [];
-    const errors: unknown[] = [];
-    const onRun = (live: LiveRun): void => {
+    const driveRun = async (live: LiveRun): Promise<DrivenRun> => {
       const answers = answersOf(live.runState.created.system);
-      const work: Promise<unknown> = drive(live, answers)
-        .then((outcome) => driven.push({ id: live.id, answers, outcome }))
-        .catch((thrown: unknown) => errors.push(thrown))
-        .finally(() => driving.delete(work));
-      driving.add(work);
+      return { id: live.id, answers, outcome: await drive(live, answers) };
     };
     const pace = isInteractiveSession(session) ? 'step' : 'auto';
-    const conductor = new IncidentConductor(folder, {
-      pace,
-      isContinuous: namesSystems,
-      answersOf,
-      onRun,
-      onFault: say,
-    });
-    signal.addEventListener('abort', () => void conductor.close());
-    // One run that cannot be resumed must not abandon the others.
-    const begun = await begin(conductor).catch((thrown: unknown) => void errors.push(thrown));
-    do {
-      await Promise.all(driving);
-      await conductor.whenIdle();
-    } while (driving.size > 0);
-    await conductor.close();
+    const { begun, driven, errors } = await driveIncident(folder, { pace, isContinuous: namesSystems, answersOf, drive: driveRun, signal, onFault: say }, begin);
     const [only, ...others] = driven;
     if (errors.length > 0 && (begun === undefined || !namesSystems)) throw errors[0];
     for (const error of errors) say(describeError(error));
@@ -58,6 +38,6 @@ export async function conductInTerminal(
 }
 
 /** If a run asked for the passphrase later, the open prompt of another run would echo it and take it as its answer. */
-async function unlockCredentialFile({ credentials: { vault } }: DataFolder): Promise<void> {
+export async function unlockCredentialFile({ credentials: { vault } }: DataFolder): Promise<void> {
   if (vault.state().kind === 'locked') await vault.askToUnlock();
 }

@@ -105,10 +105,10 @@ async function chooseOwnRunbook(
   return chooseRunbook(session, folder.library, name, isRebuild);
 }
 
-function listNames(folder: DataFolder, names: readonly string[], { all = false }: RecoverOptions): string[] {
+export function listNames(folder: DataFolder, names: readonly string[], { all = false }: RecoverOptions): string[] {
   if (all === names.length > 0)
     throw new EngineError('usage', all ? '--all takes no system names.' : 'No system is named.', {
-      hint: 'Name the systems to recover, or use --all.',
+      hint: 'Name the systems, or use --all.',
     });
   if (!all) return [...names];
   const own = listChoices(folder).flatMap(({ system, is_example }) => (is_example ? [] : [system]));
@@ -156,7 +156,7 @@ function readTargets(selected: readonly Sited[], addresses: readonly string[]): 
   return targets;
 }
 
-function groupParams(selected: readonly Sited[], given: Values): Map<string, Values> {
+export function groupParams(selected: readonly Sited[], given: Values): Map<string, Values> {
   const params = new Map(selected.map(({ system }): [string, Values] => [system, {}]));
   for (const [key, value] of Object.entries(given)) {
     const [system = '', name] = key.split(':');

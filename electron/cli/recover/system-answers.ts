@@ -13,12 +13,18 @@ export type AnswersOf = (system: string) => Answers;
 
 /** @throws EngineError `usage` if the file is invalid or names another system */
 export function readSystemAnswers(session: Session, file: string | undefined, systems: readonly string[]): AnswersOf {
-  if (file === undefined) return () => ({});
+  const { shared, own } = readIncidentAnswers(session, file, systems);
+  return (system) => mergeAnswers([shared, own[system] ?? {}]);
+}
+
+/** Returns the top level of the file, and the part of each system. Throws like `readSystemAnswers`. */
+export function readIncidentAnswers(session: Session, file: string | undefined, systems: readonly string[]): { shared: Answers; own: Record<string, Answers> } {
+  if (file === undefined) return { shared: {}, own: {} };
   const { systems: own = {}, ...shared } = parseYamlOrThrow(IncidentAnswers, session.readText(file), file);
   const foreign = Object.keys(own).find((name) => !systems.includes(name));
   if (foreign !== undefined)
     throw new EngineError('usage', `${file} has answers for ${foreign}, which is not part of this recovery.`, {
       hint: `Its systems are: ${systems.join(', ')}.`,
     });
-  return (system) => mergeAnswers([shared, own[system] ?? {}]);
+  return { shared, own };
 }

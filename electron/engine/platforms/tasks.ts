@@ -38,11 +38,13 @@ const QUEUES_OF_HOST: Readonly<Record<string, string>> = {
 
 const takeTurn = createTurns();
 
-function queueOf(name: string, { hosts }: TaskContext): string | null {
+function queueOf(name: string, { hosts, isLive }: TaskContext): string | null {
   // Systems share the signature of their folder, which must not be renewed while another file in it is being changed.
   if (name === 'move-site') return 'system files';
   const queue = QUEUES_OF_HOST[name];
-  return queue === undefined || hosts === null ? null : `${queue} on ${hosts.now.host}:${hosts.now.port}`;
+  if (queue === undefined) return null;
+  if (!isLive) return `${queue} in a sandbox`;
+  return hosts === null ? null : `${queue} on ${hosts.now.host}:${hosts.now.port}`;
 }
 
 export async function runTask(name: string, context: TaskContext): Promise<TaskResult> {

@@ -4,9 +4,11 @@ import type { RebuildFinding } from '../../contract/rebuild.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { attempt } from '../base/platform/attempt.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
-import { failed, passed } from './findings.ts';
+import { failed, passed, warning } from './findings.ts';
 import type { HostFacts } from './host-facts.ts';
 import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
+import { needsOf } from '../../contract/links.ts';
+import { parseHostAddress } from '../../contract/host-address.ts';
 
 export type AddressMap = Record<string, string>;
 
@@ -82,7 +84,7 @@ export function ownAddresses({ host, runtime }: Snapshot): string[] {
 }
 
 /** Returns the target's address that corresponds to an old one, or null if the operator has to choose. */
-function follow(old: string, all: readonly string[], { addresses }: HostFacts): string | null {
+function follow(old: string, all: readonly string[], { addresses }: Pick<HostFacts, 'addresses'>): string | null {
   // A sandbox has no network.
   if (addresses.length === 0) return isIP(old) === 4 ? '127.0.0.1' : '::1';
   const ofFamily = (list: readonly string[]): string[] => list.filter((one) => isIP(one) === isIP(old));
@@ -92,6 +94,38 @@ function follow(old: string, all: readonly string[], { addresses }: HostFacts): 
     narrow(all).length === 1 && narrow(addresses).length === 1 ? [narrow(addresses)] : [],
   );
   return candidates?.[0] ?? null;
+}
+
+/** Behind NAT, other hosts may use an address that is on none of the host's interfaces. */
+export function reachedAddresses(snapshot: Snapshot): string[] {
+  const login = parseHostAddress(snapshot.host?.address ?? '')?.host ?? '';
+  const isOutside = isIP(login) !== 0 && !/^(?:127\.|::1$)/u.test(login);
+  return [...new Set([...ownAddresses(snapshot), ...(isOutside ? [login] : [])])];
+}
+
+/**
+ * Returns the address under which other hosts reach the new server, for each address of the old one.
+ * @param addresses Those on the new server's interfaces, if it could be inspected.
+ * @param reached The one that this laptop connects to. It is used where no other corresponds.
+ */
+export function mapMovedHost(old: readonly string[], addresses: string[], reached: string | null): AddressMap {
+  const pairs = old.flatMap((address) => {
+    if (addresses.includes(address)) return [[address, address] as const];
+    const now = (addresses.length === 0 ? null : follow(address, old, { addresses })) ?? reached;
+    return now !== null && isIP(now) === isIP(address) ? [[address, now] as const] : [];
+  });
+  return Object.fromEntries(pairs);
+}
+
+/** A name is not replaced, because it may be an ordinary word in the config, or be in a certificate. */
+function warnOfNames(snapshot: Snapshot, chosen: AddressMap): RebuildFinding[] {
+  return needsOf(snapshot).flatMap(({ at }) => {
+    if (!('host' in at) || isIP(at.host) !== 0) return [];
+    const old = at.addresses.find((address) => (chosen[address] ?? address) !== address);
+    if (old === undefined) return [];
+    const fix = `Point that name at ${chosen[old]} before you confirm the cutover of that server.`;
+    return warning('address', `The config names the host ${at.host}, which was ${old}.`, fix);
+  });
 }
 
 /** @param given The parameter `addresses`. */
@@ -123,5 +157,5 @@ export function planAddresses(
     map[old] = now;
     return [passed('address', `${old} will be replaced with ${now} in ${where}.`)];
   });
-  return { map, findings };
+  return { map, findings: [...findings, ...warnOfNames(snapshot, chosen)] };
 }

@@ -55,12 +55,13 @@ export async function inspectHost(
     target_address: (await resolveHost(request.hosts?.now.host ?? null)) ?? facts.addresses[0] ?? null,
     target_name: facts.text('name').slice(0, 253),
     addresses: map,
+    host_addresses: facts.addresses,
     disks: disks.filter(({ free }) => !Number.isNaN(free)),
   };
 }
 
 /** Behind NAT, the address that users reach is on none of the host's interfaces. */
-async function resolveHost(host: string | null): Promise<string | null> {
+export async function resolveHost(host: string | null): Promise<string | null> {
   if (host === null || isIP(host) !== 0) return host;
   const found = lookup(host, { order: 'ipv4first' }).then(({ address }) => address);
   return Promise.race([found, delay(2_000, null, { ref: false })]).catch(() => null);

@@ -134,7 +134,6 @@ export class ConsoleEngine implements PageEngine {
     this.#kit = kitHandlers(this.#folders, this.#publisher);
     this.#prove = proveHandlers(this.#folders.real, this.#publisher);
     this.#addSystem = new AddSystemHandlers(this.#folders.real, this.#publisher);
-    this.#sites = new SiteHandlers(this.#folders.real, this.#publisher);
     this.#conductor = new IncidentConductor(this.#folders.real, {
       pace: 'step',
       isContinuous: true,
@@ -142,6 +141,7 @@ export class ConsoleEngine implements PageEngine {
       onChange: () => this.#publisher.emit({ event: 'home.changed' }),
       onFault: (text) => this.#publisher.emit({ event: 'notice', level: 'alarm', text }),
     });
+    this.#sites = new SiteHandlers(this.#folders.real, this.#publisher, this.#conductor);
     this.handlers = this.#createHandlers();
     void this.#unlockAtStart();
   }

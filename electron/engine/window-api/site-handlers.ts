@@ -6,6 +6,9 @@ import { explainMissingSite, keepSites, requireSite } from '../features/rebuilt-
 import type { RebuiltSite } from '../features/rebuilt-site/rebuilt-site.ts';
 import type { Viewer } from '../features/rebuilt-site/viewer.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
+import type { IncidentConductor } from '../features/start-incident/conductor.ts';
+import { selectSystems } from '../features/start-incident/select-systems.ts';
+import { LATEST } from '../../contract/incident-start.ts';
 
 interface KeptSite {
   site: RebuiltSite;
@@ -18,8 +21,9 @@ interface KeptSite {
 export class SiteHandlers {
   readonly #folder: DataFolder;
   readonly #publisher: EventPublisher;
+  readonly #conductor: IncidentConductor;
   readonly #sites = new Set<KeptSite>();
-  /** The runs that were started in order to open their site. */
+  /** The runbooks that were started in order to open their site. */
   readonly #requested = new Set<string>();
 
   readonly handlers = {
@@ -38,7 +42,7 @@ export class SiteHandlers {
       await this.#open(kept);
       return {};
     },
-    'site.rehearse': async ({ runbook }) => ({ run: await this.#rehearse(runbook) }),
+    'site.rehearse': ({ runbook }) => this.#rehearse(runbook),
     'site.remove': async ({ run }) => {
       const kept = this.#find(run);
       if (kept !== undefined) await this.#removeAfterScreenshot(kept);
@@ -46,7 +50,8 @@ export class SiteHandlers {
     },
   } satisfies Partial<Handlers>;
 
-  constructor(folder: DataFolder, publisher: EventPublisher) {
+  constructor(folder: DataFolder, publisher: EventPublisher, conductor: IncidentConductor) {
+    this.#conductor = conductor;
     this.#folder = folder;
     this.#publisher = publisher;
     // Without Electron, nobody could open a site.
@@ -54,8 +59,7 @@ export class SiteHandlers {
     folder.runs.subscribe((update) => {
       if (update.kind !== 'event') return;
       const { type } = update.event;
-      // The next run may need the memory and the disk space.
-      if (type === 'run.created') for (const kept of this.#sites) this.#removeUnopened(kept);
+      if (type === 'run.created') this.#makeRoomFor(update.run);
       if (type === 'run.finished' || type === 'run.parked') this.#onRunEnded(update.run);
     });
   }
@@ -74,7 +78,7 @@ export class SiteHandlers {
     return [...this.#sites].findLast(({ site }) => site.run === run);
   }
 
-  async #rehearse(id: string): Promise<string> {
+  async #rehearse(id: string): Promise<{ run: string } | { incident: string }> {
     const { library, runs } = this.#folder;
     requireSite(this.#folder, library.find(id).runbook);
     const request = { id, mode: 'rehearsal', params: {} } as const;
@@ -85,9 +89,22 @@ export class SiteHandlers {
       throw new EngineError('refused', 'This laptop cannot isolate the rehearsal.', {
         hint: 'Start a rehearsal yourself to review the risk, or name a sandbox server under "rehearsal.places".',
       });
-    const live = active ?? (await runs.start(request, 'auto'));
-    this.#requested.add(live.id);
-    return live.id;
+    this.#requested.add(id);
+    try {
+      if (active !== undefined) return { run: active.id };
+      const joint = { systems: [id], mode: request.mode, restore_point: LATEST };
+      if (selectSystems(this.#folder, joint).length === 1) return { run: (await runs.start(request, 'auto')).id };
+      return { incident: (await this.#conductor.start(joint)).id };
+    } catch (thrown) {
+      this.#requested.delete(id);
+      throw thrown;
+    }
+  }
+
+  /** The next run may need the memory and the disk space, unless it is part of the same rehearsal. */
+  #makeRoomFor(run: string): void {
+    const incidentOf = (id: string): string => this.#folder.runs.stateOf(id).created.incident?.id ?? id;
+    for (const kept of this.#sites) if (incidentOf(kept.site.run) !== incidentOf(run)) this.#removeUnopened(kept);
   }
 
   #add(site: RebuiltSite): void {
@@ -100,7 +117,7 @@ export class SiteHandlers {
   #onRunEnded(run: string): void {
     const kept = this.#find(run);
     if (kept !== undefined) kept.screenshot ??= kept.site.takeScreenshot();
-    if (!this.#requested.delete(run)) return;
+    if (!this.#requested.delete(this.#folder.runs.stateOf(run).created.runbook.id)) return;
     if (kept === undefined) this.#warn(explainMissingSite(this.#folder.runs.view(run)));
     else this.#open(kept).catch((thrown: unknown) => this.#warn(describeError(thrown)));
   }

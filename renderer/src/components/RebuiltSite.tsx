@@ -15,8 +15,9 @@ export function OpenRebuiltSite({ runbook, tall = false }: { runbook: string; ta
   const open = useAction(async () => {
     const { sites } = await client.call('site.list', {});
     const running = sites.findLast((site) => site.runbook === runbook);
-    if (running === undefined) go({ screen: 'run', ...(await client.call('site.rehearse', { runbook })) });
-    else await client.call('site.open', { run: running.run });
+    if (running !== undefined) return void (await client.call('site.open', { run: running.run }));
+    const started = await client.call('site.rehearse', { runbook });
+    go('run' in started ? { screen: 'run', ...started } : { screen: 'incident', id: started.incident });
   });
   return (
     <>

@@ -88,29 +88,30 @@ export function findDueRehearsal(
   return last === undefined || needsRepeating(last, now, hasBaseline) ? runbook : null;
 }
 
-async function rehearseWithKey(
-  folder: DataFolder,
-  runbook: Runbook,
-  signal: AbortSignal,
-): Promise<UnattendedRehearsal> {
-  if (await withRunbookSecrets(folder, runbook, async (secrets) => secrets.get(SNAPSHOT_KEY) !== null))
-    return rehearseUnattended(folder, runbook, signal);
-  const fix = `Unlock the credential store for the nightly run, or run: blackstart rehearse ${runbook.front.id}`;
-  return { result: unknown('secret-missing', `The snapshot key is locked or missing. ${fix}`), run: null };
+type NightlyRehearsal = NonNullable<NightlySystem['rehearsal']>;
+
+/** Rehearses the systems once, together with their dependencies. Returns the results by system. */
+export async function rehearseSnapshots(folder: DataFolder, runbooks: readonly Runbook[], signal: AbortSignal): Promise<Map<string, NightlyRehearsal>> {
+  const results = new Map<string, UnattendedRehearsal>();
+  try {
+    for (const runbook of runbooks) {
+      if (await withRunbookSecrets(folder, runbook, async (secrets) => secrets.get(SNAPSHOT_KEY) !== null)) continue;
+      const fix = `Unlock the credential store for the nightly run, or run: blackstart rehearse ${runbook.front.id}`;
+      const result = unknown('secret-missing', `The snapshot key is locked or missing. ${fix}`);
+      results.set(runbook.front.system, { result, run: null });
+    }
+    const withKey = runbooks.filter(({ front }) => !results.has(front.system));
+    for (const [system, rehearsal] of await rehearseUnattended(folder, withKey, signal)) results.set(system, rehearsal);
+  } catch (thrown) {
+    const result = unknown('not-started', describeError(thrown));
+    for (const { front } of runbooks) if (!results.has(front.system)) results.set(front.system, { result, run: null });
+  }
+  return new Map([...results].map(([system, rehearsal]) => [system, recordRehearsal(folder, system, rehearsal)]));
 }
 
 /** A rehearsal that could not run on this laptop says nothing about the snapshot, so only its reason is recorded. */
-export async function rehearseSnapshot(
-  folder: DataFolder,
-  runbook: Runbook,
-  signal: AbortSignal,
-): Promise<NonNullable<NightlySystem['rehearsal']>> {
-  const { system } = runbook.front;
+function recordRehearsal(folder: DataFolder, system: string, { result, run }: UnattendedRehearsal): NightlyRehearsal {
   const snapshot = new SnapshotCatalog(folder.dataDir).ids(system).at(-1) ?? '';
-  const { result, run } = await rehearseWithKey(folder, runbook, signal).catch((thrown: unknown) => ({
-    result: unknown('not-started', describeError(thrown)),
-    run: null,
-  }));
   const { outcome, summary } = result;
   if (run !== null && (outcome === 'pass' || outcome === 'fail')) {
     const seconds = Math.round(measureRto(run).achieved_s ?? (run.last.wall - run.createdAt.wall) / 1000);

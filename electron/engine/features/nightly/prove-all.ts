@@ -40,7 +40,7 @@ import {
   isSameBackup,
   listSnapshotSystems,
   pruneUnneeded,
-  rehearseSnapshot,
+  rehearseSnapshots,
 } from './night-snapshots.ts';
 import { readNightlySystems, type SnapshotWork, withSystems } from './night-systems.ts';
 import { withEscrowedKeys } from './night-keys.ts';
@@ -144,9 +144,7 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
       skipped.push(`${id}/${HEALTH_CHECK} (skipped with --skip)`);
     else items.push(await startApplication(folder, application, request));
   }
-  const work = new Map<string, SnapshotWork>();
-  for (const [file, refresh] of refreshed)
-    work.set(file.definition.system, { refresh, ...(await examineSnapshots(folder, file, request)) });
+  const work = await examineSnapshots(folder, refreshed, request);
   const loose = folder.proofs
     .list()
     .filter(({ backup, copy }) => !known.some((own) => coversBackup(own, backup, copy)))
@@ -166,32 +164,43 @@ function withWrongClock(result: NightlyResult, { journal, options }: DataFolder)
   return { ...result, outcome, summary: `${result.summary} ${warnOfClock(wrong)}` };
 }
 
+/** Returns the work by system. All systems are checked first, so that one rehearsal serves all that are due. */
 async function examineSnapshots(
   folder: DataFolder,
-  file: OwnSystemFile,
+  refreshed: ReadonlyMap<OwnSystemFile, RefreshResult>,
   { signal, snapshots, reads, onSnapshot }: NightlyRun,
-): Promise<Omit<SnapshotWork, 'refresh'>> {
-  const { system } = file.definition;
-  const problems: string[] = [];
-  const unlessStopped = async <T>(work: () => Promise<T>): Promise<T | null> => {
+): Promise<Map<string, SnapshotWork>> {
+  const problems = new Map<OwnSystemFile, string[]>();
+  const unlessStopped = async <T>(files: Iterable<OwnSystemFile>, work: () => Promise<T>): Promise<T | null> => {
     try {
       signal.throwIfAborted();
       return await work();
     } catch (thrown) {
-      problems.push(signal.aborted ? 'The nightly run was stopped.' : describeError(thrown));
+      const problem = signal.aborted ? 'The nightly run was stopped.' : describeError(thrown);
+      for (const file of files) problems.set(file, [...(problems.get(file) ?? []), problem]);
       return null;
     }
   };
-  onSnapshot?.(system, 'check');
-  await unlessStopped(() => checkPrerequisites(folder, file, { signal, snapshots, reads, hidesData: true }));
-  const rehearsal = await unlessStopped(async () => {
-    const due = findDueRehearsal(folder, file);
-    if (due === null) return null;
-    onSnapshot?.(system, 'rehearse');
-    return rehearseSnapshot(folder, due, signal);
+  const due = new Map<OwnSystemFile, Runbook>();
+  for (const file of refreshed.keys()) {
+    onSnapshot?.(file.definition.system, 'check');
+    await unlessStopped([file], () => checkPrerequisites(folder, file, { signal, snapshots, reads, hidesData: true }));
+    const runbook = await unlessStopped([file], async () => findDueRehearsal(folder, file));
+    if (runbook !== null) due.set(file, runbook);
+  }
+  const rehearsals = await unlessStopped(due.keys(), async () => {
+    // The rehearsal needs the disk space of the opened backups.
+    await reads.close();
+    for (const { definition } of due.keys()) onSnapshot?.(definition.system, 'rehearse');
+    return rehearseSnapshots(folder, [...due.values()], signal);
   });
-  await unlessStopped(() => pruneUnneeded(folder, file));
-  return { rehearsal, problems: [...new Set(problems)] };
+  const work = new Map<string, SnapshotWork>();
+  for (const [file, refresh] of refreshed) {
+    const { system } = file.definition;
+    await unlessStopped([file], () => pruneUnneeded(folder, file));
+    work.set(system, { refresh, rehearsal: rehearsals?.get(system) ?? null, problems: [...new Set(problems.get(file))] });
+  }
+  return work;
 }
 
 /** Creates the result for a nightly run that could not start or continue. The user must be notified of that too. */
@@ -259,8 +268,8 @@ async function startApplication(
   const { runbook } = application;
   request.onApplication?.(runbook);
   const start = folder.options.clock.uptime();
-  const result = await rehearseUnattended(folder, runbook, request.signal)
-    .then(({ result }) => result)
+  const result = await rehearseUnattended(folder, [runbook], request.signal)
+    .then((results) => results.get(runbook.front.system)?.result ?? unknown('fault', 'The rehearsal has no result.'))
     .catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
   const item = toItem(runbook.front.id, HEALTH_CHECK, result);
   const brief =

@@ -16,7 +16,7 @@ import { createHostKeyReader } from '../../audit-log/journal/host-keys.ts';
 import { createPeople } from '../../audit-log/people/people.ts';
 import { isOfApplication, placesIn } from '../../recovery/run/manager/leave-out-application.ts';
 import { RunManager } from '../../recovery/run/manager/run-manager.ts';
-import { runWithAnswers } from '../../recovery/run/manager/run-with-answers.ts';
+import { runWithAnswers, type RunOutcome } from '../../recovery/run/manager/run-with-answers.ts';
 import { runbookFolder } from '../../recovery/run/manager/start.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnEntries } from './own-backups.ts';
@@ -24,6 +24,10 @@ import { fail, unknown, pass } from '../../backups/core/outcome.ts';
 import type { ComparisonSummary } from '../../../contract/production-comparison.ts';
 import type { RebuildVerb } from '../../../contract/rebuild.ts';
 import { pluralize } from '../../../contract/wording.ts';
+import { describeError, EngineError } from '../../../contract/errors.ts';
+import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
+import { createIncidents } from '../../recovery/incident/create-incidents.ts';
+import { conductRehearsal } from '../rehearsal/conduct-rehearsal.ts';
 
 export interface NightlyApplication {
   runbook: Runbook;
@@ -58,40 +62,57 @@ export interface UnattendedRehearsal {
   run: RunState | null;
 }
 
-/** For a runbook that rebuilds its system, or that starts its `application`. */
-export async function rehearseUnattended(
-  folder: DataFolder,
-  runbook: Runbook,
-  signal: AbortSignal,
-): Promise<UnattendedRehearsal> {
-  const notStarted = (result: ProbeResult): UnattendedRehearsal => ({ result, run: null });
-  if (folder.library.find(runbook.path).signature.state !== 'signed')
-    return notStarted(
-      unknown(
-        'runbook-changed',
-        'The nightly run only starts an application from a signed runbook. To sign it, run: blackstart runbook add PATH --sign',
-      ),
-    );
-  if (!isRebuild(runbook) && !startsApplication(runbook))
-    return notStarted(
-      unknown(
-        'not-started',
-        'No rehearsal of this system starts the application. The runbook needs a "works" step and must not use a sandbox for the application data.',
-      ),
-    );
-  const scratch = createTemporaryFolder(join(folder.dataDir, 'scratch'));
-  const run = await removeAfter(scratch, () => rehearseInOwnFolder(folder, runbook, scratch, signal));
-  if (signal.aborted) return { result: unknown('cancelled', 'The restore test was cancelled.'), run };
-  return { result: (isRebuild(runbook) ? judgeRebuild : judgeApplication)(run, runbook), run };
+const UNSIGNED = 'The nightly run only starts an application from a signed runbook. To sign it, run: blackstart runbook add PATH --sign';
+
+function findObstacle({ library }: DataFolder, runbook: Runbook): ProbeResult | null {
+  if (library.find(runbook.path).signature.state !== 'signed') return unknown('runbook-changed', UNSIGNED);
+  if (isRebuild(runbook) || startsApplication(runbook)) return null;
+  return unknown(
+    'not-started',
+    'No rehearsal of this system starts the application. The runbook needs a "works" step and must not use a sandbox for the application data.',
+  );
 }
 
-/** Uses a separate journal, so the run does not count as an exercise and its lock cannot block a recovery. */
-async function rehearseInOwnFolder(
-  folder: DataFolder,
-  runbook: Runbook,
-  scratch: string,
-  signal: AbortSignal,
-): Promise<RunState> {
+/**
+ * Rehearses runbooks that rebuild their system or start its `application`, all in one rehearsal.
+ * @returns The results by system, including those of the dependencies that ran.
+ */
+export async function rehearseUnattended(folder: DataFolder, runbooks: readonly Runbook[], signal: AbortSignal): Promise<Map<string, UnattendedRehearsal>> {
+  const results = new Map<string, UnattendedRehearsal>();
+  for (const runbook of runbooks) {
+    const result = findObstacle(folder, runbook);
+    if (result !== null) results.set(runbook.front.system, { result, run: null });
+  }
+  const systems = runbooks.filter(({ front }) => !results.has(front.system)).map(({ path }) => path);
+  if (systems.length === 0) return results;
+  const scratch = createTemporaryFolder(join(folder.dataDir, 'scratch'));
+  const rehearse = async (own: DataFolder): Promise<void> => {
+    const drive = async (live: LiveRun): Promise<RunOutcome> => {
+      const outcome = await runWithAnswers(live, {}, { people: own.people, folder: own.dataDir, env: {}, signal });
+      const run = live.runState;
+      const comparison = comparisonOf(run);
+      // The recorded result refers to the rows, and this journal is about to be deleted.
+      if (comparison !== undefined) folder.journal.blobs.put(own.journal.blobs.read(comparison.blob.sha256));
+      rmSync(live.runDir, { recursive: true, force: true });
+      results.set(run.created.system, { result: judgeRun(run, signal), run });
+      return outcome;
+    };
+    for (const { result, outcome } of await conductRehearsal(own, { systems }, { drive, signal, isTolerant: true }))
+      if (outcome instanceof EngineError && !result.is_dependency)
+        results.set(result.system, { result: unknown('not-started', describeError(outcome)), run: null });
+  };
+  await removeAfter(scratch, () => withOwnJournal(folder, scratch, rehearse));
+  return results;
+}
+
+function judgeRun(run: RunState, signal: AbortSignal): ProbeResult {
+  if (signal.aborted) return unknown('cancelled', 'The restore test was cancelled.');
+  const { runbook } = run.plan.snapshot.root;
+  return (isRebuild(runbook) ? judgeRebuild : judgeApplication)(run, runbook);
+}
+
+/** With a separate journal, the runs do not count as exercises, and their lock cannot block a recovery. */
+async function withOwnJournal(folder: DataFolder, scratch: string, work: (own: DataFolder) => Promise<void>): Promise<void> {
   const { dataDir, clock, nodePath, launcher, env } = folder.options;
   const journal = openJournal({ dataDir: scratch, clock });
   const people = createPeople(journal);
@@ -114,6 +135,8 @@ async function rehearseInOwnFolder(
     runTool: endingWhenKilled(ssh.runTool),
     findRunbook(wanted) {
       const found = folder.library.find(wanted);
+      // A dependency is not among the runbooks that were checked beforehand.
+      if (isRebuild(found.runbook) && found.signature.state !== 'signed') throw new EngineError('refused', UNSIGNED);
       return {
         ...found,
         runbook: (isRebuild(found.runbook) ? withoutPeople : withAutomatedStepsOnly)(found.runbook),
@@ -121,14 +144,16 @@ async function rehearseInOwnFolder(
     },
     readiness: () => 'READY',
   });
+  const incidents = createIncidents({
+    journal,
+    clock,
+    find: (id) => folder.library.find(id).runbook,
+    expected: () => null,
+    runs: (ids) => runs.incidentViews(ids),
+    recorded: (events) => runs.takeRecorded(events),
+  });
   try {
-    const live = await runs.start({ id: runbook.path, mode: 'rehearsal', params: {} }, 'auto');
-    await runWithAnswers(live, {}, { people, folder: dataDir, env: {}, signal });
-    const comparison = comparisonOf(live.runState);
-    // The recorded result refers to the rows, and this journal is about to be deleted.
-    if (comparison !== undefined) folder.journal.blobs.put(journal.blobs.read(comparison.blob.sha256));
-    rmSync(live.runDir, { recursive: true, force: true });
-    return live.runState;
+    await work({ ...folder, journal, people, runs, incidents, exclusively: async (locked) => locked() });
   } finally {
     await runs.close().finally(() => {
       ssh.close();

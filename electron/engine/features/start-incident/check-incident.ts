@@ -19,6 +19,7 @@ import { namespaceOfRun } from './cluster-plans.ts';
 import { findConflicts, type Tenant } from './find-conflicts.ts';
 import { type PlannedSystem, planIncident } from './plan-incident.ts';
 import { siteKeyOf } from './select-systems.ts';
+import { withMovedHosts } from './moved-hosts.ts';
 
 interface Checked extends SystemCheck {
   planned: PlannedSystem;
@@ -47,7 +48,7 @@ async function checkAll(
   request: IncidentRequest,
   listings: RestorePointListings,
 ): Promise<IncidentCheck> {
-  const { systems } = await planIncident(folder, request, listings);
+  const { systems } = await withMovedHosts(folder, await planIncident(folder, request, listings));
   const inLane = createTurns();
   const checked = await Promise.all(
     (request.mode === 'live' ? systems : []).map((planned, index) =>

@@ -29,10 +29,13 @@ import { prepareHandover } from './hand-over-incident.ts';
 import { recordStart, type StartOptions } from './record-start.ts';
 import { SharedInputs } from './shared-inputs.ts';
 import { findSiteAnswer, shareSiteAnswer } from './site-answers.ts';
+import { isJointRehearsal, JointRehearsals } from './joint-rehearsals.ts';
 
 export interface ConductorOptions extends StartOptions {
   /** Attended runs go from stage to stage by themselves. */
   isContinuous?: boolean;
+  /** The services that a system's rehearsal simulates as down. */
+  deadOf?(system: string): readonly string[] | undefined;
   /** Called for each run that was started or resumed. */
   onRun?(live: LiveRun): void;
   /** Called when an incident has changed without an event of one of its runs. */
@@ -53,6 +56,7 @@ export class IncidentConductor {
   readonly #conducted = new Map<string, SharedInputs>();
   /** Keyed by incident and runbook. */
   readonly #starting = new Map<string, Promise<StartFailure>>();
+  readonly #rehearsals: JointRehearsals;
   readonly #news: JournalEvent[] = [];
   readonly #unsubscribe: () => void;
   #isDue = false;
@@ -61,6 +65,7 @@ export class IncidentConductor {
   constructor(folder: DataFolder, options: ConductorOptions) {
     this.#folder = folder;
     this.#options = options;
+    this.#rehearsals = new JointRehearsals(folder, options);
     this.#unsubscribe = folder.runs.subscribe((update) => {
       if (update.kind !== 'event' || this.#conducted.size === 0) return;
       this.#news.push(update.event);
@@ -70,9 +75,12 @@ export class IncidentConductor {
 
   /** If one system is selected and its run cannot be created, that error is thrown. */
   async start(request: IncidentStart): Promise<IncidentView> {
-    const { incident, runbooks } = await this.#folder.library.withOneListing(() =>
+    const started = await this.#folder.library.withOneListing(() =>
       recordStart(this.#folder, request, this.#options),
     );
+    const { incident, systems } = started;
+    if (started.isJointRehearsal) this.#rehearsals.begin(incident, systems);
+    const runbooks = systems.map(({ runbook }) => runbook.front.id);
     const failure = (await this.#conduct(incident)).find((one) => one?.runbook === runbooks[0]);
     if (runbooks.length === 1 && failure != null) throw failure.thrown;
     return this.show(incident);
@@ -83,6 +91,10 @@ export class IncidentConductor {
     const { journal, people, runs } = this.#folder;
     const { pace, isContinuous, answersOf, onRun } = this.#options;
     const incident = requireOpenIncident(journal, id);
+    if (isJointRehearsal(incident)) {
+      this.#rehearsals.closeInterrupted();
+      throw new EngineError('refused', 'A rehearsal of several systems cannot be resumed.', { hint: 'Start it again.' });
+    }
     const open = runsOf(incident, runs.incidentStates()).filter(({ finished }) => finished === null);
     const former = open.at(-1)?.operator?.id ?? incident.operator?.id;
     const person = await authenticateOperator(people, incident.mode, named ?? former, passphrase);
@@ -112,6 +124,10 @@ export class IncidentConductor {
   async startSystem({ id, runbook, ...reasons }: SystemStart): Promise<IncidentView> {
     const { journal, runs } = this.#folder;
     const incident = requireOpenIncident(journal, id);
+    if (isJointRehearsal(incident))
+      throw new EngineError('refused', 'This rehearsal starts each system once, after its dependencies.', {
+        hint: 'To try a system again, start a new rehearsal.',
+      });
     await this.#starting.get(`${incident.id}/${runbook}`);
     const states = runs.incidentStates();
     const stored = incident.plans.get(runbook);
@@ -165,10 +181,16 @@ export class IncidentConductor {
   }
 
   /** Starts nothing more. The runs stay active until their folder is closed. */
-  async close(): Promise<void> {
+  stop(): void {
     this.#isClosed = true;
     this.#unsubscribe();
+  }
+
+  /** Also ends the joint rehearsals, and forgets the secrets. */
+  async close(): Promise<void> {
+    this.stop();
     await this.whenIdle();
+    await this.#rehearsals.endAll();
     for (const inputs of this.#conducted.values()) inputs.forget();
     this.#conducted.clear();
   }
@@ -200,6 +222,7 @@ export class IncidentConductor {
       const active = states.flatMap(({ id }) => runs.live(id) ?? []).filter((live) => live.runState.finished === null);
       for (const live of active) repeatAnswer(incident, live, inputs);
       void this.#startWhatMay(incident);
+      this.#rehearsals.endIfDone(incident);
       if (active.length === 0 && listPendingPlans(incident, states).length === 0) inputs.forget();
       if (active.length === 0 && incident.closed !== null) this.#conducted.delete(incident.id);
     }
@@ -236,12 +259,15 @@ export class IncidentConductor {
   }
 
   async #startRun(incident: IncidentRecord, plan: PlanRecord): Promise<StartFailure> {
-    const { pace, isContinuous, answersOf, onRun } = this.#options;
+    const { pace, isContinuous, answersOf, deadOf, onRun } = this.#options;
     const { system = '' } = incident.members.find(({ runbook }) => runbook.id === plan.runbook) ?? {};
     const request = { ...toStartRequest(incident, plan), isContinuous: isContinuous === true && pace === 'step' };
     try {
       refuseForeignNamespace(this.#folder, system, plan);
-      const live = await this.#folder.exclusively(() => this.#folder.runs.start(request, pace, answersOf?.(system)));
+      const placement = await this.#rehearsals.place(incident, system);
+      if (this.#isClosed && placement !== undefined) return null;
+      const placed = { ...request, placement, dead: deadOf?.(system) };
+      const live = await this.#folder.exclusively(() => this.#folder.runs.start(placed, pace, answersOf?.(system)));
       onRun?.(live);
       return null;
     } catch (thrown) {

@@ -57,7 +57,8 @@ export async function planIncident(
   const joined = findIncidentToJoin(folder, request, selected, typed);
   const outage_at = joined?.outage_at ?? typed ?? iso(now);
   const given = (system: string): Values => request.params?.[system] ?? {};
-  const { timeline, problems } = await readTimeline(folder, request, selected, listings);
+  const named = selected.filter(({ isDependency }) => isDependency !== true);
+  const { timeline, problems } = await readTimeline(folder, request, named, listings);
   const restore_point = resolveRestorePoint(timeline, request.restore_point, joined, now);
   const points = restore_point === null ? [] : selectRestorePoint(timeline, restore_point, outage_at).systems;
   const known = new Set([...selected, ...(joined?.members ?? [])].map(({ system }) => system));
@@ -84,11 +85,12 @@ export async function planIncident(
 /** A system that cannot be started, for example with an unknown parameter, must not hide the others. */
 async function readTimeline(
   folder: DataFolder,
-  { mode, params: given }: IncidentRequest,
+  { mode, params: given, restore_point: wanted }: IncidentRequest,
   selected: readonly SelectedSystem[],
   listings: RestorePointListings,
 ): Promise<{ timeline: RestoreTimeline; problems: Map<string, EngineError> }> {
   const problems = new Map<string, EngineError>();
+  if (mode !== 'live' && wanted === LATEST) return { timeline: createTimeline([]), problems };
   const params = Object.fromEntries(selected.map(({ locator, system }) => [locator, given?.[system] ?? {}]));
   const read = async (some: readonly SelectedSystem[]): Promise<RestoreTimeline> => {
     try {

@@ -30,8 +30,10 @@ async function preview(
 ): Promise<IncidentOutlook> {
   const plan = await planIncident(folder, request, listings);
   const ends = forecastEnds(folder, request, plan);
+  // The dependencies that a rehearsal adds take no input. They are listed in `after`.
+  const named = plan.systems.filter(({ isDependency }) => isDependency !== true);
   const systems = await Promise.all(
-    plan.systems.map(async (one): Promise<SystemOutlook> => {
+    named.map(async (one): Promise<SystemOutlook> => {
       const { system, runbook, site, target, after, assumed_up, params } = one;
       const { id, title, targets } = runbook.front;
       const end = ends.get(system)?.to ?? null;
@@ -61,7 +63,7 @@ async function preview(
       findSuspicion(suspicions.get(system) ?? [], Infinity) === undefined ? [] : [system],
     ),
     systems,
-    sites: listSites(plan, request),
+    sites: listSites({ ...plan, systems: named }, request),
     restore_point: plan.restore_point,
     is_attack: plan.is_attack,
     tampering: plan.tampering,

@@ -29,8 +29,10 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { namespaceOfRun } from './cluster-plans.ts';
 import { findSnapshot } from './find-snapshot.ts';
 import { type IncidentPlan, type PlannedSystem, planIncident } from './plan-incident.ts';
-import { listChoices, siteKeyOf } from './select-systems.ts';
+import { listChoices, siteKeyOf, hostSpecOf } from './select-systems.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { withMovedHosts } from './moved-hosts.ts';
+import { listReachedBeforeCutover, listSharedData } from './order-rebuilds.ts';
 
 export interface StartOptions {
   pace: RunPace;
@@ -38,6 +40,10 @@ export interface StartOptions {
   answersOf?(system: string): Answers | undefined;
   /** Adds systems to an incident that the request names. Otherwise they must be part of it already. */
   extendsNamedIncident?: boolean;
+  /** Makes it a joint rehearsal, even if no system needs a throwaway host. */
+  isJointRehearsal?: boolean;
+  /** A system that cannot start fails by itself, instead of refusing the whole start. */
+  isTolerant?: boolean;
 }
 
 type ValidSystem = PlannedSystem & { reasons: StartReasons; reviewed: string | undefined };
@@ -46,14 +52,17 @@ export async function recordStart(
   folder: DataFolder,
   request: IncidentStart,
   options: StartOptions,
-): Promise<{ incident: string; runbooks: string[] }> {
+): Promise<{ incident: string; systems: PlannedSystem[]; isJointRehearsal: boolean }> {
   const { journal, people } = folder;
   const listings: RestorePointListings = new Map();
-  const plan = await planIncident(folder, request, listings);
+  const plan = await withMovedHosts(folder, await planIncident(folder, request, listings));
   requireSelection(folder, request, plan);
-  const systems = await validateSystems(plan.systems, (one) =>
-    validateSystem(folder, { request, listings, answers: options.answersOf?.(one.system) }, one),
-  );
+  const systems = await validateSystems(plan.systems, async (one) => {
+    if (options.isTolerant === true || one.isDependency === true) return { ...one, reasons: {}, reviewed: undefined };
+    return validateSystem(folder, { request, listings, answers: options.answersOf?.(one.system) }, one);
+  });
+  const needsHosts = systems.some(({ runbook }) => hostSpecOf(runbook) !== undefined);
+  const isJointRehearsal = request.mode !== 'live' && plan.joined === undefined && (needsHosts || options.isJointRehearsal === true);
   const person = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
   const operator = person && { id: person.id, name: person.name };
   const by = operator?.name ?? request.by ?? 'Blackstart';
@@ -72,12 +81,12 @@ export async function recordStart(
     { type: 'incident.started', data: { ...of, ...started, is_joint: systems.length > 1 } },
     ...systems.map((one): IncidentEvent => ({
       type: 'incident.planned',
-      data: { ...of, restore_point, ...toSystemPlan(folder, request, joined, one) },
+      data: { ...of, restore_point, ...toSystemPlan(folder, request, { ...plan, joined, isJointRehearsal }, one) },
     })),
     ...[...new Set(systems.map(siteKeyOf))].flatMap((site) => confirmSite(request, { ...of, site })),
   ];
   journal.appendAll(events.map(toEntry));
-  return { incident, runbooks: systems.map(({ runbook }) => runbook.front.id) };
+  return { incident, systems, isJointRehearsal };
 }
 
 /** A mistyped site must not make its systems restore in place. */
@@ -191,7 +200,9 @@ function open(
 ): ReturnType<typeof createOpenedEvent> {
   const [only, ...others] = systems.map(({ system }) => systemName(system));
   const down = others.length === 0 ? `${only} is down` : `${systems.length} systems are down`;
-  const title = readWhatHappened(request) ?? (is_attack ? `Attack: ${down}` : down);
+  const rehearsed = `Rehearsal of ${others.length === 0 ? only : `${systems.length} systems`}`;
+  const outage = is_attack ? `Attack: ${down}` : down;
+  const title = readWhatHappened(request) ?? (request.mode === 'live' ? outage : rehearsed);
   const unattended_systems = pace === 'auto' ? systems.length : undefined;
   const now = clock.now();
   return createOpenedEvent(
@@ -234,17 +245,21 @@ function listNewMembers(
 function toSystemPlan(
   { runs, dataDir }: DataFolder,
   { mode, what }: IncidentStart,
-  joined: IncidentRecord | undefined,
-  { system, runbook, locator, site, target, params, assumed_up, reasons, reviewed }: ValidSystem,
+  plan: IncidentPlan & { isJointRehearsal: boolean },
+  planned: ValidSystem,
 ): Omit<SystemPlan, 'restore_point'> {
+  const { joined, isJointRehearsal } = plan;
+  const { system, runbook, locator, site, target, params, assumed_up, reasons, reviewed } = planned;
   const { front } = runbook;
   const snapshot =
-    mode === 'live' && isRebuild(runbook)
+    (mode === 'live' || isJointRehearsal) && isRebuild(runbook)
       ? nullIfRefused(() => selectSnapshot(new SnapshotCatalog(dataDir), system, params['snapshot'] ?? '', null))
       : null;
   const { sharedServices = [] } = snapshot === null ? {} : runtimeFacts(snapshot);
   const host = target === null ? site : siteOfHost(target);
-  const services = sharedServices.map((name) => `${name} on ${host}`);
+  const sharedData = snapshot === null ? [] : listSharedData(dataDir, plan, planned, snapshot);
+  const services = [...sharedServices, ...sharedData].map((name) => `${name} on ${host}`);
+  const early = snapshot === null || mode !== 'live' ? [] : listReachedBeforeCutover(dataDir, plan, planned, snapshot);
   return {
     runbook: front.id,
     path: locator === front.id ? undefined : locator,
@@ -257,6 +272,8 @@ function toSystemPlan(
     what: readWhatHappened({ what }),
     namespace: mode === 'live' ? namespaceOfRun(runbook, params) : undefined,
     services: services.length === 0 ? undefined : services,
+    before_cutover_of: early.length === 0 ? undefined : early,
+    is_joint_rehearsal: isJointRehearsal ? true : undefined,
     ...reasons,
   };
 }

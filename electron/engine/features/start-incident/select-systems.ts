@@ -1,7 +1,7 @@
 /** Resolves the systems of a request to their runbooks, sites, targets and dependencies. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { IncidentRequest, SystemChoice } from '../../../contract/incident-start.ts';
-import { dependenciesOf } from '../../../contract/recovery-order.ts';
+import { dependenciesOf, type Dependencies } from '../../../contract/recovery-order.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { systemName } from '../../../contract/wording.ts';
@@ -11,6 +11,8 @@ import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findSystem, listSystems, validRunbooksOf } from '../../data-folder/open/find-system.ts';
 import { recoveryOrder, withoutCycles } from '../../recovery/incident/recovery-order.ts';
+import type { HostSpec } from '../../sandbox/throwaway-host.ts';
+import { dependenciesInUse } from '../../data-folder/open/system-dependencies.ts';
 
 export interface SelectedSystem {
   system: string;
@@ -22,13 +24,24 @@ export interface SelectedSystem {
   depends_on: string[];
   /** Set if the system has several runbooks that fit. */
   problem: EngineError | null;
+  /** It was not asked for, but a rehearsal starts it for another system. */
+  isDependency?: true;
 }
 
 /** A system with an unknown site has a target of its own. */
 export const siteKeyOf = ({ site, system }: Pick<SelectedSystem, 'site' | 'system'>): string => site ?? system;
 
-const dependenciesIn = (runbooks: readonly Runbook[]): string[] => [
-  ...new Set(runbooks.flatMap(({ system }) => system?.definition.depends_on ?? [])),
+/** Returns the throwaway host on which a rehearsal rebuilds the system, if there is one. */
+export function hostSpecOf(runbook: Runbook): HostSpec | undefined {
+  if (!isRebuild(runbook)) return undefined;
+  return Object.values(runbook.system?.rehearsal.scratch ?? {}).find((spec) => spec.kind === 'host');
+}
+
+const readGraph = ({ dataDir, library }: DataFolder): Dependencies => dependenciesInUse(dataDir, library.inUse.runbooks());
+
+/** A runbook that was named by its path may not be in the library. */
+const dependenciesIn = (runbooks: readonly Runbook[], graph: Dependencies): string[] => [
+  ...new Set(runbooks.flatMap(({ system, front }) => [...(system?.definition.depends_on ?? []), ...(graph.get(front.system) ?? [])])),
 ];
 
 /** A cycle in edited files must not block a recovery, so its dependencies are dropped. */
@@ -41,8 +54,9 @@ function inRecoveryOrder<T extends { system: string; depends_on: string[] }>(sys
   );
 }
 
-export function listChoices({ library }: DataFolder): SystemChoice[] {
-  const choices = listSystems(library.inUse.list()).map((named): SystemChoice => {
+export function listChoices(folder: DataFolder): SystemChoice[] {
+  const graph = readGraph(folder);
+  const choices = listSystems(folder.library.inUse.list()).map((named): SystemChoice => {
     const runbooks = validRunbooksOf(named);
     const site = siteOfSystem(runbooks);
     const isServer = site !== null && !site.startsWith('kubernetes:');
@@ -50,7 +64,7 @@ export function listChoices({ library }: DataFolder): SystemChoice[] {
       system: named.id,
       site,
       can_move: site !== LAPTOP_SITE && (isServer || runbooks.some((one) => isRebuild(one))),
-      depends_on: dependenciesIn(runbooks),
+      depends_on: dependenciesIn(runbooks, graph),
       is_example: named.isExample,
       runbooks: runbooks.map((one) => ({ id: one.front.id, title: one.front.title, is_rebuild: isRebuild(one) })),
     };
@@ -59,20 +73,35 @@ export function listChoices({ library }: DataFolder): SystemChoice[] {
 }
 
 /**
- * Returns the systems in recovery order.
+ * Returns the systems in recovery order. A rehearsal also gets the dependencies that it can rebuild.
  * @throws EngineError `not-found`, `refused` for an invalid runbook, or `usage` for two runbooks of one system.
  */
 export function selectSystems(folder: DataFolder, request: IncidentRequest): SelectedSystem[] {
-  const selected = [...new Set(request.systems)].map((name) => selectSystem(folder, request, name));
+  const graph = readGraph(folder);
+  const select = (name: string): SelectedSystem => selectSystem(folder, request, name, graph);
+  const selected = [...new Set(request.systems)].map(select);
   for (const [system, same] of Map.groupBy(selected, (one) => one.system))
     if (same.length > 1)
       throw new EngineError('usage', `${systemName(system)} is selected more than once.`, {
         hint: 'Name each system, or one of its runbooks, only once.',
       });
+  if (request.mode === 'live' || request.incident !== undefined) return inRecoveryOrder(selected);
+  // The loop also visits the systems that it adds.
+  for (const { runbook, depends_on: needs } of selected) {
+    if (hostSpecOf(runbook) === undefined) continue;
+    const absent = needs.filter((name) => !selected.some(({ system }) => system === name));
+    for (const { front } of absent.flatMap((name) => findHostRebuild(folder, name) ?? []))
+      selected.push({ ...select(front.id), isDependency: true });
+  }
   return inRecoveryOrder(selected);
 }
 
-function selectSystem(folder: DataFolder, request: IncidentRequest, name: string): SelectedSystem {
+function findHostRebuild({ library, dataDir }: DataFolder, system: string): Runbook | undefined {
+  if (new SnapshotCatalog(dataDir).ids(system).length === 0) return undefined;
+  return library.inUse.runbooks().find((one) => one.front.system === system && hostSpecOf(one) !== undefined);
+}
+
+function selectSystem(folder: DataFolder, request: IncidentRequest, name: string, graph: Dependencies): SelectedSystem {
   const { runbooks, path } = findRunbooks(folder, name);
   const [first] = runbooks;
   const { system } = first.front;
@@ -91,7 +120,7 @@ function selectSystem(folder: DataFolder, request: IncidentRequest, name: string
           hint: `Select one of: ${ids.join(', ')}`,
         });
   const locator = path ?? runbook.front.id;
-  return { system, runbook, locator, site, target, depends_on: dependenciesIn([runbook]), problem };
+  return { system, runbook, locator, site, target, depends_on: dependenciesIn([runbook], graph), problem };
 }
 
 /** A runbook's id or path takes precedence over the name of a system. */

@@ -29,6 +29,24 @@ export function hasRecoveredSystem({ restoredAt, finished }: RunState): boolean 
   return restoredAt !== null || finished?.state === 'succeeded';
 }
 
+/** From then on, a rebuild only waits for the cutover. */
+const hasHandedOver = ({ order, aborted }: RunState): boolean =>
+  aborted === null && order.some(({ plan, state }) => plan.block.at?.verb === 'hand-over' && state === 'succeeded');
+
+/** Returns the runbooks that a member still waits for. In a joint rehearsal, it waits for any result. */
+export function listAwaited(incident: IncidentRecord, runbook: string, runs: readonly RunState[]): string[] {
+  const { after = [] } = incident.members.find((member) => member.runbook.id === runbook) ?? {};
+  const { is_joint_rehearsal: isJoint = false, before_cutover_of: early = [] } = incident.plans.get(runbook) ?? {};
+  const isEnough = (run: RunState): boolean => {
+    if (isJoint) return run.finished !== null || run.parked !== null;
+    return hasRecoveredSystem(run) || (early.includes(run.created.system) && hasHandedOver(run));
+  };
+  const own = runs.filter(({ created }) => created.incident?.id === incident.id);
+  return after
+    .filter((before) => !isJoint || incident.plans.get(before)?.failure == null)
+    .filter((before) => !own.some((run) => run.created.runbook.id === before && isEnough(run)));
+}
+
 /**
  * @param runs All readable runs on this laptop.
  * @throws EngineError `refused` for a different mode, a runbook outside the incident or a second open run; `usage` for
@@ -47,10 +65,8 @@ export function admitRun(
     throw new EngineError('refused', `${runbook} is not part of incident ${id}.`, {
       hint: `To add it, run: blackstart incident add ${id} ${runbook} --by NAME`,
     });
-  const own = runs.filter(({ created }) => created.incident?.id === id);
-  const lacking = member.after.filter(
-    (before) => !own.some((run) => run.created.runbook.id === before && hasRecoveredSystem(run)),
-  );
+  // The conductor has told such a run what became of its dependencies.
+  const lacking = incident.plans.get(runbook)?.is_joint_rehearsal === true ? [] : listAwaited(incident, runbook, runs);
   const reason = despite.trim();
   if (lacking.length > 0 && (reason === '' || by === null)) {
     const systems = lacking

@@ -31,6 +31,10 @@ export const SystemPlan = z.object({
   assumed_up: z.array(z.string()),
   /** Services on the target that its rebuild stops or restarts, and that another system may have too. */
   services: z.array(z.string()).optional(),
+  /** The systems that it only needs running, so that it does not wait for their cutover. */
+  before_cutover_of: z.array(z.string()).optional(),
+  /** It is part of a rehearsal that cannot be resumed, and that ends when each system has had one run. */
+  is_joint_rehearsal: z.boolean().optional(),
   /** The snapshot whose changes the operator has reviewed. */
   reviewed: z.string().optional(),
   /** The description that was given with this start. The incident keeps the first one. */

@@ -1,6 +1,6 @@
 /** Pure rules that decide which planned systems of an incident may start now. */
 import type { RunState } from '../run/state/state.ts';
-import { hasRecoveredSystem } from './admit-run.ts';
+import { hasRecoveredSystem, listAwaited } from './admit-run.ts';
 import { runsOf } from './join-incident.ts';
 import type { IncidentRecord, PlanRecord } from './read-incidents.ts';
 
@@ -31,8 +31,7 @@ export function listStartable(incident: IncidentRecord, runs: readonly RunState[
   const startable: PlanRecord[] = [];
   for (const plan of listPendingPlans(incident, runs)) {
     const { runbook, failure, despite_dependencies: despite = '', services = [] } = plan;
-    const { after = [] } = incident.members.find((member) => member.runbook.id === runbook) ?? {};
-    const isDue = despite.trim() !== '' || after.every((id) => isRecovered(incident, id, runs));
+    const isDue = despite.trim() !== '' || listAwaited(incident, runbook, runs).length === 0;
     if (failure !== null || !isDue || services.some((service) => inUse.has(service))) continue;
     for (const service of services) inUse.add(service);
     startable.push(plan);
@@ -41,7 +40,8 @@ export function listStartable(incident: IncidentRecord, runs: readonly RunState[
 }
 
 /** A rebuild changes nothing on its host from the hand-over on, or while it is stopped at a failure. */
-function isChangingHost({ finished, order }: RunState): boolean {
+function isChangingHost({ finished, order, mode, parked }: RunState): boolean {
+  if (mode === 'rehearsal') return finished === null && parked === null;
   const isHandedOver = order.some(({ plan, state }) => plan.block.at?.verb === 'hand-over' && state !== 'pending');
   const isStuck = order.some(({ state }) => state === 'failed') && order.every(({ effect }) => effect === null);
   return finished === null && !isHandedOver && !isStuck;

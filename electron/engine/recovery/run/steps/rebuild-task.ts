@@ -19,12 +19,17 @@ import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput } from './run-helper.ts';
 import { ConnectionLost, HostKeyNeeded, throwSshProblem } from './ssh-problems.ts';
 import { suspicionsOf } from '../../../../contract/copies.ts';
+import type { HealthCheck } from '../../../../contract/application.ts';
+import { describeAssertion } from '../../../../contract/describe-assertion.ts';
+import { expectations } from '../../../runbooks/system-file/step-placer.ts';
 
 /** Captures and reasons are stored in events, whose size is limited. */
 const CAPTURE_BYTES = 8_000;
 const REASON_CHARACTERS = 1_800;
 /** Masking a shorter secret would garble ordinary words. */
 const SHORTEST_SECRET = 6;
+/** The database already answered during the restore, so a query only has to outlast a restart. */
+const QUERY_PATIENCE_MS = 20_000;
 
 interface ActionAttempt {
   attempt: Attempt;
@@ -122,13 +127,29 @@ export async function judgeHealthCommand(
   const { watchHealthCommand } = await import('../../../rebuild/service-watch.ts');
   return withRebuiltServices(await createTaskContext(context, execution, {}, action), async (task) => {
     const watch = watchHealthCommand(task);
+    const { works } = task.system;
+    const query = works !== undefined && 'sql' in works ? works : undefined;
+    const deadline = query === undefined || query.within !== undefined ? Infinity : task.clock.uptime() + QUERY_PATIENCE_MS;
     const findReasonToStop = async (): Promise<string | null> =>
-      (await watch.isHopeless()) ? 'The health check failed.' : null;
-    const judged = await judgeProgram(context, execution, action.attempt, outcome, findReasonToStop);
-    if (judged.data.reason === null || execution.signal.aborted) return judged;
-    const reason = await watch.explain(judged.data.reason);
+      task.clock.uptime() >= deadline || (await watch.isHopeless()) ? 'The health check failed.' : null;
+    const polled = await judgeProgram(context, execution, action.attempt, outcome, findReasonToStop);
+    if (polled.data.reason === null || execution.signal.aborted) return polled;
+    const judged = query === undefined ? polled : asFailedQuery(polled, query);
+    const reason = await watch.explain(judged.data.reason ?? '');
     return { ...judged, data: { ...judged.data, reason: reason.slice(0, REASON_CHARACTERS) } };
   });
+}
+
+type Judged = Awaited<ReturnType<typeof judgeProgram>>;
+
+/** The command of a query is a long login script, which would bury the database's answer. */
+function asFailedQuery({ data, results }: Judged, { sql, expect }: Extract<HealthCheck, { sql: string }>): Judged {
+  const [result] = results;
+  if (result === undefined) return { data, results };
+  const wanted = expect === undefined ? ['no error'] : [expectations(expect)].flat().map((one) => describeAssertion(one));
+  const expected = wanted.join(' and ');
+  const reason = `The query "${sql.slice(0, 300)}" failed: expected ${expected}, found ${result.actual}`;
+  return { data: { ...data, reason }, results: [{ ...result, expected }] };
 }
 
 function asProblem(thrown: unknown): TaskResult {

@@ -1,0 +1,62 @@
+/** Tells each rebuild of an incident the new addresses of the other servers, which its config may name. */
+import { EngineError } from '../../../contract/errors.ts';
+import { isRebuild } from '../../../contract/step.ts';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { type AddressMap, formatAddressMap, mapMovedHost, parseHostMap, reachedAddresses } from '../../rebuild/addresses.ts';
+import { parseHostAddress } from '../../../contract/host-address.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { checkRebuildTarget } from '../test-targets/check-rebuild-target.ts';
+import type { IncidentPlan, PlannedSystem } from './plan-incident.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { resolveHost } from '../../rebuild/inspect-host.ts';
+
+type Move = Pick<PlannedSystem, 'system' | 'site' | 'target' | 'locator' | 'params' | 'runbook'>;
+
+const movesServer = ({ runbook, target }: Move): boolean => target !== null && isRebuild(runbook) && modelOf(runbook.system?.definition.snapshot)?.site === 'server';
+
+/** It only connects to the targets if more than one server is replaced. The operator's own pairs take precedence. */
+export async function withMovedHosts(folder: DataFolder, plan: IncidentPlan): Promise<IncidentPlan> {
+  const moving = plan.systems.filter((one) => one.problem === null && movesServer(one));
+  const moves = new Map([...listEarlierMoves(folder, plan), ...moving].map((move) => [move.site, move]));
+  if (moving.length === 0 || moves.size < 2) return plan;
+  const hosts = await Promise.all([...moves].map(async ([site, move]) => ({ site, map: await readMove(folder, plan, move) })));
+  const systems = plan.systems.map((one) => {
+    const given = parseHostMap(one.params['addresses'] ?? '');
+    if (!moving.includes(one) || given === null) return one;
+    // An address that two servers had, such as that of a bridge, identifies neither.
+    const pairs = hosts
+      .filter(({ site }) => site !== one.site)
+      .flatMap(({ map }) => Object.entries(map))
+      .filter(([old]) => hosts.filter(({ map }) => old in map).length === 1);
+    const addresses = formatAddressMap({ ...Object.fromEntries(pairs), ...given });
+    return addresses === '' ? one : { ...one, params: { ...one.params, addresses } };
+  });
+  return { ...plan, systems };
+}
+
+function listEarlierMoves({ library }: DataFolder, { joined }: IncidentPlan): Move[] {
+  const moves = [...(joined?.plans.values() ?? [])].flatMap(({ path, runbook: id, site, target, params }) => {
+    const locator = path ?? id;
+    const runbook = attempt(() => library.find(locator).runbook);
+    return runbook === null ? [] : [{ system: runbook.front.system, runbook, locator, site, target, params }];
+  });
+  return moves.filter(movesServer);
+}
+
+async function readMove(folder: DataFolder, { joined }: IncidentPlan, move: Move): Promise<AddressMap> {
+  const { system, locator, params, target } = move;
+  // A later snapshot may already be of the new server.
+  const before = joined === undefined ? Infinity : Date.parse(joined.opened.at);
+  const snapshots = new SnapshotCatalog(folder.dataDir).list(system).toSorted((a, b) => a.id.localeCompare(b.id));
+  const snapshot = snapshots.findLast(({ taken_at }) => Date.parse(taken_at) <= before);
+  if (snapshot === undefined) return {};
+  const check = await checkRebuildTarget(folder, locator, params).catch((thrown: unknown) => {
+    if (thrown instanceof EngineError) return null;
+    throw thrown;
+  });
+  const reached = check?.target_address ?? (await resolveHost(parseHostAddress(target ?? '')?.host ?? null));
+  const found = mapMovedHost(reachedAddresses(snapshot), check?.host_addresses ?? [], reached);
+  const chosen = parseHostMap(params['addresses'] ?? '');
+  return Object.fromEntries(Object.entries(found).map(([old, now]) => [old, chosen?.[old] ?? now]));
+}
