@@ -30,7 +30,11 @@ import { isInteractiveSession } from './terminal.ts';
 
 type Request = Parameters<typeof conductRehearsal>[1];
 
-export async function rehearseSeveral(session: Session, names: readonly string[], options: RecoverOptions): Promise<ExitStatus> {
+export async function rehearseSeveral(
+  session: Session,
+  names: readonly string[],
+  options: RecoverOptions,
+): Promise<ExitStatus> {
   const folder = await session.signing();
   const systems = listNames(folder, names, options);
   const selected = selectSystems(folder, { systems, mode: 'rehearsal' });
@@ -40,31 +44,50 @@ export async function rehearseSeveral(session: Session, names: readonly string[]
   for (const { system, runbook, locator: id } of selected) {
     const own = readRunParams(session, runbook, 'rehearsal', { ...options, param: given.get(system) ?? {} });
     const run: StartRequest = { id, mode: 'rehearsal', params: own };
-    const complete = isInteractiveSession(session) ? await askBeforeRehearsal(session, folder, run, { isScripted }) : run;
+    const complete = isInteractiveSession(session)
+      ? await askBeforeRehearsal(session, folder, run, { isScripted })
+      : run;
     params[system] = complete.params;
   }
   const request = { ...readStartFields(options), systems, params };
   const { rehearsed } = await attend(session, folder, request, options);
   const results = rehearsed.map(({ result }) => result);
-  await abortUnfinished(folder, results.map(({ run }) => run), nameOf(options));
+  await abortUnfinished(
+    folder,
+    results.map(({ run }) => run),
+    nameOf(options),
+  );
   printAll(session, folder, results, options);
   if (results.every(({ ok }) => ok)) return EXIT.good;
   return statusOfFailure(rehearsed);
 }
 
 /** Prints the result and returns the exit status of the named system, as for one without dependencies. */
-export async function rehearseWithDependencies(session: Session, folder: DataFolder, { id, params, ...fields }: StartRequest, options: RunOptions): Promise<ExitStatus> {
+export async function rehearseWithDependencies(
+  session: Session,
+  folder: DataFolder,
+  { id, params, ...fields }: StartRequest,
+  options: RunOptions,
+): Promise<ExitStatus> {
   const { system } = folder.library.find(id).runbook.front;
   const request = { ...fields, systems: [id], params: { [system]: params } };
   const { rehearsed, answersOf } = await attend(session, folder, request, options);
   const dependencies = rehearsed.map(({ result }) => result).filter((result) => result.is_dependency);
-  await abortUnfinished(folder, dependencies.map(({ run }) => run), nameOf(options));
+  await abortUnfinished(
+    folder,
+    dependencies.map(({ run }) => run),
+    nameOf(options),
+  );
   session.terminal.progress('', ...dependencies.map((result) => formatResult(session, folder, result)), '');
   const named = rehearsed.find(({ result }) => result.system === system);
   if (named === undefined) throw new Error(`${system} has no result`);
   const { result, outcome } = named;
   if (outcome instanceof EngineError) throw outcome;
-  const status = await reportRun(session, folder, options, { id: result.run ?? '', answers: answersOf(system), outcome });
+  const status = await reportRun(session, folder, options, {
+    id: result.run ?? '',
+    answers: answersOf(system),
+    outcome,
+  });
   if (status !== EXIT.good || result.ok) return status;
   session.terminal.progress(formatResult(session, folder, result));
   return statusOfFailure(rehearsed);
@@ -84,7 +107,8 @@ async function attend(session: Session, folder: DataFolder, request: Request, op
   const selected = selectSystems(folder, { ...request, mode: 'rehearsal' });
   const answersOf = readAnswers(session, options.answers, selected);
   const dependencies = selected.filter(({ isDependency }) => isDependency).map(({ system }) => system);
-  if (dependencies.length > 0) session.terminal.progress(`Also starting: ${joinWithAnd(dependencies.map(systemName))}.`);
+  if (dependencies.length > 0)
+    session.terminal.progress(`Also starting: ${joinWithAnd(dependencies.map(systemName))}.`);
   if (isInteractiveSession(session)) await unlockCredentialFile(folder);
   const rehearsed = await attendRuns(session, folder, { ...options, namesSystems: true }, ({ drive, signal }) =>
     conductRehearsal(folder, request, {
@@ -99,12 +123,19 @@ async function attend(session: Session, folder: DataFolder, request: Request, op
 
 /** The top level of the file is about the named systems. A dependency only gets the secrets that it shares with them. */
 function readAnswers(session: Session, file: string | undefined, selected: readonly SelectedSystem[]): AnswersOf {
-  const { shared, own } = readIncidentAnswers(session, file, selected.map(({ system }) => system));
+  const { shared, own } = readIncidentAnswers(
+    session,
+    file,
+    selected.map(({ system }) => system),
+  );
   const named = selected.filter(({ isDependency }) => isDependency !== true);
   const ofDependency = (runbook: Runbook): Answers => {
     const secrets = Object.entries(shared.secrets ?? {}).filter(([name]) => {
       const sources = runbook.front.secrets?.[name]?.sources;
-      return sources !== undefined && named.some((one) => isDeepStrictEqual(one.runbook.front.secrets?.[name]?.sources, sources));
+      return (
+        sources !== undefined &&
+        named.some((one) => isDeepStrictEqual(one.runbook.front.secrets?.[name]?.sources, sources))
+      );
     });
     return { ...confirmRestores(runbook), secrets: Object.fromEntries(secrets) };
   };
@@ -131,7 +162,11 @@ function printAll(session: Session, folder: DataFolder, systems: SystemRehearsal
   terminal.line('', ...systems.map((result) => formatResult(session, folder, result)));
 }
 
-function formatResult({ terminal }: Session, { runs }: DataFolder, { system, run, ok, problem }: SystemRehearsal): string {
+function formatResult(
+  { terminal }: Session,
+  { runs }: DataFolder,
+  { system, run, ok, problem }: SystemRehearsal,
+): string {
   const name = systemName(system);
   if (!ok || run === null) return terminal.paint('red', `${name}: ${problem ?? ''}`);
   if (problem !== null) return terminal.paint('amber', `${name}: ${problem}`);

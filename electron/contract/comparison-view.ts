@@ -120,8 +120,12 @@ export function describeTimes(comparison: ProductionComparison, formats = IN_UTC
   return `${subject === 'live' ? 'Rebuilt' : 'Rehearsed'} ${formats.when(at)}${describeCompany(comparison)}${source}. ${measured}`;
 }
 
-function describeCompany({ rehearsed_with: present = [], rehearsed_without: absent = [] }: ProductionComparison): string {
-  const list = (word: string, systems: string[]): string[] => (systems.length === 0 ? [] : [` ${word} ${joinWithAnd(systems.map(systemName))}`]);
+function describeCompany({
+  rehearsed_with: present = [],
+  rehearsed_without: absent = [],
+}: ProductionComparison): string {
+  const list = (word: string, systems: string[]): string[] =>
+    systems.length === 0 ? [] : [` ${word} ${joinWithAnd(systems.map(systemName))}`];
   return [...list('with', present), ...list('without', absent)].join(' but');
 }
 

@@ -16,7 +16,10 @@ export const REBUILT_SITE_METHODS = {
   /** Opens the viewer, or brings it to the front. */
   'site.open': { params: run, result: none },
   /** Starts a rehearsal, and opens its site when it ends. A system with dependencies is rehearsed in an incident. */
-  'site.rehearse': { params: z.strictObject({ runbook: z.string() }), result: z.union([run, z.strictObject({ incident: z.string() })]) },
+  'site.rehearse': {
+    params: z.strictObject({ runbook: z.string() }),
+    result: z.union([run, z.strictObject({ incident: z.string() })]),
+  },
   'site.remove': { params: run, result: none },
 } as const;
 

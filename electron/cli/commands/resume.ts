@@ -45,7 +45,8 @@ export function resumeCommand(): CliCommand {
       if (incident !== undefined) return resumeIncident(session, folder, incident, options);
       const run = findRunToResume(session, folder, name);
       const { mode, operator, finished, plan, created } = folder.runs.stateOf(run);
-      if (finished === null && (created.rehearsed_with ?? []).length > 0) return rehearseAgain(session, folder, run, options);
+      if (finished === null && (created.rehearsed_with ?? []).length > 0)
+        return rehearseAgain(session, folder, run, options);
       warnOfOtherSystems(session, folder, created.incident?.id);
       const named = options.operator ?? operator?.id;
       const who =

@@ -52,10 +52,18 @@ function rehearse(session: Session, names: readonly string[], options: ExerciseO
   if (only !== undefined && !isForSeveral(names, options)) return startExercise(session, only, 'rehearsal', options);
   refuseLiveOptions(options);
   const { keep, time, snapshot, incident, simulateDown } = options;
-  const ofOne = { '--keep': keep, '--time': time, '--snapshot': snapshot, '--incident': incident, '--simulate-down': simulateDown };
+  const ofOne = {
+    '--keep': keep,
+    '--time': time,
+    '--snapshot': snapshot,
+    '--incident': incident,
+    '--simulate-down': simulateDown,
+  };
   const [option] = Object.entries(ofOne).find(([, value]) => value !== undefined) ?? [];
   if (option !== undefined)
-    throw new EngineError('usage', `${option} is only for one system.`, { hint: `Name one system, or remove ${option}.` });
+    throw new EngineError('usage', `${option} is only for one system.`, {
+      hint: `Name one system, or remove ${option}.`,
+    });
   return rehearseSeveral(session, names, options);
 }
 
@@ -128,7 +136,11 @@ function warnOfOpenIncident({ terminal }: Session, { incidents }: DataFolder, ru
   const open = incidents
     .list()
     .find(
-      (one) => one.state === 'open' && one.is_joint !== true && one.mode === mode && one.members.some((member) => member.runbook === runbook),
+      (one) =>
+        one.state === 'open' &&
+        one.is_joint !== true &&
+        one.mode === mode &&
+        one.members.some((member) => member.runbook === runbook),
     );
   if (open !== undefined)
     terminal.progress(

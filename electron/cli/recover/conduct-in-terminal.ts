@@ -27,7 +27,11 @@ export async function conductInTerminal(
       return { id: live.id, answers, outcome: await drive(live, answers) };
     };
     const pace = isInteractiveSession(session) ? 'step' : 'auto';
-    const { begun, driven, errors } = await driveIncident(folder, { pace, isContinuous: namesSystems, answersOf, drive: driveRun, signal, onFault: say }, begin);
+    const { begun, driven, errors } = await driveIncident(
+      folder,
+      { pace, isContinuous: namesSystems, answersOf, drive: driveRun, signal, onFault: say },
+      begin,
+    );
     const [only, ...others] = driven;
     if (errors.length > 0 && (begun === undefined || !namesSystems)) throw errors[0];
     for (const error of errors) say(describeError(error));

@@ -18,7 +18,11 @@ export function readSystemAnswers(session: Session, file: string | undefined, sy
 }
 
 /** Returns the top level of the file, and the part of each system. Throws like `readSystemAnswers`. */
-export function readIncidentAnswers(session: Session, file: string | undefined, systems: readonly string[]): { shared: Answers; own: Record<string, Answers> } {
+export function readIncidentAnswers(
+  session: Session,
+  file: string | undefined,
+  systems: readonly string[],
+): { shared: Answers; own: Record<string, Answers> } {
   if (file === undefined) return { shared: {}, own: {} };
   const { systems: own = {}, ...shared } = parseYamlOrThrow(IncidentAnswers, session.readText(file), file);
   const foreign = Object.keys(own).find((name) => !systems.includes(name));

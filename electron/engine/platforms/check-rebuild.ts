@@ -29,7 +29,8 @@ export async function checkRebuild(request: CheckRequest): Promise<RebuildCheck>
   const gaps = snapshot.gaps
     .filter(({ severity }) => severity === 'fail')
     .map(({ text }): RebuildFinding => ({ about: 'snapshot', outcome: 'warn', text, fix: null }));
-  const present = wasEmpty ? [] : (content?.present ?? []);
+  const ofNeighbours = new Set(request.listNeighbourContent?.());
+  const present = wasEmpty ? [] : (content?.present ?? []).filter((name) => !ofNeighbours.has(name));
   const holds = `The target already holds ${snapshot.system}: ${present.slice(0, 8).join(', ')}.`;
   const occupied = [
     ...(present.length === 0

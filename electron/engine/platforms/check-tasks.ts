@@ -114,6 +114,7 @@ export const checkTarget: RebuildTask = async (context) => {
       return state === undefined ? null : { ...state, hostKey: undefined };
     },
     wasEmpty: existsSync(note),
+    listNeighbourContent: () => context.records?.listNeighbourContent() ?? [],
     isQuick: false,
     isLive: context.isLive,
   });

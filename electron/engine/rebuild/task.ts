@@ -100,6 +100,8 @@ export interface RebuiltServices {
 }
 
 export interface RebuildRecords {
+  /** Returns the entries of `PlatformReport.present` that other systems of the incident have put on the target. */
+  listNeighbourContent(): string[];
   /** Includes what earlier runs of the incident kept on the same target. */
   listKeptData(): KeptItem[];
   raiseActionItems(titles: readonly string[]): void;

@@ -38,7 +38,8 @@ export function createConnector(laptop: Laptop, host: HostCommands, project = ''
   const containers = new Map<string, Promise<string[]>>();
   const addressesOf = (service: string): Promise<string[]> => {
     const found =
-      containers.get(service) ?? host.shell(CONTAINER_ADDRESSES, service, project).then(({ stdout }) => stdout.split(/\s+/u));
+      containers.get(service) ??
+      host.shell(CONTAINER_ADDRESSES, service, project).then(({ stdout }) => stdout.split(/\s+/u));
     containers.set(service, found);
     return found;
   };

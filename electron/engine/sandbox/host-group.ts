@@ -65,7 +65,12 @@ export class HostGroup {
 
   async #startHost(own: PlannedHost, network: string | undefined): Promise<void> {
     const { guests } = own;
-    const { host, lacking } = await startHost(this.#machine, { guests, network, neighbours: this.#admitted, isTrial: true });
+    const { host, lacking } = await startHost(this.#machine, {
+      guests,
+      network,
+      neighbours: this.#admitted,
+      isTrial: true,
+    });
     for (const [{ system }, need] of lacking) this.#places.set(system, need);
     if (host === null) return;
     this.#running.push(host);

@@ -25,7 +25,11 @@ interface NetworkPlan {
 }
 
 /** Returns what the machine lacks, or null if the host is connected. */
-export async function configureNetwork(machine: Machine, host: ThrowawayHost, plan: NetworkPlan): Promise<string | null> {
+export async function configureNetwork(
+  machine: Machine,
+  host: ThrowawayHost,
+  plan: NetworkPlan,
+): Promise<string | null> {
   const { status, stderr } = await machine.shell(host, writeScript(plan));
   if (status !== 0) return `A private network for the sandbox on ${machine.name}. Error: ${lastWords(stderr)}.`;
   const workloads = plan.guests.flatMap(({ snapshots }) => snapshots).flatMap((snapshot) => snapshot.workloads);
@@ -36,9 +40,9 @@ export async function configureNetwork(machine: Machine, host: ThrowawayHost, pl
 }
 
 function writeScript({ own, peers }: NetworkPlan): string {
-  const remote = new Set(peers.flatMap(({ addresses }) => addresses)).difference(new Set(own.addresses));
+  const remote = peers.flatMap(({ addresses }) => addresses).filter((address) => !own.addresses.includes(address));
   // A point-to-point address also selects the source for containers, which a database may check.
-  const links = [...remote].flatMap((peer) => {
+  const links = remote.flatMap((peer) => {
     const source = findNearest(own.addresses, peer);
     return source === undefined ? [] : addAddress(source, 'peer', peer, 'dev', 'eth0');
   });
@@ -63,7 +67,8 @@ function addAddress(address: string, ...options: string[]): string {
 /** Returns the address of the same family that has the longest prefix in common with the peer. */
 function findNearest(addresses: readonly string[], peer: string): string | undefined {
   const groups = peer.split(/[.:]/u);
-  const countCommon = (address: string): number => address.split(/[.:]/u).findIndex((group, index) => group !== groups[index]);
+  const countCommon = (address: string): number =>
+    address.split(/[.:]/u).findIndex((group, index) => group !== groups[index]);
   const ofFamily = addresses.filter((address) => isIP(address) === isIP(peer));
   return ofFamily.toSorted((a, b) => countCommon(b) - countCommon(a))[0];
 }

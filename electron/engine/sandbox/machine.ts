@@ -4,7 +4,15 @@ import { EngineError } from '../../contract/errors.ts';
 import { askProgram, type ProgramAnswer } from '../base/tool/start-attached.ts';
 import { type ConnectToHost, createConnector } from './connect-to-host.ts';
 import { type Laptop, SandboxServer } from './sandbox-server.ts';
-import { enterHost, enterNetwork, type HostPlan, type HostSpec, MissingPrerequisiteError, startLocalHost, type ThrowawayHost } from './throwaway-host.ts';
+import {
+  enterHost,
+  enterNetwork,
+  type HostPlan,
+  type HostSpec,
+  MissingPrerequisiteError,
+  startLocalHost,
+  type ThrowawayHost,
+} from './throwaway-host.ts';
 
 export class Machine {
   readonly laptop: Laptop;

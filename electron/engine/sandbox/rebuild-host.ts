@@ -60,7 +60,8 @@ export async function startHost(machine: Machine, request: HostRequest): Promise
   const trials = new Map<Guest['runs'], string | null>();
   const prepare = async (guest: Guest): Promise<string | null> => {
     if (isTrial) {
-      const mismatch = findOtherProcessor(machine, host, guest) ?? (await findShortage(machine, host, [...admitted, guest]));
+      const mismatch =
+        findOtherProcessor(machine, host, guest) ?? (await findShortage(machine, host, [...admitted, guest]));
       if (mismatch !== null) return mismatch;
       if (!trials.has(guest.runs)) trials.set(guest.runs, await tryPrograms(machine, host, guest.runs));
     }
@@ -103,7 +104,10 @@ async function bootForMost(machine: Machine, { guests, network }: HostRequest): 
 }
 
 const storageOf = ({ server }: Machine, guests: readonly Guest[]) =>
-  planStorage(guests.flatMap(({ snapshots }) => snapshots), server === null);
+  planStorage(
+    guests.flatMap(({ snapshots }) => snapshots),
+    server === null,
+  );
 
 function planHost(machine: Machine, guests: readonly Guest[]): HostPlan {
   const local = machine.server === null ? guests : [];
@@ -117,7 +121,10 @@ function planHost(machine: Machine, guests: readonly Guest[]): HostPlan {
 async function prepareStandIns(machine: Machine, host: ThrowawayHost, { snapshots }: Guest): Promise<string | null> {
   const latest = snapshots.at(-1);
   if (latest === undefined) return null;
-  return installStandIns(latest, (script) => machine.shell(host, script), { where: machine.name, env: machine.laptop.env });
+  return installStandIns(latest, (script) => machine.shell(host, script), {
+    where: machine.name,
+    env: machine.laptop.env,
+  });
 }
 
 async function tryPrograms(machine: Machine, host: ThrowawayHost, runs: Guest['runs']): Promise<string | null> {

@@ -39,7 +39,11 @@ export interface ThrowawayHost {
 /** Runs the script that keeps a host until it is released. */
 export type Keeper = (onOutput: (text: string) => void) => { ended: Promise<unknown>; release(): void };
 
-export const hostArgs = ({ kind, network = '', mounts }: HostPlan): string[] => [[kind].flat().join('+'), network, ...mounts.flat()];
+export const hostArgs = ({ kind, network = '', mounts }: HostPlan): string[] => [
+  [kind].flat().join('+'),
+  network,
+  ...mounts.flat(),
+];
 export const enterHost = ({ path }: Pick<ThrowawayHost, 'path'>): string[] => ['/bin/sh', `${path}/enter`, '--'];
 export const enterNetwork = (host: Pick<ThrowawayHost, 'path'>): string[] => enterHost(host).with(-1, '--network');
 

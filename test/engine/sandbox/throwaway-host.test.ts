@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { runTool } from '../../../electron/engine/base/tool/run-tool.ts';
 import { TARGET_OPTION } from '../../../electron/contract/ssh-place.ts';
 import { SshTransport } from '../../../electron/engine/base/tool/ssh/ssh-transport.ts';
-import { startHostFor } from '../../../electron/engine/sandbox/rebuild-host.ts';
+import { startHostFor, readGuest } from '../../../electron/engine/sandbox/rebuild-host.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../support/hosts/host-lab.ts';
 import type { Host, HostOptions } from '../../support/hosts/host.ts';
 import { imageArchive } from '../../support/hosts/images.ts';
@@ -17,6 +17,8 @@ import { quote } from '../../support/hosts/shell.ts';
 import { sampleReading, storeSnapshot } from '../../support/snapshots.ts';
 import { isLongRun } from '../../support/property-seed.ts';
 import type { HostSpec } from '../../../electron/engine/sandbox/throwaway-host.ts';
+import { HostGroup } from '../../../electron/engine/sandbox/host-group.ts';
+import { Machine } from '../../../electron/engine/sandbox/machine.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
 const PROJECT = `services:
@@ -29,6 +31,9 @@ const LIKE_A_MACHINE = `mkdir -m 700 /run/whole; for kind in proc sysfs; do mkdi
 /** The test hosts have no PAM module for systemd. */
 const START_SESSION = `mkdir -p /run/systemd/system/user@.service.d; cd /run/systemd/system/user@.service.d
 printf '[Service]\\nEnvironment=XDG_RUNTIME_DIR=/run/user/%%i\\n' >runtime.conf; systemctl daemon-reload; systemctl start user@$(id -u kim)`;
+/** A server that tells each client its address. */
+const TELL_PEER = String.raw`$server = IO::Socket::INET->new(LocalPort => 5432, Listen => 5) or die; exit if fork;
+while ($client = $server->accept) { print $client $client->peerhost, "\n"; close $client }`;
 
 let lab: HostLab;
 beforeAll(async () => void (lab = await startHostLab()), FIRST_START_MS);
@@ -60,7 +65,7 @@ async function sandboxOn(
   const env = { ...lab.env, PATH: process.env['PATH'] ?? '' };
   const start = () =>
     startHostFor({ kind: 'host', system: 'shop', runs, on }, { dataDir, runTool: ssh.runTool, env }, true);
-  return { start, dataDir };
+  return { start, dataDir, machine: new Machine(on, { dataDir, runTool: ssh.runTool, env }) };
 }
 
 const leftOn = (server: Host): Promise<string> => server.run('ls /var/tmp | grep blackstart-host || true');
@@ -145,6 +150,36 @@ it.runIf(isLongRun).each(['root', 'kim'])(
       'postgres\ninactive\ninactive\n',
     );
     await sandbox.stop();
+    expect(await leftOn(server)).toBe('');
+  },
+);
+
+it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(1, 2))(
+  'connects a host with systemd and $engine to a second host for $user, and to nothing else',
+  SLOW,
+  async ({ user, engine }) => {
+    const server = await startServer({ engine, systemd: 'bare' });
+    await server.run(START_SESSION);
+    const { machine, dataDir } = await sandboxOn(server, user, 'containers');
+    const guest = (system: string, runs: HostSpec['runs']) => ({ ...readGuest({ kind: 'host', system: 'shop', runs }, dataDir), system });
+    const group = new HostGroup(machine, [
+      { guests: [guest('proxy', 'systemd'), guest('shop', 'containers')], addresses: ['203.0.113.5', '10.44.0.5'], names: [] },
+      { guests: [guest('ledger', 'plain')], addresses: ['10.44.0.9'], names: [{ name: 'DB.internal', address: '10.44.0.9' }] },
+    ]);
+    const inside = async (system: string, script: string, input = Buffer.alloc(0)): Promise<string> => {
+      const { path } = await group.hostOf(system);
+      return server.run(`cd /; runuser -u ${user} -- sh ${path}/enter -- sh -ec ${quote(script)} | cat`, { input });
+    };
+    await inside('ledger', `perl -MIO::Socket -e ${quote(TELL_PEER)} </dev/null >/dev/null 2>&1`);
+    const loaded = await inside('shop', 'docker load -q', readFileSync(await imageArchive('busybox')));
+    const image = /image: (\S+)/u.exec(loaded)?.[1] ?? '';
+    const outside = `${lab.address} ${MAIL_PORT}`;
+    const probes = `for at in 'db.internal 5432' '10.44.0.9 5432' '${outside}'; do nc -w 2 $at || echo cut off; done`;
+    const unit = 'systemd-run --quiet --wait --pipe --property=Requires=docker.service';
+    await inside('shop', 'docker network create back; cat >/srv/probe', Buffer.from(probes));
+    expect(await inside('proxy', `${unit} docker run --rm --network back -v /srv:/srv ${image} sh /srv/probe`)).toBe('10.44.0.5\n10.44.0.5\ncut off\n');
+    expect(await inside('ledger', 'ls /srv; ip route show default')).toBe('');
+    await group.stop();
     expect(await leftOn(server)).toBe('');
   },
 );

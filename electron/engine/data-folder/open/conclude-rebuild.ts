@@ -13,6 +13,9 @@ import { listFiles } from '../../base/files/file-access.ts';
 import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
 import { listKeptData } from '../../recovery/run/state/kept-data.ts';
+import { listNeighbourContent } from '../../recovery/incident/neighbour-content.ts';
+import { findIncident } from '../../recovery/incident/incidents.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {
@@ -49,6 +52,13 @@ export function createRebuildRecords(
   { run, runbook, by }: { run: string; runbook: string; by: string },
 ): RebuildRecords {
   return {
+    listNeighbourContent() {
+      const { created, changedValues } = folder.runs.stateOf(run);
+      // A changed parameter may have moved the run to another target than its plan's.
+      if (created.incident === undefined || changedValues.length > 0) return [];
+      const incident = findIncident(folder.journal, created.incident.id);
+      return listNeighbourContent(incident, runbook, folder.runs.incidentStates(), new SnapshotCatalog(folder.dataDir));
+    },
     listKeptData() {
       const { incident, rebuild } = folder.runs.view(run);
       const earlier = folder.incidents

@@ -91,7 +91,11 @@ export function findDueRehearsal(
 type NightlyRehearsal = NonNullable<NightlySystem['rehearsal']>;
 
 /** Rehearses the systems once, together with their dependencies. Returns the results by system. */
-export async function rehearseSnapshots(folder: DataFolder, runbooks: readonly Runbook[], signal: AbortSignal): Promise<Map<string, NightlyRehearsal>> {
+export async function rehearseSnapshots(
+  folder: DataFolder,
+  runbooks: readonly Runbook[],
+  signal: AbortSignal,
+): Promise<Map<string, NightlyRehearsal>> {
   const results = new Map<string, UnattendedRehearsal>();
   try {
     for (const runbook of runbooks) {

@@ -198,7 +198,11 @@ async function examineSnapshots(
   for (const [file, refresh] of refreshed) {
     const { system } = file.definition;
     await unlessStopped([file], () => pruneUnneeded(folder, file));
-    work.set(system, { refresh, rehearsal: rehearsals?.get(system) ?? null, problems: [...new Set(problems.get(file))] });
+    work.set(system, {
+      refresh,
+      rehearsal: rehearsals?.get(system) ?? null,
+      problems: [...new Set(problems.get(file))],
+    });
   }
   return work;
 }

@@ -62,7 +62,8 @@ export interface UnattendedRehearsal {
   run: RunState | null;
 }
 
-const UNSIGNED = 'The nightly run only starts an application from a signed runbook. To sign it, run: blackstart runbook add PATH --sign';
+const UNSIGNED =
+  'The nightly run only starts an application from a signed runbook. To sign it, run: blackstart runbook add PATH --sign';
 
 function findObstacle({ library }: DataFolder, runbook: Runbook): ProbeResult | null {
   if (library.find(runbook.path).signature.state !== 'signed') return unknown('runbook-changed', UNSIGNED);
@@ -77,7 +78,11 @@ function findObstacle({ library }: DataFolder, runbook: Runbook): ProbeResult | 
  * Rehearses runbooks that rebuild their system or start its `application`, all in one rehearsal.
  * @returns The results by system, including those of the dependencies that ran.
  */
-export async function rehearseUnattended(folder: DataFolder, runbooks: readonly Runbook[], signal: AbortSignal): Promise<Map<string, UnattendedRehearsal>> {
+export async function rehearseUnattended(
+  folder: DataFolder,
+  runbooks: readonly Runbook[],
+  signal: AbortSignal,
+): Promise<Map<string, UnattendedRehearsal>> {
   const results = new Map<string, UnattendedRehearsal>();
   for (const runbook of runbooks) {
     const result = findObstacle(folder, runbook);
@@ -112,7 +117,11 @@ function judgeRun(run: RunState, signal: AbortSignal): ProbeResult {
 }
 
 /** With a separate journal, the runs do not count as exercises, and their lock cannot block a recovery. */
-async function withOwnJournal(folder: DataFolder, scratch: string, work: (own: DataFolder) => Promise<void>): Promise<void> {
+async function withOwnJournal(
+  folder: DataFolder,
+  scratch: string,
+  work: (own: DataFolder) => Promise<void>,
+): Promise<void> {
   const { dataDir, clock, nodePath, launcher, env } = folder.options;
   const journal = openJournal({ dataDir: scratch, clock });
   const people = createPeople(journal);

@@ -38,7 +38,9 @@ export async function conductRehearsal(folder: DataFolder, request: Request, opt
   const selected = selectSystems(folder, { ...request, mode: 'rehearsal' });
   const [first, ...others] = selected;
   if (first === undefined) return [];
-  const { endOf, faults } = await (others.length === 0 ? runAlone(folder, first, request, options) : runTogether(folder, request, options));
+  const { endOf, faults } = await (others.length === 0
+    ? runAlone(folder, first, request, options)
+    : runTogether(folder, request, options));
   const hasStopped = (one: SelectedSystem): boolean => {
     const end = endOf(one);
     return end instanceof EngineError || end.view.state !== 'succeeded';
@@ -49,17 +51,27 @@ export async function conductRehearsal(folder: DataFolder, request: Request, opt
     if (end instanceof EngineError) return { result: { ...about, ...notStarted(end) }, outcome: end };
     const { view, outcome } = end;
     const needed = dependsOnAll(dependenciesOf(selected), one.system);
-    const isBlocked = view.rebuild?.lacking !== undefined && selected.some((other) => needed.has(other.system) && hasStopped(other));
+    const isBlocked =
+      view.rebuild?.lacking !== undefined && selected.some((other) => needed.has(other.system) && hasStopped(other));
     const ok = outcome.exit === EXIT.good && !isBlocked && faults.length === 0;
     const problem = [describeProblem(end) ?? [], faults].flat().join(' ') || null;
     return { result: { ...about, run: view.id, ok, problem }, outcome };
   });
 }
 
-export const notStarted = (error: EngineError) => ({ run: null, ok: false, problem: `The rehearsal failed to start. ${describeError(error)}` });
+export const notStarted = (error: EngineError) => ({
+  run: null,
+  ok: false,
+  problem: `The rehearsal failed to start. ${describeError(error)}`,
+});
 
 /** One system needs no order, so it opens no incident. */
-async function runAlone({ runs }: DataFolder, selected: SelectedSystem, request: Request, options: Options): Promise<Ends> {
+async function runAlone(
+  { runs }: DataFolder,
+  selected: SelectedSystem,
+  request: Request,
+  options: Options,
+): Promise<Ends> {
   const { system, locator: id, problem } = selected;
   if (problem !== null) throw problem;
   const params = request.params?.[system] ?? {};
@@ -93,7 +105,10 @@ function describeProblem({ view: { steps, rebuild }, outcome: { state, exit, why
   if (state === 'succeeded') return toSentence(why);
   const failed = steps.find((step) => step.state === 'failed');
   const missing = steps.flatMap((step) => step.missing);
-  const reason = missing.length > 0 ? `Install ${missing.join(' and ')}, then rehearse the runbook.` : toSentence(failed?.reason ?? why);
+  const reason =
+    missing.length > 0
+      ? `Install ${missing.join(' and ')}, then rehearse the runbook.`
+      : toSentence(failed?.reason ?? why);
   return `The rehearsal stopped${failed === undefined ? '' : ` at "${failed.title}"`}. ${reason}`;
 }
 

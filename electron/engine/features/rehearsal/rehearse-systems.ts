@@ -50,10 +50,18 @@ async function rehearse(folder: DataFolder, request: RehearsalRequest): Promise<
     const declared = Object.keys(live.runState.plan.snapshot.root.runbook.front.secrets ?? {});
     const secrets = Object.fromEntries(declared.filter((name) => name in env).map((name) => [name, { env: name }]));
     request.onRun?.(system, live.id);
-    return runWithAnswers(live, { ...confirmations.get(system), secrets }, { people: folder.people, folder: folder.dataDir, env, signal });
+    return runWithAnswers(
+      live,
+      { ...confirmations.get(system), secrets },
+      { people: folder.people, folder: folder.dataDir, env, signal },
+    );
   };
   const rehearsed = await conductRehearsal(folder, { systems, operator: by }, { drive, signal, isTolerant: true });
   const results = rehearsed.map(({ result }) => result);
-  await abortUnfinished(folder, results.map(({ run }) => run), by);
+  await abortUnfinished(
+    folder,
+    results.map(({ run }) => run),
+    by,
+  );
   return results;
 }

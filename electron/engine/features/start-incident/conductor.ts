@@ -75,9 +75,7 @@ export class IncidentConductor {
 
   /** If one system is selected and its run cannot be created, that error is thrown. */
   async start(request: IncidentStart): Promise<IncidentView> {
-    const started = await this.#folder.library.withOneListing(() =>
-      recordStart(this.#folder, request, this.#options),
-    );
+    const started = await this.#folder.library.withOneListing(() => recordStart(this.#folder, request, this.#options));
     const { incident, systems } = started;
     if (started.isJointRehearsal) this.#rehearsals.begin(incident, systems);
     const runbooks = systems.map(({ runbook }) => runbook.front.id);
@@ -93,7 +91,9 @@ export class IncidentConductor {
     const incident = requireOpenIncident(journal, id);
     if (isJointRehearsal(incident)) {
       this.#rehearsals.closeInterrupted();
-      throw new EngineError('refused', 'A rehearsal of several systems cannot be resumed.', { hint: 'Start it again.' });
+      throw new EngineError('refused', 'A rehearsal of several systems cannot be resumed.', {
+        hint: 'Start it again.',
+      });
     }
     const open = runsOf(incident, runs.incidentStates()).filter(({ finished }) => finished === null);
     const former = open.at(-1)?.operator?.id ?? incident.operator?.id;

@@ -3,7 +3,13 @@ import { EngineError } from '../../../contract/errors.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { type AddressMap, formatAddressMap, mapMovedHost, parseHostMap, reachedAddresses } from '../../rebuild/addresses.ts';
+import {
+  type AddressMap,
+  formatAddressMap,
+  mapMovedHost,
+  parseHostMap,
+  reachedAddresses,
+} from '../../rebuild/addresses.ts';
 import { parseHostAddress } from '../../../contract/host-address.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { checkRebuildTarget } from '../test-targets/check-rebuild-target.ts';
@@ -13,14 +19,17 @@ import { resolveHost } from '../../rebuild/inspect-host.ts';
 
 type Move = Pick<PlannedSystem, 'system' | 'site' | 'target' | 'locator' | 'params' | 'runbook'>;
 
-const movesServer = ({ runbook, target }: Move): boolean => target !== null && isRebuild(runbook) && modelOf(runbook.system?.definition.snapshot)?.site === 'server';
+const movesServer = ({ runbook, target }: Move): boolean =>
+  target !== null && isRebuild(runbook) && modelOf(runbook.system?.definition.snapshot)?.site === 'server';
 
 /** It only connects to the targets if more than one server is replaced. The operator's own pairs take precedence. */
 export async function withMovedHosts(folder: DataFolder, plan: IncidentPlan): Promise<IncidentPlan> {
   const moving = plan.systems.filter((one) => one.problem === null && movesServer(one));
   const moves = new Map([...listEarlierMoves(folder, plan), ...moving].map((move) => [move.site, move]));
   if (moving.length === 0 || moves.size < 2) return plan;
-  const hosts = await Promise.all([...moves].map(async ([site, move]) => ({ site, map: await readMove(folder, plan, move) })));
+  const hosts = await Promise.all(
+    [...moves].map(async ([site, move]) => ({ site, map: await readMove(folder, plan, move) })),
+  );
   const systems = plan.systems.map((one) => {
     const given = parseHostMap(one.params['addresses'] ?? '');
     if (!moving.includes(one) || given === null) return one;

@@ -10,9 +10,17 @@ import type { IncidentPlan, PlannedSystem } from './plan-incident.ts';
  * Returns the dependencies that the system reaches without a DNS change: on its own site, or by an IP address that the
  * rebuild replaces. Users cannot be switched to such a proxy or database before the application runs.
  */
-export function listReachedBeforeCutover(dataDir: string, { systems, joined }: IncidentPlan, { site, after }: PlannedSystem, snapshot: Snapshot): string[] {
+export function listReachedBeforeCutover(
+  dataDir: string,
+  { systems, joined }: IncidentPlan,
+  { site, after }: PlannedSystem,
+  snapshot: Snapshot,
+): string[] {
   const catalog = new SnapshotCatalog(dataDir);
-  const earlier = (joined?.members ?? []).map(({ system, runbook }) => ({ system, site: joined?.plans.get(runbook.id)?.site }));
+  const earlier = (joined?.members ?? []).map(({ system, runbook }) => ({
+    system,
+    site: joined?.plans.get(runbook.id)?.site,
+  }));
   return after.filter((name) => {
     if (site !== null && [...systems, ...earlier].some((one) => one.system === name && one.site === site)) return true;
     const provider = catalog.latest(name);
@@ -22,7 +30,12 @@ export function listReachedBeforeCutover(dataDir: string, { systems, joined }: I
 }
 
 /** Returns the volumes and folders that another system of the site has too. Two restores into one must take turns. */
-export function listSharedData(dataDir: string, { systems }: IncidentPlan, { system, site }: PlannedSystem, snapshot: Snapshot): string[] {
+export function listSharedData(
+  dataDir: string,
+  { systems }: IncidentPlan,
+  { system, site }: PlannedSystem,
+  snapshot: Snapshot,
+): string[] {
   const catalog = new SnapshotCatalog(dataDir);
   const neighbours = systems.filter((one) => one.site === site && one.system !== system);
   const used = new Set(neighbours.flatMap((one) => catalog.latest(one.system)?.data ?? []).map(({ path }) => path));

@@ -62,7 +62,8 @@ export async function recordStart(
     return validateSystem(folder, { request, listings, answers: options.answersOf?.(one.system) }, one);
   });
   const needsHosts = systems.some(({ runbook }) => hostSpecOf(runbook) !== undefined);
-  const isJointRehearsal = request.mode !== 'live' && plan.joined === undefined && (needsHosts || options.isJointRehearsal === true);
+  const isJointRehearsal =
+    request.mode !== 'live' && plan.joined === undefined && (needsHosts || options.isJointRehearsal === true);
   const person = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
   const operator = person && { id: person.id, name: person.name };
   const by = operator?.name ?? request.by ?? 'Blackstart';
@@ -272,6 +273,7 @@ function toSystemPlan(
     what: readWhatHappened({ what }),
     namespace: mode === 'live' ? namespaceOfRun(runbook, params) : undefined,
     services: services.length === 0 ? undefined : services,
+    shared_data: sharedData.length === 0 ? undefined : sharedData,
     before_cutover_of: early.length === 0 ? undefined : early,
     is_joint_rehearsal: isJointRehearsal ? true : undefined,
     ...reasons,

@@ -69,14 +69,16 @@ export class RehearsalHosts {
 
   /** Without its dependency, a sound system would fail and take the blame. */
   #requireRunning(incident: IncidentRecord, dependant: string, { system, runbook }: PlannedSystem): void {
-    const missing = (why: string): Error => new MissingPrerequisiteError(`Its dependency ${systemName(system)}, ${why}`);
+    const missing = (why: string): Error =>
+      new MissingPrerequisiteError(`Its dependency ${systemName(system)}, ${why}`);
     if (this.#groups.get(system) !== this.#groups.get(dependant))
       throw missing('which is rehearsed on another machine. Give both the same server under "rehearsal.places".');
     const lacking = this.#lacking.get(system);
     if (lacking !== undefined) throw missing(`which requires: ${lacking}`);
     const { id } = runbook.front;
     const [run] = runsOfMember(incident, id, this.#folder.runs.incidentStates());
-    if (run === undefined) throw missing(`which could not start. ${incident.plans.get(id)?.failure?.text ?? ''}`.slice(0, 600));
+    if (run === undefined)
+      throw missing(`which could not start. ${incident.plans.get(id)?.failure?.text ?? ''}`.slice(0, 600));
     if (hasRecoveredSystem(run)) return;
     const failed = run.order.find(({ state, attempts }) => state === 'failed' && attempts > 0);
     throw missing(failed === undefined ? 'whose rehearsal did not finish.' : `which failed at "${failed.plan.title}".`);

@@ -37,11 +37,17 @@ export function hostSpecOf(runbook: Runbook): HostSpec | undefined {
   return Object.values(runbook.system?.rehearsal.scratch ?? {}).find((spec) => spec.kind === 'host');
 }
 
-const readGraph = ({ dataDir, library }: DataFolder): Dependencies => dependenciesInUse(dataDir, library.inUse.runbooks());
+const readGraph = ({ dataDir, library }: DataFolder): Dependencies =>
+  dependenciesInUse(dataDir, library.inUse.runbooks());
 
 /** A runbook that was named by its path may not be in the library. */
 const dependenciesIn = (runbooks: readonly Runbook[], graph: Dependencies): string[] => [
-  ...new Set(runbooks.flatMap(({ system, front }) => [...(system?.definition.depends_on ?? []), ...(graph.get(front.system) ?? [])])),
+  ...new Set(
+    runbooks.flatMap(({ system, front }) => [
+      ...(system?.definition.depends_on ?? []),
+      ...(graph.get(front.system) ?? []),
+    ]),
+  ),
 ];
 
 /** A cycle in edited files must not block a recovery, so its dependencies are dropped. */

@@ -31,6 +31,8 @@ export const SystemPlan = z.object({
   assumed_up: z.array(z.string()),
   /** Services on the target that its rebuild stops or restarts, and that another system may have too. */
   services: z.array(z.string()).optional(),
+  /** The paths of the data that it shares with another system of the same start. */
+  shared_data: z.array(z.string()).optional(),
   /** The systems that it only needs running, so that it does not wait for their cutover. */
   before_cutover_of: z.array(z.string()).optional(),
   /** It is part of a rehearsal that cannot be resumed, and that ends when each system has had one run. */

@@ -195,7 +195,13 @@ function gather(facts: RunFacts, event: RunEvent, readText: (sha256: string) => 
       facts.scratch.set(event.data.name, { kind: event.data.kind, gone: false, checked: false });
       return;
     case 'scratch.kept':
-      facts.scratch.set(event.data.name, { kind: 'host', gone: false, checked: false, isKept: true, isShared: event.data.is_shared });
+      facts.scratch.set(event.data.name, {
+        kind: 'host',
+        gone: false,
+        checked: false,
+        isKept: true,
+        isShared: event.data.is_shared,
+      });
       return;
     case 'scratch.gone':
       facts.scratch.set(event.data.name, {

@@ -153,7 +153,10 @@ function PreparedForm({ plan, home, draft, onChange, children }: RecoveryFormPro
 
 /** The rehearsal of one system without dependencies is a run of its own, so nobody has to close an incident afterwards. */
 const isLoneRehearsal = ({ mode, systems, incident, outlook }: PreparedPlan): boolean =>
-  mode === 'rehearsal' && systems.length === 1 && incident === undefined && outlook.systems.every(({ after }) => after.length === 0);
+  mode === 'rehearsal' &&
+  systems.length === 1 &&
+  incident === undefined &&
+  outlook.systems.every(({ after }) => after.length === 0);
 
 const describeSlots = ({ systems }: IncidentOutlook): string =>
   systems.flatMap(({ run }) => run?.copies.map(({ name, before }) => `${name} ${before ?? ''}`) ?? []).join();

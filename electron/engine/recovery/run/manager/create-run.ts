@@ -62,8 +62,9 @@ async function freezeRun(
 ): Promise<RunSnapshot> {
   const options = { given, mode, runDir: runDirPath(deps.dataDir, run), complete: true };
   const freeze = (context: StartContext, root: Runbook) => createRunSnapshot(context, root, options, measured);
-  const snapshot =
-    triesSandbox ? await freezeRehearsal(freeze, sources, { root: found.runbook, placement }, deps) : freeze(sources, found.runbook);
+  const snapshot = triesSandbox
+    ? await freezeRehearsal(freeze, sources, { root: found.runbook, placement }, deps)
+    : freeze(sources, found.runbook);
   if (answers !== undefined) checkAnswers(answers, planRun(snapshot));
   return snapshot;
 }
@@ -88,7 +89,11 @@ export async function validateRun(
   );
   const now = deps.clock.now();
   validateStart(request, found, { readiness: state, report, deps, now, offers });
-  const { root } = await freezeRun(deps, surroundings, wanted, { run: createRunId(now), given: params, triesSandbox: false });
+  const { root } = await freezeRun(deps, surroundings, wanted, {
+    run: createRunId(now),
+    given: params,
+    triesSandbox: false,
+  });
   const times = Object.entries(root.params).filter(
     ([name]) => name in params && root.runbook.front.params?.[name]?.type === 'datetime',
   );
@@ -97,6 +102,9 @@ export async function validateRun(
 
 const clockWarningOf = (report: ReadinessReport | undefined): { wrong_clock?: string } =>
   report?.wrong_clock === undefined ? {} : { wrong_clock: report.wrong_clock };
+
+const companyOf = ({ placement }: StartRequest): { rehearsed_with?: string[] } =>
+  placement?.host === undefined ? {} : { rehearsed_with: placement.host.rehearsedWith };
 
 /** Returns the ID of the new run. */
 export async function createRun(
@@ -113,7 +121,12 @@ export async function createRun(
   const operator = await authenticateOperator(people, request.mode, request.operator, request.passphrase);
   const run = createRunId(clock.now());
   const triesSandbox = request.mode === 'rehearsal';
-  const snapshot = await freezeRun(deps, { sources, measured }, { request, found, answers }, { run, given: params, triesSandbox });
+  const snapshot = await freezeRun(
+    deps,
+    { sources, measured },
+    { request, found, answers },
+    { run, given: params, triesSandbox },
+  );
   const down = findDownAtStart(
     request.mode,
     request.dead ?? [],
@@ -158,7 +171,7 @@ export async function createRun(
       ...(what === undefined ? {} : { what }),
       ...(admitted === null ? {} : { incident: { ...admitted.incident } }),
       ...(request.isContinuous === true ? { continuous: true } : {}),
-      ...(request.placement?.host === undefined ? {} : { rehearsed_with: request.placement.host.rehearsedWith }),
+      ...companyOf(request),
       ...(faults.length === 0 ? {} : { faults }),
       ...(request.mode === 'live' || down.length > 0 ? { dead: down } : {}),
       ...(short_of.length === 0 ? {} : { short_of: short_of.map((row) => ({ ...row })) }),

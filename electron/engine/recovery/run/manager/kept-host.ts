@@ -15,7 +15,11 @@ export interface KeptHost extends Pick<SystemHost, 'connect' | 'stop'> {
 export type HostKeeper = (host: KeptHost) => boolean;
 
 /** Returns false if the run must remove the host itself. A start that failed for one service may still serve pages. */
-export function offerHost({ runState, dataDir }: RunContext, host: Omit<KeptHost, 'runState'>, keeper: HostKeeper): boolean {
+export function offerHost(
+  { runState, dataDir }: RunContext,
+  host: Omit<KeptHost, 'runState'>,
+  keeper: HostKeeper,
+): boolean {
   const start = runState.order.find(({ plan }) => plan.block.at?.verb === 'start');
   if (start === undefined || start.attempts === 0) return false;
   // A host on a sandbox server lives as long as a temporary folder on this laptop.

@@ -13,6 +13,7 @@ import type { RunContext } from '../steps/run-context.ts';
 import { adoptService } from '../steps/background-services.ts';
 import { HAS_PROCESS_TABLE } from '../../../base/tool/process-table.ts';
 import type { Answers } from './answers.ts';
+import { EngineError } from '../../../../contract/errors.ts';
 
 export interface ResumeRequest {
   operator?: string | undefined;
@@ -93,4 +94,10 @@ export async function handleSurvivors(context: RunContext, step: StepState, then
       data: { step: step.plan.path, killed: before.filter((pid) => !left.includes(pid)), gone: left.length === 0 },
     },
   ]);
+}
+
+export function endedError(run: string, { state }: { state: string }): EngineError {
+  return new EngineError('refused', `Run ${run} has ended (${state}) and cannot be changed.`, {
+    hint: 'If you meant a different run, specify its ID. To list all runs, run: blackstart runs',
+  });
 }

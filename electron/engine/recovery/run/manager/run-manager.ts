@@ -50,8 +50,7 @@ import {
   handleSurvivors,
   findStepSurvivors,
   adoptServices,
-  type ResumeRequest,
-} from './resume.ts';
+  type ResumeRequest, endedError } from './resume.ts';
 import { createScratchResources } from './scratch-resources.ts';
 import { createRunId } from '../../../audit-log/journal/run-id.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
@@ -70,7 +69,6 @@ import { createRun, keepReadiness, validateRun } from './create-run.ts';
 import { describeDoubt, findUnchecked, judgeStart, startsUnisolatedServer } from './judge-start.ts';
 import { closeOwnIncident, type Entering, enterOutage } from './outage-of-run.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
-import type { SharedHost } from './shared-host.ts';
 import { sandboxAccessOf } from './throwaway-hosts.ts';
 
 export type RunUpdate =
@@ -154,7 +152,7 @@ export class RunManager {
       },
       { request, found, pace, answers },
     );
-    return this.#startCreatedRun(run, request.placement?.host);
+    return this.#startCreatedRun(run, request.placement);
   }
 
   sandboxAccess(): ReturnType<typeof sandboxAccessOf> {
@@ -172,8 +170,8 @@ export class RunManager {
     return validateRun(this.#deps, { sources: this.#sources(), measured: {} }, wanted, listings);
   }
 
-  async #startCreatedRun(run: string, shared?: SharedHost): Promise<LiveRun> {
-    const live = this.#createLiveRun(run, shared);
+  async #startCreatedRun(run: string, placement?: StartRequest['placement']): Promise<LiveRun> {
+    const live = this.#createLiveRun(run, placement);
     await this.#orRelease(live, async () => {
       live.signCheckpoint('run.created');
       await this.#startLiveRun(live);
@@ -347,14 +345,14 @@ export class RunManager {
     live.start();
   }
 
-  #createLiveRun(run: string, shared?: SharedHost): LiveRun {
+  #createLiveRun(run: string, placement?: StartRequest['placement']): LiveRun {
     const live: LiveRun = new LiveRun(this.#index.runState(run), {
       ...this.#deps,
       nodePath: this.#deps.nodePath ?? process.execPath,
       secrets: createSecretStore(),
       keychain: this.#deps.keychain ?? createSystemKeychain(),
       escrow: this.#deps.escrow ?? null,
-      scratch: createScratchResources((host) => this.#hostKeeper?.(host) ?? false, shared),
+      scratch: createScratchResources((host) => this.#hostKeeper?.(host) ?? false, placement?.host),
       offerRestorePoints: this.#deps.offerRestorePoints ?? (() => Promise.resolve([])),
       ended: () => this.takeRecorded(closeOwnIncident(this.#deps, live.runState, () => this.incidentViews())),
       exerciseSources: { stock: this.#deps.stock ?? (() => []), earlier: (name) => this.#exercise(name) },
@@ -599,8 +597,3 @@ export class RunManager {
   }
 }
 
-function endedError(run: string, { state }: { state: string }): EngineError {
-  return new EngineError('refused', `Run ${run} has ended (${state}) and cannot be changed.`, {
-    hint: 'If you meant a different run, specify its ID. To list all runs, run: blackstart runs',
-  });
-}

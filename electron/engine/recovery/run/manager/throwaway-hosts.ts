@@ -53,7 +53,11 @@ export async function freezeRehearsal(
  * @returns What this laptop lacks, or null if all hosts can start.
  * @throws EngineError if a sandbox server is refused.
  */
-async function findWhatHostsLack({ root, calls }: RunSnapshot, laptop: Laptop, placed?: string): Promise<string | null> {
+async function findWhatHostsLack(
+  { root, calls }: RunSnapshot,
+  laptop: Laptop,
+  placed?: string,
+): Promise<string | null> {
   for (const { runbook, params } of [root, ...Object.values(calls)])
     for (const spec of Object.values(runbook.front.scratch ?? {}).filter((one) => one.kind === 'host'))
       try {

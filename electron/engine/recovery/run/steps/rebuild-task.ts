@@ -129,7 +129,8 @@ export async function judgeHealthCommand(
     const watch = watchHealthCommand(task);
     const { works } = task.system;
     const query = works !== undefined && 'sql' in works ? works : undefined;
-    const deadline = query === undefined || query.within !== undefined ? Infinity : task.clock.uptime() + QUERY_PATIENCE_MS;
+    const deadline =
+      query === undefined || query.within !== undefined ? Infinity : task.clock.uptime() + QUERY_PATIENCE_MS;
     const findReasonToStop = async (): Promise<string | null> =>
       task.clock.uptime() >= deadline || (await watch.isHopeless()) ? 'The health check failed.' : null;
     const polled = await judgeProgram(context, execution, action.attempt, outcome, findReasonToStop);
@@ -146,7 +147,8 @@ type Judged = Awaited<ReturnType<typeof judgeProgram>>;
 function asFailedQuery({ data, results }: Judged, { sql, expect }: Extract<HealthCheck, { sql: string }>): Judged {
   const [result] = results;
   if (result === undefined) return { data, results };
-  const wanted = expect === undefined ? ['no error'] : [expectations(expect)].flat().map((one) => describeAssertion(one));
+  const wanted =
+    expect === undefined ? ['no error'] : [expectations(expect)].flat().map((one) => describeAssertion(one));
   const expected = wanted.join(' and ');
   const reason = `The query "${sql.slice(0, 300)}" failed: expected ${expected}, found ${result.actual}`;
   return { data: { ...data, reason }, results: [{ ...result, expected }] };

@@ -20,12 +20,18 @@ function loadRecorded({ runState, journal }: RunContext): RecordedComparison | n
   });
 }
 
-function listCompany({ runState }: RunContext, scope: string): Pick<ProductionComparison, 'rehearsed_with' | 'rehearsed_without'> {
+function listCompany(
+  { runState }: RunContext,
+  scope: string,
+): Pick<ProductionComparison, 'rehearsed_with' | 'rehearsed_without'> {
   if (runState.mode !== 'rehearsal') return {};
   const { rehearsed_with: present = [] } = runState.created;
   const declared = runbookOf(runState.plan, scope).system?.definition.depends_on ?? [];
   const absent = declared.filter((system) => !present.includes(system));
-  return { rehearsed_with: present.length === 0 ? undefined : present, rehearsed_without: absent.length === 0 ? undefined : absent };
+  return {
+    rehearsed_with: present.length === 0 ? undefined : present,
+    rehearsed_without: absent.length === 0 ? undefined : absent,
+  };
 }
 
 /** Returns undefined if the run does not compare anything. */
@@ -57,7 +63,9 @@ export function comparisonOfRun(context: RunContext, step: StepState): RunCompar
         has_failed: effectOf(comparison.rows) === 'not-ready',
       };
       return context.record(() => {
-        const blob = context.journal.blobs.put(Buffer.from(JSON.stringify({ ...comparison, ...listCompany(context, scope) })));
+        const blob = context.journal.blobs.put(
+          Buffer.from(JSON.stringify({ ...comparison, ...listCompany(context, scope) })),
+        );
         return [{ type: 'run.compared', data: { step: path, comparison: { blob, ...summary } } }];
       });
     },
