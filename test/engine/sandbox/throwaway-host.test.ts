@@ -161,10 +161,21 @@ it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(1, 2))(
     const server = await startServer({ engine, systemd: 'bare' });
     await server.run(START_SESSION);
     const { machine, dataDir } = await sandboxOn(server, user, 'containers');
-    const guest = (system: string, runs: HostSpec['runs']) => ({ ...readGuest({ kind: 'host', system: 'shop', runs }, dataDir), system });
+    const guest = (system: string, runs: HostSpec['runs']) => ({
+      ...readGuest({ kind: 'host', system: 'shop', runs }, dataDir),
+      system,
+    });
     const group = new HostGroup(machine, [
-      { guests: [guest('proxy', 'systemd'), guest('shop', 'containers')], addresses: ['203.0.113.5', '10.44.0.5'], names: [] },
-      { guests: [guest('ledger', 'plain')], addresses: ['10.44.0.9'], names: [{ name: 'DB.internal', address: '10.44.0.9' }] },
+      {
+        guests: [guest('proxy', 'systemd'), guest('shop', 'containers')],
+        addresses: ['203.0.113.5', '10.44.0.5'],
+        names: [],
+      },
+      {
+        guests: [guest('ledger', 'plain')],
+        addresses: ['10.44.0.9'],
+        names: [{ name: 'DB.internal', address: '10.44.0.9' }],
+      },
     ]);
     const inside = async (system: string, script: string, input = Buffer.alloc(0)): Promise<string> => {
       const { path } = await group.hostOf(system);
@@ -177,7 +188,9 @@ it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(1, 2))(
     const probes = `for at in 'db.internal 5432' '10.44.0.9 5432' '${outside}'; do nc -w 2 $at || echo cut off; done`;
     const unit = 'systemd-run --quiet --wait --pipe --property=Requires=docker.service';
     await inside('shop', 'docker network create back; cat >/srv/probe', Buffer.from(probes));
-    expect(await inside('proxy', `${unit} docker run --rm --network back -v /srv:/srv ${image} sh /srv/probe`)).toBe('10.44.0.5\n10.44.0.5\ncut off\n');
+    expect(await inside('proxy', `${unit} docker run --rm --network back -v /srv:/srv ${image} sh /srv/probe`)).toBe(
+      '10.44.0.5\n10.44.0.5\ncut off\n',
+    );
     expect(await inside('ledger', 'ls /srv; ip route show default')).toBe('');
     await group.stop();
     expect(await leftOn(server)).toBe('');

@@ -50,7 +50,9 @@ import {
   handleSurvivors,
   findStepSurvivors,
   adoptServices,
-  type ResumeRequest, endedError } from './resume.ts';
+  type ResumeRequest,
+  endedError,
+} from './resume.ts';
 import { createScratchResources } from './scratch-resources.ts';
 import { createRunId } from '../../../audit-log/journal/run-id.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
@@ -596,4 +598,3 @@ export class RunManager {
     return { pid: process.pid, start_time: startTimeOf(process.pid), boot: this.#deps.clock.bootId() };
   }
 }
-
