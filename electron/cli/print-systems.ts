@@ -28,6 +28,7 @@ import { printKitStatus } from './print-kit-status.ts';
 import { combineSinglePoints } from '../engine/features/status/single-points.ts';
 import { toSystemJson } from './system-json.ts';
 import { printUnprotected } from './print-unprotected.ts';
+import { findRequirements } from '../engine/features/status/requirements.ts';
 
 const COLOURS: Readonly<Record<Verdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
@@ -124,8 +125,10 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
     path,
     error: error?.toEnvelope() ?? null,
   }));
+  const provided = findRequirements(folder.dataDir, validRunbooksOf(named));
   terminal.document({
     system: toSystemJson(system),
+    requirements: provided?.requirements,
     is_example: named.isExample,
     runbooks,
     open_runs: open,
@@ -134,6 +137,10 @@ export async function printSystem(output: Output, folder: SystemsReader, named: 
   printWrongClock(terminal, home);
   printRow(terminal, system);
   printSinglePoints(terminal, system.single_points);
+  if (provided !== null) {
+    terminal.line('', `A new ${provided.site} must provide:`);
+    for (const { label, value } of provided.requirements) terminal.line(`  ${label}: ${value}`);
+  }
   terminal.line('', named.isExample ? 'Runbooks (built-in example):' : 'Runbooks:');
   for (const entry of named.entries)
     terminal.line(`  ${entry.runbook === null ? terminal.paint('red', describeEntry(entry)) : describeEntry(entry)}`);

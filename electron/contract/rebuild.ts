@@ -33,6 +33,7 @@ export const CLUSTER_PARAMS = {
 export const REBUILD_PARAMS = {
   snapshot: 'Snapshot (empty: the one that belongs to the restore point)',
   addresses: 'Replacements for addresses of the old site (OLD=NEW, separated by commas)',
+  install_packages: 'Missing packages to install on the target (names separated by commas, or all)',
   ...CLUSTER_PARAMS,
 } as const;
 
@@ -122,6 +123,8 @@ export const RebuildFinding = z.object({
   fix: z.string().nullable(),
   /** A few words for a table cell. */
   brief: z.string().optional(),
+  /** Installing these would fix it. */
+  packages: z.array(z.string()).optional(),
 });
 export type RebuildFinding = z.infer<typeof RebuildFinding>;
 
@@ -148,6 +151,8 @@ export const RebuildCheck = z.object({
   /** Differences from the snapshot that a person last accepted. Null if none was ever accepted. */
   changes: z.array(SnapshotChange).nullable(),
   findings: z.array(RebuildFinding),
+  /** The missing packages that the target can install. */
+  installable: z.array(z.string()).optional(),
   /** Set if the target was not inspected because its host key has not been accepted. */
   host_key: HostKey.optional(),
   /** The target already holds the system, so overwriting it needs a confirmation. */
@@ -202,7 +207,7 @@ export const PausedJob = z.object({
   /** When it runs, such as "daily at 06:00". */
   schedule: z.string().optional(),
   /** Set if it writes backups. `destination` has no password, and is null if it is not known. */
-  backup: z.object({ destination: z.string().nullable() }).optional(),
+  backup: z.object({ destination: z.string().nullable(), may_prune: z.boolean().optional() }).optional(),
 });
 export type PausedJob = z.infer<typeof PausedJob>;
 

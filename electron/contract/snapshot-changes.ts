@@ -15,6 +15,7 @@ function describePath(path: string): string | null {
 
 const SUBJECTS: Readonly<Record<SnapshotChange['what'], (name: string) => string>> = {
   workload: (name) => `${name.includes('/') ? 'Workload' : 'Service'} ${name}`,
+  job: (name) => `Job ${name}`,
   image: (name) => `The image of ${name}`,
   package: (name) => `Package ${name}`,
   release: (name) => `Helm release ${name}`,

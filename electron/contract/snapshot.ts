@@ -7,6 +7,7 @@ import { Links } from './links.ts';
 import { Prerequisite } from './prerequisites.ts';
 import { Id } from './scalars.ts';
 import { ServerProduct, DatabaseId } from './databases.ts';
+import { HostJob } from './host-jobs.ts';
 
 /** The secret that decrypts snapshots. Every system with snapshots has it without declaring it. */
 export const SNAPSHOT_KEY = 'snapshot_key';
@@ -247,6 +248,13 @@ export const SystemdServices = z.object({
 });
 export type SystemdServices = z.infer<typeof SystemdServices>;
 
+export const HostJobs = SystemdServices.pick({ accounts: true, groups: true, package_manager: true }).extend({
+  kind: z.literal('jobs'),
+  /** One for each workload. */
+  jobs: many(HostJob, SNAPSHOT_LIMITS.workloads),
+});
+export type HostJobs = z.infer<typeof HostJobs>;
+
 export const HelmRelease = z.object({
   name: Text,
   chart: Text,
@@ -318,7 +326,7 @@ export type SnapshotGap = z.infer<typeof SnapshotGap>;
 
 /** What a source reports about production. */
 export const Deployment = z.object({
-  runtime: z.discriminatedUnion('kind', [ComposeProject, SystemdServices, KubernetesNamespace]),
+  runtime: z.discriminatedUnion('kind', [ComposeProject, SystemdServices, HostJobs, KubernetesNamespace]),
   /** Null if a local file was read instead of production. */
   host: SnapshotHost.nullable(),
   workloads: many(Workload, SNAPSHOT_LIMITS.workloads),
@@ -377,6 +385,7 @@ export const SnapshotChange = z.object({
   prerequisite: Prerequisite,
   what: z.enum([
     'workload',
+    'job',
     'image',
     'package',
     'release',

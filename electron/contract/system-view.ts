@@ -70,6 +70,8 @@ export const SnapshotView = z.object({
   ),
   images: z.array(SnapshotImage.extend({ workloads: z.array(z.string()) })),
   files: z.array(SnapshotFile),
+  /** What a new server or cluster must provide. */
+  requirements: z.array(z.object({ label: z.string(), value: z.string() })),
   /** `excluded` is the reason why the item needs no backup. */
   data: z.array(DataItem.extend({ excluded: z.string().nullable() })),
 });

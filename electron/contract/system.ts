@@ -142,6 +142,7 @@ export const SnapshotSettings = z.union([
     ...hostOptions,
   }),
   z.strictObject({ systemd: z.array(Text).min(1).max(30), ...hostOptions }),
+  z.strictObject({ jobs: z.literal('all'), ...hostOptions }),
   z.strictObject({
     /** The namespace. */
     kubernetes: Text,
@@ -158,7 +159,7 @@ export type KubernetesSettings = Extract<SnapshotSettings, { kubernetes: string 
 export const isOnCluster = (settings: SnapshotSettings | undefined): settings is KubernetesSettings =>
   settings !== undefined && 'kubernetes' in settings;
 
-export const SourceKind = z.enum(['compose', 'systemd', 'kubernetes']);
+export const SourceKind = z.enum(['compose', 'systemd', 'jobs', 'kubernetes']);
 export type SourceKind = z.infer<typeof SourceKind>;
 
 /** The settings of each platform have a field with its name. */

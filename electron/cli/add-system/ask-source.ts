@@ -72,7 +72,7 @@ async function askCandidates(dialog: Dialog | null, candidates: readonly Candida
     });
   if (dialog === null)
     throw new EngineError('usage', 'The host runs several projects or services.', {
-      hint: `Add one of: ${candidates.map(({ kind, name }) => `${kind === 'compose' ? '--project' : '--unit'} ${name}`).join(', ')}.`,
+      hint: `Add one of: ${candidates.map(({ kind, name }) => `${kind === 'systemd' ? '--unit' : '--project'} ${name}`).join(', ')}.`,
     });
   for (const [index, { kind, name, detail, isRunning }] of candidates.entries())
     dialog.say(`  ${index + 1}  ${SOURCE_LABELS[kind]} ${name}: ${detail}${isRunning ? '' : ' (stopped)'}`);

@@ -118,7 +118,7 @@ async function resumeIncident(
   options: Options,
 ): Promise<ExitStatus> {
   const systems = members.map(({ system }) => system);
-  const answersOf = readSystemAnswers(session, options.answers, systems);
+  const { answersOf } = readSystemAnswers(session, options.answers, systems);
   const named = options.operator ?? operator?.id;
   const who = isInteractiveSession(session) ? await askResumingOperator(session, folder, named) : { operator: named };
   const retry = options.retry === true ? (options.operator ?? operator?.name ?? 'unattended') : undefined;

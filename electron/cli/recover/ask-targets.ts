@@ -7,6 +7,7 @@ import { acceptHostKey } from '../../engine/audit-log/journal/host-keys.ts';
 import { chooseFrom } from '../run-in-terminal/choose-from.ts';
 import { printTargetTests } from '../run-in-terminal/print-target-tests.ts';
 import type { StartDraft } from './start-draft.ts';
+import { askPackages } from './ask-packages.ts';
 
 interface Setting {
   id: string;
@@ -46,6 +47,7 @@ export async function confirmTargets(draft: StartDraft): Promise<IncidentCheck> 
       continue;
     }
     printCheck(draft, check);
+    if (await askPackages(draft, check, declined)) continue;
     const { state } = judgePreflight(check);
     const settings = state === 'failed' || state === 'unanswered' ? listSettings(draft, await draft.outlook()) : [];
     if (settings.length === 0) return check;

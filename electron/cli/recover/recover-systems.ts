@@ -31,6 +31,7 @@ import { readSystemAnswers } from './system-answers.ts';
 import { START_UNSIGNED } from '../../engine/recovery/run/manager/validate-start.ts';
 import { judgeClock } from '../../engine/audit-log/journal/judge-clock.ts';
 import { warnOfClock } from '../../contract/wrong-clock.ts';
+import { consentToPackages } from './ask-packages.ts';
 
 export async function recoverSystems(
   session: Session,
@@ -43,7 +44,8 @@ export async function recoverSystems(
   const systems = selectSystems(folder, draft.request).map(({ system }) => system);
   // Another attempt for one system also starts those that wait for it.
   const others = listJointSystems(folder, systems);
-  const answersOf = readSystemAnswers(session, options.answers, [...new Set([...systems, ...others])]);
+  const { answersOf, packages } = readSystemAnswers(session, options.answers, [...new Set([...systems, ...others])]);
+  consentToPackages(draft, packages);
   const { wrong } = judgeClock(folder.journal, folder.options.clock);
   if (wrong !== null) draft.questions.say(warnOfClock(wrong));
   const servers = options.all === true ? readServerStatus(folder, ownRunbooksIn(folder.library.list())) : [];

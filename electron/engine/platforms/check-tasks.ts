@@ -21,7 +21,9 @@ import { changesSinceAccepted, describeUpgrade, selectSnapshot } from '../rebuil
 import type { RebuildTask } from '../rebuild/task.ts';
 import { asListItems } from '../../contract/run/confirm-statement.ts';
 import { describeSuspicion, findSuspicion } from '../../contract/suspicion.ts';
-import { modelOf } from '../runbooks/system-file/platforms/models.ts';
+import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
+import { describeJob } from '../../contract/host-jobs.ts';
+import { INSTALL_PACKAGES } from '../../contract/package-offer.ts';
 
 const SUMMARY_BYTES = 4_000;
 const NOTICE_CHARACTERS = 1_000;
@@ -35,6 +37,8 @@ function summarise(changes: readonly string[]): string {
 }
 
 function describeSoftware(workload: Workload, snapshot: Snapshot): string {
+  const job = runtimeFacts(snapshot).jobs?.find(({ name }) => name === workload.name);
+  if (job !== undefined) return describeJob(job);
   const images = [...new Set(imagesOf(workload).map(({ name }) => name))];
   const without = modelOf(snapshot).texts.withoutImage;
   return [...(images.length > 0 ? images : [without]), ...workload.privileges].join(', ');
@@ -137,7 +141,8 @@ export const checkTarget: RebuildTask = async (context) => {
   };
   if (problems.length === 0) return { captures };
   const count = pluralize(problems.length, 'problem', 'problems');
-  return { captures, problem: `${count} found. No changes were made. ${problems.join(' ')}` };
+  const changes = values[INSTALL_PACKAGES] ? 'Nothing was changed, apart from any packages.' : 'No changes were made.';
+  return { captures, problem: `${count} found. ${changes} ${problems.join(' ')}` };
 };
 
 /** Probes again, because the operator may have stopped the site since `check-target`. */

@@ -23,10 +23,18 @@ export function selectCandidate(
     if (found !== undefined) return found;
     throw problems[0] ?? unknownName(name, candidates);
   });
-  const [first = named(system)] = chosen;
+  const namesake = named(system);
+  const isLeftover = namesake?.isSecondary === true && !namesake.isRunning;
+  const [first = isLeftover ? undefined : namesake] = chosen;
   if (first === undefined && denied !== undefined) throw denied;
-  if (first === undefined) return candidates.length === 1 ? (candidates[0] ?? null) : null;
+  if (first === undefined) return findOnly(candidates);
   return chosen.length > 1 ? { name: first.name, settings: mergeSettings(first, chosen) } : first;
+}
+
+function findOnly(candidates: readonly Candidate[]): Candidate | null {
+  const primary = candidates.filter(({ isSecondary }) => isSecondary !== true);
+  const [only = null, other] = primary.length > 0 ? primary : candidates;
+  return other === undefined ? only : null;
 }
 
 function unknownName(name: string, candidates: readonly Candidate[]): EngineError {

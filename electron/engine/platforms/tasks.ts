@@ -26,10 +26,11 @@ export const COMMON_TASKS: Readonly<Record<string, RebuildTask>> = {
 };
 
 /**
- * Parallel rebuilds on one host take turns at these. Otherwise two could pick the same free id or subnet, or import the
- * same layer at once.
+ * Parallel rebuilds on one host take turns at these. Otherwise two could pick the same free id or subnet, import the
+ * same layer at once, or compete for the package manager's lock.
  */
 const QUEUES_OF_HOST: Readonly<Record<string, string>> = {
+  'install-packages': 'packages',
   'systemd-groups': 'accounts',
   'systemd-accounts': 'accounts',
   'compose-load': 'images',

@@ -18,6 +18,12 @@ export const failed = (about: About, text: string, fix: string): RebuildFinding 
   fix,
 });
 
+/** A failure that installing the packages would fix. */
+export const lacking = (packages: string[], text: string, fix: string): RebuildFinding => ({
+  ...failed('software', text, fix),
+  packages,
+});
+
 export const warning = (about: About, text: string, fix: string): RebuildFinding => ({
   ...failed(about, text, fix),
   outcome: 'warn',

@@ -10,6 +10,7 @@ import { dataFolders, HostFacts, inspectionScript } from './host-facts.ts';
 import { judgeDisks, judgePorts, judgeProcessor, judgePrograms, measureDisks } from './judge-host.ts';
 import type { CheckRequest, HostPlatform, SnapshotFiles, TargetReport } from './platform.ts';
 import { judgeTargetClock } from './judge-target-clock.ts';
+import { offerPackages } from './offer-packages.ts';
 
 export async function inspectHost(
   platform: HostPlatform,
@@ -32,18 +33,19 @@ export async function inspectHost(
     const key = answer.hostKey === undefined ? {} : { host_key: answer.hostKey };
     return { ...key, findings: [login], content: null, target_address: null, addresses: {} };
   }
-  const inspected = { snapshot, settings, store, facts };
+  const inspected = { snapshot, settings, store, facts, isLive: request.isLive };
   const report = platform.judge(inspected);
   const disks = measureDisks(inspected, report);
   const filled = facts.all('filled').flatMap(([index]) => dataFolders(snapshot)[Number(index)]?.name ?? []);
   const { map, findings } = planAddresses(snapshot, (await files) ?? [], facts, request.args['addresses'] ?? '');
+  const offer = await offerPackages(request, facts, [...judgePrograms(inspected, system), ...report.findings]);
   return {
+    ...offer,
     findings: [
       passed('login', 'Connected and authenticated.'),
       ...judgeTargetClock(facts, Date.now()),
       ...judgeProcessor(inspected),
-      ...judgePrograms(inspected, system.works !== undefined && 'http' in system.works),
-      ...report.findings,
+      ...offer.findings,
       ...judgeDisks(disks, wasEmpty),
       ...judgePorts(inspected, report, map),
       ...findings,

@@ -3,9 +3,10 @@ import type { DiskUse, RebuildFinding } from '../../contract/rebuild.ts';
 import { formatBytes } from '../../contract/wording.ts';
 import { imageLabel } from '../snapshots/store/images.ts';
 import { processorOfMachine, processorOfPlatform } from '../snapshots/store/processors.ts';
-import { failed, orPassed, passed, warning } from './findings.ts';
+import { failed, lacking, orPassed, passed, warning } from './findings.ts';
 import { dataFolders } from './host-facts.ts';
 import type { Inspected, PlatformReport } from './platform.ts';
+import type { SystemFile } from '../../contract/system.ts';
 
 export function judgeProcessor({ snapshot, facts }: Inspected): RebuildFinding[] {
   const own = processorOfMachine(facts.text('machine'));
@@ -19,11 +20,21 @@ export function judgeProcessor({ snapshot, facts }: Inspected): RebuildFinding[]
     : [failed('processor', text, `Use a host with an ${needed} processor.`)];
 }
 
-export function judgePrograms({ facts }: Inspected, needsCurl: boolean): RebuildFinding[] {
+const PACKAGES: Readonly<Record<string, string>> = {
+  find: 'findutils',
+  xargs: 'findutils',
+  runuser: 'util-linux',
+  useradd: 'passwd',
+};
+
+export function judgePrograms({ facts }: Inspected, { works }: Pick<SystemFile, 'works'>): RebuildFinding[] {
+  const needsCurl = works !== undefined && 'http' in works;
   return facts
     .all('missing')
     .filter(([program]) => program !== 'curl' || needsCurl)
-    .map(([program = '']) => failed('software', `${program} is not installed.`, `Install ${program} on the target.`));
+    .map(([program = '']) =>
+      lacking([PACKAGES[program] ?? program], `${program} is not installed.`, `Install ${program} on the target.`),
+    );
 }
 
 /** `free` is NaN if it could not be read. */

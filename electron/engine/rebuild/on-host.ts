@@ -13,11 +13,13 @@ import type { HostPlatform, PlatformRebuild } from './platform.ts';
 import type { SiteMove, TaskContext } from './task.ts';
 import { listKeptFiles } from './kept-files.ts';
 import { measuredUrls } from '../baselines/measured-urls.ts';
+import { installPackages } from './install-packages.ts';
 
 export function onHost(platform: HostPlatform): PlatformRebuild {
   return {
     tasks: {
       ...installTasks(platform),
+      'install-packages': (context) => installPackages(platform, context),
       'health-endpoint': findEndpoint,
       'health-request': requestPage,
       ...platform.tasks,

@@ -27,6 +27,8 @@ export interface CheckRequest extends Pick<
   listNeighbourContent?(): string[];
   /** Compares only the sizes of the layers. */
   isQuick: boolean;
+  /** The run has not started, so it has yet to install the packages that the operator has agreed to. */
+  isPreflight?: boolean;
 }
 
 export interface ProbeRequest extends Pick<
@@ -66,6 +68,8 @@ export interface Inspected {
   settings: SnapshotSettings;
   store: SnapshotStore;
   facts: HostFacts;
+  /** Absent on paper. */
+  isLive?: boolean;
 }
 
 export interface PlatformReport {

@@ -1,13 +1,14 @@
 /** Selects the snapshot of a rebuild, and finds what no person has reviewed in it. */
 import { EngineError } from '../../contract/errors.ts';
-import type { Snapshot, SnapshotChange } from '../../contract/snapshot.ts';
+import { NO_HINT, type Snapshot, type SnapshotChange } from '../../contract/snapshot.ts';
 import type { StageRequest } from '../../contract/stage-request.ts';
 import { stageRequestOf, type StepBlock } from '../../contract/step.ts';
 import { isMainDatabase } from '../databases/registry.ts';
 import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { compareSnapshots, isRoutine } from '../snapshots/store/changes.ts';
 import type { Suspicion } from '../../contract/suspicion.ts';
-import { formatUtcDateTime, iso } from '../../contract/wording.ts';
+import { formatUtcDateTime, iso, pluralize } from '../../contract/wording.ts';
+import { SHORTEST_HINTED } from '../snapshots/store/digest-reading.ts';
 
 /** A database is the part of a system that depends most on the software, so its backup selects the snapshot. */
 export function leadingRestore(steps: readonly { block: StepBlock }[]): StageRequest | undefined {
@@ -59,5 +60,15 @@ export function describeUpgrade(store: SnapshotCatalog, { system, id }: Snapshot
 export function changesSinceAccepted(store: SnapshotCatalog, snapshot: Snapshot): SnapshotChange[] | null {
   const accepted = store.find(snapshot.system, store.history(snapshot.system).accepted ?? '');
   if (accepted === null) return null;
-  return compareSnapshots(accepted, snapshot).filter((change) => !isRoutine(change, accepted));
+  const changes = compareSnapshots(accepted, snapshot).filter((change) => !isRoutine(change, accepted));
+  const mayHideOthers =
+    accepted.settings_digest !== snapshot.settings_digest && changes.some(({ what }) => what !== 'settings');
+  return mayHideOthers ? [...changes, ...describeUncompared(snapshot)] : changes;
+}
+
+/** An edit that keeps the size of a file without a hint only shows if nothing else has changed. */
+function describeUncompared({ files }: Snapshot): SnapshotChange[] {
+  const { length } = files.filter(({ hint, size }) => hint === NO_HINT && size >= SHORTEST_HINTED);
+  const name = `Any of ${pluralize(length, 'file', 'files')} compared only by size may also have`;
+  return length === 0 ? [] : [{ prerequisite: 'config', what: 'settings', name, before: '', after: '' }];
 }

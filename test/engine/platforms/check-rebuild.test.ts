@@ -88,6 +88,16 @@ describe('the target check', () => {
     for (const { fix } of failures) expect(fix).toMatch(/\w/u);
   });
 
+  it('counts a missing package as a failure, unless the operator has agreed and the target can install it', async () => {
+    const lacking = `missing curl\ninstallable curl\n${EMPTY_HOST}`;
+    const agreed = { isPreflight: true, values: { install_packages: 'cron,curl' } };
+    expect(await check(lacking, { isPreflight: true })).toMatchObject({ failed: ['software'], installable: ['curl'] });
+    expect((await check(lacking, agreed)).failed).toEqual([]);
+    expect((await check(lacking, { ...agreed, values: { install_packages: 'cron' } })).failed).toEqual(['software']);
+    expect((await check(lacking, { ...agreed, isPreflight: false })).failed).toEqual(['software']);
+    expect(await check(`missing curl\n${EMPTY_HOST}`, agreed)).toMatchObject({ failed: ['software'], installable: [] });
+  });
+
   it('refuses a snapshot for another processor, unless production emulated it', async () => {
     const images = snapshot.images.map((image) => ({ ...image, platform: 'linux/arm64/v8' }));
     const from = (platform: string) => ({
@@ -217,6 +227,20 @@ it('selects the snapshot of the restore point, and lists what nobody has accepte
   store.recordAccepted('shop', snapshot.id);
   expect(changesSinceAccepted(store, snapshot)).toEqual([]);
   expect(changesSinceAccepted(store, later)?.map(({ what }) => what)).toEqual(['image', 'image', 'privileges']);
+});
+
+it('names an edited site file of a proxy in the review, among more files than are compared by content', async () => {
+  const others = Array.from({ length: 100 }, (_, index) =>
+    sampleFile(`/etc/nginx/${index}.map`, 'default upstream_number_one;'),
+  );
+  const site = '/etc/nginx/sites-available/desk';
+  const stored = async (port: number) => {
+    const files = [...others, sampleFile(site, `proxy_pass http://127.0.0.1:${port};`)];
+    return storeSnapshot(dataDir, await sampleShop({ files }), { system: 'edge' });
+  };
+  store.recordAccepted('edge', (await stored(8080)).id);
+  const names = changesSinceAccepted(store, await stored(8081))?.map(({ name }) => name);
+  expect(names).toEqual([site, expect.stringContaining('compared only by size')]);
 });
 
 it('renames an image only if its name would not identify it after a load', () => {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Runbook } from '../../../electron/contract/runbook.ts';
-import type { SystemdServices } from '../../../electron/contract/snapshot.ts';
+import type { HostJobs, SystemdServices } from '../../../electron/contract/snapshot.ts';
 import { actionsOf } from '../../../electron/contract/step.ts';
 import { type SnapshotSettings, SourceKind, type Target } from '../../../electron/contract/system.ts';
 import { planRebuild } from '../../../electron/engine/features/system-plan/plan-rebuild.ts';
@@ -50,6 +50,11 @@ function asServices({ deployment, ...reading }: SampleReading): SampleReading {
   return { ...reading, deployment: { ...deployment, runtime, data } };
 }
 
+function asJobs({ deployment, ...reading }: SampleReading): SampleReading {
+  const runtime: HostJobs = { kind: 'jobs', jobs: [], accounts: [], groups: [], package_manager: null };
+  return { ...reading, deployment: { ...deployment, runtime } };
+}
+
 const SAMPLES: Record<SourceKind, Sample> = {
   compose: {
     reading: shop,
@@ -58,6 +63,7 @@ const SAMPLES: Record<SourceKind, Sample> = {
     document: { services: { web: { image: 'shop', environment: { DATABASE_URL } } } },
   },
   systemd: { reading: asServices(shop), settings: { systemd: ['shop.service'], on: 'site' }, site: SERVER },
+  jobs: { reading: asJobs(asServices(shop)), settings: { jobs: 'all', on: 'site' }, site: SERVER },
   kubernetes: {
     reading: await sampleKubernetesReading(),
     settings: { kubernetes: 'shop', on: 'site' },
@@ -98,7 +104,7 @@ describe.each(SourceKind.options)('the platform %s', (kind) => {
       expect(platformOf(subject)).toBe(platform);
       expect(modelOf(subject)).toBe(platform.model);
     }
-    expect(platform.model.nameOf(settings)).toContain('shop');
+    expect(platform.model.nameOf(settings)).toContain(kind === 'jobs' ? 'jobs' : 'shop');
   });
 
   it('can be discovered', () => {

@@ -67,6 +67,12 @@ const SNAPSHOT: SnapshotView = {
   id: '20260901T020000Z-00000001',
   taken_at: iso(Date.now() - 21 * DAY_MS),
   confirmed_at: iso(Date.now() - DAY_MS),
+  requirements: [
+    { label: 'Processor', value: 'amd64' },
+    { label: 'Disk space', value: 'About 9.4 GB' },
+    { label: 'Software', value: 'Docker with the Compose plugin (production: 27.3.1)' },
+    { label: 'Free ports', value: '80, 443' },
+  ],
   drift: [{ prerequisite: 'images', what: 'image', name: 'web', before: 'web:1.4.1', after: 'web:1.5.0' }],
   images: [{ ...image, repo_digests: [], id: `sha256:${'4e'.repeat(32)}`, names: ['web:1.4.1'], workloads: ['web'] }],
   changes: [],

@@ -7,6 +7,8 @@ export interface ShellCommand {
   words: string[];
   /** The file that the command or its pipeline redirects to with `>`. */
   output: string | null;
+  /** All files that it, its pipeline or an enclosing block redirects from or to. */
+  files?: { path: string; isWritten: boolean }[];
   /** The text that the command or its pipeline reads from a here-document or `echo`. */
   input: string | null;
   /**
@@ -57,6 +59,10 @@ function withRedirections(pipe: readonly SyntaxNode[], outer: Surroundings): Sur
   if (pipe.length > 1 && first?.type === 'Command' && /^(?:echo|printf)$/u.test(first.name?.value ?? ''))
     around.input = first.args.map((word) => expandWord(word, outer.expand)).join('\n');
   for (const one of pipe.flatMap((node): readonly Redirection[] => ('redirects' in node ? node.redirects : []))) {
+    if (one.type === 'Redirect' && one.target !== undefined && !one.operator.endsWith('&')) {
+      const file = { path: expandWord(one.target, outer.expand), isWritten: one.operator !== '<' };
+      around.files = [...(around.files ?? []), file];
+    }
     if (one.type === 'HereDoc') around.input = one.body.text;
     else if (one.target === undefined) continue;
     else if (one.type === 'HereString') around.input = expandWord(one.target, outer.expand);

@@ -16,10 +16,12 @@ import {
 } from './judge-state.ts';
 import { lacksInternet, lastMessage } from './log-evidence.ts';
 import { isMeasuredService, type MeasuredServices } from './measured.ts';
+import { compareJob } from './compare-job.ts';
 
 export function compareServices(compared: Compared<MeasuredServices>, occasion: Occasion): ComparisonRow[] {
   if (occasion.subject === 'backup') return [];
   const rows = pairServices(compared).flatMap((pair) => {
+    if (pair.production.schedule !== undefined) return [compareJob(pair)];
     const state = compareState(pair, occasion);
     if (pair.found.state === 'missing' || findExemption(pair, occasion) !== null) return [state];
     return [state, ...compareReplicas(pair), ...compareUsers(pair), ...compareMounts(pair)];

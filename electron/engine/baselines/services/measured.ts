@@ -43,6 +43,8 @@ const MeasuredService = z.object({
   exit_status: z.int().nullable(),
   /** It is declared to run to completion. */
   is_one_shot: z.boolean(),
+  /** Only for a cron job or timer of the host. */
+  schedule: Text.optional(),
   /** Null without a health check. */
   health: z.enum(['healthy', 'unhealthy', 'starting']).nullable(),
   restarts: Count,

@@ -11,11 +11,11 @@ import {
   programsStartedBy,
   type StartedProgram,
 } from '../../runbooks/format/commands.ts';
-import { readDump, readFileCopy, type Dump } from './copy-commands.ts';
+import { readDump, readFileCopy, type Dump } from '../../snapshots/inventory/copy-commands.ts';
 import { tryReadDeploymentFile } from '../../base/files/foreign-yaml.ts';
 import type { Inventory, ListedAsset } from '../../snapshots/inventory/inventory.ts';
 import { familyOf, isSecretVariable, expandVariables } from '../../snapshots/inventory/recognise.ts';
-import { readArguments } from './read-arguments.ts';
+import { readArguments } from '../../snapshots/inventory/read-arguments.ts';
 import { type Expand, readShell } from '../../base/shell/read-shell.ts';
 
 const JOB = /^[ \t]*(?:@[a-z]+|(?:[\d*][\d*,/~-]*[ \t]+){3}[\w*,/-]+[ \t]+[\w*,/#-]+)[ \t]+(\S.*)$/mu;

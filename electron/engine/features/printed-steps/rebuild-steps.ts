@@ -17,10 +17,12 @@ import { platformKindOf, runtimeFacts } from '../../runbooks/system-file/platfor
 import { ComposeSteps } from './platforms/compose/steps.ts';
 import { SystemdSteps } from './platforms/systemd/steps.ts';
 import type { SourceKind } from '../../../contract/system.ts';
+import { JobSteps } from './platforms/jobs/steps.ts';
 
 const SITE_STEPS: Readonly<Record<SourceKind, new (rebuild: Rebuild) => SiteSteps>> = {
   compose: ComposeSteps,
   systemd: SystemdSteps,
+  jobs: JobSteps,
   kubernetes: ClusterSteps,
 };
 
@@ -74,7 +76,8 @@ export function rebuildSteps(procedure: Procedure, list: StepList, step: Step, v
       site.compare?.(list);
       return list.steps;
     case 'hand-over':
-      return [verifyManually(rebuild), changeDns(rebuild)];
+      // Jobs have neither data nor a host name.
+      return runtimeFacts(rebuild.snapshot).jobs === undefined ? [verifyManually(rebuild), changeDns(rebuild)] : [];
     case 'update-system-file':
       return releaseSteps(site, list.steps[0]?.where ?? null);
   }

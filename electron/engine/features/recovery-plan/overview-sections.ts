@@ -27,6 +27,7 @@ import {
 const RECOVERIES: Readonly<Record<SourceKind, string>> = {
   compose: 'Rebuild the Compose project on an empty host',
   systemd: 'Rebuild the systemd service on an empty host',
+  jobs: 'Install the jobs on an empty host, paused',
   kubernetes: 'Rebuild the namespace on an empty cluster',
 };
 

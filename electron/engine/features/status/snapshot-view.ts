@@ -7,6 +7,7 @@ import { iso } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { compareSnapshots } from '../../snapshots/store/changes.ts';
+import { listRequirements } from './requirements.ts';
 
 export function viewSnapshot(dataDir: string, system: string, settings: SnapshotSettings): SnapshotView | null {
   const catalog = new SnapshotCatalog(dataDir);
@@ -20,6 +21,7 @@ export function viewSnapshot(dataDir: string, system: string, settings: Snapshot
     id,
     taken_at,
     drift,
+    requirements: listRequirements(snapshot, settings),
     confirmed_at: host === null ? null : (confirmed[id] ?? taken_at),
     changes: before === null ? [] : compareSnapshots(before, snapshot),
     certificates: certificates.map(viewCertificate),

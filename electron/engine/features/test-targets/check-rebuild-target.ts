@@ -98,6 +98,7 @@ async function check(
     isLive: true,
     wasEmpty: false,
     isQuick: true,
+    isPreflight: true,
     args: Object.fromEntries(
       Object.entries(args).map(([name, text]) => [name, fillTemplate(text, known, { in: 'text' })]),
     ),

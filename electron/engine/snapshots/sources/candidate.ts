@@ -15,6 +15,8 @@ export interface Candidate {
   detail: string;
   workloads: string[];
   isRunning: boolean;
+  /** It does not count when the only candidate of a server is selected without a question. */
+  isSecondary?: boolean;
   settings: SnapshotSettings;
 }
 

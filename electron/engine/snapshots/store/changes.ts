@@ -4,6 +4,7 @@ import { type DatabaseServer, imagesOf, NO_HINT, type SnapshotChange } from '../
 import type { ProductionState } from './describe-reading.ts';
 import { releasePaths } from './kubernetes-files.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { describeJob } from '../../../contract/host-jobs.ts';
 
 /** `shown` is what people see of it. A difference in `hidden` alone is reported as "changed". */
 type Fact = { name: string; shown: string; hidden?: unknown };
@@ -45,9 +46,16 @@ const ASPECTS: readonly Aspect[] = [
   {
     what: 'workload',
     prerequisite: 'config',
-    factsOf: ofWorkloads(({ role, image, privileges }) => ({
-      shown: [image?.name ?? role, ...privileges].join(', '),
-    })),
+    factsOf: (state) =>
+      (runtimeFacts(state).jobs === undefined ? state.workloads : []).map(({ name, role, image, privileges }) => ({
+        name,
+        shown: [image?.name ?? role, ...privileges].join(', '),
+      })),
+  },
+  {
+    what: 'job',
+    prerequisite: 'config',
+    factsOf: (state) => (runtimeFacts(state).jobs ?? []).map((job) => ({ name: job.name, shown: describeJob(job) })),
   },
   {
     what: 'image',
@@ -193,10 +201,13 @@ function compareAspect(
   });
 }
 
+const addsOrRemovesWorkload = ({ what, before, after }: SnapshotChange): boolean =>
+  what === 'workload' || (what === 'job' && (before === null || after === null));
+
 /** Returns an empty list only if a rebuild from either state would give the same result. */
 export function compareSnapshots(before: ProductionState, after: ProductionState): SnapshotChange[] {
   const all = ASPECTS.flatMap((aspect) => compareAspect(aspect, before, after));
-  const whole = new Set(all.filter(({ what }) => what === 'workload').map(({ name }) => name));
+  const whole = new Set(all.filter(addsOrRemovesWorkload).map(({ name }) => name));
   // The line of a release that was added or removed covers its files.
   const covered = all.flatMap(({ what, name, before: old, after: now }) =>
     what === 'release' && (old === null || now === null) ? Object.values(releasePaths(name)) : [],

@@ -14,10 +14,14 @@ type Digests = Pick<
 >;
 
 /** A value this short may be a password that a person chose. Even a hint would help to guess it. */
-const SHORTEST_HINTED = 20;
+export const SHORTEST_HINTED = 20;
 /** Each hint takes tens of milliseconds. An edit of another file is still found, but only named if its size changes. */
 const MAX_HINTED_FILES = 100;
 const DIGEST_COST = { N: 2 ** 14, r: 8, p: 1, maxmem: 64 * 1024 * 1024 };
+
+/** The review before a rebuild must name a change to these, however many other files there are. */
+const runsOrRoutes = ({ kind, mode, path }: ConfigFile): boolean =>
+  kind === 'file' && ((mode & 0o111) !== 0 || /\/(?:cron[^/]*|sites-\w+|conf\.d|systemd)\/|\.sh$/u.test(path));
 
 export const sortedByPath = (files: readonly ConfigFile[]): ConfigFile[] =>
   files.toSorted((a, b) => compareCodeUnits(a.path, b.path));
@@ -53,7 +57,8 @@ export async function digestReading(reading: Reading, salt: Buffer, latest: Dige
   const known = latest?.private_digest === privateDigest ? latest : null;
   const hintOf = async (value: Uint8Array | string): Promise<string> =>
     value.length < SHORTEST_HINTED ? NO_HINT : (await slowly(hash('sha256', value, 'buffer'))).slice(0, 4);
-  const rank = ({ path }: ConfigFile): number => (ofTls.has(path) ? 0 : path.split('/').length);
+  const rank = (file: ConfigFile): number =>
+    ofTls.has(file.path) ? 0 : runsOrRoutes(file) ? 1 : file.path.split('/').length;
   const hinted = new Set(
     files
       .filter(({ content }) => content.length >= SHORTEST_HINTED)

@@ -160,7 +160,8 @@ export const SYSTEMS = {
   label: 'Systems',
   columns: ['System', 'Status', ...Object.values(PREREQUISITE_LABELS), 'Recovery time', 'Data loss'],
   about: ({ system, title, runbooks, source }: SystemRow) => {
-    if (source !== null) return { compose: 'Compose', systemd: 'systemd', kubernetes: 'Kubernetes' }[source];
+    if (source !== null)
+      return { compose: 'Compose', systemd: 'systemd', jobs: 'Jobs', kubernetes: 'Kubernetes' }[source];
     if (runbooks.length > 1) return `${runbooks.length} runbooks`;
     return title.toLowerCase() === systemName(system).toLowerCase() ? 'No snapshot' : title;
   },

@@ -3,7 +3,7 @@ import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
-import { failed, passed, warning } from '../../../rebuild/findings.ts';
+import { failed, lacking, passed, warning } from '../../../rebuild/findings.ts';
 import { ifFilled } from '../../../rebuild/host-facts.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
@@ -56,14 +56,14 @@ function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
   const compose = facts.text('compose');
   const findings: RebuildFinding[] = [];
   if (facts.all('installed').length === 0)
-    findings.push(failed('software', `${name} is not installed.`, `Install ${name}. Production ran ${before}.`));
+    findings.push(lacking([engine], `${name} is not installed.`, `Install ${name}. Production ran ${before}.`));
   else if (version === '')
     findings.push(failed('software', `${name} does not respond.`, `Start it, and check that "${engine} info" works.`));
   else if (majorOf(version) < majorOf(before))
     findings.push(
       warning('software', `${name} ${version} is older than production's ${before}.`, 'Upgrade it if a step fails.'),
     );
-  if (compose === '') findings.push(failed('software', 'Compose is not installed.', `Install ${plugin}.`));
+  if (compose === '') findings.push(lacking([`${engine}-compose`], 'Compose is not installed.', `Install ${plugin}.`));
   // Rootless Podman keeps everything under one account.
   if (!facts.isRoot && engine === 'docker')
     findings.push(

@@ -1,7 +1,6 @@
 /** Reads the accounts and groups that a system needs. */
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
-import type { SnapshotGap, SystemdServices } from '../../../../contract/snapshot.ts';
-import { gap } from '../../../snapshots/sources/gaps.ts';
+import type { SystemdServices } from '../../../../contract/snapshot.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 
 type Key = string | number;
@@ -70,24 +69,3 @@ const distinct = <T extends { name: string }>(all: readonly T[]): T[] =>
 /** Parses lines of the form `UID GID`. */
 export const parseOwners = (text: string): { uid: number; gid: number }[] =>
   [...text.matchAll(/^(\d+) (\d+)$/gmu)].map(([, uid, gid]) => ({ uid: Number(uid), gid: Number(gid) }));
-
-/** @param excluded The keys of `snapshot.exclude`. */
-export async function findCronJobs(
-  host: ProductionHost,
-  users: readonly string[],
-  excluded: readonly string[],
-): Promise<SnapshotGap[]> {
-  const { stdout } = await host.ask(
-    'cron',
-    users.filter((name) => /^[a-z][\w.-]*$/iu.test(name)),
-  );
-  return [...new Set(stdout.toString().match(/^\/.+$/gmu))]
-    .filter((path) => !excluded.includes(`file:${path}`))
-    .map((path) =>
-      gap(
-        'config',
-        'warn',
-        `The cron jobs in ${path} run as the service's account, and a rebuild does not install them. Convert them to systemd timers, or add "file:${path}" to "snapshot.exclude".`,
-      ),
-    );
-}

@@ -278,7 +278,7 @@ function merge(all: Map<string, Set<string>>, path: string, unit: string): void 
 
 function notStored(path: string): SnapshotGap {
   const why = CRON_FILE.test(path)
-    ? 'cron would run it during a rebuild. Convert it to a systemd timer'
+    ? 'cron would run it during a rebuild. Add the system host-jobs instead'
     : 'it belongs to the host or does not survive a reboot. Move what the service needs to a folder of its own';
   return gap('config', 'fail', `${path} is not stored, because ${why}.`);
 }

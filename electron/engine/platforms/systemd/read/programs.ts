@@ -7,6 +7,7 @@ import type { HostAccess } from '../../../snapshots/sources/host-access.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
 import { parseOwners } from './accounts.ts';
+import type { Reading, SnapshotSource } from '../../../snapshots/store/source.ts';
 
 /** Either files on the disk, or the executable of a unit's process if its file has been replaced. */
 export type ProgramRequest = { path: string } & ({ without: readonly string[] } | { runningIn: string });
@@ -53,8 +54,34 @@ export async function identifyProgram(
   };
 }
 
+/** Returns a source whose images are the programs that its reading identifies. */
+export function sourceWithPrograms(
+  access: HostAccess,
+  subject: Subject,
+  readHost: (host: ProductionHost) => Promise<{ reading: Reading; programs: Program[] }>,
+): SnapshotSource {
+  const programs = new Map<string, Program>();
+  async function read(signal: AbortSignal): Promise<Reading> {
+    const found = await ProductionHost.use(access, subject, signal, readHost);
+    for (const program of found.programs) programs.set(program.image.id, program);
+    return found.reading;
+  }
+  return {
+    read,
+    async *fetchImages(images, signal) {
+      for (const { id, names } of images) {
+        // Only a reading shows which of the files in a program's folder are settings or data.
+        if (!programs.has(id)) await read(signal);
+        const program = programs.get(id);
+        if (program === undefined) throw programChanged(names.join(', '));
+        yield* copyProgram(access, subject, program, signal);
+      }
+    },
+  };
+}
+
 /** @throws EngineError after the last chunk if the program no longer has the id that it is stored under. */
-export async function* copyProgram(
+async function* copyProgram(
   access: HostAccess,
   subject: Subject,
   { request, image }: Program,
@@ -68,7 +95,7 @@ export async function* copyProgram(
   if (!('image' in now) || now.image.id !== image.id) throw programChanged(request.path);
 }
 
-export function programChanged(path: string): EngineError {
+function programChanged(path: string): EngineError {
   return new EngineError('bad', `The program ${path} changed while the snapshot was taken.`, {
     hint: 'Try again after the deployment. If the service writes there, list that folder in ReadWritePaths in its unit.',
   });

@@ -11,15 +11,15 @@ import { sortGaps } from '../../../snapshots/sources/gaps.ts';
 import type { HostAccess } from '../../../snapshots/sources/host-access.ts';
 import { readHostFacts } from '../../../snapshots/sources/host-facts.ts';
 import { isInside } from '../../../snapshots/sources/host-files.ts';
-import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { findSecrets } from '../../../snapshots/sources/secrets.ts';
 import { searchData, textsOf } from '../../../snapshots/sources/text-files.ts';
 import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
 import { withDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
 import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
-import { findCronJobs, parseOwners, readAccounts } from './accounts.ts';
+import { parseOwners, readAccounts } from './accounts.ts';
 import { findPackages, listPackages } from './packages.ts';
-import { copyProgram, identifyProgram, type Program, programChanged, type ProgramRequest } from './programs.ts';
+import { identifyProgram, type Program, type ProgramRequest, sourceWithPrograms } from './programs.ts';
 import type { Service } from './read-service.ts';
 import { parseEnvironmentFile } from './read-service.ts';
 import { credentialsOf, environmentFilesOf, pathsIn, valuesOf } from './references.ts';
@@ -35,24 +35,7 @@ type Settings = Extract<SnapshotSettings, { systemd: string[] }>;
 
 export function systemdSource(access: HostAccess, settings: Settings, measures: boolean): SnapshotSource {
   const subject = subjectOfUnits(settings.systemd);
-  const programs = new Map<string, Program>();
-  async function read(signal: AbortSignal): Promise<Reading> {
-    const found = await ProductionHost.use(access, subject, signal, (host) => readServices(host, settings, measures));
-    for (const program of found.programs) programs.set(program.image.id, program);
-    return found.reading;
-  }
-  return {
-    read,
-    async *fetchImages(images, signal) {
-      for (const { id, names } of images) {
-        // Only a reading shows which of the files in a program's folder are settings or data.
-        if (!programs.has(id)) await read(signal);
-        const program = programs.get(id);
-        if (program === undefined) throw programChanged(names.join(', '));
-        yield* copyProgram(access, subject, program, signal);
-      }
-    },
-  };
+  return sourceWithPrograms(access, subject, (host) => readServices(host, settings, measures));
 }
 
 function selectUnits(names: readonly string[], all: readonly Unit[], address: string): Unit[] {
@@ -119,13 +102,12 @@ async function readServices(
     ...one.settings.words('Group', 'SupplementaryGroups'),
     ...valuesOf(one, 'SocketGroup'),
   ]);
-  const [accounts, cron, inData] = await Promise.all([
+  const [accounts, inData] = await Promise.all([
     readAccounts(host, {
       runAs: users,
       owners: [...owners.map(({ uid }) => uid), ...services.flatMap((one) => valuesOf(one, 'SocketUser'))],
       groups: [...groups, ...owners.map(({ gid }) => gid)],
     }),
-    findCronJobs(host, users, excluded),
     Promise.all(folders.map(({ id, name }) => searchData(walk.files, { id, path: name, hasCertificates: false }))),
   ]);
   const texts = textsOf(walk.config);
@@ -144,7 +126,6 @@ async function readServices(
     ...[walk.footprint, walk.config, tls, ...servers, ...inData].flatMap((one) => one.gaps),
     ...identified.filter((one) => 'severity' in one),
     ...findExternalDatabases(variables, [facts.name, ...facts.ip_addresses], excluded),
-    ...cron,
   ];
   const units = services.map(({ name, isEnabled, package: owner, triggers }) => ({
     name,

@@ -72,20 +72,6 @@ do_forwarding() {
     -exec grep -IHE "(^|[[:space:];{])($directives)[[:space:]]" {} +
 }
 
-# Prints the crontabs that have a job for any of the accounts.
-do_cron() {
-  for folder in /var/spool/cron /var/spool/cron/crontabs; do
-    for name; do
-      word "$name"
-      grep -sl '^[0-9*@]' "$folder/${name##*/}"
-    done
-  done
-  for name; do
-    find /etc/crontab /etc/cron.d -type f \
-      -exec awk -v name="$name" '/^[0-9*@]/ && $(/^@/ ? 2 : 6) == name { print FILENAME }' {} +
-  done
-}
-
 # Prints an entry for each link on the way to a path, then one for the path that it resolves to.
 do_trace() {
   rest=$1

@@ -3,7 +3,7 @@ import { formatIdMap, parseIdMap } from '../../../backups/restore/id-map.ts';
 import { GROUP_MAP, USER_MAP } from '../../../runbooks/system-file/platforms/systemd/systemd-target.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext, type TaskResult } from '../../../rebuild/task.ts';
-import { servicesOf } from './units.ts';
+import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
 
 const SANDBOX_IDS = 65_536;
 
@@ -33,7 +33,7 @@ export const createGroups: RebuildTask = (context) =>
     context,
     GROUP_MAP,
     'group',
-    servicesOf(context.snapshot()).groups.map(({ name, gid }) => ({ name, id: gid, more: [] })),
+    (runtimeFacts(context.snapshot()).groups ?? []).map(({ name, gid }) => ({ name, id: gid, more: [] })),
   );
 
 export const createAccounts: RebuildTask = (context) =>
@@ -41,7 +41,7 @@ export const createAccounts: RebuildTask = (context) =>
     context,
     USER_MAP,
     'account',
-    servicesOf(context.snapshot()).accounts.map(({ name, uid, group, groups, home, shell }) => ({
+    (runtimeFacts(context.snapshot()).accounts ?? []).map(({ name, uid, group, groups, home, shell }) => ({
       name,
       id: uid,
       more: [group, groups.join(','), home, shell],

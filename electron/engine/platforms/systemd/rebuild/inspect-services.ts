@@ -4,7 +4,7 @@ import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import { STAND_INS } from '../../../sandbox/stand-ins.ts';
 import { comparePackages, installCommand, packageQuery } from '../../../snapshots/store/packages.ts';
-import { failed, passed, warning } from '../../../rebuild/findings.ts';
+import { failed, lacking, passed, warning } from '../../../rebuild/findings.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
 import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
 import { servicesOf, unitsOf } from './units.ts';
@@ -98,7 +98,11 @@ function judgePackages({ snapshot, facts }: Inspected): RebuildFinding[] {
             ? 'No packages are required.'
             : `The required packages are installed: ${packages.map(({ name }) => name).join(', ')}.`,
         )
-      : failed('software', `Missing packages: ${listed}.`, fix(missing)),
+      : lacking(
+          missing.map(({ name }) => name),
+          `Missing packages: ${listed}.`,
+          fix(missing),
+        ),
     ...different.map(({ name, version, found }) =>
       warning(
         'software',

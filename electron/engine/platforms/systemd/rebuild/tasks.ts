@@ -35,7 +35,7 @@ const filesOf: HostPlatform['files'] = (context, { files }) =>
   withNewOwners(context, [...dataDirectories(context), ...withDatabaseSettings(context.snapshot(), files)]);
 
 /** Passes the words to the action's command, and skips the command if there are none. */
-const withWords =
+export const withWords =
   (wordsOf: (context: TaskContext) => string[] | Promise<string[]>): RebuildTask =>
   async (context) => {
     const words = await wordsOf(context);
@@ -53,12 +53,12 @@ function extractProgram(
   return run({ stream: withProgress({ clock, print }, size, input()) });
 }
 
-const keepPrograms = keepTask(async ({ store, snapshot }) => {
+export const keepPrograms = keepTask(async ({ store, snapshot }) => {
   const layers = snapshot().images.flatMap(({ id }) => store.images.layerPaths(snapshot(), id));
   return (await Promise.all(layers.map(digestArchive))).flat();
 });
 
-const extractPrograms: RebuildTask = async (context) => {
+export const extractPrograms: RebuildTask = async (context) => {
   for (const program of context.snapshot().images) {
     const result = await extractProgram(context, program);
     if (!result.ok) return resultOf(result);

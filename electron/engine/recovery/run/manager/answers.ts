@@ -52,12 +52,16 @@ export const Answers = z.strictObject({
 });
 export type Answers = z.infer<typeof Answers>;
 
+/** `install_packages` lets a recovery install all missing packages, or those listed. It only applies at the start. */
+export const AnswersFile = Answers.extend({ install_packages: z.union([z.boolean(), z.array(z.string())]).optional() });
+
 /**
  * @throws EngineError `refused`, with the line number and a fix, if the file is invalid YAML or does not match the
  * schema.
  */
 export function parseAnswers(text: string, path: string): Answers {
-  return parseYamlOrThrow(Answers, text, path);
+  const { install_packages: _, ...answers } = parseYamlOrThrow(AnswersFile, text, path);
+  return answers;
 }
 
 const hasValue = (value: unknown): boolean =>

@@ -5,7 +5,11 @@ import type { PlatformModel } from './platform-model.ts';
 export const HOST_MODEL = {
   site: 'server',
   needsToolImage: false,
-  params: { snapshot: REBUILD_PARAMS.snapshot, addresses: REBUILD_PARAMS.addresses },
+  params: {
+    snapshot: REBUILD_PARAMS.snapshot,
+    addresses: REBUILD_PARAMS.addresses,
+    install_packages: REBUILD_PARAMS.install_packages,
+  },
   passedVariables: [],
   texts: {
     addCertificate: 'Add its folder to snapshot.include.',

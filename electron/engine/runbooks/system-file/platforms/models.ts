@@ -4,10 +4,12 @@ import { COMPOSE_MODEL } from './compose/model.ts';
 import { KUBERNETES_MODEL } from './kubernetes/model.ts';
 import type { PlatformModel, Runtime, RuntimeFacts, RuntimeOf, SettingsOf } from './platform-model.ts';
 import { SYSTEMD_MODEL } from './systemd/model.ts';
+import { JOBS_MODEL } from './jobs/model.ts';
 
 const MODELS: { readonly [Kind in SourceKind]: PlatformModel<SettingsOf<Kind>, RuntimeOf<Kind>> } = {
   compose: COMPOSE_MODEL,
   systemd: SYSTEMD_MODEL,
+  jobs: JOBS_MODEL,
   kubernetes: KUBERNETES_MODEL,
 };
 

@@ -4,6 +4,7 @@
  */
 import type { DataItem, Deployment, KubernetesNamespace, SystemdServices } from '../../../../contract/snapshot.ts';
 import type { SnapshotSettings, SourceKind } from '../../../../contract/system.ts';
+import type { HostJob } from '../../../../contract/host-jobs.ts';
 
 export type Runtime = Deployment['runtime'];
 export type RuntimeOf<Kind extends SourceKind> = Extract<Runtime, { kind: Kind }>;
@@ -23,6 +24,11 @@ export interface RuntimeFacts {
   subnets?: readonly string[];
   /** The software that a new host must install, because the snapshot does not store it. */
   packages?: SystemdServices['packages'];
+  /** The accounts and groups that a rebuild creates on the host. */
+  accounts?: SystemdServices['accounts'];
+  groups?: SystemdServices['groups'];
+  /** Set if the workloads are the cron jobs and timers of a host. */
+  jobs?: readonly HostJob[];
   /** The workloads that other systems on the host may use too. */
   sharedServices?: readonly string[];
   /** The jobs that a rebuild always pauses. */
@@ -73,6 +79,8 @@ export interface PlatformModel<Settings extends SnapshotSettings = SnapshotSetti
   };
   /** Returns the name of the project, units or namespace. */
   nameOf(settings: Settings): string;
+  /** Returns what a new site must provide besides a processor, disk space and ports, keyed by a label. */
+  requirementsOf(runtime: Own): Record<string, readonly string[]>;
   /** Never throws, and accepts the snapshots of every release. */
   factsOf(runtime: Own): RuntimeFacts;
 }

@@ -11,6 +11,7 @@ import { healthActions } from './health-actions.ts';
 import { hostActions } from './host-actions.ts';
 import { type RebuildSite, type RebuildTarget, type SiteActions, task, taskCaptures } from './rebuild-target.ts';
 import { systemdTarget } from '../platforms/systemd/systemd-target.ts';
+import { jobsTarget } from '../platforms/jobs/jobs-target.ts';
 
 export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   'check-target': '1m',
@@ -42,6 +43,7 @@ export function requireSnapshots(system: SystemFile | null): { system: SystemFil
 const COMPILERS: Readonly<Record<SourceKind, (site: RebuildSite) => RebuildTarget & SiteActions>> = {
   compose: (site) => ({ ...hostActions(site), ...composeTarget(site, containerEngineOf(site.system)) }),
   systemd: (site) => ({ ...hostActions(site), ...systemdTarget(site) }),
+  jobs: (site) => ({ ...hostActions(site), ...jobsTarget(site) }),
   kubernetes: (site) => ({ ...clusterActions(site), ...clusterTarget(site) }),
 };
 

@@ -9,6 +9,12 @@ export function hostActions({ system, there, placer, host }: RebuildSite): SiteA
     args: {},
     inspect: () => [
       {
+        title: 'Install missing packages, if you have agreed to that',
+        run: there(['sh', '-s'], true),
+        by_hand: 'Install the packages that the next action reports as missing.',
+        ...task('install-packages', { consent: '{{install_packages}}' }),
+      },
+      {
         title: 'Verify the snapshot and inspect the target',
         run: there(['sh', '-s'], true),
         by_hand:

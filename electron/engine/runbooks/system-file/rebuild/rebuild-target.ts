@@ -29,7 +29,7 @@ export interface RebuildTarget {
 export interface SiteActions {
   /** Tell the tasks that all platforms share how to reach the site. */
   args: Record<string, string>;
-  /** Changes nothing. The last action runs the task `check-target`. */
+  /** Only installs the packages that the operator has agreed to. The last action runs the task `check-target`. */
   inspect(): StepAction[];
   /** How to verify manually that the old site is down. */
   oldSiteByHand: string;

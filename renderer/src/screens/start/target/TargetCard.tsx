@@ -20,6 +20,7 @@ import { NewServer } from './NewServer.tsx';
 import { PreflightCells, PreflightProblems } from './Preflight.tsx';
 import { PREFLIGHT, SERVER } from './texts.ts';
 import './target.css';
+import { PackageOffer } from './PackageOffer.tsx';
 
 type TargetProps = DraftProps & { plan: PreparedPlan };
 
@@ -234,6 +235,7 @@ export function TargetCard({ operator, ...props }: TargetProps & { operator: Ope
         {runsOf(plan).map((system) => (
           <SystemFields key={system.runbook} system={system} {...props} />
         ))}
+        <PackageOffer plan={plan} />
         <ErrorMessage error={check.error} />
         {check.result !== null && <PreflightProblems check={check.result} />}
         {check.result?.host_keys.map((key) => (

@@ -9,6 +9,7 @@ import { failWith, quoteAll } from '../../shell-syntax.ts';
 import { demand, NOT_ROOT, refuse } from '../../check-script.ts';
 import type { ScriptParts } from '../../host-scripts.ts';
 import { isPackageName } from '../../../../snapshots/store/packages.ts';
+import { runtimeFacts } from '../../../../runbooks/system-file/platforms/models.ts';
 
 export function systemdScripts(rebuild: Rebuild): ScriptParts {
   return {
@@ -48,11 +49,11 @@ function verifyUnits({ snapshot, settings }: Rebuild): string[] {
 
 /** An account gets another id if its old one is taken, and the archive has the old ids. */
 function ownersByName({ snapshot }: Rebuild, files: readonly ConfigFile[]): string[] {
-  const runtime = servicesOf(snapshot);
+  const { accounts = [], groups = [] } = runtimeFacts(snapshot);
   const folders = dataFolders(snapshot).flatMap(({ name, owner }) => (owner === null ? [] : { path: name, ...owner }));
   return [...files, ...folders].flatMap(({ path, uid, gid }) => {
-    const user = runtime.accounts.find((entry) => entry.uid === uid)?.name;
-    const group = runtime.groups.find((entry) => entry.gid === gid)?.name;
+    const user = accounts.find((entry) => entry.uid === uid)?.name;
+    const group = groups.find((entry) => entry.gid === gid)?.name;
     return (user ?? group) === undefined ? [] : quoteAll(['chown', '-h', '--', `${user ?? uid}:${group ?? gid}`, path]);
   });
 }

@@ -26,8 +26,10 @@ function textsOf({ packages, package_manager, other_packages }: SystemdServices)
 }
 
 export class SystemdSteps extends HostSteps {
-  constructor(rebuild: Rebuild) {
-    super(rebuild, systemdScripts(rebuild), textsOf(servicesOf(rebuild.snapshot)));
+  protected readonly accountsScriptDoes: string = 'pauses the units, and creates the accounts';
+
+  constructor(rebuild: Rebuild, parts = systemdScripts(rebuild), texts = textsOf(servicesOf(rebuild.snapshot))) {
+    super(rebuild, parts, texts);
   }
 
   load(list: StepList): void {
@@ -35,7 +37,7 @@ export class SystemdSteps extends HostSteps {
     const { images } = procedure.facts.store;
     const extract = this.on('tar', '-xpf', '-', '-C', '/', '--no-wildcards', '--no-unquote', ARGUMENTS, '--');
     const paths = snapshot.images.flatMap(({ names }) => names.slice(0, 1));
-    list.say('The script pauses the units, and creates the accounts. An account gets another id if its own is taken.');
+    list.say(`The script ${this.accountsScriptDoes}. An account gets another id if its own is taken.`);
     list.run(this.script('accounts.sh', this.scripts.accounts));
     if (paths.length === 0) return;
     list.say(`install_programs extracts ${joinWithAnd(paths)} from the kit with tar.`, KEEPS_FILES);

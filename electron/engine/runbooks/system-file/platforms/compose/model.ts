@@ -12,6 +12,14 @@ export const COMPOSE_MODEL: PlatformModel<SettingsOf<'compose'>, ComposeProject>
   hasAliases: true,
   requiresImages: true,
   nameOf: ({ compose }) => compose,
+  requirementsOf: ({ engine, engine_version: version, volumes }) => ({
+    Software: [
+      `${engine === 'docker' ? 'Docker with the Compose plugin' : 'Podman with podman-compose'}${version === '' ? '' : ` (production: ${version})`}`,
+    ],
+    'Network storage': volumes.flatMap(({ name, remote }) =>
+      remote === undefined ? [] : `volume ${name} (${remote})`,
+    ),
+  }),
   factsOf: ({ engine, project, folder, files, env_files, networks }) => ({
     definitionFiles: [...files, ...env_files],
     startupPaths: [folder, ...files, ...env_files],

@@ -1,5 +1,5 @@
 /** Describes a namespace to the layers below `platforms/`. */
-import { REBUILD_PARAMS } from '../../../../../contract/rebuild.ts';
+import { CLUSTER_PARAMS, REBUILD_PARAMS } from '../../../../../contract/rebuild.ts';
 import type { KubernetesNamespace } from '../../../../../contract/snapshot.ts';
 import { CLUSTER_VARIABLES } from './cluster-variables.ts';
 import type { PlatformModel, SettingsOf } from '../platform-model.ts';
@@ -13,7 +13,7 @@ export const KUBERNETES_MODEL: PlatformModel<SettingsOf<'kubernetes'>, Kubernete
   hasAliases: false,
   requiresImages: false,
   needsToolImage: true,
-  params: REBUILD_PARAMS,
+  params: { snapshot: REBUILD_PARAMS.snapshot, addresses: REBUILD_PARAMS.addresses, ...CLUSTER_PARAMS },
   passedVariables: CLUSTER_VARIABLES,
   texts: {
     addCertificate: 'Keep it in a Secret of the namespace.',
@@ -22,6 +22,13 @@ export const KUBERNETES_MODEL: PlatformModel<SettingsOf<'kubernetes'>, Kubernete
     withoutImage: 'no stored image',
   },
   nameOf: ({ kubernetes }) => kubernetes,
+  requirementsOf: ({ version, needs }) => ({
+    Software: [`Kubernetes (production: ${version})`, 'an image registry'],
+    'Storage classes': needs.storage_classes,
+    'Ingress classes': needs.ingress_classes,
+    'Custom resources': needs.crds,
+    'Other objects': needs.objects,
+  }),
   factsOf: ({ objects, releases, hosts, platforms, cluster_id, context, namespace, version }) => ({
     definitionFiles: objects.map(({ path }) => path),
     routes: hosts,

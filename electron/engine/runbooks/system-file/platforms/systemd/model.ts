@@ -12,10 +12,17 @@ export const SYSTEMD_MODEL: PlatformModel<SettingsOf<'systemd'>, SystemdServices
   hasAliases: false,
   requiresImages: false,
   nameOf: ({ systemd }) => systemd.join(', '),
-  factsOf({ packages, units }) {
+  requirementsOf: ({ version, packages, other_packages: others }) => ({
+    Software: [`systemd (production: ${version})`],
+    Packages: packages.map(({ name }) => name),
+    'Optional packages': others,
+  }),
+  factsOf({ packages, units, accounts, groups }) {
     const schedulers = units.filter(({ name }) => /\.(?:timer|path)$/u.test(name));
     return {
       packages,
+      accounts,
+      groups,
       sharedServices: units.filter(({ is_packaged }) => is_packaged).map(({ name }) => name),
       alwaysPaused: schedulers.flatMap(({ name, triggers }) => [name, ...triggers]),
     };

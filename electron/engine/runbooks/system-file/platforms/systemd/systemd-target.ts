@@ -1,4 +1,4 @@
-/** Rebuilds systemd services. Installing their packages is the operator's step. */
+/** Rebuilds systemd services. Their packages must be installed first. */
 import type { StepAction } from '../../../../../contract/step.ts';
 import { script } from '../../../../databases/core/load-target.ts';
 import { POSTGRES_OVERRIDES } from '../../../../databases/postgres/packaged.ts';
@@ -56,14 +56,46 @@ const RELEASE = [
 
 const SHOW_STATE = ['for unit; do state=$(systemctl is-active -- "$unit") || true; echo "$unit $state"; done'];
 
-export function systemdTarget(site: RebuildSite): RebuildTarget {
-  const action = (title: string, name: string, command: readonly string[], input: string): StepAction => ({
+const PROGRAMS = "each program's path on one line, then its layer from {{data_dir}}/snapshots/images";
+
+const actionsOn =
+  (site: RebuildSite) =>
+  (title: string, name: string, command: readonly string[], input: string): StepAction => ({
     title,
     run: site.there(command, true),
     by_hand: `The input is ${input}.`,
     ...task(`systemd-${name}`),
   });
-  const programs = "each program's path on one line, then its layer from {{data_dir}}/snapshots/images";
+
+/** Creates the accounts, and extracts the programs that no package owns. Neither needs systemd. */
+export function installPrograms(site: RebuildSite): StepAction[] {
+  const action = actionsOn(site);
+  return [
+    {
+      ...action(
+        'Create missing groups',
+        'groups',
+        forEachInput(2, [CREATE_GROUP]),
+        'the name and gid of each group in snapshot.json',
+      ),
+      ...taskCaptures({ [GROUP_MAP]: 'string' }),
+    },
+    {
+      ...action(
+        'Create missing accounts',
+        'accounts',
+        forEachInput(6, [CREATE_ACCOUNT]),
+        'the name, uid, group, other groups, home and shell of each account in snapshot.json. If an id differs on this host, use the new one for all files and data',
+      ),
+      ...taskCaptures({ [USER_MAP]: 'string' }),
+    },
+    keepFiles(site, 'systemd-keep-programs'),
+    action('Extract the programs', 'programs', script([...EXTRACT_PROGRAM, tar()]), PROGRAMS),
+  ];
+}
+
+export function systemdTarget(site: RebuildSite): RebuildTarget {
+  const action = actionsOn(site);
   return {
     describe: () => [],
     loadImages: (which) =>
@@ -76,26 +108,7 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
               withInput([`drop_in=${PAUSE_DROP_IN}`, PAUSE_UNITS]),
               'the units in snapshot.json, except database servers',
             ),
-            {
-              ...action(
-                'Create missing groups',
-                'groups',
-                forEachInput(2, [CREATE_GROUP]),
-                'the name and gid of each group in snapshot.json',
-              ),
-              ...taskCaptures({ [GROUP_MAP]: 'string' }),
-            },
-            {
-              ...action(
-                'Create missing accounts',
-                'accounts',
-                forEachInput(6, [CREATE_ACCOUNT]),
-                'the name, uid, group, other groups, home and shell of each account in snapshot.json. If an id differs on this host, use the new one for all files and data',
-              ),
-              ...taskCaptures({ [USER_MAP]: 'string' }),
-            },
-            keepFiles(site, 'systemd-keep-programs'),
-            action('Extract the programs', 'programs', script([...EXTRACT_PROGRAM, tar()]), programs),
+            ...installPrograms(site),
           ],
     install: () => [
       action(
@@ -132,7 +145,7 @@ export function systemdTarget(site: RebuildSite): RebuildTarget {
         'Put back programs and settings that the backup of their folder lacks',
         'put-back',
         script([...EXTRACT_PROGRAM, tar(' --skip-old-files')]),
-        `${programs}. Skip this if none is inside a data folder`,
+        `${PROGRAMS}. Skip this if none is inside a data folder`,
       ),
       action(
         'Release the units that are not paused',

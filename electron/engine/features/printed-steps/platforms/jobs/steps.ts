@@ -1,0 +1,54 @@
+/** The printed steps that install the jobs of a host on a new server. */
+import { jobsOf, releaseScriptOf } from '../../../../platforms/jobs/paused-state.ts';
+import { JOBS } from '../../../../platforms/jobs/rebuild/tasks.ts';
+import { jobsTarget } from '../../../../runbooks/system-file/platforms/jobs/jobs-target.ts';
+import { NOT_ROOT } from '../../check-script.ts';
+import type { ScriptParts } from '../../host-scripts.ts';
+import type { HostTexts } from '../../host-steps.ts';
+import type { StepList } from '../../printed-step.ts';
+import type { Rebuild } from '../../recorder.ts';
+import { quoteAll, shellScript } from '../../shell-syntax.ts';
+import { systemdScripts } from '../systemd/scripts.ts';
+import { SystemdSteps } from '../systemd/steps.ts';
+
+function textsOf({ snapshot }: Rebuild): HostTexts {
+  const needs = jobsOf(snapshot).flatMap(({ programs, mounts }) => [
+    ...programs.map((program) => program.package ?? program.name),
+    ...mounts.map(({ path, source }) => `${source} mounted at ${path}`),
+  ]);
+  return {
+    software: 'a root login',
+    notes: needs.length === 0 ? [] : [`To be released, the jobs also need: ${[...new Set(needs)].join(', ')}.`],
+    lastInstallScript: 'sets the owners',
+    installOutput: [],
+    startCommand: '',
+    startOutput: [],
+  };
+}
+
+function scriptsOf(rebuild: Rebuild): ScriptParts {
+  return { ...systemdScripts(rebuild), platform: JOBS, target: jobsTarget, softwareTests: () => [NOT_ROOT] };
+}
+
+export class JobSteps extends SystemdSteps {
+  protected override readonly accountsScriptDoes = 'creates the accounts';
+
+  constructor(rebuild: Rebuild) {
+    super(rebuild, scriptsOf(rebuild), textsOf(rebuild));
+  }
+
+  override start(list: StepList): void {
+    const jobs = jobsOf(this.rebuild.snapshot).map(({ name, schedule }) => `${name} (${schedule})`);
+    list.say(`Nothing is started. These jobs stay paused: ${jobs.join(', ')}.`);
+  }
+
+  override compare(list: StepList): void {
+    list.say('The script verifies that each job has its account and files.');
+    list.run(this.statusLine()).expect('One line for each job, which ends with “is installed.”');
+  }
+
+  protected override statusLine(): string {
+    const lines = jobsOf(this.rebuild.snapshot).map(({ name }) => quoteAll(['sh', releaseScriptOf(name), '--verify']));
+    return this.script('status.sh', () => shellScript(lines));
+  }
+}

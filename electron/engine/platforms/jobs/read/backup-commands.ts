@@ -1,0 +1,96 @@
+/** Recognises the commands that write or prune backups. No side effects. */
+import type { HostJob } from '../../../../contract/host-jobs.ts';
+import type { StartedProgram } from '../../../runbooks/format/commands.ts';
+import { readDump, readFileCopy } from '../../../snapshots/inventory/copy-commands.ts';
+import { readArguments } from '../../../snapshots/inventory/read-arguments.ts';
+import { CONTENT_OF, UNKNOWN } from './expand-word.ts';
+
+/** A value that starts with `CONTENT_OF` is in a file. */
+export interface BackupCommand {
+  /** A `dump` is often only the input of the others. */
+  kind: 'repository' | 'copy' | 'dump';
+  destination: string | undefined;
+  password?: string | undefined;
+  mayPrune: boolean;
+}
+
+/** Their destinations and retention are in settings of their own. */
+const CONFIGURED =
+  /^(?:borgmatic|kopia|duplicity|duply|rsnapshot|rdiff-backup|pgbackrest|barman|wal-g|resticprofile|autorestic)$/u;
+const PRUNES = /^(?:forget|prune|delete|compact|rewrite|recreate)$/u;
+const MAX_DESTINATIONS = 3;
+
+const contentOf = (file: string | undefined): string | undefined => file && CONTENT_OF + file;
+const outputOf = (command = ''): string | undefined => contentOf(/^(?:\S*\/)?cat (\S+)$/u.exec(command)?.[1]);
+
+/** @param output The file that the command's output is redirected to. */
+export function readBackupCommand(
+  started: StartedProgram,
+  variables: ReadonlyMap<string, string>,
+  output: string | undefined,
+): BackupCommand | null {
+  const { program, args } = started;
+  const copy = readFileCopy(started);
+  const mayPrune = args.some((word) => PRUNES.test(word));
+  // A script may pass the verb through a function.
+  const isUnclear = copy === null && args.includes(UNKNOWN);
+  if (['restic', 'borg'].includes(program)) {
+    if (copy === null && !mayPrune && !isUnclear && !args.includes('backup') && !args.includes('copy')) return null;
+    const access = program === 'restic' ? resticAccess(args, variables) : borgAccess(copy?.target, variables);
+    return { kind: 'repository', ...access, mayPrune: mayPrune || isUnclear };
+  }
+  if (CONFIGURED.test(program))
+    return { kind: 'repository', destination: undefined, password: variables.get('KOPIA_PASSWORD'), mayPrune: true };
+  if (copy !== null) return { kind: 'copy', destination: copy.target ?? output, mayPrune: true };
+  const dump = readDump(started);
+  return dump && { kind: 'dump', destination: dump.target ?? output, mayPrune: true };
+}
+
+type Access = Pick<BackupCommand, 'destination' | 'password'>;
+
+function resticAccess(args: readonly string[], variables: ReadonlyMap<string, string>): Access {
+  const { option } = readArguments(args, '-r --repo --repository-file -p --password-file --password-command');
+  return {
+    destination:
+      option('-r', '--repo') ??
+      contentOf(option('--repository-file') ?? variables.get('RESTIC_REPOSITORY_FILE')) ??
+      variables.get('RESTIC_REPOSITORY'),
+    password:
+      contentOf(option('-p', '--password-file') ?? variables.get('RESTIC_PASSWORD_FILE')) ??
+      outputOf(option('--password-command') ?? variables.get('RESTIC_PASSWORD_COMMAND')) ??
+      variables.get('RESTIC_PASSWORD'),
+  };
+}
+
+function borgAccess(target: string | undefined, variables: ReadonlyMap<string, string>): Access {
+  return {
+    destination: target || variables.get('BORG_REPO'),
+    password: variables.get('BORG_PASSPHRASE') ?? outputOf(variables.get('BORG_PASSCOMMAND')),
+  };
+}
+
+/** Returns null if the address may still contain credentials, as an rclone connection string does. */
+export function withoutCredentials(address: string): string | null {
+  const scheme = /^(?:[a-z\d+]+:){0,2}\/\/|^sftp:/u.exec(address)?.[0] ?? '';
+  const rest = address.slice(Math.max(scheme.length, address.lastIndexOf('@') + 1)).replace(/\?.*/su, '');
+  return /[=\n]/u.test(rest) || !/[/:]/u.test(scheme + rest) ? null : (scheme + rest).slice(0, 200);
+}
+
+/** @param isOpaque The job also runs code that was not understood. */
+export function describeBackup(
+  name: string,
+  commands: readonly BackupCommand[],
+  { isOpaque, secrets }: { isOpaque: boolean; secrets: readonly string[] },
+): HostJob['backup'] {
+  if (commands.length === 0) return /backup/iu.test(name) ? { destinations: [], may_prune: true } : null;
+  const final = commands.every(({ kind }) => kind === 'dump')
+    ? commands
+    : commands.filter(({ kind }) => kind !== 'dump');
+  const destinations = final
+    .flatMap(({ destination = '' }) => withoutCredentials(destination) ?? [])
+    .filter((address) => !address.startsWith(UNKNOWN) && !secrets.some((secret) => address.includes(secret)));
+  return {
+    destinations: [...new Set(destinations)].slice(0, MAX_DESTINATIONS),
+    may_prune: isOpaque || final.some(({ mayPrune }) => mayPrune),
+  };
+}

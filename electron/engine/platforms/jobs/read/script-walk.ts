@@ -1,0 +1,307 @@
+/** Follows a job's command through its scripts without running them, and notes how each path is used. */
+import { posix } from 'node:path';
+import { readShell, type ShellCommand } from '../../../base/shell/read-shell.ts';
+import {
+  ASSIGNMENT,
+  inlineShellScript,
+  isLocalWrapper,
+  isShell,
+  programsStartedBy,
+  type StartedProgram,
+} from '../../../runbooks/format/commands.ts';
+import { readFileCopy } from '../../../snapshots/inventory/copy-commands.ts';
+import { VOLATILE } from '../../systemd/read/operating-system.ts';
+import { pathsIn } from '../../systemd/read/references.ts';
+import { type BackupCommand, readBackupCommand } from './backup-commands.ts';
+import { conventionalSettingsOf, defaultSettingsOf, SSH_SETTINGS, writtenBy } from './command-paths.ts';
+import { CONTENT_OF, expandWord, UNKNOWN } from './expand-word.ts';
+import { entryOf, type JobHost } from './job-host.ts';
+import type { ListedJob } from './listed-job.ts';
+
+/**
+ * - `program` is executed, and `settings` are certainly read.
+ * - `argument` is passed to a command on the host. A `mention` is anywhere else in a text.
+ * - `output` is written, `source` is backed up, and `repository` receives the backups.
+ */
+export type PathUse = 'program' | 'settings' | 'argument' | 'mention' | 'output' | 'source' | 'repository';
+
+interface Shell {
+  file: string;
+  folder: string;
+  variables: Map<string, string>;
+  depth: number;
+}
+
+export const INTERPRETER = /^(?:python|php|perl|ruby|node|java)(?=[\d.]*$)/u;
+export const SEARCH_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/snap/bin'];
+const DECLARES = /^(?:export|local|readonly|declare|typeset)$/u;
+const BUILT_IN = /^(?:[.:[]|source|cd|set|unset|exit|return|echo|printf|test|true|false|read|shift|trap|eval|exec)$/u;
+const OVER_SSH = /^(?:ssh:|sftp:|(?!(?:rest|s3|b2|gs|azure|swift|rclone):)[\w.@-]+:(?!\/\/))/u;
+const LIMITS = { depth: 8, commands: 20_000, paths: 3_000 };
+
+export class ScriptWalk {
+  readonly paths = new Map<string, Set<PathUse>>();
+  readonly backups: (BackupCommand & { passwordIn: string })[] = [];
+  readonly assignments: { name: string; value: string; file: string }[] = [];
+  /** The scripts that are not shell code, with their interpreter and working directory. */
+  readonly foreignScripts = new Map<string, { language: string; folder: string }>();
+  readonly users = new Set<string>();
+  /** The files that load something from a path that is only known at run time. */
+  readonly unresolved = new Set<string>();
+  isTruncated = false;
+  readonly #on: JobHost;
+  readonly #isExcluded: (path: string) => boolean;
+  readonly #followed = new Set<string>();
+  #commands = 0;
+
+  constructor(on: JobHost, isExcluded: (path: string) => boolean) {
+    this.#on = on;
+    this.#isExcluded = isExcluded;
+  }
+
+  async run(job: ListedJob): Promise<void> {
+    const shell: Shell = { file: job.file, folder: '/', variables: new Map(), depth: 0 };
+    await this.#logIn(shell, job.user);
+    for (const [name, value] of Object.entries(job.variables)) this.#assign(shell, `${name}=${value}`);
+    shell.folder = job.folder ?? shell.variables.get('HOME') ?? '/';
+    this.#note(shell, 'argument', [shell.folder]);
+    this.#note(shell, 'settings', job.settings);
+    for (const command of job.commands) await this.#readScript(shell, command);
+  }
+
+  pathsUsedAs(use: PathUse): string[] {
+    return [...this.paths].flatMap(([path, uses]) => (uses.has(use) ? [path] : []));
+  }
+
+  add(path: string, use: PathUse): void {
+    if (VOLATILE.test(path) || this.#isExcluded(path)) return;
+    if (this.paths.size >= LIMITS.paths) this.isTruncated = true;
+    else this.paths.set(path, (this.paths.get(path) ?? new Set<PathUse>()).add(use));
+  }
+
+  /** A name with a pattern or an unknown part stands for its folder. */
+  #note(shell: Shell, use: PathUse, words: readonly string[]): void {
+    for (const path of words.flatMap((word) => pathOf(shell, word) ?? [])) {
+      const known = path.replace(/\/[^/]*[…*?{].*/su, '') || '/';
+      this.add(known, known !== path && (use === 'program' || use === 'settings') ? 'argument' : use);
+    }
+  }
+
+  async #logIn(shell: Shell, user: string): Promise<void> {
+    const { stdout } = await this.#on.host.ask('accounts', [user]);
+    this.users.add(user);
+    shell.variables.set('HOME', stdout.toString().split(':')[3] ?? '/');
+    shell.variables.set('USER', user);
+  }
+
+  #assign(shell: Shell, word: string): void {
+    const [name = '', value = ''] = word.split(/=(.*)/su);
+    shell.variables.set(name, value);
+    if (!value.includes(UNKNOWN)) this.assignments.push({ name, value, file: shell.file });
+    if (name !== 'PATH') this.#note(shell, 'mention', [...pathsIn(value), ...(value.match(/~\/\S+/gu) ?? [])]);
+  }
+
+  async #readScript(shell: Shell, script: string): Promise<void> {
+    if (shell.depth > LIMITS.depth) return;
+    this.#note(shell, 'mention', pathsIn(script));
+    // Looking up all commands at once saves a search of the package database for each.
+    const named = [...readShell(script)].flatMap(({ words }) =>
+      /^[\w/.-]+$/u.test(words[0] ?? '') ? words.slice(0, 1) : [],
+    );
+    await this.#on.tracer.trace([...new Set(named)].slice(0, 200).flatMap((word) => locationsOf(shell, word)));
+    for (const command of readShell(script, ({ text }) => expandWord(text, shell.variables))) {
+      this.#commands += 1;
+      this.isTruncated ||= this.#commands > LIMITS.commands;
+      if (this.isTruncated) return;
+      // A `cd` inside `$( )` does not move the script.
+      await this.#readCommand(command.found === 'nested' ? { ...shell } : shell, command);
+    }
+  }
+
+  async #readCommand(outer: Shell, { words: written, files = [], output }: ShellCommand): Promise<void> {
+    for (const { path, isWritten } of files) this.#note(outer, isWritten ? 'output' : 'argument', [path]);
+    const values = new Set(outer.variables.values());
+    // A variable may hold a command, or a list of options or paths.
+    const words = written.flatMap((word, index) =>
+      values.has(word) && (index === 0 || /^-|\s[-/]/u.test(word)) ? word.trim().split(/\s+/u) : word,
+    );
+    const assignments = words.filter((word) => ASSIGNMENT.test(word));
+    for (const word of assignments) this.#assign(outer, word);
+    if (assignments.length === words.length || DECLARES.test(words[0] ?? '')) return;
+    const all = programsStartedBy(words);
+    let shell = outer;
+    for (const [index, started] of all.entries()) {
+      await this.#readBackup(shell, started, output ?? undefined);
+      if (!started.inside.every(isLocalWrapper)) continue;
+      const user = userOf(started);
+      if (user !== undefined) {
+        shell = subshell(shell);
+        await this.#logIn(shell, user);
+      }
+      const inline = inlineScriptOf(started);
+      if (inline !== null) return this.#readScript(subshell(shell), inline);
+      // The arguments of a wrapper end where its command starts.
+      const args = words.slice(started.index + 1, Math.max(started.index + 1, all[index + 1]?.index ?? Infinity));
+      await this.#readProgram(shell, words[started.index] ?? '', { ...started, args });
+    }
+  }
+
+  async #readBackup(shell: Shell, started: StartedProgram, output: string | undefined): Promise<void> {
+    const backup = readBackupCommand(started, shell.variables, output);
+    if (backup === null) return;
+    const { value: address = '' } = await this.#valueOf(shell, backup.destination);
+    const { value: password, file: passwordIn } = await this.#valueOf(shell, backup.password);
+    const local = address.includes(':') ? null : pathOf(shell, address);
+    this.backups.push({ ...backup, destination: local ?? address, password, passwordIn });
+    if (local !== null && backup.kind === 'repository') this.#note(shell, 'repository', [local]);
+    if (OVER_SSH.test(address) && started.program !== 'rclone') this.#note(shell, 'settings', SSH_SETTINGS);
+    this.#note(shell, 'settings', defaultSettingsOf(address.split(':')[0] ?? ''));
+    if (address.startsWith('rclone:')) await this.#execute(shell, 'rclone', []);
+  }
+
+  async #valueOf(shell: Shell, written: string | undefined): Promise<{ value: string | undefined; file: string }> {
+    const path = written?.startsWith(CONTENT_OF) === true ? pathOf(shell, written.slice(CONTENT_OF.length)) : null;
+    if (path === null)
+      return { value: written, file: this.assignments.findLast(({ value }) => value === written)?.file ?? shell.file };
+    this.add(path, 'settings');
+    return { value: (await this.#text(path))?.trim(), file: path };
+  }
+
+  async #readProgram(shell: Shell, word: string, started: StartedProgram): Promise<void> {
+    const { program, args } = started;
+    if (program === 'echo' || program === 'printf') return;
+    const sources = readFileCopy(started)?.sources ?? [];
+    const outputs = writtenBy(started);
+    const others = args.filter((arg) => !sources.includes(arg) && !outputs.includes(arg));
+    this.#note(shell, 'source', sources);
+    this.#note(shell, 'output', outputs);
+    this.#note(shell, 'argument', others.flatMap(pathsInArgument));
+    const [first = ''] = operandsOf(args);
+    if (program === 'cd' || program === 'pushd') {
+      this.#note(shell, 'argument', [first]);
+      shell.folder = pathOf(shell, first || '~') ?? shell.folder;
+    }
+    if (word === '.' || word === 'source') return this.#source(shell, first);
+    if (BUILT_IN.test(word)) return;
+    this.#note(shell, 'settings', defaultSettingsOf(program));
+    const isFound = await this.#execute(shell, word, args);
+    if (isFound || shell.depth <= 1) this.#note(shell, 'mention', conventionalSettingsOf(program));
+    if (others.includes(first)) await this.#followOperand(shell, started);
+  }
+
+  async #followOperand(shell: Shell, { program, args }: StartedProgram): Promise<void> {
+    const [first = '', ...rest] = operandsOf(args);
+    const path = pathOf(shell, first);
+    if (path === null) return;
+    if (isShell(program) || INTERPRETER.test(program)) {
+      const module = args.includes('-m') ? posix.join(shell.folder, first.replaceAll('.', '/')) : null;
+      for (const script of module === null ? [path] : [`${module}.py`, `${module}/__main__.py`])
+        await this.#follow(shell, script, rest, program);
+    }
+    // A wrapper that is not known by name, such as chronic, takes its command as an argument.
+    const mode = first.includes('/') ? entryOf(await this.#on.trace(path))?.mode : 0;
+    if (((mode ?? 0) & 0o100) !== 0) await this.#follow(shell, path, rest);
+    if (program === 'run-parts')
+      for (const entry of (await this.#on.files.list(path, 1)).entries) await this.#follow(shell, entry.path, []);
+  }
+
+  async #source(shell: Shell, word: string): Promise<void> {
+    const path = pathOf(shell, word);
+    if (path === null || path.includes(UNKNOWN)) return void this.unresolved.add(shell.file);
+    const isPackaged = (await this.#on.trace(path)).package !== null;
+    // The login scripts of the distribution and of a virtual environment only set up the search path.
+    if (path.endsWith('/bin/activate')) return void shell.variables.set('PATH', posix.dirname(path));
+    if (path === '/etc/profile' || (isPackaged && !path.startsWith('/etc/'))) return;
+    this.add(path, 'settings');
+    await this.#readScript({ ...shell, file: path, depth: shell.depth + 1 }, (await this.#text(path)) ?? '');
+  }
+
+  /** Returns false for a function, or a program that the host does not have. */
+  async #execute(shell: Shell, word: string, args: readonly string[]): Promise<boolean> {
+    if (word.includes(UNKNOWN) && word.includes('/')) this.unresolved.add(shell.file);
+    const locations = locationsOf(shell, word);
+    const traceOf = await this.#on.tracer.trace(locations);
+    const path = locations.find((location) => {
+      const { target } = traceOf(location);
+      return 'fault' in target ? target.fault === 'denied' : target.kind === 'file';
+    });
+    if (path === undefined) return false;
+    this.add(path, 'program');
+    await this.#follow(shell, path, args);
+    return true;
+  }
+
+  /** @param interpreter Overrides the script's first line. */
+  async #follow(outer: Shell, path: string, args: readonly string[], interpreter?: string): Promise<void> {
+    const trace = await this.#on.trace(path);
+    const entry = entryOf(trace);
+    const call = JSON.stringify([path, args]);
+    if (entry?.kind !== 'file' || this.#followed.has(call)) return;
+    this.#followed.add(call);
+    this.add(path, 'program');
+    const text = trace.package === null && !isContainerEngine(path) ? await this.#text(path) : null;
+    if (text === null) return;
+    const shell = { ...subshell(outer), file: entry.path };
+    const shebang = /^#!(.*)/u.exec(text)?.[1]?.trim().split(/\s+/u) ?? [];
+    const runner = interpreter ?? shebang.find((word) => !/^-|\/env$/u.test(word)) ?? 'sh';
+    if (interpreter === undefined) await this.#execute(shell, runner, []);
+    if (!isShell(posix.basename(runner))) {
+      this.foreignScripts.set(entry.path, { language: posix.basename(runner), folder: shell.folder });
+      return this.#note(shell, 'argument', pathsIn(text));
+    }
+    for (let index = 1; index <= 9; index += 1) shell.variables.delete(String(index));
+    for (const [index, value] of [entry.path, ...args].entries()) shell.variables.set(String(index), value);
+    shell.variables.set('BASH_SOURCE', entry.path);
+    await this.#readScript(shell, text);
+  }
+
+  async #text(path: string): Promise<string | null> {
+    return this.#isExcluded(path) || VOLATILE.test(path) ? null : this.#on.text(path);
+  }
+}
+
+/** A new server brings its own engine, however the old one got it. */
+export const isContainerEngine = (path: string): boolean => /\/(?:docker|podman)$/u.test(path);
+
+const subshell = (shell: Shell): Shell => ({ ...shell, variables: new Map(shell.variables), depth: shell.depth + 1 });
+
+const operandsOf = (args: readonly string[]): string[] =>
+  args.filter((arg) => !arg.startsWith('-') && !arg.includes('='));
+
+function pathOf({ folder, variables }: Shell, word: string): string | null {
+  if (!/^[\p{L}\w/.~][^\n\0]{0,1000}$/u.test(word) || /^[^/]*:/u.test(word)) return null;
+  return posix.resolve(
+    '/',
+    folder,
+    word.replace(/^~(?=\/|$)/u, () => variables.get('HOME') ?? '/'),
+  );
+}
+
+function locationsOf(shell: Shell, word: string): string[] {
+  if (word.includes('/')) return [pathOf(shell, word)].filter((path) => path !== null);
+  if (!/^\w[\w.+-]*$/u.test(word) || BUILT_IN.test(word)) return [];
+  const own = (shell.variables.get('PATH') ?? '').split(':').filter((folder) => folder.startsWith('/'));
+  return [...new Set([...own.slice(0, 20), ...SEARCH_PATH])].map((folder) => posix.join(folder, word));
+}
+
+/** A bare word is more often a subcommand than a file. */
+function pathsInArgument(argument: string): string[] {
+  const value = argument.replace(/^-[\w-]*=|^@/u, '');
+  return [...(/[./]/u.test(value) ? [value] : []), ...(value.includes(UNKNOWN) ? [] : pathsIn(value))];
+}
+
+function userOf({ program, args }: StartedProgram): string | undefined {
+  if (!['sudo', 'su', 'runuser'].includes(program)) return undefined;
+  const at = args.slice(0, 3).findIndex((word) => /^(?:-[a-zA-Z]*u|--user)$/u.test(word));
+  if (at >= 0) return args[at + 1];
+  return program === 'sudo'
+    ? 'root'
+    : args.find((word, index) => /^\w[\w.-]*$/u.test(word) && args[index - 1] !== '-c');
+}
+
+function inlineScriptOf({ program, args }: StartedProgram): string | null {
+  if (program === 'eval' || program === 'trap') return program === 'eval' ? args.join(' ') : (args[0] ?? null);
+  const takesScript = program === 'flock' || (program === 'runuser' && !args.includes('-u'));
+  const operands = args.slice(0, args.indexOf('-c')).filter((word) => !/^[-\d]/u.test(word));
+  return inlineShellScript(takesScript && operands.length <= 1 ? 'su' : program, args);
+}

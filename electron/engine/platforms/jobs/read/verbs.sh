@@ -1,0 +1,40 @@
+#!/bin/sh
+# The read script's requests for the jobs of a host. They follow those for systemd services.
+# shellcheck disable=SC2154 # The read script's other parts set the variables.
+
+# Lists the crontabs, the periodic scripts, and the records of paused jobs.
+do_job_files() {
+  for path; do
+    allow "$path"
+    [ ! -e "$path" ] || find -H "$path" -maxdepth 1 ! -type d -exec stat -c "$entry" {} +
+  done
+}
+
+# Prints the enabled timers of the accounts' own systemd instances.
+do_user_timers() {
+  set +f
+  for link in /root/.config/systemd/user/*.wants/*.timer /home/*/.config/systemd/user/*.wants/*.timer; do
+    [ ! -e "$link" ] || printf '%s\n' "$link"
+  done
+}
+
+# Prints the source, mount point and type of each network file system. One in /etc/fstab may only be mounted by a job.
+do_network_mounts() {
+  cat /etc/fstab /proc/mounts 2>/dev/null | awk '
+    $1 !~ /^#/ && $2 != "/" && $3 ~ /^(nfs4?|cifs|smb3|ceph|davfs|(fuse\.)?(glusterfs|sshfs|rclone|s3fs|gcsfuse))$/ {
+      print $1, $2, $3
+    }'
+}
+
+# Lists the code, settings and library folders around a script. Arguments: FOLDER NAME_PATTERN...
+do_job_code() {
+  allow "$1"
+  folder=$1
+  shift
+  libraries=$(any_name node_modules vendor venv .venv)
+  # shellcheck disable=SC2046,SC2086 # Both are lists of arguments.
+  find "$folder" -xdev -mindepth 1 -maxdepth 6 -type d $libraries -prune -print0 \
+    -o -type d $(any_name '.*' site-packages cache tmp uploads data storage) -prune \
+    -o -type f \( $(any_name "$@") -o -path '*/templates/*' \) -print0 |
+    head -c "$listing_bytes" | xargs -0 -r stat -c "$entry"
+}

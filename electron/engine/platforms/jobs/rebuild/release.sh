@@ -1,0 +1,116 @@
+#!/bin/sh
+# Releases one paused job. With --verify, it only tests that the job's account and files are installed.
+# With --force, it releases the job although the server lacks something.
+# shellcheck disable=SC2154 # installed-files.ts sets the variables. Each list has one item on a line.
+set -ef
+umask 022
+PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin:/snap/bin
+IFS='
+'
+is_complete=yes
+
+lacks() {
+  printf '%s\n' "$1" >&2
+  is_complete=
+}
+
+exists() {
+  [ -e "$1" ] || [ -h "$1" ]
+}
+
+# A container's own cron is in another PID namespace.
+cron_runs() (
+  set +f
+  grep -lxE 'crond?' /proc/[0-9]*/comm 2>/dev/null | while read -r name; do
+    [ "$(readlink "${name%/*}/ns/pid")" != "$(readlink /proc/self/ns/pid)" ] || echo running
+  done | grep -q .
+)
+
+start_cron() {
+  for service in cron crond; do
+    if systemctl enable --now "$service" || service "$service" start; then return; fi
+  done </dev/null >/dev/null 2>&1
+  return 1
+}
+
+without_pause() {
+  LC_ALL=C awk -v mark="$mark " 'index($0, mark) == 1 { $0 = substr($0, length(mark) + 1) } 1'
+}
+
+release_line() {
+  if [ -n "$owner" ] && crontab -u "$owner" -l 2>/dev/null | grep -qF -- "$mark "; then
+    crontab -u "$owner" -l | without_pause >"$draft"
+  elif grep -qF -- "$mark " "$file"; then
+    without_pause <"$file" >"$draft"
+  else
+    [ -f "$file" ]
+    return
+  fi
+  if [ -n "$owner" ]; then
+    crontab -u "$owner" - <"$draft"
+  else
+    cat "$draft" >"$file"
+    touch "${file%/*}"
+  fi
+  rm "$draft"
+}
+
+[ -z "$account" ] || id -- "$account" >/dev/null 2>&1 || lacks "The account $account does not exist."
+exists "$file" || exists "$paused_file" || lacks "$file is missing."
+for path in $files; do
+  exists "$path" || exists "$copies$path" || lacks "$path is missing."
+done
+if [ "$1" = --verify ]; then
+  [ -n "$is_complete" ]
+  echo "The job $job is installed."
+  exit
+fi
+
+for need in $programs; do
+  program=${need%%	*}
+  case $program in
+    /*) [ -e "$program" ] ;;
+    *) command -v -- "$program" >/dev/null ;;
+  esac || lacks "$program is not installed. ${need#*	}"
+done
+for path in $mounts; do
+  { findmnt --mountpoint "$path" || findmnt --fstab --mountpoint "$path"; } >/dev/null ||
+    lacks "Nothing is mounted at $path. Mount the network storage there."
+done
+if [ "$kind" = timer ]; then
+  [ -d /run/systemd/system ] || lacks 'The server does not run systemd.'
+elif [ -n "$is_complete" ]; then
+  cron_runs || start_cron || lacks 'cron is not running, and could not be started.'
+fi
+if [ -z "$is_complete" ] && [ "$1" != --force ]; then
+  echo "The job $job stays paused. To release it anyway, run: sh $0 --force" >&2
+  exit 1
+fi
+
+# Two jobs of one crontab may be released at the same time.
+exec 9>"$draft.lock"
+! command -v flock >/dev/null || flock 9
+
+for path in $files; do
+  exists "$copies$path" || continue
+  if ! exists "$path"; then
+    mkdir -p -- "${path%/*}/"
+    cp -pP -- "$copies$path" "$path"
+  elif [ ! -h "$path" ] && ! cmp -s -- "$copies$path" "$path"; then
+    printf '%s\n' "Warning: $path came back with another system, and differs from the job's copy in $copies."
+  fi
+done
+for path in $destinations; do
+  [ -e "$path" ] || printf '%s\n' "Warning: the backup destination $path does not exist on this server yet."
+done
+
+case $kind in
+  crontab) release_line ;;
+  periodic) ! exists "$paused_file" || mv -f -- "$paused_file" "$file" ;;
+  timer)
+    systemctl daemon-reload
+    systemctl enable --now -- "$unit"
+    ;;
+esac
+rm -f -- "$record"
+echo "The job $job is released."

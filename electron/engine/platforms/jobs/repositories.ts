@@ -1,0 +1,14 @@
+/** The passwords with which the backup jobs of a host open their repositories. */
+import type { Reading } from '../../snapshots/store/source.ts';
+import { jobsOf } from './paused-state.ts';
+
+export const passwordSecretOf = (job: string, index: number): string =>
+  `${job}/repository password${index === 0 ? '' : ` ${index + 1}`}`;
+
+export function listRepositoryPasswords({ deployment, values }: Reading): { job: string; password: string }[] {
+  return jobsOf(deployment).flatMap(({ name: job }) =>
+    Object.entries(values.secrets)
+      .filter(([name]) => name.startsWith(passwordSecretOf(job, 0)))
+      .map(([, { value }]) => ({ job, password: value })),
+  );
+}

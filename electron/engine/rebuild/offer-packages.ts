@@ -1,0 +1,43 @@
+/** Finds out which of the missing packages a target can install. Changes nothing. */
+import { INSTALL_PACKAGES, isConsented } from '../../contract/package-offer.ts';
+import { shellCommand } from '../../contract/quoting.ts';
+import type { RebuildCheck, RebuildFinding } from '../../contract/rebuild.ts';
+import { joinWithAnd } from '../../contract/wording.ts';
+import { scriptFile } from '../base/shell/script-file.ts';
+import { isPackageName } from '../snapshots/store/packages.ts';
+import { passed } from './findings.ts';
+import { HostFacts } from './host-facts.ts';
+import type { CheckRequest } from './platform.ts';
+
+const FUNCTIONS = scriptFile(new URL('./packages.sh', import.meta.url));
+const HOW_TO_CONSENT = `The recovery installs it if you accept the offer, or answer "${INSTALL_PACKAGES}: true". Otherwise:`;
+
+/** The braces make the shell read the whole script before a package can consume its input. */
+export function packageScript(
+  call: 'list_installable' | 'install_packages',
+  names: readonly string[],
+): { bytes: Buffer } {
+  return { bytes: Buffer.from(['{', FUNCTIONS, shellCommand([call, ...names]), '} </dev/null\n'].join('\n')) };
+}
+
+export async function offerPackages(
+  { run, isLive, isPreflight, values }: Pick<CheckRequest, 'run' | 'isLive' | 'isPreflight' | 'values'>,
+  facts: HostFacts,
+  findings: readonly RebuildFinding[],
+): Promise<Pick<RebuildCheck, 'findings' | 'installable'>> {
+  const missing = [...new Set(findings.flatMap(({ packages = [] }) => packages))].filter(isPackageName);
+  if (!isLive || !facts.isRoot || missing.length === 0) return { findings: [...findings] };
+  const { stdout } = await run(packageScript('list_installable', missing));
+  const available = new HostFacts(stdout).all('installable').flat();
+  const withOffer = (finding: RebuildFinding): RebuildFinding => {
+    const { packages, fix } = finding;
+    if (packages?.every((name) => available.includes(name)) !== true) return finding;
+    if (!packages.every((name) => isConsented(name, values[INSTALL_PACKAGES])))
+      return finding.outcome === 'fail' ? { ...finding, fix: `${HOW_TO_CONSENT} ${fix ?? ''}` } : finding;
+    const names = joinWithAnd(packages);
+    return isPreflight === true
+      ? passed('software', `${names} will be installed.`, `${names} to be installed`)
+      : finding;
+  };
+  return { findings: findings.map(withOffer), installable: missing.filter((name) => available.includes(name)) };
+}
