@@ -128,6 +128,12 @@ export const COMMANDS: readonly CommandRow[] = [
     load: async () => (await import('./commands/incident.ts')).incidentCommand(),
   },
   {
+    name: 'normal',
+    group: 'Recover:',
+    summary: 'release paused jobs, and protect the new site',
+    load: async () => (await import('./commands/normal.ts')).normalCommand(),
+  },
+  {
     name: 'service-status',
     group: 'Recover:',
     summary: 'show or set which services are down',

@@ -22,6 +22,7 @@ const SIGNS: Readonly<Record<RowStatus, readonly [Colour, string]>> = {
   'at-risk': ['amber', '!'],
   accepted: ['dim', '◇'],
   'not-compared': ['amber', '?'],
+  expected: ['dim', '–'],
   fine: ['green', '✓'],
 };
 

@@ -1,35 +1,72 @@
-/** Prints the systems of an incident with their state. */
-import type { IncidentMember, IncidentView } from '../contract/incident-view.ts';
+/** Prints the systems of an incident with their state, and its result once it has ended. */
+import { hasEnded, type IncidentMember, type IncidentView } from '../contract/incident-view.ts';
 import { formatDuration, formatUtcDateTime, formatUtcTime, pluralize } from '../contract/wording.ts';
 import type { Colour, Terminal } from './terminal.ts';
+import { judgeIncident } from '../contract/incident-outcome.ts';
+import type { Assessment } from '../contract/incident-summary.ts';
+import { describeFigures, describeOutage } from '../contract/outage-words.ts';
+import type { ReportReader } from '../engine/data-folder/open/read-reports.ts';
+import type { SiteJournal } from '../engine/recovery/incident/new-sites.ts';
+import { printNormalList } from './normal-text.ts';
+import { printOutcome } from './run-text.ts';
+import type { Session } from './session.ts';
 
-export function printIncident(terminal: Terminal, incident: IncidentView): void {
-  terminal.document({ incident });
+export function printIncident(
+  output: Pick<Session, 'terminal' | 'command'>,
+  { reports, journal }: { reports: Pick<ReportReader, 'summaryOfIncident'>; journal: SiteJournal },
+  incident: IncidentView,
+): void {
+  const { terminal } = output;
   const { title, id, mode, state, outage_at, members, total, critical } = incident;
-  terminal.line(terminal.paint('bold', `${title}${state === 'closed' ? ' (closed)' : ''}`));
-  terminal.line(`${id}, ${mode}, started ${formatUtcDateTime(outage_at)}`);
-  for (const member of members) terminal.line(memberLine(terminal, member));
+  const summary = reports.summaryOfIncident(id);
+  const outcome = hasEnded(incident) ? judgeIncident(summary) : undefined;
+  terminal.document({ incident, outcome });
+  terminal.line(terminal.paint('bold', title));
+  terminal.line(`${id}, ${mode}, ${state}, started ${formatUtcDateTime(outage_at)}`);
+  for (const member of members) {
+    const result = summary.systems.find(({ system }) => system === member.system);
+    terminal.line(memberLine(terminal, member, result?.assessment));
+  }
   if (members.length === 0) terminal.line('This incident has no systems yet. To add one, run: blackstart incident add');
-  else terminal.line(totalLine(total));
+  else if (outcome === undefined) terminal.line(totalLine(total));
   for (const { system, from, to, measured, why } of critical)
     terminal.line(
       `  ${system}: recovery ${measured ? 'ran' : 'expected'} from ${formatUtcTime(from)} to ${formatUtcTime(to)} UTC. ${why}`,
     );
+  if (outcome !== undefined) {
+    terminal.line('');
+    printOutcome(terminal, outcome);
+    terminal.line(...describeFigures({ figures: describeOutage(summary).figures, systems: [] }));
+  }
+  printNormalList(output, journal, id);
 }
 
-const STATE_STYLES: Readonly<Record<IncidentMember['state'], { sign: string; colour: Colour; word: string }>> = {
+const STATE_STYLES: Readonly<
+  Record<IncidentMember['state'] | Assessment['result'] | 'warning', { sign: string; colour: Colour; word: string }>
+> = {
   recovered: { sign: '●', colour: 'green', word: 'recovered' },
+  warning: { sign: '!', colour: 'amber', word: 'recovered with warnings' },
+  unverified: { sign: '?', colour: 'amber', word: 'not verified' },
+  failed: { sign: '✕', colour: 'red', word: 'failed' },
+  down: { sign: '✕', colour: 'red', word: 'not recovered' },
   open: { sign: '▶', colour: 'blue', word: 'in progress' },
   ready: { sign: '○', colour: 'amber', word: 'ready' },
   blocked: { sign: '‖', colour: 'dim', word: 'waiting' },
   ended: { sign: '✕', colour: 'red', word: 'ended, not recovered' },
 };
 
+function styleOf(state: IncidentMember['state'], assessment: Assessment | undefined): keyof typeof STATE_STYLES {
+  if (state !== 'recovered' || assessment === undefined) return state;
+  return assessment.result === 'recovered' && assessment.warnings.length > 0 ? 'warning' : assessment.result;
+}
+
 function memberLine(
   terminal: Terminal,
-  { system, runbook, state, lacking, achieved_s, met, target_s, forecast_at, run }: IncidentMember,
+  { system, runbook, state, lacking, achieved_s, met: isInTime, target_s, forecast_at, run }: IncidentMember,
+  assessment: Assessment | undefined,
 ): string {
-  const { sign, colour, word } = STATE_STYLES[state];
+  const { sign, colour, word } = STATE_STYLES[styleOf(state, assessment)];
+  const met = isInTime === true && assessment?.is_timed === false ? null : isInTime;
   const target =
     target_s === null ? '' : `, RTO ${formatDuration(target_s)}${met === null ? '' : met ? ' met' : ' missed'}`;
   const when =
@@ -42,8 +79,6 @@ function memberLine(
   return `${terminal.paint(colour, `${sign} ${word}`)} ${system}: ${runbook}${when}${target}${lacking.length === 0 ? '' : `, waiting for ${lacking.join(', ')}`}${run === null ? '' : `, run ${run.id}`}${step}`;
 }
 
-function totalLine({ achieved_s, forecast_s, recovered, of, met }: IncidentView['total']): string {
-  if (achieved_s !== null)
-    return `${pluralize(of, 'system', 'systems')} recovered in ${formatDuration(achieved_s)}${met === null ? '' : met ? '; all RTOs were met' : '; not all RTOs were met'}.`;
+function totalLine({ forecast_s, recovered, of }: IncidentView['total']): string {
   return `${recovered} of ${pluralize(of, 'system', 'systems')} recovered${forecast_s === null ? '' : `; full recovery expected ${formatDuration(forecast_s)} after the incident start`}.`;
 }

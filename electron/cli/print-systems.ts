@@ -1,6 +1,6 @@
 /** Prints the state of all systems, as on the start page, or of one system. */
 import { addSandboxArgs } from '../contract/add-system.ts';
-import type { HomeView, SystemRow } from '../contract/home.ts';
+import { describeProgress, type HomeView, type SystemRow } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-words.ts';
 import { withParts } from '../engine/audit-log/action-items/runbook-parts.ts';
@@ -159,6 +159,13 @@ function printOutdatedPlan({ terminal, command }: Output, plan: HomeView['plan']
     terminal.line('', terminal.paint('amber', plan.summary), 'To print a new one, run:', `  ${command(['plan'])}`);
 }
 
+function printOpenNormalLists({ terminal, command }: Output, lists: HomeView['normal'] = []): void {
+  for (const list of lists) {
+    const show = `  ${command(['normal', 'list', '--incident', list.incident])}`;
+    terminal.line('', `${terminal.paint('amber', `${describeProgress(list)}.`)} To see what remains, run:`, show);
+  }
+}
+
 function printOpenRuns({ terminal, command }: Output, open: HomeView['open_runs']): void {
   for (const { id, title } of open)
     terminal.line(`\n“${title}” is not finished. To resume, run:`, `  ${command(['resume', id])}`);
@@ -195,6 +202,7 @@ export function printSystems({ terminal, command }: Output, home: JudgedHome): E
     servers: home.servers,
     single_points,
     incidents,
+    normal: home.normal,
     open_runs: open,
     last_tested: home.last_tested ?? null,
     kit: home.kit_status ?? null,
@@ -216,6 +224,7 @@ export function printSystems({ terminal, command }: Output, home: JudgedHome): E
     );
   terminal.line(terminal.paint('bold', headline));
   if (systems.length === 0 || incidents.length > 0 || alarms.length > 0) terminal.line(detail);
+  printOpenNormalLists({ terminal, command }, home.normal);
   printMissingPaths({ terminal, command }, home.missing_paths);
   printInvalidRunbooks({ terminal, command }, home.invalid_runbooks);
   for (const row of systems) {

@@ -19,6 +19,7 @@ import { askToClose } from './run-in-terminal/closing.ts';
 import { printResult, printStages, printVerdict } from './run-text.ts';
 import type { Session } from './session.ts';
 import { isInteractiveSession } from './terminal.ts';
+import { printNormalList } from './normal-text.ts';
 import { formatHandover } from './handover-text.ts';
 import { printRunComparison } from './comparison-text.ts';
 
@@ -134,6 +135,8 @@ function printOutcome(
     }
     printVerdict(terminal, view);
   }
+  if (jsonLines === true || terminal.json) return;
   const handover = formatHandover(folder, view);
-  if (handover.length > 0 && jsonLines !== true && !terminal.json) terminal.line('', ...handover);
+  if (handover.length > 0) terminal.line('', ...handover);
+  if (view.incident !== undefined) printNormalList({ terminal, command }, folder.journal, view.incident.id);
 }

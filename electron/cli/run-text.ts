@@ -4,7 +4,7 @@ import { NOT_ISOLATED } from '../contract/isolation.ts';
 import type { RunDocument, RunStepDocument, RunView, StepStatus } from '../contract/run.ts';
 import { isLineStep, LINE_STATUS_LABELS, linesOfRun, type LineStatus, type RunLine } from '../contract/run/lines.ts';
 import { formatClock, formatDuration, formatUtcDateTime, formatUtcTime, SPELLED_OUT } from '../contract/wording.ts';
-import { judgeRun } from '../contract/run/outcome.ts';
+import { judgeRun, type RunOutcome } from '../contract/run/outcome.ts';
 import { formatForShell } from './own-command.ts';
 import type { Colour, Terminal } from './terminal.ts';
 import { describeOutageCorrection } from '../contract/outage-correction.ts';
@@ -77,6 +77,7 @@ const LINE_MARK: Readonly<Record<LineStatus, readonly [string, Colour]>> = {
   failed: MARK.failed,
   unknown: MARK.unknown,
   done: MARK.succeeded,
+  different: MARK.overridden,
   partial: MARK.overridden,
   simulated: MARK.skipped,
   'not-run': MARK.not_executed,
@@ -140,7 +141,9 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
   const time = recoveryTimeOf(run);
   const met = time === null ? null : isWithinRto(time);
   terminal.line(`Recovery time: ${formatRecoveryTime(time)}; ${compared({ ...rto, met }, SPELLED_OUT.RTO)}`);
-  terminal.line(`Data loss:     ${span(rpo.achieved_s)}; ${compared(rpo, SPELLED_OUT.RPO)}`);
+  terminal.line(
+    `Data loss:     ${rpo.has_no_data ? 'no data' : span(rpo.achieved_s)}; ${compared(rpo, SPELLED_OUT.RPO)}`,
+  );
   if (rpo.has_late_copy) terminal.line(terminal.paint('amber', describeLateBackup(rpo.has_future_copy).warning));
   terminal.line(
     `Time spent: automated ${span(clocks.tool_s)}, manual ${span(clocks.human_s)}, waiting for third parties ${span(clocks.blocked_s)}`,
@@ -158,7 +161,10 @@ const OUTCOME_MARK = { success: MARK.succeeded, warning: MARK.overridden, failur
 /** Prints the same verdict as the window. A tabletop exercise has its own result. */
 export function printVerdict(terminal: Terminal, view: RunView): void {
   const outcome = view.mode === 'tabletop' ? null : judgeRun(view);
-  if (outcome === null) return;
+  if (outcome !== null) printOutcome(terminal, outcome);
+}
+
+export function printOutcome(terminal: Terminal, outcome: RunOutcome): void {
   const [mark, colour] = OUTCOME_MARK[outcome.result];
   terminal.line(`${terminal.paint(colour, `${mark} ${outcome.title}.`)} ${outcome.summary}`);
   for (const warning of outcome.warnings) terminal.line(`  ${warning}`);

@@ -4,6 +4,7 @@ import { readSystems } from '../engine/data-folder/open/systems-reader.ts';
 import { loadKitStatus } from '../engine/features/recovery-plan/load-kit-status.ts';
 import { readPlanStatus } from '../engine/features/recovery-plan/plan-status.ts';
 import { loadHome } from '../engine/features/status/collect-home.ts';
+import { loadOpenNormalLists } from '../engine/features/status/open-normal-lists.ts';
 import { printSystem, printSystems } from './print-systems.ts';
 import type { BasicSession } from './session.ts';
 import { requireSystem } from './system-argument.ts';
@@ -13,6 +14,7 @@ export async function showSystems(session: BasicSession): Promise<ExitStatus> {
   const now = Date.now();
   const home = await folder.library.withOneListing(async () => ({
     ...(await loadHome(folder, now)),
+    ...(await loadOpenNormalLists(folder.journal)),
     kit_status: await loadKitStatus(folder, now),
     plan: await readPlanStatus(folder, now),
   }));

@@ -137,12 +137,13 @@ export function describeRowResult({ result, reason, difference }: ComparisonRow)
   return reason === undefined ? RESULT_LABELS[result] : `${RESULT_LABELS[result]}: ${reason}`;
 }
 
-export type RowStatus = 'not-ready' | 'at-risk' | 'accepted' | 'not-compared' | 'fine';
+export type RowStatus = 'not-ready' | 'at-risk' | 'accepted' | 'not-compared' | 'expected' | 'fine';
 
 /** Selects the symbol and the colour of a row. */
 export function statusOfRow({ result, difference }: ComparisonRow): RowStatus {
   if (difference !== undefined) return difference.accepted === undefined ? difference.effect : 'accepted';
-  return result === 'matches' || result === 'expected' ? 'fine' : 'not-compared';
+  if (result === 'expected') return result;
+  return result === 'matches' ? 'fine' : 'not-compared';
 }
 
 /** Says which comparison the system lacks, and how to get it. Returns null if its rebuild has one. */

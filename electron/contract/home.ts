@@ -82,6 +82,12 @@ export const UnloadedRunbooks = z.object({
 });
 export type UnloadedRunbooks = z.infer<typeof UnloadedRunbooks>;
 
+const NormalProgress = z.object({ incident: z.string(), done: z.int(), total: z.int() });
+export type NormalProgress = z.infer<typeof NormalProgress>;
+
+export const describeProgress = ({ done, total }: NormalProgress): string =>
+  `Return to normal: ${done} of ${total} done`;
+
 export const HomeView = z.object({
   headline: z.string(),
   detail: z.string(),
@@ -132,6 +138,8 @@ export const HomeView = z.object({
       overdue_days: z.int(),
     }),
   ), // open items, sorted by date
+  /** The recoveries that have not returned to normal, latest first. Absent if there are none. */
+  normal: z.array(NormalProgress).optional(),
   open_runs: z.array(RunSummary), // live runs first, then latest first
   incidents: z.array(IncidentView).optional(), // open incidents: live ones first, then latest first
 });

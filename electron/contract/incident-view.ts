@@ -134,3 +134,12 @@ export const IncidentView = z.object({
   critical: z.array(CriticalPathPart), // in chronological order
 });
 export type IncidentView = z.infer<typeof IncidentView>;
+
+export const hasOpenRun = ({ run }: IncidentMember): boolean => run !== null && run.finished_at === null;
+
+/** True if nothing is running, and no system has yet to be attempted. */
+export function hasEnded({ state, members }: IncidentView): boolean {
+  const isActive = (member: IncidentMember): boolean =>
+    hasOpenRun(member) || member.state === 'ready' || member.needs_operator?.kind === 'failed-start';
+  return state === 'closed' || (members.some(({ run }) => run !== null) && !members.some(isActive));
+}

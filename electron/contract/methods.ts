@@ -26,6 +26,7 @@ import { SHEET_METHODS } from './sheet-methods.ts';
 import { ADD_SYSTEM_METHODS } from './add-system-methods.ts';
 import { PROVE_METHODS } from './prove-methods.ts';
 import { RECORD_METHODS } from './record-methods.ts';
+import { NORMAL_METHODS } from './return-to-normal.ts';
 import { INCIDENT_START_METHODS } from './incident-start.ts';
 import { REBUILT_SITE_METHODS } from './rebuilt-site.ts';
 import { RUN_METHODS } from './run-methods.ts';
@@ -207,6 +208,7 @@ export const METHODS = {
   ...RUN_METHODS,
   ...REBUILT_SITE_METHODS,
   ...INCIDENT_START_METHODS,
+  ...NORMAL_METHODS,
   ...SCENARIO_METHODS,
   ...SYSTEM_METHODS,
   ...RECOVERY_PLAN_METHODS,

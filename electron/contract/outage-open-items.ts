@@ -1,6 +1,5 @@
 /** Lists what is still open after an incident, most urgent first. */
-import type { IncidentFacts, OpenActionItem } from './incident-facts.ts';
-import type { Attempt, IncidentSummary, IncidentSystem } from './incident-summary.ts';
+import type { Attempt, IncidentFacts, IncidentSummary, IncidentSystem, OpenActionItem } from './incident-summary.ts';
 import { describeCreatedRole } from './run/created-roles.ts';
 import { ROTATION_TEXTS } from './secret-rotation.ts';
 import { joinWithAnd, pluralize, systemName, toSentence } from './wording.ts';
@@ -29,6 +28,9 @@ export function mergeNotes(
     systems.length === 1 ? text : `${name(same.map(({ system }) => system))}: ${text}`,
   );
 }
+
+export const listOverrides = (systems: readonly IncidentSystem[]): SystemNote[] =>
+  systems.flatMap(({ system, assessment }) => assessment?.overrides.map((text) => ({ system, text })) ?? []);
 
 /** After an attack, or any sign of tampering, a newer backup is never worth a try. */
 export const areNewerBackupsSuspect = ({ incident }: IncidentSummary, { copies }: IncidentSystem): boolean =>
@@ -68,7 +70,8 @@ export function listOpenItems(outage: IncidentSummary, isComplete = false): stri
       (names) => `Check that the attacker has no access to ${names}: the recovery reused the old server.`,
     ),
     ...(incident === undefined ? [] : describeOpenRotation(incident, name)),
-    ...merge(lastOfEach.flatMap(listLeftByAttempt)),
+    ...merge(lastOfEach.flatMap((attempt) => listLeftByAttempt(attempt, incident?.normal !== undefined))),
+    ...describeReturnToNormal(incident?.normal ?? [], isComplete),
     ...about(
       (system) => isTrusted(system) && system.copies.some(({ newer_failed }) => newer_failed > 0),
       (names) => `Investigate why a newer backup of ${names} failed its restore test.`,
@@ -109,20 +112,26 @@ function describeOpenRotation({ action_items, rotation }: IncidentFacts, name: t
   ];
 }
 
-function listLeftByAttempt({
-  system,
-  open_warnings = [],
-  troubles,
-  untested_steps = 0,
-  dns = [],
-}: Attempt): SystemNote[] {
+/** The rotation has its own entry. Page one counts the jobs, because a server can have dozens. */
+function describeReturnToNormal(items: NonNullable<IncidentFacts['normal']>, isComplete: boolean): string[] {
+  const open = items.filter(({ kind, is_done }) => !is_done && kind !== 'rotation');
+  if (isComplete) return open.map(({ title, detail }) => `${title}. ${detail}`);
+  return [...Map.groupBy(open, ({ kind }) => kind).values()].flatMap((same) =>
+    same.length === 1 ? same.map(({ title }) => `${title}.`) : `Release ${same.length} paused jobs.`,
+  );
+}
+
+function listLeftByAttempt(
+  { system, open_warnings = [], troubles, untested_steps = 0, dns = [] }: Attempt,
+  hasList: boolean,
+): SystemNote[] {
   return [
     ...open_warnings,
     ...troubles
       .filter(({ end }) => end === 'left' || end === 'failed')
       .map((step) => `Step ${step.number}, “${step.title}”, was not completed.`),
     ...(untested_steps === 0 ? [] : [`The rehearsal did not verify ${pluralize(untested_steps, 'step', 'steps')}.`]),
-    ...(dns.length === 0 ? [] : ['Check that the DNS records in the annex have been changed.']),
+    ...(hasList || dns.length === 0 ? [] : ['Check that the DNS records in the annex have been changed.']),
   ].map((text) => ({ system, text }));
 }
 

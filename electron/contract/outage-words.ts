@@ -1,14 +1,22 @@
-/** Builds the incident summary for readers who were not involved. The report and the closing screen both show it. */
+/** Builds the incident summary for readers who were not involved. The report and the closing dialog both show it. */
 import { type ChosenRestorePoint, describeLateBackup } from './copies.ts';
-import type { IncidentFacts } from './incident-facts.ts';
 import {
   areNewerBackupsSuspect,
   hasSuspectBackup,
   listOpenItems,
+  listOverrides,
   mergeNotes,
   nameSystems,
 } from './outage-open-items.ts';
-import { type Attempt, metRpo, metRto, type IncidentSummary, type IncidentSystem } from './incident-summary.ts';
+import {
+  type Attempt,
+  hasData,
+  type IncidentFacts,
+  metRpo,
+  metRto,
+  type IncidentSummary,
+  type IncidentSystem,
+} from './incident-summary.ts';
 import {
   capitalize,
   joinWithAnd,
@@ -74,7 +82,7 @@ function measuredDuration(seconds: number, target: number | null = null): string
 }
 
 /** Page one lists this many entries of a kind. The annex has all of them. */
-const MAX_COUNT = { signs: 2, attempts: 3, replaced: 3, kept: 3, differences: 3, open: 10 };
+const MAX_COUNT = { signs: 2, attempts: 3, replaced: 3, kept: 3, differences: 3, overrides: 3, open: 10 };
 
 function withRest(texts: readonly string[], most: number, one: string, many: string): string[] {
   if (texts.length <= most) return [...texts];
@@ -86,9 +94,9 @@ export function describeOutage(outage: IncidentSummary): IncidentPage {
   const only = systems.length === 1 ? systems[0] : undefined;
   const kept = withRest(closing?.kept ?? [], MAX_COUNT.kept, 'change', 'changes');
   return {
-    headline: headlineOf(outage),
+    headline: [headlineOf(outage), ...describeDoubts(outage)].join(' '),
     figures: only === undefined ? totalsOf(outage) : figuresOf(only, since),
-    systems: only === undefined ? systems.map((system) => rowOf(system, since)) : [],
+    systems: only === undefined ? systems.map((system) => rowOf(system, outage)) : [],
     sections: [
       { title: 'What happened', paragraphs: whatHappened(outage) },
       {
@@ -98,6 +106,7 @@ export function describeOutage(outage: IncidentSummary): IncidentPage {
           ...describeReplaced(outage.replaced),
         ],
       },
+      ...describeOverrides(outage),
       ...describeDifferences(outage),
       whatIsOpen(outage),
       ...(kept.length === 0 ? [] : [{ title: 'Runbook changes', paragraphs: kept, isList: true as const }]),
@@ -105,10 +114,30 @@ export function describeOutage(outage: IncidentSummary): IncidentPage {
   };
 }
 
-function describeDifferences({ systems, attempts }: IncidentSummary): IncidentPage['sections'] {
+function findDifferences({ attempts }: IncidentSummary, system: string): string | null {
+  const last = attempts.findLast((attempt) => attempt.system === system && attempt.comparison !== undefined);
+  return nameOpenDifferences(last?.comparison);
+}
+
+/** Many readers stop after the headline. */
+function describeDoubts(outage: IncidentSummary, systems = outage.systems): string[] {
+  const overrides = listOverrides(systems).length;
+  const different = systems.map(({ system }) => system).filter((system) => findDifferences(outage, system) !== null);
+  return [
+    overrides > 0 && `${pluralize(overrides, 'failed step was', 'failed steps were')} overridden.`,
+    different.length > 0 && `${nameSystems(different)} differed from production.`,
+  ].filter((sentence) => sentence !== false);
+}
+
+function describeOverrides({ systems }: IncidentSummary): IncidentPage['sections'] {
+  const paragraphs = withRest(mergeNotes(listOverrides(systems), systems), MAX_COUNT.overrides, 'step', 'steps');
+  return paragraphs.length === 0 ? [] : [{ title: 'Overridden steps', paragraphs }];
+}
+
+function describeDifferences(outage: IncidentSummary): IncidentPage['sections'] {
+  const { systems } = outage;
   const notes = systems.flatMap(({ system }) => {
-    const last = attempts.findLast((attempt) => attempt.system === system && attempt.comparison !== undefined);
-    const text = nameOpenDifferences(last?.comparison);
+    const text = findDifferences(outage, system);
     return text === null ? [] : [{ system, text }];
   });
   if (notes.length === 0) return [];
@@ -179,6 +208,8 @@ function downtimeLabel(since: string, until: string | null): string {
   return until === null ? `Down since ${from} UTC` : `Downtime, ${from} to ${timeInOutage(until, since)} UTC`;
 }
 
+const NO_DATA: OutageFigure = { label: 'Data loss', value: 'No data', met: null, judgement: 'not applicable' };
+
 function figuresOf(one: IncidentSystem, since: string): [OutageFigure, OutageFigure] {
   const judge = (met: boolean | null, target: number | null, word: string): string =>
     target === null
@@ -192,26 +223,31 @@ function figuresOf(one: IncidentSystem, since: string): [OutageFigure, OutageFig
       met: metRto(one),
       judgement: judge(metRto(one), rto_s, SPELLED_OUT.RTO),
     },
-    {
-      label: 'Data loss',
-      value: lost_s === null ? 'Unknown' : measuredDuration(lost_s, rpo_s),
-      met: metRpo(one),
-      judgement: one.is_unstarted ? 'not evaluated' : judge(metRpo(one), rpo_s, SPELLED_OUT.RPO),
-    },
+    one.has_no_data
+      ? NO_DATA
+      : {
+          label: 'Data loss',
+          value: lost_s === null ? 'Unknown' : measuredDuration(lost_s, rpo_s),
+          met: metRpo(one),
+          judgement: one.is_unstarted ? 'not evaluated' : judge(metRpo(one), rpo_s, SPELLED_OUT.RPO),
+        },
   ];
 }
 
 /** The column says which objective it is, so a row gives only the target and the result. */
-function rowOf(one: IncidentSystem, since: string): OutageRow {
+function rowOf(one: IncidentSystem, outage: IncidentSummary): OutageRow {
+  const { since } = outage;
+  const hasDoubts = describeDoubts(outage, [one]).length > 0;
+  const status = one.state === 'back' && hasDoubts ? 'with warnings' : STATUS[one.state];
   const [downtime, loss] = figuresOf(one, since);
   const judge = (met: boolean | null, target: number | null): string =>
     target === null ? 'not set' : `${formatDuration(target)}${met === null ? '' : met ? ' met' : ' missed'}`;
   return {
     name: systemName(one.system),
-    status: one.is_unstarted && one.state === 'down' ? 'not started' : STATUS[one.state],
-    isBack: one.state === 'back',
+    status: one.is_unstarted && one.state === 'down' ? 'not started' : status,
+    isBack: one.state === 'back' && !hasDoubts,
     downtime: { ...downtime, judgement: judge(downtime.met, one.rto_s) },
-    loss: { ...loss, judgement: one.is_unstarted ? 'unknown' : judge(loss.met, one.rpo_s) },
+    loss: one.has_no_data ? loss : { ...loss, judgement: one.is_unstarted ? 'unknown' : judge(loss.met, one.rpo_s) },
     restoredTo: one.newest_at === null ? '–' : timeInOutage(one.newest_at, since),
   };
 }
@@ -229,20 +265,23 @@ function totalsOf({ systems, since }: IncidentSummary): OutageFigure[] {
   const isOver = systems.every(({ back_at }) => back_at !== null);
   const last = isOver ? systems.find(({ down_s }) => down_s === longestDowntime(systems)) : undefined;
   const unfinished = systems.some(({ state }) => state === 'down') ? 'Ongoing' : 'Unknown';
-  const losses = systems.flatMap(({ lost_s }) => lost_s ?? []);
+  const withData = systems.filter(hasData);
+  const losses = withData.flatMap(({ lost_s }) => lost_s ?? []);
   const loss = losses.length === 0 ? 'Unknown' : measuredDuration(Math.max(...losses));
-  const isPartial = losses.length > 0 && losses.length < systems.length;
+  const isPartial = losses.length > 0 && losses.length < withData.length;
   return [
     {
       label: downtimeLabel(since, last?.back_at ?? null),
       value: last === undefined ? unfinished : measuredDuration(longestDowntime(systems)),
       ...judgeAll(systems.map(metRto), SPELLED_OUT.RTO),
     },
-    {
-      label: 'Largest data loss',
-      value: isPartial ? `At least ${loss}` : loss,
-      ...judgeAll(systems.map(metRpo), SPELLED_OUT.RPO),
-    },
+    withData.length === 0
+      ? NO_DATA
+      : {
+          label: 'Largest data loss',
+          value: isPartial ? `At least ${loss}` : loss,
+          ...judgeAll(withData.map(metRpo), SPELLED_OUT.RPO),
+        },
   ];
 }
 
@@ -468,7 +507,11 @@ function describeLosses(outage: IncidentSummary): string[] {
   );
 }
 
-function describeLoss({ lost_s, newest_at, is_by_copy, has_late_copy, state }: IncidentSystem, since: string): string {
+function describeLoss(
+  { lost_s, newest_at, is_by_copy, has_late_copy, has_no_data, state }: IncidentSystem,
+  since: string,
+): string {
+  if (has_no_data) return 'There was no data to restore.';
   if (lost_s === null || newest_at === null) {
     if (has_late_copy) return 'The data loss is unknown.';
     return state === 'down'

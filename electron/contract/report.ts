@@ -231,6 +231,8 @@ const Results = z.object({
   /** Null if no objective was measured, or if the run did not get far enough to be evaluated. */
   met: z.boolean().nullable(),
   verdict: z.string(), // one sentence, also used as the headline
+  /** Why each overridden step had failed, and why the run continued. Absent if there is none. */
+  overrides: z.array(z.string()).optional(),
   verdict_by: z.string(),
   outcome: ExerciseOutcome.optional(), // tabletop exercises only
 });

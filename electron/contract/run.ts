@@ -69,6 +69,8 @@ export const RunStepDocument = z.object({
    */
   due: z.object({ after: z.string().nullable(), by: z.string().nullable(), met: z.boolean().nullable() }).optional(),
   reason: z.string().optional(),
+  /** Why an overridden step had failed. `reason` is then the operator's. */
+  failure: z.string().optional(),
   /** Last lines of masked output, if the step's program failed. */
   said: z.string().optional(),
   there: StepOrigin.optional(), // set if the step ran on the original laptop before a takeover
@@ -246,6 +248,7 @@ export const StepView = RunStepDocument.extend({
   by_hand: z.boolean().optional(), // marked as done manually; `assertions` shows what was verified
   substituted: z.boolean().optional(), // this rehearsal runs a different command than a live recovery
   verb: RebuildVerb.optional(), // set for a step of kind `rebuild`
+  differs: z.enum(['not-ready', 'at-risk']).optional(), // the worst open difference that the step `compare` found
   is_conditional: z.boolean().optional(), // a pending step of a rebuild that is usually left out or already answered
   tty: z.boolean().optional(), // the program runs in its own terminal and accepts input
   /** The prompt for the operator, by step kind. */

@@ -107,9 +107,9 @@ describe('blackstart incident', () => {
     expect((await run('resume', runOf(early).id, '--answers', 'answers.yaml', '--json')).status).toBe(0);
 
     const shown = await run('incident', 'show');
-    expect(shown.stdout).toMatch(/● recovered wiki: wiki-restore after \d+ d.*, RTO 1 h missed/u);
+    expect(shown.stdout).toMatch(/! recovered with warnings wiki: wiki-restore after \d+ d.*, RTO 1 h missed/u);
     expect(shown.stdout).toMatch(/● recovered lamps: lamps-relight.*, RTO [^,]+ met/u);
-    expect(shown.stdout).toMatch(/2 systems recovered in \d+ d.*; not all RTOs were met\./u);
+    expect(shown.stdout).toMatch(/Rehearsal complete with warnings.*UTC: \d+ d.*missed by/su);
     expect(viewOf(await run('incident', 'show', '--json')).total).toMatchObject({ met: false, recovered: 2, of: 2 });
     expect((await run('incident', 'report', 'last', '-o', 'incident.html')).status).toBe(0);
     expect(readFileSync(join(here.folder, 'incident.html'), 'utf8')).toContain('× 1 h missed');
@@ -119,7 +119,7 @@ describe('blackstart incident', () => {
         ({ met }) => met,
       ),
     ).toEqual([false, true]);
-    expect((await run('incident', 'close', '--by', 'Kim Lee')).stdout).toMatch(/^The quay is under water \(closed\)/u);
+    expect((await run('incident', 'close', '--by', 'Kim Lee')).stdout).toMatch(/^The quay is under water\n.*closed/u);
     expect((await run('incident', 'list')).stdout).toContain(`${id}  rehearsal  closed  2 of 2 recovered`);
     expect((await here.run('record', 'verify')).status).toBe(0);
   });

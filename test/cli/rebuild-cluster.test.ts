@@ -344,7 +344,7 @@ describe('a rebuild on a cluster', { timeout: FIRST_START_MS }, () => {
     expect(await inShop('get', 'ingress/shop', '--output=json')).toContain(
       'external-dns.alpha.kubernetes.io/controller',
     );
-    for (const { release } of paused) await inShell(release);
+    expect(await cli.run('normal', 'release', '--all', '--yes')).toMatchObject({ status: 0 });
     expect(await inShop('get', 'ingress/shop', '--output=json')).not.toContain('external-dns');
     await inShop('rollout', 'status', 'deployment/worker', '--timeout=60s');
     expect(

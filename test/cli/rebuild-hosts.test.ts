@@ -306,7 +306,7 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
     const { dns, paused = [] } = run.rebuild?.handover ?? {};
     expect(dns).toEqual([{ name: SHOP.hostName, type: 'A', old: old.address, new: fresh.address }]);
     expect(paused.map(({ name }) => name)).toEqual(['worker', 'WAL archiving of db']);
-    expect((await cli.run('action-items', 'list', '--runbooks', books())).stdout).toContain('Backups of the new site');
+    expect((await cli.run('normal')).stdout).toContain('○ Verify the first new backup');
     expect(readFileSync(join(books(), 'system.yaml'), 'utf8')).toContain(`ssh: root@${fresh.address}`);
     const inWeb = inService(fresh, 'shop', 'web');
     expect(await fresh.run(`${inWeb} cat ${ANONYMOUS}/invoice.txt`)).toBe(ATTACHMENT);
@@ -315,7 +315,7 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
     expect(await fresh.run(`${inWeb} cat ${ANONYMOUS}/invoice.txt`)).toBe(ATTACHMENT);
     expect(await fresh.run(`${engine} ps --all`)).not.toContain('worker');
 
-    await fresh.run(paused[0]?.release ?? 'false');
+    expect(await cli.run('normal', 'release', 'shop/worker', '--yes')).toMatchObject({ status: 0 });
     await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
 
     const again = await carry(recover(fresh));

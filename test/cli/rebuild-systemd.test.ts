@@ -145,7 +145,7 @@ describe('a systemd service', { timeout: FIRST_START_MS }, () => {
     for (const secret of [BILLING.databasePassword, BILLING.secretKey, BILLING.apiToken])
       expect(filesWith(cli.data, secret)).toEqual([]);
 
-    await fresh.run(run.rebuild?.handover?.paused[0]?.release ?? 'false');
+    expect(await cli.run('normal', 'release', '--all', '--yes')).toMatchObject({ status: 0 });
     await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
   });
 

@@ -177,7 +177,7 @@ it('asks each question once at a terminal, and resumes after a kill', async () =
   await second.at('Passphrase for Kim', PASSPHRASE);
   await second.at('The first page opens');
   await second.at('Type yes', 'yes');
-  await second.at('2 systems recovered');
+  await second.at('are recovered');
   await second.at('Is Login working again?', '');
   expect([(await second.end()).status, order()]).toEqual([0, ['login', 'wiki']]);
 });

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { NOTHING_SAID } from '../../electron/contract/closing.ts';
 import { type ChosenRestorePoint, LATE_BACKUP } from '../../electron/contract/copies.ts';
-import { type IncidentSummary, summariseIncident } from '../../electron/contract/incident-summary.ts';
+import { summariseIncident } from '../../electron/contract/summarise-incident.ts';
+import type { IncidentSummary } from '../../electron/contract/incident-summary.ts';
 import { describeOutage } from '../../electron/contract/outage-words.ts';
 import { runView } from '../support/run-view.ts';
 

@@ -169,10 +169,10 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     expect(stops.filter(({ asked }) => asked === 'line').length).toBeLessThanOrEqual(6);
     expect(stops.filter(({ asked }) => asked === 'start')).toEqual([]);
     await look('end');
-    expect(await page.locator('.clocks').textContent()).toContain(
-      CLOCKS.recoveryTime + CLOCKS.objective('RTO', 4 * 3600),
+    expect(await page.getByRole('region', { name: CLOCKS.recoveryTime }).textContent()).toContain('target 4 h');
+    expect(await page.getByRole('region', { name: CLOCKS.dataLoss }).textContent()).toMatch(
+      /RPO met\d+ s.*target 15 min/u,
     );
-    expect(await page.locator('.clock.rpo').textContent()).toMatch(/^Data loss.*15 min\d+ s *RPO met/u);
   }, 240_000);
 
   it('shows the evidence for each step', async () => {

@@ -106,7 +106,7 @@ describe('an engine that is killed', () => {
   it('still completes the run', async () => {
     await driveRun(page, { passphrase: DEMO_DRIVE_OPTIONS.passphrase }, 120_000);
     await page.screenshot({ path: join(pictures, 'end.png') });
-    expect(await page.locator('.clock.rto').textContent()).toContain(CLOCKS.recoveryTime);
+    expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).toContain(CLOCKS.recoveryTime);
     expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete with warnings');
   }, 150_000);
 });

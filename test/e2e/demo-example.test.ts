@@ -65,7 +65,7 @@ describe('an example in the window', { retry: 0, timeout: 240_000 }, () => {
     await picture('run');
     await driveRun(page, { passphrase: '' }, 180_000);
     expect(await page.locator('.outcome h1').textContent()).toBe('Demo complete');
-    expect(await page.locator('.clock.rto').textContent()).not.toContain('RTO met');
+    expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).not.toContain('RTO met');
     await picture('end');
     await enterUntil(page, () => page.locator('iframe.sheet').isVisible());
     await page.frameLocator('iframe.sheet').getByText('This is a demo on sample data').first().waitFor();

@@ -17,7 +17,6 @@ import {
 import { launchConsole, until, type LaunchedConsole } from '../support/electron.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { TEXTS } from '../support/texts.ts';
-import { CLOCKS } from '../../renderer/src/screens/run/texts.ts';
 import { confirmDemoCard, openDemoCard } from '../support/start-run.ts';
 import { DEMO, GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 import { goTo } from '../support/go-to.ts';
@@ -77,9 +76,9 @@ describe('the demo in the window', () => {
     await takePictures(opened, pictures, 'end');
     expect(await countFailuresOnTimeline(page), 'steps that failed on the way').toBe(1);
     expect(seen.join('\n')).toContain('Get approval');
-    expect(await page.locator('.clock.rto').textContent()).toContain(CLOCKS.objective('RTO', 600));
+    expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).toContain('target 10 min');
     expect(await page.locator('.bar').textContent()).not.toContain('Down:');
-    expect(await page.locator('.clock.rto').textContent()).toContain('RTO met');
+    expect(await page.getByRole('region', { name: 'Recovery time' }).textContent()).toContain('RTO met');
     expect(await page.locator('.outcome h1').textContent()).toBe('Rehearsal complete');
   }, 180_000);
 

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { summariseIncident } from '../../electron/contract/incident-summary.ts';
+import { summariseIncident } from '../../electron/contract/summarise-incident.ts';
 import { reportPaper } from '../../electron/engine/reports/run-report/html.ts';
 import { nightClosing, nightFacts, nightRun } from '../support/attack-night.ts';
 import { fullReport } from '../support/full-report.ts';

@@ -9,9 +9,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { IncidentConductor } from '../../electron/engine/features/start-incident/conductor.ts';
-import { CLOSING } from '../../renderer/src/screens/closing/texts.ts';
+import { CLOSING } from '../../renderer/src/screens/completion/close/texts.ts';
 import { OPEN_WORK } from '../../renderer/src/screens/home/texts.ts';
-import { END, FIGURES } from '../../renderer/src/screens/incident/end/texts.ts';
+import { END, FIGURES } from '../../renderer/src/screens/completion/texts.ts';
 import { INCIDENT, INTERRUPTED, MEMBER, NEEDS, REMOVE_MEMBER } from '../../renderer/src/screens/incident/texts.ts';
 import { HANDOVER } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';

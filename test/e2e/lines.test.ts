@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';
-import { END } from '../../renderer/src/screens/incident/end/texts.ts';
+import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { LINE_PANEL, LINES, PROGRESS } from '../../renderer/src/screens/run/lines/texts.ts';
 import { FALLBACK, NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { enterUntil, primaryLabel, typeHere } from '../support/drive-console.ts';

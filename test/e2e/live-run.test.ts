@@ -21,7 +21,7 @@ import { PYTHON } from '../support/python.ts';
 import { APPROVAL, MANUAL, NO_RETURN, OUTCOME } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { ACTIONS, CLOCKS, NEXT_ACTION, SIDE_PANEL } from '../../renderer/src/screens/run/texts.ts';
 import { CHECKPOINT } from '../../renderer/src/screens/record/texts.ts';
-import { END } from '../../renderer/src/screens/incident/end/texts.ts';
+import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { answerStart, submitStart } from '../support/start-run.ts';
 import { WARNINGS } from '../../renderer/src/screens/start/texts.ts';
 import { goTo, goToChecks } from '../support/go-to.ts';

@@ -4,8 +4,8 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { CLOSING, OPEN_WORK } from '../../renderer/src/screens/closing/texts.ts';
-import { END } from '../../renderer/src/screens/incident/end/texts.ts';
+import { CLOSING, OPEN_WORK } from '../../renderer/src/screens/completion/close/texts.ts';
+import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
 import { ABORT, HANDOVER, OUTCOME } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';

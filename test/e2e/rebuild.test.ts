@@ -186,9 +186,9 @@ it('a rehearsal needs one start and the passphrase, and says what it verified', 
   expect.soft(await page.locator('.run-comparison h2').first().innerText()).toBe(MATCHES);
   const compared = await page.locator('.compared-item').allInnerTexts();
   expect.soft(compared.join()).toContain(`https://${SHOP.hostName}/`);
-  const result = await page.locator('.run-result').innerText();
+  const result = await page.locator('.outcome').innerText();
   await visitRebuiltSite(page);
-  expect.soft(await page.locator('.run-result').innerText()).toBe(result);
+  expect.soft(await page.locator('.outcome').innerText()).toBe(result);
   await press(page, page.getByRole('button', { name: 'Open report' }));
   await press(page, page.locator('.parts').getByRole('button', { name: 'Rebuilt site' }));
   const report = page.frameLocator('iframe');
@@ -300,19 +300,25 @@ it('rebuilds on an empty host, although the window is killed', { timeout: 1_200_
   await look('cutover');
   expect.soft(await drive(page, () => page.locator('.outcome').isVisible())).toEqual(['cutover confirmation']);
 
-  await page.getByText('Backups of the new site are not running yet').waitFor();
-  expect.soft(await page.locator('.run-comparison').innerText()).toContain(MATCHES);
+  const list = page.getByRole('region', { name: 'Return to normal' });
+  await list.getByText('No differences.').waitFor();
   await look('end');
   await page.getByRole('cell', { name: earlierCopy }).scrollIntoViewIfNeeded();
   await look('kept');
   expect.soft(await page.locator('.outcome h1').innerText()).toBe('Recovery complete');
   expect.soft(await page.locator('.figures-trio').innerText()).toMatch(/RTO met.*Health checks\s+Passed\s+1 of 1/su);
+  await press(page, list.getByRole('button', { name: 'Switch DNS' }));
   await press(page, page.getByRole('button', { name: HANDOVER.copyRecords }));
   await expect
     .poll(() => opened?.app.evaluate(({ clipboard }) => clipboard.readText()))
     .toBe(`${SHOP.hostName}. IN A ${fresh.address}\n`);
   expect.soft(await shop.logInAndOpenAttachment(fresh.address)).toBe(ATTACHMENT);
-  await fresh.run(await page.locator('.paused code').first().innerText());
+  await page.keyboard.press('Escape');
+  await press(page, list.getByRole('button', { name: 'Release worker' }));
+  await dialog.waitFor();
+  await enterUntil(page, async () => !(await dialog.isVisible()));
+  await list.getByText(/^Released by/u).waitFor();
+  expect.soft(await fresh.run('docker ps')).toContain('worker');
 
   await press(page, page.getByRole('button', { name: 'Open report' }));
   const part = page.frameLocator('iframe').locator('body');

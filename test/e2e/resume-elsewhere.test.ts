@@ -10,7 +10,7 @@ import { choose, write } from '../support/fill-in.ts';
 import { expectAccessible, takePictures } from '../support/look.ts';
 import { finish, openLab, step } from '../support/run-lab.ts';
 import { TEXTS } from '../support/texts.ts';
-import { END } from '../../renderer/src/screens/incident/end/texts.ts';
+import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { APPROVAL } from '../../renderer/src/screens/run/dialogs/texts.ts';
 import { NO_RETURN } from '../../renderer/src/screens/run/dialogs/texts.ts';
 

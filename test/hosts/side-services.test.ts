@@ -55,14 +55,16 @@ it(
 
     const run = await laptop.rebuildOn(await lab.startHost({ engine: 'docker' }));
     expect(run.state, troubleOf(run)).toBe('succeeded');
-    const { comparison, handover } = run.rebuild ?? {};
+    const { comparison } = run.rebuild ?? {};
     expect(comparison?.rows.filter(({ result }) => result !== 'matches')).toMatchObject([
       { item: 'Service scanner', found: expect.stringMatching(/^Unhealthy: .*signatures/u) },
       { item: 'Replicas of resize', production: '3', found: '1' },
     ]);
     expect(comparison?.rows).toContainEqual(expect.objectContaining({ item: 'Service web', found: 'Healthy' }));
     expect(comparison?.rows).toContainEqual(expect.objectContaining({ part: 'sites', found: '200, “Gallery”' }));
-    expect(handover?.action_items).toContainEqual(expect.stringContaining('Service scanner'));
+    expect((await laptop.run('normal')).stdout).toMatch(
+      /○ Review the differences\s+2 differences \(Service scanner/u,
+    );
     expect(await laptop.status()).toMatchObject({ verdict: 'not-ready' });
   },
 );

@@ -143,10 +143,7 @@ export async function driveRun(page: Page, manners: DriveRunOptions, timeout: nu
   const deadline = Date.now() + timeout;
   while (Date.now() < deadline) {
     const label = await primaryLabel(page);
-    if (
-      label !== null &&
-      (/^(?:Open report|Close and sign report)/u.test(label) || manners.stopAt?.test(label) === true)
-    )
+    if (label !== null && (/^(?:Open report|Close incident)/u.test(label) || manners.stopAt?.test(label) === true))
       return seen;
     const heading = await stepHeading(page);
     if (heading !== '' && seen.at(-1) !== heading) {

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import type { Page } from 'playwright';
 import { expect, vi } from 'vitest';
 import type { Answers } from '../../electron/engine/recovery/run/manager/answers.ts';
-import { END } from '../../renderer/src/screens/incident/end/texts.ts';
+import { END } from '../../renderer/src/screens/completion/texts.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { typeHere } from './drive-console.ts';
 import type { LaunchedConsole } from './electron.ts';

@@ -67,7 +67,7 @@ export async function submitStart(page: Page): Promise<void> {
     await tick(CONFIRM.despitePreflight);
     return !(await screen.isVisible());
   });
-  await page.locator('.clocks').waitFor();
+  await page.locator('.clocks, .outcome').waitFor();
 }
 
 export async function startRun(page: Page, answers: StartAnswers): Promise<void> {
@@ -87,7 +87,7 @@ export async function confirmDemoCard(page: Page): Promise<void> {
   await page.locator('.demo-opening').waitFor();
   const waiting = page.locator('.demo-opening [data-primary][aria-disabled=false]');
   await enterUntil(page, async () => !(await waiting.isVisible()));
-  await page.locator('.clocks').waitFor({ timeout: 60_000 });
+  await page.locator('.clocks, .outcome').waitFor({ timeout: 60_000 });
 }
 
 export async function startDemo(page: Page): Promise<void> {

@@ -43,12 +43,13 @@ function openCommand(): CliCommand {
     )
     .handle(
       (
-        { terminal, writer },
+        session,
         title: string,
         options: { mode: IncidentMode; incidentStart?: string; declaredAt?: string; runbook?: string[]; by: string },
       ) => {
         const { mode, incidentStart: outage_at, declaredAt: declared_at, runbook: runbooks = [], by } = options;
-        printIncident(terminal, writer().incidents.open({ title, mode, outage_at, declared_at, runbooks, by }));
+        const folder = session.writer();
+        printIncident(session, folder, folder.incidents.open({ title, mode, outage_at, declared_at, runbooks, by }));
       },
     );
 }
@@ -68,12 +69,13 @@ function addCommand(): CliCommand {
     .example('blackstart incident add last akko-full-cluster --after ampora --by "Priya Raman"')
     .handle(
       (
-        { terminal, writer },
+        session,
         incident: string,
         runbooks: string[],
         { after, position: place, by }: { after: string[]; position?: number; by: string },
       ) => {
-        printIncident(terminal, writer().incidents.add(incident, { runbooks, after, place, by }));
+        const folder = session.writer();
+        printIncident(session, folder, folder.incidents.add(incident, { runbooks, after, place, by }));
       },
     );
 }
@@ -88,8 +90,9 @@ function removeCommand(): CliCommand {
     .example(
       'blackstart incident remove last veza-cluster-rebuild --by "Priya Raman" --reason "Running at another site"',
     )
-    .handle(({ terminal, writer }, incident: string, runbook: string, options: { by: string; reason: string }) => {
-      printIncident(terminal, writer().incidents.remove(incident, { runbook, ...options }));
+    .handle((session, incident: string, runbook: string, options: { by: string; reason: string }) => {
+      const folder = session.writer();
+      printIncident(session, folder, folder.incidents.remove(incident, { runbook, ...options }));
     });
 }
 
@@ -98,8 +101,9 @@ function showCommand(): CliCommand {
     .description('show the systems in an incident and the estimated time to full recovery')
     .argument('[incident]', INCIDENT, 'last')
     .example('blackstart incident show')
-    .handle(({ terminal, reader }, incident: string) => {
-      printIncident(terminal, reader().incidents.show(incident));
+    .handle((session, incident: string) => {
+      const folder = session.reader();
+      printIncident(session, folder, folder.incidents.show(incident));
     });
 }
 
@@ -154,7 +158,8 @@ function closeCommand(): CliCommand {
           open: open.map((title) => OpenWork.parse({ title: title.slice(0, 300), owner: '', due: null })),
         };
         printIncident(
-          session.terminal,
+          session,
+          folder,
           await closeOutage(folder, { id, by, reason, answers: isSaid ? answers : undefined }),
         );
         return EXIT.good;

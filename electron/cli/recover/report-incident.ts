@@ -54,7 +54,7 @@ function printResults(
     printRunComparison({ terminal, command }, run);
   }
   terminal.line('');
-  printIncident(terminal, incident);
+  printIncident({ terminal, command }, folder, incident);
 }
 
 function exitStatusOf({ members }: IncidentView, driven: readonly DrivenRun[]): ExitStatus {

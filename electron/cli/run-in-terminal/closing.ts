@@ -2,7 +2,7 @@
 import { type ClosingAnswers, NOTHING_SAID, type HealthCheckAnswer } from '../../contract/closing.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { listKeepOffers } from '../../contract/keep-offers.ts';
-import { listRebuildItems, listRolesToFix } from '../../contract/incident-summary.ts';
+import { listRebuildItems, listRolesToFix } from '../../contract/summarise-incident.ts';
 import { describeFigures, describeOutage } from '../../contract/outage-words.ts';
 import { describeCreatedRole } from '../../contract/run/created-roles.ts';
 import { systemName } from '../../contract/wording.ts';

@@ -26,6 +26,7 @@ export const LINE_STATUS_LABELS = {
   unknown: 'Interrupted',
   done: 'Done',
   partial: 'Partly done',
+  different: 'Differences',
   simulated: 'Simulated',
   'not-run': 'Not run',
   'not-needed': 'Not needed',
@@ -137,7 +138,7 @@ function statusOf(steps: readonly StepView[]): LineStatus {
 function endOf(steps: readonly StepView[]): LineStatus {
   const work = steps.filter(({ id }) => !steps.some((other) => other.id.startsWith(`${id}/`)));
   const isDone = ({ state, simulated }: StepView): boolean => state === 'succeeded' && !simulated;
-  if (steps.every(isDone)) return 'done';
+  if (steps.every(isDone)) return steps.some(({ differs }) => differs !== undefined) ? 'different' : 'done';
   if (work.some(isDone) || steps.some(({ state, by_hand }) => state === 'overridden' || by_hand === true))
     return 'partial';
   if (steps.some(({ state }) => !isFinalStepStatus(state))) return 'failed';

@@ -62,6 +62,9 @@ export function isServiceRecovered({ steps, state, rto }: Pick<RunView, 'steps' 
   return state === 'succeeded' && rto.achieved_s !== null && !hasGaps;
 }
 
+/** The rebuild lacks data, or a service or site has failed. That does not stop a live run. */
+export const isFailingComparison = ({ coverage }: RunView): boolean => coverage?.comparison?.has_failed === true;
+
 export const DATA_NOT_VERIFIED =
   'The restored data was not verified: the comparison with production is incomplete, and no health check found its content.';
 
@@ -87,13 +90,33 @@ function objectiveWarnings({ rto, rpo, wrong_clock: wrongClock }: RunView): stri
     rpo.met === false && `The data loss exceeded the RPO by ${excess(rpo)}.`,
     rpo.has_late_copy === true
       ? describeLateBackup(rpo.has_future_copy).warning
-      : rpo.target_s !== null && rpo.achieved_s === null && 'The data loss was not measured.',
+      : rpo.target_s !== null && rpo.achieved_s === null && !rpo.has_no_data && 'The data loss was not measured.',
   ].filter((warning) => warning !== false);
+}
+
+const MAX_REASON_LENGTH = 300;
+
+function briefly(text: string): string {
+  const line = text.replace(/\s+/gu, ' ');
+  return line.length > MAX_REASON_LENGTH ? `${line.slice(0, MAX_REASON_LENGTH).toWellFormed()}…` : toSentence(line);
+}
+
+/** Says of each overridden step why it had failed, and why the operator continued. */
+export function describeOverrides(view: Pick<RunView, 'steps'>): string[] {
+  return countedSteps(view)
+    .filter((step) => deviationOf(step) === 'overridden')
+    .map(({ title, failure, reason }) => {
+      const sentences = [`“${title}” was overridden.`];
+      if (failure !== undefined) sentences.push(`Failure: ${briefly(failure)}`);
+      if (reason !== undefined) sentences.push(`Reason given: ${briefly(reason)}`);
+      return sentences.join(' ');
+    });
 }
 
 function stepWarnings(view: RunView): string[] {
   const deviations = countedSteps(view).map(deviationOf);
   return Object.entries(DEVIATION_LABELS).flatMap(([deviation, label]) => {
+    if (deviation === 'overridden') return describeOverrides(view);
     const count = deviations.filter((one) => one === deviation).length;
     const isActive = deviation === 'failed' || deviation === 'unknown';
     const subject = isActive ? pluralize(count, 'step', 'steps') : pluralize(count, 'step was', 'steps were');
@@ -139,7 +162,7 @@ export function judgeRun(view: RunView): RunOutcome | null {
     const summary = `This was a demo on sample data. It does not show that ${name} or any of your systems can be recovered.`;
     return { result: 'warning', title: 'Demo complete', summary, warnings };
   }
-  if (!isRecovered) {
+  if (!isRecovered || isFailingComparison(view)) {
     const summary = `The run finished without verifying that ${name} ${isLive ? 'is recovered' : 'works'}.`;
     return { result: 'warning', title: isLive ? 'Recovery not verified' : 'Rehearsal incomplete', summary, warnings };
   }

@@ -10,7 +10,6 @@ import { iso, pluralize } from '../../contract/wording.ts';
 import { withAcceptances } from '../baselines/acceptances.ts';
 import { notCompared } from '../baselines/rows.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
-import { listComparisonItems } from '../rebuild/comparison-items.ts';
 import type { RebuildTask, RunComparison, TaskContext } from '../rebuild/task.ts';
 import { measureRebuild, type RebuildRows } from './measure-rebuild.ts';
 import { howToMeasure } from '../snapshots/checks/comparison/not-measured.ts';
@@ -35,7 +34,6 @@ export const compareWithProduction: RebuildTask = async (context) => {
   if (open.length > 0) print(`The rebuild differs from production in ${pluralize(open.length, 'way', 'ways')}.`);
   if (uncompared.length > 0) print('The rebuild was not fully compared with production.');
   if (open.length === 0 && uncompared.length === 0) print('The rebuild has no open difference from production.');
-  raiseActionItems(context, listComparisonItems(recorded));
   return {};
 };
 
@@ -73,12 +71,4 @@ function maskRow(row: ComparisonRow, mask: (text: string) => string): Comparison
   const clean = (text: string): string => mask(text).slice(0, COMPARISON_LIMITS.text).toWellFormed();
   const masked = { ...row, item: clean(row.item), production: clean(row.production), found: clean(row.found) };
   return row.reason === undefined ? masked : { ...masked, reason: clean(row.reason) };
-}
-
-function raiseActionItems({ records, print }: TaskContext, titles: readonly string[]): void {
-  try {
-    records?.raiseActionItems(titles);
-  } catch (thrown) {
-    print(`The action items could not be recorded: ${describeError(thrown)}`);
-  }
 }

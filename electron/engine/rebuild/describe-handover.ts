@@ -18,14 +18,16 @@ export function describeKeptItems(kept: readonly KeptItem[]): string[] {
   );
 }
 
+export const describeActionItems = (titles: readonly string[]): string[] => section('Action items:', titles);
+
 export function describeHandover({ dns, paused, kept = [], action_items }: SiteHandover): string[] {
   return [
     ...describeDnsChanges({ dns }),
     ...section(
-      'Paused until you release them. On the new host, or with access to the new cluster, run:',
+      'Paused until you release them:',
       paused.map(({ name, release }) => `${name}: ${release}`),
     ),
     ...describeKeptItems(kept),
-    ...section('Action items:', action_items),
+    ...describeActionItems(action_items),
   ];
 }

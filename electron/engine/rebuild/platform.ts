@@ -57,7 +57,7 @@ export interface PlatformRebuild {
   inspect(request: CheckRequest, files: SnapshotFiles): Promise<TargetReport>;
   /** Tests whether the old site still answers, and changes nothing. Returns null if the target is the old site. */
   probeOldSite(request: ProbeRequest): Promise<OldSiteProbe | null>;
-  /** `action_items` are in addition to those for the backups and the paused services. */
+  /** `action_items` is the work that the list "Return to normal" does not cover. */
   handOver(context: TaskContext): Promise<SiteHandover>;
   /** Returns how the system file must change, or why it stays as it is. */
   move(context: TaskContext): Promise<SiteMove | string>;

@@ -9,7 +9,7 @@ import type { HostAddress } from '../runbooks/system-file/rebuild/host-params.ts
 import type { OpenedSnapshot } from '../snapshots/store/source.ts';
 import type { SnapshotStore } from '../snapshots/store/store.ts';
 import type { Suspicion } from '../../contract/suspicion.ts';
-import type { KeptItem } from '../../contract/rebuild.ts';
+import type { KeptItem, SiteHandover } from '../../contract/rebuild.ts';
 import type { HostAccess } from '../snapshots/sources/host-access.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
 import type { Acceptances } from '../baselines/acceptances.ts';
@@ -84,11 +84,9 @@ export interface RunComparison {
   acceptances(): Acceptances;
   /** Writes the result to the audit log. */
   record(result: RecordedComparison): Promise<void>;
-  /** Returns null until the step `compare` has succeeded. */
-  recorded(): RecordedComparison | null;
 }
 
-export interface RecordedComparison extends Pick<ComparisonSummary, 'has_baseline' | 'uncompared'> {
+interface RecordedComparison extends Pick<ComparisonSummary, 'has_baseline' | 'uncompared'> {
   comparison: ProductionComparison;
 }
 
@@ -105,6 +103,10 @@ export interface RebuildRecords {
   /** Includes what earlier runs of the incident kept on the same target. */
   listKeptData(): KeptItem[];
   raiseActionItems(titles: readonly string[]): void;
+  /** Puts the new site on the list "Return to normal", unless this run has already done so. */
+  openReturnToNormal(work: Pick<SiteHandover, 'dns' | 'paused'>): void;
+  /** From now on, a refresh reads the new site. */
+  recordMove(needsKey: boolean): void;
   /** Saves the fields in the system file, and removes the read-only key of the old site. */
   moveSite(fields: SiteMove['fields']): Promise<{ file: string; isSigned: boolean }>;
 }

@@ -42,6 +42,8 @@ import { recordHandlers } from './record-handlers.ts';
 import { recoveryPlanHandlers } from './recovery-plan-handlers.ts';
 import { loadKitStatus } from '../features/recovery-plan/load-kit-status.ts';
 import { readPlanStatus } from '../features/recovery-plan/plan-status.ts';
+import { normalHandlers } from './normal-handlers.ts';
+import { loadOpenNormalLists } from '../features/status/open-normal-lists.ts';
 import { refreshHandlers } from './refresh-handlers.ts';
 import { peopleHandlers, runHandlers } from './run-handlers.ts';
 import { createPageRunView } from './resume-run.ts';
@@ -217,6 +219,7 @@ export class ConsoleEngine implements PageEngine {
       ...demoHandlers(folders),
       ...scenarioHandlers(real),
       ...recoveryPlanHandlers(real, changedHome),
+      ...normalHandlers(real, this.#publisher, this.#closing.signal),
       ...refreshHandlers(real, this.#publisher, this.#closing.signal),
       ...peopleHandlers(folders, changedHome),
       ...this.#escrow.handlers,
@@ -367,7 +370,8 @@ export class ConsoleEngine implements PageEngine {
       });
       const { real } = this.#folders;
       const now = this.#options.clock.now();
-      return { ...home, kit_status: await loadKitStatus(real, now), plan: await readPlanStatus(real, now) };
+      const lists = await loadOpenNormalLists(real.journal);
+      return { ...home, ...lists, kit_status: await loadKitStatus(real, now), plan: await readPlanStatus(real, now) };
     });
   }
 

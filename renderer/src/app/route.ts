@@ -39,7 +39,6 @@ export interface ScreenParams {
   kit: { ask?: KitDialog }; // `ask` opens that dialog on arrival.
   start: StartRequest & { from: Route }; // Esc returns to `from`.
   run: { run: string };
-  closing: { id: string }; // The incident ID.
 }
 
 export type ScreenName = keyof ScreenParams;

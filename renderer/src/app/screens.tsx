@@ -122,10 +122,6 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
     component: lazyScreen(async () => (await import('../screens/kit/KitScreen.tsx')).KitScreen),
     entry: 'laptop',
   },
-  closing: {
-    component: lazyScreen(async () => (await import('../screens/closing/ClosingScreen.tsx')).ClosingScreen),
-    entry: 'recover',
-  },
 };
 
 /**

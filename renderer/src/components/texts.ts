@@ -54,7 +54,7 @@ export interface StatusLabel {
 
 const CONFIRMED_KINDS: ReadonlySet<string> = new Set(['manual', 'decide', 'approve', 'notify', 'attest']);
 
-type Judged = Pick<StepView, 'kind' | 'simulated' | 'by_hand' | 'assertions' | 'unjudged'>;
+type Judged = Pick<StepView, 'kind' | 'simulated' | 'by_hand' | 'assertions' | 'unjudged' | 'differs'>;
 
 function manualVerificationLabel({ assertions, unjudged }: Judged): string {
   if (assertions.length === 0) return 'not verified';
@@ -64,6 +64,8 @@ function manualVerificationLabel({ assertions, unjudged }: Judged): string {
 /** Automated results and manual confirmations always use different icons. */
 function doneLabel(step: Judged): StatusLabel {
   if (step.simulated) return { word: 'Simulated', shape: 'sim', tone: 'violet' };
+  if (step.differs === 'not-ready') return { word: 'Differences', shape: 'failed', tone: 'red' };
+  if (step.differs === 'at-risk') return { word: 'Differences', shape: 'needs', tone: 'amber' };
   if (step.by_hand === true)
     return { word: `Done manually, ${manualVerificationLabel(step)}`, shape: 'confirmed', tone: 'green' };
   return CONFIRMED_KINDS.has(step.kind)

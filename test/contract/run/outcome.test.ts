@@ -25,7 +25,7 @@ describe('the outcome of a run', () => {
     [{ steps: steps({ state: 'failed' }) }, '1 step failed.'],
     [{ steps: steps({ state: 'unknown' }) }, '1 step had an unknown outcome.'],
     [{ steps: steps({ state: 'skipped' }) }, '1 step was skipped.'],
-    [{ steps: steps({ state: 'overridden' }) }, '1 step was overridden.'],
+    [{ steps: steps({ state: 'overridden', title: 'Ping' }) }, '“Ping” was overridden.'],
     [{ steps: steps({ state: 'not_executed' }) }, '1 step was not run.'],
     [{ steps: steps({ simulated: true }) }, '1 step was simulated.'],
     [{ steps: steps({ substituted: true }) }, '1 step was run with a substitute command.'],

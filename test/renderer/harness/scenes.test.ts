@@ -13,6 +13,7 @@ describe('the recorded scenes', () => {
     'run-approval',
     'run-manual',
     'record',
+    'end-cutover',
     'attack',
     'attack-large',
   ])('follow the contract: %s', (scene) => {

@@ -2,6 +2,7 @@
 import type { CheckResult, ReadinessReport } from '../../../electron/contract/readiness.ts';
 import type { RunView, StepView } from '../../../electron/contract/run.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';
+import { completionAnswers } from './completion-scene.ts';
 import { startAnswers } from './start-scene.ts';
 import { SYSTEM_ROWS, systemView } from './system-scene.ts';
 
@@ -758,6 +759,7 @@ export function answersOf(scene: string): ReadonlyMap<string, unknown> {
     ...(view === null
       ? []
       : [['run.view', view] satisfies [string, unknown], ['run.command', view] satisfies [string, unknown]]),
+    ...completionAnswers(scene, HOME),
     ...startAnswers(scene, HOME, RUNBOOKS[0] ?? {}, PEOPLE),
   ]);
 }

@@ -24,6 +24,9 @@ const SCENES =
         'start',
         'attack',
         'attack-large',
+        'end',
+        'end-warning',
+        'end-cutover',
         'approve',
         'keys',
         'palette',
@@ -88,6 +91,11 @@ const BY_KEYS = {
     await page.getByRole('slider').focus();
   },
   'attack-large': (page) => BY_KEYS.attack(page),
+  end: (page) => page.locator('.normal-list').waitFor(),
+  'end-release': (page) => page.getByRole('button', { name: 'backup.timer' }).click(),
+  'end-review': (page) => page.getByRole('button', { name: 'Review the differences' }).click(),
+  'end-close': (page) => page.getByRole('button', { name: 'Close incident' }).click(),
+  'end-run': (page) => page.getByRole('button', { name: 'Shop', exact: true }).first().click(),
   approve: async (page) => {
     await page.getByRole('button', { name: /Approve step/ }).click();
   },

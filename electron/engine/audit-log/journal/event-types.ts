@@ -46,6 +46,7 @@ const BY_TOPIC = {
   baseline: ['storing', 'removing'],
   inventory: ['ignored', 'reopened'],
   access: ['installing'],
+  normal: ['opened', 'moved', 'releasing', 'result'],
   difference: ['accepted', 'reopened'],
   escrow: [
     'printing',

@@ -2,7 +2,9 @@
 import { createRedactor } from '../secrets/create-redactor.ts';
 import { summarizeErrors } from './last-words.ts';
 import { runTool } from './run-tool.ts';
-import type { ToolRequest } from './tool.ts';
+import type { OutputSink, ToolRequest } from './tool.ts';
+
+export const DISCARD: OutputSink = { write() {}, ready: async () => {}, finish: async () => ({ sha256: '', size: 0 }) };
 
 /**
  * @returns a result whose `problem` is null if the exit code was 0
@@ -17,7 +19,7 @@ export async function runQuietly(
     stages: [argv],
     okExitCodes: [0],
     redactor: createRedactor([]),
-    output: { write() {}, ready: async () => {}, finish: async () => ({ sha256: '', size: 0 }) },
+    output: DISCARD,
   });
   request.signal?.throwIfAborted();
   const lastWords = summarizeErrors(outcome.stderr.text, { lines: 3, characters: 400 });

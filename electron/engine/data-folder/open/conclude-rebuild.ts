@@ -1,4 +1,4 @@
-/** Records the consequences of a live rebuild outside its run: action items, and the new site in the system file. */
+/** Records the consequences of a live rebuild outside its run: the remaining work, and the new site in the system file. */
 import { cpSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseDocument } from 'yaml';
@@ -12,10 +12,13 @@ import { syncFile, withDiskErrors } from '../../base/files/durable-file.ts';
 import { listFiles } from '../../base/files/file-access.ts';
 import { activeKitName, kitRoot } from '../../base/files/kit-place.ts';
 import type { Journal } from '../../audit-log/journal/journal.ts';
+import { runbookOf } from '../../recovery/run/state/plan.ts';
 import { listKeptData } from '../../recovery/run/state/kept-data.ts';
 import { listNeighbourContent } from '../../recovery/incident/neighbour-content.ts';
 import { findIncident } from '../../recovery/incident/incidents.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { readNewSites, recordNewSite, recordSiteEvent, type RemainingWork } from '../../recovery/incident/new-sites.ts';
+import type { RunView } from '../../../contract/run.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {
@@ -39,6 +42,15 @@ async function copyOutOfKit(folder: EditableFolder & { journal: Journal }, id: s
   });
   const sign = signature.state === 'signed' && journal.device.locked === null;
   await added.add({ path, link: true, sign, by, digest: added.plan(path).digest });
+}
+
+function summariseComparison({ rebuild, coverage }: RunView): RemainingWork['comparison'] {
+  if (coverage?.comparison?.has_baseline !== true) return null;
+  const rows = rebuild?.comparison?.rows ?? [];
+  return {
+    differences: rows.flatMap(({ item, difference }) => (difference === undefined ? [] : { id: difference.id, item })),
+    is_complete: coverage.comparison.uncompared.length === 0,
+  };
 }
 
 /** All operations can be repeated. */
@@ -76,6 +88,20 @@ export function createRebuildRecords(
         );
       for (const title of titles.filter((one) => !raised.some((item) => item.title === one)))
         folder.actionItems.raise({ title, severity: 'high', run, by, owner: by });
+    },
+    openReturnToNormal({ dns, paused }) {
+      const view = folder.runs.view(run);
+      const { incident, system, rebuild } = view;
+      if (incident === undefined || readNewSites(folder.journal).some((site) => site.rebuild === run)) return;
+      const address = rebuild?.server ?? 'this laptop';
+      const { backups = {} } = runbookOf(folder.runs.stateOf(run).plan, '').system?.definition ?? {};
+      const has_backups = Object.keys(backups).length > 0;
+      const site = { rebuild: run, incident: incident.id, system, address, has_backups };
+      recordNewSite(folder.journal, site, { dns, paused, comparison: summariseComparison(view) });
+    },
+    recordMove(needsKey) {
+      const data = { rebuild: run, cutover_at: folder.runs.view(run).restored_at, needs_key: needsKey };
+      recordSiteEvent(folder.journal, { type: 'normal.moved', data });
     },
     async moveSite(fields) {
       await copyOutOfKit(folder, runbook, by);

@@ -1,6 +1,7 @@
 /** A data folder opened for writing. It exposes one object per domain, and all of them share one journal. */
 import { attempt } from '../../base/platform/attempt.ts';
 import { endingWhenKilled } from '../../base/tool/end-when-killed.ts';
+import type { RunTool } from '../../base/tool/tool.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { viewEscrowKey, createRegisterReader, type EscrowRegisterHost } from '../../keys/register/register.ts';
@@ -77,6 +78,8 @@ export interface DataFolder {
   readonly actionItems: ActionItems;
   readonly record: RecordKeeper;
   readonly imported: WritableImportedRuns;
+  /** Runs a program outside a run, on this laptop or over SSH. */
+  readonly runTool: RunTool;
   suspicions(): Suspicions;
   /** Renders a page and signs it with the device key, or marks it as unsigned if that is not possible. */
   readonly exportPaper: (paper: Paper) => string;
@@ -188,6 +191,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     proofs: new BackupRestoreTests({ clock, runTool, journal, dataDir, nodePath, env, keychain: credentials }),
     kits: openKits(options, journal, library),
     options,
+    runTool,
     runs,
     incidents,
     reports: Object.assign(new ReportManager(source, people), reportReader),

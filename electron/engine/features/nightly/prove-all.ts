@@ -48,6 +48,7 @@ import { refreshSystem } from '../refresh/refresh-system.ts';
 import { SnapshotChecks } from '../../snapshots/checks/snapshot-checks.ts';
 import { locationOf } from '../../../contract/prove.ts';
 import { attempt } from '../../base/platform/attempt.ts';
+import { recordProtection } from './record-protection.ts';
 import { recordUntestedBackups } from './untested-nights.ts';
 import { describeSuspicion, findSuspicion } from '../../../contract/suspicion.ts';
 import { howToSign } from '../../runbooks/own-runbooks/how-to-sign.ts';
@@ -145,6 +146,7 @@ async function runNight(folder: DataFolder, given: NightlyRunRequest, reads: Sha
     else items.push(await startApplication(folder, application, request));
   }
   const work = await examineSnapshots(folder, refreshed, request);
+  attempt(() => recordProtection(folder));
   const loose = folder.proofs
     .list()
     .filter(({ backup, copy }) => !known.some((own) => coversBackup(own, backup, copy)))

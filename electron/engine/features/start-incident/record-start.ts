@@ -200,10 +200,10 @@ function open(
   { by, pace }: { by: string; pace: RunPace },
 ): ReturnType<typeof createOpenedEvent> {
   const [only, ...others] = systems.map(({ system }) => systemName(system));
-  const down = others.length === 0 ? `${only} is down` : `${systems.length} systems are down`;
-  const rehearsed = `Rehearsal of ${others.length === 0 ? only : `${systems.length} systems`}`;
-  const outage = is_attack ? `Attack: ${down}` : down;
-  const title = readWhatHappened(request) ?? (request.mode === 'live' ? outage : rehearsed);
+  // The title outlives the outage, so it states no status.
+  const subject = others.length === 0 ? only : `${systems.length} systems`;
+  const recovery = is_attack ? `Attack on ${subject}` : `Recovery of ${subject}`;
+  const title = readWhatHappened(request) ?? (request.mode === 'live' ? recovery : `Rehearsal of ${subject}`);
   const unattended_systems = pace === 'auto' ? systems.length : undefined;
   const now = clock.now();
   return createOpenedEvent(

@@ -158,8 +158,8 @@ function incidentHeadline({ title, mode, total, members }: IncidentView, systems
   const row = systems.find(({ system, verdict }) => verdict === 'down' && down.includes(systemName(system)));
   if (down.length === 0 && total.of > 0)
     return {
-      headline: `Recovery of ${nameOrCount(names(['recovered']))} is complete`,
-      detail: 'Confirm that service is restored, then close the incident.',
+      headline: `Recovery of ${nameOrCount(names(['recovered']))} has ended`,
+      detail: 'Review the result, then close the incident.',
     };
   if (row === undefined) return { headline: `Open incident: ${title}`, detail: `${back}${last}` };
   return {

@@ -1,4 +1,7 @@
 /** Exports the report of a local run, an imported run or an incident. */
+import { hostname } from 'node:os';
+import { describeOutage } from '../../../contract/outage-words.ts';
+import { VERSION } from '../../base/platform/version.ts';
 import { IncidentReport } from '../../recovery/incident/incident-schema.ts';
 import { unstartedIncidentPaper } from '../../reports/run-report/html.ts';
 import type { ReportFile } from '../../reports/run-report/report-files.ts';
@@ -30,10 +33,21 @@ export async function incidentReportText(
   name: string,
   format: 'html' | 'json',
 ): Promise<string> {
-  const report = incidents.report(name);
-  const { id, report_run: run } = report.incident;
-  if (format === 'json')
-    return `${JSON.stringify(IncidentReport.parse({ ...report, summary: reports.summaryOfIncident(id) }), null, 2)}\n`;
+  const incident = incidents.show(name);
+  const { id, report_run: run } = incident;
+  if (format === 'json') {
+    const summary = reports.summaryOfIncident(id);
+    const report = IncidentReport.parse({
+      blackstart_incident: 1,
+      generated_at: new Date().toISOString(),
+      generated_with: VERSION,
+      laptop: hostname(),
+      headline: describeOutage(summary).headline,
+      incident,
+      summary,
+    });
+    return `${JSON.stringify(report, null, 2)}\n`;
+  }
   if (run === undefined) return exportPaper(unstartedIncidentPaper(reports.summaryOfIncident(id)));
   return (await exportReportFile(reports, { run, format }, exportPaper)).text;
 }

@@ -1,13 +1,10 @@
 /** Reads and updates the incidents in a data folder, and combines them with their runs. */
-import { hostname } from 'node:os';
-import type { IncidentReport } from './incident-schema.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import type { Mode } from '../../../contract/vocabulary.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { Journal, JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
-import { createIncidentReport } from './create-incident-report.ts';
 import {
   addToIncident,
   closeIncident,
@@ -31,7 +28,6 @@ export interface IncidentReader {
   show(name: string): IncidentView;
   /** Returns the runs of the named incident, or of all incidents, oldest first. */
   runs(name?: string): RunView[];
-  report(name: string): IncidentReport;
 }
 
 export interface Incidents extends IncidentReader {
@@ -80,7 +76,6 @@ export function createIncidentReader({
     },
     list: () => list(readIncidents(journal)),
     listCurrent: () => list(selectCurrent(readIncidents(journal))),
-    report: (name) => createIncidentReport(show(name), { now: clock.now(), laptop: hostname() }),
   };
 }
 

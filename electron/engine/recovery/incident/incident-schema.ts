@@ -122,7 +122,7 @@ export const IncidentReport = z.object({
   generated_at: z.string(),
   generated_with: z.string(),
   laptop: z.string(),
-  headline: z.string(), // one sentence
+  headline: z.string(),
   incident: IncidentView,
   summary: IncidentSummary.optional(), // absent in files from earlier versions
 });

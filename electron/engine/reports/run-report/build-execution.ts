@@ -157,6 +157,7 @@ const LINE_STATES: Readonly<Record<LineStatus, ReportLine['state']>> = {
   failed: 'failed',
   unknown: 'failed',
   done: 'done',
+  different: 'partly done',
   partial: 'partly done',
   simulated: 'simulated',
   'not-run': 'not run',

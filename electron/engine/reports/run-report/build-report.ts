@@ -3,7 +3,7 @@
  * log.
  */
 import type { ActionItem, RecordedHotWash } from '../../../contract/after-action.ts';
-import type { IncidentFacts } from '../../../contract/incident-facts.ts';
+import type { IncidentFacts } from '../../../contract/incident-summary.ts';
 import { NOT_ISOLATED } from '../../../contract/isolation.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import type { Person } from '../../../contract/record.ts';
@@ -28,7 +28,7 @@ import { readRunFacts, type RunFacts, type ScratchFacts } from './run-facts.ts';
 import { shownSteps } from './shown-steps.ts';
 import { buildResults } from './build-results.ts';
 import { communications } from './build-communications.ts';
-import { summariseIncident } from '../../../contract/incident-summary.ts';
+import { summariseIncident } from '../../../contract/summarise-incident.ts';
 import { movesDueDate } from '../../../contract/tabletop/result.ts';
 import { toReportActionItem } from './report-action-item.ts';
 

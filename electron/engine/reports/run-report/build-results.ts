@@ -12,6 +12,7 @@ import {
   isComplete,
   recoveryTimeOf,
 } from '../../../contract/recovery-time.ts';
+import { describeOverrides } from '../../../contract/run/outcome.ts';
 import { describeComparisons } from '../../../contract/comparison-view.ts';
 import { isOpenDifference } from '../../../contract/production-comparison.ts';
 
@@ -28,10 +29,12 @@ export function buildResults(
     const verdict_by = history.facts.verdict_by ?? 'Blackstart, based on the ratings and points';
     return { rto, rpo, clocks, met: isPassed(outcome), verdict: describeResult(tabletop), verdict_by, outcome };
   }
+  const overrides = describeOverrides(view);
   return {
     rto,
     rpo,
     ...(view.coverage === undefined ? {} : { coverage: view.coverage }),
+    ...(overrides.length === 0 ? {} : { overrides }),
     clocks,
     met: isMet(view, rto.met, rpo.met),
     verdict: verdict(view, facts, notVerified),

@@ -30,6 +30,7 @@ const MARKS: Readonly<Record<RowStatus, readonly [StatusMark['tone'], string]>> 
   'at-risk': ['care', '!'],
   accepted: ['quiet', '/'],
   'not-compared': ['care', '?'],
+  expected: ['quiet', '–'],
   fine: ['good', '✓'],
 };
 

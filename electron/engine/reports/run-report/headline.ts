@@ -17,9 +17,12 @@ export function headlineOf({ results, identity, outage, rebuild }: Report): Repo
     return { met: false, sentence: 'The runbook completed, but the system is not operational.' };
   if (system?.state === 'restored')
     return { met: null, sentence: 'The runbook completed. The system has not been confirmed as operational.' };
-  const judged = system === undefined ? [assessRto(results).met, rpo.met] : [metRto(system), metRpo(system)];
+  const judged =
+    system === undefined ? [assessRto(results).met, rpo.met] : [metRto(system), system.has_no_data ?? metRpo(system)];
   if (judged.includes(false))
     return { met: false, sentence: 'The system was recovered, but the incident exceeded its RTO or RPO.' };
+  if (results.overrides !== undefined)
+    return { met: null, answer: 'Overridden', sentence: `${sentence} ${results.overrides[0] ?? ''}` };
   if (rebuild?.comparison?.rows.some(isOpenDifference) === true) return { met: null, answer: 'Differences', sentence };
   if (isDataUnverified(results.coverage))
     return { met: null, answer: 'Partly assessed', sentence: `${sentence} ${DATA_NOT_VERIFIED}` };

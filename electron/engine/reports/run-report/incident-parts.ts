@@ -1,7 +1,6 @@
 /** Builds the annex sections about the incident as a whole. They have everything that page one shortens. */
-import type { IncidentFacts } from '../../../contract/incident-facts.ts';
-import { listOpenItems } from '../../../contract/outage-open-items.ts';
-import type { IncidentSummary } from '../../../contract/incident-summary.ts';
+import { listOpenItems, listOverrides, mergeNotes } from '../../../contract/outage-open-items.ts';
+import type { IncidentFacts, IncidentSummary } from '../../../contract/incident-summary.ts';
 import { ROTATION_TEXTS, SECRET_KINDS, type SecretRotation } from '../../../contract/secret-rotation.ts';
 import { systemName } from '../../../contract/wording.ts';
 import {
@@ -19,7 +18,7 @@ const titled = (text: string, blocks: readonly ReportBlock[]): ReportBlock[] =>
   blocks.length === 0 ? [] : [{ kind: 'title', text }, ...blocks];
 
 export function incidentParts(outage: IncidentSummary): ReportPart[] {
-  const { incident, closing } = outage;
+  const { incident, closing, systems } = outage;
   const parts: ReportPart[] = [
     {
       id: 'incident',
@@ -31,6 +30,7 @@ export function incidentParts(outage: IncidentSummary): ReportPart[] {
       title: ROTATION_TEXTS.title,
       blocks: incident === undefined ? [] : rotationBlocks(incident.rotation),
     },
+    { id: 'overrides', title: 'All overridden steps', blocks: texts(mergeNotes(listOverrides(systems), systems)) },
     { id: 'open-items', title: 'All open items', blocks: texts(listOpenItems(outage, true)) },
     { id: 'runbook-changes', title: 'All runbook changes', blocks: texts(closing?.kept ?? []) },
   ];

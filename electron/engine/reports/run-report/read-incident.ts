@@ -1,6 +1,6 @@
 /** Reads what the report of an incident needs in addition to the run that carries it. */
-import { type IncidentFacts, toIncidentFacts } from '../../../contract/incident-facts.ts';
-import { orderAttempts, type IncidentSummary, summariseIncident } from '../../../contract/incident-summary.ts';
+import { summariseIncident, toIncidentFacts } from '../../../contract/summarise-incident.ts';
+import { orderAttempts, type IncidentFacts, type IncidentSummary } from '../../../contract/incident-summary.ts';
 import type { RunView } from '../../../contract/run.ts';
 import { readRunEvent } from '../../../contract/run/events.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -11,6 +11,7 @@ import { actionItemKey, listActionItems } from '../../audit-log/action-items/red
 import type { JournalReader } from '../../audit-log/journal/journal.ts';
 import { findIncident, viewIncidentByName } from '../../recovery/incident/incidents.ts';
 import { compareByDueDate } from '../../audit-log/action-items/compare-by-due-date.ts';
+import { readNormalList } from '../../recovery/incident/normal-list.ts';
 
 interface Source {
   reader: JournalReader;
@@ -31,7 +32,10 @@ export function readIncidentFacts({ reader, clock }: Source, id: string, runs: r
   const ofRotation = new Set(lists.flatMap(({ items }) => items));
   const systemOf = new Map<string | null, string>(runs.map((run) => [run.id, run.system]));
   const open = listActionItems(readActionItems(reader), [], clock.now()).filter(({ closed }) => !closed);
+  const items = readNormalList(reader, id)?.items;
+  const normal = items?.map(({ kind, title, detail, state }) => ({ kind, title, detail, is_done: state === 'done' }));
   return toIncidentFacts(viewIncidentByName(reader, id, runs, clock.now()), {
+    ...(normal === undefined ? {} : { normal }),
     rotation: toRotation(lists),
     action_items: open.toSorted(compareByDueDate).flatMap(({ run, runbook, id: item, title, owner, due }) => {
       const system = systemOf.get(run);

@@ -10,6 +10,7 @@ export const ROW_LOOKS: Readonly<Record<RowStatus, StatusLabel>> = {
   'at-risk': { word: 'At risk', shape: 'needs', tone: 'amber' },
   accepted: { word: 'Accepted', shape: 'overridden', tone: 'grey' },
   'not-compared': { word: RESULT_LABELS['not-compared'], shape: 'unknown', tone: 'grey' },
+  expected: { word: RESULT_LABELS.expected, shape: 'skipped', tone: 'grey' },
   fine: { word: 'OK', shape: 'sensed', tone: 'green' },
 };
 

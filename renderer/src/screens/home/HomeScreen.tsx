@@ -7,6 +7,7 @@ import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx'
 import { useAction, useEngine } from '../../engine-context.ts';
 import { ActivityLine } from '../prove/ActivityLine.tsx';
 import { useDroppedOrPastedBackup, DropZone } from '../prove/DropZone.tsx';
+import { NormalNotice } from './NormalNotice.tsx';
 import { OutageBanner } from './OutageBanner.tsx';
 import { Systems } from './Systems.tsx';
 import './home.css';
@@ -114,6 +115,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
         <OutageBanner view={view} outage={outage} />
       )}
       <ErrorMessage error={openDropped.error} />
+      <NormalNotice lists={view.normal} />
       <MissingPaths paths={view.missing_paths} />
       <InvalidRunbooks count={view.invalid_runbooks} />
       {isCalm && <OutdatedPlan plan={view.plan} />}

@@ -201,6 +201,7 @@ export const PREREQUISITE_LOOKS: Readonly<Record<PrerequisiteState, StatusLabel>
 
 /** Open runs and incidents. */
 export const OPEN_WORK = {
+  normal: 'View what remains',
   runs: 'Open runs',
   open: 'Open',
   resume: 'Resume…',

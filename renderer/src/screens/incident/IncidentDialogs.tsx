@@ -7,6 +7,7 @@ import { FormDialog, firstMissing } from '../../components/FormDialog.tsx';
 import { NameField } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useAction, useCall, useEngine } from '../../engine-context.ts';
+import { CloseDialog } from '../completion/close/CloseDialog.tsx';
 import { type Handover, HandoverDialog } from '../run/dialogs/HandoverDialog.tsx';
 import { ResumeDialog } from '../run/dialogs/ResumeDialog.tsx';
 import { whatHappened } from '../run/dialogs/texts.ts';
@@ -14,7 +15,7 @@ import { describeStatus, INTERRUPTED, REMOVE_MEMBER, START_MEMBER } from './text
 import type { IncidentRuns } from './use-incident.ts';
 
 export type IncidentDialog =
-  | { kind: 'handover' | 'resume' }
+  | { kind: 'handover' | 'resume' | 'close' }
   | { kind: 'remove'; member: IncidentMember }
   | { kind: 'start'; member: IncidentMember };
 
@@ -37,6 +38,8 @@ export function IncidentDialogs({ dialog, ...given }: DialogProps & { dialog: In
       return <IncidentHandoverDialog {...given} />;
     case 'resume':
       return <ResumeIncidentDialog {...given} />;
+    case 'close':
+      return <CloseDialog {...given} runs={listViews(given.runs)} />;
     case 'remove':
       return <RemoveMemberDialog {...given} member={dialog.member} />;
     case 'start':

@@ -1,6 +1,6 @@
 /** The one screen of an incident: the running recovery of all its systems, and then its result. */
 import { useState } from 'react';
-import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
+import { hasEnded, type IncidentView } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { LoadingPage } from '../../app/Page.tsx';
@@ -9,9 +9,8 @@ import type { ScreenProps } from '../../app/route.ts';
 import { useWindowLayout } from '../../app/use-window-layout.ts';
 import { MoreMenu } from '../../components/MoreMenu.tsx';
 import { RunBar } from '../run/RunBar.tsx';
-import { IncidentEnd } from './end/IncidentEnd.tsx';
+import { IncidentCompletion } from '../completion/IncidentCompletion.tsx';
 import { type IncidentDialog, IncidentDialogs, operatorOf } from './IncidentDialogs.tsx';
-import { hasEnded } from './members.ts';
 import { RunningIncident } from './RunningIncident.tsx';
 import { INCIDENT, LOADING } from './texts.ts';
 import { type IncidentRuns, useIncident } from './use-incident.ts';
@@ -38,7 +37,7 @@ function Incident({ incident, runs, first, others, reload }: IncidentProps) {
   useWindowLayout('run', incident.mode);
   const { go, start } = useNavigation();
   const [dialog, setDialog] = useState<IncidentDialog | null>(null);
-  const { id, mode, title } = incident;
+  const { mode, title } = incident;
   const isOpen = incident.state === 'open';
   const isEnded = hasEnded(incident);
   const operator = operatorOf(incident, runs);
@@ -52,7 +51,7 @@ function Incident({ incident, runs, first, others, reload }: IncidentProps) {
       label: INCIDENT.report,
       run: () => go(routeToReport(incident)),
     },
-    isOpen && { id: 'close', label: INCIDENT.close, run: () => go({ screen: 'closing', id }) },
+    isOpen && { id: 'close', label: INCIDENT.close, run: () => setDialog({ kind: 'close' }) },
     ...others.map((other) => ({
       id: other.id,
       label: INCIDENT.other(other.title),
@@ -70,7 +69,7 @@ function Incident({ incident, runs, first, others, reload }: IncidentProps) {
       {isEnded ? (
         <>
           {bar()}
-          <IncidentEnd {...shared} />
+          <IncidentCompletion key={incident.state} {...shared} />
         </>
       ) : (
         <RunningIncident {...shared} first={first} bar={bar} isCovered={dialog !== null} />

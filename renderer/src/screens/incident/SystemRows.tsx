@@ -3,7 +3,6 @@ import { useEffect, useRef } from 'react';
 import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { isFinalStepStatus } from '../../../../electron/contract/run/final-status.ts';
-import { countedSteps } from '../../../../electron/contract/run/outcome.ts';
 import { Meter } from '../../components/Measures.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
@@ -29,13 +28,15 @@ function stageOf({ steps, phases, current }: RunView): string | undefined {
   return phases.find(({ id }) => id === step?.phase)?.title;
 }
 
+/** The text has the number that the current step shows, which also counts the steps that are not needed. */
 function StepCount({ view }: { view: RunView }) {
-  const steps = countedSteps(view).filter(({ not_needed }) => not_needed !== true);
+  const { steps } = view;
+  const current = steps.find(({ id }) => id === view.current);
   const done = steps.filter(({ state, waiting_for }) => isFinalStepStatus(state) && waiting_for === null).length;
   return (
     <span className="measure">
       <Meter value={done} target={steps.length} tone={view.state === 'running' ? 'blue' : 'grey'} />
-      <span className="t2">{ROWS.steps(done, steps.length)}</span>
+      <span className="t2">{ROWS.steps(current?.number ?? done, steps.length)}</span>
     </span>
   );
 }

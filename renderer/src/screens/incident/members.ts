@@ -1,13 +1,11 @@
 /** Pure functions that decide which system of an incident needs the operator, and which one is shown. */
-import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
+import { hasOpenRun, type IncidentMember, type IncidentView } from '../../../../electron/contract/incident-view.ts';
 
 type Members = Pick<IncidentView, 'members'>;
 
 export function hasFailed({ state, run, needs_operator }: IncidentMember): boolean {
   return state === 'ended' || run?.state === 'failed' || needs_operator?.kind === 'failed-start';
 }
-
-export const hasOpenRun = ({ run }: IncidentMember): boolean => run !== null && run.finished_at === null;
 
 /** A system that was only listed, as by `incident open`, does not start by itself. */
 export function needsOperator({ needs_operator: need, state, is_planned }: IncidentMember): boolean {
@@ -28,13 +26,6 @@ export function listHeld({ members }: Members, { runbook }: IncidentMember): Inc
 export function listWaiting(incident: IncidentView): IncidentMember[] {
   const waiting = incident.members.filter(needsOperator);
   return waiting.toSorted((a, b) => Number(a.state === 'ended') - Number(b.state === 'ended'));
-}
-
-/** True if nothing is running, and no system has yet to be attempted. */
-export function hasEnded({ state, members }: IncidentView): boolean {
-  const isActive = (member: IncidentMember): boolean =>
-    hasOpenRun(member) || member.state === 'ready' || member.needs_operator?.kind === 'failed-start';
-  return state === 'closed' || (members.some(({ run }) => run !== null) && !members.some(isActive));
 }
 
 export interface Shown {

@@ -2,7 +2,7 @@
 import type { IncidentMember, IncidentView, OperatorNeed } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { hasFailedComparison } from '../../../../electron/contract/recovery-time.ts';
-import { isServiceRecovered, judgeRun } from '../../../../electron/contract/run/outcome.ts';
+import { isFailingComparison, isServiceRecovered, judgeRun } from '../../../../electron/contract/run/outcome.ts';
 import { formatDuration, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
 import { FAILED_COMPARISON_LABEL, RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
 import { formatHourMinute, formatMinutes, nameSystems, systemName } from '../../wording.ts';
@@ -88,7 +88,7 @@ export function describeNeed({ needs_operator: need, state }: IncidentMember, vi
 
 export const ROWS = {
   label: 'Systems',
-  columns: ['System', 'Status', 'Target', 'Stage', 'Steps', 'Now', { numeric: 'RTO' }],
+  columns: ['System', 'Status', 'Target', 'Stage', 'Step', 'Now', { numeric: 'RTO' }],
   steps: (done: number, all: number) => `${done} of ${all}`,
   timeLeft: (seconds: number) => `${formatMinutes(Math.abs(seconds))} ${seconds < 0 ? 'over' : 'left'}`,
   target: (seconds: number | null) => (seconds === null ? '(no RTO)' : `(RTO ${formatDuration(seconds)})`),
@@ -97,8 +97,11 @@ export const ROWS = {
 function recoveredLabel({ run }: IncidentMember, view: RunView | undefined): StatusLabel {
   if (run !== null && run.finished_at === null && run.state !== 'running') return RUN_LABELS[run.state];
   if (hasFailedComparison(view?.coverage)) return FAILED_COMPARISON_LABEL;
-  if (view === undefined || !isServiceRecovered(view)) return { word: 'Not verified', shape: 'unknown', tone: 'amber' };
-  return (judgeRun(view)?.result ?? 'success') === 'success'
+  if (view === undefined || !isServiceRecovered(view) || isFailingComparison(view))
+    return { word: 'Not verified', shape: 'unknown', tone: 'amber' };
+  const outcome = judgeRun(view);
+  if (outcome === null) return RUN_LABELS.running;
+  return outcome.result === 'success'
     ? { word: 'Recovered', shape: 'sensed', tone: 'green' }
     : { word: 'Recovered, warning', shape: 'overridden', tone: 'amber' };
 }

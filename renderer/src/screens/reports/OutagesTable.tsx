@@ -1,7 +1,7 @@
 /** Lists incidents, each with its attempts below the title. */
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
-import { toIncidentFacts } from '../../../../electron/contract/incident-facts.ts';
-import { metRpo, metRto, summariseIncident } from '../../../../electron/contract/incident-summary.ts';
+import { summariseIncident, toIncidentFacts } from '../../../../electron/contract/summarise-incident.ts';
+import { hasData, metRpo, metRto } from '../../../../electron/contract/incident-summary.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
@@ -43,7 +43,9 @@ function Row({ outage, attempts, onExport }: RowProps) {
   const { systems = [] } =
     last === undefined ? {} : summariseIncident(attempts, last.closing ?? null, toIncidentFacts(outage));
   const rto = worstOf(systems.map((one) => ({ achieved_s: one.down_s, target_s: one.rto_s, met: metRto(one) })));
-  const rpo = worstOf(systems.map((one) => ({ achieved_s: one.lost_s, target_s: one.rpo_s, met: metRpo(one) })));
+  const rpo = worstOf(
+    systems.filter(hasData).map((one) => ({ achieved_s: one.lost_s, target_s: one.rpo_s, met: metRpo(one) })),
+  );
   return (
     <tr>
       <td>

@@ -1,6 +1,6 @@
 /** Shows the current step: its description, exact command, output and assertions. */
 import { stepStatusLabel } from '../../components/texts.ts';
-import { StepHead } from './StepHead.tsx';
+import { PanelHead, StepHead } from './StepHead.tsx';
 import { Pairs } from '../../components/SideSection.tsx';
 import { type ReactNode, useEffect, useRef } from 'react';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
@@ -20,7 +20,6 @@ import { Assertions } from './Assertions.tsx';
 import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import { InterruptedStepNotice } from './InterruptedStepNotice.tsx';
 import { StepFailure } from './StepFailure.tsx';
-import { ServicesLeftRunning } from './ServicesLeftRunning.tsx';
 import { LiveOutput } from './LiveOutput.tsx';
 import { NoReturnWarning } from './dialogs/NoReturnWarning.tsx';
 import { isWorking, watchedStep } from './lines/line-steps.ts';
@@ -31,8 +30,8 @@ import { ApprovalQuestion } from './questions/ApprovalQuestion.tsx';
 import { NoReturnQuestion } from './questions/NoReturnQuestion.tsx';
 import { stepSeconds } from './step-list.ts';
 import { STEP, describeStepResult, reasonLine, stateLine } from './texts.ts';
-import { RunSummary } from './end/RunSummary.tsx';
-import { END } from './end/texts.ts';
+import { RunCompletion } from '../completion/RunCompletion.tsx';
+import { END } from '../completion/texts.ts';
 import type { RunOutcome } from '../../../../electron/contract/run/outcome.ts';
 import type { RunSession } from './use-run.ts';
 import { actionsShown } from '../../../../electron/contract/run/step-commands.ts';
@@ -226,7 +225,6 @@ export function CurrentStep(props: CurrentStepProps) {
         )}
         {pace !== undefined && view.disk_problem !== undefined && <Notice tone="red">{view.disk_problem}</Notice>}
         <InterruptedCommand view={view} />
-        <ServicesLeftRunning view={view} />
         {view.server_isolated === false && view.finished_at !== null && (
           <Notice tone="amber">{NOT_ISOLATED.rehearsal}</Notice>
         )}
@@ -234,7 +232,10 @@ export function CurrentStep(props: CurrentStepProps) {
           <Edited view={view} onChoose={() => run.chooseText()} />
         )}
         {outcome !== null && step === null && (
-          <RunSummary view={view} outcome={outcome} statesResult={heading !== undefined} onSelect={onSelect} />
+          <>
+            {heading !== undefined && <PanelHead title={outcome.title} detail={outcome.summary} />}
+            <RunCompletion view={view} outcome={outcome} onSelect={onSelect} />
+          </>
         )}
         {pace === undefined || step === null ? (
           body

@@ -10,9 +10,9 @@ import { PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { TabletopScreen } from '../tabletop/TabletopScreen.tsx';
-import { PrimaryAction } from './ActionBar.tsx';
 import { ResumeRunDialog } from './dialogs/ResumeDialog.tsx';
-import { RunResult } from './end/RunResult.tsx';
+import { OutcomeBanner } from '../completion/Completion.tsx';
+import { RunActions } from '../completion/RunCompletion.tsx';
 import { RunBar } from './RunBar.tsx';
 import { RunClocksPanel } from './RunClocksPanel.tsx';
 import { RunPanes, RunReminders } from './RunPanes.tsx';
@@ -50,7 +50,7 @@ function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
   useWindowLayout('run', view.mode);
   const { go } = useNavigation();
   const controls = useRunControls(run, view);
-  const { outcome, action, press, showDetails } = controls;
+  const { outcome } = controls;
   const { incident } = view;
   useShortcuts([
     incident !== undefined && {
@@ -73,15 +73,9 @@ function OpenRun({ run, view }: { run: RunSession; view: RunView }) {
           <RunReminders controls={controls} />
         </RunClocksPanel>
       ) : (
-        <RunResult
-          view={view}
-          received={run.received}
-          outcome={outcome}
-          offersReport={action.kind !== 'report'}
-          onDetails={showDetails}
-        >
-          <PrimaryAction run={run} action={action} answer={null} onPress={press} />
-        </RunResult>
+        <OutcomeBanner outcome={outcome}>
+          <RunActions controls={controls} />
+        </OutcomeBanner>
       )}
       <RunPanes controls={controls} hasActions={outcome === null} />
     </>

@@ -196,7 +196,7 @@ describe('an incident', () => {
       members: [{ state: 'recovered', met: false, run: { id: second.id }, earlier: [first.id] }],
       total: { met: false },
     });
-    expect(data.incidents.report(id).headline).toMatch(/^All 1 system was recovered 40 min/u);
+    expect(data.incidents.show(id).total.recovered).toBe(1);
   });
 
   it('closes when all runs have ended or with a reason, and is then immutable', async () => {

@@ -59,7 +59,7 @@ it('has a page and the released JSON before any run', async () => {
   const { data, id, html } = await openIncident();
   expect(await html()).toMatch(/Login and Shop are still down.*Server lost.*No recovery was started/u);
   expect(IncidentReport.parse(JSON.parse(await incidentReportText(data, id, 'json')))).toMatchObject({
-    headline: expect.stringContaining('0 of 2 systems recovered'),
+    headline: expect.stringContaining('0 of 2 systems were recovered'),
     summary: { systems: [{ rto_s: 14_400 }, { rto_s: 14_400 }] },
   });
 });

@@ -10,6 +10,8 @@ import { LATEST } from '../../../../electron/contract/incident-start.ts';
 import { describeRotation } from '../../../../electron/contract/secret-rotation.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { openDataFolder } from '../../../../electron/engine/data-folder/open/open-data-folder.ts';
+import { confirmItem } from '../../../../electron/engine/features/return-to-normal/confirm-item.ts';
+import { findNormalList } from '../../../../electron/engine/features/return-to-normal/find-item.ts';
 import { closeOutage } from '../../../../electron/engine/features/tasks/close-outage.ts';
 import { incidentReportText } from '../../../../electron/engine/features/tasks/export-report.ts';
 import { IncidentConductor } from '../../../../electron/engine/features/start-incident/conductor.ts';
@@ -122,6 +124,9 @@ it('raises each secret once, as soon as the data is restored, and names it in th
   expect(describeRotation(rotation)).toContain('Shop: replace the key files: /srv/shop/id_ed25519');
   const everything = [html, await incidentReportText(data, id, 'json'), ...raised].join();
   for (const value of [SAMPLE_APP_KEY, 'hunter2', 'the-smtp-password']) expect(everything).not.toContain(value);
+  expect(findNormalList(data.journal, id)).toMatchObject({ done: 0, items: [{ id: 'rotation' }] });
+  confirmItem(data, { incident: id, item: 'rotation', by: 'Olga', reason: 'All are new' });
+  expect([findNormalList(data.journal, id)?.done, data.actionItems.plan().open]).toEqual([1, 0]);
   expect((await data.record.verify([])).problems).toEqual([]);
 });
 

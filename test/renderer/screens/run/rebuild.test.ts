@@ -1,16 +1,12 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { asListItems, splitStatement } from '../../../../electron/contract/run/confirm-statement.ts';
 import { formatTransfer, secondsLeftIn } from '../../../../electron/contract/transfer-progress.ts';
 import { runLabel } from '../../../../renderer/src/screens/reports/texts.ts';
 import { withTransferEnd } from '../../../../renderer/src/screens/run/lines/line-steps.ts';
 import { readProgress } from '../../../../renderer/src/screens/run/lines/progress.ts';
-import {
-  formatDnsRecords,
-  listVerifiedFacts,
-  readHealth,
-} from '../../../../renderer/src/screens/run/rebuild/rebuild-facts.ts';
-import { HEALTH, REHEARSAL } from '../../../../renderer/src/screens/run/rebuild/texts.ts';
+import { formatDnsRecords, listVerifiedFacts } from '../../../../renderer/src/screens/run/rebuild/rebuild-facts.ts';
+import { REHEARSAL } from '../../../../renderer/src/screens/run/rebuild/texts.ts';
 import { FULL_REHEARSAL, runView, stepView } from '../../../support/run-view.ts';
 import { ROWS, sampleComparison, summaryOf } from '../../../support/sample-comparison.ts';
 
@@ -49,27 +45,6 @@ it('a name with a line break cannot add an item to the review', () => {
   });
 });
 
-describe('the health check at the end', () => {
-  const read = (part: Partial<StepView>, is_content_verified = true) =>
-    readHealth(runView({ mode: 'live', steps: [health(part)], coverage: { ...FULL_REHEARSAL, is_content_verified } }));
-
-  it('says where and how it was checked', () => {
-    expect(read({})).toMatchObject({ value: HEALTH.passed, met: true, note: 'Checked on the new server, over TLS' });
-    expect(read({ captures: { health_url: 'http://shop.example.com/' } }, false)?.note).toBe(
-      `Checked on the new server, without TLS. ${HEALTH.statusOnly}`,
-    );
-  });
-
-  it.each([
-    [{ state: 'overridden' }, HEALTH.failed],
-    [{ state: 'skipped', attempts: 0 }, HEALTH.notRun],
-    [{ simulated: true }, HEALTH.notRun],
-    [{ by_hand: true }, HEALTH.manual],
-  ] as const)('has not passed with %j', (part, value) => {
-    expect(read(part)).toMatchObject({ value, met: null, note: '' });
-  });
-});
-
 it('a rehearsal claims only what its steps did', () => {
   const steps = [
     stepView({ id: 'install', number: 1, verb: 'install' }),
@@ -94,7 +69,6 @@ it('lists a rehearsal that lacks data as failed, although its steps succeeded', 
 it('refers to a cluster if the system runs in one', () => {
   const rebuild = { site: 'cluster', server: null, snapshot: null, handover: null } as const;
   const steps = [stepView({ id: 'install', number: 1, verb: 'install' }), health()];
-  expect(readHealth(runView({ mode: 'live', steps, rebuild }))?.note).toContain('on the new cluster');
   expect(listVerifiedFacts(runView({ steps, rebuild }))[0]).toContain('empty namespace');
 });
 

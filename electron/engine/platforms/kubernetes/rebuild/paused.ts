@@ -125,6 +125,7 @@ export function listPaused(
       .filter(({ id, wasArchiving }) => wasArchiving || hasArchiveCommand(id))
       .map(({ id }) => ({
         name: `WAL archiving and backup sidecars of ${id}`,
+        backup: { destination: null },
         release: `${applyHeld(cluster, id)} && ${kubectl('rollout', 'restart', id)}`,
       })),
   ];

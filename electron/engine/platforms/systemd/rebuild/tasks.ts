@@ -136,7 +136,7 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
   const units = pausedUnits(unitsOf(snapshot), settings).map(({ unit, jobs }) => ({
     name: unit.name,
     release: [
-      `rm ${[unit.name, ...jobs].map((name) => shellWord(pauseFile(name))).join(' ')}`,
+      `rm -f ${[unit.name, ...jobs].map((name) => shellWord(pauseFile(name))).join(' ')}`,
       'systemctl daemon-reload',
       `systemctl ${unit.is_enabled ? 'enable --now' : 'start'} ${shellWord(unit.name)}`,
     ].join(' && '),
@@ -149,6 +149,7 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
     return [
       {
         name: `WAL archiving of ${id}`,
+        backup: { destination: null },
         release: `sed -i '/^archive_mode/s/off/on/' ${file} && systemctl restart ${shellWord(id)}`,
       },
     ];

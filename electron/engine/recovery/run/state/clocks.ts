@@ -107,7 +107,16 @@ export function measureRpo(run: RunState): RunDocument['rpo'] {
     newest_at: measured?.newestAt ?? null,
     ...(hasLateCopy ? { has_late_copy: true } : {}),
     ...(hasFutureBackup(run) ? { has_future_copy: true } : {}),
+    ...(measured === undefined && hasNoData(run) ? { has_no_data: true } : {}),
   };
+}
+
+/** A system without backups may have had data. Only a comparison with production shows that none is missing. */
+function hasNoData(run: RunState): boolean {
+  const compared = comparisonOf(run);
+  if (compared === undefined || compared.not_ready.length > 0) return false;
+  if (compared.uncompared.some((part) => part === 'files' || part === 'databases')) return false;
+  return Object.keys(run.plan.snapshot.root.runbook.system?.definition.backups ?? {}).length === 0;
 }
 
 /** Uses the clock as it was set when the run started, because the incident start does too. */

@@ -388,6 +388,7 @@ function halts(run: RunState, step: StepState, state: 'failed' | 'unknown', reas
 }
 
 function finish(run: RunState, step: StepState, state: StepStatus, reason: string | null, at: ClockReading): void {
+  if (state === 'overridden' && step.reason !== null) step.failure = step.reason;
   rest(run, step, state, at);
   step.reason = reason;
   step.undoing = null;

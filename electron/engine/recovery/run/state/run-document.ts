@@ -31,7 +31,7 @@ export function toRunDocument(view: RunView): RunDocument {
 }
 
 function toStepDocument(step: StepView): RunStepDocument {
-  const { unjudged, due, reason, said, there } = step;
+  const { unjudged, due, reason, failure, said, there } = step;
   return {
     id: step.id,
     kind: step.kind,
@@ -47,6 +47,7 @@ function toStepDocument(step: StepView): RunStepDocument {
     ...(unjudged === undefined ? {} : { unjudged }),
     ...(due === undefined ? {} : { due }),
     ...(reason === undefined ? {} : { reason }),
+    ...(failure === undefined ? {} : { failure }),
     ...(said === undefined ? {} : { said }),
     ...(there === undefined ? {} : { there }),
   };

@@ -62,6 +62,7 @@ export interface StepState {
   plan: PlannedStep;
   state: StepStatus;
   reason: string | null;
+  failure?: string | undefined; // why it had failed when it was overridden
   waitingFor: WaitingFor | null;
   waitingSince: ClockReading | null;
   waitingDetail: string | null;

@@ -123,6 +123,7 @@ function stepDocument(
     ...(step.unjudged.length === 0 ? {} : { unjudged: [...step.unjudged] }),
     ...dueView(run, step, now),
     ...reasonOf(step, interrupted),
+    ...(step.state === 'overridden' && step.failure !== undefined ? { failure: step.failure } : {}),
     ...(step.said === null || interrupted ? {} : { said: step.said }),
     ...(step.there === null ? {} : { there: step.there }),
   };

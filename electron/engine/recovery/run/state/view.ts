@@ -28,7 +28,7 @@ import { measureCoverage } from './coverage.ts';
 import { formatClusterAddress } from '../../../../contract/cluster-address.ts';
 import { formatHostAddress } from '../../../../contract/host-address.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
-import { ProductionComparison } from '../../../../contract/production-comparison.ts';
+import { effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
 
 export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
   if (run.finished !== null) return run.finished.state;
@@ -50,11 +50,14 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
   const spans = spansByStep(run.stretches);
   const { front } = run.plan.snapshot.root.runbook;
   const rto = measureRto(run);
+  const ofRebuild = viewRebuild(run, sources);
   return {
     ...head(run, sources, now, forecast),
-    steps: run.order.map((step) =>
-      viewStep(run, step, { sources, now, forecast, spans: spans.get(step.plan.path) ?? [] }),
-    ),
+    steps: run.order.map((step) => {
+      const view = viewStep(run, step, { sources, now, forecast, spans: spans.get(step.plan.path) ?? [] });
+      const differs = view.verb === 'compare' ? effectOf(ofRebuild.rebuild?.comparison?.rows ?? []) : null;
+      return differs === null ? view : { ...view, differs };
+    }),
     title: front.title,
     system: front.system,
     seq: run.seq,
@@ -76,7 +79,7 @@ export function viewRun(run: RunState, sources: RunViewSources): RunView {
     copies: [...run.chosenCopies.values()],
     restored: [...run.restoredCopies.values()],
     ...(run.createdRoles.length === 0 ? {} : { created_roles: [...run.createdRoles] }),
-    ...viewRebuild(run, sources),
+    ...ofRebuild,
     ...(run.created.what === undefined ? {} : { what: run.created.what }),
     ...(run.aborted === null ? {} : { aborted: run.aborted }),
     interruptions: run.interruptions,

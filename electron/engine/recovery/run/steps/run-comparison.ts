@@ -1,24 +1,14 @@
 /** Connects the comparison with production to a run: its host, its baseline and its journal. */
-import { type Difference, effectOf, ProductionComparison } from '../../../../contract/production-comparison.ts';
+import { type Difference, effectOf } from '../../../../contract/production-comparison.ts';
 import { readAcceptances } from '../../../baselines/acceptances.ts';
 import type { SelectedBaseline } from '../../../baselines/store.ts';
 import { selectBaseline } from '../../../rebuild/select-baseline.ts';
-import type { RecordedComparison, RunComparison } from '../../../rebuild/task.ts';
+import type { RunComparison } from '../../../rebuild/task.ts';
 import { runbookOf } from '../state/plan.ts';
-import { comparisonOf, type StepState } from '../state/state.ts';
+import type { StepState } from '../state/state.ts';
 import { rebuiltHostOf } from './rebuilt-host.ts';
 import type { RunContext } from './run-context.ts';
 import { readRestores } from './measured-restores.ts';
-import { attempt } from '../../../base/platform/attempt.ts';
-
-function loadRecorded({ runState, journal }: RunContext): RecordedComparison | null {
-  const summary = comparisonOf(runState);
-  if (summary === undefined) return null;
-  return attempt(() => {
-    const text = Buffer.from(journal.blobs.read(summary.blob.sha256)).toString();
-    return { ...summary, comparison: ProductionComparison.parse(JSON.parse(text)) };
-  });
-}
 
 function listCompany(
   { runState }: RunContext,
@@ -52,7 +42,6 @@ export function comparisonOfRun(context: RunContext, step: StepState): RunCompar
     },
     restores: (deployment, selected) => readRestores(context, scope, deployment, selected),
     acceptances: () => readAcceptances(context.folderJournal, system),
-    recorded: () => loadRecorded(context),
     record({ comparison, ...extent }) {
       const idsWith = (effect: Difference['effect']): string[] =>
         comparison.rows.flatMap(({ difference }) => (difference?.effect === effect ? difference.id : []));

@@ -67,7 +67,8 @@ export function summariseStep(step: StepView): string {
   const { state, asks, captures, assertions } = step;
   if (state === 'pending' || step.waiting_for === 'start') return outlookOf(step);
   if (state === 'waiting') return waitingLabel(step) ?? '';
-  if (state !== 'succeeded' || step.simulated || step.by_hand === true) return stepStatusLabel(step).word.toLowerCase();
+  if (state !== 'succeeded' || step.simulated || step.by_hand === true || step.differs !== undefined)
+    return stepStatusLabel(step).word.toLowerCase();
   if (asks?.kind === 'decide') return asks.options.find(({ id }) => Object.values(captures).includes(id))?.label ?? '';
   // A check's result is a readable sentence. For a command, it is raw output, so use the assertion's title instead.
   return (step.kind === 'check' ? assertions[0]?.actual : assertions[0]?.title) ?? '';

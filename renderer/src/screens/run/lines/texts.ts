@@ -15,6 +15,7 @@ const LOOKS: Readonly<Record<LineStatus, Omit<StatusLabel, 'word'>>> = {
   unknown: { shape: 'unknown', tone: 'amber' },
   done: { shape: 'sensed', tone: 'green' },
   partial: { shape: 'overridden', tone: 'amber' },
+  different: { shape: 'needs', tone: 'amber' },
   simulated: { shape: 'sim', tone: 'violet' },
   'not-run': { shape: 'skipped', tone: 'grey' },
   'not-needed': { shape: 'skipped', tone: 'grey' },

@@ -1,7 +1,6 @@
-/** The DNS records, the paused services and the kept items of a new site. */
+/** The DNS records and the kept items of a new site. */
 import { useState } from 'react';
-import { escapeInvisible } from '../../../../../electron/contract/escape-invisible.ts';
-import { DNS_TEXTS, KEPT_TEXTS, type Site, type SiteHandover } from '../../../../../electron/contract/rebuild.ts';
+import { DNS_TEXTS, KEPT_TEXTS, type SiteHandover } from '../../../../../electron/contract/rebuild.ts';
 import { Card } from '../../../components/Card.tsx';
 import { CopyButton } from '../../../components/CopyButton.tsx';
 import { Table } from '../../../components/Table.tsx';
@@ -36,36 +35,7 @@ export function DnsRecords({ dns, isPending }: { dns: SiteHandover['dns']; isPen
   );
 }
 
-export function PausedServices({
-  paused,
-  site,
-  title = HANDOVER.paused,
-}: Pick<SiteHandover, 'paused'> & { site: Site; title?: string }) {
-  const [copied, setCopied] = useState('');
-  if (paused.length === 0) return null;
-  return (
-    <Card className="paused" title={title} action={<span className="s13 t2">{HANDOVER.howToRelease[site]}</span>}>
-      <ul>
-        {paused.map(({ name, release }) => (
-          <li key={name}>
-            <b className="med">{name}</b>
-            <code translate="no">{release}</code>
-            {/* The command contains names from production, so the clipboard gets exactly what is shown. */}
-            <CopyButton
-              text={escapeInvisible(release)}
-              label={HANDOVER.copyCommand(name)}
-              onCopied={() => setCopied(name)}
-            >
-              {copied === name ? HANDOVER.copied : HANDOVER.copy}
-            </CopyButton>
-          </li>
-        ))}
-      </ul>
-    </Card>
-  );
-}
-
-export function KeptItems({ kept, title = KEPT_TEXTS.title }: Pick<SiteHandover, 'kept'> & { title?: string }) {
+export function KeptItems({ kept, title }: Pick<SiteHandover, 'kept'> & { title: string }) {
   if (kept === undefined) return null;
   return (
     <Card className="kept-items" title={title}>

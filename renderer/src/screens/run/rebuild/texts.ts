@@ -5,32 +5,12 @@ export const HANDOVER = {
   dns: 'DNS records',
   dnsToChange: 'DNS records to change',
   copyRecords: 'Copy records',
-  copy: 'Copy',
-  copyCommand: (name: string) => `Copy the command that releases ${name}`,
   copied: 'Copied',
-  paused: 'Paused at the handover',
-  howToRelease: {
-    server: 'To release one, run its command on the new server.',
-    cluster: 'To release one, run its command on this laptop.',
-  },
   actionItems: 'Open action items',
   itemColumns: ['Action', 'Owner', 'Due'],
   noItems: 'No action items are open.',
   addItem: 'Add item…',
   snapshot: (id: string) => `Rebuilt from snapshot ${id}.`,
-};
-
-export const HEALTH = {
-  label: 'Health check',
-  passed: 'Passed',
-  manual: 'Confirmed manually',
-  expired: 'Certificate expired',
-  answered: 'The page answered as expected',
-  failed: 'Failed',
-  notRun: 'Not run',
-  checked: (site: Site | null, isTls: boolean | null) =>
-    `Checked ${site === null ? 'in the sandbox' : `on the new ${site}`}${isTls === null ? '' : isTls ? ', over TLS' : ', without TLS'}`,
-  statusOnly: 'No content was checked',
 };
 
 /** What a rehearsal has shown if the step ran as written. */

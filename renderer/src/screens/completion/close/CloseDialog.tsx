@@ -1,21 +1,18 @@
-/** The form that closes an incident: service status, follow-up work, runbook updates and signature. */
+/** The dialog that closes an incident: service status, follow-up work, runbook updates and signature. */
 import { useState } from 'react';
-import type { HealthCheckAnswer } from '../../../../electron/contract/closing.ts';
-import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
+import type { HealthCheckAnswer } from '../../../../../electron/contract/closing.ts';
+import type { IncidentView } from '../../../../../electron/contract/incident-view.ts';
 import {
   describeKept,
   describeUnkept,
   type KeepOffer,
   listKeepOffers,
-} from '../../../../electron/contract/keep-offers.ts';
-import { type IncidentSummary, summariseIncident } from '../../../../electron/contract/incident-summary.ts';
-import { describeOutage } from '../../../../electron/contract/outage-words.ts';
-import type { RunView } from '../../../../electron/contract/run.ts';
-import { useNavigation } from '../../app/navigation.ts';
-import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
-import type { ScreenProps } from '../../app/route.ts';
-import { Button, PrimaryButton } from '../../components/Buttons.tsx';
-import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+} from '../../../../../electron/contract/keep-offers.ts';
+import { summariseIncident } from '../../../../../electron/contract/summarise-incident.ts';
+import { type IncidentSummary, orderAttempts } from '../../../../../electron/contract/incident-summary.ts';
+import { describeOutage } from '../../../../../electron/contract/outage-words.ts';
+import type { RunView } from '../../../../../electron/contract/run.ts';
+import { Button } from '../../../components/Buttons.tsx';
 import {
   CheckField,
   memberOf,
@@ -23,36 +20,40 @@ import {
   RadioField,
   TextField,
   usePassphrase,
-} from '../../components/Fields.tsx';
-import { firstMissing, useForm } from '../../components/FormDialog.tsx';
-import { NameField, usePeopleNames } from '../../components/NameField.tsx';
-import { FORM } from '../../components/texts.ts';
-import { useAction, useEngine, useQuery } from '../../engine-context.ts';
-import { useNow } from '../../use-now.ts';
+} from '../../../components/Fields.tsx';
+import { firstMissing, FormDialog, useForm } from '../../../components/FormDialog.tsx';
+import { DialogBox } from '../../../components/DialogBox.tsx';
+import { NameField, usePeopleNames } from '../../../components/NameField.tsx';
+import { FORM } from '../../../components/texts.ts';
+import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
+import { useNow } from '../../../use-now.ts';
 import { SummaryPagePreview } from './SummaryPagePreview.tsx';
 import { type ClosingDraft, emptyClosingDraft, toClosingAnswers } from './closing-draft.ts';
 import { OpenWorkFields } from './OpenWorkFields.tsx';
 import { CLOSING } from './texts.ts';
-import '../start/start.css';
+import '../../start/start.css';
 import './closing.css';
 
 const MAX_UNFOLDED = 5;
 
-interface Outage {
+interface CloseProps {
   incident: IncidentView;
   runs: readonly RunView[];
-  summary: IncidentSummary;
+  onClose(): void;
 }
 
 const systemsOf = ({ members }: IncidentView): string[] => [...new Set(members.map(({ system }) => system))];
 
-export function ClosingScreen({ route: { id } }: ScreenProps<'closing'>) {
-  const view = useQuery('incident.view', { id });
-  const all = useQuery('incident.runs', { id });
-  const summary = useQuery('incident.summary', { id });
-  if (view.result === null || all.result === null || summary.result === null)
-    return <LoadingPage texts={CLOSING} error={view.error ?? all.error ?? summary.error} />;
-  return <ClosingForm incident={view.result} runs={all.result.runs} summary={summary.result} />;
+export function CloseDialog({ incident, runs, onClose }: CloseProps) {
+  const { result, error } = useQuery('incident.summary', { id: incident.id });
+  if (result !== null)
+    return <ClosingForm incident={incident} runs={orderAttempts(runs)} summary={result} onClose={onClose} />;
+  if (error === null) return null;
+  return (
+    <DialogBox title={CLOSING.title} error={error} actions={null} onClose={onClose}>
+      {null}
+    </DialogBox>
+  );
 }
 
 /** A caution that an earlier offer has shown is not repeated. */
@@ -98,13 +99,11 @@ function StatusFields({ systems, value, onChange }: StatusFieldsProps) {
   );
 }
 
-function ClosingForm({ incident, runs, summary }: Outage) {
+function ClosingForm({ incident, runs, summary, onClose }: CloseProps & { summary: IncidentSummary }) {
   const { client } = useEngine();
-  const { go } = useNavigation();
   const now = useNow();
   const operator = incident.operator?.name ?? runs.at(-1)?.operator?.name ?? '';
-  const { form, field } = useForm<ClosingDraft>(() => emptyClosingDraft(summary, runs, operator));
-  const back = { screen: 'incident', id: incident.id } as const;
+  const { form, field } = useForm<ClosingDraft>(() => emptyClosingDraft(summary, operator));
   const passphrase = usePassphrase();
   const maySign = usePeopleNames().includes(form.by.trim());
   // The field also appears while a name is being typed, and must not take the focus then.
@@ -123,7 +122,7 @@ function ClosingForm({ incident, runs, summary }: Outage) {
       ...(isUnfinished ? { reason: form.reason } : {}),
       ...(typed === '' ? {} : { passphrase: typed }),
     });
-    go(back);
+    onClose();
   });
   const missing = firstMissing(
     ...systems.map((system) => [system in form.works, CLOSING.needAnswer(system)] as const),
@@ -142,11 +141,25 @@ function ClosingForm({ incident, runs, summary }: Outage) {
     at: new Date(now).toISOString(),
     unattended: false,
   };
+  const unsigned = isUnsigned && (
+    <Button look="quiet" disabled={missing !== undefined || close.busy} onPress={close.run}>
+      {CLOSING.submit(false)}
+    </Button>
+  );
   return (
-    <Page className="closing" mode={incident.mode}>
-      <PageHead title={CLOSING.title} detail={CLOSING.detail} />
-      <div className="two">
+    <FormDialog
+      wide
+      id={`sign ${incident.id}`}
+      title={CLOSING.title}
+      label={close.busy ? CLOSING.closing : CLOSING.submit(maySign)}
+      missing={missing ?? (isUnsigned ? FORM.needPassphrase : undefined)}
+      submit={close}
+      more={unsigned}
+      onClose={onClose}
+    >
+      <div className="closing">
         <div className="stack">
+          <p className="t2">{CLOSING.detail}</p>
           <StatusFields systems={systems} {...field('works')} />
           <div className="seen">
             <TextField label={CLOSING.note} {...field('note')} />
@@ -167,35 +180,15 @@ function ClosingForm({ incident, runs, summary }: Outage) {
             </fieldset>
           )}
           {isUnfinished && <TextField label={CLOSING.unfinished} {...field('reason')} />}
-          <div className="stack signing">
-            <div className="pair2">
-              <NameField {...field('by')} />
-              {maySign && <PassphraseField label={CLOSING.passphrase} autoFocus={isSigner} {...passphrase.field} />}
-            </div>
-            <ErrorMessage error={close.error} />
-            <div className="row wrap">
-              <PrimaryButton
-                id={`close ${incident.id}`}
-                label={close.busy ? CLOSING.closing : CLOSING.submit(maySign)}
-                missing={missing ?? (isUnsigned ? FORM.needPassphrase : undefined)}
-                busy={close.busy}
-                onPress={close.run}
-              />
-              {isUnsigned && (
-                <Button look="quiet" disabled={missing !== undefined || close.busy} onPress={close.run}>
-                  {CLOSING.submit(false)}
-                </Button>
-              )}
-              <Button look="quiet" to={back}>
-                {CLOSING.later}
-              </Button>
-            </div>
+          <div className="pair2 signing">
+            <NameField {...field('by')} />
+            {maySign && <PassphraseField label={CLOSING.passphrase} autoFocus={isSigner} {...passphrase.field} />}
           </div>
         </div>
         {runs.length > 0 && (
           <SummaryPagePreview page={describeOutage(summariseIncident(runs, closing, summary.incident))} />
         )}
       </div>
-    </Page>
+    </FormDialog>
   );
 }

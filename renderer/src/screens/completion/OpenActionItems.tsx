@@ -1,17 +1,17 @@
 import { useState } from 'react';
-import type { ActionItem } from '../../../../../electron/contract/after-action.ts';
-import type { RunView } from '../../../../../electron/contract/run.ts';
-import { Button } from '../../../components/Buttons.tsx';
-import { Card } from '../../../components/Card.tsx';
-import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
-import { textOr } from '../../../components/StatusLabels.tsx';
-import { Table } from '../../../components/Table.tsx';
-import { useQuery, useReloadOnHomeChange } from '../../../engine-context.ts';
-import { useNow } from '../../../use-now.ts';
-import { systemName } from '../../../wording.ts';
-import { NewActionItemDialog } from '../../findings/ActionItemDialogs.tsx';
-import { ACTION_ITEMS, formatDueDate } from '../../findings/texts.ts';
-import { HANDOVER } from '../rebuild/texts.ts';
+import type { ActionItem } from '../../../../electron/contract/after-action.ts';
+import type { RunView } from '../../../../electron/contract/run.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { Card } from '../../components/Card.tsx';
+import { ErrorMessage } from '../../components/ErrorMessage.tsx';
+import { textOr } from '../../components/StatusLabels.tsx';
+import { Table } from '../../components/Table.tsx';
+import { useQuery, useReloadOnHomeChange } from '../../engine-context.ts';
+import { useNow } from '../../use-now.ts';
+import { systemName } from '../../wording.ts';
+import { NewActionItemDialog } from '../findings/ActionItemDialogs.tsx';
+import { ACTION_ITEMS, formatDueDate } from '../findings/texts.ts';
+import { HANDOVER } from '../run/rebuild/texts.ts';
 
 /** An earlier attempt may have raised the items of a run's handover. */
 function belongsTo(item: ActionItem, { id, runbook, rebuild }: RunView): boolean {
@@ -20,15 +20,19 @@ function belongsTo(item: ActionItem, { id, runbook, rebuild }: RunView): boolean
   );
 }
 
-/** Lists the open action items of the runs. A new item belongs to the last run. */
-export function OpenActionItems({ runs }: { runs: readonly RunView[] }) {
+/**
+ * Lists the open action items of the runs. A new item belongs to the last run.
+ * @param listed Those that the list "Return to normal" covers, as RUNBOOK/ID.
+ */
+export function OpenActionItems({ runs, listed }: { runs: readonly RunView[]; listed: readonly string[] }) {
   const now = useNow();
   const plan = useQuery('finding.plan', {});
   useReloadOnHomeChange(plan);
   const [isAdding, setAdding] = useState(false);
   const hasSeveral = new Set(runs.map(({ system }) => system)).size > 1;
   const open = plan.result?.findings.flatMap((item) => {
-    const run = item.closed ? undefined : runs.find((view) => belongsTo(item, view));
+    if (item.closed || listed.includes(`${item.runbook}/${item.id}`)) return [];
+    const run = runs.find((view) => belongsTo(item, view));
     return run === undefined ? [] : { item, system: systemName(run.system) };
   });
   const last = runs.at(-1);

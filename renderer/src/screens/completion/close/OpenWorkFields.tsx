@@ -1,8 +1,8 @@
 /** Inputs for the follow-up work of an incident. Each row becomes an action item. */
-import type { OpenWork } from '../../../../electron/contract/closing.ts';
-import { Button } from '../../components/Buttons.tsx';
-import { TextField } from '../../components/Fields.tsx';
-import { NameField } from '../../components/NameField.tsx';
+import type { OpenWork } from '../../../../../electron/contract/closing.ts';
+import { Button } from '../../../components/Buttons.tsx';
+import { TextField } from '../../../components/Fields.tsx';
+import { NameField } from '../../../components/NameField.tsx';
 import { OPEN_WORK } from './texts.ts';
 
 const MAX_COUNT = 12;

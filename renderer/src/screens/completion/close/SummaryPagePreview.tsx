@@ -1,7 +1,7 @@
 /** Live preview of the report's first page, based on the current form values. */
-import type { OutageFigure, IncidentPage } from '../../../../electron/contract/outage-words.ts';
-import { Flag } from '../../components/StatusLabels.tsx';
-import { Table } from '../../components/Table.tsx';
+import type { OutageFigure, IncidentPage } from '../../../../../electron/contract/outage-words.ts';
+import { Flag } from '../../../components/StatusLabels.tsx';
+import { Table } from '../../../components/Table.tsx';
 import { CLOSING } from './texts.ts';
 
 function Judgement({ met, judgement }: OutageFigure) {

@@ -1,15 +1,25 @@
 /** The three measurements of an incident, each with a row per system. */
 import type { ReactNode } from 'react';
-import type { IncidentView } from '../../../../../electron/contract/incident-view.ts';
-import { formatMeasured } from '../../../../../electron/contract/wording.ts';
-import { ScreenLink } from '../../../components/Buttons.tsx';
-import { Meter } from '../../../components/Measures.tsx';
-import { StatusWord } from '../../../components/StatusLabels.tsx';
-import type { StatusLabel } from '../../../components/texts.ts';
-import { useNow } from '../../../use-now.ts';
-import { formatDayTime, systemName } from '../../../wording.ts';
-import { readSystemHealth, type SystemResult } from './judge-incident.ts';
+import {
+  hasData,
+  type IncidentSummary,
+  type IncidentSystem,
+  metRpo,
+  metRto,
+} from '../../../../electron/contract/incident-summary.ts';
+import { describeCoverage } from '../../../../electron/contract/recovery-time.ts';
+import type { RunView } from '../../../../electron/contract/run.ts';
+import { capitalize, formatMeasured } from '../../../../electron/contract/wording.ts';
+import { ScreenLink } from '../../components/Buttons.tsx';
+import { Meter } from '../../components/Measures.tsx';
+import { StatusWord } from '../../components/StatusLabels.tsx';
+import type { StatusLabel } from '../../components/texts.ts';
+import { useNow } from '../../use-now.ts';
+import { formatDayTime, systemName } from '../../wording.ts';
 import { END, FIGURES, HEALTH_LABELS, noObjectiveLabel, objectiveLabel } from './texts.ts';
+
+/** `view` is the system's last run. */
+type SystemResult = IncidentSystem & { view: RunView | undefined };
 
 interface FigureProps {
   title: string;
@@ -85,8 +95,20 @@ function Objective({ name, rows, value, ...figure }: ObjectiveProps) {
   );
 }
 
-function Health({ incident, systems }: FiguresProps) {
-  const rows = systems.map((result) => ({ result, ...readSystemHealth(result) }));
+function describeHealth(systems: readonly SystemResult[], manual: number): string {
+  const runs = systems.flatMap(({ view }) => view ?? []);
+  const where = FIGURES.healthNote(manual, runs[0]?.mode === 'rehearsal');
+  const isStatusOnly = runs.every(
+    ({ coverage }) => coverage?.is_rebuild && !coverage.is_content_verified && !coverage.comparison?.has_baseline,
+  );
+  return isStatusOnly && manual === 0 ? `${where}. ${FIGURES.statusOnly}` : where;
+}
+
+function Health({ systems }: { systems: readonly SystemResult[] }) {
+  const rows = systems.map((result) => {
+    const { check = '', state = 'none' } = result.assessment?.health ?? {};
+    return { result, check, status: HEALTH_LABELS[state] };
+  });
   const passed = rows.filter(({ status }) => status.tone === 'green').length;
   const manual = rows.filter(({ status }) => status === HEALTH_LABELS.manual).length;
   const good = manual > 0 ? HEALTH_LABELS.manual : HEALTH_LABELS.passed;
@@ -97,7 +119,7 @@ function Health({ incident, systems }: FiguresProps) {
       title={FIGURES.health}
       status={passed === rows.length ? good : bad}
       value={FIGURES.count(passed, rows.length)}
-      note={passed === 0 ? '' : FIGURES.healthNote(manual, incident.mode === 'rehearsal')}
+      note={passed === 0 ? '' : describeHealth(systems, manual)}
     >
       {rows.map(({ result, check, status }) => (
         <li key={result.system}>
@@ -112,46 +134,48 @@ function Health({ incident, systems }: FiguresProps) {
   );
 }
 
-interface FiguresProps {
-  incident: IncidentView;
-  systems: readonly SystemResult[];
-}
-
-export function Figures({ incident, systems }: FiguresProps) {
+/** @param runs The last run of each system. */
+export function Figures({ summary, runs }: { summary: IncidentSummary; runs: readonly RunView[] }) {
+  const systems = summary.systems.map((one) => ({ ...one, view: runs.find(({ system }) => system === one.system) }));
   const now = useNow();
   const time = (at: string | undefined): string | null => (at === undefined ? null : formatDayTime(at, now));
-  const isDown = systems.some(({ result }) => result === 'down');
+  const isDown = systems.some(({ state }) => state === 'down');
   const [last] = systems.flatMap(({ back_at }) => back_at ?? []).toSorted((a, b) => Date.parse(b) - Date.parse(a));
   // A run may have been given another backup than the incident's restore point, so the restored data decides.
   const [oldest] = systems
     .flatMap(({ newest_at }) => newest_at ?? [])
     .toSorted((a, b) => Date.parse(a) - Date.parse(b));
+  const period = FIGURES.period(formatDayTime(summary.since, now), isDown ? null : time(last));
+  // The time of a rehearsal means little without what it covered.
+  const rehearsed = runs.flatMap((run) => (run.mode === 'rehearsal' ? (run.coverage ?? []) : []));
+  const coverage = rehearsed.find(({ scope }) => scope !== 'full') ?? rehearsed[0];
   return (
     <div className="figures-trio">
       <Objective
         name="RTO"
         title={FIGURES.recoveryTime}
         value={isDown ? FIGURES.notRecovered : undefined}
-        note={FIGURES.period(formatDayTime(incident.outage_at, now), isDown ? null : time(last))}
+        note={coverage === undefined ? period : capitalize(describeCoverage(coverage))}
         rows={systems.map((result) => ({
           result,
           seconds: result.down_s,
           target: result.rto_s,
-          isMet: result.isRtoMet,
+          isMet: metRto(result),
         }))}
       />
       <Objective
         name="RPO"
         title={FIGURES.dataLoss}
         note={FIGURES.restoredTo(time(oldest))}
-        rows={systems.map((result) => ({
+        value={systems.some(hasData) ? undefined : FIGURES.noData}
+        rows={systems.filter(hasData).map((result) => ({
           result,
           seconds: result.lost_s,
           target: result.rpo_s,
-          isMet: result.isRpoMet,
+          isMet: metRpo(result),
         }))}
       />
-      <Health incident={incident} systems={systems} />
+      <Health systems={systems} />
     </div>
   );
 }

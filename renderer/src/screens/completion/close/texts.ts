@@ -1,10 +1,9 @@
 /** UI strings for closing an incident. */
-import type { OpenWork } from '../../../../electron/contract/closing.ts';
-import { systemName } from '../../wording.ts';
+import type { OpenWork } from '../../../../../electron/contract/closing.ts';
+import { systemName } from '../../../wording.ts';
 
 export const CLOSING = {
   title: 'Close incident',
-  loading: 'Loading incident…',
   detail: 'Check the statuses, which come from the runs. Your answers appear on the first page of the report.',
   verified: (count: number) => `${count} recovered and verified: change a status`,
   works: (system: string) => `Status of ${systemName(system)}`,
@@ -21,7 +20,6 @@ export const CLOSING = {
   passphrase: 'Passphrase to sign the report',
   closing: 'Closing incident…',
   submit: (signs: boolean) => (signs ? 'Sign and close incident' : 'Close without signing'),
-  later: 'Not now',
   needAnswer: (system: string) => `Select the status of ${systemName(system)}.`,
   needTime: 'Enter a time such as 01:12.',
   columns: ['System', 'Downtime and RTO', 'Data loss and RPO'],

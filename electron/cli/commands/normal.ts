@@ -1,0 +1,180 @@
+import { describeError, EngineError } from '../../contract/errors.ts';
+import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
+import { nameSystems } from '../../contract/outage-open-items.ts';
+import type { ReturnToNormal } from '../../contract/return-to-normal.ts';
+import { confirmItem } from '../../engine/features/return-to-normal/confirm-item.ts';
+import { findItem, findJob, findNormalList } from '../../engine/features/return-to-normal/find-item.ts';
+import { refreshNewSite, verifyNewBackups } from '../../engine/features/return-to-normal/protect-site.ts';
+import { releaseJob } from '../../engine/features/return-to-normal/release-job.ts';
+import type { SiteJournal } from '../../engine/recovery/incident/new-sites.ts';
+import { CliCommand } from '../cli-command.ts';
+import { actorName } from '../escrow-input.ts';
+import { interruptible } from '../interruptible.ts';
+import { printNormalList, withCommands } from '../normal-text.ts';
+import { BY_OPTION } from '../option-values.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import { Questions } from '../run-in-terminal/questions.ts';
+import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
+import type { Session } from '../session.ts';
+import { isInteractiveSession } from '../terminal.ts';
+
+const INCIDENT_OPTION = ['--incident <id>', 'incident ID (default: the latest one with open items)'] as const;
+const YES_OPTION = ['-y, --yes', 'do not ask for confirmation'] as const;
+const NO_LIST = 'No recovery has left anything to do.';
+
+interface Options {
+  incident?: string;
+  by?: string;
+  yes?: boolean;
+}
+
+export function normalCommand(): CliCommand {
+  return new CliCommand('normal')
+    .description('return to normal after a recovery: release paused jobs, and protect the new site')
+    .addCommand(listCommand(), { isDefault: true })
+    .addCommand(releaseCommand())
+    .addCommand(refreshCommand())
+    .addCommand(verifyCommand())
+    .addCommand(confirmCommand());
+}
+
+function listCommand(): CliCommand {
+  return new CliCommand('list')
+    .description('list what remains to be done, with the command for each item')
+    .option(...INCIDENT_OPTION)
+    .example('blackstart normal list')
+    .handle((session, { incident }: Options) => report(session, session.reader().journal, incident));
+}
+
+function releaseCommand(): CliCommand {
+  return new CliCommand('release')
+    .description('start paused jobs on the new site')
+    .argument('[job...]', 'jobs, as SYSTEM/NAME')
+    .option('--all', 'release every paused job, the backup jobs last')
+    .option(...YES_OPTION)
+    .option(...INCIDENT_OPTION)
+    .option(...BY_OPTION)
+    .example('blackstart normal release shop/worker')
+    .handle(release);
+}
+
+async function release(session: Session, ids: string[], options: Options & { all?: boolean }): Promise<ExitStatus> {
+  const { terminal } = session;
+  const { all = false } = options;
+  if (all === ids.length > 0)
+    throw new EngineError('usage', all ? '--all takes no job names.' : 'No job is named.', {
+      hint: 'Name the jobs to release, or use --all. To list them, run: blackstart normal',
+    });
+  const folder = session.writer();
+  const { incident, items } = requireList(folder.journal, options);
+  const wanted = all ? items.filter(({ kind }) => kind === 'job').map(({ id }) => id) : ids;
+  const jobs = wanted.map((id) => findJob(folder.journal, incident, id));
+  const paused = jobs.filter(({ rebuild }) => rebuild !== undefined);
+  const agreed: string[] = [];
+  for (const { id, job } of paused) {
+    terminal.progress(`${id} on ${job.site}. ${job.caution}`);
+    if (await agrees(session, options, 'Release it?')) agreed.push(id);
+  }
+  if (agreed.length < paused.length && !isInteractiveSession(session)) throw needsConsent();
+  await untilInterrupted(async (signal) => {
+    for (const item of agreed) {
+      try {
+        await releaseJob(folder, { incident, item, by: actorName(options.by), signal });
+      } catch (thrown) {
+        // One job that fails must not keep the others paused.
+        if (!(thrown instanceof EngineError) || thrown.code !== 'bad') throw thrown;
+        terminal.progress(describeError(thrown));
+      }
+    }
+  });
+  return report(session, folder.journal, incident, agreed);
+}
+
+function refreshCommand(): CliCommand {
+  return new CliCommand('refresh')
+    .description('take snapshots of the new site, after installing the read-only keys that the old site had')
+    .option(...YES_OPTION)
+    .option(...INCIDENT_OPTION)
+    .option(...BY_OPTION)
+    .example('blackstart normal refresh')
+    .handle(async (session, options: Options) => {
+      const { journal } = session.reader();
+      const { incident } = requireList(journal, options);
+      const { needs_key: keys = [] } = findItem(journal, incident, 'refresh').item;
+      if (keys.length > 0) {
+        session.terminal.progress(`This installs read-only access for ${nameSystems(keys)} on the new site.`);
+        if (!(await agrees(session, options, 'Continue?'))) throw needsConsent();
+      }
+      const folder = keys.length > 0 ? await session.signing() : session.writer();
+      const onSystem = (system: string): void => session.terminal.progress(`Refreshing ${system}…`);
+      const by = actorName(options.by);
+      await untilInterrupted((signal) => refreshNewSite(folder, { incident, by, signal, onSystem }));
+      return report(session, folder.journal, incident, ['refresh']);
+    });
+}
+
+function verifyCommand(): CliCommand {
+  return new CliCommand('verify')
+    .description('test the latest backups; the exit status is 1 until those of the new site are verified')
+    .option(...INCIDENT_OPTION)
+    .example('blackstart normal verify')
+    .handle(async (session, options: Options) => {
+      session.shareFolder();
+      const folder = session.writer();
+      const { incident } = requireList(folder.journal, options);
+      const onSystem = (system: string): void => session.terminal.progress(`Testing the backups of ${system}…`);
+      await untilInterrupted((signal) => verifyNewBackups(folder, { incident, signal, onSystem }));
+      return report(session, folder.journal, incident, ['backup']);
+    });
+}
+
+function confirmCommand(): CliCommand {
+  return new CliCommand('confirm')
+    .description('mark an item as done without evidence, for example after rotating the secrets')
+    .argument('<item>', 'item ID')
+    .requiredOption('--reason <text>', 'what was done, recorded in the audit log')
+    .option(...INCIDENT_OPTION)
+    .option(...BY_OPTION)
+    .example('blackstart normal confirm rotation --reason "All passwords and certificates are new"')
+    .handle((session, item: string, options: Options & { reason: string }) => {
+      const folder = session.writer();
+      const { incident } = requireList(folder.journal, options);
+      confirmItem(folder, { incident, item, by: actorName(options.by), reason: options.reason });
+      return report(session, folder.journal, incident);
+    });
+}
+
+const untilInterrupted = (work: (signal: AbortSignal) => Promise<void>): Promise<void> =>
+  interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], work);
+
+function requireList(journal: SiteJournal, { incident }: Options): ReturnToNormal {
+  const list = findNormalList(journal, incident);
+  if (list !== null) return list;
+  throw new EngineError('not-found', NO_LIST, { hint: 'To list all incidents, run: blackstart incident list' });
+}
+
+const needsConsent = (): EngineError =>
+  new EngineError('waiting', 'Nothing was changed, because it was not confirmed.', { hint: 'To confirm, add --yes.' });
+
+async function agrees(session: Session, { yes = false }: Options, question: string): Promise<boolean> {
+  if (yes || !isInteractiveSession(session)) return yes;
+  try {
+    return await askYesOrNo({ questions: new Questions(session.io) }, question);
+  } catch (thrown) {
+    throw thrown instanceof QuestionCancelled ? needsConsent() : thrown;
+  }
+}
+
+/** @param attempted The items that must be done for exit status 0. */
+function report(
+  session: Session,
+  journal: SiteJournal,
+  incident: string | undefined,
+  attempted: readonly string[] = [],
+): ExitStatus {
+  const list = findNormalList(journal, incident);
+  session.terminal.document({ normal: list && withCommands(session, list) });
+  if (list === null) session.terminal.line(NO_LIST);
+  else printNormalList(session, journal, list.incident);
+  return list?.items.some(({ id, state }) => attempted.includes(id) && state !== 'done') ? EXIT.bad : EXIT.good;
+}

@@ -1,0 +1,64 @@
+/** Prints the list "Return to normal", with the command for each open item. */
+import { escapeInvisible } from '../contract/escape-invisible.ts';
+import { describeProgress } from '../contract/home.ts';
+import type { NormalItem, NormalState, ReturnToNormal } from '../contract/return-to-normal.ts';
+import { describeRotation } from '../contract/secret-rotation.ts';
+import { readSecretLists, toRotation } from '../engine/audit-log/action-items/listed-secrets.ts';
+import { findNormalList } from '../engine/features/return-to-normal/find-item.ts';
+import { describeDnsChanges } from '../engine/rebuild/describe-handover.ts';
+import type { SiteJournal } from '../engine/recovery/incident/new-sites.ts';
+import type { Session } from './session.ts';
+import type { Colour } from './terminal.ts';
+
+type Output = Pick<Session, 'terminal' | 'command'>;
+
+const SIGNS: Readonly<Record<NormalState | 'manual', readonly [Colour, string]>> = {
+  open: ['amber', '○'],
+  failed: ['red', '✕'],
+  done: ['green', '✓'],
+  manual: ['dim', '◇'],
+};
+
+function argsOf({ id, kind }: NormalItem): string[] {
+  switch (kind) {
+    case 'job':
+      return ['release', id];
+    case 'refresh':
+      return ['refresh'];
+    case 'backup':
+      return ['verify'];
+    default:
+      return ['confirm', id, '--reason', 'REASON'];
+  }
+}
+
+/** Adds the command of each open item. It names the incident, because another one may be the latest when it is run. */
+export function withCommands({ command }: Output, list: ReturnToNormal) {
+  const items = list.items.map((item) => ({
+    ...item,
+    command: item.state === 'done' ? null : command(['normal', ...argsOf(item), '--incident', list.incident]),
+  }));
+  return { ...list, items };
+}
+
+function listDetails({ command }: Output, journal: SiteJournal, incident: string, item: NormalItem): string[] {
+  // An answers file confirms the cutover before anybody has seen the records.
+  if (item.dns !== undefined) return describeDnsChanges({ dns: item.dns });
+  if (item.state === 'done') return [];
+  if (item.kind === 'rotation') return describeRotation(toRotation(readSecretLists(journal, incident)));
+  return item.kind === 'differences' ? item.systems.map((system) => command(['system', 'comparison', system])) : [];
+}
+
+/** Prints nothing if the incident has no list. */
+export function printNormalList(output: Output, journal: SiteJournal, incident: string): void {
+  const { terminal } = output;
+  const list = findNormalList(journal, incident);
+  if (list === null) return;
+  terminal.line('', terminal.paint('bold', describeProgress(list)));
+  for (const item of withCommands(output, list).items) {
+    const sign = terminal.paint(...SIGNS[item.is_manual ? 'manual' : item.state]);
+    const lines = [item.detail, ...listDetails(output, journal, incident, item)];
+    if (item.command !== null) lines.push(item.command);
+    terminal.line(`${sign} ${escapeInvisible(item.title)}`, ...lines.map((line) => `    ${escapeInvisible(line)}`));
+  }
+}

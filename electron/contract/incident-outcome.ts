@@ -1,0 +1,102 @@
+/** Judges how an incident ended. It is only a success if every system is verified, met its objectives and has no warning. */
+import type { ClosingAnswers } from './closing.ts';
+import { type Assessment, type IncidentSummary, type IncidentSystem, metRpo, metRto } from './incident-summary.ts';
+import { mergeNotes, nameSystems } from './outage-open-items.ts';
+import { isComplete } from './recovery-time.ts';
+import type { RunView } from './run.ts';
+import { judgeHealth } from './run/health.ts';
+import {
+  describeOverrides,
+  isFailingComparison,
+  isServiceRecovered,
+  judgeRun,
+  type RunOutcome,
+} from './run/outcome.ts';
+
+function resultOf({ state, said }: IncidentSystem, run: RunView | undefined): Assessment['result'] {
+  if (state === 'down') return 'down';
+  if (run?.state === 'succeeded' && judgeRun(run)?.result === 'failure') return 'failed';
+  const isConfirmed = said === 'yes' || (run !== undefined && isServiceRecovered(run) && !isFailingComparison(run));
+  return state === 'back' && isConfirmed ? 'recovered' : 'unverified';
+}
+
+/** The system's figures can differ from its last run's, because of earlier attempts and the answers given at closing. */
+function listWarnings(system: IncidentSystem, run: RunView | undefined): string[] {
+  if (run === undefined) return ['The recovery was not started.'];
+  const outcome = judgeRun(run);
+  return [
+    outcome === null && 'The run has not finished.',
+    outcome?.result === 'failure' && outcome.summary,
+    system.state === 'partly' && 'It was closed as partly recovered.',
+    metRto(system) === false && run.rto.met !== false && 'The RTO was exceeded.',
+    metRpo(system) === false && run.rpo.met !== false && 'The RPO was exceeded.',
+    ...system.copies.flatMap(({ suspect }) => suspect ?? []),
+    ...(outcome?.warnings ?? describeOverrides(run)),
+  ].filter((warning) => warning !== false);
+}
+
+/** @param run The system's last run. */
+export function assessSystem(system: IncidentSystem, run: RunView | undefined): Assessment {
+  const result = resultOf(system, run);
+  const health = run === undefined ? ({ check: '', state: 'not-run' } as const) : judgeHealth(run);
+  const isDisputed = system.said === 'no' || system.said === 'partly';
+  return {
+    result,
+    is_timed: result === 'recovered' && (run?.coverage === undefined || isComplete(run.coverage)),
+    health: isDisputed ? { ...health, state: 'disputed' } : health,
+    warnings: listWarnings(system, run),
+    overrides: run === undefined ? [] : describeOverrides(run),
+  };
+}
+
+const namesOf = (systems: readonly IncidentSystem[]): string => nameSystems(systems.map(({ system }) => system));
+const are = (systems: readonly IncidentSystem[]): string =>
+  `${namesOf(systems)} ${systems.length === 1 ? 'is' : 'are'}`;
+
+function describePlace({ systems, incident }: IncidentSummary): string {
+  if (incident?.is_rehearsal === true) return ' in the sandbox';
+  const [target, ...others] = new Set(systems.map(({ site }) => (site?.new === site?.old ? undefined : site?.new)));
+  return target === undefined || others.length > 0 ? '' : ` on ${target}`;
+}
+
+function describeRecovered(summary: IncidentSummary): string {
+  const { systems, incident } = summary;
+  const sentences = [`${are(systems)} recovered${describePlace(summary)}.`];
+  const late = systems.filter((system) => metRto(system) === false || metRpo(system) === false);
+  if (late.length > 0) sentences.push(`${namesOf(late)} missed an objective.`);
+  if (incident?.normal?.some(({ kind, is_done }) => kind === 'backup' && !is_done) === true)
+    sentences.push('The new site has no verified backup yet.');
+  return sentences.join(' ');
+}
+
+export function judgeIncident(summary: IncidentSummary): RunOutcome {
+  const { systems, incident } = summary;
+  const notes = systems.flatMap(
+    ({ system, assessment }) => assessment?.warnings.map((text) => ({ system, text })) ?? [],
+  );
+  const warnings = mergeNotes(notes, systems);
+  const outcome = (result: RunOutcome['result'], state: string, text: string): RunOutcome => ({
+    result,
+    title: `${incident?.is_rehearsal === true ? 'Rehearsal' : 'Recovery'} ${state}`,
+    summary: text,
+    warnings,
+  });
+  const { down, failed, unverified } = Object.groupBy(systems, ({ assessment }) => assessment?.result ?? 'unverified');
+  if (systems.length === 0) return outcome('failure', 'incomplete', 'The incident has no systems.');
+  if (down !== undefined) return outcome('failure', 'incomplete', `${are(down)} not recovered.`);
+  if (failed !== undefined) return outcome('failure', 'failed', `${namesOf(failed)} did not pass.`);
+  if (unverified !== undefined)
+    return outcome('warning', 'not verified', `${are(unverified)} not verified as fully working.`);
+  if (warnings.length > 0) return outcome('warning', 'complete with warnings', describeRecovered(summary));
+  return outcome('success', 'complete', describeRecovered(summary));
+}
+
+/** A system that is neither verified nor down gets no proposal, so the operator must answer. */
+export function proposeStatuses({ systems }: IncidentSummary): ClosingAnswers['works'] {
+  const works: ClosingAnswers['works'] = {};
+  for (const { system, assessment } of systems) {
+    if (assessment?.result === 'down') works[system] = 'no';
+    if (assessment?.result === 'recovered' && assessment.health.state !== 'failed') works[system] = 'yes';
+  }
+  return works;
+}

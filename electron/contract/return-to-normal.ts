@@ -1,0 +1,50 @@
+/** The list of what remains after a recovery, until the new site is protected again. */
+import { z } from 'zod';
+import { PausedJob, SiteHandover } from './rebuild.ts';
+
+export const NormalState = z.enum(['open', 'failed', 'done']);
+export type NormalState = z.infer<typeof NormalState>;
+
+export const NormalItem = z.object({
+  /** The kind, or SYSTEM/NAME for a job. */
+  id: z.string(),
+  kind: z.enum(['differences', 'dns', 'job', 'rotation', 'refresh', 'backup']),
+  systems: z.array(z.string()),
+  title: z.string(),
+  /** The evidence, or what is still missing. */
+  detail: z.string(),
+  state: NormalState,
+  /** A person has marked it as done, and Blackstart has no evidence. */
+  is_manual: z.boolean(),
+  /** `caution` must be shown before it is released on `site`. */
+  job: PausedJob.extend({ site: z.string(), caution: z.string() }).optional(),
+  dns: SiteHandover.shape.dns.optional(),
+  /** The action items that it stands for and that are open, as RUNBOOK/ID. */
+  action_items: z.array(z.string()).optional(),
+  /** The systems whose read-only key a refresh installs on the new site. */
+  needs_key: z.array(z.string()).optional(),
+});
+export type NormalItem = z.infer<typeof NormalItem>;
+
+export const ReturnToNormal = z.object({
+  incident: z.string(),
+  done: z.int(),
+  total: z.int(),
+  items: z.array(NormalItem),
+});
+export type ReturnToNormal = z.infer<typeof ReturnToNormal>;
+
+const Request = z.strictObject({ incident: z.string(), by: z.string().trim().min(1).max(200) });
+const Nothing = z.object({});
+
+export const NORMAL_METHODS = {
+  'normal.view': {
+    params: Request.pick({ incident: true }),
+    result: z.object({ normal: ReturnToNormal.nullable() }),
+  },
+  /** Runs the job's release command on the new site. */
+  'normal.release': { params: Request.extend({ item: z.string() }), result: Nothing },
+  'normal.confirm': { params: Request.extend({ item: z.string(), reason: z.string() }), result: Nothing },
+  'normal.refresh': { params: Request, result: Nothing },
+  'normal.verify': { params: Request.pick({ incident: true }), result: Nothing },
+} as const;

@@ -1,0 +1,46 @@
+/** Finds the check that shows whether a run's system works, and its result. */
+import { z } from 'zod';
+import { COMPARISON_TITLE } from '../comparison-view.ts';
+import { effectOf } from '../production-comparison.ts';
+import { HEALTH_CERTIFICATE } from '../rebuild.ts';
+import type { RunView, StepView } from '../run.ts';
+import { deviationOf, isDataUnverified } from './outcome.ts';
+
+export const Health = z.object({
+  check: z.string(),
+  /** `disputed` means that the operator closed the incident with another answer. */
+  state: z.enum(['passed', 'expired', 'manual', 'failed', 'different', 'disputed', 'not-run', 'none', 'incomplete']),
+});
+export type Health = z.infer<typeof Health>;
+
+/** Returns null if the run does not rely on a comparison. */
+function judgeComparison({ rebuild, coverage }: RunView): Health['state'] | null {
+  const effect = effectOf(rebuild?.comparison?.rows ?? []);
+  if (effect !== null) return effect === 'not-ready' ? 'failed' : 'different';
+  if (isDataUnverified(coverage)) return 'incomplete';
+  return rebuild?.comparison?.measured_at == null ? null : 'passed';
+}
+
+function judgeStep(step: StepView): Health['state'] {
+  const deviation = deviationOf(step);
+  if (deviation === 'manual' || (deviation === null && step.asks !== null)) return 'manual';
+  // Any other fault of the certificate would have failed the step.
+  if (deviation === null) return step.captures[HEALTH_CERTIFICATE] ? 'expired' : 'passed';
+  return step.attempts > 0 && (deviation === 'failed' || deviation === 'overridden') ? 'failed' : 'not-run';
+}
+
+function healthOf(step: StepView): Health {
+  return { check: step.captures['health_url'] ?? step.title, state: judgeStep(step) };
+}
+
+/** A health check that passed does not hide a difference. Without either, the step that stops the RTO clock counts. */
+export function judgeHealth(view: RunView): Health {
+  const steps = view.steps.filter(({ off_path }) => off_path !== true);
+  const automated = steps.findLast(({ verb }) => verb === 'health-check');
+  const compared = judgeComparison(view);
+  if (automated !== undefined && (judgeStep(automated) !== 'passed' || compared === null || compared === 'passed'))
+    return healthOf(automated);
+  if (compared !== null) return { check: COMPARISON_TITLE, state: compared };
+  const last = steps.findLast(({ restores_service }) => restores_service === true);
+  return last === undefined ? { check: '', state: 'none' } : healthOf(last);
+}

@@ -1,0 +1,252 @@
+/** Derives the result of an incident from its runs and the answers given at its closing. */
+import type { Closing } from './closing.ts';
+import { assessSystem } from './incident-outcome.ts';
+import {
+  type Attempt,
+  type IncidentFacts,
+  type IncidentSummary,
+  type IncidentSystem,
+  orderAttempts,
+} from './incident-summary.ts';
+import type { IncidentView } from './incident-view.ts';
+import type { RunView, StepView } from './run.ts';
+import { type CreatedRole, isRoleFixed } from './run/created-roles.ts';
+
+type FollowUp = Pick<IncidentFacts, 'action_items' | 'rotation' | 'normal'>;
+const NO_FOLLOW_UP: FollowUp = { action_items: [], rotation: { secrets: [], incomplete: [] } };
+
+export function toIncidentFacts(incident: IncidentView, followUp = NO_FOLLOW_UP): IncidentFacts {
+  const { id, title, mode, outage_at, closed, members, critical } = incident;
+  return {
+    id,
+    title,
+    outage_at,
+    closed,
+    is_rehearsal: mode === 'rehearsal',
+    what: incident.what ?? '',
+    is_attack: incident.is_attack ?? false,
+    restore_point: incident.restore_point ?? null,
+    tampering: incident.tampering ?? null,
+    members: members.map(({ system, after, target_s }) => ({
+      system,
+      after: members.filter(({ runbook }) => after.includes(runbook)).map((member) => member.system),
+      rto_s: target_s,
+    })),
+    critical: critical.map(({ system, from, to, measured, why }) => ({ system, from, to, measured, why })),
+    ...followUp,
+  };
+}
+
+/** @param runs all runs of one incident */
+export function summariseIncident(
+  runs: readonly RunView[],
+  closing: Closing | null,
+  incident?: IncidentFacts,
+): IncidentSummary {
+  const ordered = orderAttempts(runs);
+  const since = ordered[0]?.outage_at ?? ordered[0]?.begun_at ?? incident?.outage_at ?? '';
+  const members = incident?.members ?? [];
+  const systems = [...new Set([...members, ...ordered].map(({ system }) => system))];
+  const runsOf = (system: string): RunView[] => ordered.filter((run) => run.system === system);
+  const roles = systems.flatMap((system) => listRolesToFix(runsOf(system)).map((role) => ({ ...role, system })));
+  const replaced = listReplaced(ordered);
+  const descriptions = [closing?.what, incident?.what, ...ordered.map(({ what }) => what)];
+  return {
+    since,
+    what: descriptions.find((text) => (text ?? '') !== '') ?? '',
+    systems: systems.map((system): IncidentSystem => {
+      const last = runsOf(system).at(-1);
+      const measured = summariseSystem(system, runsOf(system), since, closing);
+      const assessed = { ...measured, assessment: assessSystem(measured, last) };
+      if (last !== undefined) return assessed;
+      const rto_s = members.find((member) => member.system === system)?.rto_s ?? null;
+      return { ...assessed, is_unstarted: true, rto_s };
+    }),
+    attempts: ordered.map((run) => toAttempt(run, since)),
+    closing,
+    ...(roles.length === 0 ? {} : { roles_to_mend: roles }),
+    ...(replaced.length === 0 ? {} : { replaced }),
+    ...(incident === undefined ? {} : { incident }),
+  };
+}
+
+/** The result of one run by itself, with the recovery time that it measured. */
+export function summariseAttempt(run: RunView): IncidentSummary {
+  const summary = summariseIncident([run], null);
+  return { ...summary, systems: summary.systems.map((system) => ({ ...system, down_s: run.rto.achieved_s })) };
+}
+
+function listReplaced(runs: readonly RunView[]): string[] {
+  return runs.flatMap(({ restored }) => restored.flatMap(({ kept }) => (kept ? [kept] : [])));
+}
+
+export function listRebuildItems(runs: readonly RunView[]): string[] {
+  return [...new Set(runs.flatMap(({ rebuild }) => rebuild?.handover?.action_items ?? []))];
+}
+
+export function listRolesToFix(runs: readonly RunView[]): CreatedRole[] {
+  const commands = runs.flatMap((run) => run.commands);
+  return runs.flatMap(({ created_roles = [] }) => created_roles).filter((role) => !isRoleFixed(role, commands));
+}
+
+/**
+ * A system may need several runbooks. It is recovered when the last attempt of each one reports so, except for runbooks
+ * that another one replaced.
+ */
+function summariseSystem(
+  system: string,
+  runs: readonly RunView[],
+  since: string,
+  closing: Closing | null,
+): IncidentSystem {
+  const counted = runs.filter(
+    (run, index) => run.state !== 'aborted' || run.restored_at !== null || index === runs.length - 1,
+  );
+  const last = counted.at(-1);
+  const isDone =
+    last !== undefined && counted.every(({ state, restored_at }) => state === 'succeeded' || restored_at !== null);
+  // Nobody confirms the result of a rehearsal, so its end counts if no step stops the clock.
+  const byStep = isDone ? (last.restored_at ?? (last.mode === 'live' ? null : last.finished_at)) : null;
+  const holding = listHoldingData(runs, counted);
+  const target = runs.findLast((run) => run.restored.length > 0 || (run === last && isDone))?.site;
+  const { state, said, back_at } = evaluateRecoveryState(system, closing, byStep, isDone);
+  const byClock = back_at === null ? null : Math.max(0, (Date.parse(back_at) - Date.parse(since)) / 1000);
+  return {
+    system,
+    state,
+    said,
+    back_at,
+    back_by:
+      back_at !== null && back_at === byStep
+        ? (last?.steps.find(({ restores_service, state: step }) => restores_service === true && step === 'succeeded')
+            ?.title ?? null)
+        : null,
+    // The run's own measurement is longer if the system clock was set back during the run.
+    down_s:
+      byClock === null ? null : Math.round(Math.max(byClock, back_at === byStep ? (last?.rto.achieved_s ?? 0) : 0)),
+    rto_s: last?.rto.target_s ?? null,
+    rpo_s: last?.rpo.target_s ?? null,
+    ...worstLoss(holding),
+    copies: holding.flatMap(({ copies, restored }) =>
+      copies.filter(({ name }) => restored.some(({ copy }) => copy === name)),
+    ),
+    // A rebuild updates the system file, so only the first attempt knows the old site.
+    ...(target === undefined ? {} : { site: { old: runs[0]?.site?.old ?? target.old, new: target.new } }),
+  };
+}
+
+/** Returns the runs whose data is on the server. That includes an aborted run, until its backups are restored again. */
+function listHoldingData(runs: readonly RunView[], counted: readonly RunView[]): RunView[] {
+  return runs.filter((run, index) => {
+    const later = runs.slice(index + 1);
+    const isRepeated = later.some(({ runbook, state }) => runbook.id === run.runbook.id && state === 'succeeded');
+    const isRestoredAgain = (backup: string): boolean =>
+      later.some(({ restored }) => restored.some((copy) => copy.backup === backup));
+    const isOverwritten = run.restored.length > 0 && run.restored.every(({ backup }) => isRestoredAgain(backup));
+    const isOnLastSite = run.site?.new === runs.at(-1)?.site?.new;
+    return !isRepeated && !isOverwritten && (counted.includes(run) || (run.restored.length > 0 && isOnLastSite));
+  });
+}
+
+/**
+ * The operator's answer takes precedence over a step's result.
+ * @param byStep the time at which a step stopped the RTO clock
+ */
+function evaluateRecoveryState(
+  system: string,
+  closing: Closing | null,
+  byStep: string | null,
+  isDone: boolean,
+): Pick<IncidentSystem, 'state' | 'said' | 'back_at'> {
+  const said = closing?.works[system] ?? null;
+  const worksAt = said === null ? byStep : (closing?.works_at ?? byStep ?? closing?.at ?? null);
+  const state =
+    said === 'no' ? 'down' : said === 'partly' ? said : worksAt !== null ? 'back' : isDone ? 'restored' : 'down';
+  const back_at = state === 'back' || state === 'partly' ? worksAt : null;
+  return { state, said, back_at };
+}
+
+/**
+ * A loss that is unknown because of a backup taken after the incident started ranks worse than any loss within the RPO.
+ */
+function worstLoss(
+  runs: readonly RunView[],
+): Pick<IncidentSystem, 'lost_s' | 'newest_at' | 'is_by_copy' | 'has_late_copy' | 'has_future_copy' | 'has_no_data'> {
+  const hasLateCopy = runs.some(({ rpo }) => rpo.has_late_copy === true);
+  const worst = runs
+    .filter(({ rpo }) => !hasLateCopy || rpo.met === false)
+    .toSorted((a, b) => (b.rpo.achieved_s ?? -1) - (a.rpo.achieved_s ?? -1))[0];
+  return {
+    ...(runs.length > 0 && runs.every(({ rpo }) => rpo.has_no_data) ? { has_no_data: true } : {}),
+    ...(hasLateCopy ? { has_late_copy: true } : {}),
+    ...(runs.some(({ rpo }) => rpo.has_future_copy) ? { has_future_copy: true } : {}),
+    lost_s: worst?.rpo.achieved_s ?? null,
+    newest_at: worst?.rpo.newest_at ?? null,
+    is_by_copy:
+      worst?.restored.some(
+        (one) => Date.parse(one.part_made_at ?? one.made_at) === Date.parse(worst.rpo.newest_at ?? ''),
+      ) ?? false,
+  };
+}
+
+/** Returns null if the step was only delayed because Blackstart itself was interrupted. */
+function endOfTrouble({ state, attempts, by_hand }: StepView): Attempt['troubles'][number]['end'] | null {
+  if (state !== 'succeeded') return state === 'failed' || state === 'unknown' ? 'failed' : 'left';
+  if (by_hand === true) return 'by-hand';
+  return attempts > 1 ? 'mended' : null;
+}
+
+function toAttempt(run: RunView, since: string): Attempt {
+  const failed = new Set(run.spans.filter(({ what }) => what === 'halted').map(({ step }) => step));
+  return {
+    run: run.id,
+    system: run.system,
+    title: run.title,
+    state: run.state,
+    begun_at: run.begun_at ?? since,
+    finished_at: run.finished_at,
+    operators: [
+      ...new Set([...run.handovers.map(({ from }) => from), ...(run.operator === null ? [] : [run.operator.name])]),
+    ],
+    aborted: run.aborted ?? null,
+    troubles: run.steps
+      .filter(({ id, state, by_person }) => failed.has(id) || state === 'overridden' || by_person === true)
+      .flatMap((step) => {
+        const end = endOfTrouble(step);
+        return end === null ? [] : [{ number: step.number, title: step.title, end }];
+      }),
+    interruptions: run.interruptions,
+    changed_values: run.changed_values,
+    ...(run.open_warnings === undefined ? {} : { open_warnings: run.open_warnings }),
+    commands: run.commands.map(({ output: _, ...command }) => command),
+    ...toAttemptDetails(run),
+  };
+}
+
+type AttemptDetails = Pick<
+  Attempt,
+  'site' | 'steps' | 'warnings' | 'notes' | 'restored' | 'untested_steps' | 'dns' | 'action_items' | 'comparison'
+>;
+
+function toAttemptDetails({ site, steps, lookout, notes, restored, mode, coverage, rebuild }: RunView): AttemptDetails {
+  const { dns, action_items } = rebuild?.handover ?? {};
+  return {
+    ...(site === undefined ? {} : { site }),
+    steps: steps
+      .filter(({ off_path, not_needed }) => off_path !== true && not_needed !== true)
+      .map(({ number, title, state, started_at, finished_at, reason }) => ({
+        number,
+        title,
+        state,
+        started_at,
+        finished_at,
+        ...(reason === undefined ? {} : { reason }),
+      })),
+    warnings: lookout,
+    notes,
+    restored,
+    ...(mode === 'rehearsal' ? { untested_steps: coverage?.untested_steps ?? 0 } : {}),
+    ...(rebuild?.comparison === undefined ? {} : { comparison: rebuild.comparison }),
+    ...(mode === 'live' && dns !== undefined ? { dns, action_items } : {}),
+  };
+}

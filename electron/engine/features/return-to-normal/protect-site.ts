@@ -1,0 +1,69 @@
+/** Refreshes the systems of an incident from their new site, and tests its backups. The list shows the results. */
+import { withSharedReads } from '../../backups/core/shared-reads.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { listOwnSystemFiles, type OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
+import { runReadinessChecks } from '../../data-folder/open/run-readiness-checks.ts';
+import { KEY_ITEM, type NewSite } from '../../recovery/incident/new-sites.ts';
+import { lacksKey } from '../../recovery/incident/normal-list.ts';
+import { recordEvidence, recordProtection } from '../nightly/record-protection.ts';
+import { refreshSystem } from '../refresh/refresh-system.ts';
+import { installReadOnlyAccess } from '../servers/install-access.ts';
+import { refreshInventories } from '../servers/refresh-inventory.ts';
+import { recheckSnapshot } from '../status/recheck-snapshot.ts';
+import { listChecksToRun } from '../status/prerequisite-checks.ts';
+import { findItem } from './find-item.ts';
+
+interface SiteRequest {
+  incident: string;
+  signal: AbortSignal;
+  onSystem?: (system: string) => void;
+}
+
+function listFiles({ library }: DataFolder, sites: readonly NewSite[]): OwnSystemFile[] {
+  return listOwnSystemFiles(library).filter(({ definition }) =>
+    sites.some(({ system }) => system === definition.system),
+  );
+}
+
+/** It first installs a read-only key for each system that had one on the old site. */
+export async function refreshNewSite(
+  folder: DataFolder,
+  { incident, by, signal, onSystem }: SiteRequest & { by: string },
+): Promise<void> {
+  // A key may have been installed manually.
+  recordProtection(folder);
+  // A system file that the run has not updated still names the old site, which may be compromised.
+  const sites = findItem(folder.journal, incident, 'refresh').sites.filter(({ moved }) => moved !== null);
+  const systems = sites.filter(lacksKey).map(({ system }) => system);
+  const installed = systems.length === 0 ? [] : await installReadOnlyAccess(folder, { systems, by, signal });
+  for (const site of sites) {
+    const text = installed.find(({ system }) => system === site.system)?.problem;
+    if (text != null) recordEvidence(folder, site, { item: KEY_ITEM, state: 'failed', text });
+  }
+  for (const file of listFiles(folder, sites)) {
+    onSystem?.(file.definition.system);
+    await refreshSystem(folder, file, { by, signal });
+    signal.throwIfAborted();
+  }
+  await refreshInventories(folder, listFiles(folder, sites), signal);
+  // A system's checks may need the new snapshots of its dependencies.
+  for (const { runbooks } of listFiles(folder, sites))
+    await recheckSnapshot(folder, runbooks, { signal, onStart: () => undefined });
+  recordProtection(folder);
+}
+
+export async function verifyNewBackups(folder: DataFolder, { incident, signal, onSystem }: SiteRequest): Promise<void> {
+  const { sites } = findItem(folder.journal, incident, 'backup');
+  await withSharedReads(folder.dataDir, async (reads) => {
+    for (const { definition, runbooks } of listFiles(folder, sites)) {
+      onSystem?.(definition.system);
+      const all = listChecksToRun(runbooks, (runbook) => folder.readiness.view(runbook));
+      // The snapshot checks compare the backup with production.
+      const due = all.filter(({ kind }) => kind === 'backup' || kind === 'snapshot');
+      for (const [runbook, checks] of Map.groupBy(due, (check) => check.runbook))
+        await runReadinessChecks(folder, runbook, { signal, reads, prove: true, only: checks.map(({ id }) => id) });
+      signal.throwIfAborted();
+    }
+  });
+  recordProtection(folder);
+}

@@ -1,0 +1,120 @@
+/**
+ * Records and replays what happens on a rebuilt site until it has returned to normal. The events belong to no run, so
+ * they do not outdate a signed report, and reading them replays no run.
+ */
+import { z } from 'zod';
+import { SiteHandover } from '../../../contract/rebuild.ts';
+import { NormalState } from '../../../contract/return-to-normal.ts';
+import { defineEvent } from '../../../contract/run/define-event.ts';
+import { readBlobText } from '../../audit-log/journal/blob-text.ts';
+import type { Journal, JournalEvent, JournalReader } from '../../audit-log/journal/journal.ts';
+
+const RemainingWork = SiteHandover.pick({ dns: true, paused: true }).extend({
+  /** Null if production had not been measured. */
+  comparison: z
+    .object({ differences: z.array(z.object({ id: z.string(), item: z.string() })), is_complete: z.boolean() })
+    .nullable(),
+});
+export type RemainingWork = z.infer<typeof RemainingWork>;
+
+const ItemResult = z.object({ state: NormalState, text: z.string(), is_manual: z.boolean() });
+export type ItemResult = z.infer<typeof ItemResult>;
+
+/** `rebuild` is the id of the run. */
+const SiteEvent = z.discriminatedUnion('type', [
+  defineEvent('normal.opened', {
+    rebuild: z.string(),
+    incident: z.string(),
+    system: z.string(),
+    address: z.string(),
+    has_backups: z.boolean(),
+    work: z.object({ sha256: z.string(), size: z.int() }),
+  }),
+  /** The system file names the new site. `needs_key` means that it has lost its read-only key. */
+  defineEvent('normal.moved', { rebuild: z.string(), cutover_at: z.string().nullable(), needs_key: z.boolean() }),
+  defineEvent('normal.releasing', { rebuild: z.string(), item: z.string() }),
+  defineEvent('normal.result', { rebuild: z.string(), item: z.string(), ...ItemResult.shape }),
+]);
+type SiteEvent = z.infer<typeof SiteEvent>;
+type Opened = Omit<Extract<SiteEvent, { type: 'normal.opened' }>['data'], 'work'>;
+
+/** The item under which the state of the read-only key is recorded. It is listed as part of the refresh. */
+export const KEY_ITEM = 'key';
+
+export interface NewSite extends Opened, RemainingWork {
+  opened_at: string;
+  moved: { cutover_at: string | null; needs_key: boolean } | null;
+  /** The first refresh that succeeded after the move and after the last release, or else the last that failed. */
+  refresh: { at: string; error: string | null } | null;
+  /** The latest result of each item. */
+  results: Map<string, ItemResult>;
+}
+
+export type SiteJournal = Pick<JournalReader, 'events' | 'blobs'>;
+
+export function recordSiteEvent(journal: Journal, event: SiteEvent, by?: string): void {
+  journal.append({ ...event, run: null, actor: by === undefined ? 'engine' : `person/${by}` });
+}
+
+export function recordNewSite(journal: Journal, opened: Opened, work: RemainingWork): void {
+  const { sha256, size } = journal.blobs.put(Buffer.from(JSON.stringify(work)));
+  recordSiteEvent(journal, { type: 'normal.opened', data: { ...opened, work: { sha256, size } } });
+}
+
+const REFRESHED = 'snapshot.refreshed';
+const TYPES = [...SiteEvent.options.map((option) => option.shape.type.value), REFRESHED] as const;
+
+const NO_RESULT: ItemResult = {
+  state: 'failed',
+  text: 'The release was started, but its outcome is unknown. Release it again.',
+  is_manual: false,
+};
+
+/** Verifying the audit log reports the missing blob. */
+const LOST_WORK: RemainingWork = { dns: [], paused: [], comparison: { differences: [], is_complete: false } };
+
+/** Returns the latest site of each system, oldest first. The work on a site that was replaced is obsolete. */
+export function readNewSites(journal: SiteJournal): NewSite[] {
+  const sites = new Map<unknown, NewSite>();
+  for (const stored of journal.events({ types: TYPES })) {
+    if (stored.type === REFRESHED) {
+      noteRefresh(sites.get(stored.data['system']), stored);
+      continue;
+    }
+    const event = SiteEvent.parse({ type: stored.type, data: stored.data });
+    if (event.type === 'normal.opened') {
+      const { work: blob, ...opened } = event.data;
+      const text = readBlobText(journal.blobs, blob.sha256);
+      const work = text === null ? LOST_WORK : RemainingWork.parse(JSON.parse(text));
+      const progress = { opened_at: stored.wall, moved: null, refresh: null, results: new Map() };
+      sites.delete(opened.system);
+      sites.set(opened.system, { ...opened, ...work, ...progress });
+      continue;
+    }
+    const site = [...sites.values()].find(({ rebuild }) => rebuild === event.data.rebuild);
+    if (site !== undefined) apply(site, event);
+  }
+  return [...sites.values()];
+}
+
+function apply(site: NewSite, { type, data }: Exclude<SiteEvent, { type: 'normal.opened' }>): void {
+  switch (type) {
+    case 'normal.moved':
+      site.moved = data;
+      return;
+    case 'normal.releasing':
+      site.results.set(data.item, NO_RESULT);
+      // An earlier snapshot has the job as paused.
+      site.refresh = null;
+      return;
+    case 'normal.result':
+      site.results.set(data.item, ItemResult.parse(data));
+  }
+}
+
+/** Before the move, a refresh reads the old site. A check that only reports drift stores nothing. */
+function noteRefresh(site: NewSite | undefined, { wall: at, data: { outcome, error } }: JournalEvent): void {
+  if (site?.moved == null || site.refresh?.error === null) return;
+  if (typeof error === 'string') site.refresh = { at, error };
+  else if (outcome !== 'drifted') site.refresh = { at, error: null };
+}

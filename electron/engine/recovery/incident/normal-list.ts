@@ -1,0 +1,184 @@
+/** Derives the list "Return to normal" from the audit log. It does not depend on whether the incident is closed. */
+import type { NormalProgress } from '../../../contract/home.ts';
+import { nameSystems } from '../../../contract/outage-open-items.ts';
+import type { PausedJob } from '../../../contract/rebuild.ts';
+import type { NormalItem, ReturnToNormal } from '../../../contract/return-to-normal.ts';
+import { ROTATION_TEXTS } from '../../../contract/secret-rotation.ts';
+import { formatUtcDateTime, pluralize, systemName, toSentence } from '../../../contract/wording.ts';
+import { readActionItems } from '../../audit-log/action-items/action-items.ts';
+import { readSecretLists } from '../../audit-log/action-items/listed-secrets.ts';
+import { actionItemKey, listActionItems } from '../../audit-log/action-items/reduce-action-items.ts';
+import { listSome } from '../../backups/contents/list-some.ts';
+import { readAcceptances } from '../../baselines/acceptances.ts';
+import { type ItemResult, KEY_ITEM, type NewSite, readNewSites, type SiteJournal } from './new-sites.ts';
+import { readIncidents } from './read-incidents.ts';
+
+const open = (text: string): ItemResult => ({ state: 'open', text, is_manual: false });
+const done = (text: string): ItemResult => ({ state: 'done', text, is_manual: false });
+
+export const formatMinute = (instant: string): string => `${formatUtcDateTime(instant).slice(0, 16)} UTC`;
+
+/** Returns null if the recovery left nothing to do. */
+export function readNormalList(
+  journal: SiteJournal,
+  incident: string,
+  allSites = readNewSites(journal),
+): ReturnToNormal | null {
+  const sites = allSites.filter((site) => site.incident === incident);
+  const items = [
+    ...listDifferences(journal, sites),
+    ...listDns(sites),
+    ...listRotation(journal, incident),
+    ...listJobs(sites),
+    ...listRefresh(sites),
+    ...listBackup(sites),
+  ];
+  if (items.length === 0) return null;
+  return { incident, done: items.filter(({ state }) => state === 'done').length, total: items.length, items };
+}
+
+/** Returns the lists of all incidents, latest first. */
+export function readNormalLists(journal: SiteJournal): ReturnToNormal[] {
+  const sites = readNewSites(journal);
+  return readIncidents(journal)
+    .toReversed()
+    .flatMap(({ id }) => readNormalList(journal, id, sites) ?? []);
+}
+
+export const isUnfinished = (list: NormalProgress): boolean => list.done < list.total;
+
+/** One item stands for all systems. While it is open, it names only those that lack something. */
+function combine(
+  head: Pick<NormalItem, 'kind' | 'title' | 'dns' | 'needs_key'>,
+  sites: readonly NewSite[],
+  judge: (site: NewSite) => ItemResult,
+): NormalItem[] {
+  if (sites.length === 0) return [];
+  const all = sites.map((site) => ({ ...(site.results.get(head.kind) ?? judge(site)), system: site.system }));
+  const lacking = all.filter(({ state }) => state !== 'done');
+  const shown = lacking.length > 0 ? lacking : all;
+  const sentences = [...Map.groupBy(shown, ({ text }) => text)].map(([text, same]) =>
+    same.length === all.length ? text : `${nameSystems(same.map(({ system }) => system))}: ${text}`,
+  );
+  const worst = lacking.find(({ state }) => state === 'failed') ?? lacking[0];
+  return [
+    {
+      id: head.kind,
+      ...head,
+      systems: shown.map(({ system }) => system),
+      detail: sentences.join(' '),
+      state: worst?.state ?? 'done',
+      is_manual: shown.some(({ is_manual }) => is_manual),
+    },
+  ];
+}
+
+function listDifferences(journal: SiteJournal, sites: readonly NewSite[]): NormalItem[] {
+  if (sites.every(({ comparison }) => comparison === null)) return [];
+  return combine({ kind: 'differences', title: 'Review the differences' }, sites, ({ system, comparison }) => {
+    // Without a baseline, the health check or the operator has checked the data during the run.
+    if (comparison === null) return done('Not compared.');
+    const { differences, is_complete } = comparison;
+    const accepted = readAcceptances(journal, system);
+    const names = differences.filter(({ id }) => !accepted.has(id)).map(({ item }) => item);
+    if (names.length > 0) return open(`${pluralize(names.length, 'difference', 'differences')} (${listSome(names)}).`);
+    if (!is_complete) return open('The comparison is incomplete. Log in and check the data.');
+    return done(differences.length === 0 ? 'No differences.' : 'All differences are accepted.');
+  });
+}
+
+function latestOf(instants: readonly string[]): string | undefined {
+  return instants.toSorted((a, b) => Date.parse(b) - Date.parse(a))[0];
+}
+
+function listDns(all: readonly NewSite[]): NormalItem[] {
+  const sites = all.filter((site) => site.dns.length > 0);
+  const records = sites.flatMap((site) => site.dns);
+  const dns = [...new Map(records.map((one) => [`${one.name} ${one.type} ${one.new}`, one])).values()];
+  const count = pluralize(dns.length, 'record', 'records');
+  const latest = latestOf(sites.flatMap(({ moved }) => moved?.cutover_at ?? []));
+  return combine({ kind: 'dns', title: 'Switch DNS', dns }, sites, ({ moved }) =>
+    moved?.cutover_at == null
+      ? open('The cutover has not been confirmed.')
+      : done(`${count}, confirmed at the cutover on ${formatMinute(latest ?? moved.cutover_at)}.`),
+  );
+}
+
+function listRotation(journal: SiteJournal, incident: string): NormalItem[] {
+  const lists = readSecretLists(journal, incident);
+  const raised = new Set(lists.flatMap(({ items }) => items));
+  if (raised.size === 0) return [];
+  const left = listActionItems(readActionItems(journal), [], 0)
+    .filter(({ closed }) => !closed)
+    .map(({ runbook, id }) => actionItemKey(runbook, id))
+    .filter((key) => raised.has(key));
+  const isDone = left.length === 0;
+  const count = pluralize(left.length, 'action item is', 'action items are');
+  return [
+    {
+      id: 'rotation',
+      kind: 'rotation',
+      systems: [...new Set(lists.map(({ system }) => system))],
+      title: 'Rotate the secrets',
+      detail: isDone ? 'All of their action items are closed.' : `${ROTATION_TEXTS.intro} ${count} open.`,
+      state: isDone ? 'done' : 'open',
+      is_manual: isDone,
+      action_items: left,
+    },
+  ];
+}
+
+function describeCaution({ schedule, backup }: PausedJob): string {
+  const when = schedule === undefined ? '' : `${toSentence(`Schedule: ${schedule}`)} `;
+  if (backup === undefined) return `${when}It may repeat work that was done after the backup, such as sending mail.`;
+  const where = backup.destination ?? 'the same location as on the old site';
+  return `${when}It writes to ${where}, and may prune the old restore points.`;
+}
+
+/** The backup jobs come last, because releasing them can remove the way back. */
+function listJobs(sites: readonly NewSite[]): NormalItem[] {
+  const jobs = sites.flatMap(({ system, address, paused, results }) =>
+    paused.map((job, index): NormalItem => {
+      const namesakes = paused.slice(0, index).filter(({ name }) => name === job.name).length;
+      const id = `${system}/${job.name}${namesakes === 0 ? '' : `#${namesakes + 1}`}`;
+      const caution = describeCaution(job);
+      const { state, text, is_manual } = results.get(id) ?? open(caution);
+      return {
+        id,
+        kind: 'job',
+        systems: [system],
+        title: `Release ${job.name}${sites.length === 1 ? '' : ` (${systemName(system)})`}`,
+        detail: text,
+        state,
+        is_manual,
+        job: { ...job, site: address, caution },
+      };
+    }),
+  );
+  const rank = ({ job }: NormalItem): number => Number(job?.backup !== undefined);
+  return jobs.toSorted((a, b) => rank(a) - rank(b));
+}
+
+export const lacksKey = ({ moved, results }: NewSite): boolean =>
+  moved?.needs_key === true && results.get(KEY_ITEM)?.state !== 'done';
+
+function listRefresh(sites: readonly NewSite[]): NormalItem[] {
+  const needs_key = sites.filter(lacksKey).map(({ system }) => system);
+  const latest = latestOf(sites.flatMap(({ refresh }) => refresh?.at ?? []));
+  return combine({ kind: 'refresh', title: 'Refresh from the new site', needs_key }, sites, (site) => {
+    const { moved, refresh, results } = site;
+    if (moved === null) return open('The run has not pointed the system file at the new site.');
+    if (lacksKey(site)) return results.get(KEY_ITEM) ?? open('The nightly run needs its read-only key there.');
+    if (refresh === null) return open('No snapshot has its current state. The nightly run also takes one.');
+    if (refresh.error !== null) return { state: 'failed', text: refresh.error, is_manual: false };
+    return done(`Refreshed on ${formatMinute(latest ?? refresh.at)}.`);
+  });
+}
+
+function listBackup(sites: readonly NewSite[]): NormalItem[] {
+  return combine(
+    { kind: 'backup', title: 'Verify the first new backup' },
+    sites.filter(({ has_backups }) => has_backups),
+    () => open('The nightly run verifies it once the new site has made a backup.'),
+  );
+}

@@ -1,0 +1,25 @@
+/** IPC handlers for the list "Return to normal". */
+import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
+import { confirmItem } from '../features/return-to-normal/confirm-item.ts';
+import { findNormalList } from '../features/return-to-normal/find-item.ts';
+import { refreshNewSite, verifyNewBackups } from '../features/return-to-normal/protect-site.ts';
+import { releaseJob } from '../features/return-to-normal/release-job.ts';
+import type { EventPublisher, Handlers } from './serve-page.ts';
+
+export function normalHandlers(folder: DataFolder, publisher: EventPublisher, signal: AbortSignal) {
+  const changing = async (work: () => Promise<void> | void) => {
+    try {
+      await work();
+      return {};
+    } finally {
+      publisher.emitWithHomeChange({ event: 'folder.changed' });
+    }
+  };
+  return {
+    'normal.view': ({ incident }) => ({ normal: findNormalList(folder.journal, incident) }),
+    'normal.release': (request) => changing(() => releaseJob(folder, { ...request, signal })),
+    'normal.confirm': (request) => changing(() => confirmItem(folder, request)),
+    'normal.refresh': (request) => changing(() => refreshNewSite(folder, { ...request, signal })),
+    'normal.verify': (request) => changing(() => verifyNewBackups(folder, { ...request, signal })),
+  } satisfies Partial<Handlers>;
+}

@@ -1,0 +1,90 @@
+/** The end of every recovery and rehearsal, for one system or many. It shows the result, and judges nothing itself. */
+import { Fragment, type ReactNode } from 'react';
+import type { IncidentSummary } from '../../../../electron/contract/incident-summary.ts';
+import { isOpenDifference } from '../../../../electron/contract/production-comparison.ts';
+import type { ReturnToNormal } from '../../../../electron/contract/return-to-normal.ts';
+import type { RunView } from '../../../../electron/contract/run.ts';
+import type { RunOutcome } from '../../../../electron/contract/run/outcome.ts';
+import { Glyph } from '../../components/Glyph.tsx';
+import { Notice } from '../../components/StatusLabels.tsx';
+import { systemName } from '../../wording.ts';
+import { RunComparison } from '../comparison/RunComparison.tsx';
+import { KeptItems } from '../run/rebuild/Handover.tsx';
+import { RehearsalFacts } from '../run/rebuild/RehearsalFacts.tsx';
+import { ServicesLeftRunning } from '../run/ServicesLeftRunning.tsx';
+import { Figures } from './Figures.tsx';
+import { NormalList } from './NormalList.tsx';
+import { OpenActionItems } from './OpenActionItems.tsx';
+import { END, FIGURES } from './texts.ts';
+import './completion.css';
+
+const TONES = { success: 'green', warning: 'amber', failure: 'red' } as const;
+
+/** @param children The actions. */
+export function OutcomeBanner({ outcome, children }: { outcome: RunOutcome; children: ReactNode }) {
+  const tone = TONES[outcome.result];
+  return (
+    <section className={`outcome c-${tone}`} aria-label={END.result}>
+      <Glyph tone={tone} size={24} />
+      <div className="grow" role="status">
+        <h1>{outcome.title}</h1>
+        <p className="few-lines">{outcome.summary}</p>
+      </div>
+      <div className="row">{children}</div>
+    </section>
+  );
+}
+
+function Lines({ label, lines, tone }: { label: string; lines: readonly string[]; tone: 'amber' | 'grey' }) {
+  if (lines.length === 0) return null;
+  return (
+    <Notice tone={tone}>
+      <ul className="end-lines" tabIndex={0} aria-label={label}>
+        {lines.map((line, index) => (
+          <li key={index}>{line}</li>
+        ))}
+      </ul>
+    </Notice>
+  );
+}
+
+interface CompletionProps {
+  summary: IncidentSummary;
+  outcome: RunOutcome;
+  /** Oldest first. */
+  attempts: readonly RunView[];
+  normal: ReturnToNormal | null;
+  children?: ReactNode;
+}
+
+export function Completion({ summary, outcome, attempts, normal, children }: CompletionProps) {
+  const runs = summary.systems.flatMap(({ system }) => attempts.findLast((run) => run.system === system) ?? []);
+  const [only] = runs.length === 1 ? runs : [];
+  const items = normal?.items ?? [];
+  // The list opens all comparisons, so only those with differences are repeated.
+  const isListed = items.some(({ kind }) => kind === 'differences');
+  const compared = runs.filter(({ rebuild }) => !isListed || rebuild?.comparison?.rows.some(isOpenDifference));
+  return (
+    <div className="end-body">
+      <Lines tone="amber" label={END.warnings} lines={outcome.warnings} />
+      {normal !== null && <NormalList list={normal} summary={summary} runs={runs} />}
+      {summary.systems.length > 0 && <Figures summary={summary} runs={runs} />}
+      {compared.map((view) => (
+        <RunComparison key={view.id} view={view} name={only === undefined ? systemName(view.system) : undefined} />
+      ))}
+      {children}
+      {only?.mode === 'rehearsal' && <RehearsalFacts view={only} />}
+      <Lines tone="grey" label={END.saved} lines={summary.closing?.kept ?? []} />
+      {only?.mode !== 'rehearsal' && (
+        <OpenActionItems runs={attempts} listed={items.flatMap(({ action_items = [] }) => action_items)} />
+      )}
+      {runs.map((view) => (
+        <Fragment key={view.id}>
+          <KeptItems title={END.kept(view.system)} kept={view.rebuild?.handover?.kept} />
+          <ServicesLeftRunning view={view} />
+        </Fragment>
+      ))}
+      <p className="s12 t3">{FIGURES.objectives}</p>
+    </div>
+  );
+}

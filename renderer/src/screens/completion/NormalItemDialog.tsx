@@ -1,0 +1,114 @@
+/** Shows an item of the list "Return to normal", and carries it out or marks it as done. */
+import { useState } from 'react';
+import type { IncidentSummary } from '../../../../electron/contract/incident-summary.ts';
+import type { NormalItem, ReturnToNormal } from '../../../../electron/contract/return-to-normal.ts';
+import type { RunView } from '../../../../electron/contract/run.ts';
+import { describeRotation, ROTATION_TEXTS } from '../../../../electron/contract/secret-rotation.ts';
+import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import { DialogBox } from '../../components/DialogBox.tsx';
+import { TextField } from '../../components/Fields.tsx';
+import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
+import { NameField, useYourName } from '../../components/NameField.tsx';
+import { Notice } from '../../components/StatusLabels.tsx';
+import { FORM } from '../../components/texts.ts';
+import { useCall } from '../../engine-context.ts';
+import { systemName } from '../../wording.ts';
+import { RunComparison } from '../comparison/RunComparison.tsx';
+import { DnsRecords } from '../run/rebuild/Handover.tsx';
+import { NORMAL } from './texts.ts';
+
+export interface NormalListProps {
+  list: ReturnToNormal;
+  summary: IncidentSummary;
+  /** The last run of each system. */
+  runs: readonly RunView[];
+}
+
+interface ItemProps extends NormalListProps {
+  item: NormalItem;
+  onClose(): void;
+}
+
+function Details({ item, summary, runs }: ItemProps) {
+  const { kind, state, detail, job, dns, needs_key: keys = [] } = item;
+  const rotation = kind === 'rotation' ? summary.incident?.rotation : undefined;
+  if (kind === 'differences')
+    return runs.map((view) => <RunComparison key={view.id} view={view} name={systemName(view.system)} />);
+  return (
+    <>
+      {(job === undefined || state !== 'open') && <p className="anywhere">{detail}</p>}
+      {job !== undefined && state !== 'done' && <Notice tone="amber">{job.caution}</Notice>}
+      {job !== undefined && (
+        <details className="folded">
+          <summary>{NORMAL.command(job.site)}</summary>
+          <div className="cmd" translate="no" tabIndex={0}>
+            {job.release}
+          </div>
+        </details>
+      )}
+      {dns !== undefined && <DnsRecords dns={dns} isPending={state !== 'done'} />}
+      {keys.length > 0 && state !== 'done' && <p>{NORMAL.installsKeys(keys)}</p>}
+      {rotation !== undefined && (
+        <ul className="bullets stack tight anywhere" aria-label={ROTATION_TEXTS.title}>
+          {[...describeRotation(rotation), ROTATION_TEXTS.inData].map((line) => (
+            <li key={line}>{line}</li>
+          ))}
+        </ul>
+      )}
+    </>
+  );
+}
+
+const isWide = ({ kind }: NormalItem): boolean => kind === 'differences' || kind === 'dns' || kind === 'rotation';
+
+function OpenItemDialog(props: ItemProps) {
+  const { list, runs, item, onClose } = props;
+  const { id, kind, title } = item;
+  const [isManual, setManual] = useState(false);
+  const [reason, setReason] = useState('');
+  const [by, setName] = useYourName(runs.at(-1)?.operator?.name);
+  const request = { incident: list.incident, by };
+  const calls = {
+    job: useCall('normal.release', { ...request, item: id }, onClose),
+    refresh: useCall('normal.refresh', request, onClose),
+    confirm: useCall('normal.confirm', { ...request, item: id, reason }, onClose),
+  };
+  const action = !isManual && (kind === 'job' || kind === 'refresh') ? kind : 'confirm';
+  const submit = calls[action];
+  const manually = (
+    <Button look="quiet" disabled={submit.busy} onPress={() => setManual(true)}>
+      {NORMAL.manually}
+    </Button>
+  );
+  return (
+    <FormDialog
+      id={`${action} ${id}`}
+      title={title}
+      wide={isWide(item)}
+      label={submit.busy ? NORMAL[action].busy : NORMAL[action].label}
+      missing={firstMissing([action !== 'confirm' || reason, FORM.needReason], [by, FORM.needName])}
+      submit={submit}
+      more={action !== 'confirm' && manually}
+      onClose={onClose}
+    >
+      <Details {...props} />
+      {action === 'confirm' && (
+        <TextField {...NORMAL.reason} autoFocus={isManual} value={reason} onChange={setReason} />
+      )}
+      <NameField value={by} onChange={setName} />
+    </FormDialog>
+  );
+}
+
+export function NormalItemDialog(props: ItemProps) {
+  const { item, onClose } = props;
+  if (item.state !== 'done') return <OpenItemDialog {...props} />;
+  const close = <PrimaryButton id={`close ${item.id}`} label={NORMAL.close} onPress={onClose} />;
+  return (
+    <DialogBox title={item.title} wide={isWide(item)} actions={close} onClose={onClose}>
+      <div className="stack loose">
+        <Details {...props} />
+      </div>
+    </DialogBox>
+  );
+}

@@ -1,0 +1,71 @@
+/** Puts the completion screen beside the steps of a finished run, and adds the run's actions. */
+import type { RunView } from '../../../../electron/contract/run.ts';
+import { countedSteps, deviationOf, type RunOutcome } from '../../../../electron/contract/run/outcome.ts';
+import { summariseAttempt } from '../../../../electron/contract/summarise-incident.ts';
+import { useNavigation } from '../../app/navigation.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { OpenRebuiltSite } from '../../components/RebuiltSite.tsx';
+import { StatusWord } from '../../components/StatusLabels.tsx';
+import { stepStatusLabel } from '../../components/texts.ts';
+import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
+import { PrimaryAction } from '../run/ActionBar.tsx';
+import { PassedChecks } from '../run/PassedChecks.tsx';
+import { SHORTCUTS } from '../run/texts.ts';
+import type { RunControls } from '../run/use-run-controls.ts';
+import { Completion } from './Completion.tsx';
+import { END, SUBSTITUTED } from './texts.ts';
+
+export function RunActions({ controls: { run, view, action, press, showDetails } }: { controls: RunControls }) {
+  const { go } = useNavigation();
+  const hasSite = view.mode === 'rehearsal' && view.rebuild?.site === 'server' && view.rebuild.lacking === undefined;
+  const debrief = (): void => go({ screen: 'report', run: view.id, ask: 'hot-wash' });
+  useShortcuts([{ key: 'w', label: SHORTCUTS.recordDebrief, run: debrief }]);
+  return (
+    <>
+      {hasSite && <OpenRebuiltSite tall runbook={view.runbook.id} />}
+      <Button tall onPress={debrief}>
+        {END.recordDebrief}
+      </Button>
+      <Button tall onPress={showDetails}>
+        {END.timeline}
+      </Button>
+      {action.kind !== 'report' && (
+        <Button tall to={{ screen: 'report', run: view.id }}>
+          {END.report}
+        </Button>
+      )}
+      <PrimaryAction run={run} action={action} answer={null} onPress={press} />
+    </>
+  );
+}
+
+interface RunCompletionProps {
+  view: RunView;
+  outcome: RunOutcome;
+  onSelect(id: string): void;
+}
+
+export function RunCompletion({ view, outcome, onSelect }: RunCompletionProps) {
+  // After an abort, most steps have not run. The warning gives their number.
+  const deviating = countedSteps(view).filter((step) => ![null, 'not-run'].includes(deviationOf(step)));
+  return (
+    <Completion summary={summariseAttempt(view)} outcome={outcome} attempts={[view]} normal={null}>
+      {deviating.length > 0 && (
+        <section className="line-facts">
+          <h2 className="label">{END.deviations}</h2>
+          {deviating.map((step) => (
+            <p key={step.id} className="row">
+              <span className="t3 tn">{step.number}</span>
+              <button type="button" className="plain cut" onClick={() => onSelect(step.id)}>
+                {step.title}
+              </button>
+              <span className="grow" />
+              <StatusWord state={deviationOf(step) === 'substituted' ? SUBSTITUTED : stepStatusLabel(step)} />
+            </p>
+          ))}
+        </section>
+      )}
+      {view.rebuild === undefined && <PassedChecks view={view} limit={Infinity} />}
+    </Completion>
+  );
+}

@@ -1,0 +1,104 @@
+/** UI strings for the completion screen. Its heading and warnings come from the contract. */
+import type { NormalItem, NormalState } from '../../../../electron/contract/return-to-normal.ts';
+import type { Health } from '../../../../electron/contract/run/health.ts';
+import { formatDuration, pluralize, SPELLED_OUT } from '../../../../electron/contract/wording.ts';
+import type { StatusLabel } from '../../components/texts.ts';
+import { systemName } from '../../wording.ts';
+
+type Objective = 'RTO' | 'RPO';
+
+export const SUBSTITUTED: StatusLabel = { word: 'Substitute command', shape: 'sim', tone: 'violet' };
+
+export const END = {
+  close: 'Close incident…',
+  report: 'Open report',
+  startAgain: (system: string | null) => `Start new attempt${system === null ? '' : ` for ${systemName(system)}`}…`,
+  viewSteps: 'View steps',
+  viewStepsOf: (system: string) => `View the steps of ${systemName(system)}`,
+  warnings: 'Warnings',
+  saved: 'Runbook changes',
+  kept: (system: string) => `${systemName(system)}: replaced and kept on the target`,
+  result: 'Result',
+  timeline: 'View timeline',
+  recordDebrief: 'Record debrief…',
+  deviations: 'Steps that deviated from the runbook',
+  backToSummary: 'Back to summary',
+};
+
+export const FIGURES = {
+  recoveryTime: 'Recovery time',
+  dataLoss: 'Data loss',
+  health: 'Health checks',
+  notRecovered: 'Not recovered',
+  noData: 'No data',
+  statusOnly: 'No content was checked',
+  notMeasured: 'Not measured',
+  period: (from: string, to: string | null) =>
+    to === null ? `The incident started at ${from} UTC` : `From the incident start at ${from} to ${to} UTC`,
+  restoredTo: (time: string | null) => (time === null ? '' : `Restored to ${time} UTC`),
+  objective: (name: Objective) => `Targets are each system’s ${SPELLED_OUT[name]}`,
+  objectives: `Targets: ${SPELLED_OUT.RTO} and ${SPELLED_OUT.RPO}.`,
+  target: (seconds: number | null) => (seconds === null ? 'no target' : `target ${formatDuration(seconds)}`),
+  count: (some: number, all: number) => `${some} of ${all}`,
+  healthNote: (manual: number, sandbox: boolean) =>
+    manual > 0
+      ? `${pluralize(manual, 'system was', 'systems were')} confirmed manually`
+      : `Checked ${sandbox ? 'in the sandbox' : 'automatically by the runbooks'}`,
+};
+
+export function objectiveLabel(name: Objective, isMet: boolean | null): StatusLabel {
+  if (isMet === null) return { word: `${name} not verified`, shape: 'unknown', tone: 'grey' };
+  return isMet
+    ? { word: `${name} met`, shape: 'sensed', tone: 'green' }
+    : { word: `${name} missed`, shape: 'failed', tone: 'red' };
+}
+
+export const noObjectiveLabel = (name: Objective): StatusLabel => ({
+  word: `No ${name}`,
+  shape: 'skipped',
+  tone: 'grey',
+});
+
+export const HEALTH_LABELS = {
+  passed: { word: 'Passed', shape: 'sensed', tone: 'green' },
+  expired: { word: 'Certificate expired', shape: 'unknown', tone: 'amber' },
+  manual: { word: 'Confirmed', shape: 'confirmed', tone: 'green' },
+  failed: { word: 'Failed', shape: 'failed', tone: 'red' },
+  different: { word: 'Different', shape: 'needs', tone: 'amber' },
+  disputed: { word: 'Not working', shape: 'failed', tone: 'red' },
+  'not-run': { word: 'Not run', shape: 'unknown', tone: 'amber' },
+  none: { word: 'No check', shape: 'unknown', tone: 'amber' },
+  incomplete: { word: 'Incomplete', shape: 'unknown', tone: 'amber' },
+} as const satisfies Record<Health['state'], StatusLabel>;
+
+const ITEM_BUTTONS: Readonly<Record<NormalItem['kind'], string>> = {
+  differences: 'Review…',
+  dns: 'Confirm…',
+  job: 'Release…',
+  rotation: 'Rotate…',
+  refresh: 'Refresh…',
+  backup: 'Test now',
+};
+
+export const ITEM_LABELS: Readonly<Record<NormalState | 'manual', StatusLabel>> = {
+  open: { word: 'Open', shape: 'pending', tone: 'grey' },
+  failed: { word: 'Failed', shape: 'failed', tone: 'red' },
+  done: { word: 'Done', shape: 'sensed', tone: 'green' },
+  manual: { word: 'Marked as done', shape: 'confirmed', tone: 'grey' },
+};
+
+export const NORMAL = {
+  title: 'Return to normal',
+  button: ({ kind, state }: NormalItem) => (state === 'done' ? 'View' : ITEM_BUTTONS[kind]),
+  buttonFor: (button: string, title: string) => `${button} (${title})`,
+  testing: 'Testing…',
+  job: { label: 'Release', busy: 'Releasing…' },
+  refresh: { label: 'Refresh', busy: 'Refreshing…' },
+  confirm: { label: 'Mark as done', busy: 'Saving…' },
+  manually: 'Mark as done instead…',
+  close: 'Close',
+  command: (site: string) => `Command for ${site}`,
+  installsKeys: (systems: readonly string[]) =>
+    `This first installs read-only access for ${systems.map(systemName).join(', ')} on the new site.`,
+  reason: { label: 'Reason', hint: 'What was done, or why it is not needed. The audit log records it.' },
+};

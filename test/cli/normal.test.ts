@@ -1,0 +1,128 @@
+// @integration
+/** Works through "Return to normal" for a system whose server is this machine. The host tests release over SSH. */
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { z } from 'zod';
+import { EXIT } from '../../electron/contract/exit-codes.ts';
+import { isOpenDifference } from '../../electron/contract/production-comparison.ts';
+import { ReturnToNormal } from '../../electron/contract/return-to-normal.ts';
+import { RunDocument } from '../../electron/contract/run.ts';
+import type { Journal } from '../../electron/engine/audit-log/journal/journal.ts';
+import { acceptDifference } from '../../electron/engine/baselines/acceptances.ts';
+import { systemClock } from '../../electron/engine/base/platform/clock.ts';
+import { openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
+import { recordNewSite, recordSiteEvent } from '../../electron/engine/recovery/incident/new-sites.ts';
+import { commandFolder } from '../support/command-folder.ts';
+import { ROWS } from '../support/sample-comparison.ts';
+import { filesWith } from '../support/secret-traces.ts';
+import { runbookText, writeSystem } from '../support/system-folder.ts';
+
+const cli = commandFolder({ PASSPHRASE: 'the notes are back by noon' });
+const at = (name: string): string => join(cli.folder, name);
+const row = isOpenDifference(ROWS.folder) ? ROWS.folder : expect.fail('not a difference');
+const site = { rebuild: '', incident: '', system: 'notes', address: 'this laptop', has_backups: true };
+const SECRET = 'a-password-from-the-env-file';
+let summary = '';
+
+async function record(write: (journal: Journal) => void): Promise<void> {
+  const folder = openDataFolder({
+    dataDir: cli.data,
+    runbookDirs: [],
+    clock: systemClock(),
+    nodePath: process.execPath,
+    launcher: 'blackstart',
+    env: process.env,
+  });
+  write(folder.journal);
+  await folder.close();
+}
+
+async function states(): Promise<Record<string, string>> {
+  const { normal } = z.object({ normal: ReturnToNormal }).parse((await cli.run('normal', '--json')).json());
+  return Object.fromEntries(normal.items.map(({ id, state }) => [id, state]));
+}
+
+const recordRefresh = (outcome: string): Promise<void> =>
+  record((journal) => {
+    const data = { system: 'notes', outcome, error: null };
+    journal.append({ type: 'snapshot.refreshed', run: null, actor: 'unattended', data });
+  });
+
+beforeAll(async () => {
+  const fields = { system: 'notes', places: { server: 'laptop' }, snapshot: { compose: 'notes', on: 'server' } };
+  const steps = [
+    { id: 'ping', kind: 'run', run: ['false'], budget: '1m' },
+    { id: 'back', kind: 'run', run: ['true'], budget: '1m', restores_service: true },
+  ];
+  writeSystem(at('books'), fields, { notes: runbookText('notes', steps, { system: 'notes' }) });
+  await cli.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASSPHRASE');
+  const answers = cli.write('answers.yaml', 'failures: { ping: [{ do: override, by: Kim, reason: ICMP is blocked }] }');
+  const anyway = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test', '--answers', answers];
+  const start = ['--incident-start', 'now', '--operator', 'Kim', '--runbooks', at('books')];
+  const said = await cli.run('recover', 'notes', ...start, ...anyway, '--json');
+  expect(said.status, said.stderr).toBe(0);
+  const { run } = z.object({ run: RunDocument }).parse(said.json());
+  Object.assign(site, { rebuild: run.id, incident: run.incident?.id });
+  const paused = [
+    { name: 'backup', release: `echo backup >>${at('log')}`, backup: { destination: '/mnt/nas/restic' } },
+    { name: 'mailer', release: `cat ${cli.write('.env', SECRET)} >&2; cd ${at('spool')} && echo mailer >>../log` },
+  ];
+  const comparison = { differences: [{ id: row.difference.id, item: row.item }], is_complete: true };
+  await record((journal) => recordNewSite(journal, site, { dns: [], paused, comparison }));
+  summary = (await cli.run('incident', 'show')).stdout;
+}, 60_000);
+afterAll(() => cli.remove());
+
+it('ends a closed incident with the reasons of its override, and with the list', async () => {
+  expect(summary).toMatch(/closed.*with warnings.*Failure: .*code 1.*ICMP is blocked.*0 of 5 done/su);
+  expect((await cli.run('status')).stdout).toContain('Return to normal: 0 of 5 done');
+  await cli.run('incident', 'report', '-o', 'report.html');
+  expect(readFileSync(at('report.html'), 'utf8')).toMatch(/ICMP is blocked.*Release 2 paused jobs/su);
+});
+
+it('says where a backup job writes, and releases nothing without consent or with a wrong name', async () => {
+  const { status, stderr } = await cli.run('normal', 'release', '--all');
+  expect(status).toBe(EXIT.waiting);
+  expect(stderr).toContain('It writes to /mnt/nas/restic, and may prune');
+  for (const wrong of ['notes/other', 'refresh'])
+    expect((await cli.run('normal', 'release', 'notes/backup', wrong, '--yes')).status).not.toBe(0);
+  expect(existsSync(at('log'))).toBe(false);
+});
+
+it('counts only a stored refresh of the new site, and a release only with its result', async () => {
+  const { rebuild } = site;
+  await recordRefresh('stored');
+  const moved = { rebuild, cutover_at: null, needs_key: false };
+  await record((journal) => recordSiteEvent(journal, { type: 'normal.moved', data: moved }));
+  await recordRefresh('drifted');
+  expect(await states()).toMatchObject({ refresh: 'open' });
+  await recordRefresh('stored');
+  expect(await states()).toMatchObject({ refresh: 'done' });
+  const intent = { rebuild, item: 'notes/backup' };
+  await record((journal) => recordSiteEvent(journal, { type: 'normal.releasing', data: intent }));
+  expect(await states()).toMatchObject({ refresh: 'open', 'notes/backup': 'failed' });
+});
+
+it('continues after a failed release, keeps its output secret, and repeats only that one', async () => {
+  const { status, stdout, stderr } = await cli.run('normal', 'release', '--all', '--yes');
+  expect(status).toBe(EXIT.bad);
+  expect(`${stdout}${stderr}`).not.toContain(SECRET);
+  expect(filesWith(cli.data, SECRET)).toEqual([]);
+  expect(await states()).toMatchObject({ 'notes/mailer': 'failed', 'notes/backup': 'done' });
+  mkdirSync(at('spool'));
+  expect(await cli.run('normal', 'release', '--all', '--yes')).toMatchObject({ status: 0 });
+  expect(readFileSync(at('log'), 'utf8')).toBe('backup\nmailer\n');
+});
+
+it('leaves the status when all is done, and starts again after another rebuild', async () => {
+  await record((journal) => acceptDifference(journal, { system: 'notes', row, by: 'Kim', reason: 'A cache' }));
+  await recordRefresh('unchanged');
+  const { stdout } = await cli.run('normal', 'confirm', 'backup', '--by', 'Kim', '--reason', 'It is retired');
+  expect(stdout).toMatch(/5 of 5 done.*by Kim, not verified: It is retired/su);
+  expect((await cli.run('status')).stdout).not.toContain('Return to normal');
+  const work = { dns: [], paused: [], comparison: null };
+  await record((journal) => recordNewSite(journal, { ...site, rebuild: 'another' }, work));
+  expect(await states()).toEqual({ refresh: 'open', backup: 'open' });
+  expect(await cli.run('audit-log', 'verify')).toMatchObject({ status: 0 });
+});

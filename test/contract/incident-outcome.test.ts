@@ -1,0 +1,110 @@
+import { describe, expect, it } from 'vitest';
+import { type Closing, NOTHING_SAID } from '../../electron/contract/closing.ts';
+import { judgeIncident, proposeStatuses } from '../../electron/contract/incident-outcome.ts';
+import { metRto } from '../../electron/contract/incident-summary.ts';
+import { describeOutage } from '../../electron/contract/outage-words.ts';
+import type { RunView } from '../../electron/contract/run.ts';
+import { judgeHealth } from '../../electron/contract/run/health.ts';
+import { summariseIncident } from '../../electron/contract/summarise-incident.ts';
+import { FULL_REHEARSAL, runView, stepView } from '../support/run-view.ts';
+import { ROWS, sampleComparison, summaryOf } from '../support/sample-comparison.ts';
+
+const OUTAGE = '2026-09-15T01:12:00.000Z';
+const CHECK = { id: 'check', number: 1, title: 'Check', verb: 'health-check' } as const;
+
+it.each([
+  [{}, 'passed'],
+  [{ state: 'overridden' }, 'failed'],
+  [{ state: 'skipped', attempts: 0 }, 'not-run'],
+  [{ simulated: true }, 'not-run'],
+  [{ by_hand: true }, 'manual'],
+] as const)('a health check with %j counts as %s', (part, state) => {
+  expect(judgeHealth(runView({ steps: [stepView({ ...CHECK, ...part })] })).state).toBe(state);
+});
+
+describe('the result', () => {
+  const health = stepView({ id: 'health', number: 1, restores_service: true });
+  const good = (system: string, fields: Partial<RunView> = {}): RunView =>
+    runView({ id: system, system, mode: 'live', steps: [health], ...fields });
+  const results = (wiki: Partial<RunView>, works: Closing['works'] | null = null) => {
+    const runs = [good('shop'), good('wiki', wiki)];
+    const closing = works === null ? null : { ...NOTHING_SAID, works, by: 'Nina', at: OUTAGE, unattended: false };
+    return summariseIncident(runs, closing);
+  };
+  const judge = (...given: Parameters<typeof results>) => judgeIncident(results(...given));
+  const SKIPPED = { steps: [{ ...health, state: 'skipped' as const }] };
+
+  it('is green if every system is verified and met its objectives', () => {
+    expect(judge({})).toMatchObject({ result: 'success', summary: 'Shop and Wiki are recovered.' });
+  });
+
+  it.each<[string, Partial<RunView>, string]>([
+    ['the RTO', { rto: { target_s: 60, achieved_s: 1860, met: false } }, 'Wiki missed an objective'],
+    ['the RPO', { rpo: { target_s: 60, achieved_s: 690, met: false, newest_at: OUTAGE } }, 'Wiki missed an objective'],
+    ['its health check', SKIPPED, 'Wiki is not verified'],
+  ])('is amber if a system missed %s', (_, wiki, summary) => {
+    expect(judge(wiki)).toMatchObject({ result: 'warning', summary: expect.stringContaining(summary) });
+  });
+
+  it('is red if a run was aborted, or the operator closed a system as not recovered', () => {
+    const red = { result: 'failure', summary: 'Wiki is not recovered.' };
+    expect(judge({ state: 'aborted', restored_at: null })).toMatchObject(red);
+    expect(judge({}, { wiki: 'no' })).toMatchObject(red);
+  });
+
+  it('counts neither the RTO nor the health check of an unverified system as passed', () => {
+    const all = results(SKIPPED);
+    expect(all.systems.map(metRto)).toEqual([true, null]);
+    expect(all.systems.map(({ assessment }) => assessment?.health.state)).toEqual(['passed', 'not-run']);
+  });
+
+  it.each([
+    ['site', 'passed'],
+    ['odd', 'different'],
+    ['service', 'failed'],
+  ] as const)('without a health check, a comparison with the row "%s" counts as %s', (row, word) => {
+    const comparison = sampleComparison({ rows: [ROWS[row]] });
+    const all = results({ rebuild: { site: 'server', server: null, snapshot: null, handover: null, comparison } });
+    expect(all.systems.map(({ assessment }) => assessment?.health.state)).toEqual(['passed', word]);
+  });
+
+  it('proposes a status for closing only where the runs have shown it', () => {
+    expect(proposeStatuses(results(SKIPPED))).toEqual({ shop: 'yes' });
+    expect(proposeStatuses(results({ state: 'aborted', restored_at: null }))).toEqual({ shop: 'yes', wiki: 'no' });
+  });
+
+  it('gives both reasons of an overridden check, even if the operator says that the system works', () => {
+    const steps = [
+      stepView({ ...CHECK, state: 'overridden', failure: 'HTTP 502', reason: 'It is warming up' }),
+      health,
+    ];
+    const summary = results({ steps }, { shop: 'yes', wiki: 'yes' });
+    const text = 'Wiki: “Check” was overridden. Failure: HTTP 502. Reason given: It is warming up.';
+    expect(judgeIncident(summary)).toMatchObject({ result: 'warning', warnings: [text] });
+    const { headline, sections, systems } = describeOutage(summary);
+    expect(headline).toContain('1 failed step was overridden.');
+    expect(sections).toContainEqual({ title: 'Overridden steps', paragraphs: [text] });
+    expect(systems.map(({ isBack }) => isBack)).toEqual([true, false]);
+    expect(proposeStatuses(results({ steps }))).toEqual({ shop: 'yes' });
+  });
+
+  it('is not complete while a service of the rebuild is down, although the health check passed', () => {
+    const comparison = sampleComparison({ rows: [ROWS.service] });
+    const summary = results({
+      steps: [stepView(CHECK), health],
+      coverage: { ...FULL_REHEARSAL, scope: 'live', comparison: summaryOf(comparison) },
+      rebuild: { site: 'server', server: null, snapshot: null, handover: null, comparison },
+    });
+    expect(judgeIncident(summary).title).toBe('Recovery not verified');
+    expect(summary.systems[1]?.assessment?.health.state).toBe('failed');
+    expect(describeOutage(summary).headline).toContain('Wiki differed from production.');
+  });
+
+  it('leaves a system without data out of the data loss, but not one whose loss is unknown', () => {
+    const rpo = { target_s: 60, achieved_s: null, met: null, newest_at: null };
+    expect(describeOutage(results({ rpo })).figures[1]?.met).toBeNull();
+    const summary = results({ rpo: { ...rpo, has_no_data: true } });
+    expect(describeOutage(summary).figures[1]?.met).toBe(true);
+    expect(judgeIncident(summary).result).toBe('success');
+  });
+});

@@ -1,0 +1,148 @@
+/** Generates the end of a server's recovery: a clean one, one with an override and a difference, and its cutover. */
+import type { HomeView } from '../../../electron/contract/home.ts';
+import type { IncidentView } from '../../../electron/contract/incident-view.ts';
+import type { ComparisonRow } from '../../../electron/contract/production-comparison.ts';
+import type { NormalItem } from '../../../electron/contract/return-to-normal.ts';
+import type { RunView } from '../../../electron/contract/run.ts';
+import { summariseIncident } from '../../../electron/contract/summarise-incident.ts';
+import { at, nightFacts, nightRun } from '../../support/attack-night.ts';
+import { stepView } from '../../support/run-view.ts';
+
+const SYSTEMS = ['shop', 'wiki', 'billing'];
+const DNS: NonNullable<NormalItem['dns']> = [
+  { name: 'shop.example.com', type: 'A', old: '192.0.2.1', new: '192.0.2.2' },
+];
+const RUNNING = { part: 'services', production: 'Running for 9 d' } as const;
+const PAUSED: ComparisonRow = { ...RUNNING, item: 'Service worker', found: 'Paused', result: 'expected' };
+const UNSTABLE: ComparisonRow = {
+  ...RUNNING,
+  item: 'Service resizer',
+  found: 'Restarted 4 times',
+  result: 'different',
+  difference: { id: '0123456789ab', effect: 'not-ready', log: ['cannot open fonts.cache'] },
+};
+const OVERRIDDEN = { state: 'overridden', failure: 'The site answered with 502', reason: 'It is warming up' } as const;
+const WAITING = { state: 'waiting', waiting_for: 'confirmation', finished_at: null } as const;
+
+function runOf(system: string, scene: string): RunView {
+  const hasTrouble = system === 'shop' && scene !== 'end';
+  const isWaiting = hasTrouble && scene === 'end-cutover';
+  const rows = hasTrouble ? [UNSTABLE, PAUSED] : [PAUSED];
+  const comparison = {
+    subject: 'live',
+    at: at('06:45'),
+    measured_at: at('01:00'),
+    backup_at: at('02:00'),
+    rows,
+  } as const;
+  const handover = { dns: DNS, paused: [], action_items: [] };
+  const check = stepView({
+    id: 'check',
+    phase: 'check',
+    number: 1,
+    title: 'Run the health check',
+    verb: 'health-check',
+  });
+  const compare = stepView({ id: 'compare', phase: 'compare', number: 2, title: 'Compare with production' });
+  const cutover = stepView({
+    id: 'cutover',
+    phase: 'cutover',
+    number: 3,
+    title: 'Switch users',
+    restores_service: true,
+  });
+  cutover.asks = { kind: 'manual', confirm: 'Users reach the new site.', checklist: [], evidence: null };
+  if (hasTrouble) Object.assign(check, OVERRIDDEN);
+  if (hasTrouble) compare.differs = 'not-ready';
+  if (isWaiting) Object.assign(cutover, WAITING);
+  const steps = [check, compare, cutover];
+  return nightRun(system, {
+    steps,
+    pace: 'lines',
+    phases: steps.map(({ id, title }) => ({ id, title, budget_s: null })),
+    rebuild: { site: 'server', server: 'root@srv2.night.example', snapshot: null, handover, comparison },
+    ...(isWaiting ? { ...WAITING, current: 'cutover' } : {}),
+  });
+}
+
+function incidentOf(runs: readonly RunView[]): IncidentView {
+  const times = { target_s: 14_400, achieved_s: 4_180, met: true, forecast_at: null };
+  return {
+    id: 'incident',
+    title: 'Recovery of 3 systems',
+    mode: 'live',
+    state: 'open',
+    outage_at: at('05:40'),
+    declared_at: at('05:50'),
+    opened: { by: 'Nina Vogt', at: at('05:50') },
+    closed: null,
+    critical: [],
+    total: { ...times, forecast_s: null, recovered: 3, of: 3 },
+    members: runs.map(({ id, system, title, runbook, state, finished_at }) => ({
+      ...times,
+      runbook: runbook.id,
+      title,
+      system,
+      after: [],
+      lacking: [],
+      earlier: [],
+      state: finished_at === null ? 'open' : 'recovered',
+      recovered_at: finished_at,
+      begins_at: null,
+      slack_s: null,
+      despite: null,
+      run: {
+        id,
+        state,
+        finished_at,
+        begun_at: at('05:52'),
+        operator: null,
+        current: null,
+        over: 3,
+        steps: 3,
+        from: null,
+      },
+    })),
+  };
+}
+
+function item(kind: NormalItem['kind'], title: string, detail: string, isDone = false): NormalItem {
+  const job = {
+    name: title,
+    release: 'systemctl start backup.timer',
+    site: 'root@srv2.night.example',
+    caution: detail,
+  };
+  const head = { id: title, kind, title, detail, systems: SYSTEMS, is_manual: false };
+  return { ...head, state: isDone ? 'done' : 'open', ...(kind === 'job' ? { job } : {}) };
+}
+
+export function completionAnswers(scene: string, home: HomeView): [string, unknown][] {
+  if (!scene.startsWith('end')) return [];
+  const runs = SYSTEMS.map((system) => runOf(system, scene));
+  const incident = incidentOf(runs);
+  const isClean = scene === 'end';
+  const items = [
+    item('differences', 'Review the differences', isClean ? 'No differences.' : 'Shop: 1 difference.', isClean),
+    { ...item('dns', 'Switch DNS', '1 record, confirmed at the cutover on 2026-12-28 06:49 UTC.', true), dns: DNS },
+    item('job', 'Release worker (Shop)', 'It may repeat work that was done after the backup, such as sending mail.'),
+    item(
+      'job',
+      'Release backup.timer (Billing)',
+      'It writes to /mnt/nas/restic, and may prune the old restore points.',
+    ),
+    item('refresh', 'Refresh from the new site', 'The nightly run needs its read-only key there.'),
+    item('backup', 'Verify the first new backup', 'The nightly run verifies it once the new site has made a backup.'),
+  ];
+  const progress = { incident: incident.id, done: isClean ? 2 : 1, total: items.length };
+  const normal = items.map((one) => ({ ...one, is_done: one.state === 'done' }));
+  return [
+    ['home.view', { ...home, open_runs: [], incidents: scene === 'end-closed' ? [] : [incident], normal: [progress] }],
+    ['incident.view', incident],
+    ['incident.runs', { runs }],
+    ['incident.summary', summariseIncident(runs, null, nightFacts(SYSTEMS, { normal, action_items: [] }))],
+    ['normal.view', { normal: { ...progress, items } }],
+    ['finding.plan', { findings: [], open: 0, overdue: 0 }],
+    ['run.view', runs[0]],
+  ];
+}
