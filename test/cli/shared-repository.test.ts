@@ -7,6 +7,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { NightlyResult } from '../../electron/contract/nightly.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { resticInitStandIn } from '../support/restic.ts';
+import { withSharedReads } from '../../electron/engine/backups/core/shared-reads.ts';
+import { openFolder } from '../support/till.ts';
 
 const PASSWORD = 'password of the office repository';
 const VOLUMES = 'var/lib/docker/volumes';
@@ -80,5 +82,32 @@ it('reads a shared repository once for an addition and once a night, and judges 
   const path = join(cli.folder, 'tasks.system.yaml');
   cli.write('tasks.system.yaml', readFileSync(path, 'utf8').replace(/keychain: backup\/[\w-]+/u, 'env: VAULT'));
   expect(await night()).toContain('tasks newest fail');
+  expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+});
+
+it('reads again after a cancelled test, and fetches from a streamed read after its first test has ended', async () => {
+  const cli = commandFolder();
+  onTestFinished(cli.remove);
+  const at = join(cli.folder, 'nas');
+  resticInitStandIn(at, PASSWORD);
+  for (const name of ['a.txt', 'b.txt']) cli.write(name, `Text of ${name}`);
+  const env = { ...process.env, RESTIC_PASSWORD: PASSWORD };
+  execFileSync('restic', ['backup', '-q', '--no-cache', '-r', at, 'a.txt', 'b.txt'], { cwd: cli.folder, env });
+  const { proofs } = openFolder(cli);
+  const backup = await proofs.recognise({ at }, { passphrase: PASSWORD });
+  const folders: string[] = [];
+  await withSharedReads(cli.data, async (reads) => {
+    const request = { backup, reads, passphrase: PASSWORD, by: 'Kim' };
+    const stop = new AbortController();
+    await proofs.prove({ ...request, signal: stop.signal, onOpened: async () => stop.abort() });
+    for (const name of ['a.txt', 'b.txt']) {
+      const { evidence } = await proofs.prove({
+        ...request,
+        onOpened: async ({ restored }) => void folders.push((await restored?.files?.onDisk([name])) ?? ''),
+      });
+      expect(evidence['streamed']).toBe(true);
+      expect(readFileSync(join(folders[0] ?? '', name), 'utf8')).toBe(`Text of ${name}`);
+    }
+  });
   expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
 });

@@ -20,20 +20,19 @@ import { filterForFiles, type PathFilter } from '../core/restore-scope.ts';
 import type { ContentOrigin } from '../core/content-origin.ts';
 import { type Enclosure, originOf } from './origin-of.ts';
 
-interface RestoreOpening extends Pick<ReadRequest, 'spec' | 'context' | 'isPart'> {
+interface RestoreOpening extends Pick<ReadRequest, 'spec' | 'context' | 'isPart' | 'only'> {
   enclosure: Enclosure | undefined;
   replacesData?: boolean;
-  /** If set, only faults in the paths that it selects are reported. */
-  only?: string | undefined;
+  /** If set, only faults in these paths are reported. */
+  paths?: readonly string[];
 }
 
 /** @param extract extracts the data while the backup is open; throwing RestoreFailed marks the backup as failed */
 export async function openForRestore(
-  { replacesData = false, enclosure, ...request }: RestoreOpening,
+  { replacesData = false, paths = [], enclosure, ...request }: RestoreOpening,
   extract: (copy: OpenCopy, origin: ContentOrigin) => Promise<void> = async () => {},
 ): Promise<BackupNode> {
   const found: { gaps: string[]; unproven?: RestoredContent['unproven'] } = { gaps: [] };
-  const paths = request.only === undefined ? [] : [request.only];
   const node = await readCopy({
     ...request,
     async use(copy, reading) {

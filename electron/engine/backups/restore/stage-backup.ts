@@ -57,6 +57,9 @@ export function judgeStaging({ nodes }: Staging): LevelFinding[] {
 interface Work extends Staging {
   order: BackupRestoreRequest;
   context: BackupContext;
+  extractsAll: boolean;
+  /** True if a repository has left out files. */
+  isPartial: boolean;
   /**
    * The reader converts every error to a verdict. Errors that need user action are saved here and rethrown afterwards.
    */
@@ -83,8 +86,23 @@ export async function stageBackup(
 ): Promise<Staging> {
   const passwordSecret = spec.cipher?.secret ?? given.passwordSecret;
   const context = { ...withUnusedArchive(spec, given), passwordSecret, keepsFiles: order.target.kind === 'folder' };
-  const work: Work = { order, context, staged: [], nodes: [], archivesLeft: 0, refusal: null };
-  await stageLevel(work, spec, [level], level);
+  const stage = async (extractsAll: boolean): Promise<Work> => {
+    const work: Work = {
+      order,
+      context,
+      extractsAll,
+      isPartial: false,
+      staged: [],
+      nodes: [],
+      archivesLeft: 0,
+      refusal: null,
+    };
+    await stageLevel(work, spec, [level], level);
+    return work;
+  };
+  let work = await stage(false);
+  // Some dumps are only recognised by the application's files around them.
+  if (work.isPartial && work.staged.length === 0 && !context.signal.aborted) work = await stage(true);
   if (work.refusal !== null) throw work.refusal;
   return { staged: work.staged, nodes: work.nodes, archivesLeft: work.archivesLeft };
 }
@@ -109,8 +127,9 @@ async function stageLevel(
   const asked: BackupSpec = { ...spec, database: undefined, level: wanted };
   const request = { spec: asked, context: { ...context, dataFolderTo }, isPart: way.length > 1 };
   const replacesData = order.step !== undefined && order.target.kind === 'folder' && order.only === null;
-  const only = order.step === undefined ? undefined : (order.only ?? undefined);
-  const node = await openForRestore({ ...request, replacesData, only, enclosure }, async (copy, origin) => {
+  const paths = order.step === undefined || order.only === null ? [] : [order.only];
+  const only = work.extractsAll ? undefined : paths[0];
+  const node = await openForRestore({ ...request, replacesData, paths, only, enclosure }, async (copy, origin) => {
     const { path, restored } = copy;
     if (path !== null) level.isFolder = isFolder(path);
     if (restored?.files !== undefined) await keepRefusal(work, stageFiles(inWork, restored.files, origin));
@@ -168,6 +187,7 @@ async function stageFiles(
   const { order, context } = work;
   const above = way.length > 1 ? `${partOf(way)}/` : '';
   const isWanted = (path: string): boolean => order.only === null || matchesPath(order.only, `${above}${path}`);
+  work.isPartial ||= files.omitted !== undefined;
   const parts = await listParts(files, way, context);
   order.step?.wanted.see(listWholeBackup(files), above);
   work.archivesLeft += parts.filter((part) => (contentOf(part) ?? FILES) === FILES).length;

@@ -223,8 +223,9 @@ export class FoundBackups {
         if (check.kind !== 'backup') continue;
         const source = { ...locationOf(check), key_file };
         const hosts = hostsOfSystem(this.#folder.dataDir, definition);
-        const followed = await this.#folder.proofs.recognise(source, { passphrase, hosts, signal: search.signal });
-        if (followed.needs === null && hosts().length > 1) await this.#test(followed, passphrase, search);
+        const access = { passphrase, hosts, signal: search.signal };
+        const followed = hosts().length > 1 ? await this.#folder.proofs.recognise(source, access) : null;
+        if (followed?.needs === null) await this.#test(followed, passphrase, search);
         else await this.search(source, { ...search, passphrase });
       } catch (thrown) {
         if (!(thrown instanceof EngineError) || search.signal.aborted) throw thrown;
