@@ -9,6 +9,7 @@ import { commandFolder } from '../support/command-folder.ts';
 import { resticInitStandIn } from '../support/restic.ts';
 import { withSharedReads } from '../../electron/engine/backups/core/shared-reads.ts';
 import { openFolder } from '../support/till.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const PASSWORD = 'password of the office repository';
 const VOLUMES = 'var/lib/docker/volumes';
@@ -79,10 +80,12 @@ it('reads a shared repository once for an addition and once a night, and judges 
   expect(await night()).toEqual([expect.stringMatching(/^notes newest (?:fail|warn)$/u), 'tasks newest pass']);
   expect(takeReads()).toEqual(['check', 'restore']);
 
-  const path = join(cli.folder, 'tasks.system.yaml');
-  cli.write('tasks.system.yaml', readFileSync(path, 'utf8').replace(/keychain: backup\/[\w-]+/u, 'env: VAULT'));
-  expect(await night()).toContain('tasks newest fail');
   expect(readdirSync(join(cli.data, 'scratch'))).toEqual([]);
+
+  if (!isLongRun) return;
+  const text = readFileSync(join(cli.folder, 'tasks.system.yaml'), 'utf8');
+  cli.write('tasks.system.yaml', text.replace(/keychain: backup\/[\w-]+/u, 'env: VAULT'));
+  expect(await night()).toContain('tasks newest fail');
 });
 
 it('reads again after a cancelled test, and fetches from a streamed read after its first test has ended', async () => {

@@ -15,6 +15,7 @@ import { hostsOfSystem } from '../../../electron/engine/snapshots/store/catalog.
 import { CheckedSystem, hoursAgo } from '../../support/checked-system.ts';
 import { resticInitStandIn } from '../../support/restic.ts';
 import { sampleReading } from '../../support/snapshots.ts';
+import { isLongRun } from '../../support/property-seed.ts';
 
 const PASSWORD = 'password of the moved backups';
 const JOBS = {
@@ -131,14 +132,17 @@ it.each(['restic', 'tar'] as const)(
   },
 );
 
-it('follows a Borg series that is named after the host, and extracts only the paths of a step', async () => {
-  const shop = await movingShop('borg', 'shop-*');
-  shop.backUp('shop', 10);
-  shop.move('spare', 8);
-  shop.backUp('spare', 6);
-  shop.backUp('shop', 5);
-  expect(await shop.restore('latest')).toEqual({ text: 'spare 6', extracted: ['site'] });
-});
+it.runIf(isLongRun)(
+  'follows a Borg series that is named after the host, and extracts only the paths of a step',
+  async () => {
+    const shop = await movingShop('borg', 'shop-*');
+    shop.backUp('shop', 10);
+    shop.move('spare', 8);
+    shop.backUp('spare', 6);
+    shop.backUp('shop', 5);
+    expect(await shop.restore('latest')).toEqual({ text: 'spare 6', extracted: ['site'] });
+  },
+);
 
 it("follows a move that only a refresh has seen, but not into the new host's other job", async () => {
   const shop = await movingShop('restic', 'shop');

@@ -41,6 +41,7 @@ import { SharedReads } from '../../backups/core/shared-reads.ts';
 import { readSharedPassphrase, sharedCredentialOf } from './known-passphrases.ts';
 import { MIN_SECRET_BYTES } from '../../base/secrets/mask-forms.ts';
 import { hostsOfSystem } from '../../snapshots/store/catalog.ts';
+import { listRepositoryPasswords } from '../../platforms/jobs/repositories.ts';
 
 /** Recognises a backup, and may prompt for its key. It receives a passphrase that is worth trying first. */
 export type Unlock = (
@@ -112,15 +113,14 @@ export class FoundBackups {
       this.#outdated = [...this.#found.values()].flatMap(({ tested }) => tested?.values().next().value ?? []);
     const images = this.images.offer(deployment, () => openSource(this.#folder, source));
     this.#systems.set(key, { deployment, measured, images, existing: existing?.definition.system });
+    for (const { password } of listRepositoryPasswords(reading)) this.#suggest(Buffer.from(password));
   }
 
-  /** These are tried on a locked backup before anybody is asked. They are copied. */
-  suggestPassphrases(candidates: readonly Uint8Array[]): void {
-    for (const candidate of candidates) {
-      const isKnown = this.#suggested.some((known) => Buffer.compare(known, candidate) === 0);
-      if (isKnown || candidate.length < MIN_SECRET_BYTES || this.#suggested.length >= MAX_SUGGESTED) continue;
-      this.#suggested.push(Uint8Array.from(candidate));
-    }
+  /** It is tried on a locked backup before anybody is asked. */
+  #suggest(passphrase: Buffer): void {
+    const isKnown = this.#suggested.some((known) => passphrase.equals(known));
+    if (isKnown || passphrase.length < MIN_SECRET_BYTES || this.#suggested.length >= MAX_SUGGESTED) passphrase.fill(0);
+    else this.#suggested.push(passphrase);
   }
 
   /** A backup can only be matched while it is open, so other data needs another test. */
