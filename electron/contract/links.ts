@@ -38,7 +38,7 @@ export const Need = z.object({
   /** Strongest first. A `network` only orders the recovery. A `port` is a possible proxy whose routes are unknown. */
   found_by: z.enum(['route', 'request', 'setting', 'connection', 'network', 'port']),
   routes: many(ProxiedUrl),
-  /** The web ports of a possible proxy. */
+  /** The ports of a proxy whose routes give no URL. */
   ports: many(Port),
   /** The site files and certificates of a proxy on the host. */
   files: many(Text),
@@ -53,8 +53,8 @@ export type Need = z.infer<typeof Need>;
 export const SharedProxy = z.object({
   workload: Text,
   at: Location,
-  /** What it serves without any other system. */
-  own_urls: many(Text),
+  /** What it serves without any other system. Null if that is true of all its start pages. */
+  own_urls: many(Text).nullable(),
   /** The outside host names without which it does not start. */
   static_upstreams: many(Text),
   /** The proxy's own certificate authority. `path` is its root certificate, as the workload sees it. */
@@ -80,6 +80,17 @@ export const proxiedUrlsOf = (deployment: { links?: Links | undefined }): Proxie
   needsOf(deployment).flatMap(({ routes }) => routes);
 
 export const portOfUrl = (url: URL): number => Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+
+/** Returns the port of another system's proxy that serves the URL. */
+export function findProxyPort(deployment: { links?: Links | undefined }, url: URL): { address: string; port: number } | undefined {
+  const port = portOfUrl(url);
+  const route = proxiedUrlsOf(deployment).find((proxied) => {
+    const known = URL.parse(proxied.url);
+    return known !== null && portOfUrl(known) === port;
+  });
+  const isProxied = route !== undefined || needsOf(deployment).some(({ ports }) => ports.includes(port));
+  return isProxied ? { address: route?.address ?? '', port } : undefined;
+}
 
 export function createNeed(fields: Pick<Need, 'kind' | 'name' | 'at' | 'found_by'> & Partial<Need>): Need {
   return { routes: [], ports: [], files: [], settings: [], databases: [], ...fields };

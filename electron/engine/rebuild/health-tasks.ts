@@ -1,5 +1,6 @@
 /** The tasks of `health-check` for a URL. */
 import { rootCertificates } from 'node:tls';
+import { findProxyPort, needsOf, portOfUrl, proxiedUrlsOf } from '../../contract/links.ts';
 import { durationSeconds } from '../../contract/scalars.ts';
 import { type Snapshot, TLS_PORTS, type Workload } from '../../contract/snapshot.ts';
 import { HEALTH_CERTIFICATE } from '../../contract/rebuild.ts';
@@ -7,6 +8,9 @@ import { toSentence } from '../../contract/wording.ts';
 import { nonEmptyLines } from '../base/files/characters.ts';
 import { type ExpiredCertificate, findExpiredCertificates } from '../snapshots/checks/judge-tls.ts';
 import { UNVERIFIED_MARK } from '../runbooks/system-file/rebuild/health-actions.ts';
+import { findProxySnapshots } from '../snapshots/links/stored-links.ts';
+import { isLoopback } from '../snapshots/sources/socket-address.ts';
+import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 import { parseAddressMap } from './addresses.ts';
 import { describeRenewal, isOfHealthCheck } from './expired-certificates.ts';
 import { isInstallerPage } from './installer-pages.ts';
@@ -18,34 +22,45 @@ const SERVES_PAGES: readonly Workload['role'][] = ['proxy', 'application'];
 /** Ports that an application publishes for something other than HTTP. */
 const OTHER_PORTS = [22, 25, 465, 587, 2222];
 
+/** Returns the port on which another system's proxy serves the URL's host name. The inner port gives its scheme. */
+function findOtherRoute(snapshot: Pick<Snapshot, 'links'>, { hostname }: URL) {
+  const route = proxiedUrlsOf(snapshot).find(({ url }) => URL.parse(url)?.hostname === hostname);
+  if (route === undefined) return undefined;
+  const url = new URL(route.url);
+  return { address: route.address, port: portOfUrl(url), inner_port: url.protocol === 'https:' ? 443 : 80 };
+}
+
 /** Returns the published port that serves the URL, and the URL with the scheme of that port. */
-export function endpointOf({ workloads }: Snapshot, given: URL) {
-  const wanted = Number(given.port || (given.protocol === 'https:' ? 443 : 80));
+export function endpointOf({ workloads, links }: Snapshot, given: URL) {
+const wanted = portOfUrl(given);
   const ports = SERVES_PAGES.flatMap((role) => workloads.filter((one) => one.role === role && one.is_running))
     .flatMap((one) => one.ports)
     .filter(({ protocol, inner_port }) => protocol === 'tcp' && !OTHER_PORTS.includes(inner_port))
     .toSorted((a, b) => Number(a.address.includes(':')) - Number(b.address.includes(':')));
   const isOnHostNetwork = workloads.some(({ privileges }) => privileges.includes('network_mode: host'));
-  const same = ports.find(({ port }) => port === wanted);
-  // Otherwise the URL belongs to a load balancer or proxy that is not part of the system.
+  const same = findProxyPort({ links }, given) ?? ports.find(({ port }) => port === wanted);
+  // Otherwise the URL belongs to a load balancer in front of the server.
   const other =
     same !== undefined || isOnHostNetwork
       ? undefined
-      : (ports.find(({ inner_port }) => inner_port === wanted) ?? ports[0]);
+      : (findOtherRoute({ links }, given) ?? ports.find(({ inner_port }) => inner_port === wanted) ?? ports[0]);
   const { address = '', port = wanted } = same ?? other ?? {};
   const url = new URL(given);
   if (other !== undefined) url.protocol = TLS_PORTS.includes(other.inner_port) ? 'https:' : 'http:';
   return { address, port, wanted, url };
 }
 
-export const findEndpoint: RebuildTask = async ({ args, values, snapshot, print }) => {
+export const findEndpoint: RebuildTask = async ({ args, values, snapshot, isLive, print }) => {
   const given = URL.parse(args['url'] ?? '');
   if (given === null)
     return { problem: 'The address of the health check is not a URL. Correct it in the system file.' };
   const { address, port, wanted, url } = endpointOf(snapshot(), given);
+  // The address of a proxy is not in this system's files, so it may be missing from the map.
+  const isOfProxy = !isLoopback(address) && proxiedUrlsOf(snapshot()).some((route) => route.address === address);
+  const unmapped = isOfProxy && isLive ? values['target_address'] || '127.0.0.1' : address;
   const bound = isWildcard(address)
     ? '127.0.0.1'
-    : (parseAddressMap(values['address_map'] ?? '')?.[address] ?? address);
+    : (parseAddressMap(values['address_map'] ?? '')?.[address] ?? unmapped);
   const scheme = given.protocol.slice(0, -1);
   if (port !== wanted)
     print(
@@ -55,9 +70,16 @@ export const findEndpoint: RebuildTask = async ({ args, values, snapshot, print 
   return { captures: { health_endpoint: endpoint, health_scheme: scheme, health_url: url.href } };
 };
 
-/** The snapshot's chains are trust anchors for a private CA. The name and the dates are verified all the same. */
-export const trustAnchorsOf = ({ certificates }: Snapshot): string =>
-  [...certificates.map(({ chain }) => chain), ...rootCertificates].join('\n');
+/** The chains of the snapshot and its proxies are trust anchors for a private CA. The name and the dates are still verified. */
+export function trustAnchorsOf(catalog: SnapshotCatalog, snapshot: Snapshot): string {
+  // A proxy may be rebuilt from an earlier snapshot, with an earlier certificate.
+  const proxies = findProxySnapshots(catalog, snapshot).flatMap(({ system }) => catalog.list(system));
+  const stored = [snapshot, ...proxies].flatMap(({ certificates, links }) => [
+    ...certificates,
+    ...(links?.proxies ?? []).flatMap(({ authority }) => authority ?? []),
+  ]);
+  return [...new Set(stored.map(({ chain }) => chain)), ...rootCertificates].join('\n');
+}
 
 /** @param comparesSites The comparison with production then tells an installer from the application. */
 export function findFault(
@@ -99,13 +121,14 @@ async function judgePage(context: TaskContext, result: CommandResult): Promise<P
   );
   const rejection = /curl: \(\d+\) (.{1,300})/u.exec(result.stderr)?.[1] ?? 'no reason given';
   if (!/certificate (?:has )?expired/iu.test(rejection)) return { fault, rejection };
-  const expired = await findExpiredCertificates(context.snapshot(), context.clock.now());
-  return { fault, rejection, expired: expired.find((one) => isOfHealthCheck(context, one)) };
+  const holders = [context.snapshot(), ...findProxySnapshots(context.store, context.snapshot())];
+const expired = await Promise.all(holders.map((holder) => findExpiredCertificates(holder, context.clock.now())));
+return { fault, rejection, expired: expired.flat().find((one) => isOfHealthCheck(context, one)) };
 }
 
 /** A proxy may serve a placeholder certificate while it starts, but waiting does not help an expired one. */
 async function waitForPage(context: TaskContext, watch: ServiceWatch): Promise<PageVerdict> {
-  const bytes = Buffer.from(trustAnchorsOf(context.snapshot()));
+  const bytes = Buffer.from(trustAnchorsOf(context.store, context.snapshot()));
   let last: PageVerdict = { fault: 'The page was not requested.', rejection: null };
   const look = async (): Promise<string | null> => {
     last = await judgePage(context, await context.run({ bytes }));
@@ -127,10 +150,12 @@ export const requestPage: RebuildTask = async (context) => {
     ...(isVerified ? ['a verified certificate'] : []),
     ...(contains === '' ? [] : ['the expected text']),
   ];
+  const proxy = needsOf(context.snapshot()).find(({ kind }) => kind === 'proxy');
+  const route = proxy === undefined ? '' : ` The site is behind the proxy ${proxy.name}.`;
   const ofData =
     fault === null
       ? `${url} answered at ${endpoint} on the new site, with ${facts.join(', ')}.`
-      : await watch.explain(`The health check ${outcome}. ${toSentence(fault)}`);
+      : await watch.explain(`The health check ${outcome}. ${toSentence(fault)}${route}`);
   if (rejection === null) {
     if (fault !== null) return { problem: ofData };
     context.print(ofData);

@@ -1,6 +1,7 @@
 /** What all platforms on a host share. */
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import { proxiedUrlsOf } from '../../contract/links.ts';
 import type { SiteHandover } from '../../contract/rebuild.ts';
 import type { Snapshot } from '../../contract/snapshot.ts';
 import { attempt } from '../base/platform/attempt.ts';
@@ -39,9 +40,10 @@ export function onHost(platform: HostPlatform): PlatformRebuild {
 const MAX_NAMES = 12;
 
 /** @param healthUrl Empty if the health check is not a URL. */
-export function hostNames({ system, certificates }: Snapshot, healthUrl: string, dataDir: string): string[] {
+export function hostNames({ system, certificates, links }: Snapshot, healthUrl: string, dataDir: string): string[] {
   const urls = healthUrl === '' ? measuredUrls(dataDir, system) : [healthUrl];
-  const served = urls.flatMap((url) => URL.parse(url)?.hostname ?? []);
+  const proxied = proxiedUrlsOf({ links }).map(({ url }) => url);
+const served = [...urls, ...proxied].flatMap((url) => URL.parse(url)?.hostname ?? []);
   const certified = certificates
     .filter(({ key_path }) => key_path !== null)
     .flatMap(({ chain }) => attempt(() => new X509Certificate(chain).subjectAltName)?.split(', ') ?? [])

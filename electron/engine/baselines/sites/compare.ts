@@ -57,11 +57,14 @@ function compareSite(
     return expected(cells, `${service} is not part of this snapshot`);
   const unmeasured = production.unmeasured ?? found?.unmeasured;
   if (unmeasured !== undefined) return notCompared(cells, unmeasured);
-  if (before === null || before.status >= 500)
+  // A gateway error in production still shows that its proxy was listening.
+  const isProxyDown = production.proxy_address !== undefined && after === null;
+  if (before === null || (before.status >= 500 && !isProxyDown))
     return notCompared(cells, 'The site failed in production. Fix it there, then refresh the system.');
   if (after === null)
     return different(cells, { identity: [url, service, 'no-response'], effect: 'not-ready', log: found?.log });
-  if (lacksUpstream(after, occasion)) return expected(cells, 'its upstream is not part of this system');
+  if (GATEWAY_STATUSES.includes(after.status) && occasion.deployment.links?.unread_proxies.includes(service) === true)
+    return notCompared(cells, `The routes of ${service} are unknown, and its upstream may be rebuilt later.`);
   const fault = findPageFault(before, after);
   if (fault === null) {
     const hasPage = before.status < 400 || LOGIN_STATUSES.includes(before.status);
@@ -80,12 +83,6 @@ function compareSite(
   };
   const identity = [url, service, fault, String(after.status), destinationOf(after), steadyText(after.title ?? '')];
   return different(detailed, { identity, effect: 'not-ready', log: found?.log });
-}
-
-/** A system that is only a proxy forwards to other systems, which its rehearsal does not start. */
-function lacksUpstream({ status }: MeasuredPage, { subject, deployment }: Occasion): boolean {
-  const [only, ...others] = deployment.workloads.filter(({ role }) => role !== 'job');
-  return subject === 'rehearsal' && only?.role === 'proxy' && others.length === 0 && GATEWAY_STATUSES.includes(status);
 }
 
 const CERTIFICATE_FAULTS = { name: 'Not valid for this name', issuer: 'Self-signed', expiry: 'Expired' } as const;

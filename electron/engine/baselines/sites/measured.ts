@@ -43,6 +43,8 @@ const MeasuredSite = z.object({
   inner_port: z.int().min(0).max(65_535),
   /** False if only the container's own address has the port. */
   is_published: z.boolean(),
+  /** Set if another system's proxy serves it. It is the IP address that the proxy listens on, or empty for all. */
+  proxy_address: Text.optional(),
   /** The settings say that users reach this name over HTTPS on port 443, but that is not this site. */
   is_behind_https: z.literal(true).optional(),
   /** The system's host names. A redirect to one of them stays within the site. */

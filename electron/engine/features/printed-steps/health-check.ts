@@ -99,7 +99,7 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
       shellScript([
         `settings=$(mktemp) ca=$(mktemp); trap 'rm -f "$settings" "$ca"' EXIT`,
         `printf '%s\\n' ${quote(settingsOfCurl)} > "$settings"`,
-        `printf '%s\\n' ${quote(trustAnchorsOf(snapshot))} > "$ca"`,
+        `printf '%s\\n' ${quote(trustAnchorsOf(procedure.facts.store, snapshot))} > "$ca"`,
         request,
       ]),
     );
@@ -111,7 +111,7 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
     'curl',
     '-K',
     procedure.file('curl.conf', () => `${settingsOfCurl}\n`),
-    ...(url.protocol === 'https:' ? ['--cacert', procedure.file('ca.pem', () => trustAnchorsOf(snapshot))] : []),
+    ...(url.protocol === 'https:' ? ['--cacert', procedure.file('ca.pem', () => trustAnchorsOf(procedure.facts.store, snapshot))] : []),
     ...(port === wanted && isIP(url.hostname.replace(/[[\]]/gu, '')) === 0
       ? ['--resolve', `${url.hostname}:${port}:${variable(ADDRESS)}`]
       : ['--connect-to', `::${variable(ADDRESS)}:${port}`]),

@@ -1,5 +1,6 @@
 /** Requests pages from the system on its own host or at its Ingress, so that DNS does not matter. */
 import { tmpdir } from 'node:os';
+import { findProxyPort, portOfUrl } from '../../../contract/links.ts';
 import type { Deployment, KubernetesNamespace } from '../../../contract/snapshot.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { runQuietly } from '../../base/tool/run-quietly.ts';
@@ -67,8 +68,8 @@ async function readPage(request: Request, url: URL, hops = 0): Promise<LivePage 
   return readPage(request, next, hops + 1);
 }
 
-function listeningAddress({ workloads }: Deployment, url: URL): string {
-  const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
-  const { address = '' } = workloads.flatMap(({ ports }) => ports).find((one) => one.port === port) ?? {};
+function listeningAddress(deployment: Deployment, url: URL): string {
+  const own = deployment.workloads.flatMap(({ ports }) => ports).find(({ port }) => port === portOfUrl(url));
+  const { address = '' } = own ?? findProxyPort(deployment, url) ?? {};
   return /^[1-9]\d*(?:\.\d+){3}$/u.test(address) ? address : '127.0.0.1';
 }

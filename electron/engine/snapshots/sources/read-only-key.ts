@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
+import { proxiedUrlsOf } from '../../../contract/links.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { createPrivateFolder, withDiskErrors } from '../../base/files/durable-file.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
@@ -10,6 +11,7 @@ import type { Reading } from '../store/source.ts';
 import { STANDARD_FOLDER } from './config-files.ts';
 import { type HostAccess, type HostRequest, keyPathOf, type SourceFolder } from './host-access.ts';
 import { isInside } from './host-files.ts';
+import { proxyPageOf } from './measure/sites/request-site.ts';
 import { PATH_VERBS, type ReadScope, readScript, type Subject } from './script/read-script.ts';
 
 export interface ReadOnlyKey {
@@ -88,10 +90,13 @@ async function findScope({ read, scope }: KeyRequest, access: HostAccess): Promi
     // Certbot writes each renewed certificate to a new file.
     .map((path) => (/\/archive\/[^/]+\/\w+\d+\.pem$/u.test(path) ? posix.dirname(path) : path));
   const distinct = [...new Set(paths)].sort();
+  const pages = [...asked(['site']), ...proxiedUrlsOf(deployment).map(({ url }) => proxyPageOf(new URL(url)))];
+  const routing = [...asked(['proxy_files', 'proxy_variable', 'host_addresses']), ...pages.filter((page) => page.startsWith(':'))];
   return {
     paths: distinct.filter((path) => !distinct.some((other) => other !== path && isInside(path, other))),
     images: [...new Set(own.images)].sort(),
     units: [...new Set(own.units)].sort(),
+    routing: [...new Set(routing)].sort(),
   };
 }
 

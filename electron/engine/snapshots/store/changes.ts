@@ -1,4 +1,5 @@
 /** Compares two states of production. No side effects. */
+import { NO_LINKS, type Links, type Need } from '../../../contract/links.ts';
 import type { Prerequisite } from '../../../contract/prerequisites.ts';
 import { type DatabaseServer, imagesOf, NO_HINT, type SnapshotChange } from '../../../contract/snapshot.ts';
 import type { ProductionState } from './describe-reading.ts';
@@ -34,9 +35,19 @@ function comparablePart(server: DatabaseServer, other: ProductionState): Databas
 const countEmpty = ({ database_servers: servers }: ProductionState): number =>
   servers.flatMap(({ databases }) => databases).filter((database) => database.is_empty === true).length;
 
+/** Connections open and close, so one that is missing from the reading is no news. */
+function hasOtherLinks({ links: now = NO_LINKS }: ProductionState, { links: old = NO_LINKS }: ProductionState): boolean {
+  const connected = old.needs.flatMap(({ name, found_by: foundBy }) => (foundBy === 'connection' ? name : []));
+  const isSteady = ({ name, found_by: foundBy }: Need): boolean =>
+    !connected.includes(name) || !['connection', 'network'].includes(foundBy);
+  const stateOf = (links: Links): string => JSON.stringify({ ...links, needs: links.needs.filter(isSteady) });
+  return stateOf(now) !== stateOf(old);
+}
+
 /** Without a change, a reading still replaces a snapshot if it adds settings, has other gaps, or cannot confirm an empty database. */
 export function supersedes(reading: ProductionState, snapshot: ProductionState): boolean {
-  const addsSettings = reading.database_settings?.some(({ server }) => !hasSettingsOf(snapshot, server)) === true;
+  if (hasOtherLinks(reading, snapshot)) return true;
+const addsSettings = reading.database_settings?.some(({ server }) => !hasSettingsOf(snapshot, server)) === true;
   const hasOtherGaps = JSON.stringify(reading.gaps) !== JSON.stringify(snapshot.gaps);
   return addsSettings || hasOtherGaps || countEmpty(reading) < countEmpty(snapshot);
 }

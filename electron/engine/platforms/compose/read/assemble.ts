@@ -72,7 +72,7 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
   const { settings, hostFiles, config, files, services, databases } = state;
   const isExcluded = isExcludedBy(settings);
   const isCopy = state.host === null;
-  const gaps = [...state.gaps, ...files.gaps, ...findOutsideDatabases(files, services, isExcluded)];
+  const gaps = [...state.gaps, ...files.gaps];
   const [found] = await Promise.all([
     sortMounts({ host: hostFiles, config, gaps, isExcluded, isCopy }, [...services, ...state.idle]),
     addIncluded(config, settings.include ?? []),
@@ -130,6 +130,7 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
         compareCodeUnits(a.id, b.id),
       ),
       database_servers: databases.map(({ server }) => server),
+links: findOutsideDatabases(files, services, isExcluded),
       gaps: sortGaps([...gaps, ...config.gaps, ...tls.gaps, ...data.flatMap((one) => one.gaps)]),
     },
     files: collected,

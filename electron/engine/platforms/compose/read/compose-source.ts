@@ -1,8 +1,10 @@
 /** Takes snapshots of a Compose project, from its host or from a copy of its files. */
 import { EngineError } from '../../../../contract/errors.ts';
-import type { SnapshotSource } from '../../../snapshots/store/source.ts';
+import type { Reading, SnapshotSource } from '../../../snapshots/store/source.ts';
 import type { HostAccess, SourceFolder } from '../../../snapshots/sources/host-access.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
+import { withLinks } from '../../links/read-links.ts';
+import { listContainers } from '../measure/services.ts';
 import type { ComposeSettings } from './assemble.ts';
 import { type LocalCopy, readLocalProject } from './read-local-project.ts';
 import { imageNamed, readProject } from './read-project.ts';
@@ -10,8 +12,10 @@ import { subjectOfProject } from './subject.ts';
 
 export function composeSource(access: HostAccess, settings: ComposeSettings, measures: boolean): SnapshotSource {
   const subject = subjectOfProject(settings);
+  const read = async (host: ProductionHost): Promise<Reading> =>
+    withLinks(host, await readProject(host, settings, measures), listContainers, Object.keys(settings.exclude ?? {}));
   return {
-    read: (signal) => ProductionHost.use(access, subject, signal, (host) => readProject(host, settings, measures)),
+    read: (signal) => ProductionHost.use(access, subject, signal, read),
     fetchImages: (images, signal) =>
       ProductionHost.stream(access, subject, signal, { verb: 'save', args: images.map(({ id }) => id) }),
   };

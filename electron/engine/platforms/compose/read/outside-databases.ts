@@ -1,8 +1,9 @@
 /** Finds the databases that a project uses, but does not run. */
-import type { SnapshotGap } from '../../../../contract/snapshot.ts';
+import type { Links } from '../../../../contract/links.ts';
 import { databaseNamedBy } from '../../../snapshots/inventory/recognise.ts';
-import { gap } from '../../../snapshots/sources/gaps.ts';
 import { isAuxiliary } from '../../../databases/registry.ts';
+import { outsideDatabase } from '../../links/connection-settings.ts';
+import { linksWith } from '../../links/merge-needs.ts';
 import type { RoledService } from './mounts.ts';
 import type { ParsedProject } from './project-files.ts';
 import { readServiceDefinitions } from '../../../snapshots/compose-file/service-definition.ts';
@@ -19,13 +20,12 @@ export function findOutsideDatabases(
   project: ParsedProject,
   services: readonly RoledService[],
   isExcluded: (id: string) => boolean,
-): SnapshotGap[] {
-  return listOutsideConnections(project, services)
-    .filter(({ variable }) => !isExcluded(`database:${variable}`))
-    .map(({ service, variable }) => {
-      const text = `The variable ${variable} of ${service} points to a database outside the project, which was not read. Add it as a system of its own, then add "database:${variable}" to "snapshot.exclude".`;
-      return gap('backups', 'unknown', text);
-    });
+): Links {
+  const connections = listOutsideConnections(project, services).filter(({ variable }) => !isExcluded(`database:${variable}`));
+  const needs = services.flatMap(({ name, environment }) =>
+    connections.filter(({ service }) => service === name).map(({ variable }) => outsideDatabase(environment, variable)),
+  );
+  return linksWith(needs);
 }
 
 export function listOutsideConnections(

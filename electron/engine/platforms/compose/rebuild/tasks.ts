@@ -13,6 +13,7 @@ import { isStoredImage, loadImages, serviceImages, verifyImages } from './images
 import { inspectEngine, judgeEngine } from './inspect-engine.ts';
 import { archivingMark, oneShotServices, withOverrideFiles, wrappedServers } from './override-files.ts';
 import { composeOptions, NO_ARCHIVING_FILE, projectOf } from './project.ts';
+import { resolveUpstreams } from './resolve-upstreams.ts';
 import { anonymousVolumes, createNetworks, createVolumes } from './resources.ts';
 import { listPreparers } from './preparers.ts';
 import { startRemaining, up } from './start-services.ts';
@@ -140,6 +141,7 @@ export const COMPOSE: HostPlatform = {
     'compose-preparers': async (context) => ({ captures: { compose_preparers: listPreparers(context).join(' ') } }),
     'compose-up': up,
     'compose-remaining': startRemaining,
+'compose-upstreams': resolveUpstreams,
     'compose-running': verifyRunning,
   },
   inspection: inspectEngine,

@@ -1,12 +1,14 @@
 /** Finds the database servers and stores that a service uses, from its settings. */
+import type { Links } from '../../../../contract/links.ts';
 import type { SnapshotGap } from '../../../../contract/snapshot.ts';
 import { ADDRESSING } from '../../../../contract/databases.ts';
 import { databaseNamedBy } from '../../../snapshots/inventory/recognise.ts';
 import type { DatabaseReading } from '../../../databases/core/database-reading.ts';
 import { assumedDatabase, readDatabase } from '../../../snapshots/sources/read-database.ts';
-import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { type EngineWithServer, SERVER_ENGINES } from '../../../databases/registry.ts';
+import { outsideDatabase } from '../../links/connection-settings.ts';
+import { linksWith } from '../../links/merge-needs.ts';
 import type { Service } from './read-service.ts';
 import { isDatabase } from './related-units.ts';
 import { portsAmong } from './sockets.ts';
@@ -77,15 +79,15 @@ export async function readServer(
 
 /** @param addresses The host's own IP addresses and names. */
 export function findExternalDatabases(
-  variables: Iterable<readonly [string, string]>,
+  variables: readonly (readonly [string, string])[],
   addresses: readonly string[],
   excluded: readonly string[],
-): SnapshotGap[] {
+): Links {
   const isLocal = (host: string): boolean =>
     /^(?:$|localhost$|127\.|\[?::1|\/|%2F)/iu.test(host) || addresses.includes(host);
-  return [...variables].flatMap(([name, value]) => {
+  const needs = variables.flatMap(([name, value]) => {
     if (isLocal(databaseNamedBy(name, value)?.host ?? '') || excluded.includes(`database:${name}`)) return [];
-    const text = `The variable ${name} points to a database on another host, which was not read. Add it as a system of its own, then add "database:${name}" to "snapshot.exclude".`;
-    return [gap('backups', 'unknown', text)];
+    return outsideDatabase(new Map(variables).set(name, value), name);
   });
+  return linksWith(needs);
 }

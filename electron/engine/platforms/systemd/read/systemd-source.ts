@@ -17,6 +17,8 @@ import { searchData, textsOf } from '../../../snapshots/sources/text-files.ts';
 import { engineOfServer, engineOfUnit } from '../../../databases/registry.ts';
 import { withDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
 import { withDataDirectories } from '../../../snapshots/sources/data-directories.ts';
+import { withLinks } from '../../links/read-links.ts';
+import { listUnitInstances } from '../measure/services.ts';
 import { parseOwners, readAccounts } from './accounts.ts';
 import { findPackages, listPackages } from './packages.ts';
 import { identifyProgram, type Program, type ProgramRequest, sourceWithPrograms } from './programs.ts';
@@ -125,7 +127,7 @@ async function readServices(
     ...services.flatMap((service) => gapsOfUnit(service, walk.environmentOf(service), names)),
     ...[walk.footprint, walk.config, tls, ...servers, ...inData].flatMap((one) => one.gaps),
     ...identified.filter((one) => 'severity' in one),
-    ...findExternalDatabases(variables, [facts.name, ...facts.ip_addresses], excluded),
+    
   ];
   const units = services.map(({ name, isEnabled, package: owner, triggers }) => ({
     name,
@@ -149,12 +151,14 @@ async function readServices(
       data: [...servers.flatMap(({ data }) => data), ...folders],
       database_servers: servers.map(({ server }) => server),
       gaps: sortGaps(gaps),
+links: findExternalDatabases(variables, [facts.name, ...facts.ip_addresses], excluded),
     },
     files,
     values: { ...values, database_accounts: Object.fromEntries(servers.map((one) => [one.server.id, one.accounts])) },
     started: await readStartTimes(host, services),
   };
-  return { reading: await withDatabaseFiles(withDataDirectories(reading), host), programs };
+  const withData = await withDatabaseFiles(withDataDirectories(reading), host);
+return { reading: await withLinks(host, withData, listUnitInstances, excluded), programs };
 }
 
 /** If a program's file was replaced while it runs, the running version is the one that fits the data. */

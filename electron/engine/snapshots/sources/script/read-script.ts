@@ -44,6 +44,8 @@ export interface ReadScope {
   images: readonly string[];
   /** The units that belong to the system without being its subject, such as its database server. */
   units: readonly string[];
+  /** The files, variables and pages of the proxies that can reach the system, and the names of its outside databases. */
+  routing?: readonly string[];
 }
 
 export const GREETING = 'blackstart-read';
@@ -85,6 +87,7 @@ export function readScript(subject: Subject, scope: ReadScope | null): string {
     paths: asLines(scope?.paths),
     images: asLines(scope?.images),
     related: asLines(scope?.units),
+    routing: asLines(scope?.routing),
     verbs: asLines(verbs),
     greeting: GREETING,
     protocol: PROTOCOL,

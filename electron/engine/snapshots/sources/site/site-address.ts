@@ -1,6 +1,7 @@
 /** Works out the URL under which users reach the system. */
 import { X509Certificate } from 'node:crypto';
 import type { SystemProposal } from '../../../../contract/add-system.ts';
+import { proxiedUrlsOf } from '../../../../contract/links.ts';
 import type { Deployment, KubernetesNamespace } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { Reading } from '../../store/source.ts';
@@ -54,6 +55,7 @@ export function findSiteHints(reading: Reading, healthUrl = ''): SiteHints {
   const checked = [URL.parse(healthUrl) ?? []].flat();
   const names = new Set([
     ...checked.map(({ hostname }) => hostname),
+...proxiedUrlsOf(reading.deployment).map(({ url }) => new URL(url).hostname),
     ...configured.filter(isCertified),
     ...certified.filter((name) => !name.startsWith('*')),
     ...configured,
@@ -76,6 +78,7 @@ export function proposeOrigins(reading: Reading): string[] {
   const host = name.includes(':') ? `[${name}]` : name;
   const origins = rankWebPorts(deployment.workloads, ports).flatMap(
     (port) => URL.parse(`${isTls(port) ? 'https' : 'http'}://${host}:${port.port}`)?.origin ?? [],
-  );
-  return [...new Set(origins)];
+);
+const proxied = proxiedUrlsOf(deployment).map(({ url }) => new URL(url).origin);
+return [...new Set([...proxied, ...origins])];
 }

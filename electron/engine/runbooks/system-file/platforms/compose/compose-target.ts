@@ -33,6 +33,7 @@ const OF_PROJECT = '--filter "label=com.docker.compose.project=$1"';
 
 const STOP_PROJECT = scriptFile(new URL('./stop-project.sh', import.meta.url));
 const CREATE_VOLUME = scriptFile(new URL('./create-volume.sh', import.meta.url));
+const RESOLVE_UPSTREAMS = scriptFile(new URL('./resolve-upstreams.sh', import.meta.url));
 const IMPORT_BACKUP = scriptFile(new URL('./import-backup.sh', import.meta.url));
 
 /** The engine's format strings must not be taken for templates of the runbook. */
@@ -58,6 +59,13 @@ const startRemaining = ({ there }: RebuildSite, upCommand: string): StepAction =
   run: there(['xargs', '-0', '-r', ...inProject(`shift && ${upCommand} "$@"`)], true),
   by_hand: 'The input is the services that were created, but not started.',
   ...task('compose-remaining'),
+});
+
+const resolveUpstreams = ({ there }: RebuildSite, engine: Engine): StepAction => ({
+  title: 'Reload a shared nginx, if it names the containers of other systems',
+  run: there(['xargs', '-0', '-r', ...script(withEngine(engine, RESOLVE_UPSTREAMS))], true),
+  by_hand: 'If a shared nginx container forwards to this system, restart it once all its upstreams are running.',
+  ...task('compose-upstreams'),
 });
 
 function importAction(site: RebuildSite, engine: Engine, target: string, entry: BackupImport): StepAction {
@@ -180,6 +188,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
       },
       up('Start the services that are not paused', '{{compose_started}}'),
       startRemaining(site, upCommand),
+resolveUpstreams(site, engine),
       {
         title: 'Verify the running containers',
         run: there(

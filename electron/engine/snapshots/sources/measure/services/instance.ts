@@ -7,6 +7,7 @@ import type { Listener, ProcessUser } from './processes.ts';
 export const SERVICE_VERBS = [
   scriptFile(new URL('./verbs.sh', import.meta.url)),
   scriptFile(new URL('../sites/verbs.sh', import.meta.url)),
+  scriptFile(new URL('../../script/neighbour-verbs.sh', import.meta.url)),
 ].join('\n\n');
 
 export const OUTDATED_SCRIPT =

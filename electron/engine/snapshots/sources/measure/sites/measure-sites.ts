@@ -1,13 +1,13 @@
 /** Finds the sites of production, or requests the same ones on a rebuilt host. */
+import { portOfUrl, proxiedUrlsOf } from '../../../../../contract/links.ts';
 import { isSameSite } from '../../../../baselines/sites/compare.ts';
 import { type MeasuredSite, type MeasuredSites, SITE_LIMITS } from '../../../../baselines/sites/measured.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import { hostAddressOf } from '../../site/site-address.ts';
 import { isTls, rankWebPorts } from '../../site/web-ports.ts';
 import { FIRST_EPHEMERAL } from '../../socket-address.ts';
-import type { MeasureRequest } from '../request.ts';
 import type { Instance, Instances } from '../services/instance.ts';
-import { asUrlHost, portsInContainer, portsOnHost, requestSite, type SiteAddress, unanswered } from './request-site.ts';
+import { asUrlHost, portsInContainer, portsOnHost, proxiedSite, requestSite, unanswered, type SiteAddress, type SiteRequest } from './request-site.ts';
 
 type WebPort = ReturnType<typeof rankWebPorts>[number];
 
@@ -17,7 +17,7 @@ const VALID_NAME = /^[\w[][\w.:\]-]{0,252}$/u;
 
 export async function measureSites(
   host: ProductionHost,
-  request: MeasureRequest,
+  request: SiteRequest,
   instances: Instances,
 ): Promise<MeasuredSites> {
   const known = request.references.flatMap(({ sites }) => sites);
@@ -27,20 +27,37 @@ export async function measureSites(
   if ('unmeasured' in instances) return wanted.map((site) => ({ ...unanswered(site), ...instances }));
   if (request.site !== 'production')
     return Promise.all(wanted.map((site) => requestSite(host, request, instances, site)));
+  const routed = await Promise.all(listRoutedSites(request, instances).map((site) => requestSite(host, request, instances, site)));
+  // A login page of the proxy can hide the application, so its own ports are measured too.
   const published = await discoverSites(host, request, instances, true);
   const inner = published.some(({ page }) => page !== null) ? [] : await discoverSites(host, request, instances, false);
   const others = published.filter((site) => !inner.some((other) => isSameSite(site, other)));
-  return [...inner, ...others].slice(0, SITE_LIMITS.sites);
+  const direct = [...inner, ...others].filter((site) => !routed.some((other) => isSameSite(site, other)));
+  return [...routed, ...direct].slice(0, SITE_LIMITS.sites);
+}
+
+/** Returns the system's pages at other systems' proxies, and the pages that its own shared proxies serve by themselves. */
+function listRoutedSites({ deployment }: SiteRequest, instances: readonly Instance[]): SiteAddress[] {
+  const own = (deployment.links?.proxies ?? []).flatMap(({ workload: service, own_urls: urls }) => {
+    const ports = instances.filter(({ status }) => status.name === service).flatMap(portsOnHost);
+    return (urls ?? []).flatMap((url) => {
+      const inner = ports.find(({ port }) => port === portOfUrl(new URL(url)))?.inner_port;
+      return inner === undefined ? [] : { url, service, inner_port: inner, is_published: true, aliases: [] };
+    });
+  });
+  return [...proxiedUrlsOf(deployment).map(proxiedSite), ...own].slice(0, SITE_LIMITS.names);
 }
 
 function listWebPorts(
-  { deployment, siteHints }: MeasureRequest,
+  { deployment, siteHints }: SiteRequest,
   instances: readonly Instance[],
   isPublished: boolean,
 ): WebPort[] {
   const workloads = deployment.workloads.flatMap((workload) => {
     const instance = instances.find(({ status }) => status.name === workload.name && status.state === 'running');
-    if (instance === undefined) return [];
+    // The other pages of a shared proxy belong to the systems behind it, which are rebuilt later.
+    const isShared = deployment.links?.proxies.some((proxy) => proxy.workload === workload.name && proxy.own_urls !== null);
+    if (instance === undefined || isShared === true) return [];
     const server = deployment.database_servers.find(({ id }) => id === workload.name);
     const isFixed = (port: number): boolean =>
       port < FIRST_EPHEMERAL ||
@@ -59,7 +76,7 @@ function listWebPorts(
 
 async function discoverSites(
   host: ProductionHost,
-  request: MeasureRequest,
+  request: SiteRequest,
   instances: readonly Instance[],
   isPublished: boolean,
 ): Promise<MeasuredSite[]> {

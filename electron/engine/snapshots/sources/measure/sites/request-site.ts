@@ -1,13 +1,24 @@
 /** Requests one site on its own host. The address always comes from that host, never from a baseline or a redirect. */
 import { isIP } from 'node:net';
+import { portOfUrl, type ProxiedUrl } from '../../../../../contract/links.ts';
 import type { MeasuredSite } from '../../../../baselines/sites/measured.ts';
+import { readHostFacts } from '../../host-facts.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import { isLoopback, type SocketAddress } from '../../socket-address.ts';
 import type { MeasureRequest } from '../request.ts';
 import { type Instance, OUTDATED_SCRIPT } from '../services/instance.ts';
 import { commonPart, parseCertificate, parsePage } from './parse-page.ts';
 
-export type SiteAddress = Pick<MeasuredSite, 'url' | 'service' | 'inner_port' | 'is_published' | 'aliases'>;
+export type SiteAddress = Pick<MeasuredSite, 'url' | 'service' | 'inner_port' | 'is_published' | 'proxy_address' | 'aliases'>;
+
+export type SiteRequest = Omit<MeasureRequest, 'settings' | 'signal'>;
+
+/** How the read script reaches a site. */
+interface Approach {
+  subject: [service: string, pid: string];
+  endpoints: SocketAddress[];
+  origins: string[];
+}
 
 const NOT_INSTALLED = 127;
 /** The first page after a start is often slow. */
@@ -49,7 +60,7 @@ function findEndpoints(instance: Instance, site: SiteAddress): SocketAddress[] {
 /** Another published port is a site of its own. If the system lacks port 80 or 443, an outside proxy forwards it here. */
 function listOwnOrigins(names: readonly string[], url: URL, instances: readonly Instance[]): string[] {
   const taken = instances.flatMap(portsOnHost).map(({ port }) => port);
-  const own = Number(url.port || (url.protocol === 'https:' ? 443 : 80));
+  const own = portOfUrl(url);
   const isFree = (port: number): boolean => port === own || !taken.includes(port);
   return names.flatMap((name) => [
     `http://${name}:${own}`,
@@ -59,29 +70,65 @@ function listOwnOrigins(names: readonly string[], url: URL, instances: readonly 
   ]);
 }
 
-export function unanswered({ url, service, inner_port, is_published, aliases }: SiteAddress): MeasuredSite {
-  return { url, service, inner_port, is_published, aliases, endpoint: null, page: null, certificate: null };
+export function unanswered({ url, service, inner_port, is_published, proxy_address, aliases }: SiteAddress): MeasuredSite {
+  return { url, service, inner_port, is_published, proxy_address, aliases, endpoint: null, page: null, certificate: null };
+}
+
+export function proxiedSite({ url, address, workload }: ProxiedUrl): SiteAddress {
+  const parsed = URL.parse(url);
+  const port = parsed === null ? 0 : portOfUrl(parsed);
+  return { url, service: workload, inner_port: port, is_published: true, proxy_address: address, aliases: [] };
+}
+
+/** Names a page of another system's proxy in a request, and in the scope of a read-only key. */
+export const proxyPageOf = (url: URL): string => `:${portOfUrl(url)}${url.pathname}`;
+
+/** A rebuilt host looks up its own port, because the address in the baseline may still be the old server's. */
+async function approachProxy(host: ProductionHost, { site }: SiteRequest, url: URL, bound: string): Promise<Approach> {
+  const port = portOfUrl(url);
+  let addresses = [bound || '127.0.0.1'];
+  if (site !== 'production' && bound !== '' && !isLoopback(bound))
+    addresses = [...(await readHostFacts(host)).ip_addresses, '127.0.0.1'];
+  const endpoints = addresses.map((address) => ({ address, port }));
+  return { subject: [proxyPageOf(url), '0'], endpoints, origins: [url.origin] };
 }
 
 export async function requestSite(
   host: ProductionHost,
-  request: MeasureRequest,
+  request: SiteRequest,
   instances: readonly Instance[],
   site: SiteAddress,
 ): Promise<MeasuredSite> {
   const closed = unanswered(site);
   const url = URL.parse(site.url);
-  const instance = instances.find(({ status }) => status.name === site.service && status.state === 'running');
-  if (url === null || instance === undefined) return closed;
-  const needsListeners = instance.addresses === null || !site.is_published;
-  if (needsListeners && instance.listeners === null)
-    return { ...closed, unmeasured: `The ports of ${site.service} could not be read.` };
+  if (url === null) return closed;
   const renamed = (name: string): string => asUrlHost(request.addresses.get(name.replace(/^\[|\]$/gu, '')) ?? name);
   const names = [url.hostname, ...site.aliases].flatMap((name) => [name, renamed(name)]);
   url.hostname = renamed(url.hostname);
-  const origins = listOwnOrigins([...new Set(names)], url, instances).join('\n');
-  for (const { address, port } of findEndpoints(instance, site)) {
-    const target = [instance.id, String(instance.pid), address, String(port), url.hostname];
+  if (site.proxy_address !== undefined)
+    return requestPage(host, request, { closed, url }, await approachProxy(host, request, url, site.proxy_address));
+  const instance = instances.find(({ status }) => status.name === site.service && status.state === 'running');
+  if (instance === undefined) return closed;
+  const needsListeners = instance.addresses === null || !site.is_published;
+  if (needsListeners && instance.listeners === null)
+    return { ...closed, unmeasured: `The ports of ${site.service} could not be read.` };
+  const approach: Approach = {
+    subject: [instance.id, String(instance.pid)],
+    endpoints: findEndpoints(instance, site),
+    origins: listOwnOrigins([...new Set(names)], url, instances),
+  };
+  return requestPage(host, request, { closed, url }, approach);
+}
+
+async function requestPage(
+  host: ProductionHost,
+  request: SiteRequest,
+  { closed, url }: { closed: MeasuredSite; url: URL },
+  approach: Approach,
+): Promise<MeasuredSite> {
+  const origins = approach.origins.join('\n');
+  for (const { address, port } of approach.endpoints) {
+    const target = [...approach.subject, address, String(port), url.hostname];
     const args = [...target, url.protocol.slice(0, -1), url.host, origins, String(TIMEOUT_SECONDS[request.site])];
     const answer = await host.ask('site', args);
     if (answer.isRefused) return { ...closed, unmeasured: OUTDATED_SCRIPT };

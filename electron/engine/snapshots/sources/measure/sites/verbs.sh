@@ -1,5 +1,6 @@
 #!/bin/sh
-# The requests that measure a site. The caller cannot choose a path, and every request goes to the same port of this host.
+# The requests that measure a site. Every request goes to the same port of this host. A page of another system's proxy has
+# :PORT/PATH in place of SERVICE, and must be in the scope. Otherwise the caller cannot choose a path.
 # The platform defines `serves SERVICE PID ADDRESS PORT`.
 # shellcheck disable=SC2154 # The read script's other parts set the variables.
 
@@ -20,13 +21,22 @@ is_own_address() {
   ip route get "$1" | grep -q '^local '
 }
 
-# Sets $endpoint and $site_name. Arguments: SERVICE PID ADDRESS PORT NAME
+# Sets $endpoint, $site_name and $page_path. Arguments: SERVICE PID ADDRESS PORT NAME
 select_site() {
   case $3 in '' | *[!0-9a-f.:]*) refuse "$3" ;; esac
   case $4 in 0*) refuse "$4" ;; esac
   number "$4"
   case $5 in '' | -* | *[!][A-Za-z0-9_.:-]*) refuse "$5" ;; esac
-  [ -z "$restricted" ] || serves "$1" "$2" "$3" "$4" || refuse "$3:$4"
+  page_path=/
+  case $1 in
+    :*[!A-Za-z0-9_./~-]*) refuse "$1" ;;
+    ":$4/"*)
+      member "$1" "$routing"
+      [ -z "$restricted" ] || is_own_address "$3" || refuse "$3"
+      page_path=/${1#*/}
+      ;;
+    *) [ -z "$restricted" ] || serves "$1" "$2" "$3" "$4" || refuse "$3:$4" ;;
+  esac
   address=$3
   port=$4
   site_name=$5
@@ -93,7 +103,6 @@ do_site() {
   authority=$7
   origins=$8
   seconds=$9
-  page_path=/
   client=bash
   [ "$transport" = http ] || client=openssl
   # An old curl lacks this option.

@@ -1,0 +1,116 @@
+/** Completes a reading with what the system needs from the rest of its server, and from other hosts. */
+
+import { isIP } from 'node:net';
+import { needsOf, NO_LINKS, type Links, type Need } from '../../../contract/links.ts';
+import type { Deployment } from '../../../contract/snapshot.ts';
+import { isExcludedNeed } from '../../snapshots/links/link-systems.ts';
+import { gap, sortGaps } from '../../snapshots/sources/gaps.ts';
+import type { Instances } from '../../snapshots/sources/measure/services/instance.ts';
+import type { ProductionHost } from '../../snapshots/sources/production-host.ts';
+import { findSiteHints } from '../../snapshots/sources/site/site-address.ts';
+import type { Reading } from '../../snapshots/store/source.ts';
+import { findServices } from './find-services.ts';
+import { mergeNeeds, withinLimits } from './merge-needs.ts';
+import { parseNeighbours, type Neighbour } from './neighbours.ts';
+import { mayBeEntrance, probeProxies, runsProxy } from './probe-proxies.ts';
+import { RoutedProxy } from './routed-proxy.ts';
+import { readRouting } from './routes/read-routing.ts';
+import { canReach, isLocal, projectAt, ServerMap } from './server-map.ts';
+
+type OpenProxy = (proxy: Neighbour) => Promise<RoutedProxy>;
+
+const NOT_LISTED = gap(
+  'config',
+  'unknown',
+  'The other services on the server could not be listed, so it is unknown which of them this system needs. Refresh the snapshot.',
+);
+
+const withDeployment = (reading: Reading, fields: Partial<Deployment>): Reading => ({
+  ...reading,
+  deployment: { ...reading.deployment, ...fields },
+});
+
+/**
+ * @param reading Its needs are the outside databases that its variables name.
+ * @param excluded The keys of `snapshot.exclude`.
+ */
+export async function withLinks(
+  host: ProductionHost,
+  reading: Reading,
+  listInstances: (host: ProductionHost, deployment: Deployment) => Promise<Instances>,
+  excluded: readonly string[],
+): Promise<Reading> {
+  const { deployment } = reading;
+  if (deployment.host === null || !host.knows('neighbours')) return reading;
+  const [listing, instances] = await Promise.all([host.ask('neighbours'), listInstances(host, deployment)]);
+  if (listing.status !== 0 || 'unmeasured' in instances) return withDeployment(reading, { gaps: sortGaps([...deployment.gaps, NOT_LISTED]) });
+  const server = new ServerMap(parseNeighbours(listing.stdout.toString(), instances), deployment.host, excluded);
+  const hints = [...findSiteHints(reading).names, ...instances.flatMap(({ hostNames }) => hostNames)];
+  const open: OpenProxy = async (proxy) => new RoutedProxy(server, proxy, await readRouting(host, server, proxy), hints);
+  const own = await describeOwnProxies(server, deployment, open);
+  const proxies = await findProxies(host, server, withDeployment(reading, { links: own }), open);
+  const used = findServices(server, reading, own.proxies.map(({ workload }) => workload));
+  const outside = needsOf(deployment).filter((need) => !isLocated(server, need, used));
+const all = mergeNeeds([...proxies, ...(await withOutsideDatabases(host, outside, used, excluded))]);
+  const isExcluded = (need: Need): boolean =>
+    isExcludedNeed(need, excluded) || need.settings.some((name) => excluded.includes(`database:${name}`));
+  const containers = server.own.flatMap(({ at }) => ('container' in at && projectAt(at) === '' ? at.container : []));
+  return withDeployment(reading, { links: { ...own, containers, needs: all.filter((need) => !isExcluded(need)) } });
+}
+
+async function describeOwnProxies(server: ServerMap, { workloads }: Deployment, open: OpenProxy): Promise<Links> {
+  const links: Links = { ...NO_LINKS, proxies: [], unread_proxies: [] };
+  for (const { name, role } of workloads) {
+    const own = server.own.find(({ instance }) => instance?.status.name === name);
+    if (own === undefined || (role !== 'proxy' && !runsProxy(own))) continue;
+    const hasApplication = workloads.some((other) => other.role === 'application' && other.name !== name);
+    // A systemd application stores only those sites of the host's proxy that are its own.
+    if (hasApplication && 'unit' in own.at) continue;
+    const proxy = await open(own);
+    const shared = proxy.describeShared(name);
+    if (shared !== null) {
+      const { own_urls: urls, static_upstreams: names } = shared;
+      links.proxies.push({ ...shared, own_urls: urls && withinLimits(urls), static_upstreams: withinLimits(names) });
+    }
+    if (role === 'proxy' && !hasApplication && !proxy.routing.isComplete) links.unread_proxies.push(name);
+  }
+  return links;
+}
+
+async function findProxies(host: ProductionHost, server: ServerMap, reading: Reading, open: OpenProxy): Promise<Need[]> {
+  const candidates = server.others
+    .filter((other) => runsProxy(other) || mayBeEntrance(other))
+    .filter((other) => server.own.some((own) => canReach(other, own)));
+  const proxies = await Promise.all(candidates.map(open));
+  const routed = proxies.flatMap((proxy) => proxy.listNeeds());
+  if (routed.length === 0) return probeProxies(host, server, reading, proxies);
+  // Where one proxy forwards to another, the pages belong to the systems behind the second.
+  const isOwnPage = ({ url, workload }: Need['routes'][number]): boolean => {
+    const urls = reading.deployment.links?.proxies.find((proxy) => proxy.workload === workload)?.own_urls;
+    return urls?.some((own) => new URL(own).hostname === new URL(url).hostname) ?? true;
+  };
+  return routed.map((need) => ({ ...need, routes: need.routes.filter(isOwnPage) }));
+}
+
+/** Two services can have the same variable with different hosts, so its name alone does not tell. */
+function isLocated(server: ServerMap, { at, settings }: Need, used: readonly Need[]): boolean {
+  if (!('host' in at) || !used.some((need) => need.settings.some((name) => settings.includes(name)))) return false;
+  return server.isOnServer(at.host) || server.own.some((own) => server.resolve(own, at) !== undefined);
+}
+
+/** Adds the databases that are not on this server, with their addresses. */
+async function withOutsideDatabases(host: ProductionHost, outside: readonly Need[], used: readonly Need[], excluded: readonly string[]): Promise<Need[]> {
+  const named = await Promise.all(outside.map((need) => withAddresses(host, need)));
+  const addresses = named.flatMap(({ at }) => ('host' in at ? at.addresses : []));
+  // A database that is excluded by its variable still has open connections.
+  const excludesVariable = excluded.some((key) => /^database:\w+$/u.test(key));
+  return [...named, ...used.filter(({ at }) => !('host' in at) || !(excludesVariable || addresses.includes(at.host)))];
+}
+
+async function withAddresses(host: ProductionHost, need: Need): Promise<Need> {
+  const { at } = need;
+  if (!('host' in at) || isLocal(at.host)) return need;
+  const answer = isIP(at.host) === 0 ? (await host.ask('host_addresses', [at.host])).stdout.toString() : at.host;
+  const addresses = withinLimits(answer.split(/\s+/u).filter((word) => isIP(word) !== 0).toSorted());
+  return { ...need, at: { ...at, addresses } };
+}
