@@ -97,8 +97,8 @@ export const FoundBackup = z.object({
 export type FoundBackup = z.infer<typeof FoundBackup>;
 
 export const TlsSurvey = z.object({
-  /** With `on-server`, something that is not part of the system terminates TLS. */
-  ends: z.enum(['in-system', 'on-server', 'nowhere', 'unknown']),
+  /** With `on-server`, something outside the system terminates TLS, and it is unknown for whom. */
+  ends: z.enum(['in-system', 'at-proxy', 'for-others', 'on-server', 'nowhere', 'unknown']),
   /** The ports that answered a handshake. `owner` is the container or the process, or empty. */
   listeners: z.array(z.object({ port: z.int(), owner: z.string() })),
 });
@@ -355,6 +355,8 @@ export function describeTls({ tls: { ends, listeners }, certificates }: SystemPr
   const ports = joinWithAnd(
     listeners.map(({ port, owner }) => (owner === '' ? `port ${port}` : `port ${port} (${owner})`)),
   );
+  if (ends === 'at-proxy') return 'The proxy in front of this system has its certificate.';
+  if (ends === 'for-others') return 'Nothing on the server serves this system over TLS.';
   if (ends === 'nowhere') return 'No port on the server answered a TLS handshake.';
   if (ends === 'on-server') return `Something outside this system terminates TLS on ${ports}. ${decision}`;
   if (listeners.length > 0)

@@ -69,6 +69,8 @@ export const Links = z.object({
   unread_proxies: many(Text),
   /** Its containers that Compose did not create. */
   containers: many(Text),
+  /** The server has a proxy for HTTPS, and its routes show that it does not serve this system over TLS. */
+  lacks_tls_route: z.literal(true).optional(),
 });
 export type Links = z.infer<typeof Links>;
 
@@ -78,19 +80,6 @@ export const needsOf = ({ links }: { links?: Links | undefined }): Need[] => lin
 
 export const proxiedUrlsOf = (deployment: { links?: Links | undefined }): ProxiedUrl[] =>
   needsOf(deployment).flatMap(({ routes }) => routes);
-
-export const portOfUrl = (url: URL): number => Number(url.port || (url.protocol === 'https:' ? 443 : 80));
-
-/** Returns the port of another system's proxy that serves the URL. */
-export function findProxyPort(deployment: { links?: Links | undefined }, url: URL): { address: string; port: number } | undefined {
-  const port = portOfUrl(url);
-  const route = proxiedUrlsOf(deployment).find((proxied) => {
-    const known = URL.parse(proxied.url);
-    return known !== null && portOfUrl(known) === port;
-  });
-  const isProxied = route !== undefined || needsOf(deployment).some(({ ports }) => ports.includes(port));
-  return isProxied ? { address: route?.address ?? '', port } : undefined;
-}
 
 export function createNeed(fields: Pick<Need, 'kind' | 'name' | 'at' | 'found_by'> & Partial<Need>): Need {
   return { routes: [], ports: [], files: [], settings: [], databases: [], ...fields };

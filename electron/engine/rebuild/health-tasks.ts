@@ -1,6 +1,6 @@
 /** The tasks of `health-check` for a URL. */
 import { rootCertificates } from 'node:tls';
-import { findProxyPort, needsOf, portOfUrl, proxiedUrlsOf } from '../../contract/links.ts';
+import { needsOf, proxiedUrlsOf } from '../../contract/links.ts';
 import { durationSeconds } from '../../contract/scalars.ts';
 import { type Snapshot, TLS_PORTS, type Workload } from '../../contract/snapshot.ts';
 import { HEALTH_CERTIFICATE } from '../../contract/rebuild.ts';
@@ -8,6 +8,7 @@ import { toSentence } from '../../contract/wording.ts';
 import { nonEmptyLines } from '../base/files/characters.ts';
 import { type ExpiredCertificate, findExpiredCertificates } from '../snapshots/checks/judge-tls.ts';
 import { UNVERIFIED_MARK } from '../runbooks/system-file/rebuild/health-actions.ts';
+import { findProxyPort, portOfUrl } from '../snapshots/links/proxy-ports.ts';
 import { findProxySnapshots } from '../snapshots/links/stored-links.ts';
 import { isLoopback } from '../snapshots/sources/socket-address.ts';
 import type { SnapshotCatalog } from '../snapshots/store/catalog.ts';
@@ -32,7 +33,7 @@ function findOtherRoute(snapshot: Pick<Snapshot, 'links'>, { hostname }: URL) {
 
 /** Returns the published port that serves the URL, and the URL with the scheme of that port. */
 export function endpointOf({ workloads, links }: Snapshot, given: URL) {
-const wanted = portOfUrl(given);
+  const wanted = portOfUrl(given);
   const ports = SERVES_PAGES.flatMap((role) => workloads.filter((one) => one.role === role && one.is_running))
     .flatMap((one) => one.ports)
     .filter(({ protocol, inner_port }) => protocol === 'tcp' && !OTHER_PORTS.includes(inner_port))
@@ -122,8 +123,8 @@ async function judgePage(context: TaskContext, result: CommandResult): Promise<P
   const rejection = /curl: \(\d+\) (.{1,300})/u.exec(result.stderr)?.[1] ?? 'no reason given';
   if (!/certificate (?:has )?expired/iu.test(rejection)) return { fault, rejection };
   const holders = [context.snapshot(), ...findProxySnapshots(context.store, context.snapshot())];
-const expired = await Promise.all(holders.map((holder) => findExpiredCertificates(holder, context.clock.now())));
-return { fault, rejection, expired: expired.flat().find((one) => isOfHealthCheck(context, one)) };
+  const expired = await Promise.all(holders.map((holder) => findExpiredCertificates(holder, context.clock.now())));
+  return { fault, rejection, expired: expired.flat().find((one) => isOfHealthCheck(context, one)) };
 }
 
 /** A proxy may serve a placeholder certificate while it starts, but waiting does not help an expired one. */

@@ -43,7 +43,7 @@ const MAX_NAMES = 12;
 export function hostNames({ system, certificates, links }: Snapshot, healthUrl: string, dataDir: string): string[] {
   const urls = healthUrl === '' ? measuredUrls(dataDir, system) : [healthUrl];
   const proxied = proxiedUrlsOf({ links }).map(({ url }) => url);
-const served = [...urls, ...proxied].flatMap((url) => URL.parse(url)?.hostname ?? []);
+  const served = [...urls, ...proxied].flatMap((url) => URL.parse(url)?.hostname ?? []);
   const certified = certificates
     .filter(({ key_path }) => key_path !== null)
     .flatMap(({ chain }) => attempt(() => new X509Certificate(chain).subjectAltName)?.split(', ') ?? [])

@@ -8,6 +8,7 @@ import { describeError } from '../../contract/errors.ts';
 import type { EngineEvent } from '../../contract/methods.ts';
 import type { Runbook } from '../../contract/runbook.ts';
 import type { ParticipantsView } from '../../contract/tabletop/view.ts';
+import { readLinkedFacts } from '../features/status/linked-facts.ts';
 import { viewParticipants } from '../recovery/run/state/tabletop/view-exercise.ts';
 import { formatBytes } from '../../contract/wording.ts';
 import type { Greeting, HomeView } from '../../contract/home.ts';
@@ -380,10 +381,12 @@ export class ConsoleEngine implements PageEngine {
     const { journal, people, dataDir, escrow } = folders.real;
     const runbooks = entries.flatMap(({ runbook }) => runbook ?? []);
     const runs = folders.listLatestRunSummaries();
+    const readinessOf = (runbook: Runbook) => folders.ofRunbook(runbook.front.id).readiness.view(runbook);
     return {
       ...readLaptopFacts(journal, dataDir, listEscrowedKeys(escrow.host.registerState(), this.#options.clock.now())),
       runbooks,
       unloaded: listUnloaded(entries),
+      linked: readLinkedFacts(dataDir, runbooks, folders.real.library.inUse.runbooks(), readinessOf),
       runs,
       drills: listDueExercises(runbooks, runs, this.#options.clock.now()),
       findings: createCombinedPlan(folders, runbooks).findings,
@@ -396,9 +399,7 @@ export class ConsoleEngine implements PageEngine {
       now: this.#options.clock.now(),
       dead: readOutageStatus(journal).dead,
       incidents: this.#conductor.listCurrent(),
-      readiness: new Map(
-        runbooks.map((runbook) => [runbook.front.id, folders.ofRunbook(runbook.front.id).readiness.view(runbook)]),
-      ),
+      readiness: new Map(runbooks.map((runbook) => [runbook.front.id, readinessOf(runbook)])),
     };
   }
 

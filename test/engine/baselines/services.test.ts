@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { NO_LINKS } from '../../../electron/contract/links.ts';
 import type { Occasion } from '../../../electron/engine/baselines/occasion.ts';
 import { compareServices } from '../../../electron/engine/baselines/services/compare.ts';
 import { listUncomparedParts } from '../../../electron/engine/baselines/services/completeness.ts';
@@ -136,15 +137,19 @@ describe('sites', () => {
   const login = '<input name="user"><input type="password" name="pass">';
   const posts = '<h1>Desk</h1><li>Pears</li><li>Plums</li>';
 
-  it('expects a gateway error only in the rehearsal of a system that is just a proxy', () => {
-    const proxies = deployment.workloads.map((workload) => ({ ...workload, role: 'proxy' as const }));
-    const alone = proxies.filter(({ name }) => name === 'web');
+  it('does not judge a gateway error of a proxy whose routes are unknown', () => {
     const compared = { expected: [site(html('Desk'))], found: [site(GATEWAY)], history: [] };
-    const resultOf = (workloads: typeof proxies, subject: Occasion['subject']) =>
-      compareSites(compared, { ...REHEARSAL, subject, deployment: { ...deployment, workloads } })[0]?.result;
-    expect(resultOf(alone, 'rehearsal')).toBe('expected');
-    expect(resultOf(alone, 'live')).toBe('different');
-    expect(resultOf(proxies, 'rehearsal')).toBe('different');
+    const resultOf = (unread: string[]) => {
+      const links = { ...NO_LINKS, unread_proxies: unread };
+      return compareSites(compared, { ...REHEARSAL, deployment: { ...deployment, links } })[0]?.result;
+    };
+    expect(resultOf(['web'])).toBe('not-compared');
+    expect(resultOf([])).toBe('different');
+  });
+
+  it('fails a closed proxy port, even if the application was down in production', () => {
+    const production = { ...site(GATEWAY), proxy_address: '' };
+    expect(rowsOf(production, { ...production, page: null })[0]?.difference?.effect).toBe('not-ready');
   });
 
   it.each<[string, string[], string[], string]>([

@@ -57,13 +57,11 @@ function compareSite(
     return expected(cells, `${service} is not part of this snapshot`);
   const unmeasured = production.unmeasured ?? found?.unmeasured;
   if (unmeasured !== undefined) return notCompared(cells, unmeasured);
-  // A gateway error in production still shows that its proxy was listening.
-  const isProxyDown = production.proxy_address !== undefined && after === null;
-  if (before === null || (before.status >= 500 && !isProxyDown))
+  if (before === null || (before.status >= 500 && !isProxyDown(production, after)))
     return notCompared(cells, 'The site failed in production. Fix it there, then refresh the system.');
   if (after === null)
     return different(cells, { identity: [url, service, 'no-response'], effect: 'not-ready', log: found?.log });
-  if (GATEWAY_STATUSES.includes(after.status) && occasion.deployment.links?.unread_proxies.includes(service) === true)
+  if (isOfUnknownUpstream(after, service, occasion))
     return notCompared(cells, `The routes of ${service} are unknown, and its upstream may be rebuilt later.`);
   const fault = findPageFault(before, after);
   if (fault === null) {
@@ -84,6 +82,12 @@ function compareSite(
   const identity = [url, service, fault, String(after.status), destinationOf(after), steadyText(after.title ?? '')];
   return different(detailed, { identity, effect: 'not-ready', log: found?.log });
 }
+
+/** A server error in production still shows that its proxy was listening. */
+const isProxyDown = (production: MeasuredSite, found: MeasuredPage | null): boolean => production.proxy_address !== undefined && found === null;
+
+const isOfUnknownUpstream = ({ status }: MeasuredPage, service: string, { deployment }: Occasion): boolean =>
+  GATEWAY_STATUSES.includes(status) && deployment.links?.unread_proxies.includes(service) === true;
 
 const CERTIFICATE_FAULTS = { name: 'Not valid for this name', issuer: 'Self-signed', expiry: 'Expired' } as const;
 

@@ -3,6 +3,7 @@ import type { CheckKind, ProbeOf } from '../../../contract/check.ts';
 import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import type { SystemFile } from '../../../contract/system.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import type { Acceptances } from '../../baselines/acceptances.ts';
 
@@ -32,9 +33,15 @@ export interface ProbeContext extends BackupContext {
   acceptances?: (system: string) => Acceptances;
   /** Returns the backup checks of all other systems. */
   otherBackups?: () => ProbeOf<'backup'>[];
+  /** Returns the runbooks of all systems. */
+  runbooks?: (() => readonly Runbook[]) | undefined;
+  /** Runs the work with the Backups check, the secrets and the paths of another system. Returns null if it has no such check. */
+  asSystem?: <T>(system: string, work: SystemWork<T>) => Promise<T | null>;
   /** Pinned tool digests (SHA-256, hex), keyed by tool name. */
   pinned?: ReadonlyMap<string, { sha256: string }>;
 }
+
+export type SystemWork<T> = (probe: ProbeOf<'snapshot'>, context: ProbeContext, definition: SystemFile) => Promise<T>;
 
 export type ProbeRunner<K extends CheckKind> = (probe: ProbeOf<K>, context: ProbeContext) => Promise<ProbeResult>;
 

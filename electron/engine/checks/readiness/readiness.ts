@@ -1,5 +1,6 @@
 /** Runs a runbook's checks concurrently, records the results in the journal and computes the readiness state. */
 import { mkdirSync } from 'node:fs';
+import { isRebuild } from '../../../contract/step.ts';
 import { isRemoteVariable } from '../../backups/sources/remote/remote-address.ts';
 import { availableParallelism } from 'node:os';
 import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
@@ -38,7 +39,7 @@ import type { Clock } from '../../base/platform/clock.ts';
 import type { RunTool } from '../../base/tool/tool.ts';
 import { recordKeyUseOfCheck } from '../../backups/key-trial/record-key-use.ts';
 import { unknown } from '../../backups/core/outcome.ts';
-import type { LastClockReading, ProbeContext, SnapshotProber } from './probe.ts';
+import type { LastClockReading, ProbeContext, SnapshotProber, SystemWork } from './probe.ts';
 import { judgeClock } from '../../audit-log/journal/judge-clock.ts';
 import { blameClock } from './blame-clock.ts';
 import { engineVariablesOf } from '../../backups/servers/container-engine.ts';
@@ -97,6 +98,11 @@ export interface CheckOptions {
   /** Substitutes parameter values into a check's templates. If it throws an EngineError, the check is `unknown`. */
   fill: (block: CheckBlock, scope: CheckScope) => CheckBlock;
   secrets: (scope: CheckScope) => SecretStore;
+  /** Provides the default values and the secrets of another system's runbook while the work runs. */
+  withInputsOf?: <T>(
+    runbook: Runbook,
+    work: (inputs: Pick<CheckOptions, 'fill' | 'secrets' | 'redactor'>) => Promise<T>,
+  ) => Promise<T>;
   redactor: Redactor;
   signal?: AbortSignal;
   /**
@@ -320,7 +326,20 @@ export class ReadinessChecks {
     return blameClock(result, probe, context, wrong);
   }
 
-  #context({ id, block, scope }: PlannedCheck, run: CheckRun): ProbeContext {
+  async #asSystem<T>(check: PlannedCheck, run: CheckRun, system: string, work: SystemWork<T>): Promise<T | null> {
+    const runbook = this.#deps.runbooks?.().find((other) => other.front.system === system && isRebuild(other));
+    const definition = runbook?.system?.definition;
+    if (runbook === undefined || definition === undefined || run.withInputsOf === undefined) return null;
+    const scope = { ...check.scope, runbook };
+    return run.withInputsOf(runbook, async (inputs) => {
+      const probe = findCoverageProbe(runbook, (block) => inputs.fill(block, scope));
+      const context = { ...this.#context({ ...check, scope }, { ...run, ...inputs }), reads: run.reads };
+      return probe === undefined ? null : work(probe, context, definition);
+    });
+  }
+
+  #context(check: PlannedCheck, run: CheckRun): ProbeContext {
+    const { id, block, scope } = check;
     const { runbook } = scope;
     const { snapshots } = run;
     const asked = run.plan.runbook.front.id;
@@ -336,6 +355,8 @@ export class ReadinessChecks {
       lastClock: run.lastClock,
       pinned: this.#pins,
       hosts: run.hostsOf?.(runbook),
+      runbooks: this.#deps.runbooks,
+      asSystem: (system, work) => this.#asSystem(check, run, system, work),
       acceptances: (system) => readAcceptances(this.#deps.journal, system),
       otherBackups: () => listOtherBackups(this.#deps.runbooks?.() ?? [], runbook),
       ...(escrow === undefined ? {} : { escrow }),

@@ -81,6 +81,14 @@ export async function runReadinessChecks(
       hostsOf: ({ system }) => hostsOfSystem(folder.dataDir, system?.definition),
       fill: (block, scope) => fillCheck(block, roundOf(scope).values),
       secrets: (scope) => roundOf(scope).store,
+      withInputsOf: (other, work) =>
+        withRunbookSecrets(folder, other, (store) =>
+          work({
+            fill: (block) => fillCheck(block, valuesFor(folder, other)),
+            secrets: () => store,
+            redactor: createRedactor([...store.all(), ...proxyPasswordSecrets(folder.options.env)]),
+          }),
+        ),
       redactor: createRedactor([...secrets, ...proxyPasswordSecrets(folder.options.env)]),
     });
   } finally {

@@ -111,7 +111,9 @@ export function addRebuildHealthCheck({ procedure, system, settings, snapshot }:
     'curl',
     '-K',
     procedure.file('curl.conf', () => `${settingsOfCurl}\n`),
-    ...(url.protocol === 'https:' ? ['--cacert', procedure.file('ca.pem', () => trustAnchorsOf(procedure.facts.store, snapshot))] : []),
+    ...(url.protocol === 'https:'
+      ? ['--cacert', procedure.file('ca.pem', () => trustAnchorsOf(procedure.facts.store, snapshot))]
+      : []),
     ...(port === wanted && isIP(url.hostname.replace(/[[\]]/gu, '')) === 0
       ? ['--resolve', `${url.hostname}:${port}:${variable(ADDRESS)}`]
       : ['--connect-to', `::${variable(ADDRESS)}:${port}`]),

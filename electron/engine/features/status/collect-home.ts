@@ -9,12 +9,14 @@ import { listDueExercises } from '../../data-folder/exercises/due-drills.ts';
 import { readTimer } from '../../data-folder/open/read-timer.ts';
 import { hasEnrolledKey } from './escrow-facts.ts';
 import { type JudgedHome, judgeHome } from './home-view.ts';
+import { readLinkedFacts } from './linked-facts.ts';
 import { readLaptopFacts } from './read-laptop-facts.ts';
 import { readSuspicions } from '../../data-folder/open/read-suspicions.ts';
 
 /** @param chosen Defaults to all runbooks except the built-in examples. */
 export async function loadHome(folder: SystemsReader, now: number, chosen?: readonly Runbook[]): Promise<JudgedHome> {
-  const entries = chosen === undefined ? folder.library.list() : [];
+  const all = folder.library.list();
+  const entries = chosen === undefined ? all : [];
   const runbooks = chosen ?? ownRunbooksIn(entries);
   const escrow = hasEnrolledKey(folder.journal) ? await import('./read-escrowed-keys.ts') : null;
   const escrowed = escrow?.readEscrowedKeys(folder.journal, now) ?? [];
@@ -25,6 +27,7 @@ export async function loadHome(folder: SystemsReader, now: number, chosen?: read
     ...(chosen !== undefined && { servers: undefined }),
     runbooks,
     unloaded: listUnloaded(entries),
+    linked: readLinkedFacts(folder.dataDir, runbooks, ownRunbooksIn(all), (runbook) => folder.readiness(runbook)),
     runs,
     now,
     examples: { hidden: true, runbooks: [] },

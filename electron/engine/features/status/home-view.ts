@@ -118,8 +118,9 @@ function viewDemo({ examples, runs }: HomeFacts): HomeView['demo'] {
 }
 
 function systemRows(facts: HomeFacts): JudgedSystem[] {
+  const known = new Map<string, JudgedSystem | null>();
   return systemsOf(facts.runbooks)
-    .map((system) => systemRow(system, facts))
+    .map((system) => systemRow(system, facts, known))
     .sort(
       (a, b) =>
         Number(b.ransomware !== undefined) - Number(a.ransomware !== undefined) ||

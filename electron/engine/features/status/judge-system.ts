@@ -13,7 +13,14 @@ import {
 import type { CheckResult } from '../../../contract/readiness.ts';
 import { DAY_MS, formatAgo, pluralize, systemName, toSentence } from '../../../contract/wording.ts';
 import { TARGET_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
+import type { SystemLinks } from '../../snapshots/links/link-systems.ts';
 import type { Downtime } from './downtime.ts';
+import {
+  findDoubtfulDependency,
+  findFailedDependency,
+  withUnmetNeeds,
+  type JudgedDependency,
+} from './judge-dependencies.ts';
 import { judgePrerequisites, type PrerequisiteFacts } from './judge-prerequisites.ts';
 import type { SnapshotFacts } from './read-laptop-facts.ts';
 import { type Attempt, isFullyCompared, listOpenDifferences } from './rehearsals.ts';
@@ -49,6 +56,8 @@ export interface VerdictFacts extends PrerequisiteFacts {
   comparisons: ComparisonReader;
   /** This laptop's clock may be wrong, and a check result depends on it. */
   dependsOnClock?: boolean;
+  links?: Pick<SystemLinks, 'covered' | 'unmet'> | undefined;
+  dependencies?: readonly JudgedDependency[];
   down: Downtime | null;
   now: number;
 }
@@ -65,7 +74,7 @@ const NOUNS: Readonly<Record<Prerequisite, string>> = {
 };
 
 export function judgeSystem(facts: VerdictFacts): Judgement {
-  const prerequisites = judgePrerequisites(facts);
+  const prerequisites = withUnmetNeeds(judgePrerequisites(facts), facts.links?.unmet ?? []);
   const { down, backups } = facts;
   const alarm = (backups.ransomware ?? backups.suspicion) === undefined ? '' : prerequisites.backups.summary;
   const differences = findDifferences(facts);
@@ -74,6 +83,7 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
       ? (findLockedKit(facts, prerequisites) ??
         findFailure(facts, prerequisites) ??
         (differences?.verdict === 'not-ready' ? differences : null) ??
+        findFailedDependency(facts.dependencies ?? []) ??
         findWrongClock(facts) ??
         findRisk(facts, prerequisites) ??
         differences ??
@@ -261,6 +271,8 @@ function judgeRehearsals(facts: VerdictFacts): Finding {
     const fix: Fix = { title: `Rehearse the recovery of ${systemName(system)}`, action: 'rehearse' };
     return { verdict: 'not-rehearsed', because: whyNotRehearsed(facts), fix };
   }
+  const doubt = findDoubtfulDependency(facts.dependencies ?? [], facts.links?.covered ?? []);
+  if (doubt !== null) return doubt;
   const { scope, snapshot: id } = passed.coverage;
   const how = `${snapshot === undefined ? 'Started' : 'Rebuilt'} in a ${scope === 'live' ? 'live recovery' : 'rehearsal'}`;
   const changed =

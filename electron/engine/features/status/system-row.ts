@@ -14,10 +14,12 @@ import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import type { RestoreTestMark } from '../../recovery/point-selection/proof-marks.ts';
 import { listSystemBackups } from '../../recovery/point-selection/backup-series.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
+import type { SystemLinks } from '../../snapshots/links/link-systems.ts';
 import { findDowntime } from './downtime.ts';
 import { type BackupTests, judgeBackupTests, withMissingBackups } from './judge-backup-tests.ts';
 import { findCompared, judgeSystem } from './judge-system.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
+import type { LinkedFacts } from './linked-facts.ts';
 import type { LaptopFacts } from './read-laptop-facts.ts';
 import { chooseRecoveryTime, listAttempts } from './rehearsals.ts';
 import {
@@ -49,6 +51,7 @@ export interface SystemFacts extends LaptopFacts {
   marks: readonly RestoreTestMark[];
   /** Derived from all systems, also if `runbooks` has only those of one. */
   suspicions?: Suspicions;
+  linked?: LinkedFacts;
   /** Unix time in milliseconds. */
   now: number;
 }
@@ -75,14 +78,36 @@ export function idsByTitle(runbooks: readonly Runbook[]): string[] {
     .map(({ id }) => id);
 }
 
-export function systemRow(system: string, facts: SystemFacts): JudgedSystem {
+/** A row that is still being built is null, because edited files can have a cycle. */
+type KnownRows = Map<string, JudgedSystem | null>;
+
+function judgeDependencies(system: string, facts: SystemFacts, known: KnownRows): JudgedSystem[] {
+  const links = facts.linked?.links.get(system);
+  const all = facts.linked?.runbooks ?? [];
+  if (links?.is_read !== true) return [];
+  return links.depends_on
+    .filter((name) => known.get(name) !== null && runbooksOf(name, all).length > 0)
+    .map((name) => systemRow(name, { ...facts, runbooks: all }, known));
+}
+
+export function systemRow(system: string, facts: SystemFacts, known: KnownRows = new Map()): JudgedSystem {
+  const built = known.get(system);
+  if (built) return built;
+  known.set(system, null);
+  const row = buildRow(system, facts, judgeDependencies(system, facts, known));
+  known.set(system, row);
+  return row;
+}
+
+function buildRow(system: string, facts: SystemFacts, dependencies: readonly JudgedSystem[]): JudgedSystem {
+  const links = facts.linked?.links.get(system);
   const { incidents = [], marks, now } = facts;
   const runbooks = runbooksOf(system, facts.runbooks);
   const inherited = runbooks.find((one) => one.system !== undefined)?.system;
   const settings = inherited?.definition.snapshot;
   const reports = runbooks
     .flatMap((runbook) => {
-      const report = facts.readiness.get(runbook.front.id);
+      const report = facts.readiness.get(runbook.front.id) ?? facts.linked?.readinessOf(runbook);
       return report === undefined ? [] : [withoutRepeatedChecks(report, runbook, runbooks)];
     })
     .sort(compareWorstFirst);
@@ -123,10 +148,12 @@ export function systemRow(system: string, facts: SystemFacts): JudgedSystem {
     lacksSandbox: modelOf(settings)?.sandbox === 'namespace' && sandboxOf(inherited?.definition) === null,
     dependsOnClock,
     lockedSystems: facts.lockedSystems,
+    links,
+    dependencies,
   });
   return {
     system,
-    ...namesOf(system, inherited, runbooks),
+    ...namesOf(system, inherited, runbooks, links),
     checked: reports.some(({ checks }) => checks.some(({ checked_at }) => checked_at !== null)),
     backup: latestBackup(reports),
     key: keyLevel(reports),
@@ -158,13 +185,14 @@ function namesOf(
   system: string,
   inherited: Runbook['system'],
   runbooks: readonly Runbook[],
+links: SystemLinks | undefined,
 ): Pick<SystemRow, 'title' | 'source' | 'depends_on' | 'runbooks' | 'main_runbook'> {
   const settings = inherited?.definition.snapshot;
   const rebuilds = settings === undefined ? [] : runbooks.filter(isRebuild);
   return {
     title: inherited?.title ?? runbooks[0]?.front.title ?? system,
     source: settings === undefined ? null : sourceKindOf(settings),
-    depends_on: [...new Set(inherited?.definition.depends_on)],
+depends_on: links?.depends_on ?? [...new Set(inherited?.definition.depends_on)],
     runbooks: idsByTitle(runbooks),
     main_runbook: idsByTitle(rebuilds.length > 0 ? rebuilds : runbooks)[0] ?? '',
   };

@@ -23,17 +23,21 @@ type Variables = ReadonlyMap<string, string>;
 
 const IN_URL = /\b[a-z][\w+]{1,20}:\/\/(?:[^\s/'"]{0,300}@)?([\w.-]{1,253})(?::(\d{1,5}))?[^\s'"]{0,300}/giu;
 const WITH_PORT = /(?<![\w./-])([\w.-]{1,253}):(\d{2,5})(?![\w.@-])/gu;
-const AFTER_KEY = /(?:host(?:name)?|server|addr(?:ess)?)['"]?[ \t]{0,40}(?:=>|[=:,])[ \t]{0,40}['"]?([\w.-]{1,253})(?=$|[\s'",;])/gimu;
+const AFTER_KEY =
+  /(?:host(?:name)?|server|addr(?:ess)?)['"]?[ \t]{0,40}(?:=>|[=:,])[ \t]{0,40}['"]?([\w.-]{1,253})(?=$|[\s'",;])/gimu;
 const DATABASE_NAME = /^[\w$-]{1,64}$/u;
 const LARGEST_FILE = 256 * 1024;
 const MAX_PER_TEXT = 200;
 /** Their addresses are upstreams or clients. */
 const OF_SERVER = /^\/etc\/(?:nginx|caddy|apache2|httpd|haproxy|postgresql|mysql|redis)\//u;
 
-const toPort = (text: string | undefined): number | null => (/^\d{1,5}$/u.test(text ?? '') && Number(text) < 65_536 ? Number(text) : null);
+const toPort = (text: string | undefined): number | null =>
+  /^\d{1,5}$/u.test(text ?? '') && Number(text) < 65_536 ? Number(text) : null;
 
 function addressesIn(text: string, setting: string): Connection[] {
-  const matches = [IN_URL, WITH_PORT, AFTER_KEY].flatMap((pattern) => [...text.matchAll(pattern)].slice(0, MAX_PER_TEXT));
+  const matches = [IN_URL, WITH_PORT, AFTER_KEY].flatMap((pattern) =>
+    [...text.matchAll(pattern)].slice(0, MAX_PER_TEXT),
+  );
   return matches.map(([whole, host = '', port]) => {
     const databases = [parseDatabaseAddress(whole)?.database ?? ''].filter((name) => DATABASE_NAME.test(name));
     return { host: host.toLowerCase(), port: toPort(port), setting, isDatabase: false, databases };
@@ -87,11 +91,19 @@ export function listConnections({ files, values }: Reading, workload: Workload, 
   // A service that mounts its project's folder does not read the Compose file.
   const isSeen = (path: string): boolean =>
     isContainer
-      ? workload.mounts.some(({ kind, source }) => kind === 'bind' && source !== '/' && isInside(path, source)) && !/compose[^/]*\.ya?ml$/u.test(path)
+      ? workload.mounts.some(({ kind, source }) => kind === 'bind' && source !== '/' && isInside(path, source)) &&
+        !/compose[^/]*\.ya?ml$/u.test(path)
       : !OF_SERVER.test(path);
   const inFiles = files
     .filter(({ kind, path, content }) => kind === 'file' && content.length <= LARGEST_FILE && isSeen(path))
     .filter(({ path }) => !/[.-](?:example|sample|dist|md)\b[^/]*$/u.test(path))
-    .flatMap(({ path, content }) => addressesIn(Buffer.from(content).toString().replace(/^[ \t]*(?:[#;]|\/\/).*$/gmu, ''), path));
+    .flatMap(({ path, content }) =>
+      addressesIn(
+        Buffer.from(content)
+          .toString()
+          .replace(/^[ \t]*(?:[#;]|\/\/).*$/gmu, ''),
+        path,
+      ),
+    );
   return [...inVariables, ...addressesIn(command.join(' '), `the command of ${workload.name}`), ...inFiles];
 }

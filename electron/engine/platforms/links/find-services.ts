@@ -9,17 +9,26 @@ import { listConnections, type Connection } from './connection-settings.ts';
 import type { Neighbour } from './neighbours.ts';
 import { projectAt, sharedNetworks, type ServerMap } from './server-map.ts';
 
-const DATABASE_PORTS = SERVER_ENGINES.flatMap(({ id, family }) => (isAuxiliary(family) ? [] : (ADDRESSING[id].port ?? [])));
+const DATABASE_PORTS = SERVER_ENGINES.flatMap(({ id, family }) =>
+  isAuxiliary(family) ? [] : (ADDRESSING[id].port ?? []),
+);
 
 /** A cache holds no databases that a system could name, so it counts as a service. */
 function isDatabase({ image, processes }: Neighbour): boolean {
-  const running = SERVER_ENGINES.find(({ server }) => processes.some(({ name }) => server.detect.serverPrograms.test(name)));
+  const running = SERVER_ENGINES.find(({ server }) =>
+    processes.some(({ name }) => server.detect.serverPrograms.test(name)),
+  );
   const family = running?.family ?? databaseFamily(image, []);
   return family !== null && !isAuxiliary(family);
 }
 
 function needOf(other: Neighbour, foundBy: Need['found_by']): Need {
-  return createNeed({ kind: isDatabase(other) ? 'database' : 'service', name: other.name, at: other.at, found_by: foundBy });
+  return createNeed({
+    kind: isDatabase(other) ? 'database' : 'service',
+    name: other.name,
+    at: other.at,
+    found_by: foundBy,
+  });
 }
 
 /** @param proxies The system's workloads that forward requests. Their upstreams depend on them, not the other way. */
@@ -29,8 +38,14 @@ export function findServices(server: ServerMap, reading: Reading, proxies: reado
     if (workload === undefined || workload.role === 'database') return [];
     const connections = listConnections(reading, workload, 'container' in own.at);
     if (workload.role === 'proxy' || proxies.includes(workload.name))
-      return connections.filter((connection) => connection.isDatabase).flatMap((connection) => fromSetting(server, own, connection));
-    return [...connections.flatMap((connection) => fromSetting(server, own, connection)), ...fromPeers(server, own), ...fromNetworks(server, own)];
+      return connections
+        .filter((connection) => connection.isDatabase)
+        .flatMap((connection) => fromSetting(server, own, connection));
+    return [
+      ...connections.flatMap((connection) => fromSetting(server, own, connection)),
+      ...fromPeers(server, own),
+      ...fromNetworks(server, own),
+    ];
   });
   // A listener whose process the login cannot see may be the system's own, or part of the operating system.
   return needs.filter(({ at }) => !('program' in at) || at.program !== '');
@@ -65,7 +80,11 @@ function fromNetworks(server: ServerMap, own: Neighbour): Need[] {
     !['bridge', 'podman'].includes(network) &&
     server.all
       .filter((member) => !isDatabase(member) && member.networks?.some(({ name }) => name === network))
-      .every(({ at, ports }) => (projectAt(at) === '' || projectAt(at) !== projectAt(database.at)) && !ports.some(({ port }) => port === 80 || port === 443));
+      .every(
+        ({ at, ports }) =>
+          (projectAt(at) === '' || projectAt(at) !== projectAt(database.at)) &&
+          !ports.some(({ port }) => port === 80 || port === 443),
+      );
   return server.others
     .filter((other) => isDatabase(other) && sharedNetworks(own, other).some(({ name }) => isForDatabase(name, other)))
     .map((other) => needOf(other, 'network'));

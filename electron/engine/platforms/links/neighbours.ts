@@ -34,7 +34,8 @@ export interface Neighbour {
 }
 
 /** These are only signs: a proxy of another name is found by its ports. */
-export const PROXY_PROGRAM = /^(?:nginx|openresty|caddy|traefik|haproxy|envoy|apache2|varnishd|cloudflared|frpc|ngrok|newt)$/u;
+export const PROXY_PROGRAM =
+  /^(?:nginx|openresty|caddy|traefik|haproxy|envoy|apache2|varnishd|cloudflared|frpc|ngrok|newt)$/u;
 
 const Text = z.string().max(255).catch('');
 const Container = z.tuple([
@@ -61,7 +62,11 @@ export function parseNeighbours(listing: string, instances: readonly Instance[])
   const containers = listing.split(/^container /mu).flatMap((text) => parseContainer(text, instances, treeOf));
   const units = instances
     .filter((instance) => !containers.some((container) => container.instance === instance))
-    .map((instance) => ({ ...onHost({ unit: instance.id }, treeOf(instance.pid)), instance, ports: portsOnHost(instance) }));
+    .map((instance) => ({
+      ...onHost({ unit: instance.id }, treeOf(instance.pid)),
+      instance,
+      ports: portsOnHost(instance),
+    }));
   const all: Neighbour[] = [...containers, ...units];
   addListeners(all, listing, processes);
   return all.toSorted((a, b) => compareCodeUnits(a.name, b.name));
@@ -97,7 +102,11 @@ function parseContainer(text: string, instances: readonly Instance[], treeOf: (p
   const ports = Object.entries(bindings)
     .filter(([inner]) => inner.endsWith('/tcp'))
     .flatMap(([inner, all]) =>
-      all.map(({ HostIp, HostPort }) => ({ address: HostIp, port: Number(HostPort), inner_port: Number.parseInt(inner, 10) })),
+      all.map(({ HostIp, HostPort }) => ({
+        address: HostIp,
+        port: Number(HostPort),
+        inner_port: Number.parseInt(inner, 10),
+      })),
     );
   return [
     {
@@ -116,7 +125,17 @@ function parseContainer(text: string, instances: readonly Instance[], treeOf: (p
 
 function onHost(at: { unit: string } | { program: string }, processes: Process[]): Neighbour {
   const name = 'unit' in at ? at.unit : at.program || 'unidentified';
-  return { name, at, instance: undefined, isOfOs: false, image: '', networks: null, ports: [], processes, labels: new Map() };
+  return {
+    name,
+    at,
+    instance: undefined,
+    isOfOs: false,
+    image: '',
+    networks: null,
+    ports: [],
+    processes,
+    labels: new Map(),
+  };
 }
 
 /** A program that was started from a login or by cron is in the unit of that service. */

@@ -30,7 +30,12 @@ export function mayBeEntrance({ ports, processes }: Neighbour): boolean {
 }
 
 /** @param proxies None of them has a known route to the system. */
-export async function probeProxies(host: ProductionHost, server: ServerMap, reading: Reading, proxies: readonly RoutedProxy[]): Promise<Need[]> {
+export async function probeProxies(
+  host: ProductionHost,
+  server: ServerMap,
+  reading: Reading,
+  proxies: readonly RoutedProxy[],
+): Promise<Need[]> {
   const isPublic = (workload: string, wanted: number): boolean =>
     server.own
       .filter(({ instance }) => instance?.status.name === workload)
@@ -46,14 +51,20 @@ export async function probeProxies(host: ProductionHost, server: ServerMap, read
     addresses: new Map(),
     now: 0,
   };
-  const sites = await measureSites(host, request, server.own.flatMap(({ instance }) => instance ?? []));
+  const sites = await measureSites(
+    host,
+    request,
+    server.own.flatMap(({ instance }) => instance ?? []),
+  );
   if (sites.length === 0) return [];
   const isReachable = sites.some(({ service, inner_port: port }) => isPublic(service, port));
   const confirmed: Need[] = [];
   const possible: Need[] = [];
   for (const entrance of entrances) {
     const { name, at, ports } = entrance.proxy;
-    const routes = await findUrls(entrance, sites, isReachable, (url) => requestSite(host, request, [], proxiedSite(url)));
+    const routes = await findUrls(entrance, sites, isReachable, (url) =>
+      requestSite(host, request, [], proxiedSite(url)),
+    );
     if (routes.length > 0) confirmed.push(createNeed({ kind: 'proxy', name, at, found_by: 'request', routes }));
     else if (!isReachable && !entrance.routing.isComplete)
       possible.push(createNeed({ kind: 'proxy', name, at, found_by: 'port', ports: ports.map(({ port }) => port) }));
@@ -68,7 +79,9 @@ async function findUrls(
   request: (url: ProxiedUrl) => Promise<MeasuredSite>,
 ): Promise<ProxiedUrl[]> {
   const { proxy, routing } = entrance;
-  const web = proxy.ports.filter(({ port, inner_port: inner }) => WEB_PORTS.includes(port) || WEB_PORTS.includes(inner));
+  const web = proxy.ports.filter(
+    ({ port, inner_port: inner }) => WEB_PORTS.includes(port) || WEB_PORTS.includes(inner),
+  );
   const ports = [...new Map(web.map((open) => [open.port, open])).values()].slice(0, MAX_PORTS);
   const found: ProxiedUrl[] = [];
   for (const open of ports) {
@@ -79,7 +92,8 @@ async function findUrls(
     });
     const fallback = await request(urlOf(UNKNOWN_NAME));
     // A second installation of the same application shows the same page, but under every name.
-    if (findSameSite(sites, fallback) !== undefined && (routing.isComplete || (isReachable && !runsProxy(proxy)))) continue;
+    if (findSameSite(sites, fallback) !== undefined && (routing.isComplete || (isReachable && !runsProxy(proxy))))
+      continue;
     const certified = (fallback.certificate?.subject ?? '').split(', ').filter((name) => /^[\w.-]+$/u.test(name));
     const names = [...new Set([...entrance.listOpenNames(), ...(routing.isComplete ? [] : certified)])];
     for (const name of names.length === 0 ? ['localhost'] : names.slice(0, MAX_NAMES)) {

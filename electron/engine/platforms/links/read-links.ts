@@ -8,6 +8,7 @@ import { gap, sortGaps } from '../../snapshots/sources/gaps.ts';
 import type { Instances } from '../../snapshots/sources/measure/services/instance.ts';
 import type { ProductionHost } from '../../snapshots/sources/production-host.ts';
 import { findSiteHints } from '../../snapshots/sources/site/site-address.ts';
+import { isTls } from '../../snapshots/sources/site/web-ports.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import { findServices } from './find-services.ts';
 import { mergeNeeds, withinLimits } from './merge-needs.ts';
@@ -43,15 +44,26 @@ export async function withLinks(
   const { deployment } = reading;
   if (deployment.host === null || !host.knows('neighbours')) return reading;
   const [listing, instances] = await Promise.all([host.ask('neighbours'), listInstances(host, deployment)]);
-  if (listing.status !== 0 || 'unmeasured' in instances) return withDeployment(reading, { gaps: sortGaps([...deployment.gaps, NOT_LISTED]) });
+  if (listing.status !== 0 || 'unmeasured' in instances)
+    return withDeployment(reading, { gaps: sortGaps([...deployment.gaps, NOT_LISTED]) });
   const server = new ServerMap(parseNeighbours(listing.stdout.toString(), instances), deployment.host, excluded);
   const hints = [...findSiteHints(reading).names, ...instances.flatMap(({ hostNames }) => hostNames)];
-  const open: OpenProxy = async (proxy) => new RoutedProxy(server, proxy, await readRouting(host, server, proxy), hints);
+  const open: OpenProxy = async (proxy) =>
+    new RoutedProxy(server, proxy, await readRouting(host, server, proxy), hints);
   const own = await describeOwnProxies(server, deployment, open);
-  const proxies = await findProxies(host, server, withDeployment(reading, { links: own }), open);
-  const used = findServices(server, reading, own.proxies.map(({ workload }) => workload));
+  const candidates = server.others
+    .filter((other) => runsProxy(other) || mayBeEntrance(other))
+    .filter((other) => server.own.some((member) => canReach(other, member)));
+  const opened = await Promise.all(candidates.map(open));
+  const proxies = await findProxies(host, server, withDeployment(reading, { links: own }), opened);
+  if (lacksTlsRoute(server, opened, proxies)) own.lacks_tls_route = true;
+  const used = findServices(
+    server,
+    reading,
+    own.proxies.map(({ workload }) => workload),
+  );
   const outside = needsOf(deployment).filter((need) => !isLocated(server, need, used));
-const all = mergeNeeds([...proxies, ...(await withOutsideDatabases(host, outside, used, excluded))]);
+  const all = mergeNeeds([...proxies, ...(await withOutsideDatabases(host, outside, used, excluded))]);
   const isExcluded = (need: Need): boolean =>
     isExcludedNeed(need, excluded) || need.settings.some((name) => excluded.includes(`database:${name}`));
   const containers = server.own.flatMap(({ at }) => ('container' in at && projectAt(at) === '' ? at.container : []));
@@ -77,11 +89,12 @@ async function describeOwnProxies(server: ServerMap, { workloads }: Deployment, 
   return links;
 }
 
-async function findProxies(host: ProductionHost, server: ServerMap, reading: Reading, open: OpenProxy): Promise<Need[]> {
-  const candidates = server.others
-    .filter((other) => runsProxy(other) || mayBeEntrance(other))
-    .filter((other) => server.own.some((own) => canReach(other, own)));
-  const proxies = await Promise.all(candidates.map(open));
+async function findProxies(
+  host: ProductionHost,
+  server: ServerMap,
+  reading: Reading,
+  proxies: readonly RoutedProxy[],
+): Promise<Need[]> {
   const routed = proxies.flatMap((proxy) => proxy.listNeeds());
   if (routed.length === 0) return probeProxies(host, server, reading, proxies);
   // Where one proxy forwards to another, the pages belong to the systems behind the second.
@@ -92,6 +105,14 @@ async function findProxies(host: ProductionHost, server: ServerMap, reading: Rea
   return routed.map((need) => ({ ...need, routes: need.routes.filter(isOwnPage) }));
 }
 
+function lacksTlsRoute({ others }: ServerMap, reaching: readonly RoutedProxy[], needs: readonly Need[]): boolean {
+  const hasTlsPort = ({ ports }: Neighbour): boolean => ports.some(isTls);
+  const isPlain = ({ routes }: Need): boolean =>
+    routes.length > 0 && routes.every(({ url }) => url.startsWith('http:'));
+  const isAllRead = reaching.every(({ proxy, routing }) => routing.isComplete || !hasTlsPort(proxy));
+  return others.some(hasTlsPort) && isAllRead && needs.every(isPlain);
+}
+
 /** Two services can have the same variable with different hosts, so its name alone does not tell. */
 function isLocated(server: ServerMap, { at, settings }: Need, used: readonly Need[]): boolean {
   if (!('host' in at) || !used.some((need) => need.settings.some((name) => settings.includes(name)))) return false;
@@ -99,7 +120,12 @@ function isLocated(server: ServerMap, { at, settings }: Need, used: readonly Nee
 }
 
 /** Adds the databases that are not on this server, with their addresses. */
-async function withOutsideDatabases(host: ProductionHost, outside: readonly Need[], used: readonly Need[], excluded: readonly string[]): Promise<Need[]> {
+async function withOutsideDatabases(
+  host: ProductionHost,
+  outside: readonly Need[],
+  used: readonly Need[],
+  excluded: readonly string[],
+): Promise<Need[]> {
   const named = await Promise.all(outside.map((need) => withAddresses(host, need)));
   const addresses = named.flatMap(({ at }) => ('host' in at ? at.addresses : []));
   // A database that is excluded by its variable still has open connections.
@@ -111,6 +137,11 @@ async function withAddresses(host: ProductionHost, need: Need): Promise<Need> {
   const { at } = need;
   if (!('host' in at) || isLocal(at.host)) return need;
   const answer = isIP(at.host) === 0 ? (await host.ask('host_addresses', [at.host])).stdout.toString() : at.host;
-  const addresses = withinLimits(answer.split(/\s+/u).filter((word) => isIP(word) !== 0).toSorted());
+  const addresses = withinLimits(
+    answer
+      .split(/\s+/u)
+      .filter((word) => isIP(word) !== 0)
+      .toSorted(),
+  );
   return { ...need, at: { ...at, addresses } };
 }

@@ -50,7 +50,9 @@ export class RoutedProxy {
     if (names.length > 0 && names.every((name) => HOST_NAME.test(name))) return names;
     const free = this.#hints.filter((hint) => !this.routing.routes.some((other) => other.names.includes(hint)));
     if (names.length === 0) return [free[0] ?? 'localhost'];
-    return names.flatMap((name) => (name.startsWith('*.') ? (free.find((hint) => hint.endsWith(name.slice(1))) ?? []) : name.replace(/^\./u, '')));
+    return names.flatMap((name) =>
+      name.startsWith('*.') ? (free.find((hint) => hint.endsWith(name.slice(1))) ?? []) : name.replace(/^\./u, ''),
+    );
   }
 
   #urlsOf(route: Route, workload: string): ProxiedUrl[] {
@@ -60,7 +62,9 @@ export class RoutedProxy {
     return listeners.flatMap(({ port: inner, isTls }) => {
       const port = this.proxy.ports.find((open) => open.inner_port === inner)?.port;
       if (port === undefined) return [];
-      const urls = names.flatMap((name) => URL.parse(`${isTls ? 'https' : 'http'}://${name}:${port}${path}`)?.href ?? []);
+      const urls = names.flatMap(
+        (name) => URL.parse(`${isTls ? 'https' : 'http'}://${name}:${port}${path}`)?.href ?? [],
+      );
       return urls.map((url) => ({ url, address: boundAddress(this.proxy, port), workload }));
     });
   }
@@ -77,13 +81,15 @@ export class RoutedProxy {
       .filter((guard) => this.#server.others.includes(guard))
       .map((guard) => createNeed({ kind: 'service', name: guard.name, at: guard.at, found_by: 'route' }));
     const ports = routes.length > 0 ? [] : this.proxy.ports.map(({ port }) => port);
-return [createNeed({ kind: 'proxy', name, at, found_by: 'route', routes, ports, files }), ...guards];
+    return [createNeed({ kind: 'proxy', name, at, found_by: 'route', routes, ports, files }), ...guards];
   }
 
   /** Returns the host names that no route gives to another system. */
   listOpenNames(): string[] {
     const { routes } = this.routing;
-    const foreign = routes.filter(({ upstreams }) => upstreams.some((upstream) => this.#resolve(upstream) !== undefined));
+    const foreign = routes.filter(({ upstreams }) =>
+      upstreams.some((upstream) => this.#resolve(upstream) !== undefined),
+    );
     const taken = new Set(foreign.flatMap(({ names }) => names));
     const all = new Set([...this.#hints, ...routes.flatMap(({ names }) => names)]);
     return [...all].filter((name) => HOST_NAME.test(name) && !taken.has(name));

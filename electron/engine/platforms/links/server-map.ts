@@ -33,7 +33,11 @@ export class ServerMap {
   readonly others: readonly Neighbour[];
   readonly #hostNames: ReadonlySet<string>;
 
-  constructor(all: readonly Neighbour[], host: Pick<SnapshotHost, 'name' | 'ip_addresses'>, excluded: readonly string[]) {
+  constructor(
+    all: readonly Neighbour[],
+    host: Pick<SnapshotHost, 'name' | 'ip_addresses'>,
+    excluded: readonly string[],
+  ) {
     this.all = all;
     this.own = all.filter(({ instance }) => instance !== undefined);
     const projects = this.own.map(({ at }) => projectAt(at)).filter((project) => project !== '');

@@ -1,4 +1,5 @@
 /** Decides whether the recorded result of a `snapshot` check still describes its system. */
+import { hash } from 'node:crypto';
 import type { Prerequisite } from '../../../contract/prerequisites.ts';
 import type { ReviseResult } from '../../checks/readiness/build-readiness-report.ts';
 import type { SnapshotCatalog } from '../store/catalog.ts';
@@ -29,6 +30,12 @@ export function stateOfSnapshots(
   };
 }
 
+/** Returns the evidence for a finding that adding or refreshing another system may resolve. */
+export function stateOfOthers(catalog: SnapshotCatalog): { other_snapshots: string } {
+  const ids = catalog.systems().map((system) => catalog.ids(system).at(-1));
+  return { other_snapshots: hash('sha256', ids.join()).slice(0, 16) };
+}
+
 /** Applies today's acceptances to the recorded comparison, so that accepting a difference needs no restore. */
 function withCurrentAcceptances(result: ProbeResult, journal: JournalReader, system: string): ProbeResult {
   const compared = ComparedEvidence.safeParse(result.evidence).data;
@@ -49,7 +56,10 @@ export function currentResultsIn(dataDir: string, journal: JournalReader): Revis
     const until = evidence['holds_until'];
     const hasLapsed = typeof until === 'string' && Date.parse(until) <= now;
     const mayBeFixed = evidence['is_fixed_by_refresh'] === true && evidence['confirmed_at'] !== confirmedAt;
-    const isCurrent = !hasLapsed && !mayBeFixed && evidence['snapshot'] === snapshot && evidence['drift'] === drift;
+    const mayBeProvided =
+      'other_snapshots' in evidence && evidence['other_snapshots'] !== stateOfOthers(store).other_snapshots;
+    const isCurrent =
+      !hasLapsed && !mayBeFixed && !mayBeProvided && evidence['snapshot'] === snapshot && evidence['drift'] === drift;
     if (isCurrent && result.outcome === 'fail') return result;
     const corruption = snapshot === null ? [] : findKnownCorruption(store, system, snapshot, prerequisite);
     if (corruption.length > 0) return summarize(corruption.map((text) => needsRefresh('fail', text)));

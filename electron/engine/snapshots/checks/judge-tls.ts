@@ -25,14 +25,14 @@ const NOT_NEEDED = 'If TLS ends elsewhere, give the reason under not_needed.tls 
 type Stored = SnapshotCertificate & { leaf: X509Certificate; all: X509Certificate[]; names: string[] };
 type Subject = Pick<Snapshot, 'runtime' | 'certificates' | 'workloads' | 'data' | 'database_servers'>;
 
-interface Request {
+export interface TlsRequest {
   snapshot: Subject;
   targets: readonly RestoredTarget[];
   now: number;
 }
 
 /** @param requested The host names of the health check. Without any, every certificate that has a private key counts. */
-export async function judgeTls(request: Request, requested: readonly string[]): Promise<Finding[]> {
+export async function judgeTls(request: TlsRequest, requested: readonly string[]): Promise<Finding[]> {
   const stored = await readStored(request.snapshot);
   const servers = stored.filter((one) => isForServers(one.leaf) && one.names.length > 0);
   const own = servers.filter((one) => one.key_path !== null && !isInternal(one, request.snapshot));
@@ -126,7 +126,7 @@ async function judgeLatest(
   candidates: readonly Stored[],
   name: string,
   stored: readonly Stored[],
-  request: Request,
+  request: TlsRequest,
 ): Promise<Finding> {
   const withKey = candidates.filter(({ key_path }) => key_path !== null);
   const usable = withKey.length > 0 ? withKey : candidates;
@@ -142,7 +142,7 @@ async function judgeCertificate(
   { leaf, all, path, key_path: keyPath, key_matches: keyMatches, in_data: inData }: Stored,
   name: string,
   stored: readonly Stored[],
-  { snapshot, targets, now }: Request,
+  { snapshot, targets, now }: TlsRequest,
 ): Promise<Finding> {
   const what = `The certificate for ${name}`;
   const validity = validityOf(leaf, now);

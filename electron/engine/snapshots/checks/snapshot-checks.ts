@@ -1,19 +1,24 @@
 /** Runs the `snapshot` checks. An instance restores each backup once, so it must not outlive a round of checks or a night. */
 import type { ProbeOf } from '../../../contract/check.ts';
+import { needsOf } from '../../../contract/links.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { SNAPSHOT_KEY, type Snapshot } from '../../../contract/snapshot.ts';
 import type { MasterKey } from '../../../contract/system.ts';
 import { isDatabaseId } from '../../../contract/databases.ts';
+import { listSome } from '../../backups/contents/list-some.ts';
 import { verdictFromError } from '../../backups/core/finding-of.ts';
 import type { ProbeContext, SnapshotProber } from '../../checks/readiness/probe.ts';
 import { runBackupProbe } from '../../checks/readiness/run-probe.ts';
 import { engineOfKind, engineOf } from '../../databases/registry.ts';
+import type { SystemLinks } from '../links/link-systems.ts';
+import { findProxySnapshots, linkStoredSystems } from '../links/stored-links.ts';
 import { SnapshotStore } from '../store/store.ts';
 import { CheckNotes } from './check-notes.ts';
-import { stateOfSnapshots } from './current-results.ts';
+import { stateOfOthers, stateOfSnapshots } from './current-results.ts';
 import { BackupSamples, partsRestoredFrom } from './data/backup-samples.ts';
 import { type DataHost, findFittingSnapshot, openSnapshot } from './data/judge-data.ts';
+import { sampleSharedDatabases } from './data/shared-databases.ts';
 import { verifyRestoredData } from './data/verify-restored.ts';
 import { failed, type Finding, needsRefresh, notChecked, notNeeded, passed, summarize } from './finding.ts';
 import { judgeConfig } from './judge-config.ts';
@@ -21,9 +26,10 @@ import { judgeContents, type Restore } from './judge-contents.ts';
 import { judgeCoverage, judgeUnread } from './judge-coverage.ts';
 import { judgeFreshness } from './judge-freshness.ts';
 import { judgeImages, judgeToolImage } from './judge-images.ts';
+import { judgeAuthorities, judgeProxiedTls, proxiedTlsNames, whyWithoutTls } from './judge-proxied-tls.ts';
 import { judgeServerRestores } from './judge-server-restores.ts';
 import { judgeUndeclared } from './judge-undeclared.ts';
-import { judgeTls, mayTerminateTls } from './judge-tls.ts';
+import { judgeTls, mayTerminateTls, type TlsRequest } from './judge-tls.ts';
 import { judgeLockedKeys, rememberKeys } from './locked-keys.ts';
 import { pathsRestoredBy, scopeOf } from '../../backups/core/restore-scope.ts';
 import { BackupComparer, type ComparedBackups, type Observer } from './comparison/backup-comparer.ts';
@@ -37,7 +43,7 @@ import { BaselineStore } from '../../baselines/store.ts';
 
 type OfSystem = Pick<Runbook, 'system'>;
 type SnapshotProbe = ProbeOf<'snapshot'>;
-type CheckHost = DataHost & { compared: ComparedBackups | null };
+type CheckHost = DataHost & { compared: ComparedBackups | null; links: Pick<SystemLinks, 'covered' | 'unmet'> };
 
 export class SnapshotChecks implements SnapshotProber {
   readonly #store: SnapshotStore;
@@ -114,7 +120,9 @@ export class SnapshotChecks implements SnapshotProber {
     const state = stateOfSnapshots(store, system, prerequisite);
     const snapshot = store.latest(system);
     const compared = prerequisite === 'backups' ? await this.#compareBackups(probe, context, runbook) : null;
-    const judged = await this.#judge(probe, snapshot, { ...host, compared }).then(summarize, (thrown: unknown) =>
+    const others = snapshot === null || needsOf(snapshot).length === 0 ? undefined : context.runbooks?.();
+    const links = (others && linkStoredSystems(store, [runbook, ...others]).get(system)) ?? { covered: [], unmet: [] };
+    const judged = await this.#judge(probe, snapshot, { ...host, compared, links }).then(summarize, (thrown: unknown) =>
       verdictFromError(thrown, context.signal),
     );
     const result = compared === null ? judged : withComparison(judged, compared.comparison);
@@ -133,11 +141,21 @@ export class SnapshotChecks implements SnapshotProber {
         severity === 'unknown' ? notChecked('not-read', text) : { outcome: severity, text },
       );
     const own = await this.#judgeContent(probe, snapshot, host);
+    const unmet = host.links.unmet
+      .filter((need) => need.prerequisite === prerequisite)
+      .map(({ outcome, text }) =>
+        outcome === 'fail' ? failed(text, stateOfOthers(this.#store)) : this.#notProvided(text),
+      );
     return [
+      ...unmet,
       ...gaps,
       ...own,
       ...judgeFreshness(snapshot, this.#store.history(system), prerequisite, host.context.clock.now()),
     ];
+  }
+
+  #notProvided(text: string): Finding {
+    return notChecked('not-read', text, stateOfOthers(this.#store));
   }
 
   async #judgeContent(probe: SnapshotProbe, snapshot: Snapshot, host: CheckHost): Promise<Finding[]> {
@@ -150,10 +168,13 @@ export class SnapshotChecks implements SnapshotProber {
         host.context,
       );
     };
+    const shared = host.links.covered.flatMap(({ need, text }) => (need.kind === 'database' ? text : []));
     switch (probe.prerequisite) {
       case 'backups':
+        if (shared.length > 0 && snapshot.data.length + targets.length === 0) return shared.map(notNeeded);
         return [
           judgeCoverage(snapshot, targets, probe.excluded ?? []),
+          ...shared.map((text) => passed(text)),
           ...judgeUnread(snapshot, targets),
           ...judgeSharedSources(probe.restores ?? []),
           ...(host.compared?.problems ?? []),
@@ -164,14 +185,35 @@ export class SnapshotChecks implements SnapshotProber {
       case 'keys':
         return this.#judgeKeys(probe, snapshot, host);
       case 'tls':
-        if (probe.without_tls === true && !(await this.#hasSignOfTls(snapshot)))
-          return [notNeeded(`${NO_TLS_ON_SERVER}.`)];
-        return judgeTls({ snapshot, targets, now: host.context.clock.now() }, probe.names ?? []);
+        return this.#judgeTls(probe, snapshot, { snapshot, targets, now: host.context.clock.now() });
       case 'images':
         return this.#judgeImages(probe, snapshot, host);
       case 'config':
         return judgeConfig(this.#store, snapshot);
     }
+  }
+
+  async #judgeTls(
+    { names = [], without_tls }: SnapshotProbe,
+    snapshot: Snapshot,
+    request: TlsRequest,
+  ): Promise<Finding[]> {
+    const routed = proxiedTlsNames(snapshot);
+    const proxies = findProxySnapshots(this.#store, snapshot);
+    if (routed.length > 0 && proxies.length === 0)
+      return [
+        this.#notProvided(
+          `The certificate for ${listSome(routed)} belongs to a proxy that no system protects. Add the proxy as a system.`,
+        ),
+      ];
+    if (routed.length > 0 || (names.length > 0 && proxies.length > 0 && without_tls !== true))
+      return judgeProxiedTls(request, [...new Set([...names, ...routed])], proxies);
+    const measured = names.length === 0 ? whyWithoutTls(snapshot) : null;
+    const reason = without_tls === true ? `${NO_TLS_ON_SERVER}.` : measured;
+    if (reason !== null && !(await this.#hasSignOfTls(snapshot))) return [notNeeded(reason)];
+    const authorities = judgeAuthorities(snapshot, request.targets);
+    if (authorities.length > 0 && snapshot.certificates.length === 0) return authorities;
+    return [...authorities, ...(await judgeTls(request, names))];
   }
 
   /** A certificate that is built into an image only shows in the baseline. */
@@ -180,7 +222,7 @@ export class SnapshotChecks implements SnapshotProber {
     return sites.some(({ certificate }) => certificate !== null) || mayTerminateTls(snapshot);
   }
 
-  async #judgeKeys(probe: SnapshotProbe, latest: Snapshot, host: DataHost): Promise<Finding[]> {
+  async #judgeKeys(probe: SnapshotProbe, latest: Snapshot, host: CheckHost): Promise<Finding[]> {
     const { context, notes, masterKey } = host;
     if (context.secrets.get(SNAPSHOT_KEY) === null) {
       const corrupt = this.#store.verifySealed(latest);
@@ -194,16 +236,22 @@ export class SnapshotChecks implements SnapshotProber {
     return findings;
   }
 
-  async #judgeSecrets(probe: SnapshotProbe, latest: Snapshot, host: DataHost): Promise<Finding[]> {
+  async #judgeSecrets(probe: SnapshotProbe, latest: Snapshot, host: CheckHost): Promise<Finding[]> {
     // Only SQL can search a database for encrypted values.
     const restores = probe.restores?.filter(
       ({ into: { kind } }) => !isDatabaseId(kind) || engineOf(kind).sql !== undefined,
     );
     const data = await this.#samples.collect({ ...probe, restores }, host.masterKey, host.context);
+    const shared = await sampleSharedDatabases(latest.system, host.links.covered, this.#samples, host);
+    data.problems.push(...shared.problems);
+    if (data.times.length === 0) data.times.push(...shared.times);
+    if (host.links.unmet.some(({ need }) => need.kind === 'database'))
+      data.problems.push(this.#notProvided('No decryption was tested in the database that no system protects.'));
     let inData: Promise<string[]> | undefined;
     const searching = {
       ...host,
       hasAllData: data.problems.length === 0,
+      sharedDatabases: shared.databases,
       findKeysInData: () => (inData ??= findKeysInData(probe, host.context)),
     };
     const { snapshot, keys } = await findFittingSnapshot(latest, data, searching);

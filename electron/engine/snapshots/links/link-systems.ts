@@ -1,6 +1,6 @@
 /** Matches what each system needs with the other systems. No side effects. */
 
-import { Need, needsOf, portOfUrl, proxiedUrlsOf } from '../../../contract/links.ts';
+import { Need, needsOf, proxiedUrlsOf } from '../../../contract/links.ts';
 import { dependsOnAll, type Dependencies } from '../../../contract/recovery-order.ts';
 import type { SnapshotCertificate } from '../../../contract/snapshot.ts';
 import {
@@ -11,6 +11,7 @@ import {
   exclusionOf,
 } from './describe-need.ts';
 import { isProvidedBy, type Provider } from './provides.ts';
+import { portOfUrl } from './proxy-ports.ts';
 
 export interface LinkedSystem {
   system: string;
@@ -41,6 +42,8 @@ export interface SystemLinks {
   certificates: SnapshotCertificate[];
   covered: { need: Need; system: string; text: string }[];
   unmet: UnmetNeed[];
+  /** False if its needs were not looked for, as in a snapshot of an earlier release. */
+  is_read: boolean;
 }
 
 interface Match {
@@ -82,6 +85,7 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
         depends_on: [...(graph.get(system) ?? [])],
         addresses: proxiedUrlsOf(deployment).map(({ url }) => url),
         certificates: proxies.flatMap((proxy) => proxy.deployment.certificates),
+        is_read: deployment.links !== undefined,
         covered: own.flatMap(toCovered),
         unmet: own.flatMap((match) => findUnmet(match) ?? []),
       };

@@ -1,9 +1,9 @@
 /** Requests pages from the system on its own host or at its Ingress, so that DNS does not matter. */
 import { tmpdir } from 'node:os';
-import { findProxyPort, portOfUrl } from '../../../contract/links.ts';
 import type { Deployment, KubernetesNamespace } from '../../../contract/snapshot.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
 import { runQuietly } from '../../base/tool/run-quietly.ts';
+import { findProxyPort, portOfUrl } from '../links/proxy-ports.ts';
 import type { HostAccess } from './host-access.ts';
 import { ProductionHost } from './production-host.ts';
 import { PAGE_BYTES, PAGE_OPTIONS, PAGE_REQUEST } from './script/page-request.ts';

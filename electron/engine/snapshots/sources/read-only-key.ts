@@ -91,7 +91,10 @@ async function findScope({ read, scope }: KeyRequest, access: HostAccess): Promi
     .map((path) => (/\/archive\/[^/]+\/\w+\d+\.pem$/u.test(path) ? posix.dirname(path) : path));
   const distinct = [...new Set(paths)].sort();
   const pages = [...asked(['site']), ...proxiedUrlsOf(deployment).map(({ url }) => proxyPageOf(new URL(url)))];
-  const routing = [...asked(['proxy_files', 'proxy_variable', 'host_addresses']), ...pages.filter((page) => page.startsWith(':'))];
+  const routing = [
+    ...asked(['proxy_files', 'proxy_variable', 'host_addresses']),
+    ...pages.filter((page) => page.startsWith(':')),
+  ];
   return {
     paths: distinct.filter((path) => !distinct.some((other) => other !== path && isInside(path, other))),
     images: [...new Set(own.images)].sort(),

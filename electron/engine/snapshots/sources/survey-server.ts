@@ -3,6 +3,7 @@ import type { TlsSurvey } from '../../../contract/add-system.ts';
 import { type Deployment, TLS_PORTS } from '../../../contract/snapshot.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { proxiedTlsNames, whyWithoutTls } from '../checks/judge-proxied-tls.ts';
 import { mayTerminateTls } from '../checks/judge-tls.ts';
 import type { Reading } from '../store/source.ts';
 import type { HostAccess } from './host-access.ts';
@@ -82,6 +83,7 @@ const LOOPBACK_OF_WILDCARD = new Map([
 const endpointOf = ({ address, port }: Listener): string => `${LOOPBACK_OF_WILDCARD.get(address) ?? address}:${port}`;
 
 async function surveyTls(host: ProductionHost, deployment: Deployment): Promise<TlsSurvey> {
+  if (proxiedTlsNames(deployment).length > 0) return { ends: 'at-proxy', listeners: [] };
   if (await mayTerminateTls(deployment)) return { ends: 'in-system', listeners: [] };
   const [engine = ''] = runtimeFacts(deployment).containerLookup ?? [];
   const listing = await host.ask('listeners', [engine]);
@@ -92,11 +94,13 @@ async function surveyTls(host: ProductionHost, deployment: Deployment): Promise<
   const listeners = all.filter((listener) => answers(listener, 'tls')).map(({ port, owner }) => ({ port, owner }));
   const ownPorts = deployment.workloads.flatMap(({ ports }) => ports.map(({ port }) => port));
   if (listeners.some(({ port }) => ownPorts.includes(port))) return { ends: 'in-system', listeners };
-  if (listeners.length > 0) return { ends: 'on-server', listeners };
+  const isUnused = whyWithoutTls(deployment) !== null;
+  if (listeners.length > 0) return { ends: isUnused ? 'for-others' : 'on-server', listeners };
   // A proxy may drop a handshake for an unknown name, so silence on a port for HTTPS proves nothing.
   const isPlain = (listener: Listener): boolean =>
     answers(listener, 'plain') || (answers(listener, 'silent') && !TLS_PORTS.includes(listener.port));
-  return { ends: all.every(isPlain) ? 'nowhere' : 'unknown', listeners };
+  if (all.every(isPlain)) return { ends: 'nowhere', listeners };
+  return { ends: isUnused ? 'for-others' : 'unknown', listeners };
 }
 
 async function dateSecrets(host: ProductionHost, { files, values }: Reading): Promise<ServerSurvey['secrets']> {

@@ -36,7 +36,10 @@ const countEmpty = ({ database_servers: servers }: ProductionState): number =>
   servers.flatMap(({ databases }) => databases).filter((database) => database.is_empty === true).length;
 
 /** Connections open and close, so one that is missing from the reading is no news. */
-function hasOtherLinks({ links: now = NO_LINKS }: ProductionState, { links: old = NO_LINKS }: ProductionState): boolean {
+function hasOtherLinks(
+  { links: now = NO_LINKS }: ProductionState,
+  { links: old = NO_LINKS }: ProductionState,
+): boolean {
   const connected = old.needs.flatMap(({ name, found_by: foundBy }) => (foundBy === 'connection' ? name : []));
   const isSteady = ({ name, found_by: foundBy }: Need): boolean =>
     !connected.includes(name) || !['connection', 'network'].includes(foundBy);
@@ -47,7 +50,7 @@ function hasOtherLinks({ links: now = NO_LINKS }: ProductionState, { links: old 
 /** Without a change, a reading still replaces a snapshot if it adds settings, has other gaps, or cannot confirm an empty database. */
 export function supersedes(reading: ProductionState, snapshot: ProductionState): boolean {
   if (hasOtherLinks(reading, snapshot)) return true;
-const addsSettings = reading.database_settings?.some(({ server }) => !hasSettingsOf(snapshot, server)) === true;
+  const addsSettings = reading.database_settings?.some(({ server }) => !hasSettingsOf(snapshot, server)) === true;
   const hasOtherGaps = JSON.stringify(reading.gaps) !== JSON.stringify(snapshot.gaps);
   return addsSettings || hasOtherGaps || countEmpty(reading) < countEmpty(snapshot);
 }

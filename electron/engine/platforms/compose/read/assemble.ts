@@ -130,7 +130,7 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
         compareCodeUnits(a.id, b.id),
       ),
       database_servers: databases.map(({ server }) => server),
-links: findOutsideDatabases(files, services, isExcluded),
+      links: findOutsideDatabases(files, services, isExcluded),
       gaps: sortGaps([...gaps, ...config.gaps, ...tls.gaps, ...data.flatMap((one) => one.gaps)]),
     },
     files: collected,

@@ -21,7 +21,9 @@ export function findOutsideDatabases(
   services: readonly RoledService[],
   isExcluded: (id: string) => boolean,
 ): Links {
-  const connections = listOutsideConnections(project, services).filter(({ variable }) => !isExcluded(`database:${variable}`));
+  const connections = listOutsideConnections(project, services).filter(
+    ({ variable }) => !isExcluded(`database:${variable}`),
+  );
   const needs = services.flatMap(({ name, environment }) =>
     connections.filter(({ service }) => service === name).map(({ variable }) => outsideDatabase(environment, variable)),
   );

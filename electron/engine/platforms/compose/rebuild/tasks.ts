@@ -141,7 +141,7 @@ export const COMPOSE: HostPlatform = {
     'compose-preparers': async (context) => ({ captures: { compose_preparers: listPreparers(context).join(' ') } }),
     'compose-up': up,
     'compose-remaining': startRemaining,
-'compose-upstreams': resolveUpstreams,
+    'compose-upstreams': resolveUpstreams,
     'compose-running': verifyRunning,
   },
   inspection: inspectEngine,

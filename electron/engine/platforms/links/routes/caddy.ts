@@ -1,7 +1,20 @@
 /** Reads the routes of Caddy from its Caddyfile. */
 
 import { posix } from 'node:path';
-import { argsOf, CONFIG_LIMITS, findFirstFile, named, parseUpstream, type Directive, type ProxyFile, type ProxyReader, type Route, type Routing, type Upstream } from './route.ts';
+import { withinLimits } from '../merge-needs.ts';
+import {
+  argsOf,
+  CONFIG_LIMITS,
+  findFirstFile,
+  named,
+  parseUpstream,
+  type Directive,
+  type ProxyFile,
+  type ProxyReader,
+  type Route,
+  type Routing,
+  type Upstream,
+} from './route.ts';
 
 const TOKEN = /#.*|"((?:[^"\\]|\\[^]){0,8000})"|`([^`]{0,8000})`|\n|\S+/gu;
 const VARIABLE = /\{\$(\w{1,100})(?::([^}]{0,300}))?\}/gu;
@@ -60,7 +73,10 @@ class Expansion {
       else if (name === 'import') {
         const imported = await this.#load(args[0] ?? '', directive.file);
         expanded.push(await this.expand(imported, args.slice(1), isTop, depth + 1));
-      } else expanded.push([{ ...directive, name, args, block: await this.expand(directive.block, given, false, depth + 1) }]);
+      } else
+        expanded.push([
+          { ...directive, name, args, block: await this.expand(directive.block, given, false, depth + 1) },
+        ]);
     }
     return expanded.flat();
   }
@@ -77,7 +93,9 @@ class Expansion {
     const line = words
       .join(' ')
       .slice(0, 4_000)
-      .replace(/\{args[.[](\d+|:)\]?\}/gu, (_, index: string) => (index === ':' ? given.join(' ') : (given[Number(index)] ?? '')))
+      .replace(/\{args[.[](\d+|:)\]?\}/gu, (_, index: string) =>
+        index === ':' ? given.join(' ') : (given[Number(index)] ?? ''),
+      )
       .slice(0, 4_000);
     const values = new Map<string, string>();
     for (const [whole, name = '', fallback] of line.matchAll(VARIABLE))
@@ -100,15 +118,20 @@ export async function readCaddy(reader: ProxyReader): Promise<Routing> {
     const tls = argsOf(block, 'tls');
     const isPrivate = tls.includes('internal') || named(options, 'local_certs').length > 0;
     for (const address of [name, ...args].filter((word) => word !== '')) {
-      const site = { ...parseSiteAddress(address, options, tls.length > 0), files: [file, ...tls.filter((arg) => arg.startsWith('/'))] };
+      const site = {
+        ...parseSiteAddress(address, options, tls.length > 0),
+        files: [file, ...tls.filter((arg) => arg.startsWith('/'))],
+      };
       if (tls.length < 2) privateNames.push(...site.names.filter((host) => isPrivate || PRIVATE_NAME.test(host)));
       routing.routes.push(site);
       addHandlers(routing, site, block, []);
     }
   }
-  const root = privateNames.length === 0 ? undefined : await findFirstFile(reader, ROOT_CERTIFICATES);
+  const ownRoot = ['pki', 'ca', 'root'].reduce((outer, name) => named(outer, name).flatMap(({ block }) => block), options);
+const roots = [...argsOf(ownRoot, 'cert').map((file) => posix.resolve(reader.folder, file)), ...ROOT_CERTIFICATES];
+const root = privateNames.length === 0 ? undefined : await findFirstFile(reader, roots);
   const [chain] = /-----BEGIN CERTIFICATE-----[^-]{1,8000}-----END CERTIFICATE-----/u.exec(root?.text ?? '') ?? [];
-  if (root !== undefined && chain !== undefined) routing.authority = { chain, path: root.path, names: privateNames };
+  if (root !== undefined && chain !== undefined) routing.authority = { chain, path: root.path, names: withinLimits(privateNames) };
   return routing;
 }
 
@@ -124,7 +147,8 @@ function parseSiteAddress(address: string, options: readonly Directive[], hasTls
   const [plain = '80'] = argsOf(options, 'http_port');
   const [secure = '443'] = argsOf(options, 'https_port');
   const port = stated ?? (scheme === 'http' ? plain : secure);
-  const isTls = scheme === undefined ? port !== plain && (host !== '' || port === secure || hasTlsSettings) : scheme === 'https';
+  const isTls =
+    scheme === undefined ? port !== plain && (host !== '' || port === secure || hasTlsSettings) : scheme === 'https';
   const listeners = [{ port: Number(port), isTls }];
   return { names: host === '' ? [] : [host], path: '/', listeners, upstreams: [], guards: [], files: [] };
 }
@@ -141,7 +165,12 @@ function withMatcher(route: Route, matcher: string, matchers: readonly Directive
   return { ...route, names: hosts.length > 0 ? hosts : route.names, path: isPlain ? path : null };
 }
 
-function addHandlers(routing: Routing, outer: Route, block: readonly Directive[], inherited: readonly Directive[]): void {
+function addHandlers(
+  routing: Routing,
+  outer: Route,
+  block: readonly Directive[],
+  inherited: readonly Directive[],
+): void {
   const upstreamsOf = ({ args, block: settings }: Directive): Upstream[] => {
     const parsed = [...args.filter((arg) => !/^[@/*]/u.test(arg)), ...argsOf(settings, 'to')].map(parseUpstream);
     if (parsed.length === 0 || parsed.includes(null)) routing.isComplete = false;
@@ -151,8 +180,10 @@ function addHandlers(routing: Routing, outer: Route, block: readonly Directive[]
   const guards = [...outer.guards, ...named(block, 'forward_auth').flatMap(upstreamsOf)];
   for (const directive of block) {
     const route = withMatcher({ ...outer, guards }, directive.args[0] ?? '', matchers);
-    if (['handle', 'handle_path', 'route'].includes(directive.name)) addHandlers(routing, route, directive.block, matchers);
-    if (['reverse_proxy', 'php_fastcgi'].includes(directive.name)) routing.routes.push({ ...route, upstreams: upstreamsOf(directive) });
+    if (['handle', 'handle_path', 'route'].includes(directive.name))
+      addHandlers(routing, route, directive.block, matchers);
+    if (['reverse_proxy', 'php_fastcgi'].includes(directive.name))
+      routing.routes.push({ ...route, upstreams: upstreamsOf(directive) });
     if (directive.name === 'forward_auth') routing.routes.push(route);
   }
 }

@@ -1,11 +1,26 @@
 /** Reads the routes of nginx from its configuration files. */
 
 import { posix } from 'node:path';
-import { argsOf, CONFIG_LIMITS, findFirstFile, named, parseUpstream, type Directive, type ProxyFile, type ProxyReader, type Route, type Routing, type Upstream } from './route.ts';
+import {
+  argsOf,
+  CONFIG_LIMITS,
+  findFirstFile,
+  named,
+  parseUpstream,
+  type Directive,
+  type ProxyFile,
+  type ProxyReader,
+  type Route,
+  type Routing,
+  type Upstream,
+} from './route.ts';
 
-const MAIN_FILES = ['/etc/nginx', '/usr/local/openresty/nginx/conf', '/usr/local/nginx/conf', '/opt/bitnami/nginx/conf'].map(
-  (folder) => `${folder}/nginx.conf`,
-);
+const MAIN_FILES = [
+  '/etc/nginx',
+  '/usr/local/openresty/nginx/conf',
+  '/usr/local/nginx/conf',
+  '/opt/bitnami/nginx/conf',
+].map((folder) => `${folder}/nginx.conf`);
 const TOKEN = /#.*|"((?:[^"\\]|\\[^]){0,8000})"|'((?:[^'\\]|\\[^]){0,8000})'|[;{}]|(?:\$\{\w+\}|[^\s;{}]){1,8000}/gu;
 const PASS = /^(?:proxy|fastcgi|uwsgi|scgi|grpc)_pass$/u;
 
@@ -87,10 +102,15 @@ function listenersOf({ block }: Directive): Route['listeners'] {
 function upstreamsOf(context: Directive, scopes: readonly Directive[]): Upstream[] | null {
   const written = scopes.at(-1)?.block.find(({ name }) => PASS.test(name))?.args[0];
   if (written === undefined) return [];
-  const variables = new Map([['$scheme', 'http'], ['$request_uri', '/'], ['$uri', '/']]);
+  const variables = new Map([
+    ['$scheme', 'http'],
+    ['$request_uri', '/'],
+    ['$uri', '/'],
+  ]);
   const fill = (text: string): string =>
     text.replace(/\$\{?(\w+)\}?/gu, (whole, name: string) => variables.get(`$${name}`) ?? whole).slice(0, 1_000);
-  for (const { args } of scopes.flatMap(({ block }) => named(block, 'set'))) variables.set(args[0] ?? '', fill(args[1] ?? ''));
+  for (const { args } of scopes.flatMap(({ block }) => named(block, 'set')))
+    variables.set(args[0] ?? '', fill(args[1] ?? ''));
   const address = parseUpstream(fill(written));
   if (address === null) return null;
   const group = named(context.block, 'upstream').find(({ args }) => args[0]?.toLowerCase() === address.host);

@@ -22,7 +22,10 @@ export async function readRouting(host: ProductionHost, server: ServerMap, proxy
   const read = READERS.get(process?.name ?? '');
   if (process === undefined || read === undefined) return { routes: [], isComplete: false };
   const reader = await openReader(host, process, 'container' in proxy.at ? 'container' : 'host');
-  const routing = await read(reader, server.all.filter((other) => canReach(proxy, other)));
+  const routing = await read(
+    reader,
+    server.all.filter((other) => canReach(proxy, other)),
+  );
   return routing.routes.length > MAX_ROUTES ? { routes: [], isComplete: false } : routing;
 }
 
@@ -32,7 +35,11 @@ function parseOption(line: string): [string, string] {
   return [key.toLowerCase(), value];
 }
 
-async function openReader(host: ProductionHost, { pid, name }: Process, root: 'host' | 'container'): Promise<ProxyReader> {
+async function openReader(
+  host: ProductionHost,
+  { pid, name }: Process,
+  root: 'host' | 'container',
+): Promise<ProxyReader> {
   const { stdout } = await host.ask('proxy_options', [String(pid)]);
   const [folder = '', ...options] = stdout.toString().trim().split('\n');
   const answers = new Map<string, string | null>();

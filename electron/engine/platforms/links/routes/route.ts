@@ -1,6 +1,7 @@
 /** What the readers of all proxies return. */
 
-import { portOfUrl, type SharedProxy } from '../../../../contract/links.ts';
+import type { SharedProxy } from '../../../../contract/links.ts';
+import { portOfUrl } from '../../../snapshots/links/proxy-ports.ts';
 import type { Neighbour } from '../neighbours.ts';
 import type { Address } from '../server-map.ts';
 
@@ -58,7 +59,8 @@ export const CONFIG_LIMITS = { depth: 20, directives: 50_000 } as const;
 export const named = (block: readonly Directive[], name: string): Directive[] =>
   block.filter((directive) => directive.name === name);
 
-export const argsOf = (block: readonly Directive[], name: string): string[] => named(block, name).flatMap(({ args }) => args);
+export const argsOf = (block: readonly Directive[], name: string): string[] =>
+  named(block, name).flatMap(({ args }) => args);
 
 /** Returns null for an address that depends on the request. */
 export function parseUpstream(text: string): Address | null {

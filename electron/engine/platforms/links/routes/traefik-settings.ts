@@ -48,10 +48,13 @@ function flatten(value: unknown, path: readonly string[], depth = 0): Entry[] {
 function parseToml(text: string): Entry[] {
   const entries: Entry[] = [];
   let prefix = '';
-  const statement = /^[ \t]*(?:\[{1,2}([\w."-]+)\]|([\w.-]+)[ \t]*=[ \t]*(\[[^\]]{0,4000}\]|"(?:[^"\\\n]|\\.){0,4000}"|'[^'\n]*'|\S+))/gmu;
+  const statement =
+    /^[ \t]*(?:\[{1,2}([\w."-]+)\]|([\w.-]+)[ \t]*=[ \t]*(\[[^\]]{0,4000}\]|"(?:[^"\\\n]|\\.){0,4000}"|'[^'\n]*'|\S+))/gmu;
   for (const [, table, key = '', value = ''] of text.matchAll(statement)) {
     if (table === undefined) {
-      const strings = [...value.matchAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'/gu)].map(([, double, single]) => double ?? single);
+      const strings = [...value.matchAll(/"((?:[^"\\]|\\.)*)"|'([^']*)'/gu)].map(
+        ([, double, single]) => double ?? single,
+      );
       entries.push([prefix + key, strings.length === 0 ? value : strings.join(',')]);
     } else {
       prefix = `${table.replaceAll('"', '')}.`;

@@ -22,13 +22,17 @@ const withoutProvider = (name: string): string => name.replace(/@.*/u, '');
 export async function readTraefik(reader: ProxyReader, containers: readonly Neighbour[]): Promise<Routing> {
   const given = reader.options.get('configfile');
   const paths = [...(given === undefined ? [] : [given]), `/etc/traefik/traefik${EXTENSION}`, `traefik${EXTENSION}`];
-  const main = await findFirstFile(reader, paths.map((path) => posix.resolve(reader.folder, path)));
+  const main = await findFirstFile(
+    reader,
+    paths.map((path) => posix.resolve(reader.folder, path)),
+  );
   const config = (main && parseTraefikFile(main)) ?? new TraefikSettings(reader.options);
   const providers = config.names('providers');
   const files = await readFileProvider(reader, config);
   const labelled = providers.length === 0 || config.isEnabled('providers.docker') ? readLabels(config, containers) : [];
   const sources = [...labelled, ...files.filter((source) => source !== null)];
-  const isRead = providers.length > 0 && providers.every((name) => READ_PROVIDERS.includes(name)) && !files.includes(null);
+  const isRead =
+    providers.length > 0 && providers.every((name) => READ_PROVIDERS.includes(name)) && !files.includes(null);
   const routing: Routing = { routes: [], isComplete: isRead };
   for (const source of sources)
     for (const protocol of ['http', 'tcp'])
@@ -72,7 +76,12 @@ function readLabels(config: TraefikSettings, containers: readonly Neighbour[]): 
     });
 }
 
-function findUpstreams(own: Source, sources: readonly Source[], section: string, service: string | undefined): Upstream[] {
+function findUpstreams(
+  own: Source,
+  sources: readonly Source[],
+  section: string,
+  service: string | undefined,
+): Upstream[] {
   if (service?.endsWith('@internal') === true) return [];
   const keys = new Set(service === undefined ? [] : [`${section}.${withoutProvider(service)}`]);
   const found: Upstream[] = [];
@@ -81,7 +90,8 @@ function findUpstreams(own: Source, sources: readonly Source[], section: string,
     for (const { settings, container } of sources.filter((source) => source.settings.isEnabled(key))) {
       const servers = ['.url', '.address', ''].flatMap((field) => settings.list(`${key}.loadbalancer.servers${field}`));
       found.push(...(container === undefined ? servers.flatMap((url) => parseUpstream(url) ?? []) : [{ container }]));
-      for (const member of settings.list(`${key}.weighted.services.name`)) keys.add(`${section}.${withoutProvider(member)}`);
+      for (const member of settings.list(`${key}.weighted.services.name`))
+        keys.add(`${section}.${withoutProvider(member)}`);
     }
   return found.length === 0 && own.container !== undefined ? [{ container: own.container }] : found;
 }
@@ -94,11 +104,14 @@ function findGuards(sources: readonly Source[], middlewares: readonly string[]):
 }
 
 function parseRule(rule: string): Pick<Route, 'names' | 'path'> {
-  const matchers = [...rule.slice(0, 8_000).matchAll(/(?<![!\w])(\w+)\(([^)]*)\)/gu)].map(([, kind = '', args = '']) => ({
-    kind: kind.toLowerCase(),
-    values: args.split(/[\s,`"\\]+/u).filter((value) => value !== ''),
-  }));
-  const valuesOf = (...kinds: string[]): string[] => matchers.flatMap(({ kind, values }) => (kinds.includes(kind) ? values : []));
+  const matchers = [...rule.slice(0, 8_000).matchAll(/(?<![!\w])(\w+)\(([^)]*)\)/gu)].map(
+    ([, kind = '', args = '']) => ({
+      kind: kind.toLowerCase(),
+      values: args.split(/[\s,`"\\]+/u).filter((value) => value !== ''),
+    }),
+  );
+  const valuesOf = (...kinds: string[]): string[] =>
+    matchers.flatMap(({ kind, values }) => (kinds.includes(kind) ? values : []));
   const isPlain = matchers.length > 0 && matchers.every(({ kind }) => ['host', 'path', 'pathprefix'].includes(kind));
   return { names: valuesOf('host'), path: isPlain ? (valuesOf('path', 'pathprefix')[0] ?? '/') : null };
 }

@@ -127,7 +127,7 @@ async function readServices(
     ...services.flatMap((service) => gapsOfUnit(service, walk.environmentOf(service), names)),
     ...[walk.footprint, walk.config, tls, ...servers, ...inData].flatMap((one) => one.gaps),
     ...identified.filter((one) => 'severity' in one),
-    
+
   ];
   const units = services.map(({ name, isEnabled, package: owner, triggers }) => ({
     name,
@@ -151,14 +151,14 @@ async function readServices(
       data: [...servers.flatMap(({ data }) => data), ...folders],
       database_servers: servers.map(({ server }) => server),
       gaps: sortGaps(gaps),
-links: findExternalDatabases(variables, [facts.name, ...facts.ip_addresses], excluded),
+      links: findExternalDatabases(variables, [facts.name, ...facts.ip_addresses], excluded),
     },
     files,
     values: { ...values, database_accounts: Object.fromEntries(servers.map((one) => [one.server.id, one.accounts])) },
     started: await readStartTimes(host, services),
   };
   const withData = await withDatabaseFiles(withDataDirectories(reading), host);
-return { reading: await withLinks(host, withData, listUnitInstances, excluded), programs };
+  return { reading: await withLinks(host, withData, listUnitInstances, excluded), programs };
 }
 
 /** If a program's file was replaced while it runs, the running version is the one that fits the data. */

@@ -9,7 +9,7 @@ import { findIdentity } from '../../store/key.ts';
 import type { OpenedSnapshot } from '../../store/source.ts';
 import type { SnapshotStore } from '../../store/store.ts';
 import type { CheckNotes } from '../check-notes.ts';
-import { failed, type Finding, notChecked, rankOf } from '../finding.ts';
+import { failed, notChecked, passed, rankOf, type Finding } from '../finding.ts';
 import { judgeMasterKey } from '../master-key/judge-master-key.ts';
 import type { SampledData } from './backup-samples.ts';
 import { judgePasswords } from './judge-passwords.ts';
@@ -19,6 +19,7 @@ import { secretValues } from '../master-key/try-secrets.ts';
 import { describeKeyInData } from '../master-key/propose-master-key.ts';
 import { findDoubtfulSecrets } from '../master-key/secret-age.ts';
 import { findKeysInConfig } from '../master-key/stray-keys.ts';
+import { withoutLentDatabases } from './shared-databases.ts';
 
 export interface DataHost {
   store: SnapshotStore;
@@ -28,6 +29,8 @@ export interface DataHost {
   findKeysInData?: () => Promise<string[]>;
   /** True if every database of the system was sampled. */
   hasAllData?: boolean;
+  /** The system's databases on the servers of other systems. */
+  sharedDatabases?: readonly RestoredSample[];
 }
 
 export async function openSnapshot(
@@ -64,7 +67,8 @@ export async function judgeSecrets(
   const opened = await openSnapshot(snapshot, host);
   if ('outcome' in opened) return [opened];
   const secrets = secretValues(opened.values.secrets);
-  const encrypted = databases.map((database) => database.encrypted);
+  const own = withoutLentDatabases(snapshot, opened, databases, host);
+  const encrypted = [...own, ...(host.sharedDatabases ?? [])].map((database) => database.encrypted);
   const keyInData = describeKeyInData({ deployment: snapshot, ...opened });
   const doubtful = madeAt === undefined ? null : findDoubtfulSecrets(snapshot, opened, madeAt, host);
   const keySearches = [async () => findKeysInConfig(opened), async () => (await host.findKeysInData?.()) ?? []];
@@ -74,6 +78,7 @@ export async function judgeSecrets(
       { system: snapshot.system, secrets, encrypted, subject, keyInData, doubtful, isMeasured, keySearches },
       host,
     ),
+    ...(own.length < databases.length ? [passed('The databases of other systems are tested with their keys.')] : []),
     ...(await judgePasswords(snapshot, opened, databases)),
   ];
 }

@@ -55,7 +55,7 @@ export function findSiteHints(reading: Reading, healthUrl = ''): SiteHints {
   const checked = [URL.parse(healthUrl) ?? []].flat();
   const names = new Set([
     ...checked.map(({ hostname }) => hostname),
-...proxiedUrlsOf(reading.deployment).map(({ url }) => new URL(url).hostname),
+    ...proxiedUrlsOf(reading.deployment).map(({ url }) => new URL(url).hostname),
     ...configured.filter(isCertified),
     ...certified.filter((name) => !name.startsWith('*')),
     ...configured,
@@ -78,7 +78,7 @@ export function proposeOrigins(reading: Reading): string[] {
   const host = name.includes(':') ? `[${name}]` : name;
   const origins = rankWebPorts(deployment.workloads, ports).flatMap(
     (port) => URL.parse(`${isTls(port) ? 'https' : 'http'}://${host}:${port.port}`)?.origin ?? [],
-);
-const proxied = proxiedUrlsOf(deployment).map(({ url }) => new URL(url).origin);
-return [...new Set([...proxied, ...origins])];
+  );
+  const proxied = proxiedUrlsOf(deployment).map(({ url }) => new URL(url).origin);
+  return [...new Set([...proxied, ...origins])];
 }

@@ -47,9 +47,10 @@ async function read(services: Record<string, Running>, compose: string, programs
     baseDir: root,
   };
   const source = openSource(sourceFolder({ PATH: `${root}:/usr/bin:/bin` }), request);
-  const { gaps, data } = (await source.read(new AbortController().signal)).deployment;
+  const { gaps, data, links } = (await source.read(new AbortController().signal)).deployment;
   return {
-    data,
+data,
+links,
     gaps: gaps.map(({ prerequisite, severity, text }) => `${prerequisite} ${severity} ${text}`).join('\n'),
   };
 }
@@ -68,11 +69,11 @@ describe.runIf(process.platform === 'linux')('what a snapshot lacks', () => {
 
   it('reports a database on the host beside a cache in the project, and a writable /home', async () => {
     const mounts = [{ Type: 'bind', Source: '/home', Destination: '/files', RW: true }];
-    const { gaps } = await read(
+const { gaps, links } = await read(
       { web: { image: 'web', env: ['DB_HOST=localhost'], mounts }, cache: { image: 'redis' } },
       'services: { web: { image: web }, cache: { image: redis } }',
     );
-    expect(gaps).toMatch(/^backups unknown The variable DB_HOST/mu);
+    expect(links?.needs).toMatchObject([{ kind: 'database', settings: ['DB_HOST'] }]);
     expect(gaps).toMatch(/^backups unknown The service web can write to \/home/mu);
   });
 

@@ -188,7 +188,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
       },
       up('Start the services that are not paused', '{{compose_started}}'),
       startRemaining(site, upCommand),
-resolveUpstreams(site, engine),
+      resolveUpstreams(site, engine),
       {
         title: 'Verify the running containers',
         run: there(

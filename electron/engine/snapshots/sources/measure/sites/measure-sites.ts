@@ -1,13 +1,23 @@
 /** Finds the sites of production, or requests the same ones on a rebuilt host. */
-import { portOfUrl, proxiedUrlsOf } from '../../../../../contract/links.ts';
+import { proxiedUrlsOf } from '../../../../../contract/links.ts';
 import { isSameSite } from '../../../../baselines/sites/compare.ts';
 import { type MeasuredSite, type MeasuredSites, SITE_LIMITS } from '../../../../baselines/sites/measured.ts';
+import { portOfUrl } from '../../../links/proxy-ports.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import { hostAddressOf } from '../../site/site-address.ts';
 import { isTls, rankWebPorts } from '../../site/web-ports.ts';
 import { FIRST_EPHEMERAL } from '../../socket-address.ts';
 import type { Instance, Instances } from '../services/instance.ts';
-import { asUrlHost, portsInContainer, portsOnHost, proxiedSite, requestSite, unanswered, type SiteAddress, type SiteRequest } from './request-site.ts';
+import {
+  asUrlHost,
+  portsInContainer,
+  portsOnHost,
+  proxiedSite,
+  requestSite,
+  unanswered,
+  type SiteAddress,
+  type SiteRequest,
+} from './request-site.ts';
 
 type WebPort = ReturnType<typeof rankWebPorts>[number];
 
@@ -27,7 +37,9 @@ export async function measureSites(
   if ('unmeasured' in instances) return wanted.map((site) => ({ ...unanswered(site), ...instances }));
   if (request.site !== 'production')
     return Promise.all(wanted.map((site) => requestSite(host, request, instances, site)));
-  const routed = await Promise.all(listRoutedSites(request, instances).map((site) => requestSite(host, request, instances, site)));
+  const routed = await Promise.all(
+    listRoutedSites(request, instances).map((site) => requestSite(host, request, instances, site)),
+  );
   // A login page of the proxy can hide the application, so its own ports are measured too.
   const published = await discoverSites(host, request, instances, true);
   const inner = published.some(({ page }) => page !== null) ? [] : await discoverSites(host, request, instances, false);
@@ -56,7 +68,9 @@ function listWebPorts(
   const workloads = deployment.workloads.flatMap((workload) => {
     const instance = instances.find(({ status }) => status.name === workload.name && status.state === 'running');
     // The other pages of a shared proxy belong to the systems behind it, which are rebuilt later.
-    const isShared = deployment.links?.proxies.some((proxy) => proxy.workload === workload.name && proxy.own_urls !== null);
+    const isShared = deployment.links?.proxies.some(
+      (proxy) => proxy.workload === workload.name && proxy.own_urls !== null,
+    );
     if (instance === undefined || isShared === true) return [];
     const server = deployment.database_servers.find(({ id }) => id === workload.name);
     const isFixed = (port: number): boolean =>

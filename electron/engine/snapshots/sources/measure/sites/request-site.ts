@@ -1,7 +1,8 @@
 /** Requests one site on its own host. The address always comes from that host, never from a baseline or a redirect. */
 import { isIP } from 'node:net';
-import { portOfUrl, type ProxiedUrl } from '../../../../../contract/links.ts';
+import type { ProxiedUrl } from '../../../../../contract/links.ts';
 import type { MeasuredSite } from '../../../../baselines/sites/measured.ts';
+import { portOfUrl } from '../../../links/proxy-ports.ts';
 import { readHostFacts } from '../../host-facts.ts';
 import type { ProductionHost } from '../../production-host.ts';
 import { isLoopback, type SocketAddress } from '../../socket-address.ts';
@@ -9,7 +10,10 @@ import type { MeasureRequest } from '../request.ts';
 import { type Instance, OUTDATED_SCRIPT } from '../services/instance.ts';
 import { commonPart, parseCertificate, parsePage } from './parse-page.ts';
 
-export type SiteAddress = Pick<MeasuredSite, 'url' | 'service' | 'inner_port' | 'is_published' | 'proxy_address' | 'aliases'>;
+export type SiteAddress = Pick<
+  MeasuredSite,
+  'url' | 'service' | 'inner_port' | 'is_published' | 'proxy_address' | 'aliases'
+>;
 
 export type SiteRequest = Omit<MeasureRequest, 'settings' | 'signal'>;
 
@@ -70,8 +74,25 @@ function listOwnOrigins(names: readonly string[], url: URL, instances: readonly 
   ]);
 }
 
-export function unanswered({ url, service, inner_port, is_published, proxy_address, aliases }: SiteAddress): MeasuredSite {
-  return { url, service, inner_port, is_published, proxy_address, aliases, endpoint: null, page: null, certificate: null };
+export function unanswered({
+  url,
+  service,
+  inner_port,
+  is_published,
+  proxy_address,
+  aliases,
+}: SiteAddress): MeasuredSite {
+  return {
+    url,
+    service,
+    inner_port,
+    is_published,
+    proxy_address,
+    aliases,
+    endpoint: null,
+    page: null,
+    certificate: null,
+  };
 }
 
 export function proxiedSite({ url, address, workload }: ProxiedUrl): SiteAddress {

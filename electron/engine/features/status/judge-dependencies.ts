@@ -1,0 +1,50 @@
+/** A system can only be recovered together with what it needs. No side effects. */
+
+import type { SystemRow } from '../../../contract/home.ts';
+import { systemName } from '../../../contract/wording.ts';
+import type { SystemLinks } from '../../snapshots/links/link-systems.ts';
+
+type Finding = Pick<SystemRow, 'verdict' | 'because' | 'fix'>;
+
+export type JudgedDependency = Pick<SystemRow, 'system' | 'verdict' | 'because'>;
+
+/** A reason under `not_needed` does not waive these, and neither does an override. */
+export function withUnmetNeeds(
+  prerequisites: SystemRow['prerequisites'],
+  unmet: SystemLinks['unmet'],
+): SystemRow['prerequisites'] {
+  const result = { ...prerequisites };
+  for (const { prerequisite, outcome, text } of unmet) {
+    const { state } = result[prerequisite];
+    if (state === 'failed' || (state === 'warning' && outcome === 'unknown')) continue;
+    result[prerequisite] = { state: outcome === 'fail' ? 'failed' : 'not-checked', summary: text };
+  }
+  return result;
+}
+
+function findingOf({ system, because }: JudgedDependency, verdict: Finding['verdict'], state: string): Finding {
+  // The dependency's own row has the fix.
+  return { verdict, because: `It depends on ${systemName(system)}, which ${state}. ${because}`, fix: null };
+}
+
+export function findFailedDependency(dependencies: readonly JudgedDependency[]): Finding | null {
+  const failed = dependencies.find(({ verdict }) => verdict === 'not-ready');
+  return failed === undefined ? null : findingOf(failed, 'not-ready', 'is not ready');
+}
+
+/** A dependency that only the system file names may have a manual runbook, which never becomes Ready. */
+export function findDoubtfulDependency(
+  dependencies: readonly JudgedDependency[],
+  covered: SystemLinks['covered'],
+): Finding | null {
+  for (const dependency of dependencies) {
+    const kinds = covered.flatMap(({ system, need }) => (system === dependency.system ? need.kind : []));
+    const { verdict } = dependency;
+    if (kinds.length === 0 || verdict === 'ready' || verdict === 'down') continue;
+    if (verdict === 'not-rehearsed') return findingOf(dependency, verdict, 'is not rehearsed');
+    if (verdict !== 'at-risk') return findingOf(dependency, 'not-checked', 'is not fully checked');
+    // A risk to the database is a risk to this system's data. A proxy's may concern another site.
+    if (kinds.includes('database')) return findingOf(dependency, verdict, 'is at risk');
+  }
+  return null;
+}

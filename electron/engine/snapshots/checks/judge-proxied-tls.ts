@@ -1,0 +1,66 @@
+/** Checks the certificates with which another system's proxy serves a system. */
+
+import { isIP } from 'node:net';
+import { proxiedUrlsOf } from '../../../contract/links.ts';
+import type { Deployment, Snapshot } from '../../../contract/snapshot.ts';
+import { systemName } from '../../../contract/wording.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { failed, notChecked, passed, type Finding } from './finding.ts';
+import { isRestored } from './judge-coverage.ts';
+import { judgeTls, type TlsRequest } from './judge-tls.ts';
+
+/** Returns why a system without a certificate needs none, or null if that is not known. */
+export function whyWithoutTls(deployment: Deployment): string | null {
+  const { workloads, links } = deployment;
+  if (links?.lacks_tls_route === true) return 'No proxy on the server serves this system over TLS.';
+  if (modelOf(deployment).site !== 'server' || workloads.length === 0 || proxiedUrlsOf(deployment).length > 0)
+    return null;
+  const hasNoSite = workloads.every(({ role }) => role === 'job' || (role === 'database' && links !== undefined));
+  return hasNoSite ? 'This system has no website.' : null;
+}
+
+export const proxiedTlsNames = (deployment: Deployment): string[] =>
+  proxiedUrlsOf(deployment).flatMap(({ url }) => (url.startsWith('https:') ? (URL.parse(url)?.hostname ?? []) : []));
+
+/** Whether the certificates come back is the proxy's own check. */
+export async function judgeProxiedTls(
+  request: TlsRequest,
+  names: readonly string[],
+  proxies: readonly Snapshot[],
+): Promise<Finding[]> {
+  const issuerOf = (name: string): Snapshot | undefined =>
+    proxies.find(({ links }) => links?.proxies.some(({ authority }) => authority?.names.includes(name)));
+  const issued = names.flatMap((name) => {
+    const issuer = issuerOf(name);
+    return issuer === undefined ? [] : passed(`${name}: issued by the local CA of ${systemName(issuer.system)}.`);
+  });
+  const others = names.filter((name) => issuerOf(name) === undefined);
+  if (others.length === 0) return issued;
+  const ofProxies = proxies.flatMap(({ certificates }) => certificates.map((stored) => ({ ...stored, in_data: null })));
+  const snapshot = { ...request.snapshot, certificates: [...request.snapshot.certificates, ...ofProxies] };
+  // A route for every name is requested as localhost.
+  const wanted = others.filter((name) => name !== 'localhost' && isIP(name) === 0);
+  return [...issued, ...(await judgeTls({ ...request, snapshot }, wanted))];
+}
+
+/** A proxy issues new certificates after a rebuild. Its clients only trust them if it has kept its root. */
+export function judgeAuthorities(snapshot: Snapshot, targets: TlsRequest['targets']): Finding[] {
+  return (snapshot.links?.proxies ?? []).flatMap(({ workload, authority }) => {
+    if (authority === undefined) return [];
+    const mounts = snapshot.workloads.find(({ name }) => name === workload)?.mounts ?? [];
+    const mount = mounts.findLast(({ target }) => authority.path.startsWith(`${target}/`));
+    const path = mount === undefined ? authority.path : mount.source + authority.path.slice(mount.target.length);
+    if (snapshot.files.some((file) => file.path === path))
+      return passed(`The local CA of ${workload} is in the snapshot.`);
+    const holder = snapshot.data.find(({ name }) => path.startsWith(`${name}/`));
+    if (holder === undefined)
+      return notChecked(
+        'no-proof',
+        `The local CA of ${workload} is not in a named volume or a folder. Mount one for ${authority.path}.`,
+      );
+    const where = `The local CA of ${workload} is in the ${holder.kind} ${holder.name}`;
+    return isRestored(snapshot, targets, holder)
+      ? passed(`${where}.`)
+      : failed(`${where}, which has no backup. Add a backup for it.`);
+  });
+}
