@@ -335,7 +335,7 @@ export const Deployment = z.object({
   data: many(DataItem),
   database_servers: many(DatabaseServer),
   gaps: many(SnapshotGap),
-  /** Missing in a cluster, and in the snapshots of earlier releases. */
+  /** Empty in a cluster, and missing in the snapshots of earlier releases. */
   links: Links.optional(),
 });
 export type Deployment = z.infer<typeof Deployment>;

@@ -84,7 +84,8 @@ function compareSite(
 }
 
 /** A server error in production still shows that its proxy was listening. */
-const isProxyDown = (production: MeasuredSite, found: MeasuredPage | null): boolean => production.proxy_address !== undefined && found === null;
+const isProxyDown = (production: MeasuredSite, found: MeasuredPage | null): boolean =>
+  production.proxy_address !== undefined && found === null;
 
 const isOfUnknownUpstream = ({ status }: MeasuredPage, service: string, { deployment }: Occasion): boolean =>
   GATEWAY_STATUSES.includes(status) && deployment.links?.unread_proxies.includes(service) === true;

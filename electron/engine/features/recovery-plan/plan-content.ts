@@ -3,7 +3,7 @@ import { isAbsolute } from 'node:path';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { describeError } from '../../../contract/errors.ts';
 import type { Keeper } from '../../../contract/paper-alone.ts';
-import { dependenciesOf } from '../../../contract/recovery-order.ts';
+import { dependenciesOf, type Dependencies } from '../../../contract/recovery-order.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
 import { SNAPSHOT_KEY } from '../../../contract/snapshot.ts';
@@ -12,6 +12,7 @@ import { systemName } from '../../../contract/wording.ts';
 import { readMountTable } from '../../base/files/mount-table.ts';
 import { readWhereabouts } from '../../audit-log/credentials/whereabouts.ts';
 import { keyFingerprint } from '../../audit-log/journal/hash-to-words.ts';
+import { dependenciesInUse } from '../../data-folder/open/system-dependencies.ts';
 import { ownRunbooksIn } from '../../runbooks/format/examples.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { type FilledRunbook, fillLastingValues } from '../status/filled-runbook.ts';
@@ -88,7 +89,7 @@ function toSecret(
   ];
 }
 
-type PlanStepSources = StepSources & Pick<LaptopStorage, 'folders'>;
+type PlanStepSources = StepSources & Pick<LaptopStorage, 'folders'> & { dependencies: Dependencies };
 
 const SCREENED = new WeakMap<PrintedSteps, { folders: string; screened: ScreenedSteps }>();
 
@@ -125,7 +126,7 @@ function planSystem(
     owner: [...new Set(runbooks.map(({ front }) => front.owner))].join(', '),
     source: definition?.snapshot === undefined ? null : sourceKindOf(definition.snapshot),
     site: siteOfSystem(runbooks),
-    dependsOn: [...new Set(definition?.depends_on)].sort(),
+    dependsOn: [...new Set(sources.dependencies.get(id))].sort(),
     objectives: runbooks.map(({ front: { targets } }) => ({
       rto_s: optionalSeconds(targets?.rto),
       rpo_s: optionalSeconds(targets?.rpo),
@@ -163,12 +164,13 @@ export function readPlanContent(folder: PlanSources, now: number, isMissingOnLap
   const suspicions = readSuspicions(folder);
   const laptop = { mounts: readMountTable(), folders: listLaptopFolders(dataDir, runbooks), isMissingOnLaptop };
   const isLost = (at: string): boolean => isAbsolute(at) && isOnLaptop({ at }, laptop);
+  const dependencies = dependenciesInUse(dataDir, runbooks);
   const systems = [...Map.groupBy(filled, ({ runbook }) => runbook.front.system)].map(([id, own]) =>
     planSystem(
       id,
       own,
       needs.find(({ system }) => system === id)?.needs ?? [],
-      { dataDir, journal, isLost, folders: laptop.folders, suspicions: suspicions.get(id) },
+      { dataDir, journal, isLost, dependencies, folders: laptop.folders, suspicions: suspicions.get(id) },
       now,
     ),
   );

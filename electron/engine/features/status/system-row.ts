@@ -185,14 +185,14 @@ function namesOf(
   system: string,
   inherited: Runbook['system'],
   runbooks: readonly Runbook[],
-links: SystemLinks | undefined,
+  links: SystemLinks | undefined,
 ): Pick<SystemRow, 'title' | 'source' | 'depends_on' | 'runbooks' | 'main_runbook'> {
   const settings = inherited?.definition.snapshot;
   const rebuilds = settings === undefined ? [] : runbooks.filter(isRebuild);
   return {
     title: inherited?.title ?? runbooks[0]?.front.title ?? system,
     source: settings === undefined ? null : sourceKindOf(settings),
-depends_on: links?.depends_on ?? [...new Set(inherited?.definition.depends_on)],
+    depends_on: links?.depends_on ?? [...new Set(inherited?.definition.depends_on)],
     runbooks: idsByTitle(runbooks),
     main_runbook: idsByTitle(rebuilds.length > 0 ? rebuilds : runbooks)[0] ?? '',
   };

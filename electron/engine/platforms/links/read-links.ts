@@ -3,6 +3,7 @@
 import { isIP } from 'node:net';
 import { needsOf, NO_LINKS, type Links, type Need } from '../../../contract/links.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
+import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { isExcludedNeed } from '../../snapshots/links/link-systems.ts';
 import { gap, sortGaps } from '../../snapshots/sources/gaps.ts';
 import type { Instances } from '../../snapshots/sources/measure/services/instance.ts';
@@ -44,9 +45,10 @@ export async function withLinks(
   const { deployment } = reading;
   if (deployment.host === null || !host.knows('neighbours')) return reading;
   const [listing, instances] = await Promise.all([host.ask('neighbours'), listInstances(host, deployment)]);
-  if (listing.status !== 0 || 'unmeasured' in instances)
-    return withDeployment(reading, { gaps: sortGaps([...deployment.gaps, NOT_LISTED]) });
+  const unlisted = withDeployment(reading, { gaps: sortGaps([...deployment.gaps, NOT_LISTED]) });
+  if (listing.status !== 0 || 'unmeasured' in instances) return unlisted;
   const server = new ServerMap(parseNeighbours(listing.stdout.toString(), instances), deployment.host, excluded);
+  if (modelOf(deployment).hasContainers && server.own.some(({ at }) => !('container' in at))) return unlisted;
   const hints = [...findSiteHints(reading).names, ...instances.flatMap(({ hostNames }) => hostNames)];
   const open: OpenProxy = async (proxy) =>
     new RoutedProxy(server, proxy, await readRouting(host, server, proxy), hints);

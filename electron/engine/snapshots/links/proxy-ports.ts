@@ -17,4 +17,3 @@ export function findProxyPort(
   const isProxied = route !== undefined || needsOf(deployment).some(({ ports }) => ports.includes(port));
   return isProxied ? { address: route?.address ?? '', port } : undefined;
 }
-

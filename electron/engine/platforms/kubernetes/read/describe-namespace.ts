@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { formatClusterAddress } from '../../../../contract/cluster-address.ts';
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../../contract/errors.ts';
+import { NO_LINKS } from '../../../../contract/links.ts';
 import type { KubernetesSettings } from '../../../../contract/system.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
@@ -126,6 +127,7 @@ export async function describeNamespace(
       certificates: tls.certificates,
       data: [...databases.data, ...claims].sort((a, b) => compareCodeUnits(a.id, b.id)),
       database_servers: servers,
+      links: NO_LINKS,
       gaps: sortGaps([
         ...describeRefused(refused),
         ...workloads.flatMap((one) => [

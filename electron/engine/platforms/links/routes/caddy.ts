@@ -127,11 +127,15 @@ export async function readCaddy(reader: ProxyReader): Promise<Routing> {
       addHandlers(routing, site, block, []);
     }
   }
-  const ownRoot = ['pki', 'ca', 'root'].reduce((outer, name) => named(outer, name).flatMap(({ block }) => block), options);
-const roots = [...argsOf(ownRoot, 'cert').map((file) => posix.resolve(reader.folder, file)), ...ROOT_CERTIFICATES];
-const root = privateNames.length === 0 ? undefined : await findFirstFile(reader, roots);
+  const ownRoot = ['pki', 'ca', 'root'].reduce(
+    (outer, name) => named(outer, name).flatMap(({ block }) => block),
+    options,
+  );
+  const roots = [...argsOf(ownRoot, 'cert').map((file) => posix.resolve(reader.folder, file)), ...ROOT_CERTIFICATES];
+  const root = privateNames.length === 0 ? undefined : await findFirstFile(reader, roots);
   const [chain] = /-----BEGIN CERTIFICATE-----[^-]{1,8000}-----END CERTIFICATE-----/u.exec(root?.text ?? '') ?? [];
-  if (root !== undefined && chain !== undefined) routing.authority = { chain, path: root.path, names: withinLimits(privateNames) };
+  if (root !== undefined && chain !== undefined)
+    routing.authority = { chain, path: root.path, names: withinLimits(privateNames) };
   return routing;
 }
 

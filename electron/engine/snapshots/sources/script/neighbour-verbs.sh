@@ -12,7 +12,7 @@ print_containers() {
   format=$format'{{range $k, $v := .Config.Labels}}label [{{json $k}},{{json $v}}]{{println}}{{end}}'
   wanted='com\.docker\.compose\.(project|service)|traefik\.(enable|[a-z]+\.routers\.[^"]*|[^"]*\.(server\.port|forwardauth\.address))'
   # shellcheck disable=SC2086 # The ids are a list.
-  "$1" container inspect --format "$format" $ids | grep -iE "^container |^label \\[\"($wanted)\""
+  "$1" container inspect --format "$format" $ids | grep -iE "^container |^label \\[\"($wanted)\"" || :
 }
 
 # Prints each listening address, with the id of every process that has it open.

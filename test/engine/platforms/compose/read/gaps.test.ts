@@ -49,8 +49,8 @@ async function read(services: Record<string, Running>, compose: string, programs
   const source = openSource(sourceFolder({ PATH: `${root}:/usr/bin:/bin` }), request);
   const { gaps, data, links } = (await source.read(new AbortController().signal)).deployment;
   return {
-data,
-links,
+    data,
+    links,
     gaps: gaps.map(({ prerequisite, severity, text }) => `${prerequisite} ${severity} ${text}`).join('\n'),
   };
 }
@@ -69,7 +69,7 @@ describe.runIf(process.platform === 'linux')('what a snapshot lacks', () => {
 
   it('reports a database on the host beside a cache in the project, and a writable /home', async () => {
     const mounts = [{ Type: 'bind', Source: '/home', Destination: '/files', RW: true }];
-const { gaps, links } = await read(
+    const { gaps, links } = await read(
       { web: { image: 'web', env: ['DB_HOST=localhost'], mounts }, cache: { image: 'redis' } },
       'services: { web: { image: web }, cache: { image: redis } }',
     );
