@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { createNeed } from '../../../../electron/contract/links.ts';
 import { Prerequisite } from '../../../../electron/contract/prerequisites.ts';
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
 import { describeCoverage, isWithinRto, type RunCoverage } from '../../../../electron/contract/recovery-time.ts';
@@ -72,6 +73,23 @@ function judge(checks: CheckResult[], runs: RunSummary[] = [], more: Partial<Ver
 }
 const states = (...args: Parameters<typeof judge>) =>
   Object.values(judge(...args).prerequisites).map(({ state }) => state);
+
+describe('a system that needs others', () => {
+  const need = createNeed({ kind: 'database', name: 'store', at: { unit: 'store' }, found_by: 'setting' });
+
+  it('is not ready while nothing protects them, whatever reasons are given', () => {
+    const unmet = [{ need, outcome: 'fail', prerequisite: 'config', text: 'It is lost.' } as const];
+    const facts = { links: { covered: [], unmet }, notNeeded: { tls: 'Elsewhere', config: 'Ansible' } };
+    expect(judge(five(), [run(1)], facts)).toMatchObject({ verdict: 'not-ready', because: 'It is lost.' });
+  });
+
+  it.each(['not-ready', 'at-risk', 'not-checked', 'ready'] as const)('is %s if its database is', (verdict) => {
+    const links = { covered: [{ need, system: 'store', text: '' }], unmet: [] };
+    expect(judge(five(), [run(1)], { links, dependencies: [{ system: 'store', verdict, because: '' }] }).verdict).toBe(
+      verdict,
+    );
+  });
+});
 
 describe('a prerequisite', () => {
   it.each<[string, Partial<CheckResult>, string, string]>([

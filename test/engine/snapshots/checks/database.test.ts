@@ -3,7 +3,11 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { createNeed } from '../../../../electron/contract/links.ts';
 import type { DatabaseServer } from '../../../../electron/contract/snapshot.ts';
+import type { ProbeContext } from '../../../../electron/engine/checks/readiness/probe.ts';
+import { findCoverageProbe } from '../../../../electron/engine/checks/readiness/related-checks.ts';
+import { linksWith } from '../../../../electron/engine/platforms/links/merge-needs.ts';
 import { SnapshotChecks } from '../../../../electron/engine/snapshots/checks/snapshot-checks.ts';
 import { probeOfRestoredData } from '../../../../electron/engine/runbooks/system-file/snapshot-checks.ts';
 import { ResolvedTargets } from '../../../../electron/engine/runbooks/system-file/resolved-targets.ts';
@@ -11,7 +15,7 @@ import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
 import { type Source, startSource } from '../../../support/postgres.ts';
 import { makeBench } from '../../../support/probe.ts';
 import { sealedSample } from '../../../support/secret-traces.ts';
-import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleImage, sampleReading } from '../../../support/snapshots.ts';
+import { SAMPLE_APP_KEY, SAMPLE_KEY, sampleImage, sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
 import { backupComparisonOf } from '../../../../electron/contract/backup-comparison.ts';
 import type { MeasuredDatabases } from '../../../../electron/engine/baselines/databases/measured.ts';
 import { NOTHING_MEASURED } from '../../../../electron/engine/baselines/measurement.ts';
@@ -81,6 +85,43 @@ async function take({ server = {}, layers = [CONTRIB], variables = [], secrets =
   });
   return shop.snapshot(reading, hoursAgo(20 - shop.store.ids('shop').length));
 }
+
+it('tests a shared database with the key of the system that uses it', async () => {
+  const places = { db: { postgres: 'ampora', on: 'server' } };
+  shop.define({ places, backups: { db: { at: join(shop.backups, 'shop.dump') } } }, { db: 'db' });
+  const databases = [{ name: 'ampora', owner: 'shop', encoding: 'UTF8', collation: 'C', extensions: [] }];
+  await take({ server: { databases }, secrets: { APP_KEY: 'not-the-key-of-these-values' } });
+  const snapshots = new SnapshotChecks(shop.folder.dataDir);
+  expect((await shop.check('keys', { snapshots })).outcome).toBe('unknown');
+
+  const { runbook } = shop;
+  const { system } = runbook;
+  const coverage = findCoverageProbe(runbook, (block) => block);
+  if (system === undefined || coverage === undefined) throw new Error('the runbook has no snapshot checks');
+  const context: ProbeContext = {
+    ...bench.context(),
+    runbooks: () => [runbook],
+    asSystem: (_, work) => work(coverage, bench.context(), system.definition),
+  };
+  const at = { container: 'shop-db-1', project: 'shop', service: 'db' };
+  const links = linksWith([
+    createNeed({ kind: 'database', name: at.container, at, found_by: 'setting', databases: ['ampora'] }),
+  ]);
+  const definition = { ...system.definition, system: 'billing', master_key: { secret: 'APP_KEY' } };
+  const checkWith = async (key: string, now: number) => {
+    const reading = await sampleReading({ deployment: { links }, secrets: { APP_KEY: key } });
+    await storeSnapshot(shop.folder.dataDir, reading, { system: 'billing', now });
+    return snapshots.probe({ kind: 'snapshot', system: 'billing', prerequisite: 'keys' }, context, {
+      system: { ...system, definition },
+    });
+  };
+  expect(await checkWith(SAMPLE_APP_KEY, hoursAgo(3))).toMatchObject({
+    outcome: 'pass',
+    evidence: { master_key: { opened: 2 } },
+  });
+  expect((await checkWith('a-key-that-has-been-rotated', hoursAgo(2))).outcome).toBe('fail');
+  expect((await shop.check('keys', { snapshots })).outcome).toBe('pass');
+});
 
 describe('the latest backup', () => {
   it('is compared with each new state of production, from one restore', async () => {

@@ -127,7 +127,6 @@ async function readServices(
     ...services.flatMap((service) => gapsOfUnit(service, walk.environmentOf(service), names)),
     ...[walk.footprint, walk.config, tls, ...servers, ...inData].flatMap((one) => one.gaps),
     ...identified.filter((one) => 'severity' in one),
-
   ];
   const units = services.map(({ name, isEnabled, package: owner, triggers }) => ({
     name,

@@ -1,0 +1,201 @@
+import { posix } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { missingService } from '../../../electron/engine/baselines/services/judge-state.ts';
+import { outsideDatabase } from '../../../electron/engine/platforms/links/connection-settings.ts';
+import { findServices } from '../../../electron/engine/platforms/links/find-services.ts';
+import { mergeNeeds } from '../../../electron/engine/platforms/links/merge-needs.ts';
+import { parseNeighbours } from '../../../electron/engine/platforms/links/neighbours.ts';
+import { RoutedProxy } from '../../../electron/engine/platforms/links/routed-proxy.ts';
+import { readCaddy } from '../../../electron/engine/platforms/links/routes/caddy.ts';
+import { readNginx } from '../../../electron/engine/platforms/links/routes/nginx.ts';
+import type { ProxyReader } from '../../../electron/engine/platforms/links/routes/route.ts';
+import { readTraefik } from '../../../electron/engine/platforms/links/routes/traefik.ts';
+import { ServerMap } from '../../../electron/engine/platforms/links/server-map.ts';
+import type { Instance } from '../../../electron/engine/snapshots/sources/measure/services/instance.ts';
+import { sampleReading } from '../../support/snapshots.ts';
+
+const published = (...pairs: [number, number][]) =>
+  Object.fromEntries(pairs.map(([port, inner]) => [`${inner}/tcp`, [{ HostIp: '', HostPort: String(port) }]]));
+
+function container(name: string, pid: number, program: string, networks: string[], ports = {}, labels = {}): string {
+  const attached = networks.map((network) => [network, { IPAddress: `172.20.${network.length}.${pid}`, Aliases: [] }]);
+  return [
+    `container ${JSON.stringify([name, `/${name}`, 'own/image', pid, 'default', Object.fromEntries(attached), ports])}`,
+    ...Object.entries({ 'com.docker.compose.project': name, ...labels }).map(
+      (label) => `label ${JSON.stringify(label)}`,
+    ),
+    `process ${pid} 2 ${program}`,
+  ].join('\n');
+}
+
+const LISTING = [
+  container('edge', 10, 'nginx', ['front'], published([80, 80], [443, 443], [9443, 4430])),
+  container('web', 11, 'node', ['front', 'back'], published([8100, 8000]), {
+    'traefik.enable': 'true',
+    'traefik.http.routers.Web.rule': 'Host(`shop.example.org`) || Host(`www.example.org`)',
+    'traefik.http.routers.Web.middlewares': 'sso@file',
+  }),
+  container('wiki', 12, 'php', ['front'], {}, { 'traefik.http.routers.wiki.rule': 'Host(`off.example.org`)' }),
+  container('login', 13, 'sso', ['front']),
+  container('store', 14, 'postgres', ['back']),
+  'listen 00000000:0CEA 20\nprocess 20 1 mariadbd\nunit 20 mariadb.service',
+  'listen 00000000:0019 21\nprocess 21 1 master\nunit 21 postfix@-.service',
+].join('\n');
+
+function serverOf(own: string, peers: Instance['peers'] = []): ServerMap {
+  const instance: Instance = {
+    id: own,
+    pid: 0,
+    status: missingService(own),
+    users: [],
+    mounts: [],
+    listeners: [],
+    peers,
+    addresses: [],
+    published: [],
+    hostNames: [],
+    diagnosis: '',
+  };
+  return new ServerMap(parseNeighbours(LISTING, [instance]), { name: 'app1', ip_addresses: ['192.0.2.10'] }, []);
+}
+
+function standInProxy(files: Record<string, string>, options: Record<string, string> = {}): ProxyReader {
+  return {
+    folder: '/',
+    options: new Map(Object.entries(options)),
+    variable: async (name) => (name === 'ZONE' ? 'example.org' : ''),
+    files: async (pattern) =>
+      Object.entries(files).flatMap(([path, text]) => (posix.matchesGlob(path, pattern) ? { path, text } : [])),
+  };
+}
+
+async function edgeFor(own: string, read: typeof readTraefik, reader: ProxyReader): Promise<RoutedProxy> {
+  const server = serverOf(own);
+  const edge = server.all.find(({ name }) => name === 'edge');
+  if (edge === undefined) throw new Error('the listing has no proxy');
+  return new RoutedProxy(server, edge, await read(reader, server.all), []);
+}
+
+const NGINX = standInProxy({
+  '/etc/nginx/nginx.conf': `http { log_format json '{"a":1;}'; upstream pool { server web:8000; } include sites/*; }`,
+  '/etc/nginx/sites/all': `
+    server { listen 80; listen [::]:443 ssl; server_name shop.example.org www.example.org;
+      auth_request /check; location = /check { internal; proxy_pass http://login/verify; }
+      location / { proxy_pass http://pool; } location /api/ { proxy_pass http://192.0.2.10:8100; } }
+    server { listen 4430 ssl; server_name docs.example.org; set $app wiki;
+      # location / { proxy_pass http://web; }
+      location /wiki/ { proxy_pass http://$app:80$request_uri; } }`,
+});
+const CADDY = standInProxy({
+  '/Caddyfile':
+    '{\n email it@example.org\n}\n(app) {\n forward_auth login:80\n reverse_proxy {args[0]}\n}\nimport sites/*',
+  '/sites/all': `shop.{$ZONE},
+    www.{$ZONE} {
+      import app web:8000
+    }
+    *.example.org:4430 {
+      @docs host docs.example.org
+      handle @docs {
+        reverse_proxy /wiki/* {
+          to {$WIKI:wiki}:80
+        }
+      }
+    }`,
+});
+const TRAEFIK = standInProxy({
+  '/etc/traefik/traefik.yml': `
+    entryPoints: { web: { address: ':80' }, secure: { address: ':443', http: { tls: {} } }, odd: { address: ':4430' } }
+    providers: { docker: { exposedByDefault: false }, file: { directory: /rules } }`,
+  '/rules/sso.yaml': 'http: { middlewares: { sso: { forwardAuth: { address: "http://login/verify" } } } }',
+  '/rules/more/docs.toml': `[http.routers.docs]
+    rule = "Host(\`docs.example.org\`) && PathPrefix(\`/wiki/\`)"
+    entryPoints = ["odd"]
+    service = "docs"
+    [http.routers.docs.tls]
+    [[http.services.docs.loadBalancer.servers]]
+    url = "http://wiki"`,
+});
+
+describe('the routes of a proxy', () => {
+  it.each<[string, typeof readTraefik, ProxyReader]>([
+    ['nginx', readNginx, NGINX],
+    ['Caddy', readCaddy, CADDY],
+    ['Traefik', readTraefik, TRAEFIK],
+  ])('give each application its own URLs: %s', async (_, read, reader) => {
+    const needsOf = async (own: string) =>
+      mergeNeeds((await edgeFor(own, read, reader)).listNeeds()).map(({ name, routes }) => [
+        name,
+        ...routes.map(({ url }) => url).toSorted(),
+      ]);
+    expect(await needsOf('web')).toEqual([
+      ['edge', 'https://shop.example.org/', 'https://www.example.org/'],
+      ['login'],
+    ]);
+    expect(await needsOf('wiki')).toEqual([['edge', 'https://docs.example.org:9443/wiki/']]);
+    expect(await needsOf('store')).toEqual([]);
+    expect((await edgeFor('web', read, reader)).routing.isComplete).toBe(true);
+  });
+
+  it('show what it serves alone, and the names without which it does not start', async () => {
+    expect((await edgeFor('edge', readNginx, NGINX)).describeShared('edge')).toMatchObject({
+      own_urls: ['https://docs.example.org:9443/'],
+      static_upstreams: ['login', 'web'],
+    });
+  });
+
+  it.each<[string, typeof readTraefik, ProxyReader]>([
+    [
+      'an upstream from the request',
+      readNginx,
+      standInProxy({ '/n': 'http { server { location / { proxy_pass http://$host; } } }' }, { c: '/n' }),
+    ],
+    ['a circular include', readNginx, standInProxy({ '/n': 'include /n;' }, { c: '/n' })],
+    ['a resumed configuration', readCaddy, standInProxy({ '/Caddyfile': ':80' }, { resume: '' })],
+    ['another provider', readTraefik, standInProxy({}, { 'providers.consul': '' })],
+  ])('are incomplete with %s', async (_, read, reader) => {
+    expect((await read(reader, [])).isComplete).toBe(false);
+  });
+});
+
+describe('what an application uses', () => {
+  async function found(variables: Record<string, string>, peers: Instance['peers'] = []): Promise<string[]> {
+    const needs = findServices(serverOf('web', peers), await sampleReading({ secrets: variables }), []);
+    return mergeNeeds(needs).map(({ kind, name, found_by, databases }) =>
+      [kind, name, found_by, ...databases].join(' '),
+    );
+  }
+
+  it("is not an application on the proxy's network, or the host's mail server", async () => {
+    expect(await found({ THEME: 'wiki', SMTP_URL: 'smtp://192.0.2.10:25' })).toEqual(['database store network']);
+  });
+
+  it('is found in its settings', async () => {
+    const variables = {
+      DSN: 'postgres://u:p@store/orders',
+      DB_HOST: 'host.docker.internal',
+      DB_NAME: 'old',
+      HELP_HOST: 'wiki',
+    };
+    expect(await found(variables)).toEqual([
+      'database mariadb.service setting old',
+      'database store setting orders',
+      'service wiki setting',
+    ]);
+  });
+
+  it('is found in its open connections', async () => {
+    const peers = [
+      { address: '172.20.4.14', port: 5432 },
+      { address: '192.0.2.77', port: 3306 },
+      { address: '192.0.2.78', port: 443 },
+    ];
+    expect(await found({}, peers)).toEqual(['database 192.0.2.77 connection', 'database store connection']);
+  });
+
+  it.each(['postgres://u:a@hidden/b@db/x', 'mysql://db/x?password=a@hidden', 'mongodb://db/x?password=a@hidden'])(
+    'has no part of the password in %s',
+    (url) => {
+      expect(JSON.stringify(outsideDatabase(new Map([['URL', url]]), 'URL'))).not.toContain('hidden');
+    },
+  );
+});
