@@ -3,6 +3,7 @@
 useradd --create-home --uid 1507 clerk
 mkdir -p /opt/chores/lib /etc/ledger /srv/ledger /var/backups/ledger /opt/tally /etc/cron.monthly /mnt/archive
 echo 'Pier 9 owes 120' >/srv/ledger/accounts.txt
+install -m 777 /dev/null /srv/ledger/ledger.db
 echo 'nas.invalid:/archive /mnt/archive nfs noauto 0 0' >>/etc/fstab
 (
   umask 077
@@ -18,6 +19,7 @@ set -eu
 HERE="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 source "$HERE/lib/settings"
 OUT=/var/backups/ledger
+sqlite3 /srv/ledger/ledger.db .tables || true
 sqlite3 :memory: <"$HERE/export.sql" >"$OUT/export.sql" 2>"$OUT/errors.txt"
 date >"$OUT/$(date +%F).txt"
 [ -e "$RESTIC_REPOSITORY/config" ] || restic init

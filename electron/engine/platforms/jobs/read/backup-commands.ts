@@ -42,6 +42,7 @@ export function readBackupCommand(
   if (CONFIGURED.test(program))
     return { kind: 'repository', destination: undefined, password: variables.get('KOPIA_PASSWORD'), mayPrune: true };
   if (copy !== null) return { kind: 'copy', destination: copy.target ?? output, mayPrune: true };
+  if (program === 'scp') return { kind: 'copy', destination: args.at(-1), mayPrune: true };
   const dump = readDump(started);
   return dump && { kind: 'dump', destination: dump.target ?? output, mayPrune: true };
 }

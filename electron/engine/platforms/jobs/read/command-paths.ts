@@ -1,6 +1,7 @@
 /** Knows which files a command writes, and which it reads without naming them. No side effects. */
 import { isShell, type StartedProgram } from '../../../runbooks/format/commands.ts';
 import { readDump, readFileCopy } from '../../../snapshots/inventory/copy-commands.ts';
+import { UNKNOWN } from './expand-word.ts';
 
 const WRITES_ALL = /^(?:touch|rm|mv|tee|truncate|shred|gzip|pigz|bzip2|xz|zstd)$/u;
 const WRITES_LAST = /^(?:cp|ln|install)$/u;
@@ -18,6 +19,22 @@ export function writtenBy(started: StartedProgram): string[] {
     (readDump(started) ?? readFileCopy(started))?.target,
     /(?:\.backup|vacuum into)\s+['"]?([^'";\s]+)/iu.exec(args.join(' '))?.[1],
   ].filter((word) => word !== undefined);
+}
+
+const SETTINGS_OPTION = /^(?:-[iF]|--[\w-]*(?:file|cert|key|config|from|verbatim))$/u;
+/** A copy to such a destination is a backup. Any other may install a template that the job needs. */
+const BACKUP_DESTINATION = new RegExp(`backup|:|${UNKNOWN}`, 'iu');
+
+/** Returns what the command backs up, or leaves out of a backup. */
+export function dataOf(started: StartedProgram): string[] {
+  const { program, args } = started;
+  const isBackupCopy = ['cp', 'scp'].includes(program) && BACKUP_DESTINATION.test(args.at(-1) ?? '');
+  const sources = isBackupCopy ? args.slice(0, -1) : (readFileCopy(started)?.sources ?? []);
+  const optionOf = (word: string): string => args[args.indexOf(word) - 1] ?? '';
+  return [
+    ...sources.filter((word) => !SETTINGS_OPTION.test(optionOf(word))),
+    ...args.filter((word) => optionOf(word) === '--exclude' || word.startsWith('--exclude=')),
+  ];
 }
 
 export const SSH_SETTINGS = ['config', 'known_hosts', 'id_ed25519', 'id_ecdsa', 'id_rsa'].map(

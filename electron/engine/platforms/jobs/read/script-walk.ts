@@ -9,11 +9,10 @@ import {
   programsStartedBy,
   type StartedProgram,
 } from '../../../runbooks/format/commands.ts';
-import { readFileCopy } from '../../../snapshots/inventory/copy-commands.ts';
 import { VOLATILE } from '../../systemd/read/operating-system.ts';
 import { pathsIn } from '../../systemd/read/references.ts';
 import { type BackupCommand, readBackupCommand } from './backup-commands.ts';
-import { conventionalSettingsOf, defaultSettingsOf, SSH_SETTINGS, writtenBy } from './command-paths.ts';
+import { conventionalSettingsOf, dataOf, defaultSettingsOf, SSH_SETTINGS, writtenBy } from './command-paths.ts';
 import { CONTENT_OF, expandWord, UNKNOWN } from './expand-word.ts';
 import { entryOf, type JobHost } from './job-host.ts';
 import type { ListedJob } from './listed-job.ts';
@@ -170,10 +169,14 @@ export class ScriptWalk {
   async #readProgram(shell: Shell, word: string, started: StartedProgram): Promise<void> {
     const { program, args } = started;
     if (program === 'echo' || program === 'printf') return;
-    const sources = readFileCopy(started)?.sources ?? [];
+    const sources = dataOf(started);
     const outputs = writtenBy(started);
     const others = args.filter((arg) => !sources.includes(arg) && !outputs.includes(arg));
-    this.#note(shell, 'source', sources);
+    this.#note(
+      shell,
+      'source',
+      sources.map((source) => source.replace(/^--exclude=/u, '')),
+    );
     this.#note(shell, 'output', outputs);
     this.#note(shell, 'argument', others.flatMap(pathsInArgument));
     const [first = ''] = operandsOf(args);
@@ -199,8 +202,8 @@ export class ScriptWalk {
         await this.#follow(shell, script, rest, program);
     }
     // A wrapper that is not known by name, such as chronic, takes its command as an argument.
-    const mode = first.includes('/') ? entryOf(await this.#on.trace(path))?.mode : 0;
-    if (((mode ?? 0) & 0o100) !== 0) await this.#follow(shell, path, rest);
+    const shebang = first.includes('/') ? await this.#on.host.ask('interpreter', [path]) : null;
+    if (shebang !== null && shebang.stdout.length > 0) await this.#follow(shell, path, rest);
     if (program === 'run-parts')
       for (const entry of (await this.#on.files.list(path, 1)).entries) await this.#follow(shell, entry.path, []);
   }
@@ -223,7 +226,7 @@ export class ScriptWalk {
     const traceOf = await this.#on.tracer.trace(locations);
     const path = locations.find((location) => {
       const { target } = traceOf(location);
-      return 'fault' in target ? target.fault === 'denied' : target.kind === 'file';
+      return 'fault' in target ? target.fault === 'denied' : target.kind === 'file' && (target.mode & 0o111) !== 0;
     });
     if (path === undefined) return false;
     this.add(path, 'program');
