@@ -133,6 +133,8 @@ export const SystemProposal = z.object({
   known_backups: z.array(z.string()),
   /** The systems that it can depend on. */
   other_systems: z.array(z.string()),
+  /** What it uses outside itself, by the names under which that can be excluded. */
+  needs: z.array(z.string()).optional(),
   secrets: z.array(z.object({ name: z.string(), found_in: z.string() })),
   certificates: z.array(z.object({ names: z.array(z.string()), expires_at: z.string(), key_matches: z.boolean() })),
   tls: TlsSurvey,
@@ -161,8 +163,17 @@ export const AddedSystem = z.object({
   sign_paths: z.array(z.string()),
   /** The credentials that the nightly run needs, and that could not be saved. */
   unsaved_credentials: z.array(z.string()),
-  /** Null until a rehearsal was attempted. `problem` says why it did not start or succeed. */
-  rehearsal: z.object({ run: z.string().nullable(), ok: z.boolean(), problem: z.string().nullable() }).nullable(),
+  /** Null until a rehearsal was attempted. */
+  rehearsal: z
+    .object({
+      run: z.string().nullable(),
+      /** True if it succeeded, and the rebuild has no open difference from production. */
+      ok: z.boolean(),
+      problem: z.string().nullable(),
+      /** Set if it has run to its end, and has found this many differences. */
+      differences: z.int().optional(),
+    })
+    .nullable(),
 });
 export type AddedSystem = z.infer<typeof AddedSystem>;
 

@@ -26,7 +26,7 @@ it('reaches Ready with six answers, and changes nothing in production', { timeou
     'host-key',
   );
 
-  const argv = ['system', 'add', 'shop', '--from', host.url, '--data-dir', cli.data];
+  const argv = ['system', 'add', 'shop', '--from', host.url, '--no-nightly', '--data-dir', cli.data];
   const terminal = spawnInTerminal(argv, { env, cwd: cli.folder, patienceMs: 180_000 });
   // The command would wait forever at any further prompt.
   const answers = [

@@ -176,6 +176,7 @@ it('asks for a health check at a terminal, and repeats a prompt after an invalid
     'exports=Made on request',
     '--no-rehearse',
     '--sign',
+    '--no-nightly',
     '--vault-passphrase-env',
     'VAULT',
   ];

@@ -1,6 +1,7 @@
 /** Asks for what the scan could not work out, and lets the user change any proposed setting. */
 import { existsSync } from 'node:fs';
 import {
+  type AddSettings,
   NOT_PART_OF_SYSTEM,
   neededData,
   type ProposedData,
@@ -12,11 +13,10 @@ import { answerProblem, SYSTEM_QUESTIONS } from '../../contract/system-answers.t
 import { untilAccepted } from '../ask-line.ts';
 import { askDependencies } from '../ask-dependencies.ts';
 import type { Dialog } from '../prove/dialog.ts';
-import { QuestionCancelled } from '../question-cancelled.ts';
 import { withStoreSettings } from './ask-store.ts';
-import type { Draft } from './draft.ts';
+import type { Draft, ServerDraft } from './draft.ts';
 import { readServices } from './options.ts';
-import { labelOfData, printProposal, settingLabelsOf, type SettingLabel } from './print-proposal.ts';
+import { labelOfData, settingLabelsOf, type SettingLabel } from './print-proposal.ts';
 import { askHealthCheck } from './ask-health-check.ts';
 
 const anything = (): null => null;
@@ -24,7 +24,7 @@ const anything = (): null => null;
 const locationOf = ({ session }: Dialog, typed: string): string =>
   typed.includes('://') ? typed : session.typedPath(typed);
 
-export async function askBackups(dialog: Dialog, draft: Draft): Promise<void> {
+export async function askBackups(dialog: Dialog, draft: ServerDraft): Promise<void> {
   const known = draft.proposal.known_backups;
   dialog.say(
     '\nOne folder, repository or s3:// URL is enough: every backup in it is tested and compared with production.',
@@ -49,7 +49,7 @@ export async function askOpenQuestions(dialog: Dialog, draft: Draft): Promise<vo
   }
 }
 
-function askCover(dialog: Dialog, draft: Draft, { id, choices }: ProposedData): Promise<void> {
+export function askCover(dialog: Dialog, draft: Draft, { id, choices }: ProposedData): Promise<void> {
   for (const [index, { title, evidence }] of choices.entries()) dialog.say(`  ${index + 1}  ${title} ${evidence}`);
   const ways = `${choices.length > 0 ? 'a number, ' : ''}the path of its backup, or a reason to exclude it`;
   return untilAccepted(dialog.session, async () => {
@@ -62,9 +62,17 @@ function askCover(dialog: Dialog, draft: Draft, { id, choices }: ProposedData): 
     if (choice !== undefined) draft.settings = withCover(draft.settings, id, { choice: choice.id });
     // A mistyped file name must not become the reason for an exclusion.
     else if (/^\S*(?:\/\S*|\.\w+)$|^[/~]/u.test(typed) || existsSync(locationOf(dialog, typed)))
-      await withStoreSettings(dialog, draft, typed, () => draft.cover(id, locationOf(dialog, typed)));
+      await withStoreSettings(dialog, draft.server, typed, () => draft.cover(id, locationOf(dialog, typed)));
     else draft.settings = withCover(draft.settings, id, { reason: typed });
   });
+}
+
+export async function askObjectives(dialog: Dialog, settings: AddSettings): Promise<Pick<AddSettings, 'rto' | 'rpo'>> {
+  const ask = (field: 'rto' | 'rpo'): Promise<string> => {
+    dialog.say(SYSTEM_QUESTIONS[field].hint);
+    return dialog.askValue(SYSTEM_QUESTIONS[field].label, settings[field], (text) => answerProblem(field, text));
+  };
+  return { rto: await ask('rto'), rpo: await ask('rpo') };
 }
 
 const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<void>> = {
@@ -108,13 +116,7 @@ const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<vo
     draft.settings = { ...draft.settings, paused: readServices(draft.proposal, typed) };
   },
   async 'RTO and RPO'(dialog, draft) {
-    for (const field of ['rto', 'rpo'] as const) {
-      dialog.say(SYSTEM_QUESTIONS[field].hint);
-      const typed = await dialog.askValue(SYSTEM_QUESTIONS[field].label, draft.settings[field], (text) =>
-        answerProblem(field, text),
-      );
-      draft.settings = { ...draft.settings, [field]: typed };
-    }
+    draft.settings = { ...draft.settings, ...(await askObjectives(dialog, draft.settings)) };
   },
   async 'Depends on'(dialog, draft) {
     const depends_on = await askDependencies(dialog, draft.proposal.other_systems, draft.settings.depends_on);
@@ -138,19 +140,9 @@ const EDITORS: Record<SettingLabel, (dialog: Dialog, draft: Draft) => Promise<vo
   },
 };
 
-/** @throws QuestionCancelled if the user quits. */
-export async function confirmSettings(dialog: Dialog, draft: Draft, isShown: boolean): Promise<void> {
-  for (let isPrinted = isShown; ;) {
-    if (!isPrinted) printProposal(dialog.session.terminal, draft.proposal, draft.settings);
-    await dialog.discardTypedLines();
-    const action = draft.proposal.change === 'new' ? 'add' : 'update';
-    const typed = await dialog.ask(
-      `Press Enter to ${action} ${draft.settings.name}, type a number to change a setting, or q to quit: `,
-    );
-    if (/^(?:y|yes|)$/iu.test(typed)) return;
-    if (/^(?:q|quit|n|no)$/iu.test(typed)) throw new QuestionCancelled('declined');
-    const label = settingLabelsOf(draft.proposal)[Number(typed) - 1];
-    isPrinted = label === undefined;
-    if (label !== undefined) await untilAccepted(dialog.session, () => EDITORS[label](dialog, draft));
-  }
+/** Returns false if the text is not the number of a setting. */
+export async function changeSetting(dialog: Dialog, draft: Draft, typed: string): Promise<boolean> {
+  const label = settingLabelsOf(draft.proposal)[Number(typed) - 1];
+  if (label !== undefined) await untilAccepted(dialog.session, () => EDITORS[label](dialog, draft));
+  return label !== undefined;
 }

@@ -3,7 +3,7 @@ import { type ScanRequest, SOURCE_LABELS } from '../../contract/add-system.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { describeHostKey, type HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 import { splitList } from '../../contract/system-answers.ts';
-import { type Scan, scanProduction } from '../../engine/features/add-system/scan-production.ts';
+import { ServerAddition } from '../../engine/features/add-system/server-addition.ts';
 import { acceptHostKey } from '../../engine/audit-log/journal/host-keys.ts';
 import type { Candidate } from '../../engine/snapshots/sources/candidate.ts';
 import { HostKeyError } from '../../engine/snapshots/sources/host-access.ts';
@@ -22,11 +22,12 @@ export interface AddContext {
   withProgress: WithProgress;
 }
 
-export async function scanSource(context: AddContext, name: string): Promise<Scan> {
+export async function scanSource(context: AddContext, name: string): Promise<ServerAddition> {
   const { session, options, dialog, withProgress } = context;
   const { from = '', project, unit, into = '.', via = '', identity = '', sudo = false, kubeconfig = '' } = options;
   const request: ScanRequest = {
     name,
+    all: options.all,
     via,
     sudo,
     select: [...(project === undefined ? [] : [project]), ...unit],
@@ -38,7 +39,7 @@ export async function scanSource(context: AddContext, name: string): Promise<Sca
   const trusted = readNamedKeys(options.acceptHostKey, options.by, {}).map(({ fingerprint }) => fingerprint);
   for (;;) {
     try {
-      const found = await withProgress((work) => scanProduction(session.writer(), request, work));
+      const found = await withProgress((work) => ServerAddition.scan(session.writer(), request, work));
       if (!Array.isArray(found)) return found;
       request.select = await askCandidates(dialog, found);
     } catch (thrown) {
@@ -72,10 +73,11 @@ async function askCandidates(dialog: Dialog | null, candidates: readonly Candida
     });
   if (dialog === null)
     throw new EngineError('usage', 'The host runs several projects or services.', {
-      hint: `Add one of: ${candidates.map(({ kind, name }) => `${kind === 'systemd' ? '--unit' : '--project'} ${name}`).join(', ')}.`,
+      hint: `Add one of: ${candidates.map(({ kind, name }) => `${kind === 'systemd' ? '--unit' : '--project'} ${name}`).join(', ')}. For the whole server, use --all instead of a name.`,
     });
   for (const [index, { kind, name, detail, isRunning }] of candidates.entries())
     dialog.say(`  ${index + 1}  ${SOURCE_LABELS[kind]} ${name}: ${detail}${isRunning ? '' : ' (stopped)'}`);
+  if (!isCluster) dialog.say('To add all of them, run the command with --all instead of a name.');
   const read = (text: string) => splitList(text).map((word) => candidates[Number(word) - 1]);
   await dialog.discardTypedLines();
   const what = isCluster ? 'one namespace' : 'one project, or one or more services';

@@ -3,7 +3,7 @@ import { EngineError } from '../../contract/errors.ts';
 import { InconclusiveError } from '../../engine/backups/core/outcome.ts';
 import { isS3Address } from '../../engine/backups/sources/s3/s3-address.ts';
 import type { Dialog } from '../prove/dialog.ts';
-import type { Draft } from './draft.ts';
+import type { ServerDraft } from './draft.ts';
 
 const endpointProblem = (text: string): string | null =>
   text === '' || /^https?:\/\/[^\s/@]+(?:\/\S*)?$/u.test(text) ? null : 'Enter a URL such as https://s3.example.com.';
@@ -12,7 +12,7 @@ const isUntrusted = (thrown: unknown): boolean =>
   thrown instanceof EngineError && thrown.cause instanceof InconclusiveError && thrown.cause.reason === 'tls';
 
 /** @param search Searches the location with the draft's current settings. */
-export async function withStoreSettings(dialog: Dialog, draft: Draft, at: string, search: () => Promise<void>) {
+export async function withStoreSettings(dialog: Dialog, draft: ServerDraft, at: string, search: () => Promise<void>) {
   if (!isS3Address(at)) return search();
   const { store } = draft;
   const { env } = dialog.session.io;

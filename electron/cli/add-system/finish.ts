@@ -1,107 +1,110 @@
-/** Signs and rehearses a system that was added, and prints its status and what to do next. */
-import {
-  type AddedSystem,
-  addSandboxArgs,
-  lacksSandbox,
-  nightlyAccessOf,
-  SHARE_SNAPSHOT_KEY,
-} from '../../contract/add-system.ts';
-import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
-import { joinWithAnd } from '../../contract/wording.ts';
-import { findExisting } from '../../engine/features/add-system/scan-production.ts';
-import { planSigning, signFiles } from '../../engine/features/system-plan/save-plan.ts';
-import { loadHome } from '../../engine/features/status/collect-home.ts';
-import { printRow, printSinglePoints } from '../print-systems.ts';
-import { offerSigning } from '../prove/print-kept.ts';
-import type { AddContext } from './ask-source.ts';
-import type { Draft } from './draft.ts';
-import { toSystemJson } from '../system-json.ts';
-import { printComparisons } from '../comparison-text.ts';
+/** Signs and rehearses the systems that were added, schedules the nightly test, and prints their status. */
+import type { AddedServer } from '../../contract/add-server.ts';
+import type { AddedSystem } from '../../contract/add-system.ts';
 import { listComparisons } from '../../contract/comparison-view.ts';
+import { describeError, EngineError } from '../../contract/errors.ts';
+import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
+import { joinWithAnd, pluralize, systemName } from '../../contract/wording.ts';
+import { loadHome } from '../../engine/features/status/collect-home.ts';
+import { combineSinglePoints } from '../../engine/features/status/single-points.ts';
+import type { JudgedSystem } from '../../engine/features/status/system-row.ts';
+import { planSigning, signFiles } from '../../engine/features/system-plan/save-plan.ts';
+import { printComparisons } from '../comparison-text.ts';
+import { paintAnswer, printRow, printSinglePoints } from '../print-systems.ts';
+import { printUnprotected } from '../print-unprotected.ts';
+import { offerSigning } from '../prove/print-kept.ts';
+import { toSystemJson } from '../system-json.ts';
+import type { AddContext } from './ask-source.ts';
+import type { ServerDraft } from './draft.ts';
+import { hasStopped, printNextSteps } from './next-steps.ts';
+import { toProposalJson } from './print-server.ts';
 
-async function sign({ session, options, dialog }: AddContext, added: AddedSystem): Promise<boolean> {
-  if (options.sign !== true) return dialog !== null && options.yes !== true && offerSigning(dialog, added, options.by);
-  const folder = await session.signing();
-  await signFiles(folder, planSigning(folder, added.sign_paths), options.by);
-  return true;
+/** The confirmation of a whole server says that it signs. The three files of one system are shown first. */
+async function sign({ session, options, dialog }: AddContext, systems: readonly AddedSystem[]): Promise<boolean> {
+  const [first] = systems;
+  if (first === undefined) return false;
+  if (options.sign !== true) {
+    if (dialog === null || options.yes === true) return false;
+    if (options.all !== true) return offerSigning(dialog, first, options.by);
+  }
+  const paths = new Set(systems.flatMap((added) => added.sign_paths));
+  try {
+    const folder = await session.signing();
+    await signFiles(folder, planSigning(folder, [...paths]), options.by);
+    return true;
+  } catch (thrown) {
+    if (options.sign === true || !(thrown instanceof EngineError)) throw thrown;
+    dialog?.say(describeError(thrown));
+    return false;
+  }
 }
 
-export async function finishSystem(
+function describeSaved({ systems }: AddedServer): string {
+  const [first, second] = systems;
+  if (first === undefined) return 'No new system was added.';
+  if (second !== undefined)
+    return `Stored the snapshots and files of ${pluralize(systems.length, 'system', 'systems')}.`;
+  return `Stored snapshot ${first.snapshot}, and saved ${joinWithAnd(first.files.map(({ path }) => path))}.`;
+}
+
+function schedule({ session, options, withProgress }: AddContext, draft: ServerDraft, added: AddedServer) {
+  const files = {
+    runbooks: (options.runbooks ?? []).map(session.path),
+    devicePassphraseFile: options.devicePassphraseFile && session.path(options.devicePassphraseFile),
+    vaultPassphraseFile: options.vaultPassphraseFile && session.path(options.vaultPassphraseFile),
+  };
+  return withProgress((search) => draft.addition.schedule(added, search, files));
+}
+
+/** Among several systems, those that are ready take one line each. */
+function printResults({ session, options }: AddContext, added: AddedServer, rows: readonly JudgedSystem[]): void {
+  const { terminal } = session;
+  const brief = rows.filter(({ verdict }) => options.all === true && verdict === 'ready');
+  for (const { system, depends_on: names } of added.linked)
+    terminal.line(`${systemName(system)} now depends on ${joinWithAnd(names.map(systemName))}.`);
+  if (brief.length > 0) terminal.line('');
+  for (const row of brief) terminal.line(`${systemName(row.system)}: ${paintAnswer(terminal, row)}. ${row.because}`);
+  for (const row of rows.filter((one) => !brief.includes(one))) {
+    const rehearsal = added.systems.find(({ system }) => system === row.system)?.rehearsal;
+    terminal.line('');
+    printRow(terminal, row);
+    if (rehearsal?.problem != null && rehearsal.differences === undefined)
+      terminal.line(terminal.paint('amber', `  ${rehearsal.problem}`));
+    printComparisons(session, row.system, listComparisons(row.loadComparisons()));
+  }
+  for (const { name, problem } of added.failed)
+    terminal.line('', terminal.paint('red', `${name} was not added. ${problem}`));
+  printSinglePoints(terminal, combineSinglePoints(rows));
+}
+
+export async function finishAdding(
   context: AddContext,
-  draft: Draft,
-  saved: AddedSystem,
+  draft: ServerDraft,
+  saved: AddedServer,
   signal: AbortSignal,
 ): Promise<ExitStatus> {
   const { session, options, withProgress } = context;
   const { terminal } = session;
-  terminal.line(
-    '',
-    `Stored snapshot ${saved.snapshot}, and saved ${joinWithAnd(saved.files.map(({ path }) => path))}.`,
-  );
-  const signed = !signal.aborted && (await sign(context, saved));
-  const mayRehearse = options.rehearse && !signal.aborted;
-  const added = mayRehearse ? await withProgress((search) => draft.addition.rehearse(saved, search)) : saved;
-  const { system, rehearsal } = added;
-  const own = findExisting(session.writer(), system);
-  const [row] = (await loadHome(session.reader(), Date.now(), own?.runbooks ?? [])).systems;
-  const comparisons = row?.loadComparisons();
-  terminal.document({
-    ...added,
-    signed,
-    proposal: { ...draft.proposal, settings: draft.settings },
-    status: row === undefined ? null : toSystemJson(row),
-    comparisons,
+  const proposal = toProposalJson(draft);
+  terminal.line('', describeSaved(saved));
+  const signed = !signal.aborted && (await sign(context, saved.systems));
+  const mayRehearse = options.rehearse && !signal.aborted && saved.systems.length > 0;
+  const rehearsed = mayRehearse ? await withProgress((search) => draft.addition.rehearse(saved, search)) : saved;
+  const added = draft.wantsNightly && !signal.aborted ? await schedule(context, draft, rehearsed) : rehearsed;
+  const home = await loadHome(session.reader(), Date.now());
+  const rowOf = ({ system }: { system: string }) => home.systems.find((row) => row.system === system);
+  const systems = added.systems.map((one) => {
+    const row = rowOf(one);
+    return { ...one, status: row === undefined ? null : toSystemJson(row), comparisons: row?.loadComparisons() };
   });
-  printComparisons(session, system, listComparisons(comparisons));
-  if (rehearsal?.problem != null) terminal.line('', terminal.paint('amber', rehearsal.problem));
-  terminal.line('');
-  if (row !== undefined) printRow(terminal, row);
-  printSinglePoints(terminal, row?.single_points ?? []);
+  const site = draft.proposal.server;
+  const servers = home.servers?.filter(({ server }) => server === site) ?? [];
+  const results = options.all === true ? { systems } : { ...systems[0], systems: undefined };
+  terminal.document({ ...added, ...results, signed, ...proposal, servers });
+  const rows = [...added.systems, ...added.linked].flatMap((one) => rowOf(one) ?? []);
+  printResults(context, added, rows);
+  printUnprotected(session, servers);
   printNextSteps(context, draft, added, signed);
-  return row?.verdict === 'not-ready' || (rehearsal?.ok === false && rehearsal.run !== null) ? EXIT.bad : EXIT.good;
-}
-
-function printNextSteps({ session }: AddContext, draft: Draft, added: AddedSystem, signed: boolean): void {
-  const { terminal, command } = session;
-  const { system, runbook, rehearsal } = added;
-  const next = (what: string, ...words: string[]): void => terminal.line('', `${what}, run:`, `  ${command(words)}`);
-  if (rehearsal?.ok === false && rehearsal.run !== null)
-    next('To see why the rehearsal stopped', 'status', rehearsal.run);
-  if (lacksSandbox(draft.proposal, draft.settings))
-    next('To rehearse the whole rebuild on a sandbox cluster', ...addSandboxArgs(system));
-  else if (rehearsal?.ok !== true) next('To rehearse the rebuild', 'rehearse', runbook);
-  if (!signed)
-    terminal.line(
-      '',
-      'To sign the files after you have read them, run:',
-      ...added.sign_paths.map((path) => `  ${command(['runbook', 'add', path, '--link', '--sign'])}`),
-    );
-  if (
-    !session
-      .writer()
-      .people.list()
-      .some(({ revoked_at }) => revoked_at === null)
-  )
-    next(
-      'A live recovery requires an enrolled operator, and nobody is enrolled. To enroll yourself',
-      'people',
-      'enroll',
-      'YOUR NAME',
-      '--role',
-      'operator',
-    );
-  for (const name of added.unsaved_credentials)
-    next(
-      `The nightly run needs ${name}, but it was not saved or has another value. To store it`,
-      'credentials',
-      'set',
-      name,
-      '--in',
-      'vault',
-    );
-  if (draft.proposal.change !== 'extend') {
-    if (draft.proposal.host !== null)
-      next(`To refresh the snapshot every night with ${nightlyAccessOf(draft.proposal)}`, 'system', 'access', system);
-    next('Snapshots cannot be opened without their key. To print key shares of it', ...SHARE_SNAPSHOT_KEY);
-  }
+  const isBad = added.systems.some((one) => rowOf(one)?.verdict === 'not-ready' || hasStopped(one));
+  return isBad || added.failed.length > 0 ? EXIT.bad : EXIT.good;
 }

@@ -8,6 +8,7 @@ import { DEFAULT_TOKEN_HEADER } from '../../contract/application.ts';
 import { type CheckSettings, isSameCheck, NO_CHECK, pickCheck } from '../../contract/check-settings.ts';
 
 export interface AddOptions extends SourceOptions {
+  all?: boolean;
   from?: string;
   project?: string;
   unit: string[];
@@ -43,10 +44,37 @@ export interface AddOptions extends SourceOptions {
   sign?: boolean;
   rehearse: boolean;
   yes?: boolean;
+  ignore?: string[];
+  nightly?: boolean;
+  /** These global options are passed on to the nightly run. */
+  runbooks?: string[];
+  devicePassphraseFile?: string;
+  vaultPassphraseFile?: string;
 }
+
+/** With --all, each of their values starts with the name of a system and a slash. */
+const PAIR_OPTIONS = ['exclude', 'backupFor', 'notNeeded'] as const;
+const OF_ONE_SYSTEM = [
+  'project',
+  'unit',
+  'replaceBackup',
+  'paused',
+  'masterKey',
+  'healthCheck',
+  'expect',
+  'checkHeader',
+  'checkUser',
+  'checkTokenEnv',
+  'checkTokenFile',
+  'checkQuery',
+  'checkDatabase',
+  'checkCommand',
+  'dependsOn',
+] as const;
 
 export function withAddOptions(command: CliCommand): CliCommand {
   command
+    .option('--all', 'add everything on the server that is not a system yet')
     .option(
       '--from <source>',
       'ssh://[USER@]HOST[:PORT], kubernetes://CONTEXT/NAMESPACE, or the path of a Compose file',
@@ -62,6 +90,7 @@ export function withAddOptions(command: CliCommand): CliCommand {
     .repeatableOption('--backup-for <data=path>', 'the backup of one database, volume or folder')
     .option('--replace-backup', 'let --backup-for replace the backup that the data already has')
     .repeatableOption('--exclude <name=reason>', 'leave out a service, or data that needs no backup')
+    .repeatableOption('--ignore <item=reason>', 'state why something on the server needs no protection')
     .option('--paused <names>', 'comma-separated services that stay stopped after a rebuild (default: the jobs)')
     .option('--master-key <secret>', 'name of the secret that the application encrypts its data with')
     .repeatableOption('--not-needed <what=reason>', 'state why the system needs no "tls" or no "master-key"')
@@ -84,6 +113,8 @@ export function withAddOptions(command: CliCommand): CliCommand {
     .option('--by <name>', 'your name, recorded in the audit log (default: your username)')
     .option('--sign', 'sign the files without showing them')
     .option('--no-rehearse', 'skip the rehearsal')
+    .option('--nightly', 'schedule the nightly test on this laptop; --yes alone does not')
+    .option('--no-nightly', 'do not propose the nightly test')
     .option('--yes', 'accept the proposal without prompting');
   return withSourceOptions(command);
 }
@@ -95,6 +126,49 @@ export function splitPair(flag: string, pair: string): [name: string, value: str
   throw new EngineError('usage', `The value of ${flag} must be a name, an equals sign and a value.`, {
     hint: `For example: ${flag} ${flag === '--backup-for' ? 'uploads=/mnt/nas/uploads' : "NAME='the reason'"}`,
   });
+}
+
+/**
+ * Checks what can be checked before the slow scan.
+ * @throws EngineError `usage`
+ */
+export function requireValidOptions(name: string | undefined, options: AddOptions): void {
+  const isAll = options.all === true;
+  if (isAll === (name !== undefined))
+    throw new EngineError('usage', 'Exactly one of a system name and --all is required.', {
+      hint: 'To add a whole server, run: blackstart system add --all --from ssh://USER@HOST',
+    });
+  if (name !== undefined && !/^\s*\P{L}*[a-z]/iu.test(name.normalize('NFKD')))
+    throw new EngineError('usage', 'The system name must contain a letter from A to Z.', {
+      hint: 'Use a name such as shop.',
+    });
+  const single = OF_ONE_SYSTEM.find((field) => isAll && [options[field] ?? []].flat().length > 0);
+  if (single !== undefined)
+    throw new EngineError('usage', `The option ${flagOf(single)} is for one system, so it cannot be used with --all.`, {
+      hint: 'Add the server first. Then use the option with: blackstart system add NAME',
+    });
+  for (const field of [...PAIR_OPTIONS, 'ignore'] as const)
+    for (const pair of options[field] ?? []) splitPair(flagOf(field), pair);
+  if (options.sandbox !== undefined) readSandbox(options.sandbox);
+}
+
+/** @throws EngineError `usage` */
+export function requireKnownSystems(options: AddOptions, systems: readonly string[]): void {
+  const isKnown = (pair: string): boolean => systems.some((system) => pair.startsWith(`${system}/`));
+  const field = PAIR_OPTIONS.find((one) => options.all === true && !options[one].every(isKnown));
+  if (field !== undefined)
+    throw new EngineError('usage', `With --all, the value of ${flagOf(field)} must start with a system and a slash.`, {
+      hint: `Use one of: ${systems.map((system) => `${system}/`).join(', ')}.`,
+    });
+}
+
+export function optionsOfSystem(options: AddOptions, system: string): AddOptions {
+  if (options.all !== true) return options;
+  const own = { ...options };
+  const prefix = `${system}/`;
+  for (const field of PAIR_OPTIONS)
+    own[field] = options[field].filter((pair) => pair.startsWith(prefix)).map((pair) => pair.slice(prefix.length));
+  return own;
 }
 
 function unknownName(name: string, what: string, known: readonly string[]): EngineError {
@@ -201,7 +275,7 @@ export function withOptions(proposal: SystemProposal, proposed: AddSettings, opt
     else if (what === 'master-key') settings.master_key = { none: reason };
     else throw new EngineError('usage', `--not-needed does not accept "${what}".`, { hint: 'Use tls or master-key.' });
   }
-  const services = proposal.services.map(({ name }) => name);
+  const services = [...proposal.services.map(({ name }) => name), ...(proposal.needs ?? [])];
   for (const [name, reason] of options.exclude.map((pair) => splitPair('--exclude', pair)))
     settings = withCover(settings, services.includes(name) ? name : findData(proposal, name, services), { reason });
   return settings;

@@ -103,6 +103,9 @@ function describeSettings(
   };
 }
 
+export const describeUnusable = (backups: SystemProposal['backups']): string[] =>
+  backups.flatMap(({ name, problem }) => (problem === null ? [] : `Backup ${name} cannot be used. ${problem}`));
+
 export function printProposal(terminal: Terminal, proposal: SystemProposal, settings: AddSettings): void {
   const { headline, detail } = describeFindings(proposal, settings);
   terminal.line('', terminal.paint('bold', headline), detail, '');
@@ -115,9 +118,7 @@ export function printProposal(terminal: Terminal, proposal: SystemProposal, sett
       ...rest.map((line) => `${' '.repeat(18)}${line}`),
     );
   }
-  const problems = proposal.backups.flatMap(({ name, problem }) =>
-    problem === null ? [] : `Backup ${name} cannot be used. ${problem}`,
-  );
+  const problems = describeUnusable(proposal.backups);
   for (const problem of [...problems, ...describeUnrestored(proposal, settings), ...proposal.gaps, ...proposal.notes])
     terminal.line('', terminal.paint('amber', problem));
   const { amount, what } = describeCopy(proposal, settings);

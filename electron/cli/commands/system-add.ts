@@ -1,26 +1,24 @@
-/** Adds a system by reading production: scan, proposal, confirmation, then snapshot, checks and rehearsal. */
-import { type AddedSystem, settingsProblem, uncoveredData } from '../../contract/add-system.ts';
+/** Adds a server or one system by reading production: scan, proposal, confirmation, then snapshots, checks and rehearsal. */
+import type { AddedServer } from '../../contract/add-server.ts';
+import { uncoveredData } from '../../contract/add-system.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import type { ExitStatus } from '../../contract/exit-codes.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
 import type { BackupSearch } from '../../engine/features/add-system/found-backups.ts';
-import { SystemAddition } from '../../engine/features/add-system/system-addition.ts';
-import { askBackups, askOpenQuestions, confirmSettings } from '../add-system/ask-settings.ts';
+import { acceptsUnverified, askHealthCheck } from '../add-system/ask-health-check.ts';
 import { type AddContext, scanSource } from '../add-system/ask-source.ts';
-import { Draft, type WithProgress } from '../add-system/draft.ts';
-import { finishSystem } from '../add-system/finish.ts';
+import { confirmDraft } from '../add-system/confirm.ts';
+import { type Draft, ServerDraft, type WithProgress } from '../add-system/draft.ts';
+import { fillDraft } from '../add-system/fill-draft.ts';
+import { finishAdding } from '../add-system/finish.ts';
 import {
   accessOptionsOf,
   type AddOptions,
-  findData,
-  flagOf,
   optionsOf,
-  readSandbox,
-  splitPair,
+  requireValidOptions,
   withAddOptions,
-  withOptions,
 } from '../add-system/options.ts';
-import { printProposal } from '../add-system/print-proposal.ts';
+import { printDraft, toProposalJson } from '../add-system/print-server.ts';
 import { CliCommand } from '../cli-command.ts';
 import { interruptible } from '../interruptible.ts';
 import { Dialog } from '../prove/dialog.ts';
@@ -29,29 +27,22 @@ import { withProgressLine } from '../prove/print-restore-test.ts';
 import { QuestionCancelled } from '../question-cancelled.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
-import { pickCheck } from '../../contract/check-settings.ts';
-import { acceptsUnverified, askHealthCheck } from '../add-system/ask-health-check.ts';
-import { readNamedSecret } from '../secret-input.ts';
 
 export function systemAddCommand(): CliCommand {
-  return withAddOptions(new CliCommand('add'))
-    .description('add a system by reading its server, cluster or Compose file, or add a backup to one')
-    .argument('<system>', 'name of a new system, or of one to upgrade or extend')
+  const command = withAddOptions(new CliCommand('add'));
+  return command
+    .description('add a whole server or one system by reading production, or add a backup to a system')
+    .argument('[system]', 'name of a new system, or of one to upgrade or extend')
     .note(
-      'Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.',
+      'Production is only read. Without a terminal and without --yes, the proposal is printed and nothing is added.\nWith --all, the values of --backup-for, --exclude and --not-needed start with the system, as in shop/uploads=PATH.',
     )
-    .example('blackstart system add shop --from ssh://root@shop.example.com --backups /mnt/nas/shop')
-    .handle((session, name: string, options: AddOptions) => {
-      if (!/^\s*\P{L}*[a-z]/iu.test(name.normalize('NFKD')))
-        throw new EngineError('usage', 'The system name must contain a letter from A to Z.', {
-          hint: 'Use a name such as shop.',
-        });
-      for (const flag of ['exclude', 'backupFor', 'notNeeded'] as const)
-        for (const pair of options[flag]) splitPair(flagOf(flag), pair);
-      if (options.sandbox !== undefined) readSandbox(options.sandbox);
+    .example('blackstart system add --all --from ssh://root@app1.example.com --backups /mnt/nas/restic')
+    .handle((session, name: string | undefined) => {
+      const options = command.optsWithGlobals<AddOptions>();
+      requireValidOptions(name, options);
       session.shareFolder();
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], (signal) =>
-        addSystem(contextOf(session, options, signal), name, signal),
+        addSystems(contextOf(session, options, signal), name ?? '', signal),
       );
     });
 }
@@ -70,88 +61,56 @@ function contextOf(session: Session, options: AddOptions, signal: AbortSignal): 
   return { session, options: { ...options, by }, dialog, withProgress };
 }
 
-async function addSystem(context: AddContext, name: string, signal: AbortSignal): Promise<ExitStatus> {
+async function addSystems(context: AddContext, name: string, signal: AbortSignal): Promise<ExitStatus> {
   const { session, options, withProgress } = context;
-  let addition: SystemAddition | undefined;
-  let draft: Draft | undefined;
-  let added: AddedSystem | undefined;
+  let draft: ServerDraft | undefined;
+  let added: AddedServer | undefined;
   try {
-    const started = (addition = new SystemAddition(session.writer(), await scanSource(context, name)));
-    await withProgress((search) => started.start(search));
-    draft = new Draft(session, options, addition, withProgress);
+    draft = new ServerDraft(session, options, await scanSource(context, name), withProgress);
     await fillDraft(context, draft);
     added = await confirmAndAdd(context, draft, signal);
-    return await finishSystem(context, draft, added, signal);
+    return await finishAdding(context, draft, added, signal);
   } catch (thrown) {
     if (added !== undefined) throw thrown;
-    if (draft !== undefined && context.dialog !== null && options.yes !== true) printAnswers(session, name, draft);
+    const named = context.dialog !== null && options.yes !== true ? draft?.named : undefined;
+    if (named !== undefined) printAnswers(session, name, named);
     if (!signal.aborted && !(thrown instanceof QuestionCancelled)) throw thrown;
     throw new EngineError('waiting', 'The command was cancelled, and nothing was added.', {
       hint: 'Run it again to add the system.',
     });
   } finally {
-    addition?.forget();
+    draft?.addition.forget();
   }
-}
-
-async function fillDraft({ session, options, dialog }: AddContext, draft: Draft): Promise<void> {
-  const asker = options.yes === true ? null : dialog;
-  // The options are checked before the slow restore tests, and applied again over what those propose.
-  draft.settings = withOptions(draft.proposal, draft.settings, options);
-  const pairs = options.backupFor
-    .map((pair) => splitPair('--backup-for', pair))
-    .map(([data, path]) => [findData(draft.proposal, data), path] as const);
-  const token = await readNamedSecret(
-    { env: options.checkTokenEnv, file: options.checkTokenFile },
-    'The token of the health check',
-    session,
-  );
-  if (token !== null) draft.addition.useToken(token);
-  const lacksUrl = draft.settings.check === 'page' && options.healthCheck === undefined;
-  const problem = settingsProblem(
-    draft.proposal,
-    lacksUrl ? { ...draft.settings, ...pickCheck(draft.proposal.settings) } : draft.settings,
-  );
-  if (problem !== null)
-    throw new EngineError('usage', 'An option is invalid, so nothing was added.', { hint: problem });
-  if (options.replaceBackup === true) draft.addition.reopen(pairs.map(([id]) => id));
-  draft.addition.findSandbox();
-  draft.addition.findDependencies();
-  if (options.backups !== undefined) await draft.search(options.backups);
-  else if (pairs.length === 0 && uncoveredData(draft.proposal, draft.settings).length > 0)
-    await (asker === null ? draft.search([]) : askBackups(asker, draft));
-  for (const [id, path] of pairs) await draft.cover(id, path);
-  draft.settings = withOptions(draft.proposal, draft.settings, options);
-  if (lacksUrl) {
-    const url = await draft.withProgress((search) => draft.addition.findPageUrl(search));
-    draft.settings = { ...draft.settings, url };
-  }
-  if (asker !== null) await askOpenQuestions(asker, draft);
 }
 
 async function confirmAndAdd(
   { session, options, dialog }: AddContext,
-  draft: Draft,
+  draft: ServerDraft,
   signal: AbortSignal,
-): Promise<AddedSystem> {
-  const add = (): Promise<AddedSystem> => draft.withProgress((search) => draft.addition.add(search));
-  if (dialog === null || options.yes === true) {
-    printProposal(session.terminal, draft.proposal, draft.settings);
-    if (options.yes === true) return add().catch((thrown: unknown) => withFlagHint(thrown, draft));
-    session.terminal.document({ proposal: { ...draft.proposal, settings: draft.settings } });
+): Promise<AddedServer> {
+  const { named, selected, proposal } = draft;
+  const add = (): Promise<AddedServer> => draft.withProgress((search) => draft.addition.add(search));
+  const isSettled = selected.length + proposal.decisions.length === 0 && proposal.ignored.length === 0;
+  if (options.yes === true || isSettled) {
+    printDraft(session.terminal, draft);
+    return named === undefined ? add() : add().catch((thrown: unknown) => withFlagHint(thrown, named));
+  }
+  if (dialog === null) {
+    printDraft(session.terminal, draft);
+    session.terminal.document(toProposalJson(draft));
     throw new EngineError('waiting', 'Nothing was added, because the proposal is not confirmed.', {
       hint: 'Add --yes to accept it.',
     });
   }
   for (let isShown = false; ;) {
-    await confirmSettings(dialog, draft, isShown);
+    await confirmDraft(dialog, draft, isShown);
     try {
       return await add();
     } catch (thrown) {
       if (!(thrown instanceof EngineError) || signal.aborted) throw thrown;
       isShown = thrown.reason !== 'unverified-text';
-      if (isShown) dialog.say(describeError(thrown));
-      else if (!(await acceptsUnverified(dialog, draft, thrown.message))) await askHealthCheck(dialog, draft);
+      if (isShown || named === undefined) dialog.say(describeError(thrown));
+      else if (!(await acceptsUnverified(dialog, named, thrown.message))) await askHealthCheck(dialog, named);
     }
   }
 }
@@ -170,9 +129,10 @@ function withFlagHint(thrown: unknown, { proposal, settings }: Draft): never {
 }
 
 function printAnswers({ terminal, command }: Session, name: string, draft: Draft): void {
-  const backups = draft.locations.length === 0 ? [] : ['--backups', ...new Set(draft.locations)];
+  const { locations, options } = draft.server;
+  const backups = locations.length === 0 ? [] : ['--backups', ...new Set(locations)];
   const answers = [...optionsOf(draft.proposal, draft.settings), ...backups];
   if (answers.length === 0) return;
-  const line = command(['system', 'add', name, ...accessOptionsOf(draft.options), ...answers]);
+  const line = command(['system', 'add', name, ...accessOptionsOf(options), ...answers]);
   terminal.progress('', 'To continue later with the same answers, run:', `  ${line}`);
 }

@@ -8,11 +8,19 @@ import type { Discovery } from '../snapshots/sources/candidate.ts';
 import type { SourceFolder } from '../snapshots/sources/host-access.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
 import { PLATFORMS } from './registry.ts';
+import type { SnapshotHost } from '../../contract/snapshot.ts';
+import { readHostFacts } from '../snapshots/sources/host-facts.ts';
+import { readServerInventory, type ServerInventory } from './server/read-inventory.ts';
 
 export type DiscoverFrom =
   | { host: TargetOf<'ssh'> | 'laptop' }
   | { cluster: TargetOf<'kubernetes'> }
   | { file: string };
+
+export interface SiteDiscovery extends Discovery {
+  /** Missing for a cluster or a file. */
+  server?: { facts: SnapshotHost; inventory: ServerInventory | null };
+}
 
 /** Parses `ssh://[USER@]HOST[:PORT]`, `kubernetes://CONTEXT[/NAMESPACE]` or the path of a Compose file. */
 export function parseFrom(text: string, cwd: string): DiscoverFrom {
@@ -43,7 +51,7 @@ function parseCluster(text: string): TargetOf<'kubernetes'> {
  * Returns at least one candidate.
  * @throws EngineError with the reason `no-engine` or `nothing-deployed`, or an error of `ProductionHost.use`
  */
-export async function discover(folder: SourceFolder, from: DiscoverFrom, signal: AbortSignal): Promise<Discovery> {
+export async function discover(folder: SourceFolder, from: DiscoverFrom, signal: AbortSignal): Promise<SiteDiscovery> {
   const searches = Object.values(PLATFORMS).map(({ discovery }) => discovery);
   if ('file' in from) {
     const candidates = await Promise.all(searches.flatMap(({ inFile }) => inFile?.(from.file) ?? []));
@@ -61,7 +69,10 @@ export async function discover(folder: SourceFolder, from: DiscoverFrom, signal:
     const found = await Promise.all(onHost.map(({ find }) => find(host)));
     const candidates = found.flatMap((discovery) => discovery.candidates);
     const problems = found.flatMap((discovery) => discovery.problems);
-    if (candidates.length > 0) return { candidates, problems };
+    if (candidates.length > 0) {
+      const server = { facts: await readHostFacts(host), inventory: await readServerInventory(host) };
+      return { candidates, problems, server };
+    }
     throw (
       problems[0] ??
       new EngineError('not-found', `No Compose project or systemd service was found on ${host.address}.`, {

@@ -107,6 +107,7 @@ export function withNewProposal(settings: AddSettings, before: AddSettings, afte
     ...settings,
     ...(isSameCheck(settings, before) ? pickCheck(after) : {}),
     no_tls: settings.no_tls === before.no_tls ? after.no_tls : settings.no_tls,
+    depends_on: isDeepStrictEqual(settings.depends_on, before.depends_on) ? after.depends_on : settings.depends_on,
     rpo: settings.rpo === before.rpo ? after.rpo : settings.rpo,
     master_key: isDeepStrictEqual(settings.master_key, before.master_key) ? after.master_key : settings.master_key,
     covers: Object.fromEntries([...found, ...chosen]),

@@ -144,7 +144,7 @@ function describeAdded(
 
 export async function checkSystem(
   folder: DataFolder,
-  added: AddedSystem,
+  added: Pick<AddedSystem, 'system' | 'runbook'>,
   typed: Record<string, string>,
   work: BackupSearch & Pick<CheckRequest, 'reads'>,
 ) {
@@ -153,7 +153,7 @@ export async function checkSystem(
   const snapshots = new SnapshotChecks(folder.dataDir);
   for (const [name, value] of Object.entries(typed)) secrets.put(name, Buffer.from(value), 'prompt');
   const runbooks = findExisting(folder, added.system)?.runbooks ?? [];
-  report(work, 'Running the checks');
+  report(work, `Checking ${added.system}`);
   try {
     for (const runbook of runbooks.toSorted(
       (a, b) => Number(b.front.id === added.runbook) - Number(a.front.id === added.runbook),

@@ -11,7 +11,7 @@ import { placeSystem, requireFreeRunbook, systemIdOf } from '../system-plan/own-
 import { rebuildPathOf } from '../system-plan/plan-added.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import type { Candidate } from '../../snapshots/sources/candidate.ts';
-import { discover, type DiscoverFrom, parseFrom } from '../../platforms/discover.ts';
+import { discover, type DiscoverFrom, parseFrom, type SiteDiscovery } from '../../platforms/discover.ts';
 import type { HostAccess } from '../../snapshots/sources/host-access.ts';
 import { openSource } from '../../platforms/open-source.ts';
 import { selectCandidate } from '../../platforms/select-candidate.ts';
@@ -46,6 +46,16 @@ export interface Scan {
   measured: MeasuredProduction | null;
 }
 
+/** What is known about a system before it is read. */
+export type ScanSubject = Omit<Scan, 'access' | 'reading' | 'measured'>;
+
+export interface FoundSystems extends Omit<SiteDiscovery, 'candidates'> {
+  /** The one system that the request selects. Null if it selects all. */
+  selected: ScanSubject | null;
+  /** Empty if an existing system is extended, because its server is then not searched. */
+  candidates: (Candidate & { subject: ScanSubject })[];
+}
+
 export function report({ onProgress }: Work, doing: string, bytes?: { done: number; total: number }): void {
   const counts = { done_bytes: bytes?.done ?? null, total_bytes: bytes?.total ?? null };
   onProgress({ doing, level: 'restored', ...counts, elapsed_ms: 0, left_ms: null, tables: [] });
@@ -56,12 +66,13 @@ export function report({ onProgress }: Work, doing: string, bytes?: { done: numb
  * @returns The candidates, if the request does not select among them.
  * @throws EngineError, which is a `HostKeyError` if the host's key must be accepted first.
  */
-export async function scanProduction(
+export async function findSystems(
   folder: DataFolder,
   request: ScanRequest,
   work: Work,
-): Promise<Scan | Candidate[]> {
-  const { name, from: typed, kubeconfig } = request;
+): Promise<FoundSystems | Candidate[]> {
+  const { from: typed, kubeconfig, all = false } = request;
+  const name = all ? '' : request.name;
   const existing = name === '' ? null : findExisting(folder, systemIdOf(name));
   const into = existing === null ? request.into : dirname(existing.path);
   if (name !== '') placeAddedSystem(folder, name, into, existing);
@@ -71,7 +82,7 @@ export async function scanProduction(
     const source = { settings: definition.snapshot, definition, baseDir: into };
     const host = definition.places?.[source.settings.on] ?? 'laptop';
     if (from !== null && !isSameSource(from, request.select, host, source.settings)) throw nameInUse(definition.system);
-    return read(folder, { name, into, existing, host, kubeconfig, source }, work);
+    return { selected: { name, into, existing, host, kubeconfig, source }, candidates: [], problems: [] };
   }
   if (from === null)
     throw new EngineError('usage', 'No server, cluster or Compose file was specified.', {
@@ -79,26 +90,26 @@ export async function scanProduction(
     });
   report(work, `Scanning ${typed}`);
   const found = await discover(folder, from, work.signal);
+  const subjectOf = ({ name: own, settings }: Pick<Candidate, 'name' | 'settings'>): ScanSubject => {
+    const host = targetOf(from, settings);
+    const source = { settings, definition: { places: { [settings.on]: host } }, baseDir: into };
+    return { name: own, into, existing: null, host, kubeconfig, source };
+  };
+  const candidates = found.candidates.map((candidate) => ({ ...candidate, subject: subjectOf(candidate) }));
+  if (all) return { ...found, candidates, selected: null };
   const selected = selectCandidate(found, request.select, systemIdOf(name));
   if (selected === null) return found.candidates;
-  const { settings } = selected;
-  const host = targetOf(from, settings);
-  const source = { settings, definition: { places: { [settings.on]: host } }, baseDir: into };
-  return read(folder, { name: name || selected.name, into, existing, host, kubeconfig, source }, work);
+  return { ...found, candidates, selected: { ...subjectOf(selected), name: name || selected.name, existing } };
 }
 
-async function read(
-  folder: DataFolder,
-  scan: Omit<Scan, 'access' | 'reading' | 'measured'>,
-  work: Work,
-): Promise<Scan> {
-  report(work, 'Reading the services and their data');
+export async function readSystem(folder: DataFolder, scan: ScanSubject, work: Work): Promise<Scan> {
+  report(work, `Reading ${scan.name}`);
   const reading = await openSource(folder, { ...scan.source, measures: true }).read(work.signal);
   // The read-only key of the nightly refresh may not reach new data, so the host's own login is used.
   const login = platformOf(reading.deployment).hostAccess(folder, scan.source);
   const access = login && { ...login, identity: undefined };
   const system = scan.existing?.definition.system ?? systemIdOf(scan.name);
-  if (access !== null) report(work, 'Measuring production');
+  if (access !== null) report(work, `Measuring ${scan.name}`);
   const measured = await measureProduction(folder, {
     system,
     request: scan.source,

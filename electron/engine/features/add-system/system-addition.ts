@@ -1,13 +1,11 @@
-/** Adds a system from a scan of production: proposal, confirmation, then saving. The terminal and the window share it. */
+/** One selected row of a `ServerAddition`: its proposal, its settings, and saving it. */
 import { isDeepStrictEqual } from 'node:util';
 import {
   type AddedSystem,
   type AddSettings,
   lacksSandbox,
   neededData,
-  settingsProblem,
   type SystemProposal,
-  WITHOUT_SANDBOX,
   withCover,
 } from '../../../contract/add-system.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -16,15 +14,14 @@ import type { TargetOf } from '../../../contract/system.ts';
 import { seriesPattern } from '../../backups/names/series.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
-import { proposeCovers } from '../system-plan/offer-backups.ts';
+import { type OfferedBackup, proposeCovers } from '../system-plan/offer-backups.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
 import { listSettledRestores, restoredFrom } from '../system-plan/plan-added.ts';
-import { rehearseSaved } from '../system-plan/rehearse-saved.ts';
 import { sandboxOf } from '../system-plan/sandbox-target.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOtherSystems, requireDependencies } from '../../data-folder/open/system-dependencies.ts';
 import { targetOfContext } from './cluster-targets.ts';
-import { type BackupSearch, FoundBackups, listLikelyBackups } from './found-backups.ts';
+import { type BackupSearch, type FoundBackups, listLikelyBackups } from './found-backups.ts';
 import {
   chosenOffers,
   describeScan,
@@ -35,7 +32,7 @@ import {
   withNewProposal,
 } from './propose-system.ts';
 import { withDumpedDatabases } from './dumped-databases.ts';
-import { checkSystem, saveSystem } from './save-system.ts';
+import { saveSystem } from './save-system.ts';
 import { report, type Scan } from './scan-production.ts';
 import { describeExports, offerWithImports } from '../system-plan/offer-imports.ts';
 import { listNotes } from './proposal-notes.ts';
@@ -51,58 +48,112 @@ import {
   proposeCheck,
   type ProposedCheck,
 } from './health-check.ts';
+import { needsOf } from '../../../contract/links.ts';
+import { exclusionOf } from '../../snapshots/links/describe-need.ts';
+
+/** What the row learns from the other systems. */
+export interface Surroundings {
+  depends_on: string[];
+  /** The ids of the other systems that are being added. */
+  siblings: string[];
+  gaps: string[];
+  notes: string[];
+}
+
+export interface SavedSystem {
+  added: AddedSystem;
+  /** The passphrases that the user entered, keyed by their names in the system file. */
+  typed: Record<string, string>;
+  /** Why the application could not start in a rehearsal. */
+  obstacle: string | undefined;
+  lacksSandbox: boolean;
+}
 
 export class SystemAddition {
   /** What the user has chosen so far. Finding backups updates the settings that they have not changed. */
   settings: AddSettings;
+  /** Backups that were tested on this laptop before, and may belong to the system. */
+  readonly known: BackupSource[];
   #proposed: AddSettings;
   readonly #folder: DataFolder;
   #scan: Scan;
   readonly #backups: FoundBackups;
-  readonly #known: BackupSource[];
+  readonly #row: string;
+  #surroundings: Surroundings = { depends_on: [], siblings: [], gaps: [], notes: [] };
   #offers: Offers = new Map();
   #unmatched: SystemProposal['unmatched_backups'] = [];
   #health: ProposedCheck = { settings: NO_CHECK, note: '' };
   #survey = NOT_SURVEYED;
   #token: Uint8Array | undefined;
-  #typed: Record<string, string> = {};
-  #missingImage: string | undefined;
 
-  /** @param earlier After a rescan, the addition whose settings and tested backups are kept. */
-  constructor(folder: DataFolder, scan: Scan, earlier?: SystemAddition) {
+  /** @param earlier After a rescan, the addition whose settings are kept. */
+  constructor(
+    folder: DataFolder,
+    scan: Scan,
+    shared: { row: string; backups: FoundBackups },
+    earlier?: SystemAddition,
+  ) {
     this.#folder = folder;
     this.#scan = scan;
-    this.#backups = earlier === undefined ? new FoundBackups(folder) : earlier.#backups;
-    this.#backups.useScan('', scan);
-    this.#known = listLikelyBackups(folder, scan);
+    this.#backups = shared.backups;
+    this.#row = shared.row;
+    this.#backups.useScan(this.#row, scan);
+    this.known = listLikelyBackups(folder, scan);
     this.#proposed = earlier === undefined ? this.#propose() : earlier.#proposed;
     this.settings = earlier?.settings ?? this.#proposed;
   }
 
   proposal(): SystemProposal {
+    const { siblings, gaps, notes } = this.#surroundings;
+    const described = describeScan(this.#scan, this.#offers);
     return {
-      notes: listNotes(
-        this.#scan.reading,
-        this.#backups.verified(''),
-        chosenOffers(this.#offers, this.settings.covers),
-      ),
-      ...describeScan(this.#scan, this.#offers),
+      ...described,
+      gaps: [...gaps, ...described.gaps],
+      notes: [...notes, ...listNotes(this.#scan.reading, this.#backups.verified(this.#row), this.chosenOffers())],
       health_note: this.#health.note,
       tls: this.#survey.tls,
       settings: this.#proposed,
-      backups: this.#backups.list([...this.#offers.values()].flat()),
+      backups: this.#backups.list(this.offers()),
       unmatched_backups: this.#unmatched,
-      known_backups: this.#known.map(({ at }) => at),
-      other_systems: listOtherSystems(this.#folder.library, this.#system()),
+      known_backups: this.known.map(({ at }) => at),
+      other_systems: [...new Set([...listOtherSystems(this.#folder.library, this.system), ...siblings])],
+      needs: needsOf(this.#scan.reading.deployment).map(exclusionOf),
       free_bytes: freeBytes(this.#folder.dataDir),
     };
   }
 
   #propose(): AddSettings {
-    return proposeSettings(this.#scan, this.#offers, this.#health.settings, this.#survey.tls);
+    const proposed = proposeSettings(this.#scan, this.#offers, this.#health.settings, this.#survey.tls);
+    return { ...proposed, depends_on: [...new Set([...proposed.depends_on, ...this.#surroundings.depends_on])] };
   }
 
-  #system(): string {
+  #proposeAgain(): void {
+    const proposed = this.#propose();
+    this.settings = withNewProposal(this.settings, this.#proposed, proposed);
+    this.#proposed = proposed;
+  }
+
+  useSurroundings(surroundings: Surroundings): void {
+    this.#surroundings = surroundings;
+    this.#proposeAgain();
+  }
+
+  /** Returns the dependencies that a person has stated, in the system file or in the settings. */
+  statedDependencies(): string[] {
+    const { depends_on: chosen } = this.settings;
+    const isProposed = isDeepStrictEqual(chosen, this.#proposed.depends_on);
+    return isProposed ? (this.#scan.existing?.definition.depends_on ?? []) : chosen;
+  }
+
+  offers(): OfferedBackup[] {
+    return [...this.#offers.values()].flat();
+  }
+
+  chosenOffers(): { item: string; offer: OfferedBackup }[] {
+    return chosenOffers(this.#offers, this.settings.covers);
+  }
+
+  get system(): string {
     return this.#scan.existing?.definition.system ?? systemIdOf(this.settings.name);
   }
 
@@ -113,7 +164,11 @@ export class SystemAddition {
   findDependencies(): string[] {
     const { depends_on: names } = this.settings;
     const isUnchanged = isDeepStrictEqual(names, this.#scan.existing?.definition.depends_on);
-    return isUnchanged ? names : requireDependencies(this.#folder.library, this.#system(), names);
+    if (isUnchanged) return names;
+    const { siblings } = this.#surroundings;
+    const others = names.filter((name) => !siblings.includes(name));
+    const existing = requireDependencies(this.#folder.library, this.system, others);
+    return [...existing, ...siblings.filter((name) => names.includes(name))];
   }
 
   /** Offers backups for these data items, even if they have one. They keep it unless another is selected. */
@@ -121,30 +176,12 @@ export class SystemAddition {
     this.#scan = { ...this.#scan, reopened: ids };
   }
 
-  /** Call this first. It tests the backups that an existing system has, unless they already cover all of its data. */
+  /** Call this first, then `update`. It tests the backups that an existing system has, unless they already cover all of its data. */
   async start(search: BackupSearch): Promise<void> {
-    await this.#backups.matchAgain(search);
     const { existing, access, reading } = this.#scan;
     report(search, 'Looking for TLS on the server');
     this.#survey = await surveyServer(access, reading, search.signal);
     if (existing !== null && this.#openItems().length > 0) await this.#backups.searchOwn(existing, search);
-    await this.#update(search);
-  }
-
-  /**
-   * @param sources If empty, the backups that were tested on this laptop before are used.
-   * @returns The patterns of the backups that were found.
-   */
-  async addBackups(sources: readonly BackupSource[], search: BackupSearch): Promise<string[]> {
-    const patterns: string[] = [];
-    for (const source of sources) patterns.push(...(await this.#backups.search(source, search)));
-    for (const source of sources.length === 0 ? this.#known : [])
-      await this.#backups.search(source, search).catch((thrown: unknown) => {
-        // A backup from an earlier test may have been moved since.
-        if (!(thrown instanceof EngineError) || search.signal.aborted) throw thrown;
-      });
-    await this.#update(search);
-    return patterns;
   }
 
   /** @throws EngineError `refused` if no verified backup at the location can hold the item, or another backup covers it. */
@@ -155,14 +192,15 @@ export class SystemAddition {
     const covering = item && restoredFrom(listSettledRestores(this.#scan, deployment), deployment, item);
     if (covering !== undefined)
       return requireSameBackup(id, covering, existing?.definition.backups?.[covering]?.at ?? '', source);
-    const found = await this.addBackups([source], search);
+    const found = await this.#backups.search(source, search);
+    await this.update(search);
     const offer = this.#offers.get(id)?.find(({ backup }) => found.includes(backup));
     if (offer !== undefined) {
       this.settings = withCover(this.settings, id, { choice: offer.id });
       // The health check may now find its text in this backup.
-      return this.#update(search);
+      return this.update(search);
     }
-    const given = this.#backups.verified('').filter(({ proof }) => found.includes(proof.backup.pattern));
+    const given = this.#backups.verified(this.#row).filter(({ proof }) => found.includes(proof.backup.pattern));
     const [aboutExport] = describeExports(reading.deployment, given);
     const failed = this.#backups.list().find((one) => one.problem !== null && found.includes(one.source.at));
     throw new EngineError('refused', `No verified backup at ${source.at} contains the data of ${id}.`, {
@@ -176,22 +214,21 @@ export class SystemAddition {
     return listData(deployment).filter((item) => restoredFrom(restores, deployment, item) === undefined);
   }
 
-  async #update(search: BackupSearch): Promise<void> {
-    this.#scan = withDumpedDatabases(this.#scan, this.#backups.verified(''));
+  /** Matches the data with the backups that have been found so far. */
+  async update(search: BackupSearch): Promise<void> {
+    this.#scan = withDumpedDatabases(this.#scan, this.#backups.verified(this.#row));
     const {
       reading: { deployment },
       measured,
     } = this.#scan;
-    const verified = this.#backups.verified('');
+    const verified = this.#backups.verified(this.#row);
     this.#offers = offerWithImports(this.#openItems(), { deployment, measured }, verified);
     this.#unmatched = listUnmatched(this.#scan, verified);
     this.#health = await proposeCheck(
       this.#evidence({ ...proposeCovers(this.#offers), ...this.settings.covers }),
       search,
     );
-    const proposed = this.#propose();
-    this.settings = withNewProposal(this.settings, this.#proposed, proposed);
-    this.#proposed = proposed;
+    this.#proposeAgain();
   }
 
   #evidence(covers: AddSettings['covers']): CheckEvidence {
@@ -244,17 +281,15 @@ export class SystemAddition {
   }
 
   /**
-   * Either the system is added completely, or nothing is changed. Cancelling during the checks only skips those.
+   * Either the system is added completely, or nothing is changed.
+   * @param missing The siblings that could not be added.
    * @throws EngineError, with the reason `unverified-text` if the health check needs the user's consent.
    */
-  async add(search: BackupSearch): Promise<AddedSystem> {
+  async save(missing: readonly string[], search: BackupSearch): Promise<SavedSystem> {
     const { settings } = this;
     const proposal = this.proposal();
-    const problem = settingsProblem(proposal, settings);
-    if (problem !== null)
-      throw new EngineError('usage', 'A setting is invalid, so nothing was added.', { hint: problem });
     const sandbox = this.findSandbox();
-    const depends_on = this.findDependencies();
+    const depends_on = this.findDependencies().filter((name) => !missing.includes(name));
     const token = this.#token;
     if (settings.check === 'page' && settings.auth !== null && token === undefined && this.#proposed.auth === null)
       throw new EngineError('usage', 'The health check has no token, so nothing was added.', {
@@ -267,7 +302,7 @@ export class SystemAddition {
         hint: 'Enter a page that shows stored data, and a text from that data, such as a product name.',
       });
     const needed = neededData(proposal, settings).map(({ id }) => id);
-    const covers = chosenOffers(this.#offers, settings.covers).filter(({ item }) => needed.includes(item));
+    const covers = this.chosenOffers().filter(({ item }) => needed.includes(item));
     const saved = { ...settings, depends_on, accepts_unverified_text: doubt !== null };
     const { added, typed, gaps } = await saveSystem(
       this.#folder,
@@ -282,30 +317,11 @@ export class SystemAddition {
       },
       search,
     );
-    this.#typed = typed;
-    this.#missingImage = gaps.find((gap) => gap.prerequisite === 'images' && gap.severity === 'fail')?.text;
-    await checkSystem(this.#folder, added, typed, { ...search, reads: this.#backups.reads });
-    return added;
-  }
-
-  async rehearse(added: AddedSystem, search: BackupSearch): Promise<AddedSystem> {
-    // The health check would wait for minutes for an application that cannot start.
-    if (this.#missingImage !== undefined) {
-      const problem = `The rebuild was not rehearsed. ${this.#missingImage}`;
-      return { ...added, rehearsal: { run: null, ok: false, problem } };
-    }
-    const isDataOnly = lacksSandbox(this.proposal(), this.settings);
-    const where = this.settings.sandbox === '' ? 'on this laptop' : `in context ${this.settings.sandbox}`;
-    report(search, `${isDataOnly ? 'Restoring the data' : 'Rehearsing the rebuild'} ${where}`);
-    const request = { path: added.runbook, by: search.by, typed: this.#typed, signal: search.signal };
-    const { rehearsal, untried } = await this.#folder.exclusively(() => rehearseSaved(this.#folder, request));
-    const { run = null, ok = false } = rehearsal ?? {};
-    return { ...added, rehearsal: { run, ok, problem: ok && isDataOnly ? WITHOUT_SANDBOX : untried } };
+    const obstacle = gaps.find((gap) => gap.prerequisite === 'images' && gap.severity === 'fail')?.text;
+    return { added, typed, obstacle, lacksSandbox: lacksSandbox(proposal, settings) };
   }
 
   forget(): void {
-    this.#backups.forget();
-    this.#typed = {};
     this.#token?.fill(0);
     this.#token = undefined;
   }

@@ -1,0 +1,113 @@
+/** The one confirmation of `system add`. Any other answer changes something, and shows the proposal again. */
+import type { Decision, ProposedRow } from '../../contract/add-server.ts';
+import { pluralize } from '../../contract/wording.ts';
+import { untilAccepted } from '../ask-line.ts';
+import type { Dialog } from '../prove/dialog.ts';
+import { QuestionCancelled } from '../question-cancelled.ts';
+import { askBackups, askCover, askObjectives, changeSetting } from './ask-settings.ts';
+import { Draft, type ServerDraft } from './draft.ts';
+import { printProposal } from './print-proposal.ts';
+import { printDraft } from './print-server.ts';
+
+async function openRow(dialog: Dialog, server: ServerDraft, { id, state }: ProposedRow): Promise<boolean> {
+  if (state === 'unselected') await server.select(id, true);
+  if (state === 'added') dialog.say('To change an existing system, run: blackstart system add NAME');
+  if (state === 'unreadable') dialog.say('Fix the problem on the server, then run this command again.');
+  if (state !== 'selected') return state === 'unselected';
+  const draft = new Draft(server, id);
+  for (;;) {
+    printProposal(dialog.session.terminal, draft.proposal, draft.settings);
+    const typed = await dialog.ask(
+      `Type a number to change a setting, r to rename ${draft.settings.name}, x to leave it out, or press Enter to go back: `,
+    );
+    if (typed === 'x') await server.select(id, false);
+    if (typed === '' || typed === 'x') return true;
+    if (typed === 'r') await askName(dialog, draft);
+    else await changeSetting(dialog, draft, typed);
+  }
+}
+
+async function askName(dialog: Dialog, draft: Draft): Promise<void> {
+  const name = await dialog.askValue('Name', draft.settings.name, (text) =>
+    /[a-z]/iu.test(text) ? null : 'Enter a name that contains a letter from A to Z.',
+  );
+  draft.settings = { ...draft.settings, name };
+}
+
+async function decide(dialog: Dialog, server: ServerDraft, decision: Decision): Promise<boolean> {
+  const row = server.proposal.rows.find(({ id }) => id === decision.row);
+  dialog.say(`${decision.title}. ${decision.detail}`);
+  switch (decision.kind) {
+    case 'data': {
+      const draft = new Draft(server, decision.row);
+      const item = draft.proposal.data.find(({ id }) => id === decision.item);
+      if (item !== undefined) await askCover(dialog, draft, item);
+      return true;
+    }
+    case 'need':
+      if (decision.provider !== null) await server.select(decision.provider, true);
+      return decision.provider !== null;
+    case 'problem':
+      return row !== undefined && openRow(dialog, server, row);
+    case 'not-protected':
+      if (row !== undefined && (await dialog.agrees(`Add ${row.name}?`))) return openRow(dialog, server, row);
+      await untilAccepted(dialog.session, async () => {
+        const reason = await dialog.ask('Reason to ignore it (Enter to skip): ');
+        if (reason !== '') server.addition.ignore(decision.item, reason);
+      });
+      return true;
+  }
+}
+
+/** Returns true if the proposal may have changed. */
+async function change(dialog: Dialog, server: ServerDraft, typed: string): Promise<boolean> {
+  const { proposal, named } = server;
+  if (typed === 't') {
+    server.wantsNightly = !server.wantsNightly && !proposal.nightly.is_scheduled;
+    return false;
+  }
+  if (named !== undefined) return changeSetting(dialog, named, typed);
+  const row = proposal.rows[Number(typed) - 1];
+  if (row !== undefined) return openRow(dialog, server, row);
+  const decision = typed.startsWith('d') ? proposal.decisions[Number(typed.slice(1)) - 1] : undefined;
+  if (decision !== undefined) return decide(dialog, server, decision);
+  const [first] = server.selected;
+  if (first === undefined || !['b', 'o'].includes(typed)) return false;
+  if (typed === 'b') await askBackups(dialog, server);
+  else server.addition.editAll(await askObjectives(dialog, first.settings));
+  return true;
+}
+
+function listKeys({ proposal, named, wantsNightly }: ServerDraft): string[] {
+  const ofTable = [
+    ...(proposal.decisions.length === 0 ? [] : ['d1 for the first decision']),
+    'a number for a system',
+    'b for more backups',
+    'o for RTO and RPO',
+  ];
+  return [
+    ...(named === undefined ? ofTable : ['a number to change a setting']),
+    ...(proposal.nightly.is_scheduled ? [] : [`t for ${wantsNightly ? 'no' : 'a'} nightly test`]),
+  ];
+}
+
+function describeAction({ named, selected }: ServerDraft): string {
+  if (named !== undefined) return `${named.proposal.change === 'new' ? 'add' : 'update'} ${named.settings.name}`;
+  return selected.length === 0
+    ? 'save the decisions'
+    : `add and sign ${pluralize(selected.length, 'system', 'systems')}`;
+}
+
+/** @throws QuestionCancelled if the user quits. */
+export async function confirmDraft(dialog: Dialog, server: ServerDraft, isShown: boolean): Promise<void> {
+  for (let hasChanged = !isShown; ;) {
+    if (hasChanged) printDraft(dialog.session.terminal, server);
+    await dialog.discardTypedLines();
+    dialog.say(`\nType ${listKeys(server).join(', ')}, or q to quit.`);
+    const nightly = server.wantsNightly ? ', and to schedule the nightly test' : '';
+    const typed = (await dialog.ask(`Press Enter to ${describeAction(server)}${nightly}: `)).toLowerCase();
+    if (['y', 'yes', ''].includes(typed)) return;
+    if (['q', 'quit', 'n', 'no'].includes(typed)) throw new QuestionCancelled('declined');
+    hasChanged = await change(dialog, server, typed);
+  }
+}

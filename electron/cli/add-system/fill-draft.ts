@@ -1,0 +1,72 @@
+/** Applies the options of `system add` to the selected systems, and searches for their backups. */
+import { settingsProblem, uncoveredData } from '../../contract/add-system.ts';
+import { pickCheck } from '../../contract/check-settings.ts';
+import { EngineError } from '../../contract/errors.ts';
+import { readNamedSecret } from '../secret-input.ts';
+import type { Session } from '../session.ts';
+import { askBackups, askOpenQuestions } from './ask-settings.ts';
+import type { AddContext } from './ask-source.ts';
+import type { Draft, ServerDraft } from './draft.ts';
+import { type AddOptions, findData, optionsOfSystem, requireKnownSystems, splitPair, withOptions } from './options.ts';
+
+interface PreparedRow {
+  draft: Draft;
+  options: AddOptions;
+  /** The id of a data item, and the path of its backup. */
+  pairs: (readonly [string, string])[];
+  lacksUrl: boolean;
+}
+
+/** The options are checked before the slow restore tests, and applied again over what those propose. */
+async function prepareRow(session: Session, draft: Draft, options: AddOptions): Promise<PreparedRow> {
+  draft.settings = withOptions(draft.proposal, draft.settings, options);
+  const pairs = options.backupFor
+    .map((pair) => splitPair('--backup-for', pair))
+    .map(([data, path]) => [findData(draft.proposal, data), path] as const);
+  const token = await readNamedSecret(
+    { env: options.checkTokenEnv, file: options.checkTokenFile },
+    'The token of the health check',
+    session,
+  );
+  if (token !== null) draft.addition.useToken(token);
+  const lacksUrl = draft.settings.check === 'page' && options.healthCheck === undefined;
+  const problem = settingsProblem(
+    draft.proposal,
+    lacksUrl ? { ...draft.settings, ...pickCheck(draft.proposal.settings) } : draft.settings,
+  );
+  if (problem !== null)
+    throw new EngineError('usage', 'An option is invalid, so nothing was added.', { hint: problem });
+  if (options.replaceBackup === true) draft.addition.reopen(pairs.map(([id]) => id));
+  draft.addition.findSandbox();
+  draft.addition.findDependencies();
+  return { draft, options, pairs, lacksUrl };
+}
+
+async function completeRow({ draft, options, pairs, lacksUrl }: PreparedRow): Promise<void> {
+  for (const [id, path] of pairs) await draft.cover(id, path);
+  draft.settings = withOptions(draft.proposal, draft.settings, options);
+  if (!lacksUrl) return;
+  const url = await draft.withProgress((search) => draft.addition.findPageUrl(search));
+  draft.settings = { ...draft.settings, url };
+}
+
+export async function fillDraft({ session, options, dialog }: AddContext, server: ServerDraft): Promise<void> {
+  const asker = options.yes === true ? null : dialog;
+  const { rto, rpo } = options;
+  for (const pair of options.ignore ?? []) server.addition.ignore(...splitPair('--ignore', pair));
+  server.addition.editAll({ ...(rto !== undefined && { rto }), ...(rpo !== undefined && { rpo }) });
+  const { selected, named, proposal } = server;
+  const isSetup = selected.some((draft) => draft.proposal.change !== 'extend');
+  server.wantsNightly = !proposal.nightly.is_scheduled && (options.nightly ?? (asker !== null && isSetup));
+  requireKnownSystems(options, server.addition.listSystems());
+  const rows: PreparedRow[] = [];
+  for (const draft of selected)
+    rows.push(await prepareRow(session, draft, optionsOfSystem(options, draft.addition.system)));
+  const lacksBackups = rows.some(
+    ({ draft, pairs }) => pairs.length === 0 && uncoveredData(draft.proposal, draft.settings).length > 0,
+  );
+  if (options.backups !== undefined && rows.length > 0) await server.search(options.backups);
+  else if (lacksBackups) await (asker === null ? server.search([]) : askBackups(asker, server));
+  for (const row of rows) await completeRow(row);
+  if (asker !== null && named !== undefined) await askOpenQuestions(asker, named);
+}

@@ -1,0 +1,115 @@
+/** Prints the proposal: the decisions and the table of a server, or the details of one system and what else runs there. */
+import {
+  type Decision,
+  describeObjectives,
+  describeServer,
+  type ProposedRow,
+  selectedDetails,
+  type ServerProposal,
+} from '../../contract/add-server.ts';
+import { describeSavedCredentials } from '../../contract/add-system.ts';
+import { formatBytes, pluralize } from '../../contract/wording.ts';
+import { formatColumns } from '../format-columns.ts';
+import type { Terminal } from '../terminal.ts';
+import type { Draft, ServerDraft } from './draft.ts';
+import { describeUnusable, printProposal } from './print-proposal.ts';
+
+const MARKS: Readonly<Record<ProposedRow['state'], string>> = {
+  selected: '[x]',
+  unselected: '[ ]',
+  added: ' ✓',
+  unreadable: ' ✕',
+};
+
+function paintData(terminal: Terminal, { state, text }: ProposedRow['data']): string {
+  if (state === 'none') return text;
+  return state === 'ok' ? `${terminal.paint('green', '✓')} ${text}` : terminal.paint('red', `✕ ${text}`);
+}
+
+/** Returns the options that make the decision without a prompt. */
+function describeOptions(decision: Decision, { addition }: ServerDraft): string[] {
+  if (decision.kind === 'not-protected') return [`To ignore it: --ignore ${decision.item}=REASON`];
+  if (decision.kind !== 'data') return [];
+  const name = `${addition.additionOf(decision.row).system}/${decision.item}`;
+  return [`Use --backup-for ${name}=PATH, or --exclude ${name}=REASON`];
+}
+
+function printDecisions(terminal: Terminal, draft: ServerDraft, { decisions }: ServerProposal): void {
+  const isAsked = terminal.interactive && draft.options.yes !== true;
+  if (decisions.length > 0) terminal.line('', 'Needs a decision');
+  for (const [index, decision] of decisions.entries())
+    terminal.line(
+      `${`d${index + 1}`.padEnd(4)}${terminal.paint('amber', decision.title)}`,
+      ...[decision.detail, ...(isAsked ? [] : describeOptions(decision, draft))].map((line) => `    ${line}`),
+    );
+}
+
+function printTable(terminal: Terminal, { rows, ignored, os_items: osItems }: ServerProposal): void {
+  const cells = rows.map((row, index) => [
+    String(index + 1),
+    MARKS[row.state],
+    row.name,
+    row.runs_as,
+    row.address || '-',
+    row.depends_on.join(', ') || '-',
+    paintData(terminal, row.data),
+  ]);
+  terminal.line('', ...formatColumns([['', '', 'System', 'Runs as', 'Address', 'Depends on', 'Data'], ...cells]));
+  if (osItems > 0)
+    terminal.line('', `${pluralize(osItems, 'other item is', 'other items are')} part of the operating system.`);
+  for (const item of ignored) terminal.line(`Ignored: ${item.title} (${item.ignored ?? ''})`);
+}
+
+function printTotals(terminal: Terminal, proposal: ServerProposal): void {
+  const selected = selectedDetails(proposal);
+  if (selected.length === 0) return;
+  const { copy_bytes: bytes, free_bytes: free } = proposal;
+  const amount = bytes === null ? 'The' : `Up to ${formatBytes(bytes)} of`;
+  const folders = new Set(selected.map(({ settings }) => settings.into));
+  for (const { settings } of selected)
+    for (const [item, reason] of Object.entries(settings.exclude))
+      terminal.line(`Excluded from ${settings.name}: ${item} (${reason})`);
+  terminal.line(
+    '',
+    `Recovery time and recovery point objectives: ${describeObjectives(proposal)}.`,
+    `${amount} images and config will be copied to this laptop (${formatBytes(free)} free).`,
+    'Config files and secrets are encrypted. The backups stay where they are.',
+    ...new Set(selected.flatMap((one) => describeSavedCredentials(one.proposal, one.settings) ?? [])),
+    `The system files and runbooks will be saved in ${[...folders].join(', ')}.`,
+  );
+}
+
+function printNamed(terminal: Terminal, named: Draft, { decisions, notes }: ServerProposal): void {
+  printProposal(terminal, named.proposal, named.settings);
+  const others = decisions.filter(({ kind }) => kind === 'not-protected');
+  if (others.length > 0) terminal.line('', 'The server runs more. To add all of it, use --all instead of a name.');
+  for (const { title, detail } of others) terminal.line(`  ${terminal.paint('amber', title)}. ${detail}`);
+  for (const note of notes) terminal.line('', terminal.paint('amber', note));
+}
+
+function describeNightly({ nightly }: ServerProposal, { wantsNightly }: ServerDraft): string {
+  if (nightly.is_scheduled) return `The nightly test at ${nightly.at} covers all systems.`;
+  if (wantsNightly) return `A nightly test will be scheduled on this laptop, at ${nightly.at}.`;
+  return 'No nightly test will be scheduled. To schedule one, add --nightly.';
+}
+
+export function printDraft(terminal: Terminal, draft: ServerDraft): void {
+  const { proposal, named } = draft;
+  if (named === undefined) {
+    const { headline, detail } = describeServer(proposal);
+    terminal.line('', terminal.paint('bold', headline), detail);
+    for (const note of [...describeUnusable(proposal.backups), ...proposal.notes])
+      terminal.line('', terminal.paint('amber', note));
+    printDecisions(terminal, draft, proposal);
+    printTable(terminal, proposal);
+    printTotals(terminal, proposal);
+  } else printNamed(terminal, named, proposal);
+  terminal.line(describeNightly(proposal, draft));
+}
+
+/** For a named system, `proposal` keeps its released form, and `server` has the rest. */
+export function toProposalJson({ proposal, named }: ServerDraft) {
+  if (named === undefined) return { proposal };
+  const rows = proposal.rows.map((row) => ({ ...row, details: null }));
+  return { proposal: { ...named.proposal, settings: named.settings }, server: { ...proposal, rows } };
+}

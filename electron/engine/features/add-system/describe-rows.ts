@@ -1,0 +1,168 @@
+/** Words the table and the decisions of a server's proposal. No side effects. */
+import type { Decision, ProposedRow } from '../../../contract/add-server.ts';
+import { describeTls, hasSearched, neededData, SOURCE_LABELS, uncoveredData } from '../../../contract/add-system.ts';
+import { describeDifferences } from '../../../contract/backup-comparison.ts';
+import { describeError } from '../../../contract/errors.ts';
+import { proxiedUrlsOf } from '../../../contract/links.ts';
+import type { Deployment } from '../../../contract/snapshot.ts';
+import { sourceKindOf } from '../../../contract/system.ts';
+import { formatBytes, joinWithAnd, pluralize, systemName } from '../../../contract/wording.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
+import { isLoopback } from '../../snapshots/sources/socket-address.ts';
+import { listOpenNeeds, type ServerLinks } from './row-links.ts';
+import { isSelected, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
+
+type Details = NonNullable<ProposedRow['details']>;
+
+export interface RowContext {
+  rows: readonly Row[];
+  links: ServerLinks;
+  stored: readonly LinkedSystem[];
+}
+
+const MAX_NAMES = 3;
+
+function listSome(all: readonly string[]): string {
+  const names = [...new Set(all)];
+  const more = names.length - MAX_NAMES;
+  return joinWithAnd(more > 0 ? [...names.slice(0, MAX_NAMES), `${more} more`] : names);
+}
+
+function describeRuntime({ subject, candidate }: Row, deployment: Deployment | undefined): string {
+  const { settings } = subject.source;
+  if ('container' in settings && settings.container !== undefined) return `${settings.engine ?? 'docker'} run`;
+  const jobs = deployment && runtimeFacts(deployment).jobs;
+  if (jobs !== undefined) {
+    const schedulers = listSome(jobs.map(({ kind }) => (kind === 'timer' ? 'timer' : 'cron')));
+    return `${schedulers}, ${pluralize(jobs.length, 'job', 'jobs')}`;
+  }
+  const [platform = ''] = SOURCE_LABELS[sourceKindOf(settings)].split(' ');
+  const count = (deployment ?? candidate)?.workloads.length ?? 0;
+  return count > 1 ? `${platform}, ${count} services` : platform;
+}
+
+function describeAddress(deployment: Deployment): string {
+  const { routes = [], jobs } = runtimeFacts(deployment);
+  const proxied = proxiedUrlsOf(deployment).flatMap(({ url }) => URL.parse(url)?.host ?? []);
+  const names = [...proxied, ...routes.map(({ name }) => name)];
+  if (names.length > 0) return listSome(names);
+  const published = deployment.workloads.flatMap(({ ports }) => ports).filter(({ address }) => !isLoopback(address));
+  const ports = [...new Set(published.map(({ port }) => port))].sort((a, b) => a - b);
+  if (ports.length > 0) return `${ports.length === 1 ? 'Port' : 'Ports'} ${listSome(ports.map(String))}`;
+  return jobs === undefined ? 'Internal' : '';
+}
+
+function countData({ data }: Deployment, items: readonly { id: string }[]): string {
+  const listed = data.filter(({ id }) => items.some((item) => item.id === id));
+  const kinds = [...Map.groupBy(listed, ({ kind }) => kind)];
+  return joinWithAnd(kinds.map(([kind, all]) => pluralize(all.length, kind, `${kind}s`)));
+}
+
+function listIncomplete({ addition }: SelectedRow, { proposal, settings }: Details) {
+  const chosen = addition.chosenOffers();
+  return neededData(proposal, settings).flatMap((item) => {
+    const rows = chosen.find((one) => one.item === item.id)?.offer.differences ?? [];
+    return rows.length === 0 ? [] : { ...item, text: describeDifferences({ rows: [...rows] }) };
+  });
+}
+
+function describeData(row: SelectedRow, details: Details): ProposedRow['data'] {
+  const { proposal, settings } = details;
+  const { deployment } = row.reading;
+  const open = uncoveredData(proposal, settings);
+  if (open.length > 0) {
+    const state = hasSearched(proposal) ? ' not backed up' : '; no backup selected';
+    return { state: 'open', text: `${countData(deployment, open)}${state}` };
+  }
+  const incomplete = listIncomplete(row, details);
+  if (incomplete.length > 0) return { state: 'open', text: `${countData(deployment, incomplete)} partly backed up` };
+  const kept = neededData(proposal, settings).filter(({ id }) => !Object.hasOwn(settings.exclude, id));
+  const bytes = kept.reduce((sum, { size }) => sum + (size ?? 0), 0);
+  if (kept.length > 0)
+    return { state: 'ok', text: `${countData(deployment, kept)}${bytes > 0 ? `, ${formatBytes(bytes)}` : ''}` };
+  const jobs = runtimeFacts(deployment).jobs?.map(({ name }) => name);
+  if (jobs !== undefined) return { state: 'none', text: `${listSome(jobs)}; paused after a rebuild` };
+  const { length } = proposal.certificates;
+  const certificates = length === 0 ? '' : `; ${pluralize(length, 'certificate', 'certificates')}`;
+  return { state: 'none', text: `${proposal.data.length > 0 ? 'Excluded' : 'No data'}${certificates}` };
+}
+
+function listDecisions(row: SelectedRow, details: Details, { rows, links }: RowContext): Decision[] {
+  const { proposal, settings } = details;
+  const about = (title: string, detail: string) => ({ row: row.id, title: `${settings.name}: ${title}`, detail });
+  const uncovered = hasSearched(proposal) ? uncoveredData(proposal, settings) : [];
+  const needs = listOpenNeeds(row, rows, links);
+  const tls = settings.no_tls === '' && needs.length === 0 ? describeTls(proposal) : null;
+  return [
+    ...uncovered.map(({ id, type, name, size, choices }): Decision => {
+      const label = `${type} ${name}${size === null ? '' : ` (${formatBytes(size)})`}`;
+      const finding = choices.length === 0 ? 'is in none of the backups' : 'clearly matches none of the backups';
+      return { kind: 'data', item: id, ...about('data not backed up', `${label} ${finding}.`) };
+    }),
+    ...listIncomplete(row, details).map(({ id, text }): Decision => ({
+      kind: 'data',
+      item: id,
+      ...about('backup differs from production', text),
+    })),
+    ...needs.map(({ title, text, provider }): Decision => ({
+      kind: 'need',
+      provider: provider?.id ?? null,
+      ...about(`needs ${title}`, text),
+    })),
+    ...row.reading.deployment.gaps.map(({ text }): Decision => ({ kind: 'problem', ...about('incomplete', text) })),
+    ...(tls === null ? [] : [{ kind: 'problem', ...about('TLS', tls) } as const]),
+  ];
+}
+
+function describeLeftOut({ added, failure, candidate }: Row): Pick<ProposedRow, 'state' | 'data'> {
+  if (added !== undefined) return { state: 'added', data: { state: 'none', text: 'Added earlier' } };
+  if (failure !== undefined) return { state: 'unreadable', data: { state: 'open', text: 'Could not be read' } };
+  const text = candidate?.isRunning === false ? 'Stopped; not selected' : 'Not selected';
+  return { state: 'unselected', data: { state: 'none', text } };
+}
+
+export function describeRow(row: Row, context: RowContext): { row: ProposedRow; decisions: Decision[] } {
+  const { id, failure, added } = row;
+  const name = nameOfRow(row);
+  const system = isSelected(row) ? row.addition.system : added?.file.definition.system;
+  const deployment = (row.reading ?? context.stored.find((one) => one.system === system))?.deployment;
+  const common = {
+    id,
+    name,
+    runs_as: describeRuntime(row, deployment),
+    address: deployment === undefined ? '' : describeAddress(deployment),
+    depends_on: context.links.get(system ?? '')?.depends_on.map(systemName) ?? [],
+  };
+  if (isSelected(row)) {
+    const details = { proposal: row.addition.proposal(), settings: row.addition.settings };
+    const data = describeData(row, details);
+    return { row: { ...common, state: 'selected', data, details }, decisions: listDecisions(row, details, context) };
+  }
+  const decisions: Decision[] =
+    failure === undefined
+      ? []
+      : [{ kind: 'problem', row: id, title: `${name}: could not be read`, detail: describeError(failure) }];
+  return { row: { ...common, ...describeLeftOut(row), details: null }, decisions };
+}
+
+/** Systems that share an image store it once. */
+export function sumImages(selected: readonly Details[]): number | null {
+  const images = selected.flatMap(({ proposal, settings }) =>
+    proposal.services.flatMap(({ name, image }) => (Object.hasOwn(settings.exclude, name) ? [] : (image ?? []))),
+  );
+  const distinct = new Map(images.map(({ id, size }) => [id, size]));
+  const sizes = [...distinct.values(), ...selected.flatMap(({ proposal }) => proposal.other_images)];
+  return sizes.includes(null) ? null : sizes.reduce((sum: number, size) => sum + (size ?? 0), 0);
+}
+
+/** A backup is only left over if no selected system has a use for it. */
+export function describeUnusedBackups(selected: readonly Details[]): string[] {
+  const unused = selected.map(({ proposal, settings }) =>
+    proposal.unmatched_backups
+      .filter(({ choices }) => !Object.values(settings.covers).some((id) => choices.includes(id)))
+      .map(({ title }) => title),
+  );
+  const titles = unused[0]?.filter((title) => unused.every((own) => own.includes(title))) ?? [];
+  return titles.map((title) => `Backup ${title} matches no data of the selected systems.`);
+}

@@ -1,0 +1,117 @@
+/** Finds how the selected rows depend on each other, on existing systems, and on what is not being added. */
+import type { NextServer } from '../../../contract/add-server.ts';
+import { parseHostAddress } from '../../../contract/host-address.ts';
+import type { Need } from '../../../contract/links.ts';
+import { joinWithAnd } from '../../../contract/wording.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { listOwnSystemFiles } from '../../data-folder/open/own-system-files.ts';
+import { jobsNaming } from '../../platforms/jobs/named-systems.ts';
+import { ITEM_ID } from '../../platforms/server/server-item.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
+import { type LinkedSystem, linkSystems, type SystemLinks } from '../../snapshots/links/link-systems.ts';
+import { findLatestSnapshot } from '../servers/refresh-inventory.ts';
+import { isSelected, listItemsOfRow, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
+
+/** Keyed by system. */
+export type ServerLinks = ReadonlyMap<string, SystemLinks>;
+
+export interface OpenNeed {
+  title: string;
+  text: string;
+  /** The row that would meet it. */
+  provider: Row | undefined;
+}
+
+export function listStoredSystems(folder: DataFolder): LinkedSystem[] {
+  return listOwnSystemFiles(folder.library).flatMap(({ definition: { system, snapshot, depends_on } }) => {
+    const deployment = findLatestSnapshot(folder, system);
+    return deployment === null
+      ? []
+      : { system, deployment, depends_on, excluded: Object.keys(snapshot?.exclude ?? {}) };
+  });
+}
+
+function toLinked({ addition, reading }: SelectedRow): LinkedSystem {
+  const { exclude, check, url } = addition.settings;
+  return {
+    system: addition.system,
+    deployment: { ...reading.deployment, files: reading.files },
+    depends_on: addition.statedDependencies(),
+    excluded: Object.keys(exclude),
+    healthUrl: check === 'page' ? url : undefined,
+  };
+}
+
+function findProvider({ at }: Need, rows: readonly Row[]): Row | undefined {
+  const ids = [
+    ...('unit' in at ? [ITEM_ID.unit(at.unit)] : []),
+    ...('container' in at ? [ITEM_ID.container(at.container), ITEM_ID.project(at.project)] : []),
+  ];
+  return rows.find((row) => isLeftOut(row) && listItemsOfRow(row).some((id) => ids.includes(id)));
+}
+
+const isLeftOut = (row: Row): boolean => !row.isSelected && row.added === undefined && row.failure === undefined;
+
+function listOpenJobs({ reading: { deployment } }: SelectedRow, rows: readonly Row[]): OpenNeed[] {
+  return rows.filter(isLeftOut).flatMap((provider) => {
+    const { reading } = provider;
+    if (reading === undefined || runtimeFacts(reading.deployment).jobs === undefined) return [];
+    const jobs = jobsNaming(reading, deployment).map(({ name, file }) => `${name} (${file})`);
+    const text = `These jobs on the host work with this system, and a rebuild would lack them: ${joinWithAnd(jobs)}. Add ${nameOfRow(provider)} as a system.`;
+    return jobs.length === 0 ? [] : { title: 'jobs on the host', text, provider };
+  });
+}
+
+export function listOpenNeeds(row: SelectedRow, rows: readonly Row[], links: ServerLinks): OpenNeed[] {
+  const unmet = links.get(row.addition.system)?.unmet ?? [];
+  return [
+    ...unmet.map(({ need, text }) => ({
+      title: `${need.kind} ${need.name}`,
+      text,
+      provider: findProvider(need, rows),
+    })),
+    ...listOpenJobs(row, rows),
+  ];
+}
+
+/** Also tells each selected row what was found. */
+export function linkRows(rows: readonly Row[], stored: readonly LinkedSystem[]): ServerLinks {
+  const selected = rows.filter(isSelected);
+  const names = selected.map(({ addition }) => addition.system);
+  const links = linkSystems([...selected.map(toLinked), ...stored.filter(({ system }) => !names.includes(system))]);
+  for (const row of selected) {
+    const { system } = row.addition;
+    const { depends_on = [], covered = [] } = links.get(system) ?? {};
+    row.addition.useSurroundings({
+      depends_on: depends_on.filter((name) => isFound(name, row, links)),
+      siblings: names.filter((name) => name !== system),
+      gaps: listOpenNeeds(row, rows, links).map(({ text }) => text),
+      notes: covered.map(({ text }) => text),
+    });
+  }
+  return links;
+}
+
+/** A dependency that only a person has stated must not become a part of the proposal, which would then replace it. */
+function isFound(name: string, { addition }: SelectedRow, links: ServerLinks): boolean {
+  const isCovering = links.get(addition.system)?.covered.some(({ system }) => system === name) === true;
+  return isCovering || !addition.statedDependencies().includes(name);
+}
+
+/** The next server probably has the same login. */
+export function listNextServers(rows: readonly Row[], links: ServerLinks): NextServer[] {
+  const wanted = rows.flatMap((row) => {
+    const system = isSelected(row) ? row.addition.system : row.added?.file.definition.system;
+    const unmet = links.get(system ?? '')?.unmet ?? [];
+    return unmet.flatMap(({ next_server: host }) => (host === undefined ? [] : { host, name: nameOfRow(row) }));
+  });
+  const login = rows[0]?.subject.host;
+  const user = typeof login === 'object' && 'ssh' in login ? login.ssh.slice(0, login.ssh.lastIndexOf('@') + 1) : '';
+  return [...Map.groupBy(wanted, ({ host }) => host)]
+    .map(([host, clients]) => ({
+      host,
+      from: `ssh://${user}${host.includes(':') ? `[${host}]` : host}`,
+      needed_by: [...new Set(clients.map(({ name }) => name))],
+    }))
+    .filter(({ from }) => parseHostAddress(from) !== null);
+}

@@ -1,0 +1,339 @@
+/**
+ * Adds what one scan has found: proposal, confirmation, saving, then one rehearsal. The terminal and the window share it.
+ * A single system, also from a cluster or a file, is the same with one row selected.
+ */
+import { type AddedServer, NIGHTLY_TIME, selectedDetails, type ServerProposal } from '../../../contract/add-server.ts';
+import { type AddSettings, hasSearched, type ScanRequest, uncoveredData } from '../../../contract/add-system.ts';
+import { describeError, EngineError } from '../../../contract/errors.ts';
+import type { BackupSource } from '../../../contract/prove.ts';
+import { freeBytes } from '../../base/files/file-access.ts';
+import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
+import { readTimer } from '../../data-folder/open/read-timer.ts';
+import { openSource } from '../../platforms/open-source.ts';
+import { recoveryOrder } from '../../recovery/incident/recovery-order.ts';
+import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
+import type { Candidate } from '../../snapshots/sources/candidate.ts';
+import { systemIdOf } from '../system-plan/own-systems.ts';
+import { setNightlyTimer, type TimerRequest } from '../tasks/timer.ts';
+import { describeRow, describeUnusedBackups, sumImages } from './describe-rows.ts';
+import { type BackupSearch, FoundBackups } from './found-backups.ts';
+import { Leftovers } from './leftovers.ts';
+import { linkRows, listNextServers, listOpenNeeds, listStoredSystems, type ServerLinks } from './row-links.ts';
+import { linkEarlierSystems, rehearseTogether, saveSystems } from './save-server.ts';
+import { checkSystem } from './save-system.ts';
+import { findSystems, type FoundSystems, readSystem, report } from './scan-production.ts';
+import { createRows, isPartOfOthers, isSelected, nameOfRow, type Row, siteOfSubject } from './server-rows.ts';
+import { type SavedSystem, SystemAddition } from './system-addition.ts';
+
+type CommonSettings = Partial<Pick<AddSettings, 'rto' | 'rpo' | 'into'>>;
+
+export class ServerAddition {
+  readonly #folder: DataFolder;
+  readonly #server: string | null;
+  readonly #rows: Row[];
+  readonly #stored: LinkedSystem[];
+  readonly #backups: FoundBackups;
+  readonly #leftovers: Leftovers;
+  /** What could not be searched. */
+  readonly #problems: string[];
+  /** The rows of the previous scan, whose selection and settings are kept. */
+  readonly #earlier: Row[];
+  #common: CommonSettings;
+  #saved: SavedSystem[] = [];
+
+  private constructor(folder: DataFolder, found: FoundSystems, earlier: ServerAddition | undefined) {
+    this.#folder = folder;
+    this.#rows = createRows(folder, found);
+    this.#server = this.#rows.map(({ subject }) => siteOfSubject(subject))[0] ?? null;
+    this.#stored = listStoredSystems(folder);
+    this.#problems = found.problems.map(describeError);
+    this.#backups = earlier === undefined ? new FoundBackups(folder) : earlier.#backups;
+    this.#earlier = earlier === undefined ? [] : earlier.#rows;
+    this.#common = earlier === undefined ? {} : earlier.#common;
+    const inventory = found.server?.inventory ?? null;
+    this.#leftovers = new Leftovers(folder, this.#server ?? '', inventory, earlier && earlier.#leftovers);
+  }
+
+  /**
+   * @param request Its paths must be absolute.
+   * @param earlier After a rescan, the addition whose decisions and tested backups are kept.
+   * @returns The candidates, if the request selects neither one nor all.
+   * @throws EngineError, which is a `HostKeyError` if the host's key must be accepted first.
+   */
+  static async scan(
+    folder: DataFolder,
+    request: ScanRequest,
+    search: BackupSearch,
+    earlier?: ServerAddition,
+  ): Promise<ServerAddition | Candidate[]> {
+    const found = await findSystems(folder, request, search);
+    if (Array.isArray(found)) return found;
+    const addition = new ServerAddition(folder, found, earlier);
+    try {
+      if (found.selected === null) await addition.#selectAll(search);
+      else await addition.#selectFirst(request.item, search);
+      await addition.#update(search);
+      return addition;
+    } catch (thrown) {
+      if (earlier === undefined) addition.forget();
+      throw thrown;
+    }
+  }
+
+  #wasSelected({ id }: Row): boolean | undefined {
+    return this.#earlier.find((row) => row.id === id && row.addition !== undefined)?.isSelected;
+  }
+
+  async #selectFirst(item: string | undefined, search: BackupSearch): Promise<void> {
+    const [first, ...others] = this.#rows;
+    if (first !== undefined) await this.#read(first, search, item);
+    for (const row of others) {
+      if (this.#wasSelected(row) === true) await this.#tryReading(row, search);
+      else if (row.candidate?.isAuxiliary === true) await this.#glanceAt(row, search);
+    }
+  }
+
+  async #selectAll(search: BackupSearch): Promise<void> {
+    const rows = this.#rows;
+    for (const row of rows.filter(({ added }) => added === undefined)) {
+      // Only their reading tells which cron files the jobs have, and whether a person has ignored those.
+      if (row.candidate?.isAuxiliary === true && this.#leftovers.hasIgnored()) await this.#glanceAt(row, search);
+      const isProposed = row.candidate?.isRunning === true && !this.#leftovers.isIgnored(row) && !this.#isNoSystem(row);
+      if (this.#wasSelected(row) ?? isProposed) await this.#tryReading(row, search);
+    }
+    for (const row of this.#listProviders(this.#link()))
+      if (this.#wasSelected(row) !== false && !this.#leftovers.isIgnored(row)) await this.#tryReading(row, search);
+  }
+
+  #isNoSystem(row: Row): boolean {
+    return this.#leftovers.isOfOs(row) || isPartOfOthers(row, this.#rows);
+  }
+
+  #listProviders(links: ServerLinks): Set<Row> {
+    const needs = this.#rows.filter(isSelected).flatMap((row) => listOpenNeeds(row, this.#rows, links));
+    return new Set(needs.flatMap(({ provider }) => provider ?? []));
+  }
+
+  /** Reads a row that is not being added. If that fails, its items are still listed as not protected. */
+  async #glanceAt(row: Row, search: BackupSearch): Promise<void> {
+    report(search, `Reading ${nameOfRow(row)}`);
+    try {
+      row.reading = await openSource(this.#folder, row.subject.source).read(search.signal);
+    } catch {
+      search.signal.throwIfAborted();
+    }
+  }
+
+  async #read(row: Row, search: BackupSearch, reopened?: string): Promise<void> {
+    const scan = await readSystem(this.#folder, row.subject, search);
+    const earlier = this.#earlier.find(({ id }) => id === row.id)?.addition;
+    const addition = new SystemAddition(this.#folder, scan, { row: row.id, backups: this.#backups }, earlier);
+    if (earlier === undefined) addition.settings = { ...addition.settings, ...this.#common };
+    if (reopened !== undefined) addition.reopen([reopened]);
+    await addition.start(search);
+    row.reading = scan.reading;
+    row.addition = addition;
+    row.isSelected = true;
+  }
+
+  /** Whatever is wrong with one system, the others can still be added. */
+  async #tryReading(row: Row, search: BackupSearch): Promise<void> {
+    try {
+      await this.#read(row, search);
+    } catch (thrown) {
+      search.signal.throwIfAborted();
+      row.failure = thrown;
+    }
+  }
+
+  #link(): ServerLinks {
+    return linkRows(this.#rows, this.#stored);
+  }
+
+  async #update(search: BackupSearch): Promise<void> {
+    await this.#backups.matchAgain(search);
+    for (const addition of this.#additions()) await addition.update(search);
+    this.#link();
+  }
+
+  #additions(rows: readonly Row[] = this.#rows): SystemAddition[] {
+    return rows.filter(isSelected).map(({ addition }) => addition);
+  }
+
+  /** Systems that others depend on come first. */
+  #ordered(links: ServerLinks): Row[] {
+    const graph = new Map([...links].map(([system, { depends_on: names }]) => [system, names]));
+    const needed = new Set([...graph.values()].flat());
+    const order = recoveryOrder(graph).filter((system) => needed.has(system));
+    const rankOf = ({ addition, added }: Row): number => {
+      const index = order.indexOf(addition?.system ?? added?.file.definition.system ?? '');
+      return index === -1 ? order.length : index;
+    };
+    return this.#rows.toSorted((a, b) => rankOf(a) - rankOf(b));
+  }
+
+  proposal(): ServerProposal {
+    const links = this.#link();
+    const providers = this.#listProviders(links);
+    const described = this.#ordered(links)
+      .filter((row) => (row.addition ?? row.added) !== undefined || providers.has(row) || !this.#isNoSystem(row))
+      .map((row) => describeRow(row, { rows: this.#rows, links, stored: this.#stored }));
+    const rows = described.map(({ row }) => row);
+    const selected = selectedDetails({ rows });
+    const left = this.#leftovers.describe(this.#rows);
+    const timer = readTimer(this.#folder);
+    const ofAdded = this.#rows.flatMap(({ added }) => Object.values(added?.file.definition.backups ?? {}));
+    const known = [...ofAdded, ...this.#additions().flatMap((addition) => addition.known)];
+    return {
+      ...left,
+      server: this.#server,
+      decisions: [...described.flatMap(({ decisions }) => decisions), ...left.decisions],
+      rows,
+      backups: this.#backups.list(this.#additions().flatMap((addition) => addition.offers())),
+      known_backups: [...new Set(known.map(({ at }) => at))],
+      needs_backups: selected.some(
+        ({ proposal, settings }) => !hasSearched(proposal) && uncoveredData(proposal, settings).length > 0,
+      ),
+      next_servers: listNextServers(this.#rows, links),
+      notes: [...this.#problems, ...left.notes, ...(selected.length > 1 ? describeUnusedBackups(selected) : [])],
+      nightly: { at: timer?.job.at ?? NIGHTLY_TIME, is_scheduled: timer !== null },
+      copy_bytes: sumImages(selected),
+      free_bytes: freeBytes(this.#folder.dataDir),
+    };
+  }
+
+  /** Returns the id that each row has, or would get, as a system. */
+  listSystems(): string[] {
+    return this.#rows.map((row) => row.subject.existing?.definition.system ?? systemIdOf(nameOfRow(row)));
+  }
+
+  /** @throws EngineError `refused` unless the row is selected. */
+  additionOf(id: string): SystemAddition {
+    const [addition] = this.#additions(this.#rows.filter((row) => row.id === id));
+    if (addition !== undefined) return addition;
+    throw new EngineError('refused', 'That system is not selected.', { hint: 'Select it first.' });
+  }
+
+  /** @throws EngineError `refused` if the row is a system already, or could not be read. */
+  async select(id: string, isWanted: boolean, search: BackupSearch): Promise<void> {
+    const row = this.#rows.find((one) => one.id === id && one.added === undefined && one.failure === undefined);
+    if (row === undefined)
+      throw new EngineError('refused', 'That system was added earlier, or could not be read.', {
+        hint: 'Select another one, or scan again.',
+      });
+    if (isWanted && row.addition === undefined) await this.#tryReading(row, search);
+    else row.isSelected = isWanted;
+    await this.#update(search);
+  }
+
+  edit(row: string, settings: AddSettings): void {
+    this.additionOf(row).settings = settings;
+    this.#link();
+  }
+
+  /** Also applies to the rows that are selected later. */
+  editAll(change: CommonSettings): void {
+    this.#common = { ...this.#common, ...change };
+    for (const { addition } of this.#rows) if (addition) addition.settings = { ...addition.settings, ...change };
+  }
+
+  useToken(row: string, token: Uint8Array): void {
+    this.additionOf(row).useToken(token);
+  }
+
+  /** The decision is saved by `add`. A row is deselected once all that it has is ignored. */
+  ignore(item: string, reason: string | null): void {
+    const others = this.#rows.filter((row) => !this.#leftovers.isIgnored(row));
+    this.#leftovers.ignore(item, reason);
+    for (const row of others) if (this.#leftovers.isIgnored(row)) row.isSelected = false;
+    this.#link();
+  }
+
+  /** @param sources If empty, it uses the backups of the server's systems, and those that were tested here before. */
+  async addBackups(sources: readonly BackupSource[], search: BackupSearch): Promise<void> {
+    for (const source of sources) await this.#backups.search(source, search);
+    if (sources.length === 0) await this.#searchKnown(search);
+    await this.#update(search);
+  }
+
+  async #searchKnown(search: BackupSearch): Promise<void> {
+    for (const { added } of this.#rows) if (added !== undefined) await this.#backups.searchOwn(added.file, search);
+    const known = this.#additions().flatMap((addition) => addition.known);
+    for (const source of new Map(known.map((one) => [JSON.stringify(one), one])).values())
+      await this.#backups.search(source, search).catch((thrown: unknown) => {
+        // A backup from an earlier test may have been moved since.
+        if (!(thrown instanceof EngineError) || search.signal.aborted) throw thrown;
+      });
+  }
+
+  /** @throws EngineError `refused` if no verified backup at the location can hold the item. */
+  async cover(row: string, item: string, source: BackupSource, search: BackupSearch): Promise<void> {
+    const own = this.additionOf(row);
+    await own.cover(item, source, search);
+    for (const addition of this.#additions()) if (addition !== own) await addition.update(search);
+  }
+
+  /**
+   * Each system is added completely or not at all. Cancelling during the checks only skips those.
+   * @throws EngineError if nothing was added, with the reason `unverified-text` if a health check needs consent.
+   */
+  async add(search: BackupSearch): Promise<AddedServer> {
+    const folder = this.#folder;
+    const links = this.#link();
+    const additions = this.#additions(this.#ordered(links));
+    const unreadable = this.#rows.filter((row) => row.failure !== undefined && !this.#leftovers.isIgnored(row));
+    if (additions.length === 0 && this.#rows.every(({ added }) => added === undefined))
+      throw (
+        unreadable[0]?.failure ??
+        new EngineError('usage', 'No system is selected, so nothing was added.', { hint: 'Select at least one.' })
+      );
+    const { saved, failed } = await saveSystems(additions, search);
+    this.#saved = saved;
+    this.#leftovers.save(this.#rows, search.by);
+    const systems = saved.map(({ added }) => added);
+    const names = systems.map(({ system }) => system);
+    const linked = await linkEarlierSystems(folder, names, search.by);
+    // The checks come last, because each looks at what the other systems restore and provide.
+    const work = { ...search, reads: this.#backups.reads };
+    for (const { added, typed } of saved) await checkSystem(folder, added, typed, work);
+    for (const { system } of linked) await checkSystem(folder, { system, runbook: `${system}-rebuild` }, {}, work);
+    return {
+      systems,
+      failed: [...unreadable.map((row) => ({ name: nameOfRow(row), problem: describeError(row.failure) })), ...failed],
+      linked,
+      next_servers: listNextServers(this.#rows, links),
+      nightly: null,
+    };
+  }
+
+  async rehearse(added: AddedServer, search: BackupSearch): Promise<AddedServer> {
+    // The rehearsal needs the disk space of the restored repository.
+    await this.#backups.reads.close();
+    const linked = added.linked.map(({ system }) => system);
+    return { ...added, systems: await rehearseTogether(this.#folder, this.#saved, linked, search) };
+  }
+
+  /** Schedules the nightly run, unless there is one. Only call this if the user has agreed. */
+  async schedule(
+    added: AddedServer,
+    search: BackupSearch,
+    files: Pick<TimerRequest, 'runbooks' | 'devicePassphraseFile' | 'vaultPassphraseFile'> = {},
+  ): Promise<AddedServer> {
+    const existing = readTimer(this.#folder);
+    if (existing !== null) return { ...added, nightly: { at: existing.job.at, is_scheduled: true, problems: [] } };
+    report(search, 'Scheduling the nightly test');
+    try {
+      const { warnings } = await setNightlyTimer(this.#folder.options, { ...files, at: NIGHTLY_TIME, mail: [] });
+      return { ...added, nightly: { at: NIGHTLY_TIME, is_scheduled: true, problems: warnings } };
+    } catch (thrown) {
+      if (!(thrown instanceof EngineError)) throw thrown;
+      return { ...added, nightly: { at: NIGHTLY_TIME, is_scheduled: false, problems: [describeError(thrown)] } };
+    }
+  }
+
+  forget(): void {
+    this.#backups.forget();
+    this.#saved = [];
+    for (const { addition } of [...this.#rows, ...this.#earlier]) addition?.forget();
+  }
+}
