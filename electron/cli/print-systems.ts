@@ -189,7 +189,7 @@ function printInvalidRunbooks({ terminal, command }: Output, count = 0): void {
 
 function printFirstSteps({ terminal, command }: Output, { missing_paths = [], invalid_runbooks = 0 }: HomeView): void {
   if (missing_paths.length + invalid_runbooks > 0) return;
-  terminal.line('\nTo add a system, run:', `  ${command(['system', 'add', 'NAME', '--from', 'ssh://USER@HOST'])}`);
+  terminal.line('\nTo add a server, run:', `  ${command(['system', 'add', '--all', '--from', 'ssh://USER@HOST'])}`);
   terminal.line('To test a backup, run:', `  ${command(['prove', 'PATH'])}`);
 }
 

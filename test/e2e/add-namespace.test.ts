@@ -62,6 +62,7 @@ it(
         'kubernetes://prod/shop',
         '--sign',
         '--no-rehearse',
+        '--no-nightly',
         '--data-dir',
         cli.data,
         ...common,

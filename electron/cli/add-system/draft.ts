@@ -51,6 +51,11 @@ export class ServerDraft {
     return this.#options.all === true ? undefined : this.selected[0];
   }
 
+  /** The system whose health check needs consent. */
+  get doubted(): Draft | undefined {
+    return this.selected.find(({ row }) => row === this.addition.doubtedRow);
+  }
+
   /** @param paths If empty, the backups that were tested on this laptop before are used. */
   async search(paths: readonly string[]): Promise<void> {
     const sources = paths.map((path) => sourceOf(this.#session, path, this.options));

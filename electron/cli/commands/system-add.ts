@@ -88,12 +88,12 @@ async function confirmAndAdd(
   draft: ServerDraft,
   signal: AbortSignal,
 ): Promise<AddedServer> {
-  const { named, selected, proposal } = draft;
+  const { selected, proposal } = draft;
   const add = (): Promise<AddedServer> => draft.withProgress((search) => draft.addition.add(search));
   const isSettled = selected.length + proposal.decisions.length === 0 && proposal.ignored.length === 0;
   if (options.yes === true || isSettled) {
     printDraft(session.terminal, draft);
-    return named === undefined ? add() : add().catch((thrown: unknown) => withFlagHint(thrown, named));
+    return add().catch((thrown: unknown) => withFlagHint(thrown, draft));
   }
   if (dialog === null) {
     printDraft(session.terminal, draft);
@@ -109,16 +109,17 @@ async function confirmAndAdd(
     } catch (thrown) {
       if (!(thrown instanceof EngineError) || signal.aborted) throw thrown;
       isShown = thrown.reason !== 'unverified-text';
-      if (isShown || named === undefined) dialog.say(describeError(thrown));
-      else if (!(await acceptsUnverified(dialog, named, thrown.message))) await askHealthCheck(dialog, named);
+      const { doubted } = draft;
+      if (isShown || doubted === undefined) dialog.say(describeError(thrown));
+      else if (!(await acceptsUnverified(dialog, doubted, thrown.message))) await askHealthCheck(dialog, doubted);
     }
   }
 }
 
 /** Without a selected backup no text can be verified, so the backup is what needs fixing first. */
-function withFlagHint(thrown: unknown, { proposal, settings }: Draft): never {
-  if (!(thrown instanceof EngineError) || thrown.reason !== 'unverified-text') throw thrown;
-  const uncovered = uncoveredData(proposal, settings);
+function withFlagHint(thrown: unknown, { doubted }: ServerDraft): never {
+  if (!(thrown instanceof EngineError) || thrown.reason !== 'unverified-text' || doubted === undefined) throw thrown;
+  const uncovered = uncoveredData(doubted.proposal, doubted.settings);
   const item = uncovered.find(({ choices }) => choices.some(({ is_match }) => is_match)) ?? uncovered[0];
   const ofBackup =
     item === undefined ? '' : `No backup is selected for ${item.id}. Select one with --backup-for ${item.id}=PATH. `;

@@ -17,7 +17,7 @@ import { report } from './scan-production.ts';
 import type { SavedSystem, SystemAddition } from './system-addition.ts';
 
 /** @throws EngineError `usage` or `not-found` */
-function requireValidSettings(additions: readonly SystemAddition[]): void {
+export function requireValidSettings(additions: readonly SystemAddition[]): void {
   for (const addition of additions) {
     const { settings, system } = addition;
     const isTwice = additions.some((other) => other !== addition && other.system === system);
@@ -25,6 +25,7 @@ function requireValidSettings(additions: readonly SystemAddition[]): void {
     const whose = additions.length > 1 ? ` of ${settings.name}` : '';
     if (problem !== null)
       throw new EngineError('usage', `A setting${whose} is invalid, so nothing was added.`, { hint: problem });
+    addition.findSandbox();
   }
   const stated = additions.map((addition) => ({ system: addition.system, depends_on: addition.findDependencies() }));
   refuseCycle(findCycle(dependenciesOf(stated)), 'systems');
@@ -36,7 +37,6 @@ function requireValidSettings(additions: readonly SystemAddition[]): void {
  * @throws The first failure, if none was saved.
  */
 export async function saveSystems(additions: readonly SystemAddition[], search: BackupSearch) {
-  requireValidSettings(additions);
   const saved: SavedSystem[] = [];
   const failures = new Map<SystemAddition, unknown>();
   for (const addition of additions) {

@@ -19,7 +19,7 @@ import { describeRow, describeUnusedBackups, sumImages } from './describe-rows.t
 import { type BackupSearch, FoundBackups } from './found-backups.ts';
 import { Leftovers } from './leftovers.ts';
 import { linkRows, listNextServers, listOpenNeeds, listStoredSystems, type ServerLinks } from './row-links.ts';
-import { linkEarlierSystems, rehearseTogether, saveSystems } from './save-server.ts';
+import { linkEarlierSystems, rehearseTogether, requireValidSettings, saveSystems } from './save-server.ts';
 import { checkSystem } from './save-system.ts';
 import { findSystems, type FoundSystems, readSystem, report } from './scan-production.ts';
 import { createRows, isPartOfOthers, isSelected, nameOfRow, type Row, siteOfSubject } from './server-rows.ts';
@@ -28,6 +28,8 @@ import { type SavedSystem, SystemAddition } from './system-addition.ts';
 type CommonSettings = Partial<Pick<AddSettings, 'rto' | 'rpo' | 'into'>>;
 
 export class ServerAddition {
+  /** The row whose health check `add` has refused. */
+  doubtedRow: string | null = null;
   readonly #folder: DataFolder;
   readonly #server: string | null;
   readonly #rows: Row[];
@@ -287,6 +289,12 @@ export class ServerAddition {
         unreadable[0]?.failure ??
         new EngineError('usage', 'No system is selected, so nothing was added.', { hint: 'Select at least one.' })
       );
+    requireValidSettings(additions);
+    for (const { id, addition } of this.#rows.filter(isSelected)) {
+      this.doubtedRow = id;
+      await addition.verifyHealthCheck(search);
+    }
+    this.doubtedRow = null;
     const { saved, failed } = await saveSystems(additions, search);
     this.#saved = saved;
     this.#leftovers.save(this.#rows, search.by);

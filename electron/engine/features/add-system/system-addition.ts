@@ -84,6 +84,7 @@ export class SystemAddition {
   #unmatched: SystemProposal['unmatched_backups'] = [];
   #health: ProposedCheck = { settings: NO_CHECK, note: '' };
   #survey = NOT_SURVEYED;
+  #isCheckInDoubt = false;
   #token: Uint8Array | undefined;
 
   /** @param earlier After a rescan, the addition whose settings are kept. */
@@ -281,15 +282,11 @@ export class SystemAddition {
   }
 
   /**
-   * Either the system is added completely, or nothing is changed.
-   * @param missing The siblings that could not be added.
+   * Call this before `save`.
    * @throws EngineError, with the reason `unverified-text` if the health check needs the user's consent.
    */
-  async save(missing: readonly string[], search: BackupSearch): Promise<SavedSystem> {
+  async verifyHealthCheck(search: BackupSearch): Promise<void> {
     const { settings } = this;
-    const proposal = this.proposal();
-    const sandbox = this.findSandbox();
-    const depends_on = this.findDependencies().filter((name) => !missing.includes(name));
     const token = this.#token;
     if (settings.check === 'page' && settings.auth !== null && token === undefined && this.#proposed.auth === null)
       throw new EngineError('usage', 'The health check has no token, so nothing was added.', {
@@ -301,9 +298,21 @@ export class SystemAddition {
         reason: 'unverified-text',
         hint: 'Enter a page that shows stored data, and a text from that data, such as a product name.',
       });
+    this.#isCheckInDoubt = doubt !== null;
+  }
+
+  /**
+   * Either the system is added completely, or nothing is changed.
+   * @param missing The siblings that could not be added.
+   */
+  async save(missing: readonly string[], search: BackupSearch): Promise<SavedSystem> {
+    const { settings } = this;
+    const proposal = this.proposal();
+    const sandbox = this.findSandbox();
+    const depends_on = this.findDependencies().filter((name) => !missing.includes(name));
     const needed = neededData(proposal, settings).map(({ id }) => id);
     const covers = this.chosenOffers().filter(({ item }) => needed.includes(item));
-    const saved = { ...settings, depends_on, accepts_unverified_text: doubt !== null };
+    const saved = { ...settings, depends_on, accepts_unverified_text: this.#isCheckInDoubt };
     const { added, typed, gaps } = await saveSystem(
       this.#folder,
       {
@@ -312,7 +321,7 @@ export class SystemAddition {
         settings: saved,
         covers,
         sandbox,
-        token,
+        token: this.#token,
         survey: this.#survey,
       },
       search,
