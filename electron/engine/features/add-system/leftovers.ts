@@ -7,7 +7,7 @@ import type { ServerInventory } from '../../platforms/server/read-inventory.ts';
 import { findOwners, needsOwner, type ServerItem } from '../../platforms/server/server-item.ts';
 import { ignoreItem, readIgnored, requireItem, requireReason } from '../servers/ignore-item.ts';
 import { recordInventory } from '../servers/refresh-inventory.ts';
-import { listItemsOfRow, type Row } from './server-rows.ts';
+import { listItemsOfRow, mustBeRead, type Row } from './server-rows.ts';
 
 export class Leftovers {
   readonly #folder: DataFolder;
@@ -36,7 +36,7 @@ export class Leftovers {
 
   /** True for a packaged service without config, data or ports. Jobs are worth keeping without any of those. */
   isOfOs(row: Row): boolean {
-    return row.candidate?.isAuxiliary !== true && this.#isAll(row, (item) => item.is_os);
+    return !mustBeRead(row) && this.#isAll(row, (item) => item.is_os);
   }
 
   hasIgnored(): boolean {

@@ -22,7 +22,7 @@ import { linkRows, listNextServers, listOpenNeeds, listStoredSystems, type Serve
 import { linkEarlierSystems, rehearseTogether, requireValidSettings, saveSystems } from './save-server.ts';
 import { checkSystem } from './save-system.ts';
 import { findSystems, type FoundSystems, readSystem, report } from './scan-production.ts';
-import { createRows, isPartOfOthers, isSelected, nameOfRow, type Row, siteOfSubject } from './server-rows.ts';
+import { createRows, isPartOfOthers, isSelected, mustBeRead, nameOfRow, type Row, siteOfSubject } from './server-rows.ts';
 import { type SavedSystem, SystemAddition } from './system-addition.ts';
 
 type CommonSettings = Partial<Pick<AddSettings, 'rto' | 'rpo' | 'into'>>;
@@ -91,15 +91,14 @@ export class ServerAddition {
     if (first !== undefined) await this.#read(first, search, item);
     for (const row of others) {
       if (this.#wasSelected(row) === true) await this.#tryReading(row, search);
-      else if (row.candidate?.isAuxiliary === true) await this.#glanceAt(row, search);
+      else if (mustBeRead(row)) await this.#glanceAt(row, search);
     }
   }
 
   async #selectAll(search: BackupSearch): Promise<void> {
     const rows = this.#rows;
     for (const row of rows.filter(({ added }) => added === undefined)) {
-      // Only their reading tells which cron files the jobs have, and whether a person has ignored those.
-      if (row.candidate?.isAuxiliary === true && this.#leftovers.hasIgnored()) await this.#glanceAt(row, search);
+      if (mustBeRead(row) && this.#leftovers.hasIgnored()) await this.#glanceAt(row, search);
       const isProposed = row.candidate?.isRunning === true && !this.#leftovers.isIgnored(row) && !this.#isNoSystem(row);
       if (this.#wasSelected(row) ?? isProposed) await this.#tryReading(row, search);
     }

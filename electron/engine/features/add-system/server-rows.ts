@@ -53,6 +53,12 @@ export function listItemsOfRow({ added, subject, reading }: Row): string[] {
   return added?.items ?? platformOf(settings).discovery.onHost?.items(settings, reading?.deployment ?? null) ?? [];
 }
 
+/** True if only a reading tells which items the row has, as for the host's jobs. */
+export function mustBeRead({ candidate }: Row): boolean {
+  const settings = candidate?.settings;
+  return settings !== undefined && platformOf(settings).discovery.onHost?.items(settings, null).length === 0;
+}
+
 /** True for a database server or a proxy that an application's system includes. */
 export function isPartOfOthers(row: Row, rows: readonly Row[]): boolean {
   const owners = rows.filter((other) => other !== row && (other.isSelected || other.added !== undefined));

@@ -27,7 +27,7 @@ export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
   model: COMPOSE_MODEL,
   discovery: {
     noun: 'Compose project',
-    onHost: { verbs: COMPOSE_VERBS, find: discoverProjects, items: ({ compose }) => [ITEM_ID.project(compose)] },
+    onHost: { verbs: COMPOSE_VERBS, find: discoverProjects, items: listItems },
     inFile: discoverLocalProject,
   },
   planning: COMPOSE_PLANNING,
@@ -70,6 +70,11 @@ export const COMPOSE_PLATFORM: Platform<ComposeSettings, ComposeProject> = {
     ...serviceImages(snapshot).map(({ name, id }) => ({ name: `the image name ${name}`, content: id })),
   ],
 };
+
+/** A container that was started with `docker run` comes back as a project. */
+function listItems({ compose, container }: ComposeSettings): string[] {
+  return [ITEM_ID.project(compose), ...(container === undefined ? [] : [ITEM_ID.container(container)])];
+}
 
 /** Returns the folder on the host that a local copy of the project stands for. */
 function deployedFolder({ definition, settings }: SourceRequest<ComposeSettings>): string {

@@ -9,7 +9,13 @@ const MAX_PAUSED = 100;
 
 export async function discoverServices(host: ProductionHost): Promise<Discovery> {
   try {
-    return { candidates: proposeServices((await listUnits(host))?.units ?? []), problems: [] };
+    const units = (await listUnits(host))?.units ?? [];
+    const proposed = proposeServices(units);
+    // Containers and other hosts may use a proxy or a database server that no service on this host includes.
+    const shared = proposeServices(units.filter((unit) => isDatabase(unit) || isProxy(unit)))
+      .filter(({ workloads }) => !proposed.some((other) => other.workloads.some((name) => workloads.includes(name))))
+      .map((candidate) => ({ ...candidate, isSecondary: true }));
+    return { candidates: [...proposed, ...shared], problems: [] };
   } catch (thrown) {
     if (thrown instanceof EngineError && thrown.code === 'refused') return { candidates: [], problems: [thrown] };
     throw thrown;
