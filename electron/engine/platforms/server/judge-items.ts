@@ -4,14 +4,11 @@ import { pluralize } from '../../../contract/wording.ts';
 import { FIRST_EPHEMERAL, isLoopback } from '../../snapshots/sources/socket-address.ts';
 import { HOST_FILE, isPartOfOs } from '../systemd/read/operating-system.ts';
 import { kindOfUnit, type Unit } from '../systemd/read/units.ts';
-import type { ListedContainer, Listener, ServerListing } from './list-server.ts';
+import { type ListedContainer, type Listener, PROVIDED, type ServerListing } from './list-server.ts';
 import { ITEM_ID, needsOwner, type ServerItem } from './server-item.ts';
 
 type Judgement = Pick<ServerItem, 'is_os' | 'detail'>;
 
-/** A rebuild starts from a server that has its own logins, network and container engine, however they are configured. */
-const PROVIDED =
-  /^(?:openssh|dropbear|systemd|udev|cloud|netplan|ifupdown|network-manager|NetworkManager|isc-dhcp-client|dhcp-client|dhcpcd|grub|cron|cronie|anacron|docker|moby|containerd|podman|snapd)(?:$|[-.\d])(?!registry)/u;
 /** Units in these files are generated at boot, or built in. */
 const GENERATED = /^$|^\/run\/(?!systemd\/transient\/run-)|^\/proc\/|^\/etc\/(?:fstab|crypttab)$/u;
 const MAX_TEXT = 300;

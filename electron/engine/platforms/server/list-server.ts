@@ -44,6 +44,9 @@ export interface ServerListing {
   problems: string[];
 }
 
+/** A rebuild starts from a server that has its own logins, network and container engine, however they are configured. */
+export const PROVIDED =
+  /^(?:openssh|dropbear|systemd|udev|cloud|netplan|ifupdown|network-manager|NetworkManager|isc-dhcp-client|dhcp-client|dhcpcd|grub|cron|cronie|anacron|docker|moby|containerd|podman|snapd)(?:$|[-.\d])(?!registry)/u;
 const MAX_LINE = 8_192;
 const MAX_PACKAGES = 500;
 /** cron skips the copies that editors and package managers leave. */
@@ -138,7 +141,8 @@ export async function listServer(host: ProductionHost): Promise<ServerListing | 
   const programs = listed.listeners.flatMap(({ process }) => process?.program ?? []);
   const cronFiles = listed.cron.map(({ path }) => path);
   const owners = await findPackages(host, [...programs, ...listed.dropIns, ...cronFiles]);
-  const names = new Set([...units.map((unit) => unit.package), ...cronFiles.map((path) => owners.get(path))]);
+  const ofUnits = units.map((unit) => unit.package).filter((name) => !PROVIDED.test(name ?? ''));
+  const names = new Set([...ofUnits, ...cronFiles.map((path) => owners.get(path))]);
   const asked = [...names].filter((name) => typeof name === 'string').slice(0, MAX_PACKAGES);
   const packages = new Map(await Promise.all(asked.map((name) => readPackageUse(host, name))));
   return { ...listed, units, owners, packages, problems: [...listed.problems, ...problems] };

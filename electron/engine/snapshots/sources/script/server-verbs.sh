@@ -102,10 +102,12 @@ added_config() {
 do_package_use() {
   word "$1"
   if [ -s /var/lib/dpkg/status ]; then
-    dpkg-query -W -f 'priority|${Priority}\n' "$1"
+    about=$(dpkg-query -W -f 'priority|${Priority}\n${Conffiles}\n' "$1")
+    printf '%s\n' "${about%%[!a-z|]*}"
+    printf '%s\n' "$about" | awk 'NF == 2 { print $2 "  " $1 }' | md5sum -c | sed -n 's/^\(.*\): FAILED$/config|\1/p'
+    # The folders of a base package only describe the host itself.
+    case ${about#*|} in required* | important* | standard*) return 0 ;; esac
     shipped=$(dpkg-query -L "$1" | grep -E '^/(etc|var/lib)/')
-    dpkg-query -W -f '${Conffiles}\n' "$1" | awk 'NF == 2 { print $2 "  " $1 }' | md5sum -c |
-      sed -n 's/^\(.*\): FAILED$/config|\1/p'
   else
     shipped=$(rpm -ql "$1" | grep -E '^/(etc|var/lib)/')
     rpm -V --nodeps --noscripts --configfiles "$1" | sed -n 's/^..5[^ ]*  *c /config|/p'
