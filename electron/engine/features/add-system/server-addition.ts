@@ -22,7 +22,15 @@ import { linkRows, listNextServers, listOpenNeeds, listStoredSystems, type Serve
 import { linkEarlierSystems, rehearseTogether, requireValidSettings, saveSystems } from './save-server.ts';
 import { checkSystem } from './save-system.ts';
 import { findSystems, type FoundSystems, readSystem, report } from './scan-production.ts';
-import { createRows, isPartOfOthers, isSelected, mustBeRead, nameOfRow, type Row, siteOfSubject } from './server-rows.ts';
+import {
+  createRows,
+  isPartOfOthers,
+  isSelected,
+  mustBeRead,
+  nameOfRow,
+  type Row,
+  siteOfSubject,
+} from './server-rows.ts';
 import { type SavedSystem, SystemAddition } from './system-addition.ts';
 
 type CommonSettings = Partial<Pick<AddSettings, 'rto' | 'rpo' | 'into'>>;

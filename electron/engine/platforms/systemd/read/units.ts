@@ -85,8 +85,19 @@ export function parseUnits(output: string): Omit<Unit, 'package'>[] {
   return [...new Map(units.map((unit) => [unit.name, unit])).values()].sort((a, b) => compareCodeUnits(a.name, b.name));
 }
 
-/** Returns null if the host does not run systemd. */
-export async function listUnits(host: ProductionHost): Promise<{ version: string; units: Unit[] } | null> {
+type UnitList = { version: string; units: Unit[] } | null;
+
+/** The listing takes seconds on a busy host, and one scan has several readers that need it. */
+const LISTED = new WeakMap<ProductionHost, Promise<UnitList>>();
+
+/** Returns null if the host does not run systemd. The host is asked once for each login. */
+export function listUnits(host: ProductionHost): Promise<UnitList> {
+  const listed = LISTED.get(host) ?? askUnits(host);
+  LISTED.set(host, listed);
+  return listed;
+}
+
+async function askUnits(host: ProductionHost): Promise<UnitList> {
   const [about, listed] = await Promise.all([host.ask('systemd'), host.ask('units')]);
   const version = /^systemd (\d+)/u.exec(about.stdout.toString())?.[1];
   if (version === undefined) return null;
