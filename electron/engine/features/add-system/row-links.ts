@@ -2,9 +2,12 @@
 import type { NextServer } from '../../../contract/add-server.ts';
 import { parseHostAddress } from '../../../contract/host-address.ts';
 import type { Need } from '../../../contract/links.ts';
+import { joinWithAnd } from '../../../contract/wording.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { listOwnSystemFiles } from '../../data-folder/open/own-system-files.ts';
+import { jobsNaming } from '../../platforms/jobs/named-systems.ts';
 import { ITEM_ID } from '../../platforms/server/server-item.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { type LinkedSystem, linkSystems, type SystemLinks } from '../../snapshots/links/link-systems.ts';
 import { findLatestSnapshot } from '../servers/refresh-inventory.ts';
 import { isSelected, listItemsOfRow, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
@@ -49,13 +52,26 @@ function findProvider({ at }: Need, rows: readonly Row[]): Row | undefined {
 
 const isLeftOut = (row: Row): boolean => !row.isSelected && row.added === undefined && row.failure === undefined;
 
+function listOpenJobs({ reading: { deployment } }: SelectedRow, rows: readonly Row[]): OpenNeed[] {
+  return rows.filter(isLeftOut).flatMap((provider) => {
+    const { reading } = provider;
+    if (reading === undefined || runtimeFacts(reading.deployment).jobs === undefined) return [];
+    const jobs = jobsNaming(reading, deployment).map(({ name, file }) => `${name} (${file})`);
+    const text = `These jobs on the host work with this system, and a rebuild would lack them: ${joinWithAnd(jobs)}. Add ${nameOfRow(provider)} as a system.`;
+    return jobs.length === 0 ? [] : { title: 'jobs on the host', text, provider };
+  });
+}
+
 export function listOpenNeeds(row: SelectedRow, rows: readonly Row[], links: ServerLinks): OpenNeed[] {
   const unmet = links.get(row.addition.system)?.unmet ?? [];
-  return unmet.map(({ need, text }) => ({
-    title: `${need.kind} ${need.name}`,
-    text,
-    provider: findProvider(need, rows),
-  }));
+  return [
+    ...unmet.map(({ need, text }) => ({
+      title: `${need.kind} ${need.name}`,
+      text,
+      provider: findProvider(need, rows),
+    })),
+    ...listOpenJobs(row, rows),
+  ];
 }
 
 /** Also tells each selected row what was found. */

@@ -5,7 +5,6 @@ import type { AddedSystem, AddSettings } from '../../../contract/add-system.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
-import { SnapshotChecks } from '../../snapshots/checks/snapshot-checks.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
 import { type AddedSystemRequest, planAddedSystem } from '../system-plan/plan-added.ts';
 import { typedPassphrases } from '../system-plan/plan-backup.ts';
@@ -146,11 +145,10 @@ export async function checkSystem(
   folder: DataFolder,
   added: Pick<AddedSystem, 'system' | 'runbook'>,
   typed: Record<string, string>,
-  work: BackupSearch & Pick<CheckRequest, 'reads'>,
+  work: BackupSearch & Pick<CheckRequest, 'reads' | 'snapshots'>,
 ) {
-  const { signal, reads } = work;
+  const { signal, reads, snapshots } = work;
   const secrets = createSecretStore();
-  const snapshots = new SnapshotChecks(folder.dataDir);
   for (const [name, value] of Object.entries(typed)) secrets.put(name, Buffer.from(value), 'prompt');
   const runbooks = findExisting(folder, added.system)?.runbooks ?? [];
   report(work, `Checking ${added.system}`);

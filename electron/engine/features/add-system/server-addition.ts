@@ -11,6 +11,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { readTimer } from '../../data-folder/open/read-timer.ts';
 import { openSource } from '../../platforms/open-source.ts';
 import { recoveryOrder } from '../../recovery/incident/recovery-order.ts';
+import { SnapshotChecks } from '../../snapshots/checks/snapshot-checks.ts';
 import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
 import type { Candidate } from '../../snapshots/sources/candidate.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
@@ -309,7 +310,7 @@ export class ServerAddition {
     const names = systems.map(({ system }) => system);
     const linked = await linkEarlierSystems(folder, names, search.by);
     // The checks come last, because each looks at what the other systems restore and provide.
-    const work = { ...search, reads: this.#backups.reads };
+    const work = { ...search, reads: this.#backups.reads, snapshots: new SnapshotChecks(folder.dataDir) };
     for (const { added, typed } of saved) await checkSystem(folder, added, typed, work);
     for (const { system } of linked) await checkSystem(folder, { system, runbook: `${system}-rebuild` }, {}, work);
     return {
