@@ -360,6 +360,9 @@ export function describeCertificate({
 export const WITHOUT_MASTER_KEY =
   'All secrets are stored. The Keys check tries them on any encrypted value in the backups.';
 
+export const isTlsSettled = ({ tls: { ends } }: SystemProposal): boolean =>
+  ends === 'at-proxy' || ends === 'for-others';
+
 /** Says what was measured on the server. Returns null if the system's certificates say it. */
 export function describeTls({ tls: { ends, listeners }, certificates }: SystemProposal): string | null {
   const decision = 'TLS stays "Not checked" until the certificate is stored, or you give a reason why none is needed.';

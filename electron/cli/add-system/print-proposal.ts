@@ -8,6 +8,7 @@ import {
   describeSavedCredentials,
   describeTls,
   describeUnrestored,
+  isTlsSettled,
   neededData,
   type ProposedData,
   type SystemProposal,
@@ -67,7 +68,8 @@ function describeMasterKey(key: AddSettings['master_key']): string[] {
 function listTlsLines(terminal: Terminal, proposal: SystemProposal, { no_tls: reason }: AddSettings): string[] {
   if (reason !== '') return [`Not needed (${reason})`];
   const problem = describeTls(proposal);
-  return problem === null ? proposal.certificates.map(describeCertificate) : [terminal.paint('amber', problem)];
+  if (problem === null) return proposal.certificates.map(describeCertificate);
+  return [isTlsSettled(proposal) ? problem : terminal.paint('amber', problem)];
 }
 
 function describeSettings(

@@ -1,6 +1,13 @@
 /** Words the table and the decisions of a server's proposal. No side effects. */
 import type { Decision, ProposedRow } from '../../../contract/add-server.ts';
-import { describeTls, hasSearched, neededData, SOURCE_LABELS, uncoveredData } from '../../../contract/add-system.ts';
+import {
+  describeTls,
+  hasSearched,
+  isTlsSettled,
+  neededData,
+  SOURCE_LABELS,
+  uncoveredData,
+} from '../../../contract/add-system.ts';
 import { describeDifferences } from '../../../contract/backup-comparison.ts';
 import { describeError } from '../../../contract/errors.ts';
 import { proxiedUrlsOf } from '../../../contract/links.ts';
@@ -11,7 +18,7 @@ import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
 import { isLoopback } from '../../snapshots/sources/socket-address.ts';
 import { listOpenNeeds, type ServerLinks } from './row-links.ts';
-import { isSelected, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
+import { isSelected, mustBeRead, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
 
 type Details = NonNullable<ProposedRow['details']>;
 
@@ -93,7 +100,7 @@ function listDecisions(row: SelectedRow, details: Details, { rows, links }: RowC
   const about = (title: string, detail: string) => ({ row: row.id, title: `${settings.name}: ${title}`, detail });
   const uncovered = hasSearched(proposal) ? uncoveredData(proposal, settings) : [];
   const needs = listOpenNeeds(row, rows, links);
-  const tls = settings.no_tls === '' && needs.length === 0 ? describeTls(proposal) : null;
+  const tls = settings.no_tls === '' && needs.length === 0 && !isTlsSettled(proposal) ? describeTls(proposal) : null;
   return [
     ...uncovered.map(({ id, type, name, size, choices }): Decision => {
       const label = `${type} ${name}${size === null ? '' : ` (${formatBytes(size)})`}`;
@@ -144,6 +151,13 @@ export function describeRow(row: Row, context: RowContext): { row: ProposedRow; 
       ? []
       : [{ kind: 'problem', row: id, title: `${name}: could not be read`, detail: describeError(failure) }];
   return { row: { ...common, ...describeLeftOut(row), details: null }, decisions };
+}
+
+/** A new cron job needs no system of its own if the server's jobs are one already. */
+export function adviseRefresh(rows: readonly Row[], decisions: readonly Decision[]): string[] {
+  const hasNewJob = decisions.some((one) => one.kind === 'not-protected' && /^cron:|\.timer$/u.test(one.item));
+  const system = rows.find(mustBeRead)?.added?.file.definition.system;
+  return hasNewJob && system !== undefined ? [`To store the new jobs, run: blackstart system refresh ${system}`] : [];
 }
 
 /** Systems that share an image store it once. */

@@ -9,7 +9,7 @@ import { jobsNaming } from '../../platforms/jobs/named-systems.ts';
 import { ITEM_ID } from '../../platforms/server/server-item.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 import { type LinkedSystem, linkSystems, type SystemLinks } from '../../snapshots/links/link-systems.ts';
-import { findLatestSnapshot } from '../servers/refresh-inventory.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { isSelected, listItemsOfRow, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
 
 /** Keyed by system. */
@@ -24,7 +24,7 @@ export interface OpenNeed {
 
 export function listStoredSystems(folder: DataFolder): LinkedSystem[] {
   return listOwnSystemFiles(folder.library).flatMap(({ definition: { system, snapshot, depends_on } }) => {
-    const deployment = findLatestSnapshot(folder, system);
+    const deployment = new SnapshotCatalog(folder.dataDir).latest(system);
     return deployment === null
       ? []
       : { system, deployment, depends_on, excluded: Object.keys(snapshot?.exclude ?? {}) };

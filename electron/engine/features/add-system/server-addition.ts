@@ -16,7 +16,7 @@ import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
 import type { Candidate } from '../../snapshots/sources/candidate.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
 import { setNightlyTimer, type TimerRequest } from '../tasks/timer.ts';
-import { describeRow, describeUnusedBackups, sumImages } from './describe-rows.ts';
+import { adviseRefresh, describeRow, describeUnusedBackups, sumImages } from './describe-rows.ts';
 import { type BackupSearch, FoundBackups } from './found-backups.ts';
 import { Leftovers } from './leftovers.ts';
 import { linkRows, listNextServers, listOpenNeeds, listStoredSystems, type ServerLinks } from './row-links.ts';
@@ -100,7 +100,7 @@ export class ServerAddition {
     if (first !== undefined) await this.#read(first, search, item);
     for (const row of others) {
       if (this.#wasSelected(row) === true) await this.#tryReading(row, search);
-      else if (mustBeRead(row)) await this.#glanceAt(row, search);
+      else if (row.added === undefined && mustBeRead(row)) await this.#glanceAt(row, search);
     }
   }
 
@@ -205,7 +205,12 @@ export class ServerAddition {
         ({ proposal, settings }) => !hasSearched(proposal) && uncoveredData(proposal, settings).length > 0,
       ),
       next_servers: listNextServers(this.#rows, links),
-      notes: [...this.#problems, ...left.notes, ...(selected.length > 1 ? describeUnusedBackups(selected) : [])],
+      notes: [
+        ...this.#problems,
+        ...left.notes,
+        ...adviseRefresh(this.#rows, left.decisions),
+        ...(selected.length > 1 ? describeUnusedBackups(selected) : []),
+      ],
       nightly: { at: timer?.job.at ?? NIGHTLY_TIME, is_scheduled: timer !== null },
       copy_bytes: sumImages(selected),
       free_bytes: freeBytes(this.#folder.dataDir),

@@ -11,7 +11,8 @@ import { hostOfSite, siteOf, siteOfSystem } from '../../runbooks/system-file/sit
 import { isSameHost } from '../../snapshots/links/provides.ts';
 import type { Candidate } from '../../snapshots/sources/candidate.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
-import { findLatestSnapshot, listItemsOf, listSystemsOn } from '../servers/refresh-inventory.ts';
+import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { listItemsOf, listSystemsOn } from '../servers/refresh-inventory.ts';
 import { systemIdOf } from '../system-plan/own-systems.ts';
 import { findExisting, type FoundSystems, placeAddedSystem, type ScanSubject } from './scan-production.ts';
 import type { SystemAddition } from './system-addition.ts';
@@ -54,9 +55,9 @@ export function listItemsOfRow({ added, subject, reading }: Row): string[] {
 }
 
 /** True if only a reading tells which items the row has, as for the host's jobs. */
-export function mustBeRead({ candidate }: Row): boolean {
-  const settings = candidate?.settings;
-  return settings !== undefined && platformOf(settings).discovery.onHost?.items(settings, null).length === 0;
+export function mustBeRead({ subject }: Row): boolean {
+  const { settings } = subject.source;
+  return platformOf(settings).discovery.onHost?.items(settings, null).length === 0;
 }
 
 /** True for a database server or a proxy that an application's system includes. */
@@ -96,7 +97,7 @@ function withFreeName(folder: DataFolder, subject: ScanSubject, taken: Set<strin
 /** Systems are grouped by the address of their server, so a second address would add all of them again. */
 function refuseSecondAddress(folder: DataFolder, { server }: FoundSystems): void {
   for (const { definition, runbooks } of listOwnSystemFiles(folder.library)) {
-    const host = findLatestSnapshot(folder, definition.system)?.host ?? null;
+    const host = new SnapshotCatalog(folder.dataDir).latest(definition.system)?.host ?? null;
     const site = siteOfSystem(runbooks);
     // After a recovery, the latest snapshot may still be of the server that the system has left.
     const isStillThere = site !== null && host?.address.endsWith(hostOfSite(site)) === true;

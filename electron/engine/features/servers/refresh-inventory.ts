@@ -13,7 +13,6 @@ import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { ProductionHost } from '../../snapshots/sources/production-host.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { readInventory, writeInventory } from './inventory-store.ts';
-import type { Snapshot } from '../../../contract/snapshot.ts';
 
 const OUTDATED_KEY =
   'Its read-only key is too old to list the whole server. To update it, run: blackstart system access --all --install';
@@ -28,15 +27,12 @@ export const listSystemsOn = ({ library }: DataFolder, server: string): OwnSyste
     ({ definition, runbooks }) => definition.snapshot !== undefined && siteOfSystem(runbooks) === server,
   );
 
-export function findLatestSnapshot({ dataDir }: DataFolder, system: string): Snapshot | null {
-  const catalog = new SnapshotCatalog(dataDir);
-  return catalog.find(system, catalog.ids(system).at(-1) ?? '');
-}
-
 /** Returns the ids of the items that the system's latest snapshot accounts for. */
 export function listItemsOf(folder: DataFolder, { definition: { system, snapshot } }: OwnSystemFile): string[] {
   if (snapshot === undefined) return [];
-  return platformOf(snapshot).discovery.onHost?.items(snapshot, findLatestSnapshot(folder, system)) ?? [];
+  return (
+    platformOf(snapshot).discovery.onHost?.items(snapshot, new SnapshotCatalog(folder.dataDir).latest(system)) ?? []
+  );
 }
 
 function loginOf({ ssh, port, via = '', identity = '', sudo = false }: TargetOf<'ssh'>): ServerStatus['login'] {
