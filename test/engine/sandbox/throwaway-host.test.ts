@@ -19,6 +19,7 @@ import { isLongRun } from '../../support/property-seed.ts';
 import type { HostSpec } from '../../../electron/engine/sandbox/throwaway-host.ts';
 import { HostGroup } from '../../../electron/engine/sandbox/host-group.ts';
 import { Machine } from '../../../electron/engine/sandbox/machine.ts';
+import { OFFICE_HOST } from '../../support/hosts/projects/office.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
 const PROJECT = `services:
@@ -40,7 +41,7 @@ beforeAll(async () => void (lab = await startHostLab()), FIRST_START_MS);
 afterAll(() => lab.close());
 
 async function startServer(options: HostOptions): Promise<Host> {
-  const server = await lab.startHost({ ...options, packages: ['curl', 'uidmap'] });
+  const server = await lab.startHost({ packages: ['curl', 'uidmap'], ...options });
   onTestFinished(() => server.destroy());
   await server.run(`${ADD_USER}; ${LIKE_A_MACHINE}; echo private >/srv/note`);
   return server;
@@ -154,12 +155,19 @@ it.runIf(isLongRun).each(['root', 'kim'])(
   },
 );
 
-it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(1, 2))(
-  'connects a host with systemd and $engine to a second host for $user, and to nothing else',
+const SHARED_HOSTS: (HostOptions & { user: string })[] = [
+  { ...OFFICE_HOST, user: 'root' },
+  { engine: 'podman', systemd: false, user: 'kim' },
+  { engine: 'docker', systemd: 'bare', user: 'kim' },
+];
+
+it.each(isLongRun ? SHARED_HOSTS : SHARED_HOSTS.slice(0, 1))(
+  'connects a shared host with $engine to a second host for $user, and to nothing else',
   SLOW,
-  async ({ user, engine }) => {
-    const server = await startServer({ engine, systemd: 'bare' });
-    await server.run(START_SESSION);
+  async ({ user, ...options }) => {
+    const server = await startServer(options);
+    const hasSystemd = options.systemd !== false;
+    if (hasSystemd) await server.run(START_SESSION);
     const { machine, dataDir } = await sandboxOn(server, user, 'containers');
     const guest = (system: string, runs: HostSpec['runs']) => ({
       ...readGuest({ kind: 'host', system: 'shop', runs }, dataDir),
@@ -186,11 +194,16 @@ it.each(isLongRun ? ENGINE_USERS : ENGINE_USERS.slice(1, 2))(
     const image = /image: (\S+)/u.exec(loaded)?.[1] ?? '';
     const outside = `${lab.address} ${MAIL_PORT}`;
     const probes = `for at in 'db.internal 5432' '10.44.0.9 5432' '${outside}'; do nc -w 2 $at || echo cut off; done`;
-    const unit = 'systemd-run --quiet --wait --pipe --property=Requires=docker.service';
+    const unit = hasSystemd ? 'systemd-run --quiet --wait --pipe --property=Requires=docker.service' : '';
+    // A machine without systemd still runs the other systems.
+    if (!hasSystemd) await expect(group.hostOf('proxy')).rejects.toThrow('systemd');
     await inside('shop', 'docker network create back; cat >/srv/probe', Buffer.from(probes));
-    expect(await inside('proxy', `${unit} docker run --rm --network back -v /srv:/srv ${image} sh /srv/probe`)).toBe(
-      '10.44.0.5\n10.44.0.5\ncut off\n',
-    );
+    expect(
+      await inside(
+        hasSystemd ? 'proxy' : 'shop',
+        `${unit} docker run --rm --network back -v /srv:/srv ${image} sh /srv/probe`,
+      ),
+    ).toBe('10.44.0.5\n10.44.0.5\ncut off\n');
     expect(await inside('ledger', 'ls /srv; ip route show default')).toBe('');
     await group.stop();
     expect(await leftOn(server)).toBe('');
