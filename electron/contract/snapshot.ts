@@ -76,7 +76,7 @@ export const Workload = z.object({
   image: ImageUse.nullable(),
   /** The name of its image, if that was not available to be stored. */
   missing_image: Text.optional(),
-  /** Those of a pod's init containers and sidecars. */
+  /** Those of a pod's init containers and sidecars, or of a service's hooks and image volumes. */
   other_images: many(ImageUse.extend({ container: Text })).optional(),
   user: Text,
   ports: many(z.object({ address: Text, port: Count, protocol: z.enum(['tcp', 'udp']), inner_port: Count })),
@@ -216,8 +216,24 @@ export const ComposeProject = z.object({
   files: many(AbsolutePath),
   env_files: many(AbsolutePath),
   profiles: many(Text),
+  /**
+   * Set if `files` were not on the host. A `manager` such as Portainer had them, or they were derived from the containers
+   * of a `stack`, or from one `container` of `docker run`.
+   */
+  origin: z.enum(['manager', 'stack', 'container']).optional(),
+  /** The host's, if a service mounts it. */
+  time_zone: Text.optional(),
   /** `key` is the name in the Compose file, and `name` the engine's. */
-  networks: many(z.object({ key: Text, name: Text, is_external: z.boolean(), subnets: many(Text) })),
+  networks: many(
+    z.object({
+      key: Text,
+      name: Text,
+      is_external: z.boolean(),
+      subnets: many(Text),
+      /** For an external network, the options of `network create` apart from its subnets. */
+      create_options: many(Text).optional(),
+    }),
+  ),
   volumes: many(
     z.object({
       key: Text,

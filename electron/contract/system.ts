@@ -41,6 +41,8 @@ export const TARGET_KINDS = {
     files: z.array(Text).max(30).optional(),
     env_files: z.array(Text).max(30).optional(),
     profiles: z.array(Text).max(30).optional(),
+    /** Set if the host may lack the files. A service's container is then found by its labels, or has the service's name. */
+    find_by: z.enum(['labels', 'name']).optional(),
     engine: Engine.optional(),
     ...on,
   }),
@@ -136,6 +138,11 @@ export const SnapshotSettings = z.union([
   z.strictObject({
     /** The project name. */
     compose: Text,
+    /** The name of a container from `docker run`, which is the project's only service. */
+    container: z
+      .string()
+      .regex(/^[A-Za-z0-9][\w.-]{0,250}$/u)
+      .optional(),
     /** A local Compose file to read instead of production. */
     file: Text.optional(),
     engine: Engine.optional(),

@@ -24,7 +24,7 @@ export async function inspectHost(
     const fix = answer.isStarted
       ? /\bsudo\b/u.test(answer.error)
         ? 'Install sudo on the target and allow it without a password, or log in as root.'
-        : 'The login must be root, or the target needs sudo: true and sudo without a password.'
+        : 'Log in as root, or as an account with passwordless sudo.'
       : 'Check the address, and add your public key to authorized_keys on the target.';
     const login: RebuildFinding =
       answer.hostKey === undefined

@@ -15,6 +15,7 @@ import type { SiteMove, TaskContext } from './task.ts';
 import { listKeptFiles } from './kept-files.ts';
 import { measuredUrls } from '../baselines/measured-urls.ts';
 import { installPackages } from './install-packages.ts';
+import { EngineError } from '../../contract/errors.ts';
 
 export function onHost(platform: HostPlatform): PlatformRebuild {
   return {
@@ -33,7 +34,7 @@ export function onHost(platform: HostPlatform): PlatformRebuild {
       kept: await listKeptFiles(context),
       action_items: [],
     }),
-    move: async (context) => moveHost(context),
+    move: moveHost,
   };
 }
 
@@ -68,13 +69,27 @@ function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
   ]);
 }
 
-function moveHost({ hosts, settings }: TaskContext): SiteMove | string {
+/** Without a user in the address, the SSH config selects one, so the host is asked. */
+async function usesSudo({ system, settings, args, run }: TaskContext, destination: string): Promise<boolean> {
+  const host = system.places?.[settings.on];
+  if (typeof host !== 'object' || !('ssh' in host) || host.sudo !== true) return false;
+  // A run that an earlier version started has no command for this.
+  if (destination.includes('@') || args['prints'] !== 'sudo-user') return !destination.startsWith('root@');
+  const { ok, stdout, error } = await run();
+  if (!ok) throw new EngineError('bad', error, { hint: 'Fix the cause on the target, then retry.' });
+  return stdout.trim() !== '';
+}
+
+async function moveHost(context: TaskContext): Promise<SiteMove | string> {
+  const { hosts, settings } = context;
   if (hosts === null || JSON.stringify(hosts.old) === JSON.stringify(hosts.now)) return 'The address is unchanged.';
   if (hosts.old.host === '') return 'The system file has no host address to update. Enter the new host under "places".';
   const { destination, port } = hosts.now;
+  const sudo = await usesSudo(context, destination);
   const fields = [
     { path: ['places', settings.on, 'ssh'], value: destination },
     { path: ['places', settings.on, 'port'], value: Number(port || 22), isDefault: port === '' },
+    { path: ['places', settings.on, 'sudo'], value: sudo, isDefault: !sudo },
   ];
   return { address: destination, fields };
 }

@@ -114,7 +114,7 @@ export interface RebuildRecords {
 export interface SiteMove {
   address: string;
   /** A default value is only written if the field exists. */
-  fields: readonly { path: string[]; value: string | number; isDefault?: boolean }[];
+  fields: readonly { path: string[]; value: string | number | boolean; isDefault?: boolean }[];
 }
 
 export interface TaskResult {

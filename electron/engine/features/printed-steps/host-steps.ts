@@ -162,10 +162,9 @@ export abstract class HostSteps implements SiteSteps {
   }
 
   releases(): { name: string; line: string }[] {
-    return this.#paused().map(({ name, release }) => ({ name, line: this.releaseLine(name, release) }));
-  }
-
-  protected releaseLine(name: string, command: string): string {
-    return this.script(`${releaseFile(name)}.sh`, () => shellScript([command]));
+    return this.#paused().map(({ name, release }) => ({
+      name,
+      line: this.script(`${releaseFile(name)}.sh`, () => shellScript([release])),
+    }));
   }
 }

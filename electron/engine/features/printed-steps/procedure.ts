@@ -13,6 +13,7 @@ import { RunbookValues } from './runbook-values.ts';
 import { FILES, KEY, PWD, quote, scriptHeader, showWord, variable } from './shell-syntax.ts';
 import type { PrintedFile, PrintedStep } from './printed-step.ts';
 import { Targets } from './targets.ts';
+import { rebuildsAsRoot, withSudo } from '../../runbooks/system-file/rebuild/new-login.ts';
 
 export type OpenSnapshot = () => Promise<OpenedSnapshot>;
 /** It is only evaluated when a kit is packed, so the printed steps need no key. */
@@ -34,11 +35,12 @@ export const CONTEXT = 'CONTEXT';
 const BASIC_PROGRAMS =
   /^(?:on|sh|bash|env|cat|cp|mv|rm|ls|dd|mkdir|chmod|chown|touch|install|tee|echo|printf|test|true|sleep|date|find|xargs|grep|sed|awk|sort|head|tail|wc|tr|tar|gzip|sha256sum|sudo|runuser|systemctl|ssh|ssh-add|scp|sftp|docker|podman)$/u;
 
-/** A kubeconfig would be lost with the laptop, and a rebuild goes to another cluster. */
+/** A kubeconfig would be lost with the laptop, and a rebuild goes to another cluster or login. */
 function withoutLaptop({ places = {}, ...system }: SystemFile, isNewSite: boolean): SystemFile {
   const adapt = (name: string, place: Target): Target => {
-    if (typeof place !== 'object' || !('kubernetes' in place) || place.on !== undefined) return place;
     const isNew = isNewSite && name === system.snapshot?.on;
+    if (isNew && rebuildsAsRoot({ ...system, places })) return withSudo(place);
+    if (typeof place !== 'object' || !('kubernetes' in place) || place.on !== undefined) return place;
     // With an empty context, kubectl would use the current one, which may be production.
     return { ...place, kubeconfig: undefined, kubernetes: isNew ? variable(`{${CONTEXT}:?}`) : place.kubernetes };
   };

@@ -5,7 +5,7 @@ import type { StepBlock } from '../../../contract/step.ts';
 import { capitalize } from '../../../contract/wording.ts';
 import type { Expected, WrittenStep, WrittenStepOf } from '../../../contract/written-step.ts';
 import { kindOf } from '../../runbooks/system-file/targets/behaviour-of.ts';
-import { composeProgram } from '../../runbooks/system-file/targets/compose.ts';
+import { composeProgram, switchCommand } from '../../runbooks/system-file/targets/compose.ts';
 import type { ResolvedTarget } from '../../runbooks/system-file/targets/target-behaviour.ts';
 import { expectations } from '../../runbooks/system-file/step-placer.ts';
 import type { Procedure } from './procedure.ts';
@@ -156,7 +156,8 @@ export class ProgramSteps {
     const definition = place?.definition ?? 'laptop';
     if (typeof definition === 'object' && 'compose' in definition) {
       // Unlike up, start does not create a container that a rebuild has left paused.
-      list.run(there(...composeProgram(definition), step.kind, ...names));
+      const withFiles = [...composeProgram(definition), step.kind, ...names];
+      list.run(there(...(definition.find_by === undefined ? withFiles : switchCommand(definition, step.kind, names))));
       return;
     }
     if (kindOf(definition) !== 'kubernetes') {

@@ -62,6 +62,7 @@ function projectTarget(runtime: ComposeProject, on: string): Exclude<Target, 'la
     files: unlessDefault(runtime.files.map(relative), DEFAULT_FILES),
     env_files: unlessDefault(runtime.env_files.map(relative), /^\.env$/u),
     profiles: unlessDefault(runtime.profiles, /^$/u),
+    find_by: runtime.origin && (runtime.origin === 'container' ? 'name' : 'labels'),
     engine: engine === 'docker' ? undefined : engine,
     on,
   };

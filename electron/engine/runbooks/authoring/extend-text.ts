@@ -62,7 +62,7 @@ export function withMap(given: string, field: string, change: (entries: Record<s
 }
 
 /** Sets one field at any depth. Surrounding lines are preserved unless a parent map has to be created. */
-export function withField(text: string, path: readonly string[], value: string | number): string {
+export function withField(text: string, path: readonly string[], value: string | number | boolean): string {
   const document = parseDocument(text);
   const node = document.getIn(path, true);
   const parent = document.getIn(path.slice(0, -1), true);

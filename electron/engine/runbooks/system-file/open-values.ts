@@ -27,6 +27,7 @@ import {
 } from './health-check-address.ts';
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import { withRecoveryTime } from './recovery-time-param.ts';
+import { rebuildsAsRoot, withSudo } from './rebuild/new-login.ts';
 
 interface OpenField {
   /** `field` is the target's field, and `word` is the suffix of the parameter name. */
@@ -187,7 +188,10 @@ export function withExposedParams(runbook: Runbook, only?: readonly string[]): R
     const open = newHost === undefined ? openFieldsOf(place) : name === newHost ? openFieldsOfNewHost(place) : [];
     return [name, opener.place(name, place, open)] as const;
   });
-  const placed = { ...system.definition, places: Object.fromEntries(places) };
+  const needsSudo = (name: string): boolean =>
+    asName(name, 'login') in opener.opened && rebuildsAsRoot(system.definition);
+  const elevated = places.map(([name, place]) => [name, needsSudo(name) ? withSudo(place) : place] as const);
+  const placed = { ...system.definition, places: Object.fromEntries(elevated) };
   // The health check of a rebuild keeps its real host name, and connects to the new host.
   const definition = newHost === undefined ? opener.works(placed, front) : placed;
   const resolver = new ResolvedTargets(definition, 'live');

@@ -4,7 +4,7 @@ import type { TargetOf } from '../../../contract/system.ts';
 import type { WrittenStepOf } from '../../../contract/written-step.ts';
 import { kindOf } from './targets/behaviour-of.ts';
 import { asShellLine } from './targets/command-wrappers.ts';
-import { composeCommand, composeProject, runningContainers } from './targets/compose.ts';
+import { composeProject, runningContainers, switchCommand } from './targets/compose.ts';
 import { TargetError } from './targets/target-behaviour.ts';
 import { PAUSED_SIZE, pauseGuards, REPLICAS_ANNOTATION, unlessUnitPaused } from './rebuild/paused-services.ts';
 import { NoSandbox, THIS_LAPTOP } from './resolved-targets.ts';
@@ -160,7 +160,7 @@ function switchServices(
     mayBeRebuilt && project.project !== undefined ? pauseGuards(project.engine ?? 'docker', project.project) : null;
   const guarded = (what: 'stop' | 'start' | 'running', name: string, argv: string[]): string[] =>
     guards?.[what](name, composeProject(project).enter({ argv, env: {} }).argv) ?? argv;
-  const up = (...services: string[]): string[] => composeCommand(project, 'up', '--detach', '--no-deps', ...services);
+  const up = (...services: string[]): string[] => switchCommand(project, 'start', services);
   const start = (name: string): string[] => guarded('start', name, up(name));
   const startAll =
     guards === null ? up(...names) : ['sh', '-c', names.map((name) => asShellLine(start(name))).join(' && ')];
@@ -169,7 +169,7 @@ function switchServices(
     return step.kind === 'stop'
       ? {
           title: `Stop ${name}`,
-          run: there(...guarded('stop', name, composeCommand(project, 'stop', name))),
+          run: there(...guarded('stop', name, switchCommand(project, 'stop', [name]))),
           wait_until: {
             run: there(...running),
             expect: { title: 'The service is stopped', stdout: { not_matches: '\\S' } },

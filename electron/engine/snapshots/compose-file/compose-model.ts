@@ -138,7 +138,7 @@ export class ComposeModel {
       const type = textAt(mount, 'type');
       const text = textAt(mount, 'source') ?? '';
       const described = describe(this.expand(text), text, textAt(mount, 'read_only') === 'true', type === 'bind');
-      return type === 'tmpfs' ? [] : [[this.expand(textAt(mount, 'target') ?? ''), described]];
+      return type === 'tmpfs' || type === 'image' ? [] : [[this.expand(textAt(mount, 'target') ?? ''), described]];
     }
     const [first = '', second, mode = ''] = this.expand(mount).split(/(?<!^[A-Z]):/u);
     const source = second === undefined ? '' : first;

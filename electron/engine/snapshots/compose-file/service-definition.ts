@@ -15,6 +15,8 @@ import {
 export interface ServiceDefinition {
   name: string;
   image: string | undefined;
+  /** Those of its `pre_start` hooks and image volumes. */
+  otherImages: { name: string; usedBy: string }[];
   isBuilt: boolean;
   containerName: string | undefined;
   /** The names under which other services reach it. */
@@ -51,6 +53,7 @@ export function readServiceDefinition(model: ComposeModel, name: string): Servic
   return {
     name,
     image: model.last(parts, 'image'),
+    otherImages: otherImagesOf(model, parts),
     isBuilt: parts.some(({ value }) => valueAt(value, 'build') !== undefined),
     containerName,
     hostNames: [name, containerName, model.last(parts, 'hostname')].filter((host) => host !== undefined),
@@ -82,6 +85,21 @@ export const readServiceDefinitions = (model: ComposeModel): ServiceDefinition[]
 /** Returns a field that an override adds to. */
 const mergedList = (parts: readonly ComposePart[], field: string): unknown[] =>
   parts.flatMap(({ value }) => listAt(value, field));
+
+function otherImagesOf(model: ComposeModel, parts: readonly ComposePart[]): ServiceDefinition['otherImages'] {
+  const hooks = mergedList(parts, 'pre_start').map((hook, index) => ({
+    name: textAt(hook, 'image'),
+    usedBy: `pre_start hook ${index + 1}`,
+  }));
+  const volumes = mergedList(parts, 'volumes')
+    .filter((mount) => textAt(mount, 'type') === 'image')
+    .map((mount) => ({ name: textAt(mount, 'source'), usedBy: `the volume ${textAt(mount, 'target')}` }))
+    // Such a volume gets the image of that service.
+    .filter(({ name = '' }) => !model.services.has(name));
+  return [...hooks, ...volumes].flatMap(({ name, usedBy }) =>
+    name === undefined ? [] : { name: model.expand(name), usedBy },
+  );
+}
 
 function healthCheckOf(parts: readonly ComposePart[]): string[] {
   const tests = parts.map(({ value }) => valueAt(value, 'healthcheck', 'test'));

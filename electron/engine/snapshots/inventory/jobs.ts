@@ -60,7 +60,7 @@ export function isJob(service: ServiceSigns, others: readonly ServiceSigns[] = [
   if (ACME_NAME.test(name) || ACME_PROGRAM.test(`${image} ${line.replace(/ .*/su, '')}`)) return true;
   if (hasPorts || MAIN_NAME.test(name)) return false;
   // A backup that runs once, as before a migration, would still write to production's storage.
-  if (names.some((text) => BACKUP_NAME.test(text))) return true;
+  if (isBackupJob(name, image)) return true;
   if (service.isInitialiser === true) return BACKUP_COMMAND.test(line);
   if (BROKER_IMAGE.test(baseNameOf(image))) return false;
   if (names.some((text) => JOB_NAME.test(text)) || JOB_COMMAND.test(line)) return true;
@@ -68,6 +68,9 @@ export function isJob(service: ServiceSigns, others: readonly ServiceSigns[] = [
   const applications = detectApplications([image, ...others.map((other) => other.image)]);
   return applications.some(({ jobs }) => jobs.includes(name)) || isSecondProcess(service, others);
 }
+
+export const isBackupJob = (name: string, image: string): boolean =>
+  [name, baseNameOf(image)].some((text) => BACKUP_NAME.test(text));
 
 function servesRequests({ name, command, hasPorts, isContacted = false }: ServiceSigns): boolean {
   if (hasPorts || isContacted || command.length === 0) return true;

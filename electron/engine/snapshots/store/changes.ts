@@ -47,12 +47,18 @@ function hasOtherLinks(
   return stateOf(now) !== stateOf(old);
 }
 
+/** Earlier releases did not read these fields of a runtime. */
+const LATER_FIELDS = ['create_options', 'time_zone'];
+const lackedFields = ({ runtime }: ProductionState): string[] =>
+  LATER_FIELDS.filter((field) => !JSON.stringify(runtime).includes(`"${field}":`));
+
 /** Without a change, a reading still replaces a snapshot if it adds settings, has other gaps, or cannot confirm an empty database. */
 export function supersedes(reading: ProductionState, snapshot: ProductionState): boolean {
   if (hasOtherLinks(reading, snapshot)) return true;
   const addsSettings = reading.database_settings?.some(({ server }) => !hasSettingsOf(snapshot, server)) === true;
   const hasOtherGaps = JSON.stringify(reading.gaps) !== JSON.stringify(snapshot.gaps);
-  return addsSettings || hasOtherGaps || countEmpty(reading) < countEmpty(snapshot);
+  const addsFields = lackedFields(reading).length < lackedFields(snapshot).length;
+  return addsFields || addsSettings || hasOtherGaps || countEmpty(reading) < countEmpty(snapshot);
 }
 
 /** Most important first. */
@@ -266,9 +272,10 @@ function findUnnamed(
     (before.private_digest !== after.private_digest && !isExplained)
   )
     return [{ ...unnamed, prerequisite: 'keys', name: 'A secret, an environment variable or a file' }];
+  const lacked = [before, after].flatMap(lackedFields);
   const stateOf = ({ runtime, host, images, workloads }: typeof before): string =>
     JSON.stringify([
-      runtime,
+      JSON.stringify(runtime, (field, value: unknown) => (lacked.includes(field) ? undefined : value)),
       host,
       images.map(({ size: _, ...image }) => image),
       // A role is inferred, so a new version of Blackstart may change it while production stays the same.

@@ -31,10 +31,12 @@ const Index = z.object({ manifests: z.array(z.object({ digest: Digest })).max(SN
 /** Before Docker 25, each layer has three files. */
 const MAX_ENTRIES = 20_000;
 
-function incomplete(what: string): EngineError {
-  return new EngineError('bad', `The images could not be copied: ${what}.`, {
-    hint: 'Check that "docker save" works on the host, then try again.',
-  });
+/** The containerd store does not download a layer that it has already unpacked, and `docker save` then succeeds without it. */
+const MISSING_LAYER =
+  'The host can run this image, but lacks the archive of that layer. Download it there with "ctr --namespace moby content fetch REGISTRY/IMAGE:TAG", or rebuild the image without its cache, then try again.';
+
+function incomplete(what: string, hint = 'Check that "docker save" works on the host, then try again.'): EngineError {
+  return new EngineError('bad', `The images could not be copied: ${what}.`, { hint });
 }
 
 /** @throws EngineError `bad` unless every wanted image is complete and matches its id */
@@ -61,7 +63,7 @@ export async function importImages(
     const layers: BlobRef[] = [];
     for (const [index, diffId] of diffIds.entries()) {
       const layer = entryNamed(entry?.Layers?.[index] ?? '');
-      if (layer === undefined) throw incomplete(`layer ${index + 1} of ${name} is missing`);
+      if (layer === undefined) throw incomplete(`layer ${index + 1} of ${name} is missing`, MISSING_LAYER);
       const mediaType = await verifyLayer(layer, diffId, blobs, signal);
       if (mediaType === null) throw incomplete(`layer ${index + 1} of ${name} is corrupt`);
       layers.push({ mediaType, ...layer });

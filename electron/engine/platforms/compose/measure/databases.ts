@@ -7,7 +7,8 @@ import { measureDatabasesWith, SERVER_ANSWER } from '../../../snapshots/sources/
 import type { MeasureRequest } from '../../../snapshots/sources/measure/request.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { locatePath } from '../../../snapshots/store/locate-path.ts';
-import { type Container, labelOf, parseContainers } from '../read/inspect.ts';
+import { type Container, parseContainers } from '../read/inspect.ts';
+import { labelOf } from '../read/container-labels.ts';
 
 export async function measureDatabases(host: ProductionHost, request: MeasureRequest): Promise<MeasuredDatabases> {
   const { deployment } = request;

@@ -6,7 +6,7 @@ import type { Deployment } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { SERVICE_LIMITS } from '../../../baselines/services/measured.ts';
-import { hasGeneratedName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
+import { isAnonymousName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
 import {
   type Instance,
   type InstanceMount,
@@ -17,6 +17,7 @@ import { readProcesses } from '../../../snapshots/sources/measure/services/proce
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import type { HostAnswer } from '../../../snapshots/sources/script/read-script.ts';
 import { listHostNames } from '../../../snapshots/sources/site/host-names.ts';
+import { labelOf } from '../read/container-labels.ts';
 
 export const HEALTH_VERB = scriptFile(new URL('./health.sh', import.meta.url));
 
@@ -29,6 +30,7 @@ const Health = z
 
 const RunningContainer = z.object({
   Id: Text,
+  Name: Text,
   RestartCount: Count,
   State: z.object({
     Status: Text,
@@ -59,8 +61,6 @@ const Volume = z.object({ Name: Text, Options: z.object({ o: Text, device: Text 
 type Volume = z.infer<typeof Volume>;
 
 const jsonOf = ({ stdout }: HostAnswer): unknown => attempt((): unknown => JSON.parse(stdout.toString()));
-const labelOf = ({ Config }: RunningContainer, name: string): string =>
-  Config.Labels[`com.docker.compose.${name}`] ?? '';
 
 /** A volume's options never change, so a login that polls reads them once. */
 const volumesOfLogin = new WeakMap<ProductionHost, Volume[]>();
@@ -103,7 +103,7 @@ function mountsOf({ Mounts }: RunningContainer, volumes: readonly Volume[]): Ins
     const common = { target: posix.resolve('/', Destination), is_read_only: !RW, path };
     if (Type === 'bind') return [{ ...common, kind: 'bind', source: path }];
     if (Type !== 'volume') return [];
-    const isAnonymous = /^[0-9a-f]{64}$/u.test(Name) || hasGeneratedName(Name);
+    const isAnonymous = isAnonymousName(Name);
     const options = volumes.find((volume) => volume.Name === Name)?.Options;
     const bound = options?.o.includes('bind') === true ? { device: posix.resolve('/', options.device) } : {};
     return [{ ...common, ...bound, kind: isAnonymous ? 'anonymous' : 'volume', source: Name }];

@@ -20,10 +20,11 @@ import { type RoledService, sortMounts } from './mounts.ts';
 import { bytesOf, type ProjectFiles } from './project-files.ts';
 import { volumeKeys } from './services.ts';
 import { findOutsideDatabases } from './outside-databases.ts';
+import type { ExternalNetwork } from './external-networks.ts';
 
 export type ComposeSettings = Extract<SnapshotSettings, { compose: string }>;
 
-export interface ProjectState extends Pick<ComposeProject, 'engine_version' | 'profiles'> {
+export interface ProjectState extends Pick<ComposeProject, 'engine_version' | 'profiles' | 'origin' | 'time_zone'> {
   settings: ComposeSettings;
   measures: boolean;
   host: Deployment['host'];
@@ -34,8 +35,7 @@ export interface ProjectState extends Pick<ComposeProject, 'engine_version' | 'p
   /** Services that only run on demand. Their mounts count, but they are not rebuilt. */
   idle: readonly RoledService[];
   databases: readonly DatabaseReading[];
-  /** The subnets of external networks, by name. */
-  subnets: ReadonlyMap<string, string[]>;
+  networks: readonly ExternalNetwork[];
   gaps: readonly SnapshotGap[];
 }
 
@@ -110,7 +110,8 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
     files: texts.filter(({ path }) => !files.envFiles.includes(path)),
   });
   const collected = await config.finish();
-  const byImage = Map.groupBy(services, ({ image }) => image?.Id);
+  const uses = services.flatMap(({ image, imageName, otherImages }) => [{ image, name: imageName }, ...otherImages]);
+  const byImage = Map.groupBy(uses, ({ image }) => image?.Id);
   const reading = withDataDirectories({
     deployment: {
       runtime: runtimeOf(state),
@@ -122,7 +123,7 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
           ? []
           : describeImage(
               image,
-              users.map(({ imageName }) => imageName),
+              users.map(({ name }) => name),
             );
       }),
       certificates: tls.certificates,
@@ -145,7 +146,15 @@ export async function assembleReading(state: ProjectState): Promise<Reading> {
   return isCopy ? withNamedDatabaseFiles(reading) : reading;
 }
 
-function runtimeOf({ settings, files, engine_version, profiles, subnets }: ProjectState): ComposeProject {
+function runtimeOf({
+  settings,
+  files,
+  engine_version,
+  profiles,
+  origin,
+  time_zone,
+  networks,
+}: ProjectState): ComposeProject {
   const { project, folder, model } = files;
   return {
     kind: 'compose',
@@ -156,9 +165,11 @@ function runtimeOf({ settings, files, engine_version, profiles, subnets }: Proje
     files: [...files.files],
     env_files: [...files.envFiles],
     profiles,
+    ...(origin !== undefined && { origin }),
+    ...(time_zone !== undefined && { time_zone }),
     networks: networksOf(files).map((network) => ({
       ...network,
-      subnets: subnets.get(network.name) ?? network.subnets,
+      ...networks.find(({ name }) => name === network.name),
     })),
     volumes: [...volumeKeys(files)]
       .map(([name, key]) => {
@@ -171,15 +182,19 @@ function runtimeOf({ settings, files, engine_version, profiles, subnets }: Proje
 }
 
 function workloadOf(
-  { name, role, container, image, imageName, user, ports, mounts, privileges, relations }: RoledService,
+  { name, role, container, image, imageName, otherImages, user, ports, mounts, privileges, relations }: RoledService,
   { host }: ProjectState,
 ): Workload {
+  const others = otherImages.flatMap((use) =>
+    use.image === null ? [] : { id: use.image.Id, name: use.name, container: use.usedBy },
+  );
   return {
     name,
     role,
     is_running: container?.State.Running ?? (host === null && !relations.isInitialiser),
     image: image === null ? null : { id: image.Id, name: imageName },
     missing_image: image === null ? imageName : undefined,
+    ...(others.length > 0 && { other_images: others }),
     user,
     ports,
     mounts: mounts.map(({ kind, source, target, is_read_only }) => ({ kind, source, target, is_read_only })),

@@ -7,7 +7,8 @@ import { withLinks } from '../../links/read-links.ts';
 import { listContainers } from '../measure/services.ts';
 import type { ComposeSettings } from './assemble.ts';
 import { type LocalCopy, readLocalProject } from './read-local-project.ts';
-import { imageNamed, readProject } from './read-project.ts';
+import { imageNamed } from './read-images.ts';
+import { readProject } from './read-project.ts';
 import { subjectOfProject } from './subject.ts';
 
 export function composeSource(access: HostAccess, settings: ComposeSettings, measures: boolean): SnapshotSource {

@@ -1,4 +1,4 @@
-/** Finds the Compose projects on a host, or the project in a local file. */
+/** Finds the Compose projects and other containers on a host, or the project in a local file. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
@@ -7,8 +7,9 @@ import { isFolder } from '../../../base/files/file-access.ts';
 import { projectName } from '../../../runbooks/system-file/targets/compose.ts';
 import { type Candidate, type Discovery, HOST_TARGET } from '../../../snapshots/sources/candidate.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
-import { labelOf, NOT_INSTALLED, parseContainers } from './inspect.ts';
+import { type Container, NOT_INSTALLED, parseContainers } from './inspect.ts';
 import { defaultFolder, openLocalProject } from './read-local-project.ts';
+import { containerName, isStandalone, labelOf } from './container-labels.ts';
 
 const FILE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'];
 
@@ -22,15 +23,8 @@ export async function discoverProjects(host: ProductionHost): Promise<Discovery>
     try {
       const containers = parseContainers(answer, engine, host.address).filter(({ Id }) => !seen.has(Id));
       for (const { Id } of containers) seen.add(Id);
-      for (const [name, own] of Map.groupBy(containers, (one) => labelOf(one, 'project')))
-        found.candidates.push({
-          kind: 'compose',
-          name,
-          detail: own.map((one) => labelOf(one, 'project.working_dir'))[0] ?? '',
-          workloads: [...new Set(own.map((one) => labelOf(one, 'service')))].sort(),
-          isRunning: own.some(({ State }) => State.Running),
-          settings: { compose: name, ...(engine === 'podman' ? { engine } : {}), on: HOST_TARGET },
-        });
+      const projects = Map.groupBy(containers, (one) => labelOf(one, 'project'));
+      for (const project of projects.keys()) found.candidates.push(toCandidate(project, projects, engine));
     } catch (thrown) {
       if (!(thrown instanceof EngineError)) throw thrown;
       found.problems.push(thrown);
@@ -38,6 +32,30 @@ export async function discoverProjects(host: ProductionHost): Promise<Discovery>
   }
   found.candidates.sort((a, b) => compareCodeUnits(a.name, b.name));
   return found;
+}
+
+function toCandidate(
+  project: string,
+  projects: ReadonlyMap<string, Container[]>,
+  engine: 'docker' | 'podman',
+): Candidate {
+  const own = projects.get(project) ?? [];
+  const standalone = own.find(isStandalone);
+  const container = standalone && containerName(standalone);
+  return {
+    kind: 'compose',
+    name: container === undefined || projects.has(container) ? project : container,
+    detail: standalone?.Config.Image ?? own.map((one) => labelOf(one, 'project.working_dir'))[0] ?? '',
+    workloads: [...new Set(own.map((one) => labelOf(one, 'service')))].sort(),
+    isRunning: own.some(({ State }) => State.Running),
+    ...(standalone && { isSecondary: true }),
+    settings: {
+      compose: project,
+      ...(standalone && { container }),
+      ...(engine === 'podman' && { engine }),
+      on: HOST_TARGET,
+    },
+  };
 }
 
 /** @param path A Compose file, or the folder that contains it. */

@@ -5,6 +5,8 @@ import type { SnapshotImage } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { lastWords } from '../../../base/tool/last-words.ts';
 import type { HostAnswer } from '../../../snapshots/sources/script/read-script.ts';
+import { isRecord } from '../../../base/files/plain-data.ts';
+import { labelOf } from './container-labels.ts';
 
 const Text = z.string().catch('');
 const Flag = z.boolean().catch(false);
@@ -24,7 +26,12 @@ const ImageId = z
   .regex(/^(?:sha256:)?[0-9a-f]{64}$/u)
   .transform((id) => `sha256:${id.slice(-64)}`);
 const Variables = Words.transform(
-  (lines) => new Map(lines.map((line) => [line.split('=', 1)[0] ?? '', line.slice(line.indexOf('=') + 1)])),
+  (lines) =>
+    new Map(
+      lines
+        .filter((line) => line.includes('='))
+        .map((line) => [line.split('=', 1)[0] ?? '', line.slice(line.indexOf('=') + 1)]),
+    ),
 );
 const Config = z.object({
   Image: Text,
@@ -35,7 +42,14 @@ const Config = z.object({
   Labels: z.record(z.string(), z.string()).catch({}),
 });
 
-const Container = z.object({
+/** `inspected` is everything that the engine printed, for the fields that only a derived Compose file needs. */
+const inspectedObject = <Shape extends z.ZodRawShape>(shape: Shape) =>
+  z.preprocess(
+    (value) => (isRecord(value) ? { ...value, inspected: value } : value),
+    z.object({ ...shape, inspected: z.unknown().optional() }),
+  );
+
+const Container = inspectedObject({
   Id: z.string().regex(/^[0-9a-f]{64}$/u),
   Name: Text,
   Created: Text.transform((time) => Date.parse(time) || 0),
@@ -58,7 +72,7 @@ const Container = z.object({
 });
 export type Container = z.infer<typeof Container>;
 
-const Image = z.object({
+const Image = inspectedObject({
   Id: ImageId,
   RepoDigests: Words,
   Os: Text,
@@ -68,11 +82,13 @@ const Image = z.object({
 });
 export type Image = z.infer<typeof Image>;
 
-const Volume = z.object({
+const Volume = inspectedObject({
   Name: z.string(),
   Mountpoint: Text,
   Options: z.object({ device: Text }).catch({ device: '' }),
 });
+export type Volume = z.infer<typeof Volume>;
+
 const Network = z.union([
   z
     .object({ IPAM: z.object({ Config: z.array(z.object({ Subnet: Text })).catch([]) }) })
@@ -82,15 +98,12 @@ const Network = z.union([
     .transform(({ subnets }) => subnets.map(({ subnet }) => subnet)),
 ]);
 
-const jsonOf = ({ stdout }: HostAnswer): unknown => attempt((): unknown => JSON.parse(stdout.toString()));
+export const jsonOf = ({ stdout }: HostAnswer): unknown => attempt((): unknown => JSON.parse(stdout.toString()));
 
 export const parseImages = (answer: HostAnswer): Image[] => z.array(Image).safeParse(jsonOf(answer)).data ?? [];
 export const parseVolumes = (answer: HostAnswer) => z.array(Volume).safeParse(jsonOf(answer)).data ?? [];
 export const parseSubnets = (answer: HostAnswer): string[] =>
   z.array(Network).safeParse(jsonOf(answer)).data?.[0] ?? [];
-
-export const labelOf = ({ Config: { Labels } }: Container, name: string): string =>
-  Labels[`com.docker.compose.${name}`] ?? '';
 
 export const NOT_INSTALLED = 127;
 

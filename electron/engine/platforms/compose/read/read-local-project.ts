@@ -20,6 +20,7 @@ import { localFiles } from './local-files.ts';
 import { type ProjectFiles, readProjectFiles } from './project-files.ts';
 import { declaredService, imageNameOf, roleOf, selectProfiles, type Service } from './services.ts';
 import { withClientDatabases } from './database-names.ts';
+import { otherImageGaps, withOtherImages } from './read-images.ts';
 
 export interface LocalCopy {
   /** The main Compose file on this laptop. */
@@ -60,7 +61,10 @@ export async function readLocalProject(
   const { hostFiles, config, files, profiles, active } = await openLocalProject(copy, settings);
   const names = active.filter((name) => !isExcludedBy(settings)(name)).sort();
   const images = await findImages(names.map((name) => imageNameOf(files, name)));
-  const declared = names.map((name, index) => declaredService(files, config, name, images[index] ?? null));
+  const findImage = async (name: string): Promise<Image | null> => (await findImages([name]))[0] ?? null;
+  const declared = await Promise.all(
+    names.map((name, index) => withOtherImages(declaredService(files, config, name, images[index] ?? null), findImage)),
+  );
   const services = declared.map((service) => ({ ...service, ...roleOf(service, declared) }));
   return assembleReading({
     settings,
@@ -74,10 +78,14 @@ export async function readLocalProject(
     databases: services
       .flatMap((service) => expectedServer(service) ?? [])
       .map((server) => assumedDatabase(withClientDatabases(server, services))),
-    subnets: new Map(),
+    networks: [],
     engine_version: '',
     profiles,
-    gaps: services.flatMap((service) => [...missingImage(service, settings), ...unsetVariables(files, service)]),
+    gaps: services.flatMap((service) => [
+      ...missingImage(service, settings),
+      ...otherImageGaps(service),
+      ...unsetVariables(files, service),
+    ]),
   });
 }
 

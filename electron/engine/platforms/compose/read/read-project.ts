@@ -1,10 +1,8 @@
 /** Reads a Compose project from the host that runs it. */
-import { posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
-import { SNAPSHOT_LIMITS, type SnapshotGap } from '../../../../contract/snapshot.ts';
+import { type DatabaseServer, SNAPSHOT_LIMITS, type SnapshotGap } from '../../../../contract/snapshot.ts';
 import { ADDRESSING } from '../../../../contract/databases.ts';
 import type { Reading } from '../../../snapshots/store/source.ts';
-import { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
 import { assumedDatabase, readDatabase } from '../../../snapshots/sources/read-database.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import { readHostFacts } from '../../../snapshots/sources/host-facts.ts';
@@ -13,97 +11,55 @@ import type { ProductionHost } from '../../../snapshots/sources/production-host.
 import { engineOfServer } from '../../../databases/registry.ts';
 import { withDatabaseFiles } from '../../../snapshots/sources/database-files.ts';
 import { assembleReading, type ComposeSettings, expectedServer, isExcludedBy, networksOf } from './assemble.ts';
-import {
-  type Container,
-  containersByService,
-  type Image,
-  labelOf,
-  parseContainers,
-  parseImages,
-  parseSubnets,
-  parseVolumes,
-} from './inspect.ts';
+import { type Container, containersByService, parseContainers, parseVolumes } from './inspect.ts';
 import type { RoledService } from './mounts.ts';
-import { type ProjectFiles, type ProjectLocation, readProjectFiles } from './project-files.ts';
-import {
-  declaredService,
-  imageNameOf,
-  roleOf,
-  runningService,
-  selectProfiles,
-  type Service,
-  volumeKeys,
-} from './services.ts';
-import { completeEnvFile, findShellVariables } from './shell-variables.ts';
+import type { ProjectFiles } from './project-files.ts';
+import { declaredService, roleOf, runningService, selectProfiles, type Service, volumeKeys } from './services.ts';
+import { completeEnvFile } from './shell-variables.ts';
 import { findUnappliedEdits } from './unapplied-edits.ts';
-import { findAccountVariables } from './account-variables.ts';
+import { readTimeZone } from '../time-zone.ts';
+import { isStandalone, labelOf } from './container-labels.ts';
+import type { Definition, RunningProject } from './definition.ts';
+import { readExternalNetwork } from './external-networks.ts';
+import { readDefinition } from './read-definition.ts';
+import { imageNamed, otherImageGaps, readRunningImages, withOtherImages } from './read-images.ts';
+import { pausingArguments, readRebuildTraces, type RebuildTraces, withoutOverrides } from './rebuild-traces.ts';
 
 export async function readProject(
   host: ProductionHost,
   settings: ComposeSettings,
   measures: boolean,
 ): Promise<Reading> {
-  const { compose: project, engine = 'docker' } = settings;
+  const { engine = 'docker' } = settings;
   const isExcluded = isExcludedBy(settings);
-  const [listed, version, facts] = await Promise.all([host.ask('containers'), host.ask('engine'), readHostFacts(host)]);
-  const all = parseContainers(listed, engine, host.address);
-  const containers = selectContainers(all, project, host.address);
   const hostFiles = filesOn(host);
-  let config = new ConfigFiles(hostFiles);
-  const ids = [...new Set([...containers].filter(([name]) => !isExcluded(name)).map(([, { Image }]) => Image))];
-  const [inspected, location] = await Promise.all([host.ask('images', ids), locate(hostFiles, project, all)]);
-  const images = parseImages(inspected);
-  // Podman prints nothing if one of the images is missing.
-  if (images.length === 0) for (const id of ids) images.push(...parseImages(await host.ask('images', [id])));
-
-  const describe = (files: ProjectFiles, name: string): Service => {
-    const container = containers.get(name);
-    const declared = declaredService(files, config, name, images.find(({ Id }) => Id === container?.Image) ?? null);
-    return container === undefined ? declared : runningService(files, declared, container);
-  };
-  const written = await readProjectFiles(config, location, { shell: new Map(), isExcluded });
-  const running = [...containers.keys()].map((name) => describe(written, name));
-  const shell = findShellVariables(written, config, running);
-  const devices = await listDevices(host, written);
-  const account = findAccountVariables({ ...location, contents: config, services: running, devices });
-  const recovered = new Map([...account.values, ...shell]);
-  // Without those variables, some paths were wrong, so the files and their gaps are collected again.
-  if (recovered.size > 0) config = new ConfigFiles(hostFiles);
-  const files =
-    recovered.size === 0 ? written : await readProjectFiles(config, location, { shell: recovered, isExcluded });
-  const { profiles, active } = selectProfiles(files, [...containers.keys()]);
-  const orphans = [...containers]
-    .filter(([name, { State }]) => State.Running && !active.includes(name))
-    .map(([name]) => name);
-  const names = [...active, ...orphans].filter((name) => !isExcluded(name)).sort();
-  const described = await Promise.all(
-    names.map(async (name) =>
-      containers.has(name)
-        ? describe(files, name)
-        : { ...describe(files, name), image: await imageNamed(host, imageNameOf(files, name)) },
-    ),
-  );
-  const inactive = [...files.model.services.keys()].filter((name) => !names.includes(name) && !isExcluded(name));
-  const everything = await withExistingMounts(host, hostFiles, files, [
-    ...described,
-    ...inactive.map((name) => describe(files, name)),
+  const [listed, version, facts] = await Promise.all([host.ask('containers'), host.ask('engine'), readHostFacts(host)]);
+  const found = selectContainers(parseContainers(listed, engine, host.address), settings, host.address);
+  const included = [...containersByService(found)].filter(([name]) => !isExcluded(name));
+  const [traces, { images, gaps: imageGaps }] = await Promise.all([
+    readRebuildTraces(hostFiles, found),
+    readRunningImages(host, new Map(included)),
   ]);
-  const roled = everything.map((service) => ({ ...service, ...roleOf(service, everything) }));
-  const services = roled.slice(0, names.length);
+  const containers = found.map((container) => withoutOverrides(container, traces));
+  const running = { host, serverName: facts.name, settings, containers, images };
+  const definition = await readDefinition(running, traces);
+  const { files, config, variables, origin } = definition;
+  const { profiles, services, idle } = await describeServices(running, definition, traces);
 
   const external = networksOf(files).filter((network) => network.is_external);
-  const [databases, subnets, edits] = await Promise.all([
-    Promise.all(services.map((service) => queryDatabase(host, service))).then((each) => each.flat()),
-    Promise.all(external.map(async ({ name }) => [name, parseSubnets(await host.ask('networks', [name]))] as const)),
-    // Compose would download a remote file that the project includes, which is one of the files' gaps.
-    findUnappliedEdits(
-      engine === 'docker' && files.gaps.length === 0 ? host : null,
-      { files, config, shell: recovered },
-      services,
-    ),
+  // Compose would download a remote file that the project includes, which is one of the files' gaps.
+  const canHash = engine === 'docker' && files.gaps.length === 0 && origin === undefined;
+  const [queried, networks, time_zone, edits] = await Promise.all([
+    Promise.all(services.map((service) => queryDatabase(host, service))),
+    Promise.all(external.map(({ name }) => readExternalNetwork(host, name, isExcluded))),
+    readTimeZone(hostFiles, services),
+    variables && findUnappliedEdits(canHash ? host : null, { files, config, shell: variables.all }, services),
   ]);
-  const envFile = shell.size === 0 ? null : completeEnvFile(files, config, shell);
+  const databases = queried.flat().map((one) => ({ ...one, server: asIfReleased(one.server, found, traces) }));
+  const envFile =
+    variables === null || variables.shell.size === 0 ? null : completeEnvFile(files, config, variables.shell);
   if (envFile !== null) config.put(envFile);
+  for (const path of traces.mergedEnvFiles) await config.ensure(path, { isOptional: true });
   const reading = await assembleReading({
     settings,
     measures,
@@ -112,21 +68,35 @@ export async function readProject(
     config,
     files: envFile === null ? files : { ...files, envFiles: [envFile.path] },
     services,
-    idle: roled.slice(names.length),
+    idle,
     databases,
-    subnets: new Map(subnets),
+    networks: networks.map(({ network }) => network),
+    origin,
+    time_zone,
     engine_version: /\d[\w.+~-]{0,60}/u.exec(version.stdout.toString())?.[0] ?? '',
     profiles,
-    gaps: [...edits, ...databases.flatMap(({ gaps }) => gaps), ...services.flatMap((one) => gapsOf(files, one))],
+    gaps: [
+      ...imageGaps,
+      ...(edits ?? []),
+      ...[definition, ...networks, ...databases].flatMap(({ gaps }) => gaps),
+      ...services.flatMap((one) => [...gapsOf(files, one), ...otherImageGaps(one)]),
+    ],
   });
   return {
     ...(await withDatabaseFiles(reading, host)),
-    started: Object.fromEntries([...containers].map(([name, { Created }]) => [name, Created])),
+    started: Object.fromEntries([...containersByService(found)].map(([name, { Created }]) => [name, Created])),
   };
 }
 
-function selectContainers(all: readonly Container[], project: string, address: string): Map<string, Container> {
-  const containers = containersByService(all);
+function selectContainers(all: readonly Container[], settings: ComposeSettings, address: string): Container[] {
+  const { compose: project, container } = settings;
+  const own = all.filter((one) => (container === undefined ? !isStandalone(one) : labelOf(one, 'project') === project));
+  const containers = containersByService(own);
+  if (containers.size === 0 && container !== undefined)
+    throw new EngineError('not-found', `The container ${container} was not found on ${address}.`, {
+      reason: 'nothing-deployed',
+      hint: 'Start it. If it has another name or a Compose file now, add the system again.',
+    });
   if (containers.size === 0)
     throw new EngineError('not-found', `The Compose project ${project} has no containers on ${address}.`, {
       reason: 'nothing-deployed',
@@ -140,51 +110,48 @@ function selectContainers(all: readonly Container[], project: string, address: s
         hint: 'Split it into several projects.',
       },
     );
-  return containers;
+  return own;
 }
 
-function locationOf(project: string, container: Container): ProjectLocation {
-  const folder = posix.resolve('/', labelOf(container, 'project.working_dir'));
-  const paths = (label: string): string[] =>
-    labelOf(container, `project.${label}`)
-      .split(',')
-      .filter(Boolean)
-      .map((path) => posix.resolve(folder, path));
-  const envFiles = paths('environment_file');
-  return {
-    project,
-    folder,
-    files: paths('config_files'),
-    envFiles: envFiles.join() === `${folder}/.env` ? [] : envFiles,
+async function describeServices(running: RunningProject, { files, config }: Definition, traces: RebuildTraces) {
+  const { host, settings, images } = running;
+  const isExcluded = isExcludedBy(settings);
+  const containers = containersByService(running.containers);
+  const describe = (name: string): Service => {
+    const container = containers.get(name);
+    const declared = declaredService(files, config, name, images.get(name) ?? null);
+    return container === undefined ? declared : runningService(files, declared, container);
   };
+  const deployed = [...containers.keys(), ...traces.holds.map(({ service }) => service)];
+  const { profiles, active } = selectProfiles(files, deployed);
+  const orphans = [...containers]
+    .filter(([name, { State }]) => State.Running && !active.includes(name))
+    .map(([name]) => name);
+  const names = [...active, ...orphans].filter((name) => !isExcluded(name)).sort();
+  const described = await Promise.all(names.map((name) => withImages(host, describe(name), traces)));
+  const inactive = [...files.model.services.keys()].filter((name) => !names.includes(name) && !isExcluded(name));
+  const everything = await withExistingMounts(host, filesOn(host), files, [...described, ...inactive.map(describe)]);
+  const roled = everything.map((service) => ({ ...service, ...roleOf(service, everything) }));
+  return { profiles, services: roled.slice(0, names.length), idle: roled.slice(names.length) };
 }
 
-/** A container keeps the list of files that it was created with. The longest list that still exists counts. */
-async function locate(host: HostFiles, project: string, containers: readonly Container[]): Promise<ProjectLocation> {
-  const all = containers
-    .map((one) => locationOf(project, one))
-    .filter(({ folder, files }) => folder !== '/' && files.length > 0);
-  const [latest] = all;
-  if (latest === undefined)
-    throw new EngineError('refused', `The containers of ${project} do not say which Compose files they come from.`, {
-      hint: 'Recreate them with a current version of Compose, or add the system from a copy of its Compose file.',
-    });
-  const longer = all.filter(({ folder, files }) => folder === latest.folder && files.length > latest.files.length);
-  for (const location of longer.sort((a, b) => b.files.length - a.files.length)) {
-    const listings = await Promise.all(location.files.map((file) => host.list(file, 0)));
-    if (listings.every(({ problem }) => problem === null)) return location;
-  }
-  return latest;
+async function withImages(host: ProductionHost, service: Service, { renamed }: RebuildTraces): Promise<Service> {
+  const find = (name: string) => imageNamed(host, name);
+  const { name, container, imageName } = service;
+  const names = renamed.get(name);
+  let image = container === null ? await find(imageName) : service.image;
+  if (container === null && names?.original === imageName) image ??= await find(names.loaded);
+  return withOtherImages({ ...service, image }, find);
 }
 
-/** A container does not show the folder that its volume is bound to. */
-async function listDevices(host: ProductionHost, files: ProjectFiles): Promise<string[]> {
-  const isAnyBound = [...volumeKeys(files).values()].some((key) => files.model.deviceOf(key) !== undefined);
-  return isAnyBound ? parseVolumes(await host.ask('volumes')).map(({ Options }) => Options.device) : [];
-}
-
-export async function imageNamed(host: ProductionHost, name: string): Promise<Image | null> {
-  return parseImages(await host.ask('images', [name]))[0] ?? null;
+/** The next rebuild must pause the archiving again. Earlier releases also paused a server that never archived. */
+function asIfReleased(server: DatabaseServer, containers: readonly Container[], traces: RebuildTraces): DatabaseServer {
+  const container = containersByService(containers).get(server.id);
+  if (traces.holds.some(({ kind, service }) => kind === 'archiving' && service === server.id))
+    return { ...server, is_archiving: true };
+  return container === undefined || pausingArguments(container, traces).length === 0
+    ? server
+    : { ...server, is_archiving: undefined };
 }
 
 /** A service without a container may never have run, so only those of its mounts that exist hold anything. */

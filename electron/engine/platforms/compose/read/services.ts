@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import type { Workload } from '../../../../contract/snapshot.ts';
 import { readServiceVariables } from '../../../snapshots/compose-file/env-files.ts';
-import { hasGeneratedName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
+import { hasGeneratedName, isAnonymousName } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
 import { entriesAt } from '../../../base/files/foreign-yaml.ts';
 import { databaseFamily, isProxy, servedDatabase } from '../../../snapshots/inventory/recognise.ts';
 import { type Container, type Image, isSameImageName } from './inspect.ts';
@@ -26,6 +26,7 @@ export interface Service extends Pick<Workload, 'name' | 'user' | 'ports' | 'pri
   imageName: string;
   /** Null if the engine does not have it. */
   image: Image | null;
+  otherImages: (ServiceDefinition['otherImages'][number] & { image: Image | null })[];
   mounts: ServiceMount[];
   command: string[];
   /** The part of the command that does not come from the image. */
@@ -69,6 +70,7 @@ export function declaredService(
     container: null,
     imageName: imageNameOf(files, name),
     image,
+    otherImages: [],
     user: definition.user ?? '',
     ports: sorted(definition.ports.flatMap(expandPort)).slice(0, MAX_PORTS),
     mounts: definition.mounts.map(({ target, source: written, isNamed, isReadOnly }) => {
@@ -108,7 +110,7 @@ export function runningService(files: ProjectFiles, declared: Service, container
     const common = { target: normalise(Destination), is_read_only: !RW };
     if (Type === 'bind') return [{ kind: 'bind', source: normalise(Source), ...common, path: normalise(Source) }];
     if (Type !== 'volume') return [{ kind: 'tmpfs', source: '', ...common, path: null }];
-    const source = keys.get(Name) ?? (/^[0-9a-f]{64}$/u.test(Name) || hasGeneratedName(Name) ? '' : Name);
+    const source = keys.get(Name) ?? (isAnonymousName(Name) ? '' : Name);
     return [
       {
         kind: 'volume',

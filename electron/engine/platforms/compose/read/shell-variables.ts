@@ -11,6 +11,8 @@ import type { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
 import { isSameImageName } from './inspect.ts';
 import type { ProjectFiles } from './project-files.ts';
 import type { Service } from './services.ts';
+import { VARIABLES_FILE } from '../own-files.ts';
+import { attempt } from '../../../base/platform/attempt.ts';
 
 /** A text from a Compose file, and what it became in the container. */
 type Pair = readonly [written: string | undefined, actual: string | undefined];
@@ -119,7 +121,7 @@ export function completeEnvFile(
   ];
   const { uid = 0, gid = 0 } = config.get(files.files[0] ?? '') ?? {};
   return {
-    path: `${files.folder}/blackstart.env`,
+    path: `${files.folder}/${VARIABLES_FILE}`,
     kind: 'file',
     uid,
     gid,
@@ -127,3 +129,9 @@ export function completeEnvFile(
     content: Buffer.from(`${lines.join('\n')}\n`),
   };
 }
+
+/** Returns the files that `completeEnvFile` has copied into this text. */
+export const listMergedEnvFiles = (text: string): string[] =>
+  [...text.matchAll(/^# From ("\/.*")$/gmu)].flatMap(
+    ([, quoted = '']) => attempt(() => String(JSON.parse(quoted))) ?? [],
+  );

@@ -4,6 +4,7 @@ import { DATABASE_VERBS } from '../../../snapshots/sources/measure/databases/ver
 import { SERVICE_VERBS } from '../../../snapshots/sources/measure/services/instance.ts';
 import type { Subject } from '../../../snapshots/sources/script/read-script.ts';
 import type { ComposeSettings } from './assemble.ts';
+import { nameFilter } from '../../../runbooks/system-file/targets/compose.ts';
 
 export const COMPOSE_VERBS = scriptFile(new URL('./verbs.sh', import.meta.url));
 const MEASURING_VERBS = [
@@ -16,10 +17,14 @@ const MEASURING_VERBS = [
 
 const PROJECT_LABEL = /(?<="com\.docker\.compose\.project": ?")[^"]*/gu;
 
-export function subjectOfProject({ compose, engine = 'docker' }: Pick<ComposeSettings, 'compose' | 'engine'>): Subject {
+export function subjectOfProject({
+  compose,
+  container,
+  engine = 'docker',
+}: Pick<ComposeSettings, 'compose' | 'container' | 'engine'>): Subject {
   return {
     verbs: [COMPOSE_VERBS, ...MEASURING_VERBS].join('\n\n'),
-    variables: { project: compose, engine },
+    variables: { project: compose, engine, ...(container !== undefined && { name_filter: nameFilter(container) }) },
     protocol1: {
       verbs: 'projects containers engine images volumes networks changes hashes database save'.split(' '),
       async matches(ask) {

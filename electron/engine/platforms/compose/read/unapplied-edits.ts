@@ -7,9 +7,11 @@ import { isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
 import type { ConfigFiles } from '../../../snapshots/sources/config-files.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { ProductionHost } from '../../../snapshots/sources/production-host.ts';
-import { isSameImageName, labelOf } from './inspect.ts';
+import { type Container, isSameImageName } from './inspect.ts';
 import type { ProjectFiles } from './project-files.ts';
 import { declaredService, type Service } from './services.ts';
+import { labelledLocation, labelOf } from './container-labels.ts';
+import { isGenerated } from '../own-files.ts';
 
 interface Comparison {
   files: ProjectFiles;
@@ -49,13 +51,9 @@ export async function findUnappliedEdits(
     const needsHash = isHashComparable && (isEdited || unset.length > 0);
     return differences.length > 0 || needsHash ? [{ name, container, differences, unset }] : [];
   });
-  const [first] = suspects.toSorted(
-    (a, b) => labelOf(b.container, 'project.config_files').length - labelOf(a.container, 'project.config_files').length,
-  );
-  if (first === undefined) return [];
-  const answer = await host?.ask('hashes', [first.container.Id]);
-  const hashes = new Map(
-    [...(answer?.stdout.toString() ?? '').matchAll(/^(\S+) ([0-9a-f]{64})$/gmu)].map(([, name, hash]) => [name, hash]),
+  const hashes = await readHashes(
+    host,
+    suspects.map(({ container }) => container),
   );
   return suspects.flatMap(({ name, container, differences, unset }) => {
     const hash = hashes.get(name);
@@ -69,6 +67,19 @@ export async function findUnappliedEdits(
     const hasSecret = differences.some((one) => isSecretVariable(one));
     return [gap('config', 'warn', text), ...(hasSecret ? [gap('keys', 'warn', text)] : [])];
   });
+}
+
+/** On a rebuilt server, only some containers were created with Blackstart's override files. */
+async function readHashes(host: ProductionHost | null, containers: readonly Container[]): Promise<Map<string, string>> {
+  const filesOf = (container: Container): string[] => labelledLocation(container).files;
+  const hashes = new Map<string, string>();
+  for (const group of Map.groupBy(containers, (one) => filesOf(one).filter(isGenerated).join()).values()) {
+    const [longest] = group.toSorted((a, b) => filesOf(b).length - filesOf(a).length);
+    const answer = await host?.ask('hashes', [longest?.Id ?? '']);
+    for (const [, name = '', hash = ''] of (answer?.stdout.toString() ?? '').matchAll(/^(\S+) ([0-9a-f]{64})$/gmu))
+      if (group.some((container) => labelOf(container, 'service') === name)) hashes.set(name, hash);
+  }
+  return hashes;
 }
 
 /** Returns the names of the variables and fields that differ. */

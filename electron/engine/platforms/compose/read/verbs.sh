@@ -4,11 +4,17 @@
 label=com.docker.compose.project
 inspected=
 
+# Without a project, it lists every container. $name_filter selects one from `docker run`.
+list_containers() {
+  "$engine" ps -aq --no-trunc ${project:+"--filter=${name_filter:-label=$label=$project}"}
+}
+
 inspect_all() {
-  ids=$("$engine" ps -aq --no-trunc --filter "label=$label${project:+=$project}") || return
+  ids=$(list_containers) || return
   if [ -n "$ids" ]; then
+    # A short-lived container may be gone by now. The engine still prints the others.
     # shellcheck disable=SC2086 # The ids are a list.
-    "$engine" container inspect $ids
+    "$engine" container inspect $ids || [ "$(list_containers)" != "$ids" ]
   else
     echo '[]'
   fi
@@ -24,6 +30,31 @@ extend_scope() {
   containers=$(field Id '[0-9a-f]{64}')
   used_images=$(field Image '[0-9a-f]{64}')
   paths=$paths$nl$(field Source '/[^"]*/volumes/[^"/]*/_data')$nl$(field UpperDir '/[^"]*')
+  # A manager may deploy each version of a stack from another folder.
+  stack_file=$(field "$label.config_files" '/[^"]*' | head -n 1)
+  stack_file=${stack_file%%,*}
+  stack_folder=${stack_file%/*}
+  if [ -z "$stack_file" ] || { [ -e "$stack_file" ] && [ ! -e "$stack_folder/compose.blackstart.yaml" ]; }; then return; fi
+  mount=$(find_manager "$stack_file" 2>/dev/null)
+  [ -n "$mount" ] || return
+  paths=$paths$nl$stack_folder$nl${mount#*"$nl"}${stack_folder#"${mount%%"$nl"*}"}
+}
+
+# Finds a container that has the file $1 in a mount. Prints the mount's path in the container, then on the host.
+find_manager() {
+  format='{{range .Mounts}}{{println .Destination .Source}}{{end}}'
+  # Those that can reach the engine come first.
+  { "$engine" ps -aq --filter volume=/var/run/docker.sock && "$engine" ps -aq; } |
+    xargs -r "$engine" container inspect --format "$format" | while read -r inside outside; do
+    case $1 in "${inside:-.}"/*) ;; *) continue ;; esac
+    outside=$(readlink -f "$outside") || continue
+    # The container can write there, so a link must not lead to another file of the host.
+    file=$outside${1#"$inside"}
+    if [ "$file" != "$1" ] && [ -f "$file" ] && [ "$(readlink -f "$file")" = "$file" ]; then
+      printf '%s\n' "$inside" "$outside"
+      break
+    fi
+  done
 }
 
 container() {
@@ -79,8 +110,37 @@ do_images() {
   "$engine" image inspect "$@"
 }
 
+# Prints the digest of an image's manifest for one platform. Arguments: IMAGE PLATFORM
+do_manifest() {
+  image "$1"
+  word "$2"
+  "$engine" image inspect --platform "$2" --format '{{.Descriptor.Digest}}' "$1"
+}
+
+# Lists the volumes that Compose created for the project, or with `used`, those that its containers mount.
 do_volumes() {
-  "$engine" volume ls -q --filter "label=$label=$project" | xargs -r "$engine" volume inspect
+  if [ -z "$1$name_filter" ]; then
+    "$engine" volume ls -q --filter "label=$label=$project"
+  else
+    format='{{range .Mounts}}{{if eq .Type "volume"}}{{println .Name}}{{end}}{{end}}'
+    list_containers | xargs -r "$engine" container inspect --format "$format"
+  fi | xargs -r "$engine" volume inspect
+}
+
+do_manager() {
+  container "$1"
+  files=$("$engine" container inspect --format "{{index .Config.Labels \"$label.config_files\"}}" "$1")
+  find_manager "${files%%,*}"
+}
+
+# Prints where a rebuild keeps a derived Compose file, the ids of its owner, and the daemon's defaults.
+do_defaults() {
+  if [ "$engine" = docker ] || [ "$(id -u)" = 0 ]; then
+    printf '%s\n' /var/lib '0 0'
+  else
+    printf '%s\n' "$HOME/.local/state" "$(id -u) $(id -g)"
+  fi
+  [ "$engine" != docker ] || docker info --format '{{.CgroupVersion}} {{.LoggingDriver}} {{.DefaultRuntime}}'
 }
 
 do_networks() {
@@ -113,7 +173,7 @@ do_hashes() {
   env_files=${found#*"$nl"}
   set -- --project-directory . -p "$project" --profile '*'
   IFS=,
-  for file in $files; do set -- "$@" -f "$file"; done
+  for file in $files; do [ ! -e "$file" ] || set -- "$@" -f "$file"; done
   for file in $env_files; do set -- "$@" --env-file "$file"; done
   docker compose "$@" config --hash '*'
 }

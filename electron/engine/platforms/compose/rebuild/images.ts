@@ -17,20 +17,32 @@ function withTag(name: string): string | null {
  * Returns the image of each service and its name on the new host. It keeps its name from production, unless that is a
  * digest, which does not survive a load, or two services run different images under it.
  */
-export function serviceImages({ system, workloads }: Snapshot): { service: string; id: string; name: string }[] {
+export function serviceImages(snapshot: Snapshot): { service: string; id: string; name: string; isRenamed: boolean }[] {
+  const { system, workloads } = snapshot;
   const used = workloads.flatMap(({ name: service, image }) =>
     image === null ? [] : [{ service, id: image.id, tag: withTag(image.name) }],
   );
   const short = (tag: string | null): string | undefined => tag?.replace(/^(?:docker\.io\/)?(?:library\/)?/u, '');
+  const all = [...used, ...otherImages(snapshot).map(({ id, name }) => ({ id, tag: name }))];
   return used.map(({ service, id, tag }) => {
-    const isAmbiguous = used.some((other) => short(other.tag) === short(tag) && other.id !== id);
-    return { service, id, name: tag === null || isAmbiguous ? storedImageName(system, id) : tag };
+    const isAmbiguous = all.some((other) => short(other.tag) === short(tag) && other.id !== id);
+    const isRenamed = tag === null || isAmbiguous;
+    return { service, id, name: isRenamed ? storedImageName(system, id) : tag, isRenamed };
   });
 }
 
+/** Hooks and image volumes cannot be overridden, so their images keep their names. */
+const otherImages = ({ workloads }: Snapshot): { service: string; id: string; name: string }[] =>
+  workloads.flatMap(({ name: service, other_images = [] }) =>
+    other_images.flatMap(({ id, name }) => {
+      const tag = withTag(name);
+      return tag === null ? [] : { service, id, name: tag };
+    }),
+  );
+
 /** The database's image is loaded first with all its names, and is not sent again. */
 export function selectImages({ args, snapshot }: Pick<TaskContext, 'args' | 'snapshot'>): TaggedImage[] {
-  const all = serviceImages(snapshot());
+  const all = [...serviceImages(snapshot()), ...otherImages(snapshot())];
   const databases = (args['databases'] ?? '').split(' ');
   const early = new Set(all.filter(({ service }) => databases.includes(service)).map(({ id }) => id));
   return [...Map.groupBy(all, ({ id }) => id)]

@@ -2,15 +2,16 @@
 # Functions that print KEY VALUE lines about a target's container engine. They follow rebuild/host-facts.sh.
 # shellcheck disable=SC2154 # The caller sets $engine.
 
-# Fails if the engine does not answer. Arguments: INFO_FORMAT PROJECT
+# Fails if the engine does not answer. Arguments: INFO_FORMAT CONTAINER_FILTER
 inspect_engine() {
   command -v "$engine" >/dev/null && echo installed
   grep -q '^[^ ]* /proc .*hidepid=[1-4inp]' /proc/mounts && echo hidepid
+  zone=$(readlink /etc/localtime) && echo "zone ${zone##*/zoneinfo/}"
   info=$("$engine" info --format "$1") || return
   [ -n "${info%% *}" ] || return
   echo "engine ${info%% *}"
   disk engine "${info#* }"
-  "$engine" ps --all --filter "label=com.docker.compose.project=$2" --format 'container {{.Names}} {{.Ports}}'
+  "$engine" ps --all --filter "$2" --format 'container {{.Names}} {{.Ports}}'
   return 0
 }
 

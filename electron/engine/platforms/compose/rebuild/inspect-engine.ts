@@ -2,12 +2,12 @@
 import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
-import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
 import { failed, lacking, passed, warning } from '../../../rebuild/findings.ts';
+import { composeProgram, nameFilter } from '../../../runbooks/system-file/targets/compose.ts';
 import { ifFilled } from '../../../rebuild/host-facts.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
-import { projectOf } from './project.ts';
+import { projectOf, standaloneNames } from './project.ts';
 import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
 import { volumesOf } from './resources.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
@@ -32,10 +32,11 @@ const FUNCTIONS = scriptFile(new URL('./inspect-engine.sh', import.meta.url));
 
 export function inspectEngine(snapshot: Snapshot): string[] {
   const { engine, project, folder } = projectOf(snapshot);
+  const [filter = `label=com.docker.compose.project=${project}`] = standaloneNames(snapshot).map(nameFilter);
   return [
     `engine=${engine}`,
     FUNCTIONS,
-    `if ${shellCommand(['inspect_engine', INFO[engine], project])}; then :`,
+    `if ${shellCommand(['inspect_engine', INFO[engine], filter])}; then :`,
     ...volumesOf(snapshot).map(({ name }, index) => `  inspect_volume ${index} ${shellWord(name)}`),
     'fi',
     shellCommand(['inspect_compose', ...composeProgram({ engine })]),
@@ -70,7 +71,7 @@ function judgeSoftware({ snapshot, facts }: Inspected): RebuildFinding[] {
       failed(
         'login',
         'The login is not root, so files and volumes cannot get their owners.',
-        'Log in as root, or add sudo: true to the host in the system file.',
+        'Log in as root, or as an account with passwordless sudo.',
       ),
     );
   return findings.length > 0
@@ -92,6 +93,15 @@ function judgeArguments({ snapshot, facts }: Inspected): RebuildFinding[] {
       'If the target has other users, run this on it first: mount -o remount,hidepid=2 /proc',
     ),
   ];
+}
+
+function judgeTimeZone({ snapshot, facts }: Inspected): RebuildFinding[] {
+  const { time_zone: wanted } = projectOf(snapshot);
+  const found = facts.text('zone');
+  const plain = (zone: string): string => zone.replace(/^Etc\//u, '');
+  if (wanted === undefined || found === '' || plain(found) === plain(wanted)) return [];
+  const text = `The services use their host's time zone, which is ${found} on the target and was ${wanted} in production.`;
+  return [warning('software', text, `On the target, run: timedatectl set-timezone ${shellWord(wanted)}`)];
 }
 
 function judgeJobs({ snapshot, settings }: Inspected): RebuildFinding[] {
@@ -135,7 +145,12 @@ export function judgeEngine(inspected: Inspected): PlatformReport {
     .reduce((sum, { size }) => sum + (size ?? 0), 0);
   const published = containers.flatMap((words) => [...words.join(' ').matchAll(/:(\d+)(?:-(\d+))?->/gu)]);
   return {
-    findings: [...judgeSoftware(inspected), ...judgeArguments(inspected), ...judgeJobs(inspected)],
+    findings: [
+      ...judgeSoftware(inspected),
+      ...judgeArguments(inspected),
+      ...judgeTimeZone(inspected),
+      ...judgeJobs(inspected),
+    ],
     present: [
       ...containers.map(([name]) => `container ${name}`),
       ...facts.all('volume').map(([index]) => `volume ${volumes[Number(index)]?.name}`),

@@ -4,14 +4,17 @@ import { stringify } from 'yaml';
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { listAt, parseDocuments, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { ComposeModel, type ComposePart } from '../../../snapshots/compose-file/compose-model.ts';
+import { ComposeModel, type ComposePart, lastText } from '../../../snapshots/compose-file/compose-model.ts';
 import type { ConfigFile, OpenedSnapshot } from '../../../snapshots/store/source.ts';
 import type { TaskContext } from '../../../rebuild/task.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import type { Archiving } from '../../../databases/server-engine.ts';
 import { dataDirectories } from '../../../rebuild/database-tasks.ts';
 import { serviceImages } from './images.ts';
-import { mayArchive, IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, projectOf } from './project.ts';
+import { archivingServers, ownFilesOf, projectOf } from './project.ts';
+import { IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, ORIGINAL_IMAGE } from '../own-files.ts';
+import { readProjectVariables } from '../../../snapshots/compose-file/env-files.ts';
+import { interpolate } from '../../../snapshots/compose-file/variables.ts';
 import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
 import { anonymousVolumes } from './resources.ts';
 import { detectApplications } from '../../../applications/detect.ts';
@@ -19,12 +22,12 @@ import { selectInitialisers } from '../../../snapshots/compose-file/service-rela
 import { withPinnedPaths } from './pin-paths.ts';
 
 function modelOf(snapshot: Snapshot, files: OpenedSnapshot['files']): ComposeModel {
-  const { folder, files: paths } = projectOf(snapshot);
+  const { folder } = projectOf(snapshot);
   const read = (path: string): string =>
     Buffer.from(files.find((file) => file.path === path)?.content ?? []).toString('utf8');
-  const parts = paths
-    .filter((file) => !isGenerated(file))
-    .flatMap((file) => parseDocuments(read(file)).documents.map((value) => ({ file, value, folder })));
+  const parts = ownFilesOf(snapshot).flatMap((file) =>
+    parseDocuments(read(file)).documents.map((value) => ({ file, value, folder })),
+  );
   return new ComposeModel(parts, { paths: posix, expand: (text) => text, read });
 }
 
@@ -64,19 +67,36 @@ function withoutArchiving(
 export const archivingMark = (service: string): string => `# WAL archiving may be on: ${service}`;
 
 /** Returns the PostgreSQL servers that may archive, and whose wrapper may not pass on an option that is appended. */
-export function wrappedServers(
-  { database_servers: servers }: Snapshot,
-  { workloads }: OpenedSnapshot['values'],
-): string[] {
+export function wrappedServers(snapshot: Snapshot, { workloads }: OpenedSnapshot['values']): string[] {
   const isDirect = ({ program }: Archiving, command: readonly string[]): boolean => {
     const [first = program] = command.slice(posix.basename(command[0] ?? '') === 'docker-entrypoint.sh' ? 1 : 0);
     return posix.basename(first) === program || first.startsWith('-');
   };
-  return servers.flatMap(({ id, engine, is_archiving }) => {
+  return archivingServers(snapshot).flatMap(({ id, engine }) => {
     const { archiving } = engineOfServer({ engine }).server;
-    return archiving === undefined || is_archiving === false || isDirect(archiving, workloads[id]?.command ?? [])
-      ? []
-      : id;
+    return archiving === undefined || isDirect(archiving, workloads[id]?.command ?? []) ? [] : id;
+  });
+}
+
+/** An image is only named if the project's files name another, so that an edit of those takes effect. */
+function overrideImages(snapshot: Snapshot, files: OpenedSnapshot['files']): [service: string, fields: object][] {
+  const { folder, env_files, engine } = projectOf(snapshot);
+  const definitions = definitionsOf(snapshot, files);
+  const envFiles = (env_files.length > 0 ? env_files : [`${folder}/.env`]).flatMap((path) =>
+    files.filter((file) => file.path === path),
+  );
+  const variables = new Map(envFiles.flatMap(({ content }) => [...readProjectVariables(content)]));
+  return serviceImages(snapshot).map(({ service, name, isRenamed }) => {
+    const parts = definitions(service);
+    const original = snapshot.workloads.find((workload) => workload.name === service)?.image?.name;
+    const isWritten = interpolate(lastText(parts, 'image') ?? '', variables) === original;
+    const mayPull = engine === 'podman' || lastText(parts, 'pull_policy') !== undefined;
+    const fields = {
+      ...((isRenamed || !isWritten) && { image: name }),
+      ...(isRenamed && { [ORIGINAL_IMAGE]: original }),
+      ...(mayPull && { pull_policy: 'never' }),
+    };
+    return [service, fields];
   });
 }
 
@@ -98,14 +118,15 @@ export function withOverrideFiles(context: TaskContext, { files, values }: Opene
     )(service)
       .flatMap(({ value }) => listAt(value, 'volumes'))
       .some((mount) => (textAt(mount) ?? textAt(mount, 'target')) === path);
-  const images = serviceImages(snapshot).map(({ service, name }) => {
+  const images = overrideImages(snapshot, files).flatMap(([service, ofImage]) => {
     const volumes = anonymous
       .filter((one) => one.service === service && !isNamedByEngine(service, one.path))
       .map(({ key, path }) => ({ type: 'volume', source: key, target: path.replaceAll('$', '$$$$') }));
-    return [service, { image: name, pull_policy: 'never', ...(volumes.length === 0 ? {} : { volumes }) }] as const;
+    const fields = volumes.length === 0 ? ofImage : { ...ofImage, volumes };
+    return Object.keys(fields).length === 0 ? [] : [[service, fields] as const];
   });
   const named = anonymous.length === 0 ? {} : { volumes: Object.fromEntries(anonymous.map(({ key }) => [key, {}])) };
-  const commands = snapshot.database_servers.flatMap(({ id, engine }) => {
+  const commands = archivingServers(snapshot).flatMap(({ id, engine }) => {
     const { archiving } = engineOfServer({ engine }).server;
     if (archiving === undefined) return [];
     const words = withoutArchiving(archiving, values.workloads[id]?.command ?? [], program === 'podman');
@@ -117,6 +138,8 @@ export function withOverrideFiles(context: TaskContext, { files, values }: Opene
     const command = words !== null && isString ? words.map(shellWord).join(' ') : words;
     return [[id, command === null ? { pull_policy: 'never' } : { command }] as const];
   });
+  // A run that an earlier version started merges this file for every PostgreSQL server.
+  const isPaused = commands.length > 0 || context.values['compose_options']?.includes(NO_ARCHIVING_FILE) === true;
   // The engine does not create the folder that a volume is bound to.
   const devices = snapshot.data
     .filter((item) => deviceOf(item) !== '')
@@ -133,8 +156,13 @@ export function withOverrideFiles(context: TaskContext, { files, values }: Opene
     ...devices,
     ...dataDirectories(context),
     ...withPinnedPaths(snapshot, files).filter(({ path }) => !isGenerated(path)),
-    generate(IMAGES_FILE, 'It pins the loaded images, and names anonymous volumes.', images, named),
-    ...(mayArchive(snapshot)
+    generate(
+      IMAGES_FILE,
+      'It names loaded images and anonymous volumes. Your own commands do not need it.',
+      images,
+      named,
+    ),
+    ...(isPaused
       ? [
           generate(
             NO_ARCHIVING_FILE,

@@ -2,13 +2,9 @@
 import { posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
-import type { ComposeProject, Snapshot } from '../../../../contract/snapshot.ts';
+import type { ComposeProject, DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
-
-/** Pins the images. It is merged after the project's own files. */
-export const IMAGES_FILE = 'compose.blackstart.yaml';
-/** Keeps WAL archiving off until the operator starts the database without this file. */
-export const NO_ARCHIVING_FILE = 'compose.blackstart-paused.yaml';
+import { IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE } from '../own-files.ts';
 
 /** @throws EngineError `refused` if a name could be mistaken for an option. */
 export function projectOf({ runtime, workloads }: Snapshot): ComposeProject {
@@ -20,22 +16,35 @@ export function projectOf({ runtime, workloads }: Snapshot): ComposeProject {
   });
 }
 
-export const mayArchive = ({ database_servers: servers }: Snapshot): boolean =>
-  servers.some((server) => engineOfServer(server).server.archiving !== undefined);
+/** Returns the servers that archive WAL in production, or could not be asked. */
+export function archivingServers(snapshot: Snapshot): DatabaseServer[] {
+  // An earlier release took the paused archiving of a rebuilt site for production's setting.
+  const wasPaused = projectOf(snapshot).files.some((path) => posix.basename(path) === NO_ARCHIVING_FILE);
+  return snapshot.database_servers
+    .map((server) => (wasPaused && server.is_archiving === false ? { ...server, is_archiving: undefined } : server))
+    .filter((server) => engineOfServer(server).server.archiving !== undefined && server.is_archiving !== false);
+}
 
-/** A snapshot of a rebuilt site lists the files of that rebuild, which are generated again. */
-export const isGenerated = (path: string): boolean => [IMAGES_FILE, NO_ARCHIVING_FILE].includes(posix.basename(path));
+/** An earlier release also stored the files that it had generated on a rebuilt site. */
+export const ownFilesOf = (snapshot: Snapshot): string[] =>
+  projectOf(snapshot).files.filter((path) => !isGenerated(path));
 
-export function composeOptions(snapshot: Snapshot, { isArchiving = false } = {}): string {
-  const { project, folder, files, env_files, profiles, engine } = projectOf(snapshot);
-  const own = files.filter((path) => !isGenerated(path));
-  const generated = [IMAGES_FILE, ...(mayArchive(snapshot) && !isArchiving ? [NO_ARCHIVING_FILE] : [])];
+/** Returns the name of the container from `docker run` that the snapshot stands for, as a list. */
+export const standaloneNames = (snapshot: Snapshot): string[] =>
+  projectOf(snapshot).origin === 'container' ? snapshot.workloads.map(({ name }) => name) : [];
+
+const overridesOf = (snapshot: Snapshot): string[] =>
+  archivingServers(snapshot).length === 0 ? [IMAGES_FILE] : [IMAGES_FILE, NO_ARCHIVING_FILE];
+
+export function composeOptions(snapshot: Snapshot, overrides: readonly string[] = overridesOf(snapshot)): string {
+  const { project, folder, env_files, profiles, engine } = projectOf(snapshot);
+  const own = ownFilesOf(snapshot);
   const relative = (path: string): string => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : path);
   const isElsewhere = engine === 'docker' && posix.dirname(own[0] ?? '') !== folder;
   return [
     `--project-name=${project}`,
     ...(isElsewhere ? [`--project-directory=${folder}`] : []),
-    ...[...own.map(relative), ...generated].map((path) => `--file=${path}`),
+    ...[...own, ...overrides].map((path) => `--file=${relative(path)}`),
     ...env_files.map((path) => `--env-file=${relative(path)}`),
     ...profiles.map((profile) => `--profile=${profile}`),
   ]

@@ -1,9 +1,10 @@
-/** Creates the networks and volumes that must exist before Compose runs. */
+/** Creates the volumes and host files that must exist before Compose runs. */
 import type { ComposeProject, Snapshot } from '../../../../contract/snapshot.ts';
 import { type AnonymousVolume, parseAnonymousVolume } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
 import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
 import { nulSeparated, type RebuildTask, resultOf } from '../../../rebuild/task.ts';
 import { projectOf } from './project.ts';
+import { isZoneName, mountedZoneFiles } from '../time-zone.ts';
 
 export function anonymousVolumes({ data, workloads }: Snapshot): AnonymousVolume[] {
   return data
@@ -25,16 +26,10 @@ export function volumesOf(snapshot: Snapshot): (ComposeProject['volumes'][number
   ];
 }
 
-export const createNetworks: RebuildTask = async ({ snapshot, run, print }) => {
-  const wanted = projectOf(snapshot())
-    .networks.filter(({ is_external }) => is_external)
-    .map(({ name, subnets }) => {
-      const valid = subnets.filter((subnet) => /^[\da-f.:]+\/\d+$/iu.test(subnet));
-      const ipv6 = valid.some((subnet) => subnet.includes(':')) ? ['--ipv6'] : [];
-      return [name, [...ipv6, ...valid.map((subnet) => `--subnet=${subnet}`)].join(' ')];
-    });
-  for (const words of wanted) print(words.join(' ').trim());
-  return wanted.length === 0 ? {} : resultOf(await run(nulSeparated(wanted.flat())));
+export const createZoneFiles: RebuildTask = async ({ snapshot, run }) => {
+  const { time_zone: zone = '' } = projectOf(snapshot());
+  const args = mountedZoneFiles(snapshot().workloads).flatMap((path) => [path, isZoneName(zone) ? zone : 'Etc/UTC']);
+  return args.length === 0 ? {} : resultOf(await run(nulSeparated(args)));
 };
 
 /**

@@ -1,22 +1,19 @@
 /** The tasks that rebuild a Compose project. */
-import { shellWord } from '../../../../contract/quoting.ts';
-import type { SiteHandover } from '../../../../contract/rebuild.ts';
-import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
-import { upOptions } from '../../../runbooks/system-file/platforms/compose/compose-target.ts';
-import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
 import { judgeStopped } from '../../../rebuild/failed-services.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { HostPlatform } from '../../../rebuild/platform.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
-import { databaseOf } from '../../../databases/registry.ts';
 import { isStoredImage, loadImages, serviceImages, verifyImages } from './images.ts';
 import { inspectEngine, judgeEngine } from './inspect-engine.ts';
 import { archivingMark, oneShotServices, withOverrideFiles, wrappedServers } from './override-files.ts';
-import { composeOptions, NO_ARCHIVING_FILE, projectOf } from './project.ts';
 import { resolveUpstreams } from './resolve-upstreams.ts';
-import { anonymousVolumes, createNetworks, createVolumes } from './resources.ts';
+import { composeOptions, projectOf, standaloneNames } from './project.ts';
+import { anonymousVolumes, createVolumes, createZoneFiles } from './resources.ts';
 import { listPreparers } from './preparers.ts';
 import { startRemaining, up } from './start-services.ts';
+import { NO_ARCHIVING_FILE } from '../own-files.ts';
+import { connectDefaultBridge, createNetworks } from './networks.ts';
+import { createPaused, listPaused, markPaused, writeHolds } from './paused.ts';
 
 const describeProject: RebuildTask = async ({ snapshot: get }) => {
   const snapshot = get();
@@ -63,9 +60,12 @@ const requireArchivingOff: RebuildTask = async ({ snapshot, isLive, open, run })
   };
 };
 
-const markPaused: RebuildTask = async ({ snapshot, settings, run }) => {
-  const result = await run(nulSeparated([projectOf(snapshot()).project, ...pausedServices(snapshot(), settings)]));
-  return result.ok ? { captures: { compose_pause_folder: result.stdout.trim() } } : resultOf(result);
+const setAsideContainer: RebuildTask = async ({ snapshot, run, print }) => {
+  const args = standaloneNames(snapshot()).flatMap((name) => [projectOf(snapshot()).project, name]);
+  if (args.length === 0) return {};
+  const result = await run(nulSeparated(args));
+  if (result.stdout !== '') print(result.stdout.trim());
+  return resultOf(result);
 };
 
 const removeContainers: RebuildTask = async ({ snapshot, run }) => {
@@ -101,38 +101,17 @@ const verifyRunning: RebuildTask = async (context) => {
   return judgeStopped(context, stopped);
 };
 
-function listPaused({ snapshot: get, settings, system, values }: TaskContext): SiteHandover['paused'] {
-  const snapshot = get();
-  const project = projectOf(snapshot);
-  const start = (service: string, isArchiving: boolean): string =>
-    `cd ${shellWord(project.folder)} && ${composeProgram(project).join(' ')} ${composeOptions(snapshot, { isArchiving })} up --detach ${upOptions(project.engine)} ${shellWord(service)}`;
-  const places = Object.entries(system.places ?? {});
-  const archiving = places.flatMap(([name, place]) => {
-    const parent = system.places?.[databaseOf(place)?.target.on ?? ''];
-    const isPaused = values[archivingCapture(name)] === 'true';
-    return isPaused && typeof parent === 'object' && 'container' in parent ? (parent.container ?? []) : [];
-  });
-  const unmark = (name: string): string =>
-    `rm -f ${shellWord(`${values['compose_pause_folder'] ?? '.'}/${name}.paused`)}`;
-  return [
-    ...pausedServices(snapshot, settings).map((name) => ({
-      name,
-      release: `${start(name, false)} && ${unmark(name)}`,
-    })),
-    // podman-compose 1.0 does not notice that the command has changed, and would keep the container.
-    ...archiving.map((name) => ({
-      name: `WAL archiving of ${name}`,
-      release: start(`${project.engine === 'podman' ? '--force-recreate ' : ''}${shellWord(name)}`, true),
-    })),
-  ];
-}
-
 export const COMPOSE: HostPlatform = {
   tasks: {
     'compose-project': describeProject,
     'compose-load': loadImages,
     'compose-loaded': verifyImages,
     'compose-pause': markPaused,
+    'compose-create-paused': createPaused,
+    'compose-holds': writeHolds,
+    'compose-set-aside': setAsideContainer,
+    'compose-zone-files': createZoneFiles,
+    'compose-bridge': connectDefaultBridge,
     'compose-remove': removeContainers,
     'compose-archiving': requireArchivingOff,
     'compose-networks': createNetworks,

@@ -51,7 +51,7 @@ function judgeSystemd({ snapshot, facts }: Inspected): RebuildFinding[] {
         failed(
           'login',
           'The login is not root, so accounts and units cannot be installed.',
-          'Log in as root, or add sudo: true to the host in the system file.',
+          'Log in as root, or as an account with passwordless sudo.',
         ),
       ];
   if (version === '')

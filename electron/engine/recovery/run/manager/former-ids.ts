@@ -3,11 +3,14 @@
  */
 import { pathInScope, type RunPlan, runbookOf } from '../state/plan.ts';
 import type { FormerIds } from '../../../../contract/runbook.ts';
+import { idOfListed } from '../../../runbooks/system-file/rebuild/listed-steps.ts';
 
 /** Returns the current path of a step, or null if it was removed. Unknown paths are returned unchanged. */
 export function currentStepPath(plan: RunPlan, path: string): string | null {
   const found = follow(plan, '', path);
-  return found === null || plan.byPath.has(found) ? found : path;
+  if (found === null || plan.byPath.has(found)) return found;
+  const listed = found.replace(/[^/]+$/u, idOfListed);
+  return plan.byPath.has(listed) ? listed : path;
 }
 
 function follow(plan: RunPlan, scope: string, path: string): string | null {

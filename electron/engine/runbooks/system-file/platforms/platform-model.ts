@@ -81,6 +81,8 @@ export interface PlatformModel<Settings extends SnapshotSettings = SnapshotSetti
   nameOf(settings: Settings): string;
   /** Returns what a new site must provide besides a processor, disk space and ports, keyed by a label. */
   requirementsOf(runtime: Own): Record<string, readonly string[]>;
+  /** True if the system belongs to the account that logs in, so a rebuild needs no root. */
+  mayBeRootless?(settings: Settings): boolean;
   /** Never throws, and accepts the snapshots of every release. */
   factsOf(runtime: Own): RuntimeFacts;
 }

@@ -107,7 +107,12 @@ function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarg
         },
       ];
     case 'update-system-file':
-      return [{ title: `Save the new address of target ${site.host.name}`, ...task('move-site', target.args) }];
+      return [
+        {
+          title: `Save the new address of target ${site.host.name}`,
+          ...(target.move?.() ?? task('move-site', target.args)),
+        },
+      ];
   }
 }
 

@@ -33,6 +33,7 @@ export function hostActions({ system, there, placer, host }: RebuildSite): SiteA
       },
     ],
     handOver: () => ({ run: there(listKeptCommand(system.system)), ...task('hand-over', { lists: 'kept-files' }) }),
+    move: () => ({ run: there(['sh', '-c', 'echo "$SUDO_USER"']), ...task('move-site', { prints: 'sudo-user' }) }),
     requestUrl: (works) => [
       {
         title: 'Find the port on the new host',

@@ -64,6 +64,10 @@ export function expandListed(item: ListedStep): TitledStep {
   return { ...STANDARD_STEPS[name], ...order };
 }
 
+/** Some items, such as `confirm-data`, stand for a step with another id. Any other name is returned as it is. */
+export const idOfListed = (name: string): string =>
+  Object.entries(STANDARD_STEPS).find(([item]) => item === name)?.[1].id ?? name;
+
 /** Returns the ids that an invalid block may define. */
 export function listedIds(text: string): string[] {
   return (text.match(/[a-z][\w-]*/gu) ?? []).flatMap((word) => [word, `restore-${word}`]);

@@ -20,3 +20,5 @@ export function parseAnonymousVolume(name: string): AnonymousVolume | null {
 
 /** Such a volume still counts as anonymous, so that its backup keeps covering it on a rebuilt site. */
 export const hasGeneratedName = (keyOrName: string): boolean => /_[0-9a-f]{64}$/u.test(keyOrName);
+
+export const isAnonymousName = (name: string): boolean => /^[0-9a-f]{64}$/u.test(name) || hasGeneratedName(name);

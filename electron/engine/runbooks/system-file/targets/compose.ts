@@ -30,32 +30,52 @@ function silentPodmanCompose(place: Project, args: readonly string[]): string {
   return `out=$(${line} </dev/null 2>&1) || { ${asShellLine(failure)} >&2; exit 1; }`;
 }
 
-/** Returns a shell line that prints the ids of a service's running containers. `podman-compose ps` has no filters. */
-export function findPodmanContainers(place: Project, service: string): string {
-  const labels = [`service=${service}`, ...(place.project === undefined ? [] : [`project=${place.project}`])];
-  const ps = asShellLine([
-    'podman',
-    'ps',
-    '--quiet',
-    ...labels.map((one) => `--filter=label=com.docker.compose.${one}`),
-  ]);
-  if (place.project !== undefined) return ps;
+export const nameFilter = (container: string): string => `name=^/?${container.replaceAll('.', '[.]')}$`;
+
+/** True if the engine finds and enters the containers, because Compose has no files or `podman-compose ps` no filters. */
+export const bypassesCompose = ({ engine, find_by }: Project): boolean => engine === 'podman' || find_by !== undefined;
+
+const projectNameOf = ({ project, compose }: Project): string => project ?? projectName(posix.basename(compose));
+
+/** Returns a shell line that asks the engine for the ids of a service's containers. */
+export function findEngineContainers(place: Project, service: string, which: 'all' | 'running' = 'running'): string {
+  const { engine = 'docker', find_by } = place;
+  const project = find_by === undefined ? place.project : projectNameOf(place);
+  const labels = [`service=${service}`];
+  if (project !== undefined) labels.push(`project=${project}`);
+  if (engine === 'docker') labels.push('oneoff=False');
+  const filters = find_by === 'name' ? [nameFilter(service)] : labels.map((one) => `label=com.docker.compose.${one}`);
+  const options = [...(which === 'all' ? ['--all'] : []), '--quiet', ...filters.map((filter) => `--filter=${filter}`)];
+  const ps = asShellLine([engine, 'ps', ...options]);
+  if (project !== undefined) return ps;
   const ofProject = 'for id in $ids; do case $out in (*"$id"*) echo "$id" ;; esac; done';
   return `${silentPodmanCompose(place, ['ps', '--quiet'])}; ids=$(${ps}) && ${ofProject}`;
 }
 
-/** Returns a Compose command whose output is not needed. */
-export function composeCommand(place: Project, ...args: string[]): string[] {
-  return place.engine === 'podman'
-    ? ['sh', '-c', silentPodmanCompose(place, args)]
-    : [...composeProgram(place), ...args];
+/** Returns a command that stops or starts services. Its output is not needed. */
+export function switchCommand(place: Project, verb: 'stop' | 'start', services: readonly string[]): string[] {
+  const { engine = 'docker', find_by } = place;
+  if (find_by !== undefined) {
+    const lists = services.map((service) => findEngineContainers(place, service, 'all'));
+    return ['sh', '-c', `ids=$(${lists.join(' && ')}) || exit; [ -z "$ids" ] || ${engine} ${verb} $ids`];
+  }
+  const args = [...(verb === 'stop' ? ['stop'] : ['up', '--detach', '--no-deps']), ...services];
+  return engine === 'podman' ? ['sh', '-c', silentPodmanCompose(place, args)] : [...composeProgram(place), ...args];
 }
 
 /** Returns a command that prints the ids of a service's running containers. */
 export function runningContainers(place: Project, service: string): string[] {
-  return place.engine === 'podman'
-    ? ['sh', '-c', findPodmanContainers(place, service)]
+  return bypassesCompose(place)
+    ? ['sh', '-c', findEngineContainers(place, service)]
     : [...composeProgram(place), 'ps', '--quiet', '--status=running', service];
+}
+
+function testCommand(place: Project): string[] {
+  const { engine = 'docker', find_by } = place;
+  if (find_by !== undefined) return [engine, 'ps', '--last=1', '--format=table {{{{.Names}}'];
+  return engine === 'podman'
+    ? ['sh', '-c', `${silentPodmanCompose(place, ['ps', '--quiet'])}; echo reached`]
+    : [...composeProgram(place), 'config', '--services'];
 }
 
 export function composeProject(place: Project): TargetBehaviour {
@@ -68,20 +88,17 @@ export function composeProject(place: Project): TargetBehaviour {
     const isByName = rest[0] === 'exec' && project !== undefined && engine !== 'podman';
     return [...program, ...nameOptions(place), ...(isByName ? [] : fileOptions(place)), ...rest];
   };
-  const test =
-    engine === 'podman'
-      ? ['sh', '-c', `${silentPodmanCompose(place, ['ps', '--quiet'])}; echo reached`]
-      : [...program, 'config', '--services'];
+  const hasFiles = place.find_by === undefined;
   return {
-    title: `the Compose project in ${folder}`,
+    title: hasFiles ? `the Compose project in ${folder}` : `the containers of ${projectNameOf(place)}`,
     fields: { path: folder },
     takes,
     enter: (command) => ({
       ...command,
       argv: takes(command.argv) ? withProject(command.argv) : command.argv,
-      cwd: command.cwd ?? folder,
+      cwd: command.cwd ?? (hasFiles ? folder : undefined),
     }),
-    test: { run: test, verify: [{ stdout: { matches: '\\S' } }] },
+    test: { run: testCommand(place), verify: [{ stdout: { matches: '\\S' } }] },
   };
 }
 
@@ -93,8 +110,8 @@ export function serviceContainers(engine: string, which: 'all' | 'running'): str
 }
 
 /** Sets `$v` to the volume that the service mounts at `$3`. Without a container, it is `$0`, which a rebuild creates. */
-const findAnonymousVolume = (engine: string): string[] => [
-  `c=$(${serviceContainers(engine, 'all')}) || exit`,
+const findAnonymousVolume = (engine: string, findContainers: string): string[] => [
+  `c=$(${findContainers}) || exit`,
   'case $c in *[!0-9a-f]*) echo "Service $2 has several containers, each with its own volume at $3." >&2; exit 1 ;; esac',
   `v=$0; [ -z "$c" ] || v=$(${engine} inspect --format '{{{{range .Mounts}}{{{{println .Name .Destination}}{{{{end}}' "$c" | while read -r n p; do [ "$p" != "$3" ] || echo "$n"; done)`,
   '[ -n "$v" ] || { echo "Service $2 has no volume at $3." >&2; exit 1; }',
@@ -105,12 +122,16 @@ const findAnonymousVolume = (engine: string): string[] => [
 export function volume(place: TargetOf<'volume'>, { parent }: TargetSetting): TargetBehaviour {
   const project = typeof parent?.definition === 'object' && 'compose' in parent.definition ? parent.definition : null;
   const engine = place.engine ?? project?.engine ?? 'docker';
-  const owner = project === null ? null : (project.project ?? projectName(posix.basename(project.compose)));
+  const owner = project === null ? null : projectNameOf(project);
   const anonymous = owner === null || place.name !== undefined ? null : parseAnonymousVolume(place.volume);
   const name = place.name ?? `${owner === null ? '' : `${owner}_`}${anonymous?.key ?? place.volume}`;
   const args = anonymous === null ? [name] : [name, owner ?? '', anonymous.service, anonymous.path];
+  const findContainers =
+    project?.find_by === 'name'
+      ? findEngineContainers(project, anonymous?.service ?? '', 'all')
+      : serviceContainers(engine, 'all');
   const inVolume = [
-    ...(anonymous === null ? ['v=$0'] : findAnonymousVolume(engine)),
+    ...(anonymous === null ? ['v=$0'] : findAnonymousVolume(engine, findContainers)),
     // A volume with a device is only mounted while a container uses it, so its mount point would hide the files.
     `d=$(${engine} volume inspect --format '{{{{or (index .Options "device") .Mountpoint}}' -- "$v") || exit`,
     // Rootless Podman maps the owners of the files, so they are only right inside its user namespace.

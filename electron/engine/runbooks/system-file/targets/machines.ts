@@ -6,7 +6,8 @@ import { type TargetBehaviour, MACHINE_ANSWERS } from '../../../base/shell/targe
 import { asRoot, asShellLine, toArgv, refuseSecretFiles, secretCannotEnter } from './command-wrappers.ts';
 import {
   composeProgram,
-  findPodmanContainers,
+  bypassesCompose,
+  findEngineContainers,
   runningContainers,
   composeProject,
   serviceContainers,
@@ -86,11 +87,11 @@ export function container(place: TargetOf<'container'>, { parent }: TargetSettin
         return { ...inner, argv: ['sh', '-c', line, target, ...inner.argv] };
       }
       // `podman-compose exec` puts the service's secrets into arguments, and version 1.0 also prints them.
-      if (project?.engine === 'podman') {
+      if (project !== null && bypassesCompose(project)) {
         const line = [
-          `c=$(${findPodmanContainers(project, target)}) || exit`,
+          `c=$(${findEngineContainers(project, target)}) || exit`,
           '[ -n "$c" ] || { echo "Service $0 is not running." >&2; exit 1; }',
-          `exec podman exec ${asShellLine([...flags, ...options])} "\${c%%[!0-9a-f]*}" "$@"`,
+          `exec ${project.engine ?? 'docker'} exec ${asShellLine([...flags, ...options])} "\${c%%[!0-9a-f]*}" "$@"`,
         ].join('; ');
         return { ...inner, argv: ['sh', '-c', line, target, ...inner.argv] };
       }
@@ -106,7 +107,7 @@ export function container(place: TargetOf<'container'>, { parent }: TargetSettin
 /** Returns a shell line that prints the running containers of a service, or the name of a single container. */
 function findContainers(project: TargetOf<'compose'> | null, name: string): string {
   if (project === null) return asShellLine(['echo', name]);
-  if (project.engine === 'podman') return findPodmanContainers(project, name);
+  if (bypassesCompose(project)) return findEngineContainers(project, name);
   if (project.project !== undefined)
     return `${asShellLine(['set', '--', project.project, name])}; ${serviceContainers('docker', 'running')}`;
   return asShellLine(composeProject(project).enter({ argv: runningContainers(project, name), env: {} }).argv);

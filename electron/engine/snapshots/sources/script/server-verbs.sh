@@ -37,7 +37,8 @@ do_owners() {
 
 inventory_containers() {
   command -v "$1" >/dev/null || return 0
-  format='{{.Label "com.docker.compose.project"}}'
+  # A container from `docker run` inherits the project from an image that Compose built.
+  format='{{if .Label "com.docker.compose.config-hash"}}{{.Label "com.docker.compose.project"}}{{end}}'
   [ "$1" = docker ] || format='{{index .Labels "com.docker.compose.project"}}'
   "$1" ps -a --no-trunc --format "container|{{.ID}}|{{.Names}}|{{.Status}}|{{.Image}}|{{.Ports}}|$format" ||
     echo "unlisted|$1"

@@ -4,7 +4,8 @@ import type { RebuildTarget } from '../../../../runbooks/system-file/rebuild/reb
 import { COMPOSE } from '../../../../platforms/compose/rebuild/tasks.ts';
 import { serviceImages } from '../../../../platforms/compose/rebuild/images.ts';
 import { archivingMark, wrappedServers } from '../../../../platforms/compose/rebuild/override-files.ts';
-import { NO_ARCHIVING_FILE, projectOf } from '../../../../platforms/compose/rebuild/project.ts';
+import { NO_ARCHIVING_FILE } from '../../../../platforms/compose/own-files.ts';
+import { projectOf } from '../../../../platforms/compose/rebuild/project.ts';
 import { pausedServices } from '../../../../rebuild/paused-workloads.ts';
 import { hexOf } from '../../../../snapshots/store/paths.ts';
 import type { Rebuild, Recorder } from '../../recorder.ts';

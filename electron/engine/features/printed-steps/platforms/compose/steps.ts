@@ -6,7 +6,6 @@ import { contains, holdsDatabaseFiles } from '../../../../runbooks/system-file/r
 import { script } from '../../../../databases/core/load-target.ts';
 import { selectImages } from '../../../../platforms/compose/rebuild/images.ts';
 import { composeOptions, projectOf } from '../../../../platforms/compose/rebuild/project.ts';
-import { pausedServices } from '../../../../rebuild/paused-workloads.ts';
 import { blobName } from '../../../../snapshots/store/oci.ts';
 import { listPreparers } from '../../../../platforms/compose/rebuild/preparers.ts';
 import { databasesOf } from '../../database-steps.ts';
@@ -112,11 +111,5 @@ export class ComposeSteps extends HostSteps {
     const { engine, project } = this.#project;
     const command = [engine, 'ps', '--all', `--filter=label=com.docker.compose.project=${project}`];
     return this.script('status.sh', () => shellScript([quoteAll(command)]));
-  }
-
-  protected override releaseLine(name: string, command: string): string {
-    const { snapshot, settings } = this.rebuild;
-    const isService = pausedServices(snapshot, settings).includes(name);
-    return isService ? this.#composeUp([name]) : super.releaseLine(name, command);
   }
 }

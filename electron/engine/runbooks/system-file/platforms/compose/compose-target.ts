@@ -25,7 +25,7 @@ const COMPOSE_CAPTURES = {
   compose_options: 'string',
 } as const;
 
-/** In podman-compose, `--pull` takes no value. The override file sets the pull policy for both engines. */
+/** In podman-compose, `--pull` takes no value. The override file sets its pull policy. */
 export const upOptions = (engine: Engine): string =>
   `--no-deps --no-build${engine === 'docker' ? ' --pull=never' : ''}`;
 
@@ -34,6 +34,10 @@ const OF_PROJECT = '--filter "label=com.docker.compose.project=$1"';
 const STOP_PROJECT = scriptFile(new URL('./stop-project.sh', import.meta.url));
 const CREATE_VOLUME = scriptFile(new URL('./create-volume.sh', import.meta.url));
 const RESOLVE_UPSTREAMS = scriptFile(new URL('./resolve-upstreams.sh', import.meta.url));
+const CREATE_NETWORK = scriptFile(new URL('./create-network.sh', import.meta.url));
+const CREATE_ZONE_FILE = scriptFile(new URL('./create-zone-file.sh', import.meta.url));
+const SET_ASIDE_CONTAINER = scriptFile(new URL('./set-aside-container.sh', import.meta.url));
+const WRITE_HOLDS = scriptFile(new URL('./write-holds.sh', import.meta.url));
 const IMPORT_BACKUP = scriptFile(new URL('./import-backup.sh', import.meta.url));
 
 /** The engine's format strings must not be taken for templates of the runbook. */
@@ -67,6 +71,73 @@ const resolveUpstreams = ({ there }: RebuildSite, engine: Engine): StepAction =>
   by_hand: 'If a shared nginx container forwards to this system, restart it once all its upstreams are running.',
   ...task('compose-upstreams'),
 });
+
+const isStandalone = ({ system: { snapshot } }: RebuildSite): boolean =>
+  snapshot !== undefined && 'container' in snapshot && snapshot.container !== undefined;
+
+function setAsideContainer(site: RebuildSite, engine: Engine): StepAction[] {
+  const action = {
+    title: 'Stop and rename a container with the same name, if there is one',
+    run: site.there(forEachInput(2, withEngine(engine, SET_ASIDE_CONTAINER)), true),
+    by_hand: 'The input is the project name, then the container name.',
+    ...task('compose-set-aside'),
+  };
+  return isStandalone(site) ? [action] : [];
+}
+
+function connectDefaultBridge(site: RebuildSite, engine: Engine): StepAction[] {
+  const connect = `for id in $(docker ps --all --quiet ${OF_PROJECT}); do docker inspect --format '{{{{json .NetworkSettings.Networks}}' "$id" | grep -q '"bridge":' || docker network connect bridge "$id"; done`;
+  const action = {
+    title: 'Connect the container to the default network, if it has others too',
+    run: site.there(forEachInput(1, [connect]), true),
+    by_hand: 'The input is the project name. Skip this unless snapshot.json lists the network bridge.',
+    ...task('compose-bridge'),
+  };
+  return isStandalone(site) && engine === 'docker' ? [action] : [];
+}
+
+const createResources = ({ there }: RebuildSite, engine: Engine): StepAction[] => [
+  {
+    title: 'Create missing time zone files',
+    run: there(forEachInput(2, [CREATE_ZONE_FILE]), true),
+    by_hand: 'The input is /etc/timezone or /etc/localtime if a service mounts it, then the time zone.',
+    ...task('compose-zone-files'),
+  },
+  {
+    title: 'Create missing external networks',
+    run: there(forEachInput(5, withEngine(engine, CREATE_NETWORK)), true),
+    by_hand:
+      'For each one in snapshot.json, the input is its name, its options with and without the subnet, the subnet, and a file that uses its addresses.',
+    ...task('compose-networks', { arguments: '5' }),
+  },
+  {
+    title: 'Create missing volumes',
+    run: there(forEachInput(5, withEngine(engine, CREATE_VOLUME)), true),
+    by_hand:
+      'The input is the name, Compose labels, bound folder, UID:GID and mode of each external or restored volume.',
+    ...task('compose-volumes'),
+  },
+];
+
+/** podman-compose can neither merge several documents in a file, nor create a container that stays stopped at boot. */
+function keepPaused({ there }: RebuildSite, engine: Engine): StepAction[] {
+  if (engine === 'podman') return [];
+  const create = `shift && docker compose {{compose_options}} up --no-start ${upOptions(engine)} "$@"`;
+  return [
+    {
+      title: 'Create the containers without starting them, if all services are paused',
+      run: there(['xargs', '-0', '-r', ...inProject(create)], true),
+      by_hand: 'The input is the paused services. Skip this if any service was started.',
+      ...task('compose-create-paused'),
+    },
+    {
+      title: 'Keep a plain "docker compose up" from releasing what is paused',
+      run: there(['xargs', '-0', ...script([WRITE_HOLDS])], true),
+      by_hand: 'Until everything is released, name the services in each "docker compose up".',
+      ...task('compose-holds'),
+    },
+  ];
+}
 
 function importAction(site: RebuildSite, engine: Engine, target: string, entry: BackupImport): StepAction {
   const { service, path, ready, run } = entry;
@@ -125,6 +196,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
         title: "Stop the project's containers, if there are any",
         run: there(script(withEngine(engine, STOP_PROJECT), '{{compose_project}}')),
       },
+      ...setAsideContainer(site, engine),
       {
         title: 'Mark the paused services',
         run: there(['xargs', '-0', ...script(MARK_PAUSED)], true),
@@ -142,22 +214,7 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
         ...task('compose-remove'),
       },
       ...installFiles(site),
-      {
-        title: 'Create missing external networks',
-        run: there(
-          forEachInput(2, [`${engine} network inspect -- "$1" >/dev/null 2>&1 || ${engine} network create $2 -- "$1"`]),
-          true,
-        ),
-        by_hand: 'The input is the name and subnet options of each one in snapshot.json.',
-        ...task('compose-networks'),
-      },
-      {
-        title: 'Create missing volumes',
-        run: there(forEachInput(5, withEngine(engine, CREATE_VOLUME)), true),
-        by_hand:
-          'The input is the name, Compose labels, bound folder, UID:GID and mode of each external or restored volume.',
-        ...task('compose-volumes'),
-      },
+      ...createResources(site, engine),
     ],
     startDatabase: () =>
       databases.length === 0
@@ -189,6 +246,8 @@ export function composeTarget(site: RebuildSite, engine: Engine): RebuildTarget 
       up('Start the services that are not paused', '{{compose_started}}'),
       startRemaining(site, upCommand),
       resolveUpstreams(site, engine),
+      ...keepPaused(site, engine),
+      ...connectDefaultBridge(site, engine),
       {
         title: 'Verify the running containers',
         run: there(

@@ -11,7 +11,6 @@ export const COMPOSE_MODEL: PlatformModel<SettingsOf<'compose'>, ComposeProject>
   keepsOwners: true,
   hasAliases: true,
   requiresImages: true,
-  nameOf: ({ compose }) => compose,
   requirementsOf: ({ engine, engine_version: version, volumes }) => ({
     Software: [
       `${engine === 'docker' ? 'Docker with the Compose plugin' : 'Podman with podman-compose'}${version === '' ? '' : ` (production: ${version})`}`,
@@ -20,6 +19,8 @@ export const COMPOSE_MODEL: PlatformModel<SettingsOf<'compose'>, ComposeProject>
       remote === undefined ? [] : `volume ${name} (${remote})`,
     ),
   }),
+  nameOf: ({ compose, container }) => container ?? compose,
+  mayBeRootless: ({ engine }) => engine === 'podman',
   factsOf: ({ engine, project, folder, files, env_files, networks }) => ({
     definitionFiles: [...files, ...env_files],
     startupPaths: [folder, ...files, ...env_files],

@@ -1,0 +1,104 @@
+/** Keeps jobs and WAL archiving paused on a rebuilt server, and lists the commands that release them. */
+import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
+import type { PausedJob } from '../../../../contract/rebuild.ts';
+import { declaredImageOf, type Snapshot } from '../../../../contract/snapshot.ts';
+import { pausedServices } from '../../../rebuild/paused-workloads.ts';
+import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
+import { upOptions } from '../../../runbooks/system-file/platforms/compose/compose-target.ts';
+import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
+import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
+import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
+import { isBackupJob } from '../../../snapshots/inventory/jobs.ts';
+import { defaultOverrideOf, type Hold, HOLD_MARK, holdComment, holdLine, IMAGES_FILE } from '../own-files.ts';
+import { serviceImages } from './images.ts';
+import { archivingServers, composeOptions, ownFilesOf, projectOf } from './project.ts';
+import { anonymousVolumes } from './resources.ts';
+
+/** The project's own files stay as they are if Compose finds an override file by itself. */
+function holdFileOf(snapshot: Snapshot): string {
+  const [main = '', ...others] = ownFilesOf(snapshot);
+  return others.at(-1) ?? defaultOverrideOf(projectOf(snapshot).folder, main) ?? main;
+}
+
+function holdsOf({ snapshot: get, settings, system, values }: TaskContext): Hold[] {
+  const snapshot = get();
+  const withCommand = Object.keys(system.places ?? {})
+    .filter((name) => values[archivingCapture(name)] === 'true')
+    .map((name) => findServer(snapshot, system, name)?.id);
+  const archiving = archivingServers(snapshot).filter(
+    ({ id, is_archiving }) => is_archiving ?? withCommand.includes(id),
+  );
+  return [
+    ...pausedServices(snapshot, settings).map((service): Hold => ({ kind: 'service', service })),
+    ...archiving.map(({ id }): Hold => ({ kind: 'archiving', service: id })),
+  ];
+}
+
+const composeLine = (snapshot: Snapshot, overrides: readonly string[]): string =>
+  `${composeProgram(projectOf(snapshot)).join(' ')} ${composeOptions(snapshot, overrides)}`;
+
+export const markPaused: RebuildTask = async (context) => {
+  const paused = pausedServices(context.snapshot(), context.settings);
+  const result = await context.run(nulSeparated([projectOf(context.snapshot()).project, ...paused]));
+  return result.ok ? { captures: { compose_pause_folder: result.stdout.trim() } } : resultOf(result);
+};
+
+/** A project without any container could not be refreshed. The engine never starts one that was only created. */
+export const createPaused: RebuildTask = async ({ snapshot, settings, values, open, run }) => {
+  if (values['compose_started'] !== '') return {};
+  const paused = pausedServices(snapshot(), settings);
+  const services = serviceImages(snapshot()).map(({ service }) => service);
+  // An error message of Compose can quote a secret.
+  await open();
+  return resultOf(await run(nulSeparated(services.filter((service) => paused.includes(service)))));
+};
+
+export const writeHolds: RebuildTask = async (context) => {
+  if (!context.isLive) return {};
+  const snapshot = context.snapshot();
+  const { folder } = projectOf(snapshot);
+  const file = holdFileOf(snapshot);
+  const test = `${composeLine(snapshot, ownFilesOf(snapshot).includes(file) ? [] : [file])} config`;
+  const lines = holdsOf(context).map((hold) => holdLine(hold, folder));
+  const result = await context.run(nulSeparated([folder, file, HOLD_MARK, test, ...lines]));
+  if (result.stdout !== '') context.print(result.stdout.trim());
+  return resultOf(result);
+};
+
+function removeHold(snapshot: Snapshot, hold: Hold): string {
+  const pattern = `/${holdComment(hold).replaceAll('.', '[.]')}$/d`;
+  const find = `f=$(${shellCommand(['readlink', '-f', holdFileOf(snapshot)])})`;
+  return `${find} && if [ -s "$f" ]; then sed -i ${shellWord(pattern)} "$f" && { [ -s "$f" ] || rm "$f"; }; fi`;
+}
+
+function startService(snapshot: Snapshot, { kind, service }: Hold): string {
+  const { engine } = projectOf(snapshot);
+  // podman-compose 1.0 does not notice that the command has changed, and would keep the container.
+  const recreate = engine === 'podman' && kind === 'archiving' ? ' --force-recreate' : '';
+  const up = (...overrides: string[]): string =>
+    `${composeLine(snapshot, overrides)} up --detach ${upOptions(engine)}${recreate} ${shellWord(service)}`;
+  const isRenamed = serviceImages(snapshot).some((image) => image.service === service && image.isRenamed);
+  const needsVolumes = anonymousVolumes(snapshot).some((volume) => volume.service === service);
+  // If the image that the files name has been pulled by now, it may be newer than the loaded one.
+  return isRenamed && !needsVolumes && engine === 'docker' ? `{ ${up()} || ${up(IMAGES_FILE)}; }` : up(IMAGES_FILE);
+}
+
+export function listPaused(context: TaskContext): PausedJob[] {
+  const snapshot = context.snapshot();
+  const marks = context.values['compose_pause_folder'];
+  const backup = { destination: null };
+  return holdsOf(context).map((hold) => {
+    const { kind, service: name } = hold;
+    const steps = [
+      `cd ${shellWord(projectOf(snapshot).folder)}`,
+      removeHold(snapshot, hold),
+      startService(snapshot, hold),
+    ];
+    if (kind === 'archiving') return { name: `WAL archiving of ${name}`, release: steps.join(' && '), backup };
+    if (marks !== undefined) steps.push(shellCommand(['rm', '-f', `${marks}/${name}.paused`]));
+    const writesBackups = snapshot.workloads.some(
+      (one) => one.name === name && isBackupJob(name, declaredImageOf(one)),
+    );
+    return { name, release: steps.join(' && '), ...(writesBackups && { backup }) };
+  });
+}
