@@ -110,7 +110,9 @@ export class Settling {
       const since = this.#firstSeen.get(row.difference.id) ?? elapsed;
       this.#firstSeen.set(row.difference.id, since);
       // Many servers open their port first, and show an error or a placeholder until the application has loaded.
-      const startLimit = isUnreachable(site) && !this.#isCutOff ? PATIENCE.start : PATIENCE.recovery;
+      // Another system's proxy has started earlier, and answers even while the application does not.
+      const isProxyDown = site.proxy_address !== undefined && site.page === null;
+      const startLimit = isUnreachable(site) && !this.#isCutOff && !isProxyDown ? PATIENCE.start : PATIENCE.recovery;
       const mayStart = this.#shortestUptime < startLimit;
       return mayStart || elapsed - since < PATIENCE.wrongPage ? [pendingOf(row)] : [];
     });

@@ -8,24 +8,28 @@ import {
 } from '../../contract/production-comparison.ts';
 import { iso, pluralize } from '../../contract/wording.ts';
 import { withAcceptances } from '../baselines/acceptances.ts';
-import { notCompared } from '../baselines/rows.ts';
+import { arrangeRows, notCompared } from '../baselines/rows.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
 import type { RebuildTask, RunComparison, TaskContext } from '../rebuild/task.ts';
+import { ProductionHost } from '../snapshots/sources/production-host.ts';
+import { findClosedPorts } from './links/closed-ports.ts';
 import { measureRebuild, type RebuildRows } from './measure-rebuild.ts';
 import { howToMeasure } from '../snapshots/checks/comparison/not-measured.ts';
+import { platformOf } from './registry.ts';
 
 export const compareWithProduction: RebuildTask = async (context) => {
   const { comparing, isLive, mask = String, print } = context;
   if (comparing === undefined) return {};
   const selected = comparing.baseline();
   const { rows, uncompared, backup_at } = await findRows(context, comparing, selected);
+  const closed = await checkProxyPorts(context, comparing, rows);
   if (context.signal.aborted) return {};
   const found: ProductionComparison = {
     subject: isLive ? 'live' : 'rehearsal',
     at: iso(context.clock.now()),
     measured_at: selected?.baseline.measured_at ?? null,
     backup_at,
-    rows: rows.map((row) => maskRow(row, mask)),
+    rows: arrangeRows([...closed, ...rows]).map((row) => maskRow(row, mask)),
   };
   const comparison = withAcceptances(found, comparing.acceptances());
   const recorded = { comparison, has_baseline: selected !== null, uncompared };
@@ -56,6 +60,23 @@ async function findRows(
     return nothingCompared(
       `${isLive ? checkData : 'Rehearse again.'} The comparison failed: ${mask(describeError(thrown))}`,
     );
+  }
+}
+
+async function checkProxyPorts(
+  { snapshot, settings, signal }: TaskContext,
+  { access }: RunComparison,
+  rows: readonly ComparisonRow[],
+): Promise<ComparisonRow[]> {
+  const subject = platformOf(settings).measuring?.subject(settings);
+  if (subject === undefined) return [];
+  const list = (): Promise<string> =>
+    ProductionHost.use(access, subject, signal, async (host) => (await host.ask('neighbours')).stdout.toString());
+  try {
+    return await findClosedPorts(snapshot(), rows, list);
+  } catch (thrown) {
+    const cells = { part: 'sites', item: 'Ports of the proxy', production: 'Open', found: 'Not measured' } as const;
+    return [notCompared(cells, describeError(thrown))];
   }
 }
 

@@ -51,11 +51,15 @@ export function endpointOf({ workloads, links }: Snapshot, given: URL) {
   return { address, port, wanted, url };
 }
 
-export const findEndpoint: RebuildTask = async ({ args, values, snapshot, isLive, print }) => {
+export const findEndpoint: RebuildTask = async ({ args, values, snapshot, store, isLive, print }) => {
   const given = URL.parse(args['url'] ?? '');
   if (given === null)
     return { problem: 'The address of the health check is not a URL. Correct it in the system file.' };
   const { address, port, wanted, url } = endpointOf(snapshot(), given);
+  if (!isLive && findProxyPort(snapshot(), given) !== undefined && findProxySnapshots(store, snapshot()).length === 0)
+    return {
+      problem: `Port ${port} belongs to a proxy that no system protects. Add it as a system, then rehearse again.`,
+    };
   // The address of a proxy is not in this system's files, so it may be missing from the map.
   const isOfProxy = !isLoopback(address) && proxiedUrlsOf(snapshot()).some((route) => route.address === address);
   const unmapped = isOfProxy && isLive ? values['target_address'] || '127.0.0.1' : address;

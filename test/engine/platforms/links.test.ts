@@ -1,9 +1,11 @@
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { createNeed } from '../../../electron/contract/links.ts';
 import { missingService } from '../../../electron/engine/baselines/services/judge-state.ts';
+import { findClosedPorts } from '../../../electron/engine/platforms/links/closed-ports.ts';
 import { outsideDatabase } from '../../../electron/engine/platforms/links/connection-settings.ts';
 import { findServices } from '../../../electron/engine/platforms/links/find-services.ts';
-import { mergeNeeds } from '../../../electron/engine/platforms/links/merge-needs.ts';
+import { linksWith, mergeNeeds } from '../../../electron/engine/platforms/links/merge-needs.ts';
 import { parseNeighbours } from '../../../electron/engine/platforms/links/neighbours.ts';
 import { RoutedProxy } from '../../../electron/engine/platforms/links/routed-proxy.ts';
 import { readCaddy } from '../../../electron/engine/platforms/links/routes/caddy.ts';
@@ -155,6 +157,16 @@ describe('the routes of a proxy', () => {
   ])('are incomplete with %s', async (_, read, reader) => {
     expect((await read(reader, [])).isComplete).toBe(false);
   });
+});
+
+it('fails a rebuild whose proxy does not listen, although no URL is known', async () => {
+  const need = createNeed({ kind: 'proxy', name: 'edge', at: { unit: 'edge' }, found_by: 'route', ports: [443] });
+  const { deployment } = await sampleReading({ deployment: { links: linksWith([need]) } });
+  const stopped = LISTING.replace('process 10 2 nginx', '');
+  expect(await findClosedPorts(deployment, [], async () => LISTING)).toEqual([]);
+  expect(await findClosedPorts(deployment, [], async () => stopped)).toMatchObject([
+    { difference: { effect: 'not-ready' } },
+  ]);
 });
 
 describe('what an application uses', () => {

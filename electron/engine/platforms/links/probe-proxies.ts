@@ -40,7 +40,9 @@ export async function probeProxies(
     server.own
       .filter(({ instance }) => instance?.status.name === workload)
       .some(({ ports }) => ports.some(({ address, inner_port: port }) => port === wanted && !isLoopback(address)));
-  const entrances = proxies.filter(({ proxy }) => mayBeEntrance(proxy));
+  const isClosed = server.own.every(({ ports }) => ports.every(({ address }) => isLoopback(address)));
+  // Users must reach a closed system somehow, so even a proxy that seems fully read is tried.
+  const entrances = proxies.filter(({ proxy, routing }) => mayBeEntrance(proxy) && (isClosed || !routing.isComplete));
   if (entrances.length === 0) return [];
   const request: SiteRequest = {
     deployment: reading.deployment,

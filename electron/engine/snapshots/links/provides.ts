@@ -42,8 +42,9 @@ function runs(provider: Deployment, at: Location): boolean {
 }
 
 /** A systemd application stores only its own sites and databases of a server that it shares. */
-function hasShareOf({ kind, files, databases }: Need, provider: Provider): boolean {
-  const isPartial = !modelOf(provider).hasContainers && provider.workloads.some(({ role }) => role === 'application');
+function hasShareOf({ kind, name: server, files, databases }: Need, provider: Provider): boolean {
+  const applications = provider.workloads.flatMap(({ name, role }) => (role === 'application' ? name : []));
+  const isPartial = !modelOf(provider).hasContainers && applications.length > 0 && !applications.includes(server);
   if (!isPartial || kind === 'service') return true;
   const wanted = kind === 'proxy' ? files : databases;
   const stored = kind === 'proxy' ? provider.files?.map(({ path }) => path) : provider.data.map(({ name }) => name);

@@ -1,5 +1,6 @@
 /** Checks the data against the software during a rebuild, before the application starts. */
 import type { ProbeOf, RestoredTarget } from '../../../../contract/check.ts';
+import { needsOf } from '../../../../contract/links.ts';
 import type { ProbeResult } from '../../../../contract/readiness.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { DatabaseId } from '../../../../contract/databases.ts';
@@ -13,7 +14,7 @@ import { engineOf } from '../../../databases/registry.ts';
 import { databaseContentOf } from '../../../backups/formats/database-contents.ts';
 import { CheckNotes } from '../check-notes.ts';
 import { SnapshotStore } from '../../store/store.ts';
-import { type Finding, notChecked, summarize } from '../finding.ts';
+import { notChecked, passed, summarize, type Finding } from '../finding.ts';
 import { findEncryptedValues } from '../master-key/find-values.ts';
 import { type DataHost, judgeSecrets } from './judge-data.ts';
 import { judgeServers } from './judge-servers.ts';
@@ -52,9 +53,11 @@ export async function verifyRestoredData(system: string, restored: Restored, hos
       ? []
       : notChecked('not-read', `The restored database ${into.name} was not examined, because ${error}.`),
   );
+  const hasOthers = needsOf(snapshot).some(({ kind }) => kind === 'database');
   const result = summarize([
     ...problems,
     ...(await judgeSecrets(snapshot, { databases, subject: 'the restored data' }, host)),
+    ...(hasOthers ? [passed('The database that another system restores was not examined here.')] : []),
   ]);
   const outcome = result.outcome === 'unknown' ? 'warn' : result.outcome;
   return { ...result, outcome, evidence: { ...result.evidence, snapshot: snapshot.id } };
