@@ -1,13 +1,17 @@
-/** RPC methods for adding a system. Slow calls return immediately, and `add.changed` signals when to fetch the view. */
+/** RPC methods for adding systems. Slow calls return immediately, and `add.changed` signals when to fetch the view. */
 import { z } from 'zod';
-import { AddedSystem, AddSettings, ScanRequest, SystemProposal } from './add-system.ts';
+import { AddedServer, ServerProposal } from './add-server.ts';
+import { AddSettings, ScanRequest } from './add-system.ts';
 import { ErrorEnvelope } from './errors.ts';
 import { Fingerprint, HostKey } from './host-key.ts';
 import { none, Typed } from './method-shapes.ts';
 import { BackupSource, RestoreTestProgress } from './prove.ts';
 import { SourceKind } from './system.ts';
 
-/** The window adds one system at a time. The engine holds its state, so that leaving the screen loses nothing. */
+/** Why an item needs no protection. Null withdraws the decision. */
+const Reason = z.string().trim().min(1).max(500).nullable();
+
+/** The window adds one server at a time. The engine holds its state, so that leaving the screen loses nothing. */
 export const AddView = z.object({
   request: ScanRequest.nullable(),
   by: z.string(),
@@ -16,9 +20,12 @@ export const AddView = z.object({
   /** What the last scan needs answered. */
   host_key: HostKey.nullable(),
   candidates: z.array(z.object({ kind: SourceKind, name: z.string(), detail: z.string() })),
-  proposal: SystemProposal.nullable(),
-  settings: AddSettings.nullable(),
-  added: AddedSystem.nullable(),
+  proposal: ServerProposal.nullable(),
+  /** The row whose health check needs consent. `error` says why. */
+  doubted_row: z.string().nullable(),
+  /** Whether to schedule the nightly run. Null until the user changes the proposed answer. */
+  wants_nightly: z.boolean().nullable(),
+  added: AddedServer.nullable(),
   is_signed: z.boolean(),
 });
 export type AddView = z.infer<typeof AddView>;
@@ -35,20 +42,31 @@ export const ADD_SYSTEM_METHODS = {
     params: z.strictObject({ request: ScanRequest, by: z.string().trim().min(1), trust: Fingerprint.optional() }),
     result: none,
   },
-  'add.edit': { params: z.strictObject({ settings: AddSettings }), result: none },
-  /** Without a source, it uses the backups that were tested before. `item` is the data that the backup must cover. */
+  'add.select': { params: z.strictObject({ row: z.string(), is_selected: z.boolean() }), result: none },
+  'add.edit': { params: z.strictObject({ row: z.string(), settings: AddSettings }), result: none },
+  'add.edit-all': { params: AddSettings.pick({ rto: true, rpo: true, into: true }).partial(), result: none },
+  /** Sets the token of a row's health check. */
+  'add.token': { params: z.strictObject({ row: z.string(), token: Typed }), result: none },
+  'add.ignore': { params: z.strictObject({ item: z.string(), reason: Reason }), result: none },
+  'add.nightly': { params: z.strictObject({ is_wanted: z.boolean() }), result: none },
+  /** Without a source, it uses the backups that were tested before. `covers` is the data that the backup must have. */
   'add.backups': {
     params: z.strictObject({
       source: BackupSource.nullable(),
-      item: z.string().optional(),
+      covers: z.strictObject({ row: z.string(), item: z.string() }).optional(),
       passphrase: Typed.optional(),
     }),
     result: none,
   },
-  /** Saves the system, runs its checks and rehearses it. `token` is that of the health check. */
-  'add.confirm': { params: z.strictObject({ settings: AddSettings, token: Typed.optional() }), result: none },
+  /** Saves, checks and rehearses the selected systems. `nightly` is the consent to schedule the nightly run. */
+  'add.confirm': { params: z.strictObject({ nightly: z.boolean() }), result: none },
   'add.sign': { params: none, result: none },
   'add.cancel': { params: none, result: none },
   /** Forgets everything that was read and entered. */
   'add.close': { params: none, result: none },
+  /** Like `add.ignore`, for a server that was added earlier. An empty name stands for the user's account. */
+  'server.ignore': {
+    params: z.strictObject({ server: z.string(), item: z.string(), reason: Reason, by: z.string().trim() }),
+    result: none,
+  },
 } as const;

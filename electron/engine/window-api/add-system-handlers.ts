@@ -1,6 +1,7 @@
-/** IPC handlers for adding a system. */
+/** IPC handlers for adding systems, and for ignoring what else runs on their server. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import type { AddedServer } from '../../contract/add-server.ts';
 import type { AddView } from '../../contract/add-system-methods.ts';
 import type { ScanRequest } from '../../contract/add-system.ts';
 import type { AddPlan } from '../../contract/added-runbooks.ts';
@@ -12,7 +13,7 @@ import { HostKeyError } from '../snapshots/sources/host-access.ts';
 import { listContexts } from '../platforms/kubernetes/read/contexts.ts';
 import type { DataFolder } from '../data-folder/open/open-data-folder.ts';
 import type { BackupSearch } from '../features/add-system/found-backups.ts';
-import type { SystemAddition } from '../features/add-system/system-addition.ts';
+import type { ServerAddition } from '../features/add-system/server-addition.ts';
 import { resolveSource, resolveTypedPath } from './backup-opener.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 
@@ -26,16 +27,21 @@ const emptyView = (): AddView => ({
   host_key: null,
   candidates: [],
   proposal: null,
-  settings: null,
+  doubted_row: null,
+  wants_nightly: null,
   added: null,
   is_signed: false,
 });
+
+function withResolvedFolder<Settings extends { into?: string | undefined }>(settings: Settings): Settings {
+  return settings.into ? { ...settings, into: resolveTypedPath(settings.into) } : settings;
+}
 
 export class AddSystemHandlers {
   readonly #folder: DataFolder;
   readonly #publisher: EventPublisher;
   #view = emptyView();
-  #addition: SystemAddition | undefined;
+  #addition: ServerAddition | undefined;
   #toSign: AddPlan[] = [];
   #stop = new AbortController();
   #ended: Promise<void> = Promise.resolve();
@@ -51,38 +57,37 @@ export class AddSystemHandlers {
       const all = listContexts(this.#folder.options.env, kubeconfig.trim() && resolveTypedPath(kubeconfig));
       return { contexts: all.map(({ name, namespace }) => ({ name, namespace })) };
     },
-    'add.view': () => ({ ...this.#view, settings: this.#view.proposal && (this.#addition?.settings ?? null) }),
+    'add.view': () => this.#view,
     'add.scan': ({ request, by, trust }) => {
       const { host_key: key } = this.#view;
       if (key !== null && key.fingerprint === trust)
         acceptHostKey(this.#folder.journal, key, { by, unattended: false });
       return this.#start({ by, host_key: null, candidates: [] }, (search) => this.#scan(request, search));
     },
-    'add.edit': ({ settings }) => {
-      if (this.#view.work === null) this.#current().settings = settings;
+    'add.select': ({ row, is_selected }) => {
+      const addition = this.#current();
+      return this.#start({}, (search) => addition.select(row, is_selected, search));
+    },
+    'add.edit': ({ row, settings }) => this.#change((addition) => addition.edit(row, withResolvedFolder(settings))),
+    'add.edit-all': (settings) => this.#change((addition) => addition.editAll(withResolvedFolder(settings))),
+    'add.token': ({ row, token }) => this.#change((addition) => addition.useToken(row, token)),
+    'add.ignore': ({ item, reason }) => this.#change((addition) => addition.ignore(item, reason)),
+    'add.nightly': ({ is_wanted }) => {
+      this.#update({ wants_nightly: is_wanted });
       return {};
     },
-    'add.backups': ({ source, item, passphrase }) => {
+    'add.backups': ({ source, covers, passphrase }) => {
       const addition = this.#current();
       const resolved = source && resolveSource(source);
       return this.#start({}, async (search) => {
-        if (resolved !== null && item !== undefined) await addition.cover(item, resolved, { ...search, passphrase });
+        if (resolved !== null && covers !== undefined)
+          await addition.cover(covers.row, covers.item, resolved, { ...search, passphrase });
         else await addition.addBackups(resolved === null ? [] : [resolved], { ...search, passphrase });
       });
     },
-    'add.confirm': ({ settings, token }) => {
+    'add.confirm': ({ nightly }) => {
       const addition = this.#current();
-      if (token !== undefined) addition.useToken(token);
-      return this.#start({}, async (search) => {
-        addition.settings = { ...settings, into: settings.into && resolveTypedPath(settings.into) };
-        const added = await addition.add(search);
-        this.#toSign = planSigning(this.#folder, added.sign_paths);
-        this.#view = { ...this.#view, added };
-        this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' });
-        const rehearsed = search.signal.aborted ? added : await addition.rehearse(added, search);
-        this.#view = { ...this.#view, added: rehearsed };
-        addition.forget();
-      });
+      return this.#start({}, (search) => this.#add(addition, nightly, search));
     },
     'add.sign': async () => {
       await signFiles(this.#folder, this.#toSign, this.#view.by);
@@ -96,6 +101,12 @@ export class AddSystemHandlers {
     },
     'add.close': async () => {
       await this.close();
+      return {};
+    },
+    'server.ignore': async (request) => {
+      const { ignoreItem } = await import('../features/servers/ignore-item.ts');
+      ignoreItem(this.#folder, { ...request, by: request.by || accountName() });
+      this.#publisher.emit({ event: 'home.changed' });
       return {};
     },
   } satisfies Partial<Handlers>;
@@ -121,8 +132,7 @@ export class AddSystemHandlers {
     if (!isSame) this.#addition = undefined;
     this.#update({ request: typed, added: null, is_signed: false, proposal: isSame ? this.#view.proposal : null });
     // Imported lazily, because the readers of production would slow down startup.
-    const { scanProduction } = await import('../features/add-system/scan-production.ts');
-    const { SystemAddition } = await import('../features/add-system/system-addition.ts');
+    const { ServerAddition } = await import('../features/add-system/server-addition.ts');
     const { from, into, identity, kubeconfig } = typed;
     const request = {
       ...typed,
@@ -131,15 +141,48 @@ export class AddSystemHandlers {
       identity: identity && resolveTypedPath(identity),
       kubeconfig: kubeconfig && resolveTypedPath(kubeconfig),
     };
-    const found = await scanProduction(this.#folder, request, search);
-    if (Array.isArray(found)) return this.#update({ candidates: found });
-    const addition = new SystemAddition(this.#folder, found, this.#addition);
-    if (typed.item !== undefined) addition.reopen([typed.item]);
-    await addition.start(search);
-    this.#addition = addition;
+    const found = await ServerAddition.scan(this.#folder, request, search, this.#addition);
+    if (Array.isArray(found)) this.#update({ candidates: found });
+    else this.#addition = found;
   }
 
-  #current(): SystemAddition {
+  async #add(addition: ServerAddition, isNightly: boolean, search: BackupSearch): Promise<void> {
+    let added = await addition.add(search);
+    try {
+      this.#showAdded(added);
+      if (search.signal.aborted) return;
+      added = await addition.rehearse(added, search);
+      this.#update({ added });
+      if (isNightly && !search.signal.aborted) this.#showAdded(await addition.schedule(added, search));
+    } finally {
+      addition.forget();
+    }
+  }
+
+  /** The signature is planned when the files are shown, so that it cannot cover a later edit. */
+  #showAdded(added: AddedServer): void {
+    this.#update({ added });
+    const paths = added.systems.flatMap(({ sign_paths }) => sign_paths);
+    this.#toSign = planSigning(this.#folder, [...new Set(paths)]);
+    this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' });
+  }
+
+  #change(apply: (addition: ServerAddition) => void): Record<string, never> {
+    this.#requireIdle();
+    const addition = this.#current();
+    apply(addition);
+    this.#update({ proposal: addition.proposal() });
+    return {};
+  }
+
+  #requireIdle(): void {
+    if (this.#view.work === null) return;
+    throw new EngineError('refused', 'A system is still being added.', {
+      hint: 'Wait for it to finish, or cancel it.',
+    });
+  }
+
+  #current(): ServerAddition {
     if (this.#addition !== undefined && this.#view.added === null) return this.#addition;
     throw new EngineError('refused', 'No system is being added.', {
       hint: 'Scan a server, a cluster or a Compose file first.',
@@ -147,10 +190,7 @@ export class AddSystemHandlers {
   }
 
   #start(change: Partial<AddView>, task: (search: BackupSearch) => Promise<void>): Record<string, never> {
-    if (this.#view.work !== null)
-      throw new EngineError('refused', 'A system is still being added.', {
-        hint: 'Wait for it to finish, or cancel it.',
-      });
+    this.#requireIdle();
     this.#stop = new AbortController();
     const { signal } = this.#stop;
     this.#update({ ...change, error: null, work: { doing: 'Starting', done_bytes: null, total_bytes: null } });
@@ -160,7 +200,8 @@ export class AddSystemHandlers {
     this.#ended = task({ by: this.#view.by, signal, onProgress })
       .catch((thrown: unknown) => {
         if (thrown instanceof HostKeyError) this.#update({ host_key: thrown.key });
-        else if (!signal.aborted) this.#update({ error: toEnvelope(thrown) });
+        else if (!signal.aborted)
+          this.#update({ error: toEnvelope(thrown), doubted_row: this.#addition?.doubtedRow ?? null });
       })
       .finally(() => {
         this.#update({

@@ -22,6 +22,7 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['prove.activity', 'prove.dismiss', 'prove.list', 'prove.get', 'prove.page', 'prove.write'] as const),
   ...(['prove.accept', 'prove.starter', 'timer.view', 'timer.set', 'timer.remove'] as const),
   ...(['add.view', 'add.scan', 'add.edit', 'add.backups', 'add.confirm', 'add.cancel', 'add.close'] as const),
+  ...(['add.select', 'add.edit-all', 'add.token', 'add.ignore', 'add.nightly'] as const),
   ...(['escrow.view', 'escrow.record', 'escrow.network', 'escrow.samples', 'escrow.ceremony.abort'] as const),
   ...(['escrow.card', 'escrow.write', 'escrow.report', 'escrow.system-backups'] as const),
   ...(['sheets.view', 'sheets.programs', 'sheets.sample', 'sheets.split', 'sheets.forget'] as const),

@@ -1,3 +1,4 @@
+import type { ServerStatus } from '../../../electron/contract/not-protected.ts';
 import type { Example } from '../../../electron/contract/demo.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';
 import type { BackupSource } from '../../../electron/contract/prove.ts';
@@ -19,7 +20,12 @@ export interface ScreenParams {
   editor: { path: string }; // A runbook, or a page or script to import.
   system: { runbook: string; tab?: SystemTab }; // Shows the system that owns this runbook, and its checks.
   /** `own` is the source of the named system. `item` is the id of the data for which to select a backup. */
-  'add-system': { source: 'ssh' | 'kubernetes' | 'file' | 'own'; name?: string; item?: string };
+  'add-system': {
+    source: 'ssh' | 'kubernetes' | 'file' | 'own';
+    name?: string;
+    item?: string;
+    login?: ServerStatus['login'];
+  };
   prove: { at?: string[]; source?: BackupSource }; // Opens the first path, reusing the settings of `source`.
   proving: object;
   proof: { id: string };

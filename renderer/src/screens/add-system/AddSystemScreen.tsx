@@ -1,4 +1,4 @@
-/** Adds a system: the source, then the proposal, then the result. */
+/** Adds the systems of a server, a cluster or a file: the source, then the proposal, then the result. */
 import { useState } from 'react';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import { Breadcrumbs } from '../../app/Breadcrumbs.tsx';
@@ -20,14 +20,14 @@ export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
   if (view === null) return <LoadingPage texts={ADD_SYSTEM} error={query.error} />;
   if (leftOver === null) setLeftOver(isLeftOver(view, route) ? JSON.stringify(view) : '');
   const isHidden = leftOver === null || leftOver === JSON.stringify(view);
-  const { proposal, settings, added } = view;
+  const { proposal, added } = view;
   return (
     <Page className="add-system">
       <Breadcrumbs current={ADD_SYSTEM.title} />
       {!isHidden && added !== null ? (
-        <AddedPage view={view} added={added} row={home?.systems.find(({ system }) => system === added.system)} />
-      ) : !isHidden && proposal !== null && settings !== null ? (
-        <ProposalForm view={view} proposal={proposal} saved={settings} onStarted={query.reload} />
+        <AddedPage view={view} added={added} systems={home?.systems ?? []} />
+      ) : !isHidden && proposal !== null ? (
+        <ProposalForm view={view} proposal={proposal} onStarted={query.reload} />
       ) : (
         <SourceForm
           route={route}
@@ -40,6 +40,11 @@ export function AddSystemScreen({ route, home }: ScreenProps<'add-system'>) {
   );
 }
 
-function isLeftOver({ work, added, request }: AddView, { name = '', item }: ScreenParams['add-system']): boolean {
-  return work === null && request !== null && (added !== null || request.name !== name || request.item !== item);
+function isLeftOver(
+  { work, added, request }: AddView,
+  { name = '', item, login }: ScreenParams['add-system'],
+): boolean {
+  if (work !== null || request === null) return false;
+  const isOtherServer = login !== undefined && login.from !== request.from;
+  return added !== null || isOtherServer || request.name !== name || request.item !== item;
 }

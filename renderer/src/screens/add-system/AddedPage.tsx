@@ -1,117 +1,183 @@
-/** Shows a system that was just added: its verdict, its files for signing, and what to do next. */
+/** Shows the systems that were just added: their verdicts, their files for signing, and what to do next. */
+import { type AddedServer, selectedDetails } from '../../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
-import {
-  type AddedSystem,
-  addSandboxArgs,
-  type AddSettings,
-  lacksSandbox,
-  SHARE_SNAPSHOT_KEY,
-  type SystemProposal,
-} from '../../../../electron/contract/add-system.ts';
+import { addSandboxArgs, lacksSandbox, SHARE_SNAPSHOT_KEY } from '../../../../electron/contract/add-system.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
-import { Prerequisite, PREREQUISITE_LABELS } from '../../../../electron/contract/prerequisites.ts';
 import { shellCommand } from '../../../../electron/contract/quoting.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { PageHead } from '../../app/Page.tsx';
-import { Button, PrimaryButton } from '../../components/Buttons.tsx';
+import type { Route } from '../../app/route.ts';
+import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { Flag, Notice, StatusWord } from '../../components/StatusLabels.tsx';
-import { Table } from '../../components/Table.tsx';
+import { Flag, Notice } from '../../components/StatusLabels.tsx';
 import { useCall } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
-import { PREREQUISITE_LOOKS } from '../home/texts.ts';
-import { ADDED } from './texts.ts';
+import { Systems } from '../home/Systems.tsx';
+import { ADDED, NIGHTLY, ROWS } from './texts.ts';
 import { WorkLine } from './WorkLine.tsx';
 
-export function AddedPage({ view, added, row }: { view: AddView; added: AddedSystem; row: SystemRow | undefined }) {
+interface Props {
+  view: AddView;
+  added: AddedServer;
+}
+
+export function AddedPage({ view, added, systems }: Props & { systems: readonly SystemRow[] }) {
   const { go } = useNavigation();
-  const { system, runbook, rehearsal, files } = added;
-  const { work, proposal, settings, by } = view;
-  const tab = row?.fix?.action === 'compare' ? 'comparison' : 'overview';
-  const open = useCall('add.close', {}, () => go({ screen: 'system', runbook, tab }));
-  const sign = useCall('add.sign', {}, () => {});
-  const name = systemName(system);
-  const steps = proposal === null || settings === null ? [] : listNextSteps(added, proposal, settings);
-  const head =
-    work !== null || row === undefined
-      ? { title: ADDED.saved(name) }
-      : { title: ADDED.headline(name, row.answer), detail: row.because };
+  const { work } = view;
+  const rows = added.systems.flatMap(({ system }) => systems.filter((row) => row.system === system));
+  const total = added.systems.length + added.failed.length;
+  const only = total === 1 ? added.systems[0] : undefined;
+  const tab = rows[0]?.fix?.action === 'compare' ? 'comparison' : 'overview';
+  const next: Route = only === undefined ? { screen: 'home' } : { screen: 'system', runbook: only.runbook, tab };
+  const open = useCall('add.close', {}, () => go(next));
+  const isJudged = work === null && rows.length === added.systems.length;
   return (
     <>
-      <PageHead {...head}>
-        {rehearsal?.run != null && <Button to={{ screen: 'run', run: rehearsal.run }}>{ADDED.report}</Button>}
-        {work === null && <PrimaryButton id={`open ${system}`} label={ADDED.open} onPress={open.run} />}
+      <PageHead {...(isJudged ? describeVerdicts(rows, total) : { title: ADDED.saved(added.systems.length) })}>
+        {only?.rehearsal?.run != null && (
+          <Button to={{ screen: 'run', run: only.rehearsal.run }}>{ADDED.report}</Button>
+        )}
+        {work === null && (
+          <PrimaryButton id="open added" label={only === undefined ? ADDED.done : ADDED.open} onPress={open.run} />
+        )}
       </PageHead>
-      {work !== null && (
-        <div className="card">
-          <div className="body">
-            <WorkLine work={work} />
-          </div>
+      <div className="card">
+        <div className="body stack">
+          {work === null ? <Files view={view} added={added} /> : <WorkLine work={work} />}
+        </div>
+      </div>
+      <ErrorMessage error={view.error} />
+      <Outcomes view={view} added={added} />
+      {rows.length > 0 && <Systems label={ROWS.title} systems={rows} />}
+      {work === null && <NextSteps view={view} added={added} />}
+    </>
+  );
+}
+
+/** @param total includes the systems that could not be added */
+function describeVerdicts(rows: readonly SystemRow[], total: number): { title: string; detail?: string } {
+  const [first] = rows;
+  if (total === 1 && first !== undefined)
+    return { title: ADDED.headline(systemName(first.system), first.answer), detail: first.because };
+  return { title: ADDED.ready(rows.filter(({ verdict }) => verdict === 'ready').length, total) };
+}
+
+function Files({ view: { by, is_signed }, added }: Props) {
+  const sign = useCall('add.sign', {}, () => {});
+  const files = new Map(added.systems.flatMap((one) => one.files).map(({ path, text }) => [path, text]));
+  return (
+    <>
+      {is_signed ? (
+        <Flag tone="green">{ADDED.signed}</Flag>
+      ) : (
+        <div className="row">
+          <p className="grow t2">{ADDED.whySign}</p>
+          <Button disabled={sign.busy} onPress={sign.run}>
+            {ADDED.sign(by)}
+          </Button>
         </div>
       )}
-      <ErrorMessage error={sign.error ?? view.error} />
-      {rehearsal?.problem != null && <Notice tone="amber">{rehearsal.problem}</Notice>}
-      {row !== undefined && (
-        <Card title={ADDED.prerequisites}>
-          <Table columns={ADDED.columns}>
-            {Prerequisite.options.map((one) => (
-              <tr key={one}>
-                <td className="med">{PREREQUISITE_LABELS[one]}</td>
-                <td className="nw">
-                  <StatusWord state={PREREQUISITE_LOOKS[row.prerequisites[one].state]} />
-                </td>
-                <td className="t2">{row.prerequisites[one].summary}</td>
-              </tr>
-            ))}
-          </Table>
-        </Card>
-      )}
-      <Card title={ADDED.files}>
-        <div className="body stack s13">
-          {files.map(({ path, text }) => (
-            <details key={path} className="folded">
-              <summary className="mono anywhere">{path}</summary>
-              <div className="cmd" translate="no">
-                {text}
-              </div>
-            </details>
-          ))}
-          {view.is_signed ? (
-            <Flag tone="green">{ADDED.signed}</Flag>
-          ) : (
-            <div className="row">
-              <p className="grow t2">{ADDED.whySign}</p>
-              <Button disabled={work !== null || sign.busy} onPress={sign.run}>
-                {ADDED.sign(by)}
-              </Button>
+      <ErrorMessage error={sign.error} />
+      <details className="folded s13">
+        <summary>{ADDED.files(files.size)}</summary>
+        {[...files].map(([path, text]) => (
+          <details key={path} className="folded">
+            <summary className="mono anywhere">{path}</summary>
+            <div className="cmd" translate="no">
+              {text}
             </div>
+          </details>
+        ))}
+      </details>
+    </>
+  );
+}
+
+function Outcomes({ view: { request, work }, added: { systems, failed, linked, next_servers, nightly } }: Props) {
+  const { via = '', identity = '', sudo = false } = request ?? {};
+  return (
+    <>
+      {failed.map(({ name, problem }) => (
+        <Notice key={name} tone="red">
+          {ADDED.failed(name)} {problem}
+        </Notice>
+      ))}
+      {systems.map(
+        ({ system, rehearsal }) =>
+          rehearsal?.problem != null && (
+            <Notice key={system} tone="amber">
+              <b className="med">{systemName(system)}:</b> {rehearsal.problem}{' '}
+              {rehearsal.run !== null && systems.length > 1 && (
+                <ScreenLink className="link" to={{ screen: 'run', run: rehearsal.run }}>
+                  {ADDED.report}
+                </ScreenLink>
+              )}
+            </Notice>
+          ),
+      )}
+      {next_servers.map(({ host, from, needed_by }) => (
+        <Notice key={host} tone="amber">
+          {ADDED.nextServer(host, needed_by)}{' '}
+          {work === null && (
+            <ScreenLink
+              className="link"
+              to={{ screen: 'add-system', source: 'ssh', login: { from, via, identity, sudo } }}
+            >
+              {ADDED.addServer(host)}
+            </ScreenLink>
           )}
-        </div>
-      </Card>
-      {steps.length > 0 && (
-        <Card title={ADDED.next}>
-          <div className="body stack s13">
-            {steps.map(([text, args]) => (
-              <p key={args.join(' ')} className="t2">
-                {text} <code className="t1">{shellCommand(['blackstart', ...args])}</code>
-              </p>
-            ))}
-          </div>
-        </Card>
+        </Notice>
+      ))}
+      {linked.map(({ system, depends_on }) => (
+        <Notice key={system} tone="green">
+          {ADDED.linked(systemName(system), depends_on.map(systemName))}
+        </Notice>
+      ))}
+      {nightly !== null && (
+        <Notice tone={nightly.is_scheduled && nightly.problems.length === 0 ? 'green' : 'amber'}>
+          {nightly.is_scheduled ? NIGHTLY.scheduled(nightly.at) : NIGHTLY.notScheduled} {nightly.problems.join(' ')}
+        </Notice>
       )}
     </>
   );
 }
 
-function listNextSteps(added: AddedSystem, proposal: SystemProposal, settings: AddSettings) {
-  const steps = added.unsaved_credentials.map((name): [text: string, args: string[]] => [
+function NextSteps(props: Props) {
+  const steps = listNextSteps(props);
+  if (steps.length === 0) return null;
+  return (
+    <Card title={ADDED.next}>
+      <div className="body stack s13">
+        {steps.map(([text, args]) => (
+          <p key={args.join(' ')} className="t2">
+            {text} <code className="t1">{shellCommand(['blackstart', ...args])}</code>
+          </p>
+        ))}
+      </div>
+    </Card>
+  );
+}
+
+function listNextSteps({ view, added: { systems, nightly } }: Props) {
+  const unsaved = new Set(systems.flatMap(({ unsaved_credentials }) => unsaved_credentials));
+  const steps = [...unsaved].map((name): [text: string, args: string[]] => [
     ADDED.unsaved,
     ['credentials', 'set', name, '--in', 'vault'],
   ]);
-  if (lacksSandbox(proposal, settings)) steps.push([ADDED.sandbox, addSandboxArgs(added.system)]);
+  const [first] = view.proposal === null ? [] : selectedDetails(view.proposal);
+  if (first === undefined) return steps;
+  const { proposal, settings } = first;
+  const only = systems.length === 1 ? systems[0]?.system : undefined;
+  if (lacksSandbox(proposal, settings)) steps.push([ADDED.sandbox, addSandboxArgs(only ?? 'SYSTEM')]);
   if (proposal.change === 'extend') return steps;
-  if (proposal.host !== null) steps.push([ADDED.access(proposal), ['system', 'access', added.system]]);
+  if (nightly?.is_scheduled !== true && view.proposal?.nightly.is_scheduled !== true)
+    steps.push([ADDED.schedule, ['timer', 'set']]);
+  if (proposal.host !== null)
+    steps.push([
+      ADDED.access(proposal),
+      ['system', 'access', ...(only === undefined ? ['--all', '--install'] : [only])],
+    ]);
   steps.push([ADDED.shares, SHARE_SNAPSHOT_KEY]);
   return steps;
 }

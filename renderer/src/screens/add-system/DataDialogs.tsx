@@ -8,25 +8,32 @@ import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { PathField } from '../../components/PathField.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { BackupLocation, useBackupLocation } from './BackupLocation.tsx';
-import type { FormProps } from './form-props.ts';
+import type { DataQuestion, FormProps } from './form-props.ts';
 import { DATA } from './texts.ts';
 
 interface DialogProps {
   onStarted(): void;
   onClose(): void;
 }
-type ItemProps = FormProps & DialogProps & { item: ProposedData };
+type ItemProps = FormProps & DialogProps & { row: string; item: ProposedData };
 
 const OTHER = 'other';
 
-export function SelectBackupDialog(props: ItemProps) {
-  const { item, settings, edit, onStarted, onClose } = props;
+export function DataDialog({ question, ...props }: FormProps & DialogProps & { question: DataQuestion }) {
+  const item = props.proposal.data.find(({ id }) => id === question.item);
+  if (item === undefined) return null;
+  const Dialog = question.action === 'select' ? SelectBackupDialog : ExcludeDialog;
+  return <Dialog {...props} row={question.row} item={item} />;
+}
+
+function SelectBackupDialog(props: ItemProps) {
+  const { row, item, settings, edit, onStarted, onClose } = props;
   const { client } = useEngine();
   const [choice, setChoice] = useState(choiceOf(item, settings)?.id ?? item.choices[0]?.id ?? OTHER);
   const location = useBackupLocation();
   const [isExcluding, setExcluding] = useState(false);
   const submit = useAction(async () => {
-    if (choice === OTHER) await client.call('add.backups', { source: location.source, item: item.id });
+    if (choice === OTHER) await client.call('add.backups', { source: location.source, covers: { row, item: item.id } });
     else edit(withCover(settings, item.id, { choice }));
     onStarted();
     onClose();
@@ -61,7 +68,7 @@ export function SelectBackupDialog(props: ItemProps) {
   );
 }
 
-export function ExcludeDialog({ item, settings, edit, onClose }: ItemProps) {
+function ExcludeDialog({ item, settings, edit, onClose }: ItemProps) {
   const [reason, setReason] = useState(settings.exclude[item.id] ?? '');
   const run = (): void => {
     edit(withCover(settings, item.id, { reason: reason.trim() }));

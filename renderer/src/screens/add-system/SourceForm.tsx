@@ -35,12 +35,20 @@ const EMPTY_REQUEST: ScanRequest = {
 };
 
 export function SourceForm({ route, view, onStarted }: Props & { route: ScreenParams['add-system'] }) {
-  const { from: earlier = '', via = '', identity = '', sudo = false, kubeconfig = '' } = view.request ?? {};
+  const {
+    from: earlier,
+    via,
+    identity,
+    sudo,
+    kubeconfig,
+    select,
+  } = view.request ?? { ...EMPTY_REQUEST, ...route.login };
   const [, context = '', namespace = ''] = /^kubernetes:\/\/(.+)\/([^/]*)$/u.exec(earlier) ?? [];
   const { form, field } = useForm({
     source: route.source === 'own' ? 'ssh' : route.source,
     address: /^ssh:\/\/(.*)/u.exec(earlier)?.[1] ?? '',
     file: earlier.includes('://') ? '' : earlier,
+    only: select.join(' '),
     via,
     identity,
     sudo,
@@ -51,8 +59,10 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
   const [by, setBy] = useYourName(view.by);
   const kind = route.source === 'own' ? null : form.source;
   const ssh = `ssh://${form.address.trim().replace(/^ssh:\/\//u, '')}`;
+  const only = [...(form.only.match(/[^\s,]+/gu) ?? [])];
+  const all = route.name === undefined && only.length === 0;
   const ofKind = {
-    ssh: { from: ssh, via: form.via, identity: form.identity, sudo: form.sudo },
+    ssh: { from: ssh, via: form.via, identity: form.identity, sudo: form.sudo, select: only, all },
     kubernetes: { from: `kubernetes://${form.context}/${form.namespace.trim()}`, kubeconfig: form.kubeconfig },
     file: { from: form.file },
   };
@@ -82,6 +92,7 @@ export function SourceForm({ route, view, onStarted }: Props & { route: ScreenPa
                   <TextField label={SOURCE.via} mono {...field('via')} />
                   <PathField label={SOURCE.identity} {...field('identity')} />
                   <CheckField label={SOURCE.sudo} {...field('sudo')} />
+                  <TextField {...SOURCE.only} mono {...field('only')} />
                 </div>
               </details>
             </>

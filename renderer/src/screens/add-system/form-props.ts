@@ -1,6 +1,15 @@
 import type { AddSettings, SystemProposal } from '../../../../electron/contract/add-system.ts';
 
-/** What each part of the proposal form receives. */
+export type DataAction = 'select' | 'exclude';
+
+/** Identifies the dialog of a data item. */
+export interface DataQuestion {
+  action: DataAction;
+  row: string;
+  item: string;
+}
+
+/** What each part of a row's details receives. */
 export interface FormProps {
   proposal: SystemProposal;
   settings: AddSettings;

@@ -6,10 +6,12 @@ export const ADD_SYSTEM = {
   loading: 'Loading…',
   cancel: 'Cancel',
   rescan: 'Rescan',
-  submit: (change: SystemProposal['change']) => (change === 'new' ? 'Add system' : 'Update system'),
-  copiedTo: 'will be copied to this laptop',
+  add: 'Add and rehearse',
+  update: 'Update and rehearse',
+  copied: (bytes: number | null) =>
+    `${bytes === null || bytes === 0 ? 'The' : `Up to ${formatBytes(bytes)} of`} software and config will be copied to this laptop`,
   free: (bytes: number) => `(${formatBytes(bytes)} free)`,
-  copies: (what: string) => `${what}. The backups stay where they are.`,
+  kept: 'Secrets are encrypted. The backups stay where they are.',
   progress: (done: number, total: number) => `${formatBytes(done)} of ${formatBytes(total)}`,
   working: 'You can leave this screen. The work continues.',
 };
@@ -21,7 +23,7 @@ export const SOURCE = {
     'Production is scanned first, so that the backup you select can be compared with it. Nothing there is changed.',
   legend: 'Source',
   kinds: [
-    { value: 'ssh', label: 'Server', detail: 'Compose projects and systemd services, over SSH' },
+    { value: 'ssh', label: 'Server', detail: 'Its containers, services and cron jobs, over SSH' },
     { value: 'kubernetes', label: 'Kubernetes', detail: 'The Helm releases and manifests of a namespace' },
     { value: 'file', label: 'Compose file', detail: 'No access to production, so drift is not checked' },
   ],
@@ -36,7 +38,8 @@ export const SOURCE = {
   namespace: { label: 'Namespace', hint: 'Leave empty to select one from a list.' },
   kubeconfig: { label: 'Kubeconfig file', placeholder: 'KUBECONFIG, or ~/.kube/config' },
   file: 'Compose file',
-  more: 'SSH options',
+  more: 'More options',
+  only: { label: 'Project or services', hint: 'Selects only this system. Several systemd services become one system.' },
   via: 'Jump host',
   identity: 'Private key file',
   sudo: 'Use passwordless sudo',
@@ -54,6 +57,32 @@ export const SOURCE = {
   candidate: (kind: string, name: string, detail: string) => `${kind} ${name}: ${detail}`,
 } as const;
 
+export const DECISIONS = {
+  title: 'Needs a decision',
+  select: (name: string) => `Select ${name}`,
+};
+
+export const ROWS = {
+  title: 'Systems',
+  columns: ['System', 'Runs as', 'Address', 'Depends on', 'Data', { hidden: 'Actions' }],
+  none: '–',
+  details: 'Details',
+  detailsOf: (name: string) => `Details of ${name}`,
+  needsRow: 'Select at least one system',
+};
+
+export const NIGHTLY = {
+  title: 'Nightly test',
+  offer: (at: string) => `Test every night at ${at}`,
+  installs: 'Installs a scheduled job on this laptop.',
+  scheduled: (at: string) => `The nightly test is scheduled for ${at}.`,
+  notScheduled: 'The nightly test was not scheduled.',
+  change: 'Change…',
+  changeTitle: 'Change all selected systems',
+  unchanged: 'Unchanged',
+  apply: 'Apply',
+};
+
 export const SERVICES = {
   title: ({ source }: SystemProposal) => (source === 'kubernetes' ? 'Workloads' : 'Services'),
   columns: ({ source, software }: SystemProposal) =>
@@ -68,6 +97,7 @@ export const DATA = {
   title: 'Databases and volumes',
   columns: ['Name', 'Type', 'Backup', { numeric: 'Size' }, { hidden: 'Actions' }],
   none: 'The services store no data.',
+  backups: 'Backups',
   where: {
     label: 'Backup folder, repository or S3 URL',
     hint: 'Every backup in it is tested and compared with production.',
@@ -153,17 +183,23 @@ export const SETTINGS = {
 };
 
 export const ADDED = {
-  saved: (name: string) => `${name} is saved.`,
+  saved: (count: number) => `${pluralize(count, 'system is', 'systems are')} saved.`,
   headline: (name: string, answer: string) => `${name}: ${answer}`,
-  prerequisites: 'Prerequisites',
-  columns: ['Prerequisite', 'Status', 'Details'],
+  ready: (ready: number, total: number) => `${ready} of ${total} systems ${ready === 1 ? 'is' : 'are'} ready.`,
+  failed: (name: string) => `${name} was not added.`,
+  linked: (name: string, others: string[]) => `${name} now depends on ${joinWithAnd(others)}.`,
+  nextServer: (host: string, names: string[]) =>
+    `${host} runs a database of ${joinWithAnd(names)}, and is not protected.`,
+  addServer: (host: string) => `Add ${host}…`,
+  done: 'Done',
   open: 'Open system',
   report: 'View rehearsal',
-  files: 'Files',
+  files: (count: number) => `View ${pluralize(count, 'file', 'files')}`,
   sign: (by: string) => `Sign as ${by}`,
   whySign: 'Read the files, then sign them. A live recovery warns about unsigned files.',
   signed: 'Signed',
   next: 'Next steps',
+  schedule: 'No nightly test is scheduled. To schedule it, run:',
   access: (proposal: SystemProposal) =>
     `Refresh the snapshot every night with ${nightlyAccessOf(proposal)}. To create one, run:`,
   sandbox: 'To rehearse the whole rebuild on a sandbox cluster, run:',

@@ -17,6 +17,7 @@ import { DemoCard } from './DemoCard.tsx';
 import { ExampleSection } from './Examples.tsx';
 import { GetStarted } from './GetStarted.tsx';
 import { ImportKitOffer } from './ImportKitOffer.tsx';
+import { NotProtected } from './NotProtected.tsx';
 import { KitAge } from './KitAge.tsx';
 import {
   findUrgentFix,
@@ -122,6 +123,9 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
       {otherRuns.length > 0 && <OpenRuns runs={otherRuns} />}
       {below && <ActivityLine />}
       {systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
+      {view.servers?.map((status) => (
+        <NotProtected key={status.server} status={status} />
+      ))}
       <div className="row wrap systems-foot">
         <p className="s12 t3 grow">{SYSTEMS.objectives}</p>
         <Button to={{ screen: 'runbooks' }}>{HOME.allRunbooks}</Button>

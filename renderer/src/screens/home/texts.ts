@@ -1,4 +1,5 @@
 /** UI strings for the home screen. The headline comes from the engine. */
+import { NOT_PROTECTED } from '../../../../electron/contract/not-protected.ts';
 import type { Example } from '../../../../electron/contract/demo.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import {
@@ -148,6 +149,19 @@ export const EXAMPLES = {
   try: 'Try it',
   tryNamed: (name: string) => `Try it: ${name}`,
   systems: 'Example systems',
+};
+
+export const UNPROTECTED = {
+  title: (server: string) => `${NOT_PROTECTED} on ${server}`,
+  unknown: 'Unknown',
+  add: 'Scan and add…',
+  ignore: 'Ignore…',
+  confirm: 'Ignore',
+  undo: 'Stop ignoring',
+  actionOn: (action: string, title: string) => `${action.replace('…', '')} (${title})`,
+  ignored: (count: number, server: string) => `Ignored on ${server} (${count})`,
+  reason: { label: 'Reason', hint: 'A rebuild will not bring it back. Say why that is acceptable.' },
+  needsReason: 'Enter a reason',
 };
 
 export const SYSTEMS = {

@@ -1,0 +1,73 @@
+/** Finds the backups of all selected systems, and lists those that cannot be used. */
+import { useState } from 'react';
+import type { ServerProposal } from '../../../../electron/contract/add-server.ts';
+import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
+import type { FoundBackup } from '../../../../electron/contract/add-system.ts';
+import type { BackupSource } from '../../../../electron/contract/prove.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { Glyph } from '../../components/Glyph.tsx';
+import { useAction, useEngine } from '../../engine-context.ts';
+import { BackupLocation, useBackupLocation } from './BackupLocation.tsx';
+import { UnlockDialog } from './DataDialogs.tsx';
+import { DATA } from './texts.ts';
+
+export function useBackupSearch(view: AddView, proposal: ServerProposal, onStarted: () => void) {
+  const { client } = useEngine();
+  const location = useBackupLocation();
+  const { at } = location.source;
+  const [searched, setSearched] = useState<{ at: string; before: AddView } | null>(null);
+  // Null uses the backups that were tested before.
+  const find = useAction(async (source: BackupSource | null) => {
+    await client.call('add.backups', { source });
+    setSearched({ at, before: view });
+    onStarted();
+  });
+  // The location stays until its search has succeeded, so that a wrong setting can be corrected.
+  if (searched !== null && searched.before !== view && view.work === null) {
+    setSearched(null);
+    if (view.error === null && searched.at === at) location.field('at').onChange('');
+  }
+  const isOffered = proposal.needs_backups || proposal.decisions.some(({ kind }) => kind === 'data');
+  const isNext = proposal.needs_backups || (isOffered && at.trim() !== '');
+  return { location, find, isOffered, isNext };
+}
+
+interface Props {
+  proposal: ServerProposal;
+  search: ReturnType<typeof useBackupSearch>;
+  onStarted(): void;
+}
+
+export function BackupsCard({ proposal, search: { location, find, isOffered }, onStarted }: Props) {
+  const { needs_backups: isFirst, known_backups: known } = proposal;
+  const [unlocking, setUnlocking] = useState<FoundBackup | null>(null);
+  const unusable = proposal.backups.filter(({ problem }) => problem !== null);
+  if (!isOffered && unusable.length === 0) return null;
+  return (
+    <section className="card" aria-label={DATA.backups}>
+      {isOffered && (
+        <div className="body stack">
+          <BackupLocation location={location} autoFocus={isFirst} onPick={(at) => find.run({ at })}>
+            {isFirst && known.length > 0 && (
+              <Button tall onPress={() => find.run(null)}>
+                {DATA.takeKnown(known.length)}
+              </Button>
+            )}
+          </BackupLocation>
+        </div>
+      )}
+      {unusable.map((backup) => (
+        <div key={`${backup.source.at} ${backup.source.stanza ?? ''}`} className="body row below s13">
+          <Glyph tone="amber" />
+          <p className="grow anywhere">
+            <b className="med">{DATA.unusable(backup.name)}</b> {backup.problem}
+          </p>
+          {backup.needs !== null && <Button onPress={() => setUnlocking(backup)}>{DATA.unlock}</Button>}
+        </div>
+      ))}
+      {unlocking !== null && (
+        <UnlockDialog backup={unlocking} onStarted={onStarted} onClose={() => setUnlocking(null)} />
+      )}
+    </section>
+  );
+}

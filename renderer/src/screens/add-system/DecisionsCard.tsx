@@ -1,0 +1,67 @@
+/** What a rebuild would lack, with the ways to settle each item. */
+import { useState } from 'react';
+import type { Decision, ServerProposal } from '../../../../electron/contract/add-server.ts';
+import { Button } from '../../components/Buttons.tsx';
+import { Card } from '../../components/Card.tsx';
+import { IgnoreDialog, ItemLine } from '../home/NotProtected.tsx';
+import { UNPROTECTED } from '../home/texts.ts';
+import type { DataQuestion } from './form-props.ts';
+import { DATA, DECISIONS } from './texts.ts';
+
+interface Props {
+  proposal: ServerProposal;
+  onData(question: DataQuestion): void;
+  onSelect(row: string): void;
+  ignore(item: string, reason: string): Promise<void>;
+}
+type Remedy = [label: string, run: () => void];
+
+export function DecisionsCard({ proposal: { decisions, rows }, onData, onSelect, ignore }: Props) {
+  const [ignoring, setIgnoring] = useState<{ item: string; title: string; detail: string } | null>(null);
+  const offerRow = (id: string | null): Remedy[] => {
+    const row = rows.find((one) => one.id === id && one.state === 'unselected');
+    return row === undefined ? [] : [[DECISIONS.select(row.name), () => onSelect(row.id)]];
+  };
+  const remediesOf = (decision: Decision): Remedy[] => {
+    switch (decision.kind) {
+      case 'data':
+        return [
+          [DATA.select, () => onData({ ...decision, action: 'select' })],
+          [DATA.exclude, () => onData({ ...decision, action: 'exclude' })],
+        ];
+      case 'need':
+        return offerRow(decision.provider);
+      case 'not-protected':
+        return [...offerRow(decision.row), [UNPROTECTED.ignore, () => setIgnoring(decision)]];
+      case 'problem':
+        return [];
+    }
+  };
+  if (decisions.length === 0) return null;
+  return (
+    <Card title={DECISIONS.title}>
+      <ul className="item-lines">
+        {decisions.map((decision) => (
+          <ItemLine
+            key={JSON.stringify(decision)}
+            tone={decision.kind === 'not-protected' ? 'amber' : 'red'}
+            item={decision}
+          >
+            {remediesOf(decision).map(([label, run]) => (
+              <Button key={label} label={UNPROTECTED.actionOn(label, decision.title)} onPress={run}>
+                {label}
+              </Button>
+            ))}
+          </ItemLine>
+        ))}
+      </ul>
+      {ignoring !== null && (
+        <IgnoreDialog
+          item={ignoring}
+          ignore={(reason) => ignore(ignoring.item, reason)}
+          onClose={() => setIgnoring(null)}
+        />
+      )}
+    </Card>
+  );
+}
