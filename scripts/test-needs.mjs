@@ -70,6 +70,8 @@ export const NEEDS = {
     'dbus gnome-keyring libsecret-tools libsecret-1-dev pkg-config make g++',
   ),
   mariadb: need('mariadbd mariadb mariabackup mydumper', 'mariadb-server-core mariadb-client mariadb-backup mydumper'),
+  // Only the program is used, by the rehearsal of a server that has nginx on the host.
+  nginx: need('nginx', 'nginx-light'),
   'npm-registry': need(''),
   postgres: need('initdb pgbackrest barman', 'postgresql pgbackrest barman'),
   redis: need('redis-server'),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { WITHOUT_SANDBOX } from '../../electron/contract/add-system.ts';
 import { FIELDS } from '../../renderer/src/components/texts.ts';
-import { ADD_SYSTEM, ADDED, DATA, SETTINGS, SOURCE } from '../../renderer/src/screens/add-system/texts.ts';
+import { ADD_SYSTEM, ADDED, DATA, NIGHTLY, SETTINGS, SOURCE } from '../../renderer/src/screens/add-system/texts.ts';
 import { GET_STARTED } from '../../renderer/src/screens/home/texts.ts';
 import { ACCESS } from '../../renderer/src/screens/prove/texts.ts';
 import { CLUSTER } from '../../renderer/src/screens/start/target/texts.ts';
@@ -116,8 +116,10 @@ it('adds it in the window, and checks a new cluster in the start form', { timeou
   await button(DATA.use).click();
   await button(DATA.actionFor(DATA.change, 'uploads')).waitFor(SLOW);
   await look('proposal');
+  // It would install a scheduled job on this machine.
+  await page.getByRole('region', { name: NIGHTLY.title }).getByRole('checkbox').uncheck();
 
-  await button(ADD_SYSTEM.submit('new')).click();
+  await button(ADD_SYSTEM.add).click();
   for (const label of [FIELDS.newPassphrase, FIELDS.repeatPassphrase])
     await page.getByLabel(label, { exact: true }).fill(PASSPHRASE);
   await enterUntil(page, async () => !(await page.getByLabel(FIELDS.repeatPassphrase).isVisible()));

@@ -32,9 +32,11 @@ export function useBackupSearch(view: AddView, proposal: ServerProposal, onStart
   return { location, find, isOffered, isNext };
 }
 
+export type BackupSearchState = ReturnType<typeof useBackupSearch>;
+
 interface Props {
   proposal: ServerProposal;
-  search: ReturnType<typeof useBackupSearch>;
+  search: BackupSearchState;
   onStarted(): void;
 }
 

@@ -1,18 +1,19 @@
 /** Shows what the scan found and proposes, and adds the selected systems once the user confirms. */
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { describeServer, selectedDetails, type ServerProposal } from '../../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import { describeSavedCredentials } from '../../../../electron/contract/add-system.ts';
+import type { ErrorEnvelope } from '../../../../electron/contract/errors.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
-import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
+import { firstMissing, FormDialog, type Submission } from '../../components/FormDialog.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useCredentialFile } from '../../components/use-credential-file.tsx';
 import { useAction, useCall, useEngine } from '../../engine-context.ts';
 import { IgnoredItems } from '../home/NotProtected.tsx';
-import { BackupsCard, useBackupSearch } from './BackupsCard.tsx';
+import { BackupsCard, type BackupSearchState, useBackupSearch } from './BackupsCard.tsx';
 import { DataDialog } from './DataDialogs.tsx';
 import { DecisionsCard } from './DecisionsCard.tsx';
 import type { DataQuestion } from './form-props.ts';
@@ -31,7 +32,6 @@ interface Props {
 
 export function ProposalForm({ view, proposal, onStarted }: Props) {
   const { client } = useEngine();
-  const { go } = useNavigation();
   const { work, request, by } = view;
   const forms = useRowForms(proposal, onStarted);
   const { shown } = forms;
@@ -70,7 +70,10 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
     setDoubtDismissed(false);
     started();
   });
-  const close = useCall('add.close', {}, () => go({ screen: 'home' }));
+  const reviewDoubt = (): void => {
+    setDoubtDismissed(true);
+    void forms.show.run(view.doubted_row);
+  };
 
   const { headline, detail } = describeServer(proposal);
   const isBusy = work !== null;
@@ -114,29 +117,15 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
         {isBusy ? (
           <WorkLine work={work} />
         ) : (
-          <div className="row">
-            <CopySummary proposal={proposal} />
-            <Button tall look="quiet" onPress={close.run}>
-              {ADD_SYSTEM.cancel}
-            </Button>
-            {search.isNext ? (
-              <PrimaryButton
-                id="find backups"
-                label={DATA.find}
-                missing={firstMissing([search.location.source.at, DATA.needsPath])}
-                busy={search.find.busy}
-                onPress={() => search.find.run(search.location.source)}
-              />
-            ) : (
-              <PrimaryButton
-                id="add systems"
-                label={isUpdate ? ADD_SYSTEM.update : ADD_SYSTEM.add}
-                missing={forms.problem}
-                busy={confirm.busy}
-                onPress={() => confirm.run(null)}
-              />
-            )}
-          </div>
+          <Confirmation proposal={proposal} search={search}>
+            <PrimaryButton
+              id="add systems"
+              label={isUpdate ? ADD_SYSTEM.update : ADD_SYSTEM.add}
+              missing={forms.problem}
+              busy={confirm.busy}
+              onPress={() => confirm.run(null)}
+            />
+          </Confirmation>
         )}
       </div>
       {store.dialog}
@@ -144,23 +133,61 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
         <DataDialog {...askedForm} question={question} onStarted={started} onClose={() => setQuestion(null)} />
       )}
       {doubt !== null && (
-        <FormDialog
-          id={`accept unverified text ${view.doubted_row}`}
-          role="alertdialog"
-          title={SETTINGS.unverified}
-          label={SETTINGS.useAnyway}
-          escape={SETTINGS.changeCheck}
-          submit={{ ...confirm, run: () => confirm.run(view.doubted_row) }}
-          onClose={() => {
-            setDoubtDismissed(true);
-            void forms.show.run(view.doubted_row);
-          }}
-        >
-          <p>{doubt.message}</p>
-          <p className="t2">{doubt.hint}</p>
-        </FormDialog>
+        <DoubtDialog
+          doubt={doubt}
+          accept={{ ...confirm, run: () => confirm.run(view.doubted_row) }}
+          onClose={reviewDoubt}
+        />
       )}
     </>
+  );
+}
+
+function DoubtDialog({ doubt, accept, onClose }: { doubt: ErrorEnvelope; accept: Submission; onClose(): void }) {
+  return (
+    <FormDialog
+      id={`accept ${doubt.message}`}
+      role="alertdialog"
+      title={SETTINGS.unverified}
+      label={SETTINGS.useAnyway}
+      escape={SETTINGS.changeCheck}
+      submit={accept}
+      onClose={onClose}
+    >
+      <p>{doubt.message}</p>
+      <p className="t2">{doubt.hint}</p>
+    </FormDialog>
+  );
+}
+
+interface ConfirmationProps {
+  proposal: ServerProposal;
+  search: BackupSearchState;
+  /** The primary button, unless a backup location is still to be searched. */
+  children: ReactNode;
+}
+
+function Confirmation({ proposal, search: { isNext, location, find }, children }: ConfirmationProps) {
+  const { go } = useNavigation();
+  const close = useCall('add.close', {}, () => go({ screen: 'home' }));
+  return (
+    <div className="row">
+      <CopySummary proposal={proposal} />
+      <Button tall look="quiet" onPress={close.run}>
+        {ADD_SYSTEM.cancel}
+      </Button>
+      {isNext ? (
+        <PrimaryButton
+          id="find backups"
+          label={DATA.find}
+          missing={firstMissing([location.source.at, DATA.needsPath])}
+          busy={find.busy}
+          onPress={() => find.run(location.source)}
+        />
+      ) : (
+        children
+      )}
+    </div>
   );
 }
 

@@ -1,0 +1,33 @@
+// @needs hosts, docker, postgres, redis, sqlite3, restic, rclone, nginx
+// @long variant of test/hosts/whole-server.test.ts
+/** Adds and recovers the same server with other proxies, and with its database on a second host. */
+import { expect, it, onTestFinished } from 'vitest';
+import { FIRST_START_MS } from '../support/hosts/host-lab.ts';
+import { OfficeAdmin } from '../support/hosts/office-admin.ts';
+import { OFFICE_HOST, officeHost } from '../support/hosts/projects/office.ts';
+
+const SLOW = { timeout: 2 * FIRST_START_MS };
+
+it.each(['nginx', 'caddy'] as const)('adds and recovers a server behind %s', SLOW, async (variant) => {
+  const admin = await OfficeAdmin.start(variant);
+  onTestFinished(() => admin.close());
+  const { server } = admin.office;
+  await admin.expectReady(await admin.add(server));
+  await server.destroy();
+  await admin.recover(await admin.lab.startHost({ ...officeHost(variant), name: 'app2' }));
+});
+
+it('offers the database host as the next server, and recovers both hosts', SLOW, async () => {
+  const admin = await OfficeAdmin.start('database-host');
+  onTestFinished(() => admin.close());
+  const { server, database } = admin.office;
+  expect(await admin.add(server)).toContain(`--from ${database.url}`);
+  const crm = (await admin.systems()).find(({ system }) => system === 'crm');
+  expect(crm?.verdict).toBe('not-ready');
+  await admin.expectReady(await admin.add(database));
+
+  await Promise.all([server.destroy(), database.destroy()]);
+  const newServer = await admin.lab.startHost({ ...OFFICE_HOST, name: 'app2' });
+  const newDatabase = await admin.lab.startHost({ ...OFFICE_HOST, name: 'db2' });
+  await admin.recover(newServer, [`${server.address}=${newServer.url}`, `${database.address}=${newDatabase.url}`]);
+});
