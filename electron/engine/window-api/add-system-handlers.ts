@@ -1,7 +1,6 @@
 /** IPC handlers for adding systems, and for ignoring what else runs on their server. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import type { AddedServer } from '../../contract/add-server.ts';
 import type { AddView } from '../../contract/add-system-methods.ts';
 import type { ScanRequest } from '../../contract/add-system.ts';
 import type { AddPlan } from '../../contract/added-runbooks.ts';
@@ -147,24 +146,19 @@ export class AddSystemHandlers {
   }
 
   async #add(addition: ServerAddition, isNightly: boolean, search: BackupSearch): Promise<void> {
-    let added = await addition.add(search);
+    const added = await addition.add(search);
+    this.#update({ added });
     try {
-      this.#showAdded(added);
+      const paths = added.systems.flatMap(({ sign_paths }) => sign_paths);
+      this.#toSign = planSigning(this.#folder, paths);
+      this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' });
       if (search.signal.aborted) return;
-      added = await addition.rehearse(added, search);
-      this.#update({ added });
-      if (isNightly && !search.signal.aborted) this.#showAdded(await addition.schedule(added, search));
+      const rehearsed = await addition.rehearse(added, search);
+      this.#update({ added: rehearsed });
+      if (isNightly && !search.signal.aborted) this.#update({ added: await addition.schedule(rehearsed, search) });
     } finally {
       addition.forget();
     }
-  }
-
-  /** The signature is planned when the files are shown, so that it cannot cover a later edit. */
-  #showAdded(added: AddedServer): void {
-    this.#update({ added });
-    const paths = added.systems.flatMap(({ sign_paths }) => sign_paths);
-    this.#toSign = planSigning(this.#folder, [...new Set(paths)]);
-    this.#publisher.emitWithHomeChange({ event: 'runbooks.changed' });
   }
 
   #change(apply: (addition: ServerAddition) => void): Record<string, never> {

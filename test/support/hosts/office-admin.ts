@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { z } from 'zod';
 import { SystemRow } from '../../../electron/contract/home.ts';
-import { IncidentView } from '../../../electron/contract/incident-view.ts';
 import { RunDocument } from '../../../electron/contract/run.ts';
 import { spawnInTerminal } from '../at-terminal.ts';
 import { type CommandFolder, commandFolder } from '../command-folder.ts';
@@ -25,7 +24,8 @@ const ANSWERS: Readonly<Record<string, string>> = {
 };
 const ENDED = 'The command has ended.';
 const ANNOUNCE_END = `"$@"; status=$?; echo '${ENDED}'; exit $status`;
-const Recovery = z.object({ incident: IncidentView, runs: z.array(RunDocument) });
+const Line = z.object({ type: z.string() });
+const RunLine = z.object({ run: RunDocument });
 
 const repositoryOf = (lab: HostLab): string => join(lab.folder, 'nas', 'restic');
 
@@ -123,7 +123,14 @@ export class OfficeAdmin {
       cli.write('answers.yaml', RECOVERY_ANSWERS),
     ];
     const to = targets.flatMap((target) => ['--to', target]);
-    const { incident, runs } = Recovery.parse(await this.run('recover', '--all', ...to, ...start));
+    const { status, stdout, stderr } = await cli.run('recover', '--all', ...to, ...start, '--json-lines', ...UNLOCK);
+    expect(status, stderr).toBe(0);
+    const lines = stdout
+      .trim()
+      .split('\n')
+      .map((line): unknown => JSON.parse(line));
+    const runs = lines.filter((line) => Line.parse(line).type === 'run.summary').map((line) => RunLine.parse(line).run);
+    const { incident } = z.object({ incident: z.object({ id: z.string() }) }).parse(lines.at(-1));
     expect(runs).toHaveLength(this.#count);
     for (const run of runs) {
       expect(run.state, troubleOf(run)).toBe('succeeded');

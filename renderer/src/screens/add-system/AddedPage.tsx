@@ -42,11 +42,13 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
           <PrimaryButton id="open added" label={only === undefined ? ADDED.done : ADDED.open} onPress={open.run} />
         )}
       </PageHead>
-      <div className="card">
-        <div className="body stack">
-          {work === null ? <Files view={view} added={added} /> : <WorkLine work={work} />}
+      {added.systems.length > 0 && (
+        <div className="card">
+          <div className="body stack">
+            {work === null ? <Files view={view} added={added} /> : <WorkLine work={work} />}
+          </div>
         </div>
-      </div>
+      )}
       <ErrorMessage error={view.error} />
       <Outcomes view={view} added={added} />
       {rows.length > 0 && <Systems label={ROWS.title} systems={rows} />}
@@ -57,6 +59,7 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
 
 /** @param total includes the systems that could not be added */
 function describeVerdicts(rows: readonly SystemRow[], total: number): { title: string; detail?: string } {
+  if (total === 0) return { title: ADDED.onlyDecisions };
   const [first] = rows;
   if (total === 1 && first !== undefined)
     return { title: ADDED.headline(systemName(first.system), first.answer), detail: first.because };

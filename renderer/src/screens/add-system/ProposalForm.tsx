@@ -54,7 +54,8 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
   };
   const search = useBackupSearch(view, proposal, started);
 
-  const isUpdate = selectedDetails(proposal).some((one) => one.proposal.change !== 'new');
+  const selected = selectedDetails(proposal);
+  const isUpdate = selected.some((one) => one.proposal.change !== 'new');
   const [wantsNightly, setWantsNightly] = useState(view.wants_nightly ?? !isUpdate);
   const wantNightly = (is_wanted: boolean): void => {
     setWantsNightly(is_wanted);
@@ -66,7 +67,9 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
     await forms.flush();
     const accepted = forms.formOf(acceptedRow);
     accepted?.edit({ ...accepted.settings, accepts_unverified_text: true });
-    await client.call('add.confirm', { nightly: wantsNightly && !proposal.nightly.is_scheduled });
+    await client.call('add.confirm', {
+      nightly: wantsNightly && selected.length > 0 && !proposal.nightly.is_scheduled,
+    });
     setDoubtDismissed(false);
     started();
   });
@@ -120,7 +123,7 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
           <Confirmation proposal={proposal} search={search}>
             <PrimaryButton
               id="add systems"
-              label={isUpdate ? ADD_SYSTEM.update : ADD_SYSTEM.add}
+              label={selected.length === 0 ? ADD_SYSTEM.save : isUpdate ? ADD_SYSTEM.update : ADD_SYSTEM.add}
               missing={forms.problem}
               busy={confirm.busy}
               onPress={() => confirm.run(null)}
@@ -192,6 +195,7 @@ function Confirmation({ proposal, search: { isNext, location, find }, children }
 }
 
 function CopySummary({ proposal }: Pick<Props, 'proposal'>) {
+  if (selectedDetails(proposal).length === 0) return <div className="grow" />;
   const saved = new Set(
     selectedDetails(proposal).flatMap((one) => describeSavedCredentials(one.proposal, one.settings) ?? []),
   );

@@ -7,6 +7,7 @@ export const ADD_SYSTEM = {
   cancel: 'Cancel',
   rescan: 'Rescan',
   add: 'Add and rehearse',
+  save: 'Save',
   update: 'Update and rehearse',
   copied: (bytes: number | null) =>
     `${bytes === null || bytes === 0 ? 'The' : `Up to ${formatBytes(bytes)} of`} software and config will be copied to this laptop`,
@@ -191,6 +192,7 @@ export const ADDED = {
   nextServer: (host: string, names: string[]) =>
     `${host} runs a database of ${joinWithAnd(names)}, and is not protected.`,
   addServer: (host: string) => `Add ${host}…`,
+  onlyDecisions: 'The scan and your decisions are saved.',
   done: 'Done',
   open: 'Open system',
   report: 'View rehearsal',

@@ -44,6 +44,8 @@ export function useRowForms({ rows }: ServerProposal, onChanged: () => void) {
     const problem = form && settingsProblem(form.proposal, form.settings);
     return problem === null ? [] : selected.length === 1 ? problem : `${name}: ${problem}`;
   });
+  // For a server that was added earlier, saving only records the scan and what is ignored.
+  const hasWork = selected.length > 0 || rows.some(({ state }) => state === 'added');
   return {
     shown,
     show,
@@ -51,7 +53,7 @@ export function useRowForms({ rows }: ServerProposal, onChanged: () => void) {
     flush,
     heading,
     token: token.field,
-    problem: selected.length === 0 ? ROWS.needsRow : problems[0],
+    problem: hasWork ? problems[0] : ROWS.needsRow,
     /** Call this when the engine may have changed the settings. */
     dropDraft: () => setDraft(null),
   };

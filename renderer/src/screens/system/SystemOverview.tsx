@@ -15,6 +15,7 @@ import { DependenciesCard } from './DependenciesCard.tsx';
 import { EditDialog, type Editing } from './EditDialog.tsx';
 import { PaperAloneCard } from './PaperAloneCard.tsx';
 import { Prerequisites } from './Prerequisites.tsx';
+import { RequirementsCard } from './RequirementsCard.tsx';
 import { SinglePointsCard } from './SinglePointsCard.tsx';
 import { SnapshotDialog, type SnapshotPart } from './SnapshotDialog.tsx';
 import { SmallCard, SystemCards } from './SystemCards.tsx';
@@ -114,6 +115,7 @@ export function SystemOverview({ view, runbooks, systems, isAssessed, isChecking
             <BackupNights backups={view.backups} allowed_s={view.row.rpo_s} />
           </>
         )}
+        <RequirementsCard view={view} />
         <SystemRunbooks view={view} listed={runbooks} edit={edit} onSign={setSigning} />
         {keys.result !== null && <PaperAloneCard paper={keys.result} />}
         {view.fixed !== null && <p className="s13 t2">{view.fixed}</p>}

@@ -103,6 +103,7 @@ export const PREREQUISITES = {
 };
 
 export const SNAPSHOT = {
+  requirements: (site: string) => `A new ${site} must provide`,
   notMeasured: 'Production was not measured.',
   add: 'Add snapshot…',
   title: 'Snapshot',
