@@ -25,7 +25,8 @@ function subscribe(listener: () => void): () => void {
 
 /** Returns the current time in epoch milliseconds, updated once per second. */
 export function useNow(): number {
-  return useSyncExternalStore(subscribe, () => now);
+  const read = (): number => now;
+  return useSyncExternalStore(subscribe, read, read);
 }
 
 /**

@@ -28,6 +28,7 @@ describe('.ci/run', () => {
   const paths = filesRunBy(readFileSync(join(ROOT, '.ci/run'), 'utf8'));
 
   it.each([
+    ['a whole server', 'test/hosts/whole-server.test.ts'],
     ['a total loss', 'test/hosts/total-loss.test.ts'],
     ['a cluster loss', 'test/hosts/cluster-loss.test.ts'],
     ["the operator's journey", 'test/e2e/rebuild.test.ts'],

@@ -1,8 +1,10 @@
 /** Renders a screen once, without an engine, so its queries stay unanswered. */
 import type { ReactNode } from 'react';
 import { renderToStaticMarkup } from 'react-dom/server';
+import { NavigationContext } from '../../renderer/src/app/navigation.ts';
 import { EngineClient } from '../../renderer/src/engine-client.ts';
 import { EngineContext } from '../../renderer/src/engine-context.ts';
+import { ShortcutProvider } from '../../renderer/src/shortcuts/use-shortcuts.tsx';
 
 const nothing = (): undefined => undefined;
 const cancelled = (): Promise<null> => Promise.resolve(null);
@@ -17,7 +19,13 @@ export function markupOf(node: ReactNode): string {
     openParticipants: () => Promise.resolve(),
     onParticipants: nothing,
   };
-  return renderToStaticMarkup(<EngineContext value={{ client, dialogs }}>{node}</EngineContext>);
+  return renderToStaticMarkup(
+    <EngineContext value={{ client, dialogs }}>
+      <NavigationContext value={{ go: nothing, start: nothing }}>
+        <ShortcutProvider>{node}</ShortcutProvider>
+      </NavigationContext>
+    </EngineContext>,
+  );
 }
 
 export const textOf = (node: ReactNode): string =>

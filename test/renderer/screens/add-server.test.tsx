@@ -114,6 +114,6 @@ it('counts a system that was not added, and reports a schedule that failed', () 
     nightly: { at: '03:30', is_scheduled: false, problems: ['No scheduler was found.'] },
   };
   const shown = textOf(<AddedPage view={VIEW} added={added} systems={ready} />);
-  for (const text of [ADDED.ready(1, 2), ADDED.failed('Wiki'), ADDED.addServer('db1'), NIGHTLY.notScheduled])
+  for (const text of [ADDED.ready(1, 2), ADDED.failed('Wiki'), ADDED.addServer('db1'), 'No scheduler was found.'])
     expect(shown).toContain(text);
 });

@@ -1,4 +1,5 @@
 /** Shows the systems that were just added: their verdicts, their files for signing, and what to do next. */
+import { useState } from 'react';
 import { type AddedServer, selectedDetails } from '../../../../electron/contract/add-server.ts';
 import type { AddView } from '../../../../electron/contract/add-system-methods.ts';
 import { addSandboxArgs, lacksSandbox, SHARE_SNAPSHOT_KEY } from '../../../../electron/contract/add-system.ts';
@@ -11,9 +12,10 @@ import { Button, PrimaryButton, ScreenLink } from '../../components/Buttons.tsx'
 import { Card } from '../../components/Card.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Flag, Notice } from '../../components/StatusLabels.tsx';
-import { useCall } from '../../engine-context.ts';
+import { useCall, useQuery } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { Systems } from '../home/Systems.tsx';
+import { NightlyDialog } from '../prove/NightlyDialog.tsx';
 import { ADDED, NIGHTLY, ROWS } from './texts.ts';
 import { WorkLine } from './WorkLine.tsx';
 
@@ -51,6 +53,7 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
       )}
       <ErrorMessage error={view.error} />
       <Outcomes view={view} added={added} />
+      {work === null && <NightlyOutcome nightly={added.nightly} />}
       {rows.length > 0 && <Systems label={ROWS.title} systems={rows} />}
       {work === null && <NextSteps view={view} added={added} />}
     </>
@@ -97,7 +100,7 @@ function Files({ view: { by, is_signed }, added }: Props) {
   );
 }
 
-function Outcomes({ view: { request, work }, added: { systems, failed, linked, next_servers, nightly } }: Props) {
+function Outcomes({ view: { request, work }, added: { systems, failed, linked, next_servers } }: Props) {
   const { via = '', identity = '', sudo = false } = request ?? {};
   return (
     <>
@@ -137,12 +140,27 @@ function Outcomes({ view: { request, work }, added: { systems, failed, linked, n
           {ADDED.linked(systemName(system), depends_on.map(systemName))}
         </Notice>
       ))}
-      {nightly !== null && (
-        <Notice tone={nightly.is_scheduled && nightly.problems.length === 0 ? 'green' : 'amber'}>
-          {nightly.is_scheduled ? NIGHTLY.scheduled(nightly.at) : NIGHTLY.notScheduled} {nightly.problems.join(' ')}
-        </Notice>
-      )}
     </>
+  );
+}
+
+/** Without a keyring, the nightly run needs a passphrase file, which only the dialog asks for. */
+function NightlyOutcome({ nightly }: Pick<AddedServer, 'nightly'>) {
+  const timer = useQuery('timer.view', {});
+  const [step, setStep] = useState<'shown' | 'editing' | 'edited'>('shown');
+  const problems = (step === 'shown' ? nightly?.problems : undefined) ?? timer.result?.warnings ?? [];
+  const close = (): void => {
+    setStep('edited');
+    timer.reload();
+  };
+  return (
+    <Notice tone={timer.result !== null && problems.length === 0 ? 'green' : 'amber'}>
+      {timer.result === null ? NIGHTLY.notScheduled : NIGHTLY.scheduled(timer.result.at)} {problems.join(' ')}{' '}
+      <button type="button" className="plain link" onClick={() => setStep('editing')}>
+        {NIGHTLY.configure}
+      </button>
+      {step === 'editing' && <NightlyDialog timer={timer.result} onClose={close} />}
+    </Notice>
   );
 }
 
@@ -162,7 +180,7 @@ function NextSteps(props: Props) {
   );
 }
 
-function listNextSteps({ view, added: { systems, nightly } }: Props) {
+function listNextSteps({ view, added: { systems } }: Props) {
   const unsaved = new Set(systems.flatMap(({ unsaved_credentials }) => unsaved_credentials));
   const steps = [...unsaved].map((name): [text: string, args: string[]] => [
     ADDED.unsaved,
@@ -174,8 +192,6 @@ function listNextSteps({ view, added: { systems, nightly } }: Props) {
   const only = systems.length === 1 ? systems[0]?.system : undefined;
   if (lacksSandbox(proposal, settings)) steps.push([ADDED.sandbox, addSandboxArgs(only ?? 'SYSTEM')]);
   if (proposal.change === 'extend') return steps;
-  if (nightly?.is_scheduled !== true && view.proposal?.nightly.is_scheduled !== true)
-    steps.push([ADDED.schedule, ['timer', 'set']]);
   if (proposal.host !== null)
     steps.push([
       ADDED.access(proposal),

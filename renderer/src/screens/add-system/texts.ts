@@ -77,7 +77,8 @@ export const NIGHTLY = {
   offer: (at: string) => `Test every night at ${at}`,
   installs: 'Installs a scheduled job on this laptop.',
   scheduled: (at: string) => `The nightly test is scheduled for ${at}.`,
-  notScheduled: 'The nightly test was not scheduled.',
+  notScheduled: 'No nightly test is scheduled.',
+  configure: 'Set schedule…',
   change: 'Change…',
   changeTitle: 'Change all selected systems',
   unchanged: 'Unchanged',
@@ -201,7 +202,6 @@ export const ADDED = {
   whySign: 'Read the files, then sign them. A live recovery warns about unsigned files.',
   signed: 'Signed',
   next: 'Next steps',
-  schedule: 'No nightly test is scheduled. To schedule it, run:',
   access: (proposal: SystemProposal) =>
     `Refresh the snapshot every night with ${nightlyAccessOf(proposal)}. To create one, run:`,
   sandbox: 'To rehearse the whole rebuild on a sandbox cluster, run:',
