@@ -44,7 +44,10 @@ export const ADD_SYSTEM_METHODS = {
   },
   'add.select': { params: z.strictObject({ row: z.string(), is_selected: z.boolean() }), result: none },
   'add.edit': { params: z.strictObject({ row: z.string(), settings: AddSettings }), result: none },
-  'add.edit-all': { params: AddSettings.pick({ rto: true, rpo: true, into: true }).partial(), result: none },
+  'add.edit-all': {
+    params: z.partialRecord(z.enum(['rto', 'rpo', 'into']), z.string().trim().max(1000)),
+    result: none,
+  },
   /** Sets the token of a row's health check. */
   'add.token': { params: z.strictObject({ row: z.string(), token: Typed }), result: none },
   'add.ignore': { params: z.strictObject({ item: z.string(), reason: Reason }), result: none },
