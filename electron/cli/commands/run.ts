@@ -19,7 +19,7 @@ import type { Session } from '../session.ts';
 import { chooseRunbook, SYSTEM_OR_RUNBOOK } from '../system-argument.ts';
 import { isInteractiveSession } from '../terminal.ts';
 import { rehearseSeveral, rehearseWithDependencies } from '../rehearse-together.ts';
-import { selectSystems } from '../../engine/features/start-incident/select-systems.ts';
+import { startsDependencies } from '../../engine/features/start-incident/select-systems.ts';
 
 type ExerciseOptions = RecoverOptions & { keep?: boolean };
 
@@ -110,7 +110,7 @@ async function runExercise(
   const isAsked = isInteractiveSession(session) && mode === 'rehearsal';
   const isScripted = options.answers !== undefined || options.jsonLines === true;
   const complete = isAsked ? await askBeforeRehearsal(session, folder, request, { isScripted }) : request;
-  if (mode === 'rehearsal' && selectSystems(folder, { systems: [id], mode, incident: options.incident }).length > 1)
+  if (mode === 'rehearsal' && options.incident === undefined && startsDependencies(folder, id))
     return rehearseWithDependencies(session, folder, complete, options);
   return runInTerminal(session, folder, options, (answers, text) => {
     // Scripts pass `{}` or the null device to state explicitly that there are no answers.

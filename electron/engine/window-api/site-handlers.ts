@@ -7,7 +7,7 @@ import type { RebuiltSite } from '../features/rebuilt-site/rebuilt-site.ts';
 import type { Viewer } from '../features/rebuilt-site/viewer.ts';
 import type { EventPublisher, Handlers } from './serve-page.ts';
 import type { IncidentConductor } from '../features/start-incident/conductor.ts';
-import { selectSystems } from '../features/start-incident/select-systems.ts';
+import { startsDependencies } from '../features/start-incident/select-systems.ts';
 import { LATEST } from '../../contract/incident-start.ts';
 
 interface KeptSite {
@@ -93,7 +93,7 @@ export class SiteHandlers {
     try {
       if (active !== undefined) return { run: active.id };
       const joint = { systems: [id], mode: request.mode, restore_point: LATEST };
-      if (selectSystems(this.#folder, joint).length === 1) return { run: (await runs.start(request, 'auto')).id };
+      if (!startsDependencies(this.#folder, id)) return { run: (await runs.start(request, 'auto')).id };
       return { incident: (await this.#conductor.start(joint)).id };
     } catch (thrown) {
       this.#requested.delete(id);

@@ -6,6 +6,7 @@ import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isPrivate, reachedAddresses } from '../../rebuild/addresses.ts';
 import type { PlannedHost } from '../../sandbox/host-group.ts';
 import type { Guest } from '../../sandbox/rebuild-host.ts';
+import { isSameHost } from '../../snapshots/links/provides.ts';
 
 export interface SitedGuest extends Guest {
   site: string;
@@ -15,16 +16,9 @@ export interface SitedGuest extends Guest {
 
 const latestOf = (guests: readonly Guest[]): Snapshot[] => guests.flatMap(({ snapshots }) => snapshots.slice(-1));
 
-/** One server may have been added under two addresses. Cloned servers can have the same host keys. */
-function isSameServer(a: SitedGuest, b: SitedGuest): boolean {
-  const [first, second] = [a, b].map(({ snapshots }) => snapshots.at(-1)?.host);
-  if (a.site === b.site) return true;
-  if (first == null || second == null || first.name !== second.name) return false;
-  return (
-    first.host_keys.some((key) => second.host_keys.includes(key)) &&
-    first.ip_addresses.some((address) => second.ip_addresses.includes(address))
-  );
-}
+/** One server may have been added under two addresses. */
+const isSameServer = (a: SitedGuest, b: SitedGuest): boolean =>
+  a.site === b.site || isSameHost(a.snapshots.at(-1)?.host ?? null, b.snapshots.at(-1)?.host ?? null);
 
 export function planHosts(all: readonly SitedGuest[]): PlannedHost[] {
   const servers = Map.groupBy(all, (guest) => all.find((other) => isSameServer(guest, other))?.site);

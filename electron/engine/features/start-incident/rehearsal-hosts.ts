@@ -48,9 +48,11 @@ export class RehearsalHosts {
 
   /**
    * Call it when the system's dependencies have their results. Returns undefined if it needs no host.
-   * @throws EngineError `refused` for an unsuitable sandbox server.
+   * @throws EngineError for an unsuitable sandbox server, or for the problem of the system's plan.
    */
   async place(incident: IncidentRecord, system: string): Promise<Placement | undefined> {
+    const planned = this.#systems.find((one) => one.system === system);
+    if (planned?.problem != null) throw planned.problem;
     try {
       const host = await this.#groups.get(system)?.hostOf(system);
       if (host === undefined) return undefined;
@@ -58,7 +60,7 @@ export class RehearsalHosts {
       const dependencies = this.#systems.filter((one) => needed.has(one.system));
       for (const dependency of dependencies) this.#requireRunning(incident, system, dependency);
       const rehearsedWith = dependencies.map((one) => one.system);
-      const isDependency = this.#systems.some((one) => one.system === system && one.isDependency === true);
+      const isDependency = planned?.isDependency === true;
       return { host: { ...host, system, rehearsedWith, isDependency, hold: (run) => this.#hold(run) } };
     } catch (thrown) {
       if (!(thrown instanceof MissingPrerequisiteError)) throw thrown;

@@ -22,7 +22,7 @@ export interface SelectedSystem {
   site: string | null;
   target: string | null;
   depends_on: string[];
-  /** Set if the system has several runbooks that fit. */
+  /** Set if the system has several runbooks that fit, or if a rehearsal needs a dependency whose runbook is invalid. */
   problem: EngineError | null;
   /** It was not asked for, but a rehearsal starts it for another system. */
   isDependency?: true;
@@ -93,18 +93,42 @@ export function selectSystems(folder: DataFolder, request: IncidentRequest): Sel
       });
   if (request.mode === 'live' || request.incident !== undefined) return inRecoveryOrder(selected);
   // The loop also visits the systems that it adds.
-  for (const { runbook, depends_on: needs } of selected) {
-    if (hostSpecOf(runbook) === undefined) continue;
-    const absent = needs.filter((name) => !selected.some(({ system }) => system === name));
-    for (const { front } of absent.flatMap((name) => findHostRebuild(folder, name) ?? []))
-      selected.push({ ...select(front.id), isDependency: true });
+  for (const one of selected) {
+    if (hostSpecOf(one.runbook) === undefined) continue;
+    for (const name of one.depends_on.filter((need) => !selected.some(({ system }) => system === need))) {
+      const found = findHostRebuild(folder, name);
+      if (found instanceof EngineError) one.problem ??= found;
+      else if (found !== undefined) selected.push({ ...select(found.front.id), isDependency: true });
+    }
   }
   return inRecoveryOrder(selected);
 }
 
-function findHostRebuild({ library, dataDir }: DataFolder, system: string): Runbook | undefined {
+/** An invalid runbook may be the rebuild. If it were left out, the systems that need it would take the blame. */
+function findHostRebuild({ library, dataDir }: DataFolder, system: string): Runbook | EngineError | undefined {
   if (new SnapshotCatalog(dataDir).ids(system).length === 0) return undefined;
-  return library.inUse.runbooks().find((one) => one.front.system === system && hostSpecOf(one) !== undefined);
+  const named = findSystem(listSystems(library.list()), system);
+  if (named === undefined || named.isExample) return undefined;
+  const rebuild = validRunbooksOf(named).find((runbook) => hostSpecOf(runbook) !== undefined);
+  const invalid = named.entries.find(({ runbook }) => runbook === null);
+  if (rebuild !== undefined || invalid === undefined) return rebuild;
+  return new EngineError(
+    'refused',
+    `The dependency ${systemName(system)} cannot be started, because ${invalid.path} has errors.`,
+    {
+      hint: 'To list them, run: blackstart runbook lint',
+    },
+  );
+}
+
+/**
+ * Returns whether the rehearsal of a runbook starts other systems too.
+ * @throws EngineError `refused` if the runbook of one is invalid.
+ */
+export function startsDependencies(folder: DataFolder, id: string): boolean {
+  const selected = selectSystems(folder, { systems: [id], mode: 'rehearsal' });
+  for (const { problem } of selected) if (problem !== null) throw problem;
+  return selected.length > 1;
 }
 
 function selectSystem(folder: DataFolder, request: IncidentRequest, name: string, graph: Dependencies): SelectedSystem {

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { rehearseSystems } from '../../../../electron/engine/features/rehearsal/rehearse-systems.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
-import { createCompany } from '../start-incident/company.ts';
+import { createCompany, waitFor } from '../start-incident/company.ts';
 
 useCheapScryptStandIn();
 
@@ -24,4 +24,14 @@ it('gives each system its own result, in dependency order, and leaves nothing op
   expect(events.map(({ type }) => type)).toEqual(['run.created', 'run.parked', 'run.created']);
   expect(folder.runs.summaries().map(({ state }) => state)).toEqual(['succeeded', 'aborted']);
   expect(folder.incidents.list()).toMatchObject([{ mode: 'rehearsal', state: 'closed' }]);
+});
+
+it('closes an attended rehearsal when its last run has ended', async () => {
+  const { addSystem, open } = createCompany();
+  addSystem('login');
+  addSystem('shop', { depends_on: ['login'] });
+  const { conductor } = await open({ pace: 'step', isContinuous: true, isJointRehearsal: true });
+  const { id } = await conductor.start({ systems: ['shop', 'login'], mode: 'rehearsal' });
+  await waitFor(() => conductor.show(id).state === 'closed');
+  expect(conductor.show(id)).toMatchObject({ closed: { reason: null }, total: { recovered: 2 } });
 });

@@ -23,7 +23,14 @@ beforeAll(async () => {
 function on(...ip_addresses: string[]): Snapshot {
   return {
     ...sample,
-    host: { address: '', name: 'debian', platform: '', os: '', host_keys: ['SHA256:a'], ip_addresses },
+    host: {
+      address: `root@${ip_addresses[0]}`,
+      name: 'debian',
+      platform: '',
+      os: '',
+      host_keys: ['SHA256:a'],
+      ip_addresses,
+    },
   };
 }
 

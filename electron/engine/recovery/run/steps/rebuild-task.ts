@@ -147,8 +147,7 @@ type Judged = Awaited<ReturnType<typeof judgeProgram>>;
 function asFailedQuery({ data, results }: Judged, { sql, expect }: Extract<HealthCheck, { sql: string }>): Judged {
   const [result] = results;
   if (result === undefined) return { data, results };
-  const wanted =
-    expect === undefined ? ['no error'] : [expectations(expect)].flat().map((one) => describeAssertion(one));
+  const wanted = [expectations(expect)].flat().map((one) => describeAssertion(one));
   const expected = wanted.join(' and ');
   const reason = `The query "${sql.slice(0, 300)}" failed: expected ${expected}, found ${result.actual}`;
   return { data: { ...data, reason }, results: [{ ...result, expected }] };
