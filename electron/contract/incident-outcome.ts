@@ -7,7 +7,7 @@ import type { RunView } from './run.ts';
 import { judgeHealth } from './run/health.ts';
 import {
   describeOverrides,
-  isFailingComparison,
+  hasFailedCheck,
   isServiceRecovered,
   judgeRun,
   type RunOutcome,
@@ -16,7 +16,7 @@ import {
 function resultOf({ state, said }: IncidentSystem, run: RunView | undefined): Assessment['result'] {
   if (state === 'down') return 'down';
   if (run?.state === 'succeeded' && judgeRun(run)?.result === 'failure') return 'failed';
-  const isConfirmed = said === 'yes' || (run !== undefined && isServiceRecovered(run) && !isFailingComparison(run));
+  const isConfirmed = said === 'yes' || (run !== undefined && isServiceRecovered(run) && !hasFailedCheck(run));
   return state === 'back' && isConfirmed ? 'recovered' : 'unverified';
 }
 
@@ -96,7 +96,7 @@ export function proposeStatuses({ systems }: IncidentSummary): ClosingAnswers['w
   const works: ClosingAnswers['works'] = {};
   for (const { system, assessment } of systems) {
     if (assessment?.result === 'down') works[system] = 'no';
-    if (assessment?.result === 'recovered' && assessment.health.state !== 'failed') works[system] = 'yes';
+    if (assessment?.result === 'recovered') works[system] = 'yes';
   }
   return works;
 }

@@ -85,6 +85,7 @@ describe('the result', () => {
     expect(headline).toContain('1 failed step was overridden.');
     expect(sections).toContainEqual({ title: 'Overridden steps', paragraphs: [text] });
     expect(systems.map(({ isBack }) => isBack)).toEqual([true, false]);
+    expect(describeOutage(results({ steps })).figures[0]?.met).toBeNull();
     expect(proposeStatuses(results({ steps }))).toEqual({ shop: 'yes' });
   });
 

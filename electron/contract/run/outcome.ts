@@ -62,8 +62,11 @@ export function isServiceRecovered({ steps, state, rto }: Pick<RunView, 'steps' 
   return state === 'succeeded' && rto.achieved_s !== null && !hasGaps;
 }
 
-/** The rebuild lacks data, or a service or site has failed. That does not stop a live run. */
-export const isFailingComparison = ({ coverage }: RunView): boolean => coverage?.comparison?.has_failed === true;
+/** A live rebuild can reach its cutover although its health check or its comparison with production has failed. */
+export function hasFailedCheck({ coverage, steps }: RunView): boolean {
+  const isOverridden = steps.some(({ verb, state }) => verb === 'health-check' && state === 'overridden');
+  return isOverridden || coverage?.comparison?.has_failed === true;
+}
 
 export const DATA_NOT_VERIFIED =
   'The restored data was not verified: the comparison with production is incomplete, and no health check found its content.';
@@ -162,7 +165,7 @@ export function judgeRun(view: RunView): RunOutcome | null {
     const summary = `This was a demo on sample data. It does not show that ${name} or any of your systems can be recovered.`;
     return { result: 'warning', title: 'Demo complete', summary, warnings };
   }
-  if (!isRecovered || isFailingComparison(view)) {
+  if (!isRecovered || hasFailedCheck(view)) {
     const summary = `The run finished without verifying that ${name} ${isLive ? 'is recovered' : 'works'}.`;
     return { result: 'warning', title: isLive ? 'Recovery not verified' : 'Rehearsal incomplete', summary, warnings };
   }

@@ -2,7 +2,7 @@
 import type { IncidentMember, IncidentView, OperatorNeed } from '../../../../electron/contract/incident-view.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { hasFailedComparison } from '../../../../electron/contract/recovery-time.ts';
-import { isFailingComparison, isServiceRecovered, judgeRun } from '../../../../electron/contract/run/outcome.ts';
+import { hasFailedCheck, isServiceRecovered, judgeRun } from '../../../../electron/contract/run/outcome.ts';
 import { formatDuration, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
 import { FAILED_COMPARISON_LABEL, RUN_LABELS, type StatusLabel } from '../../components/texts.ts';
 import { formatHourMinute, formatMinutes, nameSystems, systemName } from '../../wording.ts';
@@ -97,7 +97,7 @@ export const ROWS = {
 function recoveredLabel({ run }: IncidentMember, view: RunView | undefined): StatusLabel {
   if (run !== null && run.finished_at === null && run.state !== 'running') return RUN_LABELS[run.state];
   if (hasFailedComparison(view?.coverage)) return FAILED_COMPARISON_LABEL;
-  if (view === undefined || !isServiceRecovered(view) || isFailingComparison(view))
+  if (view === undefined || !isServiceRecovered(view) || hasFailedCheck(view))
     return { word: 'Not verified', shape: 'unknown', tone: 'amber' };
   const outcome = judgeRun(view);
   if (outcome === null) return RUN_LABELS.running;
