@@ -18,6 +18,9 @@ import { changesSinceAccepted, selectSnapshot } from '../../../electron/engine/r
 import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
 import { SAMPLE_KEY, sampleFile, sampleImage, sampleWorkload, storeSnapshot } from '../../support/snapshots.ts';
 import { sampleShop, SHOP_SETTINGS } from '../rebuild/sample-shop.ts';
+import { useCheapScryptStandIn } from '../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 const dataDir = mkdtempSync(join(tmpdir(), 'rebuild-'));
 afterAll(() => rmSync(dataDir, { recursive: true }));

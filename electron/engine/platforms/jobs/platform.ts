@@ -20,6 +20,9 @@ import { JOBS } from './rebuild/tasks.ts';
 import { ITEM_ID } from '../server/server-item.ts';
 import { jobsOf } from './paused-state.ts';
 
+/** A job that the system file does not list is paused too. */
+const MAX_PAUSED = 100;
+
 export const JOBS_PLATFORM: Platform<SettingsOf<'jobs'>, HostJobs> = {
   ...onHost(JOBS),
   model: JOBS_MODEL,
@@ -62,15 +65,15 @@ function jobsSource(access: HostAccess, settings: SettingsOf<'jobs'>): SnapshotS
 
 async function discoverJobs(host: ProductionHost): Promise<Discovery> {
   const { jobs } = await listJobs(host);
+  const names = jobs.map(({ name }) => name);
   const candidate: Candidate = {
     kind: 'jobs',
     name: HOST_JOBS,
     detail: pluralize(jobs.length, 'job', 'jobs'),
-    workloads: jobs.map(({ name }) => name),
+    workloads: names,
     isRunning: true,
     isSecondary: true,
-    // Jobs are always paused, so the system file does not list them.
-    settings: { jobs: 'all', on: HOST_TARGET, paused: [] },
+    settings: { jobs: 'all', on: HOST_TARGET, paused: names.slice(0, MAX_PAUSED) },
   };
   return { candidates: jobs.length === 0 ? [] : [candidate], problems: [] };
 }

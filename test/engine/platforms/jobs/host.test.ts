@@ -17,6 +17,9 @@ import type { Host } from '../../../support/hosts/host.ts';
 import { CHORES, installChores, moveSqliteToRepository } from '../../../support/hosts/projects/chores.ts';
 import { OFFICE_HOST } from '../../../support/hosts/projects/office.ts';
 import { sourceFolder } from '../../../support/source-folder.ts';
+import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
+
+useCheapScryptStandIn();
 
 describe('the jobs of a host', { timeout: FIRST_START_MS }, () => {
   let lab: HostLab;
