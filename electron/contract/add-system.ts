@@ -184,7 +184,7 @@ export const NOT_PART_OF_SYSTEM = 'Not part of this system';
 export const SOURCE_LABELS: Readonly<Record<SourceKind, string>> = {
   compose: 'Compose project',
   systemd: 'systemd service',
-  jobs: 'Cron jobs and timers',
+  jobs: 'cron jobs and timers',
   kubernetes: 'Kubernetes namespace',
 };
 

@@ -24,7 +24,7 @@ it('makes the jobs Ready, and runs the backup job on a new server', { timeout: F
   await installChores(old);
   await run(['system', 'add', 'host-jobs', '--from', old.url, '--yes', '--sign', '--by', 'Kim']);
   await run(['system', 'access', '--all', '--install', '--by', 'Kim']);
-  expect(await run(['system', 'refresh', 'host-jobs'])).toContain('Production matches the snapshot.');
+  expect(await run(['system', 'refresh', 'host-jobs'])).toContain('production has not changed.');
   const status = await run(['status', 'host-jobs']);
   expect(status).toMatch(/\bReady\b/u);
   expect(status).toContain('Packages: cron, restic, sqlite3');

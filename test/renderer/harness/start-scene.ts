@@ -137,7 +137,7 @@ function checkOf(names: readonly string[]): IncidentCheck {
   ];
   const rebuild = { snapshot: null, changes: [], findings, is_occupied: false, target_address: null, addresses: {} };
   return {
-    systems: names.map((system) => ({ system, targets, rebuild })),
+    systems: names.map((system) => ({ system, targets, rebuild: { ...rebuild, installable: ['cron', 'restic'] } })),
     conflicts: [],
     host_keys: [],
     old_sites: [],

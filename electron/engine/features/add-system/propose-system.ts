@@ -28,6 +28,7 @@ import { type CheckSettings, isSameCheck, pickCheck } from '../../../contract/ch
 import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
 import { listSqlDatabases } from '../system-plan/health-check/plan-health-check.ts';
 import { listCheckKinds } from './health-check.ts';
+import { HOST_JOBS } from '../../runbooks/system-file/platforms/jobs/model.ts';
 
 /** Keyed by the id of the data item. */
 export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;
@@ -79,7 +80,7 @@ export function proposeSettings(scan: Scan, offers: Offers, check: CheckSettings
   const offered = new Set([...offers.values()].flat().flatMap(({ tested }) => tested.databases));
   const encrypted = [...offered].flatMap((database) => database.encrypted ?? []);
   return {
-    name: title ?? capitalize(scan.name),
+    name: title ?? capitalize(scan.name === HOST_JOBS ? 'host jobs' : scan.name),
     into: scan.into,
     ...check,
     covers,
@@ -143,7 +144,8 @@ function listConfigFolders({ deployment: { workloads, data }, files }: Reading):
 
 function titleOf(settings: SnapshotSettings): string {
   const name = modelOf(settings).nameOf(settings);
-  return `${SOURCE_LABELS[sourceKindOf(settings)]} ${name}`;
+  const label = SOURCE_LABELS[sourceKindOf(settings)];
+  return name === HOST_JOBS ? label : `${label} ${name}`;
 }
 
 export function describeScan(scan: Scan, offers: Offers) {

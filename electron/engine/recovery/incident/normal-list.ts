@@ -132,7 +132,9 @@ function describeCaution({ schedule, backup }: PausedJob): string {
   const when = schedule === undefined ? '' : `${toSentence(`Schedule: ${schedule}`)} `;
   if (backup === undefined) return `${when}It may repeat work that was done after the backup, such as sending mail.`;
   const where = backup.destination ?? 'the same location as on the old site';
-  return `${when}It writes to ${where}, and may prune the old restore points.`;
+  const pruning =
+    backup.may_prune === false ? '. No command that prunes was found in it' : ', and may prune the old restore points';
+  return `${when}It writes to ${where}${pruning}.`;
 }
 
 /** The backup jobs come last, because releasing them can remove the way back. */
