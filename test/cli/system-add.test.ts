@@ -4,7 +4,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { promisify } from 'node:util';
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
@@ -33,8 +33,8 @@ volumes: { uploads: {}, exports: {} }
 // DOCKER_HOST keeps the test away from any container engine on this machine.
 const ENV = { VAULT: 'a long passphrase of Kim', BLACKSTART_CREDENTIALS: 'vault', DOCKER_HOST: 'unix:///nonexistent' };
 
-function shop() {
-  const cli = commandFolder(ENV);
+function shop(env: Record<string, string> = {}) {
+  const cli = commandFolder({ ...ENV, ...env });
   onTestFinished(cli.remove);
   for (const folder of ['project', 'nas', 'uploads/2026', 'exports'])
     mkdirSync(join(cli.folder, folder), { recursive: true });
@@ -230,6 +230,22 @@ it('needs no backup for a system without data', async () => {
     status: { prerequisites: { backups: { state: 'not-needed' }, keys: { state: 'ok' } } },
   });
 });
+
+it.runIf(process.platform === 'linux')(
+  'schedules the nightly test with --nightly, but not with --yes alone',
+  async () => {
+    const home = commandFolder();
+    onTestFinished(home.remove);
+    // The stand-ins keep the schedule out of this machine's own scheduler.
+    const standIns = { systemctl: 'exit 1', crontab: `[ "$1" = -l ] || cat >${home.folder}/table` };
+    for (const [name, code] of Object.entries(standIns)) chmodSync(home.write(name, `#!/bin/sh\n${code}\n`), 0o755);
+    const cli = shop({ HOME: home.folder, PATH: `${home.folder}:${process.env['PATH'] ?? ''}` });
+    await cli.add(...FROM, '--yes');
+    expect(existsSync(join(home.folder, 'table'))).toBe(false);
+    expect((await cli.add('--yes', '--nightly')).json()).toMatchObject({ nightly: { is_scheduled: true } });
+    expect(readFileSync(join(home.folder, 'table'), 'utf8')).toMatch(/^30 0?3 /mu);
+  },
+);
 
 it('marks a text that was accepted without verification', async () => {
   const cli = shop();

@@ -1,7 +1,7 @@
 /** Signs and rehearses the systems that were added, schedules the nightly test, and prints their status. */
 import type { AddedServer } from '../../contract/add-server.ts';
 import type { AddedSystem } from '../../contract/add-system.ts';
-import { listComparisons } from '../../contract/comparison-view.ts';
+import { listComparisons, listDifferences } from '../../contract/comparison-view.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import { joinWithAnd, pluralize, systemName } from '../../contract/wording.ts';
@@ -70,7 +70,9 @@ function printResults({ session, options }: AddContext, added: AddedServer, rows
     printRow(terminal, row);
     if (rehearsal?.problem != null && rehearsal.differences === undefined)
       terminal.line(terminal.paint('amber', `  ${rehearsal.problem}`));
-    printComparisons(session, row.system, listComparisons(row.loadComparisons()));
+    const comparisons = listComparisons(row.loadComparisons());
+    if (options.all !== true || listDifferences(comparisons).length > 0)
+      printComparisons(session, row.system, comparisons);
   }
   for (const { name, problem } of added.failed)
     terminal.line('', terminal.paint('red', `${name} was not added. ${problem}`));
