@@ -11,6 +11,8 @@ type Judgement = Pick<ServerItem, 'is_os' | 'detail'>;
 
 /** Units in these files are generated at boot, or built in. */
 const GENERATED = /^$|^\/run\/(?!systemd\/transient\/run-)|^\/proc\/|^\/etc\/(?:fstab|crypttab)$/u;
+/** systemd ships these units, but what they start is the administrator's. */
+const LAUNCHER = /^(?:rc-local\.service$|systemd-nspawn@)/u;
 const MAX_TEXT = 300;
 
 const ofOs = (detail: string): Judgement => ({ is_os: true, detail });
@@ -40,6 +42,7 @@ function judgePackaged(unit: Unit, name: string, listing: ServerListing): Judgem
 }
 
 function judgeUnit(unit: Unit, listing: ServerListing): Judgement {
+  if (unit.isActive && LAUNCHER.test(unit.name)) return own('It starts programs that no package owns.');
   if (unit.package !== null) return judgePackaged(unit, unit.package, listing);
   if (GENERATED.test(unit.file)) return ofOs('systemd generates it.');
   const snap = /^snap\.([^.]+)\./u.exec(unit.name)?.[1];
@@ -51,7 +54,7 @@ function judgeUnit(unit: Unit, listing: ServerListing): Judgement {
 function findDaemon(name: string | null, triggers: readonly string[], { units }: ServerListing): Unit | undefined {
   const daemons = units.filter(isDaemon);
   const triggered = daemons.find((unit) => triggers.includes(unit.name));
-  return triggered ?? daemons.find((unit) => name !== null && unit.package === name);
+  return triggered ?? daemons.find((unit) => name !== null && !PROVIDED.test(name) && unit.package === name);
 }
 
 function wholeOfUnit(unit: Unit, listing: ServerListing): Unit | undefined {

@@ -64,6 +64,7 @@ it('does not let a familiar name hide a mail server, or a unit that no package o
   const on = (port: number): Sample => ({ ...mail, ports: [[port, 'postfix.service', '/usr/lib/postfix/master']] });
   expect([undecided(on(-25)), undecided(on(25))]).toEqual([[], ['unit:postfix.service']]);
   expect(undecided({ units: [unit('docker-wiki.service', null)] })).toEqual(['unit:docker-wiki.service']);
+  expect(undecided({ units: [unit('rc-local.service', 'systemd')] })).toEqual(['unit:rc-local.service']);
 });
 
 it('finds programs that were started from an SSH session, and rootless containers', () => {

@@ -91,12 +91,14 @@ do_inventory() {
   find /etc/systemd/system -maxdepth 2 -path '*.d/*.conf' | sed 's/^/drop-in|/'
 } 2>/dev/null
 
-# Prints the files in a package's folder that were written well after the folder was created, and that it does not ship.
+# Prints the files in a package's folder that were written well after the folder was created, and that no package owns.
 added_config() {
   born=$(stat -c %W "$1")
   [ "$born" -gt 0 ] || return 0
-  find "$1" -maxdepth 3 -type f -newermt "@$((born + 60))" ! -name '*.dpkg-*' ! -name '*.ucf-*' ! -name '*.rpm*' |
-    head -n 200 | grep -vxF -e "$2"
+  find "$1" -maxdepth 3 -type f -size +0 -newermt "@$((born + 60))" ! -name '*.dpkg-*' ! -name '*.ucf-*' ! -name '*.rpm*' |
+    head -n 200 | grep -vxF -e "$2" | head -n 10 | while read -r file; do
+    do_owners "$file" >/dev/null || printf '%s\n' "$file"
+  done
 }
 
 # Prints a package's priority, its changed config files, and its folders that have data.
