@@ -21,7 +21,12 @@ volumes: { notes: {} }
 
 const lab = await startHostLab();
 const host = await lab.startHost({ engine: 'docker', sudoUser: 'ubuntu' });
-const env = { ...lab.env, BLACKSTART_CREDENTIALS: 'vault', VAULT: 'a long passphrase of Kim' };
+const env = {
+  ...lab.env,
+  PATH: process.env['PATH'] ?? '',
+  BLACKSTART_CREDENTIALS: 'vault',
+  VAULT: 'a long passphrase of Kim',
+};
 const cli = commandFolder(env);
 afterAll(async () => {
   cli.remove();
@@ -50,7 +55,7 @@ it('adds what it can read with one confirmation, and accounts for the rest', SLO
     mkdir -p /opt/meter; docker cp -L stray:/bin/busybox /opt/meter/httpd`);
   await host.startDaemon('meter', '/opt/meter/httpd -f -p 9100 -h /opt/meter');
   const argv = [...ADD, ...UNLOCK, '--no-nightly', '--data-dir', cli.data];
-  const terminal = spawnInTerminal(argv, { env, cwd: cli.folder, patienceMs: 120_000 });
+  const terminal = spawnInTerminal(argv, { env, cwd: cli.folder, patienceMs: 90_000 });
   await terminal.at('Where are the backups?', '');
   await terminal.at('Press Enter to add and sign 1 system:', 'd3');
   await terminal.at('Reason to ignore it', 'Ansible installs it');
