@@ -6,7 +6,7 @@
 # private network. NETWORK is the folder of one that the host joins, or empty.
 folder=$(dirname "$0")
 kind=$1
-export HOST_NETWORK="$2"
+network=$2
 shift 2
 cd "$folder" || exit
 echo $$ >keeper
@@ -79,7 +79,8 @@ if runs systemd; then
 fi
 script=build
 [ "$kind" != network ] || script=switch
-$scope sh ./$script start "$kind" "$@" </dev/null >log 2>&1 &
+# The removal must not use the network, which may be gone by then.
+HOST_NETWORK=$network $scope sh ./$script start "$kind" "$@" </dev/null >log 2>&1 &
 host=$!
 until [ -s pid ]; do
   is_running "$host" || fail_without_namespaces
@@ -88,8 +89,8 @@ done
 
 read -r init _ <pid
 [ "$(readlink /proc/"$init"/ns/net)" != "$(readlink /proc/$$/ns/net)" ] || fail 'An isolated network namespace.'
-if [ -n "$HOST_NETWORK" ]; then
-  sh "$HOST_NETWORK/enter" --network ip link add "host$init" master switch up type veth peer name eth0 netns "$init" \
+if [ -n "$network" ]; then
+  sh "$network/enter" --network ip link add "host$init" master switch up type veth peer name eth0 netns "$init" \
     >log 2>&1 || fail_with_log 'The kernel modules bridge and veth on HERE.'
 fi
 if [ "$kind" != network ]; then

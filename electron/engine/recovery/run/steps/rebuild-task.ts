@@ -149,7 +149,7 @@ function asFailedQuery({ data, results }: Judged, { sql, expect }: Extract<Healt
   if (result === undefined) return { data, results };
   const wanted = [expectations(expect)].flat().map((one) => describeAssertion(one));
   const expected = wanted.join(' and ');
-  const reason = `The query "${sql.slice(0, 300)}" failed: expected ${expected}, found ${result.actual}`;
+  const reason = `The query "${sql.slice(0, 300)}" failed. Expected: ${expected}. Result: ${result.actual}`;
   return { data: { ...data, reason }, results: [{ ...result, expected }] };
 }
 

@@ -1,5 +1,5 @@
 /** Connects the comparison with production to a run: its host, its baseline and its journal. */
-import { type Difference, effectOf } from '../../../../contract/production-comparison.ts';
+import { type Difference, effectOf, type ProductionComparison } from '../../../../contract/production-comparison.ts';
 import { readAcceptances } from '../../../baselines/acceptances.ts';
 import type { SelectedBaseline } from '../../../baselines/store.ts';
 import { selectBaseline } from '../../../rebuild/select-baseline.ts';

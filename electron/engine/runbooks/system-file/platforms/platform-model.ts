@@ -49,8 +49,8 @@ export interface RuntimeFacts {
 export interface PlatformModel<Settings extends SnapshotSettings = SnapshotSettings, Own extends Runtime = Runtime> {
   /** What `snapshot.on` names. It decides the form of a target's address, and how a site is fenced. */
   site: 'server' | 'cluster';
-  /** What a rehearsal runs in: a throwaway host with a container engine or systemd, or a sandbox cluster. */
-  sandbox: 'containers' | 'systemd' | 'namespace';
+  /** What a rehearsal runs in: a throwaway host with a container engine, systemd or neither, or a sandbox cluster. */
+  sandbox: 'containers' | 'systemd' | 'plain' | 'namespace';
   /** What users call the entries of a snapshot's `images`. */
   software: 'image' | 'program';
   /** False if workloads use the host's accounts, packages and names, which they share with other systems. */
