@@ -36,7 +36,7 @@ let cli: CommandFolder;
 beforeAll(async () => {
   lab = await startHostLab();
   cli = commandFolder({ ...lab.env, ...OPERATOR_ENV, PATH: await pathWithCompose() });
-  host = await lab.startHost({ name: 'canteen' });
+  host = await lab.startHost({ engine: 'docker' });
   await loadImage(host, 'busybox');
   await loadImage(host, 'nginx');
   await host.run('docker network create front');

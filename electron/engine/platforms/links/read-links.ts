@@ -10,6 +10,7 @@ import type { Instances } from '../../snapshots/sources/measure/services/instanc
 import type { ProductionHost } from '../../snapshots/sources/production-host.ts';
 import { findSiteHints } from '../../snapshots/sources/site/site-address.ts';
 import { isTls } from '../../snapshots/sources/site/web-ports.ts';
+import { isLoopback } from '../../snapshots/sources/socket-address.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import { findServices } from './find-services.ts';
 import { mergeNeeds, withinLimits } from './merge-needs.ts';
@@ -107,11 +108,18 @@ async function findProxies(
   return routed.map((need) => ({ ...need, routes: need.routes.filter(isOwnPage) }));
 }
 
-function lacksTlsRoute({ others }: ServerMap, reaching: readonly RoutedProxy[], needs: readonly Need[]): boolean {
+function lacksTlsRoute({ own, others }: ServerMap, reaching: readonly RoutedProxy[], needs: readonly Need[]): boolean {
   const hasTlsPort = ({ ports }: Neighbour): boolean => ports.some(isTls);
   const isPlain = ({ routes }: Need): boolean =>
     routes.length > 0 && routes.every(({ url }) => url.startsWith('http:'));
   const isAllRead = reaching.every(({ proxy, routing }) => routing.isComplete || !hasTlsPort(proxy));
+  const isPublic = ({ ports }: Neighbour): boolean => ports.some(({ address }) => !isLoopback(address));
+  // Any program on the host could forward to a loopback port, from a port of its own choice.
+  const isOnLoopback = needs.length === 0 && own.some((member) => member.ports.length > 0 && !isPublic(member));
+  const unread = others.filter(
+    (other) => other.networks === null && isPublic(other) && !reaching.some(({ proxy }) => proxy === other),
+  );
+  if (isOnLoopback && unread.length > 0) return false;
   return others.some(hasTlsPort) && isAllRead && needs.every(isPlain);
 }
 

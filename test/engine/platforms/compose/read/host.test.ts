@@ -262,15 +262,20 @@ it('measures a site through its proxy with the read-only key, with or without cu
   const [id = '', pid = ''] = (await host.run("docker inspect -f '{{.Id}} {{.State.Pid}}' shop-web-1"))
     .trim()
     .split(' ');
+  const [nginx = ''] = /\d+/u.exec(await host.run('grep -slx nginx /proc/[0-9]*/comm || true')) ?? [];
+  expect(nginx).not.toBe('');
   const answers = await ProductionHost.use(access, subjectOfProject(settings), signal, (restricted) =>
     Promise.all([
       restricted.ask('log', [id]),
       restricted.ask('processes', [id, '1']),
       restricted.ask('write_access', ['/root', '0', '0', 'plain', 'writable']),
       restricted.ask('site', [id, pid, '127.0.0.1', '22', 'localhost', 'http', 'localhost', '', '1']),
+      restricted.ask('site', [':443/admin', '0', '127.0.0.1', '443', 'localhost', 'https', 'localhost', '', '1']),
+      restricted.ask('proxy_files', ['nginx:/etc/hostname', nginx, 'host']),
+      restricted.ask('proxy_variable', ['nginx:PATH', nginx]),
     ]),
   );
-  expect(answers.map(({ isRefused }) => isRefused)).toEqual([true, true, true, true]);
+  expect(answers.filter(({ isRefused }) => !isRefused)).toEqual([]);
 });
 
 it(
