@@ -27,9 +27,13 @@ import { rebuildFiles } from '../support/rebuild-files.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SAMPLE_KEY, SAMPLE_RECIPIENT } from '../support/snapshots.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
+import { sourceFolder } from '../support/source-folder.ts';
 
 const ANYWAY = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
-const ANSWERS = { confirmations: { fence: {}, cutover: {} }, secrets: { snapshot_key: { env: 'KEY' } } };
+const ANSWERS = {
+  confirmations: { fence: {}, cutover: {}, 'confirm-data': {} },
+  secrets: { snapshot_key: { env: 'KEY' } },
+};
 const ARCHIVE = '/var/backups/shop/wal';
 const ANONYMOUS = '/srv/copy';
 const EDGE_SUBNET = '172.29.7.0/24';
@@ -315,6 +319,17 @@ describe.each(ENGINES)('a rebuild with %s', { timeout: FIRST_START_MS }, (engine
     expect(await fresh.run(`${inWeb} cat ${ANONYMOUS}/invoice.txt`)).toBe(ATTACHMENT);
     expect(await fresh.run(`${engine} ps --all`)).not.toContain('worker');
 
+    if (engine === 'docker') {
+      await fresh.run(`cd ${SHOP.folder}; docker compose up --detach --wait db`);
+      expect(await fresh.run(`${inDatabase} 'SHOW archive_mode'`)).toBe('off\n');
+      const definition = { places: { server: { ssh: `root@${fresh.address}` } } };
+      const source = openSource(sourceFolder(env), { settings, definition, baseDir: books() });
+      const { deployment, values } = await source.read(AbortSignal.timeout(200_000));
+      expect(deployment).toMatchObject({ database_servers: [{ is_archiving: true }], gaps: [] });
+      expect(values.workloads['db']?.command).not.toContain('archive_mode=off');
+      await fresh.run(paused[1]?.release ?? 'false');
+      await expect.poll(() => fresh.run(`${inDatabase} 'SHOW archive_mode'`)).toBe('on\n');
+    }
     expect(await cli.run('normal', 'release', 'shop/worker', '--yes')).toMatchObject({ status: 0 });
     await vi.waitUntil(() => lab.mail.messages.length > mails, 20_000);
 

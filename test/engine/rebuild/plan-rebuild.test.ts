@@ -187,8 +187,10 @@ describe('a live rebuild', () => {
   );
 
   it('keeps the stopped containers from starting at the next boot', () => {
-    const [stop] = actionsOf(stepOf(live(), 'install').block);
+    const [stop] = actionsOf(stepOf(sound(), 'install').block);
     const line = fillTemplate(stop?.run?.at(-1) ?? '', { compose_project: 'shop' }, { in: 'text' });
+    // The stand-in is a shell function, so a wrapper that starts another shell would reach the real program.
+    expect(line).toMatch(/^sh -c 'engine=docker;/u);
     const standInDocker = String.raw`docker() { case $1:$2 in ps:--all) echo a b c ;; ps:*) echo a b ;;
       inspect:*) printf 'always a\nno b\nalways c\n' ;; *) echo "$*" ;; esac; }`;
     const input = `${standInDocker}\nsh() { script=$2; shift 3; eval "$script"; }\n${line}`;

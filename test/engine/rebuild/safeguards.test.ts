@@ -20,6 +20,9 @@ import { runTask } from '../../../electron/engine/platforms/tasks.ts';
 import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../../support/snapshots.ts';
 import { sampleShop } from './sample-shop.ts';
+import { COMPOSE_PLATFORM } from '../../../electron/engine/platforms/compose/platform.ts';
+import { rebuildsAsRoot } from '../../../electron/engine/runbooks/system-file/rebuild/new-login.ts';
+import { compareSnapshots, supersedes } from '../../../electron/engine/snapshots/store/changes.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'safeguards-'));
 afterAll(() => rmSync(home, { recursive: true }));
@@ -151,6 +154,7 @@ it.each([
   const snapshot = { ...shop, database_servers: shop.database_servers.map((one) => ({ ...one, is_archiving })) };
   const own = { ...opened, values: { ...opened.values, workloads: { db: { command, environment: {} } } } };
   const file = Buffer.from(withOverrideFiles(contextOf(snapshot), own).at(-1)?.content ?? []).toString();
+  expect(file.includes('keeps WAL archiving off')).toBe(is_archiving !== false);
   const check = (text: string) =>
     runTask('compose-archiving', contextOf(snapshot, { open: async () => own, run: async () => answer(text) }));
   expect(await check(file)).toEqual(isHeld ? { problem: expect.stringContaining('db was not started') } : {});
@@ -176,4 +180,39 @@ it("drops the old host's read-only key from the system file", () => {
     places: { server: { ssh: 'root@new' } },
     snapshot: settings,
   });
+});
+
+it.each([
+  ['{ ssh: root@old }', 'ubuntu@new', '', true],
+  ['{ ssh: kim@old, sudo: true }', 'root@new', '', false],
+  ['{ ssh: root@old }', 'alias', 'ubuntu\n', true],
+  ['{ ssh: root@old }', 'alias', '\n', undefined],
+])('saves whether the new login needs sudo: from %s to %s', async (server, destination, sudoUser, sudo) => {
+  const move = await COMPOSE_PLATFORM.move(
+    contextOf(shop, {
+      system: { system: 'shop', places: { server: { ssh: '{{server_login}}', sudo: true } } },
+      hosts: { old: { destination: 'old', host: 'old', port: '' }, now: { destination, host: 'new', port: '' } },
+      args: { prints: 'sudo-user' },
+      run: async () => answer(sudoUser),
+    }),
+  );
+  const text = withNewSite(`places:\n  server: ${server}\n`, typeof move === 'string' ? [] : move.fields);
+  expect(parse(text)).toEqual({ places: { server: { ssh: destination, sudo } } });
+});
+
+it('uses sudo on a new host, except for rootless Podman', () => {
+  const asRoot = (ssh: string, engine: 'docker' | 'podman'): boolean =>
+    rebuildsAsRoot({ places: { server: { ssh } }, snapshot: { ...settings, engine } });
+  expect([asRoot('kim@old', 'docker'), asRoot('root@old', 'podman'), asRoot('kim@old', 'podman')]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});
+
+it('does not take the first reading of a time zone for drift', () => {
+  const inZone = (time_zone: string) => ({ ...shop, runtime: { ...projectOf(shop), time_zone } });
+  expect(compareSnapshots(shop, inZone('Asia/Seoul'))).toEqual([]);
+  expect(supersedes(inZone('Asia/Seoul'), shop)).toBe(true);
+  expect(compareSnapshots(inZone('UTC'), inZone('Asia/Seoul'))).toHaveLength(1);
 });

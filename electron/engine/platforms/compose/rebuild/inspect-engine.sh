@@ -6,7 +6,7 @@
 inspect_engine() {
   command -v "$engine" >/dev/null && echo installed
   grep -q '^[^ ]* /proc .*hidepid=[1-4inp]' /proc/mounts && echo hidepid
-  zone=$(readlink /etc/localtime) && echo "zone ${zone##*/zoneinfo/}"
+  zone=$(readlink /etc/localtime || cat /etc/timezone) && echo "zone ${zone##*/zoneinfo/}"
   info=$("$engine" info --format "$1") || return
   [ -n "${info%% *}" ] || return
   echo "engine ${info%% *}"
