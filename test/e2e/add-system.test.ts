@@ -15,6 +15,7 @@ import {
 } from '../../renderer/src/screens/add-system/texts.ts';
 import { GET_STARTED, UNPROTECTED } from '../../renderer/src/screens/home/texts.ts';
 import { HOST_KEY } from '../../renderer/src/screens/run/questions/texts.ts';
+import { SNAPSHOT } from '../../renderer/src/screens/system/texts.ts';
 import { ROOT } from '../../scripts/places.mjs';
 import { enterUntil } from '../support/drive-console.ts';
 import { launchConsole } from '../support/electron.ts';
@@ -65,7 +66,6 @@ it('adds a project from its server, and rehearses it', { timeout: 900_000 }, asy
 
   await page.getByRole('checkbox', { name: 'Scratch' }).press('Space');
   await button(DECISIONS.select('Scratch')).waitFor();
-  await look('decision');
   await button(NIGHTLY.changeTitle).click();
   await page.getByRole('dialog').getByLabel('RTO').fill('2h');
   await button(NIGHTLY.apply).click();
@@ -91,6 +91,10 @@ it('adds a project from its server, and rehearses it', { timeout: 900_000 }, asy
   await page.getByRole('button', { name: /^Sign as/u }).click();
   await page.getByText(ADDED.signed, { exact: true }).waitFor();
   await expect.poll(() => page.locator('h1').textContent()).toBe(ADDED.headline('Shop', 'Ready'));
+
+  await button(ADDED.open).click();
+  await page.getByRole('region', { name: SNAPSHOT.requirements('server') }).scrollIntoViewIfNeeded();
+  await takePictures(opened, join(ROOT, 'screenshots', 'add-system'), 'requirements');
 
   await goTo(page, 'Systems');
   const unprotected = page.getByRole('region', { name: UNPROTECTED.title(host.address) });

@@ -23,7 +23,7 @@ it('offers the database host as the next server, and recovers both hosts', SLOW,
   const { server, database } = admin.office;
   expect(await admin.add(server)).toContain(`--from ${database.url}`);
   const crm = (await admin.systems()).find(({ system }) => system === 'crm');
-  expect(crm?.verdict).toBe('not-ready');
+  expect(crm?.verdict).toBe('not-checked');
   await admin.expectReady(await admin.add(database));
 
   await Promise.all([server.destroy(), database.destroy()]);
