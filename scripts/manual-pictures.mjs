@@ -14,7 +14,7 @@ export const PICTURES = {
     },
   },
   'long-pause': { folder: 'home', shots: { 'overdue-tests': 'long-pause-dark' } },
-  'add-system': { isLong: true, shots: { 'add-system': 'proposal-dark' } },
+  'server-proposal': { isLong: true, shots: { 'add-system': 'proposal-dark' } },
   rebuild: { isLong: true, shots: { home: 'home-dark', comparison: 'comparison-dark' } },
   'start-screen': { shots: { 'start-recovery': 'proposed-dark' } },
   night: {

@@ -16,7 +16,7 @@ import { useCall, useQuery } from '../../engine-context.ts';
 import { systemName } from '../../wording.ts';
 import { Systems } from '../home/Systems.tsx';
 import { NightlyDialog } from '../prove/NightlyDialog.tsx';
-import { ADDED, NIGHTLY, ROWS } from './texts.ts';
+import { ADDED, NIGHTLY, ROWS, SETTINGS } from './texts.ts';
 import { WorkLine } from './WorkLine.tsx';
 
 interface Props {
@@ -56,6 +56,7 @@ export function AddedPage({ view, added, systems }: Props & { systems: readonly 
       {work === null && <NightlyOutcome nightly={added.nightly} />}
       {rows.length > 0 && <Systems label={ROWS.title} systems={rows} />}
       {work === null && <NextSteps view={view} added={added} />}
+      {rows.length > 0 && <p className="s12 t3">{SETTINGS.objectives}</p>}
     </>
   );
 }

@@ -103,6 +103,7 @@ export function ProposalForm({ view, proposal, onStarted }: Props) {
             {note}
           </Notice>
         ))}
+        {shownForm === null && <p className="s12 t3">{SETTINGS.objectives}</p>}
         <IgnoredItems items={proposal.ignored} undo={({ id }) => ignore(id, null)} />
         {shown !== null && shownForm !== null && (
           <RowDetails

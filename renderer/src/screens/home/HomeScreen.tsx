@@ -79,7 +79,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
         <PageHead {...HOME.loading} />
       </Page>
     );
-  const { systems, incidents = [], open_runs: runs } = view;
+  const { systems, servers = [], incidents = [], open_runs: runs } = view;
   if (isFirstLaunch(view))
     return (
       <Page className="homepage welcome">
@@ -105,6 +105,8 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
   const urgent = mostUrgentWork(incidents[0], runs[0]);
   const outage = urgent !== null && 'incident' in urgent ? urgent.incident : null;
   const otherRuns = runs.filter(({ incident }) => outage === null || incident?.id !== outage.id);
+  // Below a server's Ready systems, what is not protected would be out of sight.
+  const exposed = isCalm ? servers.filter(({ not_protected }) => not_protected.length > 0) : [];
   const hasStepsLeft = outage === null && steps.some(({ isDone }) => !isDone);
   return (
     <Page className="homepage" mode={outage?.mode ?? null}>
@@ -122,10 +124,15 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
       {isCalm && <OutdatedPlan plan={view.plan} />}
       {otherRuns.length > 0 && <OpenRuns runs={otherRuns} />}
       {below && <ActivityLine />}
-      {systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
-      {view.servers?.map((status) => (
+      {exposed.map((status) => (
         <NotProtected key={status.server} status={status} />
       ))}
+      {systems.length > 0 && <Systems label={SYSTEMS.label} systems={systems} />}
+      {servers
+        .filter((status) => !exposed.includes(status))
+        .map((status) => (
+          <NotProtected key={status.server} status={status} />
+        ))}
       <div className="row wrap systems-foot">
         <p className="s12 t3 grow">{SYSTEMS.objectives}</p>
         <Button to={{ screen: 'runbooks' }}>{HOME.allRunbooks}</Button>
