@@ -106,6 +106,8 @@ function chooseParts(restored: RestoredFiles, root: string, layouts: readonly Fo
 /** Docker keeps a Bolt database next to its volumes, and creates it again on a new host. */
 function isVolumeIndex(name: string, files: RestoredFiles): boolean {
   if (posix.basename(name) !== 'metadata.db') return false;
+  // A database host's backup may exclude every volume.
+  if (`/${name}`.endsWith('/docker/volumes/metadata.db')) return true;
   const isVolume = (folder: string): boolean =>
     folder.endsWith('/_data') && posix.join(folder, '../..') === posix.dirname(name);
   return [...files.folders(), ...files.list.map((file) => posix.dirname(file.name))].some(isVolume);

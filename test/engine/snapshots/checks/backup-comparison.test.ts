@@ -211,6 +211,8 @@ it('does not take the index of Docker’s volumes for an etcd snapshot', async (
   bolt.write('0400000000000000edda0ced', 8, 'hex');
   backUp({ 'volumes/metadata.db': bolt, ...below('volumes/east/_data', EAST) });
   expect(await prove()).toMatchObject({ outcome: 'pass', tree: { parts: [] } });
+  backUp({ 'var/lib/docker/volumes/metadata.db': bolt, ...below('srv', EAST) });
+  expect((await prove()).tree?.parts).toEqual([]);
   backUp({ 'volumes/metadata.db': bolt, ...below('volumes/east', EAST) });
   expect((await prove()).tree?.parts).toHaveLength(1);
 });
