@@ -125,10 +125,10 @@ describe('a copy of a Compose project', () => {
       /^keys fail .*API_TOKEN/u,
       /^images fail .*docker pull notes:1\.4/u,
       /^config fail \/etc\/ssl\/notes is outside/u,
-      /^backups unknown .*REPORTS_DB_HOST/u,
     ])
       expect(gaps).toContainEqual(expect.stringMatching(expected));
-    expect(gaps).toHaveLength(9);
+    expect(gaps).toHaveLength(7);
+    expect(reading.deployment.links?.needs).toMatchObject([{ kind: 'database', settings: ['REPORTS_DB_HOST'] }]);
   });
 });
 
