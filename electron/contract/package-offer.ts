@@ -26,5 +26,4 @@ export function findPackageOffer(check: IncidentCheck): PackageOffer | null {
   return names.length === 0 ? null : { title: `Install ${joinWithAnd(names)} on the target`, systems };
 }
 
-export const PACKAGE_SOURCE =
-  'They come from the package repositories that the target already has, which it must be able to reach.';
+export const PACKAGE_SOURCE = 'The target must be able to reach its package repositories.';

@@ -63,6 +63,8 @@ function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string)
 /** An image in a registry is only measured when it is copied. */
 const sizeOf = (image: SnapshotImage): number | null => (isFromRegistry(image) ? null : image.size);
 
+const proposeName = ({ name }: Scan): string => (name === HOST_JOBS ? 'Host jobs' : capitalize(name));
+
 export function proposeSettings(scan: Scan, offers: Offers, check: CheckSettings, tls: TlsSurvey): AddSettings {
   const { reading, existing, source } = scan;
   const { snapshot, targets, title, master_key: key, not_needed: notNeeded, rehearsal } = existing?.definition ?? {};
@@ -80,7 +82,7 @@ export function proposeSettings(scan: Scan, offers: Offers, check: CheckSettings
   const offered = new Set([...offers.values()].flat().flatMap(({ tested }) => tested.databases));
   const encrypted = [...offered].flatMap((database) => database.encrypted ?? []);
   return {
-    name: title ?? capitalize(scan.name === HOST_JOBS ? 'host jobs' : scan.name),
+    name: title ?? proposeName(scan),
     into: scan.into,
     ...check,
     covers,

@@ -14,6 +14,7 @@ import { ProgramSteps, type SourceStep } from './program-steps.ts';
 import { addReview, describeOldSite, rebuildSteps } from './rebuild-steps.ts';
 import { addRestore } from './restore-steps.ts';
 import { NoPrintedCommand, StepList, type PrintedStep, printedStep } from './printed-step.ts';
+import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 /** These conditions of a rebuild have a fixed value without Blackstart, whose check refuses an occupied target. */
 const FIXED_CONDITIONS = new Map([
@@ -23,10 +24,16 @@ const FIXED_CONDITIONS = new Map([
   ['lacks_baseline', true],
 ]);
 
+function fixedValueOf(condition: string, { facts: { snapshot } }: Procedure): boolean | undefined {
+  // Jobs have no data that a person could log in to and confirm.
+  const hasOnlyJobs = snapshot !== null && runtimeFacts(snapshot).jobs !== undefined;
+  return condition === 'lacks_baseline' && hasOnlyJobs ? false : FIXED_CONDITIONS.get(condition);
+}
+
 export function stepsOf(procedure: Procedure, step: Step): PrintedStep[] {
   const { block, written } = step;
   const { values, resolver, isRebuild } = procedure;
-  const fixed = isRebuild ? FIXED_CONDITIONS.get(block.when ?? '') : undefined;
+  const fixed = isRebuild ? fixedValueOf(block.when ?? '', procedure) : undefined;
   if (fixed === false || ['skip', 'simulate'].includes(block.modes?.live ?? '')) return [];
   const title = values.show(step.title);
   const isLocal =

@@ -124,8 +124,14 @@ function listLocationGaps({ id, title, backups, secrets }: PlannedSystem, facts:
   const unknown = secrets.filter(
     ({ name, escrowed, kept }) => escrowed.length + kept.length + listKitFiles(facts, id, name).length === 0,
   );
+  const needsBackup = facts.rows.get(id)?.prerequisites.backups.state !== 'not-needed';
   return [
-    ...gapIf(backups.length === 0, 'backup', `No backup of ${title} is recorded.`, 'Add its backups to the system.'),
+    ...gapIf(
+      needsBackup && backups.length === 0,
+      'backup',
+      `No backup of ${title} is recorded.`,
+      'Add its backups to the system.',
+    ),
     ...gapIf(
       unplaced.length > 0,
       'backup',

@@ -24,10 +24,10 @@ export function PackageOffer({ plan }: { plan: PreparedPlan }) {
     for (const { consent, values } of offered)
       values.setJudged(withValue(values.typed, INSTALL_PACKAGES, accepts ? consent : undefined));
   };
-  return (
-    <div>
-      <CheckField label={offer.title} value={isAccepted} onChange={answer} />
-      <p className="s13 t2">{PACKAGE_SOURCE}</p>
-    </div>
+  const label = (
+    <>
+      {offer.title}. <span className="t2">{PACKAGE_SOURCE}</span>
+    </>
   );
+  return <CheckField label={label} value={isAccepted} onChange={answer} />;
 }
