@@ -1,6 +1,7 @@
 // @integration
 /** Works through "Return to normal" for a system whose server is this machine. The host tests release over SSH. */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { z } from 'zod';
@@ -49,9 +50,23 @@ const recordRefresh = (outcome: string): Promise<void> =>
     journal.append({ type: 'snapshot.refreshed', run: null, actor: 'unattended', data });
   });
 
+function backUp(name: string, time: Date): void {
+  utimesSync(cli.write('note.txt', 'Buy milk'), time, time);
+  execFileSync('tar', ['-cf', at(name), '-C', cli.folder, 'note.txt']);
+  utimesSync(at(name), time, time);
+}
+
 beforeAll(async () => {
-  const fields = { system: 'notes', places: { server: 'laptop' }, snapshot: { compose: 'notes', on: 'server' } };
+  backUp('files-1.tar', new Date(Date.now() - 3_600_000));
+  mkdirSync(at('live'));
+  const fields = {
+    system: 'notes',
+    backups: { files: { at: at('files-*.tar') } },
+    places: { server: 'laptop', live: { folder: at('live') } },
+    snapshot: { compose: 'notes', on: 'server' },
+  };
   const steps = [
+    { id: 'restore', kind: 'restore', backup: 'files', on: 'live' },
     { id: 'ping', kind: 'run', run: ['false'], budget: '1m' },
     { id: 'back', kind: 'run', run: ['true'], budget: '1m', restores_service: true },
   ];
@@ -115,10 +130,17 @@ it('continues after a failed release, keeps its output secret, and repeats only 
   expect(readFileSync(at('log'), 'utf8')).toBe('backup\nmailer\n');
 });
 
+it('does not take a backup from before the rebuild for the first new one', async () => {
+  const verify = () => cli.run('normal', 'verify', '--runbooks', at('books'));
+  expect(await verify()).toMatchObject({ status: EXIT.bad, stdout: expect.stringContaining('before the rebuild') });
+  backUp('files-2.tar', new Date());
+  const { status, stdout } = await verify();
+  expect(status, stdout).toBe(0);
+});
+
 it('leaves the status when all is done, and starts again after another rebuild', async () => {
   await record((journal) => acceptDifference(journal, { system: 'notes', row, by: 'Kim', reason: 'A cache' }));
-  await recordRefresh('unchanged');
-  const { stdout } = await cli.run('normal', 'confirm', 'backup', '--by', 'Kim', '--reason', 'It is retired');
+  const { stdout } = await cli.run('normal', 'confirm', 'refresh', '--by', 'Kim', '--reason', 'It is retired');
   expect(stdout).toMatch(/5 of 5 done.*by Kim, not verified: It is retired/su);
   expect((await cli.run('status')).stdout).not.toContain('Return to normal');
   const work = { dns: [], paused: [], comparison: null };

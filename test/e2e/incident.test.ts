@@ -151,7 +151,7 @@ describe('an incident of three systems', () => {
     await resume();
     expect(await text(row('Login'))).toMatch(/Step failed.*Restore data.*Holds up Shop.*Load the signing key/u);
     expect(await text(row('Shop'))).toMatch(/Waiting for Login/u);
-    expect(await text(row('Wiki'))).toMatch(/Action needed.*1 of 3.*Rebuild the search index.*left \(RTO 2 h\)/u);
+    expect(await text(row('Wiki'))).toMatch(/Action needed.*2 of 3.*Rebuild the search index.*left \(RTO 2 h\)/u);
     expect(existsSync(at('shop-live/data.txt'))).toBe(false);
     await page.locator('.need', { hasText: 'Login' }).click();
     await page.locator('.now-step').getByText('No such file or directory').first().waitFor();

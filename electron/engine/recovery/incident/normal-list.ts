@@ -134,6 +134,7 @@ function describeCaution({ schedule, backup }: PausedJob): string {
   const where = backup.destination ?? 'the same location as on the old site';
   const pruning =
     backup.may_prune === false ? '. No command that prunes was found in it' : ', and may prune the old restore points';
+  if (backup.may_prune === false) return `${when}It writes to ${where}. No command that prunes was found in it.`;
   return `${when}It writes to ${where}${pruning}.`;
 }
 

@@ -13,6 +13,7 @@ import type { IncidentDialog } from '../incident/IncidentDialogs.tsx';
 import type { IncidentRuns } from '../incident/use-incident.ts';
 import { useStartMember } from '../incident/use-start-member.ts';
 import { Completion, OutcomeBanner } from './Completion.tsx';
+import { SiteButton } from './RunCompletion.tsx';
 import { END } from './texts.ts';
 
 interface IncidentCompletionProps {
@@ -21,7 +22,7 @@ interface IncidentCompletionProps {
   onDialog(dialog: IncidentDialog): void;
 }
 
-function Actions({ incident, onDialog }: IncidentCompletionProps) {
+function Actions({ incident, runs, onDialog }: IncidentCompletionProps) {
   const { go } = useNavigation();
   const { begin } = useStartMember(incident, onDialog);
   const { id, state, members } = incident;
@@ -30,8 +31,12 @@ function Actions({ incident, onDialog }: IncidentCompletionProps) {
   useShortcuts([steps !== undefined && { key: 'i', label: END.viewSteps, run: steps }]);
   const aborted = members.find((member) => member.state === 'ended');
   const close = (): void => onDialog({ kind: 'close' });
+  // A system that was rehearsed with its dependencies is the only one that no other waits for.
+  const leaves = members.filter(({ runbook }) => !members.some(({ after }) => after.includes(runbook)));
+  const subject = leaves.length === 1 ? runs.get(leaves[0]?.run?.id ?? '') : undefined;
   return (
     <>
+      {subject !== undefined && <SiteButton view={subject.view} />}
       {steps !== undefined && (
         <Button tall letter="I" onPress={steps}>
           {END.viewSteps}

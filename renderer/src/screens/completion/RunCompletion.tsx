@@ -15,14 +15,18 @@ import type { RunControls } from '../run/use-run-controls.ts';
 import { Completion } from './Completion.tsx';
 import { END, SUBSTITUTED } from './texts.ts';
 
+export function SiteButton({ view: { mode, rebuild, runbook } }: { view: RunView }) {
+  const hasSite = mode === 'rehearsal' && rebuild?.site === 'server' && rebuild.lacking === undefined;
+  return hasSite && <OpenRebuiltSite tall runbook={runbook.id} />;
+}
+
 export function RunActions({ controls: { run, view, action, press, showDetails } }: { controls: RunControls }) {
   const { go } = useNavigation();
-  const hasSite = view.mode === 'rehearsal' && view.rebuild?.site === 'server' && view.rebuild.lacking === undefined;
   const debrief = (): void => go({ screen: 'report', run: view.id, ask: 'hot-wash' });
   useShortcuts([{ key: 'w', label: SHORTCUTS.recordDebrief, run: debrief }]);
   return (
     <>
-      {hasSite && <OpenRebuiltSite tall runbook={view.runbook.id} />}
+      <SiteButton view={view} />
       <Button tall onPress={debrief}>
         {END.recordDebrief}
       </Button>
