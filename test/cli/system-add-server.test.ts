@@ -50,12 +50,14 @@ async function readServer(...args: string[]) {
 it('adds what it can read with one confirmation, and accounts for the rest', SLOW, async () => {
   await loadImage(host, 'busybox');
   await startProject('wiki');
+  // The first container names no Compose file. The second only has the label that a built image passes on.
   await host.run(`docker run -d --name stray --network none -l com.docker.compose.project=stray \\
-    -l com.docker.compose.service=app busybox:1 sleep 9999
+    -l com.docker.compose.service=app -l com.docker.compose.container-number=1 -l com.docker.compose.config-hash=0 busybox:1 sleep 9999
+    docker create --name draft -l com.docker.compose.project=wiki busybox:1 true
     mkdir -p /opt/meter; docker cp -L stray:/bin/busybox /opt/meter/httpd`);
   await host.startDaemon('meter', '/opt/meter/httpd -f -p 9100 -h /opt/meter');
-  const argv = [...ADD, ...UNLOCK, '--no-nightly', '--data-dir', cli.data];
-  const terminal = spawnInTerminal(argv, { env, cwd: cli.folder, patienceMs: 90_000 });
+  const argv = [...ADD, ...UNLOCK, '--no-nightly', '--ignore', 'draft=Never used', '--data-dir', cli.data];
+  const terminal = spawnInTerminal(argv, { env, cwd: cli.folder, patienceMs: 60_000 });
   await terminal.at('Where are the backups?', '');
   await terminal.at('Press Enter to add and sign 1 system:', 'd3');
   await terminal.at('Reason to ignore it', 'Ansible installs it');
@@ -64,7 +66,7 @@ it('adds what it can read with one confirmation, and accounts for the rest', SLO
   expect(shown).toContain('Stray was not added.');
   expect(await readServer('status'), shown).toMatchObject({
     ids: ['project:stray'],
-    ignored: [{ id: 'port:9100', ignored: 'Ansible installs it' }],
+    ignored: [{ id: 'container:draft' }, { id: 'port:9100', ignored: 'Ansible installs it' }],
   });
   await run('system', 'ignore', '9100', '--undo');
   await run('system', 'ignore', 'stray', '--reason', 'An experiment');
