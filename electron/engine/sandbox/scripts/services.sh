@@ -1,6 +1,7 @@
 #!/bin/sh
 # Runs inside the host with its kind and mounts, and returns when its services answer. `disk - PATH` puts a folder on
 # disk, below DATA_DISK, and `memory - PATH` puts it in memory.
+# shellcheck disable=SC2034 # kind.sh reads it.
 kind=$1
 shift
 
