@@ -247,6 +247,15 @@ it.runIf(process.platform === 'linux')(
   },
 );
 
+it('keeps both runbooks signed when their system file is edited', async () => {
+  const cli = shop();
+  await cli.add(...FROM, ...UPLOADS, '--yes', '--sign');
+  await cli.run('system', 'not-needed', 'shop', 'tls', '--reason', 'Office only', '--vault-passphrase-env', 'VAULT');
+  expect(cli.read('shop.system.yaml')).toContain('Office only');
+  const { stdout } = await cli.run('runbook', 'list');
+  expect(stdout.match(/(?<=^shop-\w+ +)\w+/gmu)).toEqual(['signed', 'signed']);
+});
+
 it('marks a text that was accepted without verification', async () => {
   const cli = shop();
   await cli.add(...FROM, ...UPLOADS, '--expect', 'Welcome', '--accept-unverified-text', '--yes');

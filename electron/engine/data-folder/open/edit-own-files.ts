@@ -88,26 +88,36 @@ export class RunbookFileEditor {
       this.#texts.has(file) ? Buffer.from(this.#texts.get(file) ?? '') : onDisk(file);
     const { runbook, findings } = parseRunbook(bytesOf(this.runbookFile) ?? Buffer.alloc(0), this.#original, bytesOf);
     if (runbook === null) throw toRunbookError(findings, this.#original);
-    const addition = added.list().find(({ runbooks }) => runbooks.some(({ path }) => path === this.#entry.path));
-    // Do not re-sign if the folder has other changes, because the signature would cover those too.
-    const changes = addition === undefined ? undefined : added.plan(addition.from).before?.changes;
-    const sign =
-      this.#entry.signature.state === 'signed' && changes !== undefined && Object.values(changes).flat().length === 0;
+    const additions = this.#listAdditions();
     const undo = this.#write();
-    if (addition === undefined) return false;
     try {
-      await added.add({
-        path: addition.from,
-        link: addition.linked,
-        sign,
-        by,
-        digest: added.plan(addition.from).digest,
-      });
-      return sign;
+      for (const { path, link, sign } of additions)
+        await added.add({ path, link, sign, by, digest: added.plan(path).digest });
+      return additions.some(({ isOwn, sign }) => isOwn && sign);
     } catch (thrown) {
       undo();
       throw thrown;
     }
+  }
+
+  /** Each runbook of a system may have been added by itself, with its own signature on the system file that they share. */
+  #listAdditions() {
+    const { added } = this.#folder;
+    const all = added.list();
+    const additionOf = (entry: OwnEntry) =>
+      all.find(({ runbooks }) => runbooks.some(({ path }) => path === entry.path));
+    const siblings = entriesOfSystem(this.#folder, this.runbook.front.system).filter(
+      ({ path }) => dirname(added.originalOf(path)) === dirname(this.#original),
+    );
+    return [...Map.groupBy([this.#entry, ...siblings], additionOf)].flatMap(([addition, [entry]]) => {
+      if (addition === undefined) return [];
+      const { before, errors } = added.plan(addition.from);
+      // Do not re-sign if the folder has other changes, because the signature would cover those too.
+      const isUnchanged = before != null && Object.values(before.changes).flat().length === 0;
+      const sign = entry?.signature.state === 'signed' && isUnchanged;
+      const isOwn = entry === this.#entry;
+      return isOwn || (sign && errors === 0) ? { path: addition.from, link: addition.linked, sign, isOwn } : [];
+    });
   }
 
   #write(): () => void {
