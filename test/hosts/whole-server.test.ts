@@ -84,7 +84,8 @@ it('releases the jobs, and is then ordinary production with a green nightly run'
   expect(list).toMatchObject({
     normal: { items: expect.arrayContaining([expect.objectContaining({ id: 'backup', state: 'done' })]) },
   });
-  await admin.run('incident', 'close', incident, '--by', 'Kim');
+  // An unattended recovery closes its own incident, and the list outlives it.
+  expect(await admin.run('incident', 'show', incident)).toMatchObject({ incident: { state: 'closed' } });
   await admin.expectReady();
 });
 
