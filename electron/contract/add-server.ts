@@ -24,6 +24,8 @@ export const ProposedRow = z.object({
 });
 export type ProposedRow = z.infer<typeof ProposedRow>;
 
+/** The key under which a reason in the row's `exclude` settles the decision. */
+const exclusion = z.string().optional();
 const about = { title: z.string(), detail: z.string() };
 
 /** No decision blocks the confirmation. What is left open shows in the status afterwards. */
@@ -31,9 +33,9 @@ export const Decision = z.discriminatedUnion('kind', [
   /** The data item has no backup, or its backup lacks a part. Select another one, or exclude the item. */
   z.object({ kind: z.literal('data'), ...about, row: z.string(), item: z.string() }),
   /** The row needs something that is not being added. `provider` is the row to select, if there is one. */
-  z.object({ kind: z.literal('need'), ...about, row: z.string(), provider: z.string().nullable() }),
+  z.object({ kind: z.literal('need'), ...about, row: z.string(), provider: z.string().nullable(), exclusion }),
   /** The row could not be read, or a part of it would not come back. Fix the server, then scan again. */
-  z.object({ kind: z.literal('problem'), ...about, row: z.string() }),
+  z.object({ kind: z.literal('problem'), ...about, row: z.string(), exclusion }),
   /** Ignore the item, or select `row` if it is not null. */
   z.object({ kind: z.literal('not-protected'), ...about, item: z.string(), row: z.string().nullable() }),
 ]);

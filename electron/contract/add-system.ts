@@ -133,8 +133,8 @@ export const SystemProposal = z.object({
   known_backups: z.array(z.string()),
   /** The systems that it can depend on. */
   other_systems: z.array(z.string()),
-  /** What it uses outside itself, by the names under which that can be excluded. */
-  needs: z.array(z.string()).optional(),
+  /** The keys that exclude one of its needs or gaps. */
+  exclusions: z.array(z.string()).optional(),
   secrets: z.array(z.object({ name: z.string(), found_in: z.string() })),
   certificates: z.array(z.object({ names: z.array(z.string()), expires_at: z.string(), key_matches: z.boolean() })),
   tls: TlsSurvey,

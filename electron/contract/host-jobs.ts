@@ -3,6 +3,11 @@ import { z } from 'zod';
 
 const Text = z.string().max(4096);
 
+export const NetworkMount = z.object({ path: Text, type: Text, source: Text });
+export type NetworkMount = z.infer<typeof NetworkMount>;
+
+export const describeMount = ({ source, type, path }: NetworkMount): string => `${source} (${type}) at ${path}`;
+
 export const HostJob = z.object({
   /** It is unique on its server, and part of file names on a rebuilt one. */
   name: z.string().regex(/^\w[\w.@-]{0,119}$/u),
@@ -22,7 +27,7 @@ export const HostJob = z.object({
   /** What it runs that is not stored. `name` is a command or a path. */
   programs: z.array(z.object({ name: Text, package: Text.nullable() })).max(500),
   /** The network file systems that it uses. */
-  mounts: z.array(z.object({ path: Text, type: Text, source: Text })).max(100),
+  mounts: z.array(NetworkMount).max(100),
   /** Null unless it writes or prunes backups. `destinations` is empty if they are not known. */
   backup: z.object({ destinations: z.array(Text).max(10), may_prune: z.boolean() }).nullable(),
 });

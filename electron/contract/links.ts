@@ -1,6 +1,7 @@
 /** What a system needs from outside itself. This is part of a snapshot's clear manifest, so it has only names and addresses. */
 
 import { z } from 'zod';
+import { NetworkMount } from './host-jobs.ts';
 
 export const LINK_LIMITS = { entries: 200, text: 1_024 } as const;
 
@@ -18,6 +19,9 @@ export const Location = z.union([
   z.object({ program: Text }),
   /** Another host, with the IP addresses that production resolved its name to. */
   z.object({ host: Text, port: Port.nullable(), addresses: many(Text) }),
+  z.object({ image: Text }),
+  /** A Compose file under each of its paths, and the service that a job creates from it, if any. */
+  z.object({ compose_file: many(Text), runs: Text }),
 ]);
 export type Location = z.infer<typeof Location>;
 
@@ -31,7 +35,7 @@ export const ProxiedUrl = z.object({
 export type ProxiedUrl = z.infer<typeof ProxiedUrl>;
 
 export const Need = z.object({
-  kind: z.enum(['database', 'proxy', 'service']),
+  kind: z.enum(['database', 'proxy', 'service', 'image', 'compose']),
   /** The container, unit, program or host. */
   name: Text,
   at: Location,
@@ -46,6 +50,8 @@ export const Need = z.object({
   settings: many(Text),
   /** Empty if the settings name none. */
   databases: many(Text),
+  /** An earlier snapshot had this proxy, and it was not running for this one. */
+  is_stopped: z.literal(true).optional(),
 });
 export type Need = z.infer<typeof Need>;
 
@@ -62,6 +68,10 @@ export const SharedProxy = z.object({
 });
 export type SharedProxy = z.infer<typeof SharedProxy>;
 
+/** A way to the system that no rehearsal can take: a tunnel, or a host name whose HTTPS ends on another host. */
+export const OutsideRoute = z.object({ kind: z.enum(['tunnel', 'https']), name: Text });
+export type OutsideRoute = z.infer<typeof OutsideRoute>;
+
 export const Links = z.object({
   needs: many(Need),
   proxies: many(SharedProxy),
@@ -71,12 +81,19 @@ export const Links = z.object({
   containers: many(Text),
   /** The server has a proxy for HTTPS, and its routes show that it does not serve this system over TLS. */
   lacks_tls_route: z.literal(true).optional(),
+  outside_routes: many(OutsideRoute).optional(),
+  /** The network file systems that hold its folders. */
+  mounts: many(NetworkMount).optional(),
+  /** The images and Compose files that host jobs use. A job comes back paused, so these neither order nor block a recovery. */
+  job_needs: many(Need).optional(),
 });
 export type Links = z.infer<typeof Links>;
 
 export const NO_LINKS: Links = { needs: [], proxies: [], unread_proxies: [], containers: [] };
 
 export const needsOf = ({ links }: { links?: Links | undefined }): Need[] => links?.needs ?? [];
+
+export const isOfJob = ({ kind }: Need): boolean => kind === 'image' || kind === 'compose';
 
 export const proxiedUrlsOf = (deployment: { links?: Links | undefined }): ProxiedUrl[] =>
   needsOf(deployment).flatMap(({ routes }) => routes);

@@ -19,6 +19,8 @@ export const RunCoverage = z.object({
   failed_step: z.string().nullable(),
   /** The digest of the steps, targets, backups and health check that were used. */
   procedure: z.string().exactOptional(),
+  /** It is not part of that digest, so that the rehearsals of earlier releases still count. */
+  depends_on: z.array(z.string()).exactOptional(),
   /** Set once the rebuilt system has been compared with production. */
   comparison: ComparisonSummary.exactOptional(),
 });

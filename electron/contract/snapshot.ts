@@ -268,6 +268,8 @@ export const HostJobs = SystemdServices.pick({ accounts: true, groups: true, pac
   kind: z.literal('jobs'),
   /** One for each workload. */
   jobs: many(HostJob, SNAPSHOT_LIMITS.workloads),
+  /** The schedules are in this zone. */
+  time_zone: Text.optional(),
 });
 export type HostJobs = z.infer<typeof HostJobs>;
 
@@ -337,6 +339,8 @@ export const SnapshotGap = z.object({
   severity: z.enum(['fail', 'warn', 'unknown']),
   /** What is wrong, then the fix. */
   text: Text,
+  /** The key in `snapshot.exclude` that accepts it. */
+  exclusion: Text.optional(),
 });
 export type SnapshotGap = z.infer<typeof SnapshotGap>;
 

@@ -122,6 +122,7 @@ const SPELLINGS = ['AKKO', 'etcd', 'GitLab', 'MariaDB', 'MongoDB', 'MySQL', 'n8n
  * incidents store nothing else.
  */
 export function systemName(id: string): string {
+  if (/^host-jobs(?:-|$)/u.test(id)) return capitalize(id.replaceAll('-', ' '));
   return id
     .split('-')
     .map((word) => SPELLINGS.find((spelling) => spelling.toLowerCase() === word) ?? capitalize(word))

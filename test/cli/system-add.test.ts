@@ -19,6 +19,7 @@ import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { addSmallSystem } from '../support/small-systems.ts';
 import { loadRunbook } from '../support/load-runbook.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { SnapshotCatalog } from '../../electron/engine/snapshots/store/catalog.ts';
 
 const COMPOSE = `name: shop
 services:
@@ -339,4 +340,15 @@ it('upgrades a system that only has data, and keeps its backup and its runbook',
   const entries = (text: string) => text.match(/uploads\.tar\.gz/gu)?.length;
   expect(entries(cli.read('shop.system.yaml'))).toBe(entries(system));
   expect((await cli.run('runbook', 'lint', cli.folder)).status).toBe(0);
+});
+
+it('excludes a managed database and a gap by the keys that their messages name', async () => {
+  const cli = shop();
+  const managed = COMPOSE.replace('APP_URL:', 'DB_HOST: rented.invalid, APP_URL:');
+  cli.write('project/compose.yaml', managed.replace("'uploads:", "'/home:/homes', 'uploads:"));
+  const keys = ['database:DB_HOST', 'folder:/home'];
+  expect((await cli.add(...FROM)).stdout).toMatch(/rented\.invalid.*can write to \/home/su);
+  const added = await cli.add(...FROM, '--yes', ...keys.flatMap((key) => ['--exclude', `${key}=Restored elsewhere`]));
+  expect(new SnapshotCatalog(cli.data).latest('shop')?.links?.needs, added.stdout).toEqual([]);
+  expect(JSON.stringify(new SnapshotCatalog(cli.data).latest('shop')?.gaps)).not.toContain('/home');
 });

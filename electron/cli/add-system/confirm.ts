@@ -8,6 +8,7 @@ import { askBackups, askCover, askObjectives, changeSetting } from './ask-settin
 import { Draft, type ServerDraft } from './draft.ts';
 import { printProposal } from './print-proposal.ts';
 import { printDraft } from './print-server.ts';
+import { withCover } from '../../contract/add-system.ts';
 
 async function openRow(dialog: Dialog, server: ServerDraft, { id, state }: ProposedRow): Promise<boolean> {
   if (state === 'unselected') await server.select(id, true);
@@ -34,6 +35,18 @@ async function askName(dialog: Dialog, draft: Draft): Promise<void> {
   draft.settings = { ...draft.settings, name };
 }
 
+async function askExclusion(
+  dialog: Dialog,
+  server: ServerDraft,
+  { row, exclusion }: Extract<Decision, { kind: 'need' | 'problem' }>,
+): Promise<boolean> {
+  if (exclusion === undefined) return false;
+  const reason = await dialog.ask(`Reason to exclude ${exclusion} (Enter to skip): `);
+  const draft = new Draft(server, row);
+  if (reason !== '') draft.settings = withCover(draft.settings, exclusion, { reason });
+  return reason !== '';
+}
+
 async function decide(dialog: Dialog, server: ServerDraft, decision: Decision): Promise<boolean> {
   const row = server.proposal.rows.find(({ id }) => id === decision.row);
   dialog.say(`${decision.title}. ${decision.detail}`);
@@ -45,9 +58,11 @@ async function decide(dialog: Dialog, server: ServerDraft, decision: Decision): 
       return true;
     }
     case 'need':
-      if (decision.provider !== null) await server.select(decision.provider, true);
-      return decision.provider !== null;
+      if (decision.provider === null) return askExclusion(dialog, server, decision);
+      await server.select(decision.provider, true);
+      return true;
     case 'problem':
+      if (decision.exclusion !== undefined) return askExclusion(dialog, server, decision);
       return row !== undefined && openRow(dialog, server, row);
     case 'not-protected':
       if (row !== undefined && (await dialog.agrees(`Add ${row.name}?`))) return openRow(dialog, server, row);

@@ -275,7 +275,11 @@ export function withOptions(proposal: SystemProposal, proposed: AddSettings, opt
     else if (what === 'master-key') settings.master_key = { none: reason };
     else throw new EngineError('usage', `--not-needed does not accept "${what}".`, { hint: 'Use tls or master-key.' });
   }
-  const services = [...proposal.services.map(({ name }) => name), ...(proposal.needs ?? [])];
+  const services = [
+    ...proposal.services.map(({ name }) => name),
+    ...(proposal.exclusions ?? []),
+    ...Object.keys(proposal.settings.exclude),
+  ];
   for (const [name, reason] of options.exclude.map((pair) => splitPair('--exclude', pair)))
     settings = withCover(settings, services.includes(name) ? name : findData(proposal, name, services), { reason });
   return settings;

@@ -6,7 +6,7 @@ import {
   isOpenDifference,
   type ProductionComparison,
 } from '../../contract/production-comparison.ts';
-import { iso, pluralize } from '../../contract/wording.ts';
+import { iso, pluralize, capitalize } from '../../contract/wording.ts';
 import { withAcceptances } from '../baselines/acceptances.ts';
 import { arrangeRows, notCompared } from '../baselines/rows.ts';
 import type { SelectedBaseline } from '../baselines/store.ts';
@@ -16,6 +16,8 @@ import { findClosedPorts } from './links/closed-ports.ts';
 import { measureRebuild, type RebuildRows } from './measure-rebuild.ts';
 import { howToMeasure } from '../snapshots/checks/comparison/not-measured.ts';
 import { platformOf } from './registry.ts';
+import { describeOutsideRoute } from '../snapshots/links/describe-need.ts';
+import { attempt } from '../base/platform/attempt.ts';
 
 export const compareWithProduction: RebuildTask = async (context) => {
   const { comparing, isLive, mask = String, print } = context;
@@ -29,7 +31,7 @@ export const compareWithProduction: RebuildTask = async (context) => {
     at: iso(context.clock.now()),
     measured_at: selected?.baseline.measured_at ?? null,
     backup_at,
-    rows: arrangeRows([...closed, ...rows]).map((row) => maskRow(row, mask)),
+    rows: arrangeRows([...closed, ...rows, ...listOutsideRoutes(context)]).map((row) => maskRow(row, mask)),
   };
   const comparison = withAcceptances(found, comparing.acceptances());
   const recorded = { comparison, has_baseline: selected !== null, uncompared };
@@ -78,6 +80,20 @@ async function checkProxyPorts(
     const cells = { part: 'sites', item: 'Ports of the proxy', production: 'Open', found: 'Not measured' } as const;
     return [notCompared(cells, describeError(thrown))];
   }
+}
+
+function listOutsideRoutes({ snapshot }: TaskContext): ComparisonRow[] {
+  return (attempt(snapshot)?.links?.outside_routes ?? []).map((route) =>
+    notCompared(
+      {
+        part: 'sites',
+        item: capitalize(describeOutsideRoute(route)),
+        production: 'Not measured',
+        found: 'Not measured',
+      },
+      'After a live rebuild, point it to the new server, and open the public URL.',
+    ),
+  );
 }
 
 function nothingCompared(reason: string): RebuildRows {

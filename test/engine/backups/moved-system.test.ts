@@ -51,6 +51,7 @@ async function movingShop(tool: keyof typeof JOBS, stanza?: string) {
   };
   return {
     list,
+    store: system.store,
     ages: async () => (await list()).map(({ made_at }) => Math.round((Date.now() - Date.parse(made_at)) / HOUR_MS)),
     move: (name: string, hours: number, is_rebuild = true) =>
       system.store.recordHosts('shop', [{ name, at: hoursAgo(hours), is_rebuild }]),
@@ -163,4 +164,19 @@ it('raises no alarm for a rebuild from older data, but does for a later loss', a
   expect(await shop.check()).toMatchObject({ outcome: 'pass', first: 'verified' });
   shop.backUp('shop', 4, { files: 36 });
   expect((await shop.check()).outcome).toBe('warn');
+});
+
+it("takes backups under the old host's name once the new host's job is seen to set that name", async () => {
+  const shop = await movingShop('restic');
+  shop.backUp('shop', 10);
+  shop.move('spare', 8);
+  shop.backUp('shop', 6);
+  shop.store.recordHosts('host-jobs', [{ name: 'shop', at: hoursAgo(9), backup_names: ['shop'] }]);
+  expect(await shop.ages()).toEqual([10]);
+  shop.store.recordHosts('host-jobs', [{ name: 'spare', at: hoursAgo(1), backup_names: ['shop'] }]);
+  expect(await shop.check()).toEqual({
+    outcome: 'pass',
+    first: 'verified',
+    summary: expect.stringContaining('writes under the name shop'),
+  });
 });

@@ -15,6 +15,9 @@ import { readTraefik } from '../../../electron/engine/platforms/links/routes/tra
 import { ServerMap } from '../../../electron/engine/platforms/links/server-map.ts';
 import type { Instance } from '../../../electron/engine/snapshots/sources/measure/services/instance.ts';
 import { sampleReading } from '../../support/snapshots.ts';
+import { findOutsideRoutes } from '../../../electron/engine/platforms/links/outside-routes.ts';
+import { withStoppedProxies } from '../../../electron/engine/platforms/links/stopped-proxies.ts';
+import { linkSystems } from '../../../electron/engine/snapshots/links/link-systems.ts';
 
 const published = (...pairs: [number, number][]) =>
   Object.fromEntries(pairs.map(([port, inner]) => [`${inner}/tcp`, [{ HostIp: '', HostPort: String(port) }]]));
@@ -44,7 +47,7 @@ const LISTING = [
   'listen 00000000:0019 21\nprocess 21 1 master\nunit 21 postfix@-.service',
 ].join('\n');
 
-function serverOf(own: string, peers: Instance['peers'] = []): ServerMap {
+function serverOf(own: string, peers: Instance['peers'] = [], listing = LISTING): ServerMap {
   const instance: Instance = {
     id: own,
     pid: 0,
@@ -58,7 +61,7 @@ function serverOf(own: string, peers: Instance['peers'] = []): ServerMap {
     hostNames: [],
     diagnosis: '',
   };
-  return new ServerMap(parseNeighbours(LISTING, [instance]), { name: 'app1', ip_addresses: ['192.0.2.10'] }, []);
+  return new ServerMap(parseNeighbours(listing, [instance]), { name: 'app1', ip_addresses: ['192.0.2.10'] }, []);
 }
 
 function standInProxy(files: Record<string, string>, options: Record<string, string> = {}): ProxyReader {
@@ -210,4 +213,48 @@ describe('what an application uses', () => {
       expect(JSON.stringify(outsideDatabase(new Map([['URL', url]]), 'URL'))).not.toContain('hidden');
     },
   );
+});
+
+describe('the way to an application', () => {
+  const through = (url: string) =>
+    createNeed({
+      kind: 'proxy',
+      name: 'edge',
+      at: { unit: 'edge' },
+      found_by: 'route',
+      routes: [{ url, address: '', workload: 'web' }],
+    });
+
+  it('is not a stopped container whose port another proxy has taken', () => {
+    const old = container('old', 30, 'caddy', ['front'], published([443, 443])).replace('process 30 2 caddy', '');
+    const namesIn = (listing: string) => serverOf('web', [], `${old}\n${listing}`).others.map(({ name }) => name);
+    expect(namesIn(LISTING)).not.toContain('old');
+    expect(namesIn(LISTING.replace('process 10 2 nginx', ''))).toContain('old');
+  });
+
+  it('stays open while its proxy is stopped, until that runs again or is excluded', async () => {
+    const { deployment: before } = await sampleReading({
+      deployment: { links: linksWith([through('https://shop.example.org/')]) },
+    });
+    const reading = { ...(await sampleReading({ deployment: { links: linksWith([]) } })), runningProxies: [] };
+    const { deployment } = withStoppedProxies(reading, withStoppedProxies(reading, before).deployment);
+    const unmetWith = (excluded: string[]) =>
+      linkSystems([{ system: 'shop', deployment, excluded }]).get('shop')?.unmet;
+    expect(unmetWith([])).toMatchObject([{ outcome: 'unknown', text: expect.stringContaining('was not running') }]);
+    expect(unmetWith(['proxy:edge'])).toEqual([]);
+    expect(withStoppedProxies({ ...reading, runningProxies: ['edge'] }, deployment).deployment.links?.needs).toEqual(
+      [],
+    );
+  });
+
+  it('leads outside the server if there is a tunnel, or HTTPS that nothing here serves', async () => {
+    const reading = await sampleReading({ secrets: { APP_URL: 'https://shop.example.org' } });
+    const found = (scheme: string, more = '') =>
+      findOutsideRoutes(serverOf('web', [], LISTING + more), reading, [through(`${scheme}://shop.example.org/`)]);
+    expect(found('https')).toEqual([]);
+    expect(found('http')).toEqual([{ kind: 'https', name: 'shop.example.org' }]);
+    expect(found('https', '\nprocess 40 1 frpc\nunit 40 frp.service')).toEqual([
+      { kind: 'tunnel', name: 'frp.service' },
+    ]);
+  });
 });

@@ -6,6 +6,8 @@ import { findProxySnapshots } from '../../../electron/engine/snapshots/links/sto
 import { compareSnapshots, supersedes } from '../../../electron/engine/snapshots/store/changes.ts';
 import { CheckedSystem, hoursAgo } from '../../support/checked-system.ts';
 import { sampleReading, storeSnapshot } from '../../support/snapshots.ts';
+import { mountsUsedBy } from '../../../electron/engine/snapshots/sources/network-mounts.ts';
+import { listRequirements } from '../../../electron/engine/features/status/requirements.ts';
 
 const reading = await sampleReading();
 
@@ -85,4 +87,18 @@ it('keeps its proxy after a move, until that is seen to have stayed behind', asy
   expect(findProxySnapshots(store, moved)).toEqual([]);
   const released = { ...old, links: undefined };
   expect([compareSnapshots(released, old), supersedes(old, released)]).toEqual([[], true]);
+});
+
+it('requires the network storage that holds a mounted folder', async () => {
+  const bind = { kind: 'bind', source: '/mnt/nas/scans', target: '/scans', is_read_only: true } as const;
+  const workloads = reading.deployment.workloads.map((workload) => ({ ...workload, mounts: [bind] }));
+  const all = ['/mnt/nas', '/mnt/na'].map((path) => ({ path, type: 'nfs4', source: 'nas:/office' }));
+  const mounts = mountsUsedBy({ ...reading.deployment, workloads }, all);
+  const snapshot = await new CheckedSystem().snapshot(
+    await sampleReading({ deployment: { links: { ...NO_LINKS, mounts } } }),
+  );
+  expect(listRequirements(snapshot, { compose: 'shop', on: 'server' })).toContainEqual({
+    label: 'Network storage',
+    value: 'nas:/office (nfs4) at /mnt/nas',
+  });
 });

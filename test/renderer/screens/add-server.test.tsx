@@ -117,3 +117,9 @@ it('counts a system that was not added, and reports a schedule that failed', () 
   for (const text of [ADDED.ready(1, 2), ADDED.failed('Wiki'), ADDED.addServer('db1'), 'No scheduler was found.'])
     expect(shown).toContain(text);
 });
+
+it('offers to exclude a gap only if it has a key', () => {
+  const decision = { kind: 'problem', title: 'Shop: incomplete', detail: '', row: 'Shop' } as const;
+  expect(textOf(form({ decisions: [{ ...decision, exclusion: 'network:lan' }] }))).toContain(DATA.exclude);
+  expect(textOf(form({ decisions: [decision] }))).not.toContain(DATA.exclude);
+});

@@ -35,13 +35,25 @@ export function selectSeries<Point extends RepositoryRestorePoint>(
   const namesOtherServer = stanza !== undefined && neutral(stanza) !== stanza && literal.some(precedesStay);
   if (namesOtherServer || !named.some((point) => firstStayOf(point) !== undefined)) return { copies: literal };
 
-  const groups = groupByStay(named, stays);
+  const writerOf = ({ host = '', madeMs }: Point): HostStay | undefined =>
+    stays.findLast(
+      ({ backupNames = [], since, until }) => backupNames.includes(host) && madeMs >= since && madeMs < until,
+    );
+  const attributed = named.map((point) => ({ point, madeMs: point.madeMs, host: writerOf(point)?.name ?? point.host }));
+  const groups = groupByStay(attributed, stays).map((group) => group.map(({ point }) => point));
   const continued = continueSeries(groups, ({ series: [content = ''] }) => neutral(content));
   const copies = named.flatMap((point) => {
     const series = continued.get(point);
     return series === undefined ? [] : { ...point, series };
   });
-  return { copies, hostNote: describeIgnored(named, copies, stays) };
+  const [latest] = copies.toSorted((a, b) => b.madeMs - a.madeMs);
+  const fixedName = latest && describeFixedName(latest, writerOf(latest));
+  return { copies, hostNote: describeIgnored(named, copies, stays) ?? fixedName };
+}
+
+function describeFixedName({ host }: RepositoryRestorePoint, writer: HostStay | undefined): string | undefined {
+  if (writer === undefined || isSameHost(writer.name, host)) return undefined;
+  return `The job on ${writer.name} writes under the name ${host}. Check that the old server no longer does.`;
 }
 
 /**
@@ -81,6 +93,9 @@ function describeIgnored(
   if (newer === undefined || current === undefined) return undefined;
   const ignored = `The newer backup ${toDisplayName(newer.name)} was ignored`;
   if (isSameHost(current.name, newer.host)) return `${ignored}, because it does not continue this series.`;
-  const fix = latest < current.since ? ' If its backup job sets a fixed host name, correct that name.' : '';
+  const fix =
+    latest < current.since
+      ? ' If its backup job sets a fixed host name, release that job and refresh Host jobs, or correct that name.'
+      : '';
   return `${ignored}, because it is from ${toDisplayName(newer.host ?? 'another host')}. ${describeMove(current)}${fix}`;
 }

@@ -8,6 +8,8 @@ export interface HostStay {
   until: number;
   /** True if it began with a live rebuild. */
   isRebuilt: boolean;
+  /** The fixed names under which a scheduled job on this host writes backups, as with `restic --host`. */
+  backupNames?: readonly string[];
 }
 
 export interface HostedPoint {

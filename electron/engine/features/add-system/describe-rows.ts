@@ -19,6 +19,7 @@ import type { LinkedSystem } from '../../snapshots/links/link-systems.ts';
 import { isLoopback } from '../../snapshots/sources/socket-address.ts';
 import { listOpenNeeds, type ServerLinks } from './row-links.ts';
 import { isSelected, mustBeRead, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
+import { listNames } from '../../snapshots/links/describe-need.ts';
 
 type Details = NonNullable<ProposedRow['details']>;
 
@@ -30,11 +31,7 @@ export interface RowContext {
 
 const MAX_NAMES = 3;
 
-function listSome(all: readonly string[]): string {
-  const names = [...new Set(all)];
-  const more = names.length - MAX_NAMES;
-  return joinWithAnd(more > 0 ? [...names.slice(0, MAX_NAMES), `${more} more`] : names);
-}
+const listSome = (names: readonly string[]): string => listNames([...new Set(names)], MAX_NAMES);
 
 function describeRuntime({ subject, candidate }: Row, deployment: Deployment | undefined): string {
   const { settings } = subject.source;
@@ -112,12 +109,15 @@ function listDecisions(row: SelectedRow, details: Details, { rows, links }: RowC
       item: id,
       ...about('backup differs from production', text),
     })),
-    ...needs.map(({ title, text, provider }): Decision => ({
+    ...needs.map(({ title, text, provider, exclusion }): Decision => ({
       kind: 'need',
+      exclusion,
       provider: provider?.id ?? null,
       ...about(`needs ${title}`, text),
     })),
-    ...row.reading.deployment.gaps.map(({ text }): Decision => ({ kind: 'problem', ...about('incomplete', text) })),
+    ...row.addition
+      .openGaps()
+      .map(({ text, exclusion }): Decision => ({ kind: 'problem', exclusion, ...about('incomplete', text) })),
     ...(tls === null ? [] : [{ kind: 'problem', ...about('TLS', tls) } as const]),
   ];
 }

@@ -5,7 +5,7 @@ import { type AddSettings, SOURCE_LABELS, type SystemProposal, type TlsSurvey } 
 import { type DataItem, type Deployment, isFromRegistry, type SnapshotImage } from '../../../contract/snapshot.ts';
 import { proposeAnswers } from '../../../contract/system-answers.ts';
 import { type SnapshotSettings, sourceKindOf } from '../../../contract/system.ts';
-import { capitalize } from '../../../contract/wording.ts';
+import { capitalize, systemName } from '../../../contract/wording.ts';
 import { SERVER_PRODUCTS } from '../../../contract/databases.ts';
 import { findUncovered } from '../../snapshots/checks/judge-coverage.ts';
 import { proposeMasterKey } from '../../snapshots/checks/master-key/propose-master-key.ts';
@@ -63,7 +63,7 @@ function originOf({ kind, repo_digests: [digest] }: SnapshotImage, name: string)
 /** An image in a registry is only measured when it is copied. */
 const sizeOf = (image: SnapshotImage): number | null => (isFromRegistry(image) ? null : image.size);
 
-const proposeName = ({ name }: Scan): string => (name === HOST_JOBS ? 'Host jobs' : capitalize(name));
+const proposeName = ({ name }: Scan): string => (name === HOST_JOBS ? systemName(name) : capitalize(name));
 
 export function proposeSettings(scan: Scan, offers: Offers, check: CheckSettings, tls: TlsSurvey): AddSettings {
   const { reading, existing, source } = scan;
@@ -195,7 +195,6 @@ export function describeScan(scan: Scan, offers: Offers) {
     certificates: describeCertificates(deployment),
     files: files.filter(({ kind }) => kind === 'file').length,
     config_folders: listConfigFolders(scan.reading),
-    gaps: deployment.gaps.map(({ text }) => text),
     check_kinds: listCheckKinds(scan),
     sql_databases: listSqlDatabases(deployment).map(({ id }) => id),
   } satisfies Partial<SystemProposal>;

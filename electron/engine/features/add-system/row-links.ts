@@ -8,7 +8,7 @@ import { listOwnSystemFiles } from '../../data-folder/open/own-system-files.ts';
 import { jobsNaming } from '../../platforms/jobs/named-systems.ts';
 import { ITEM_ID } from '../../platforms/server/server-item.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
-import { type LinkedSystem, linkSystems, type SystemLinks } from '../../snapshots/links/link-systems.ts';
+import { type LinkedSystem, linkSystems, type SystemLinks, exclusionsOf } from '../../snapshots/links/link-systems.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { isSelected, listItemsOfRow, nameOfRow, type Row, type SelectedRow } from './server-rows.ts';
 
@@ -20,6 +20,7 @@ export interface OpenNeed {
   text: string;
   /** The row that would meet it. */
   provider: Row | undefined;
+  exclusion?: string | undefined;
 }
 
 export function listStoredSystems(folder: DataFolder): LinkedSystem[] {
@@ -69,6 +70,7 @@ export function listOpenNeeds(row: SelectedRow, rows: readonly Row[], links: Ser
       title: `${need.kind} ${need.name}`,
       text,
       provider: findProvider(need, rows),
+      exclusion: exclusionsOf(need)[0],
     })),
     ...listOpenJobs(row, rows),
   ];

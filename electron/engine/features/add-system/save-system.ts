@@ -26,6 +26,7 @@ import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { measureProduction } from '../refresh/record-baseline.ts';
 import { CheckNotes } from '../../snapshots/checks/check-notes.ts';
 import type { ServerSurvey } from '../../snapshots/sources/survey-server.ts';
+import { listExclusions } from '../../snapshots/links/link-systems.ts';
 
 interface Confirmed extends Pick<AddedSystemRequest, 'covers' | 'sandbox'> {
   scan: Scan;
@@ -115,7 +116,9 @@ function noteKeys(notes: CheckNotes, snapshot: string, { survey, settings: { mas
 }
 
 /** The scan left out the mounts inside a data folder, because the backup of that folder would have restored them. */
-function changesReading({ workloads, data }: Deployment, { exclude }: AddSettings): boolean {
+function changesReading(deployment: Deployment, { exclude }: AddSettings): boolean {
+  if (listExclusions(deployment).some((key) => Object.hasOwn(exclude, key))) return true;
+  const { workloads, data } = deployment;
   const folders = data.filter(({ id, kind }) => kind === 'folder' && Object.hasOwn(exclude, id));
   return workloads.some(
     ({ name, mounts }) =>

@@ -48,8 +48,8 @@ import {
   proposeCheck,
   type ProposedCheck,
 } from './health-check.ts';
-import { needsOf } from '../../../contract/links.ts';
-import { exclusionOf } from '../../snapshots/links/describe-need.ts';
+import { listExclusions } from '../../snapshots/links/link-systems.ts';
+import type { SnapshotGap } from '../../../contract/snapshot.ts';
 
 /** What the row learns from the other systems. */
 export interface Surroundings {
@@ -109,7 +109,7 @@ export class SystemAddition {
     const described = describeScan(this.#scan, this.#offers);
     return {
       ...described,
-      gaps: [...gaps, ...described.gaps],
+      gaps: [...gaps, ...this.openGaps().map(({ text }) => text)],
       notes: [...notes, ...listNotes(this.#scan.reading, this.#backups.verified(this.#row), this.chosenOffers())],
       health_note: this.#health.note,
       tls: this.#survey.tls,
@@ -118,9 +118,15 @@ export class SystemAddition {
       unmatched_backups: this.#unmatched,
       known_backups: this.known.map(({ at }) => at),
       other_systems: [...new Set([...listOtherSystems(this.#folder.library, this.system), ...siblings])],
-      needs: needsOf(this.#scan.reading.deployment).map(exclusionOf),
+      exclusions: listExclusions(this.#scan.reading.deployment),
       free_bytes: freeBytes(this.#folder.dataDir),
     };
+  }
+
+  openGaps(): SnapshotGap[] {
+    return this.#scan.reading.deployment.gaps.filter(
+      ({ exclusion = '' }) => !Object.hasOwn(this.settings.exclude, exclusion),
+    );
   }
 
   #propose(): AddSettings {

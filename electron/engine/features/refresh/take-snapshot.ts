@@ -19,6 +19,7 @@ import { withEnginesOf } from '../../snapshots/store/earlier-engines.ts';
 import type { MeasuredProduction } from '../../baselines/baseline.ts';
 import { recordBaseline } from './record-baseline.ts';
 import { sightingsOf } from '../../snapshots/store/host-history.ts';
+import { withStoppedProxies } from '../../platforms/links/stopped-proxies.ts';
 
 export type SnapshotFolder = Pick<DataFolder, 'dataDir' | 'journal' | 'exclusively'> & {
   options: Pick<DataFolder['options'], 'clock'>;
@@ -90,8 +91,8 @@ export async function trySnapshot(
   try {
     latest = store.latest(system);
     const source = await openSource();
-    const reading = options.reading ?? (await source.read(signal));
-    if (latest !== null) store.recordHosts(system, sightingsOf(reading.deployment, now));
+    const reading = withStoppedProxies(options.reading ?? (await source.read(signal)), latest);
+    if (latest !== null) store.recordHosts(system, sightingsOf(reading.deployment, now, reading.backupNames));
     const compared = options.checkOnly === true && latest !== null ? withEnginesOf(latest, reading) : reading;
     const state = await describeReading(folder.dataDir, compared, latest);
     changes = latest === null ? [] : compareSnapshots(latest, state).slice(0, SNAPSHOT_LIMITS.items);

@@ -29,6 +29,7 @@ import { CHECK_CLOCK } from '../../../contract/wrong-clock.ts';
 import { describeDifference, isOpenDifference } from '../../../contract/production-comparison.ts';
 import { type ComparisonReader, selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
+import { describeOutsideRoute } from '../../snapshots/links/describe-need.ts';
 
 const REHEARSAL_VALID_DAYS = 90;
 /** A rehearsal this far in the future was recorded with a different clock setting, so its age is unknown. */
@@ -56,7 +57,7 @@ export interface VerdictFacts extends PrerequisiteFacts {
   comparisons: ComparisonReader;
   /** This laptop's clock may be wrong, and a check result depends on it. */
   dependsOnClock?: boolean;
-  links?: Pick<SystemLinks, 'covered' | 'unmet'> | undefined;
+  links?: Pick<SystemLinks, 'covered' | 'unmet' | 'outside_routes'> | undefined;
   dependencies?: readonly JudgedDependency[];
   down: Downtime | null;
   now: number;
@@ -83,7 +84,8 @@ export function judgeSystem(facts: VerdictFacts): Judgement {
       ? (findLockedKit(facts, prerequisites) ??
         findFailure(facts, prerequisites) ??
         (differences?.verdict === 'not-ready' ? differences : null) ??
-        findFailedDependency(facts.dependencies ?? []) ??
+        // Without snapshots, a system's own findings come first.
+        (facts.snapshot === undefined ? null : findFailedDependency(facts.dependencies ?? [])) ??
         findWrongClock(facts) ??
         findRisk(facts, prerequisites) ??
         differences ??
@@ -271,16 +273,18 @@ function judgeRehearsals(facts: VerdictFacts): Finding {
     const fix: Fix = { title: `Rehearse the recovery of ${systemName(system)}`, action: 'rehearse' };
     return { verdict: 'not-rehearsed', because: whyNotRehearsed(facts), fix };
   }
-  const doubt = findDoubtfulDependency(facts.dependencies ?? [], facts.links?.covered ?? []);
+  const { dependencies = [], links } = facts;
+  const doubt = findFailedDependency(dependencies) ?? findDoubtfulDependency(dependencies, links?.covered ?? []);
   if (doubt !== null) return doubt;
   const { scope, snapshot: id } = passed.coverage;
   const how = `${snapshot === undefined ? 'Started' : 'Rebuilt'} in a ${scope === 'live' ? 'live recovery' : 'rehearsal'}`;
   const changed =
     id === null || id === snapshot?.latest ? '' : ` That was snapshot ${id}; production has changed since.`;
   const blind = isFromLocalFile ? ' The snapshot is from a local file, so drift is not checked.' : '';
+  const routes = (links?.outside_routes ?? []).map((route) => ` Not compared: ${describeOutsideRoute(route)}.`);
   return {
     verdict: 'ready',
-    because: `${how} ${formatAgo(passed.at, now)}, and ${describePass(passed, facts)}${changed}${blind}`,
+    because: `${how} ${formatAgo(passed.at, now)}, and ${describePass(passed, facts)}${routes.join('')}${changed}${blind}`,
     fix: null,
   };
 }
@@ -309,7 +313,7 @@ function whyNotRehearsed(facts: VerdictFacts): string {
   const last = attempts.find(({ result }) => result !== 'partial');
   if (last === undefined) return 'No full rehearsal has started the application yet.';
   if (last.result === 'outdated')
-    return 'The runbook, the backups or the health check changed after the last full rehearsal.';
+    return 'The runbook, the dependencies, the backups or the health check changed after the last full rehearsal.';
   if (last.result === 'unconfirmed') {
     const advice = facts.hasHealthCheck ? WEAK_HEALTH_CHECK : NO_HEALTH_CHECK;
     return `${advice} ${whyNotCompared(last, facts)}`.trim();

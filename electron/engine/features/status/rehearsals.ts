@@ -94,11 +94,16 @@ export function listAttempts(
     const time = { ...coverage, seconds, rto_s: null };
     return toAttempt({ at, coverage, time, hasFailed, hasEnded: true }, acceptances);
   });
-  const isOutdated = ({ result, coverage: { procedure } }: Attempt): boolean =>
-    result !== 'failed' && procedure !== undefined && !runbooks.some(({ system }) => system?.procedure === procedure);
+  const isOutdated = ({ result, coverage }: Attempt): boolean =>
+    result !== 'failed' && coverage.procedure !== undefined && !runbooks.some((one) => hasProcedure(one, coverage));
   return [...ofRuns, ...ofNights]
     .map((one): Attempt => (isOutdated(one) ? { ...one, result: 'outdated' } : one))
     .toSorted((a, b) => compareCodeUnits(b.at, a.at));
+}
+
+function hasProcedure({ system }: Pick<Runbook, 'system'>, { procedure, depends_on: rehearsed }: RunCoverage): boolean {
+  const declared = system?.definition.depends_on ?? [];
+  return system?.procedure === procedure && (rehearsed ?? declared).toSorted().join() === declared.toSorted().join();
 }
 
 /** Returns the ids of the differences that nobody has accepted. */

@@ -7,6 +7,7 @@ import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { processorOfPlatform } from '../../snapshots/store/processors.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { describeMount } from '../../../contract/host-jobs.ts';
 
 /** Returns null if the system of these runbooks has no snapshot. */
 export function findRequirements(dataDir: string, runbooks: readonly Runbook[]) {
@@ -20,10 +21,13 @@ export function listRequirements(snapshot: Snapshot, settings: SnapshotSettings)
   const model = modelOf(snapshot);
   const running = snapshot.workloads.filter(({ is_running }) => is_running && model.site === 'server');
   const ports = running.flatMap((workload) => workload.ports).filter(({ port }) => port > 0);
+  const ofPlatform = model.requirementsOf(snapshot.runtime);
+  const mounts = snapshot.links?.mounts ?? [];
   const all = {
     Processor: snapshot.images.map(({ platform }) => processorOfPlatform(platform)),
     'Disk space': [describeDisk(snapshot, settings)],
-    ...model.requirementsOf(snapshot.runtime),
+    ...ofPlatform,
+    'Network storage': [...(ofPlatform['Network storage'] ?? []), ...mounts.map(describeMount)],
     'Free ports': ports.map(({ port, protocol }) => (protocol === 'tcp' ? String(port) : `${port}/udp`)),
   };
   return Object.entries(all)

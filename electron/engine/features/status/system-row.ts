@@ -82,10 +82,9 @@ export function idsByTitle(runbooks: readonly Runbook[]): string[] {
 type KnownRows = Map<string, JudgedSystem | null>;
 
 function judgeDependencies(system: string, facts: SystemFacts, known: KnownRows): JudgedSystem[] {
-  const links = facts.linked?.links.get(system);
   const all = facts.linked?.runbooks ?? [];
-  if (links?.is_read !== true) return [];
-  return links.depends_on
+  const declared = runbooksOf(system, all).flatMap((runbook) => runbook.system?.definition.depends_on ?? []);
+  return (facts.linked?.links.get(system)?.depends_on ?? declared)
     .filter((name) => known.get(name) !== null && runbooksOf(name, all).length > 0)
     .map((name) => systemRow(name, { ...facts, runbooks: all }, known));
 }

@@ -15,12 +15,12 @@ export function mountedZoneFiles(workloads: readonly Pick<Workload, 'mounts'>[])
   return [RULES_FILE, NAME_FILE].filter((path) => sources.includes(path));
 }
 
-/** Returns the zone that the services get from their host. */
+/** Returns the zone from the first of these files that names one. */
 export async function readTimeZone(
   host: HostFiles,
-  workloads: readonly Pick<Workload, 'mounts'>[],
+  paths: readonly string[] = [RULES_FILE, NAME_FILE],
 ): Promise<string | undefined> {
-  for (const path of mountedZoneFiles(workloads)) {
+  for (const path of paths) {
     const answer = await (path === NAME_FILE ? host.read(path) : host.link(path));
     if (typeof answer !== 'string' && 'fault' in answer) continue;
     const name = answer.toString().trim().split('/zoneinfo/').at(-1) ?? '';

@@ -5,9 +5,9 @@ import type { ComparisonRow } from '../../../contract/production-comparison.ts';
 import type { Deployment } from '../../../contract/snapshot.ts';
 import { different } from '../../baselines/rows.ts';
 import { portOfUrl } from '../../snapshots/links/proxy-ports.ts';
-import { parseNeighbours } from './neighbours.ts';
+import { parseNeighbours, isRunning } from './neighbours.ts';
 
-const portsOf = ({ routes, ports }: Need): number[] => [
+export const portsOfProxy = ({ routes, ports }: Need): number[] => [
   ...new Set([
     ...routes.map(({ url }) => portOfUrl(new URL(url))),
     ...ports.filter((port) => port === 80 || port === 443),
@@ -26,12 +26,10 @@ export async function findClosedPorts(
       kind === 'proxy' && foundBy !== 'port' && !routes.some(({ url }) => judged.includes(url)),
   );
   if (proxies.length === 0) return [];
-  const running = parseNeighbours(await listNeighbours(), []).filter(
-    ({ at, processes }) => !('container' in at) || processes.length > 0,
-  );
+  const running = parseNeighbours(await listNeighbours(), []).filter(isRunning);
   const open = running.flatMap(({ ports }) => ports.map(({ port }) => port));
   return proxies.flatMap((need) =>
-    portsOf(need)
+    portsOfProxy(need)
       .filter((port) => !open.includes(port))
       .map((port) =>
         different(

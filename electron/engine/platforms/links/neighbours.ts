@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { Location } from '../../../contract/links.ts';
-import { attempt } from '../../base/platform/attempt.ts';
+import { parseJson } from '../../base/platform/attempt.ts';
 import type { Instance } from '../../snapshots/sources/measure/services/instance.ts';
 import { portsOnHost } from '../../snapshots/sources/measure/sites/request-site.ts';
 import { parseSocketAddress } from '../../snapshots/sources/socket-address.ts';
@@ -37,6 +37,13 @@ export interface Neighbour {
 export const PROXY_PROGRAM =
   /^(?:nginx|openresty|caddy|traefik|haproxy|envoy|apache2|varnishd|cloudflared|frpc|ngrok|newt)$/u;
 
+/** It connects to its provider, so a port of its own is only for monitoring. */
+export const isTunnel = ({ processes }: Neighbour): boolean =>
+  processes.some(({ name }) => /^(?:cloudflared|frpc|ngrok|newt)$/u.test(name));
+
+/** Only a container is also listed while it is stopped. */
+export const isRunning = ({ at, processes }: Neighbour): boolean => !('container' in at) || processes.length > 0;
+
 const Text = z.string().max(255).catch('');
 const Container = z.tuple([
   Text,
@@ -48,8 +55,6 @@ const Container = z.tuple([
   z.record(z.string(), z.array(z.object({ HostIp: Text, HostPort: Text })).catch([])).catch({}),
 ]);
 const Label = z.tuple([z.string(), z.string()]);
-
-const parseJson = (text: string): unknown => attempt((): unknown => JSON.parse(text));
 
 export function parseNeighbours(listing: string, instances: readonly Instance[]): Neighbour[] {
   const processes = parseProcesses(listing);
@@ -69,6 +74,13 @@ export function parseNeighbours(listing: string, instances: readonly Instance[])
     }));
   const all: Neighbour[] = [...containers, ...units];
   addListeners(all, listing, processes);
+  // A tunnel on the host need not listen at all.
+  for (const owner of processes.map(ownerOf).filter(isTunnel)) {
+    const isListed = all.some(
+      (known) => known.name === owner.name || known.processes.some((one) => owner.processes.includes(one)),
+    );
+    if (!isListed) all.push(owner);
+  }
   return all.toSorted((a, b) => compareCodeUnits(a.name, b.name));
 }
 

@@ -12,7 +12,7 @@ import { findSiteHints } from '../../snapshots/sources/site/site-address.ts';
 import { isTls } from '../../snapshots/sources/site/web-ports.ts';
 import { isLoopback } from '../../snapshots/sources/socket-address.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
-import { PROXY_PROGRAM, type Neighbour } from './neighbours.ts';
+import { PROXY_PROGRAM, type Neighbour, isTunnel } from './neighbours.ts';
 import { boundAddress, selectUrls, type RoutedProxy } from './routed-proxy.ts';
 import type { ServerMap } from './server-map.ts';
 
@@ -63,7 +63,8 @@ export async function probeProxies(
   const confirmed: Need[] = [];
   const possible: Need[] = [];
   for (const entrance of entrances) {
-    const { name, at, ports } = entrance.proxy;
+    const { name, at } = entrance.proxy;
+    const ports = isTunnel(entrance.proxy) ? [] : entrance.proxy.ports;
     const routes = await findUrls(entrance, sites, isReachable, (url) =>
       requestSite(host, request, [], proxiedSite(url)),
     );

@@ -14,11 +14,13 @@ import { isLoopback } from '../../snapshots/sources/socket-address.ts';
 import type { Reading } from '../../snapshots/store/source.ts';
 import { findServices } from './find-services.ts';
 import { mergeNeeds, withinLimits } from './merge-needs.ts';
-import { parseNeighbours, type Neighbour } from './neighbours.ts';
+import { parseNeighbours, type Neighbour, isRunning } from './neighbours.ts';
 import { mayBeEntrance, probeProxies, runsProxy } from './probe-proxies.ts';
 import { RoutedProxy } from './routed-proxy.ts';
 import { readRouting } from './routes/read-routing.ts';
 import { canReach, isLocal, projectAt, ServerMap } from './server-map.ts';
+import { findOutsideRoutes } from './outside-routes.ts';
+import { mountsUsedBy, readNetworkMounts } from '../../snapshots/sources/network-mounts.ts';
 
 type OpenProxy = (proxy: Neighbour) => Promise<RoutedProxy>;
 
@@ -54,9 +56,8 @@ export async function withLinks(
   const open: OpenProxy = async (proxy) =>
     new RoutedProxy(server, proxy, await readRouting(host, server, proxy), hints);
   const own = await describeOwnProxies(server, deployment, open);
-  const candidates = server.others
-    .filter((other) => runsProxy(other) || mayBeEntrance(other))
-    .filter((other) => server.own.some((member) => canReach(other, member)));
+  const possible = server.others.filter((other) => runsProxy(other) || mayBeEntrance(other));
+  const candidates = possible.filter((other) => server.own.some((member) => canReach(other, member)));
   const opened = await Promise.all(candidates.map(open));
   const proxies = await findProxies(host, server, withDeployment(reading, { links: own }), opened);
   if (lacksTlsRoute(server, opened, proxies)) own.lacks_tls_route = true;
@@ -67,10 +68,14 @@ export async function withLinks(
   );
   const outside = needsOf(deployment).filter((need) => !isLocated(server, need, used));
   const all = mergeNeeds([...proxies, ...(await withOutsideDatabases(host, outside, used, excluded))]);
-  const isExcluded = (need: Need): boolean =>
-    isExcludedNeed(need, excluded) || need.settings.some((name) => excluded.includes(`database:${name}`));
+  const needs = all.filter((need) => !isExcludedNeed(need, excluded));
+  const routes = findOutsideRoutes(server, reading, needs);
+  if (routes.length > 0) own.outside_routes = routes;
+  const mounts = mountsUsedBy(deployment, await readNetworkMounts(host));
+  if (mounts.length > 0) own.mounts = mounts;
   const containers = server.own.flatMap(({ at }) => ('container' in at && projectAt(at) === '' ? at.container : []));
-  return withDeployment(reading, { links: { ...own, containers, needs: all.filter((need) => !isExcluded(need)) } });
+  const runningProxies = possible.filter(isRunning).map(({ name }) => name);
+  return { ...withDeployment(reading, { links: { ...own, containers, needs } }), runningProxies };
 }
 
 async function describeOwnProxies(server: ServerMap, { workloads }: Deployment, open: OpenProxy): Promise<Links> {

@@ -3,7 +3,7 @@
 import type { Location } from '../../../contract/links.ts';
 import type { SnapshotHost } from '../../../contract/snapshot.ts';
 import { isLoopback } from '../../snapshots/sources/socket-address.ts';
-import type { Neighbour } from './neighbours.ts';
+import { isRunning, type Neighbour } from './neighbours.ts';
 
 export interface Address {
   /** In lower case. It is empty for a Unix socket. */
@@ -29,7 +29,7 @@ export class ServerMap {
   readonly all: readonly Neighbour[];
   /** The containers or units of the system that is being read. */
   readonly own: readonly Neighbour[];
-  /** Leaves out the operating system, and the services that the system excludes. */
+  /** Leaves out the operating system, what the system excludes, and a stopped container whose port is in use again. */
   readonly others: readonly Neighbour[];
   readonly #hostNames: ReadonlySet<string>;
 
@@ -43,7 +43,12 @@ export class ServerMap {
     const projects = this.own.map(({ at }) => projectAt(at)).filter((project) => project !== '');
     const isExcluded = ({ at }: Neighbour): boolean =>
       projects.includes(projectAt(at)) || ('unit' in at && excluded.includes(at.unit));
-    this.others = all.filter((other) => other.instance === undefined && !other.isOfOs && !isExcluded(other));
+    const used = all.filter(isRunning).flatMap(({ ports }) => ports.map(({ port }) => port));
+    const isReplaced = (other: Neighbour): boolean =>
+      !isRunning(other) && other.ports.some(({ port }) => used.includes(port));
+    this.others = all.filter(
+      (other) => other.instance === undefined && !other.isOfOs && !isExcluded(other) && !isReplaced(other),
+    );
     this.#hostNames = new Set([
       'host.docker.internal',
       'host.containers.internal',

@@ -1,19 +1,21 @@
 /** The messages about what a system needs from others. */
 
-import type { Need } from '../../../contract/links.ts';
+import { isOfJob, type Need, type OutsideRoute } from '../../../contract/links.ts';
 import { joinWithAnd, systemName } from '../../../contract/wording.ts';
 
 const MAX_NAMES = 6;
 
-function listNames(names: readonly string[]): string {
-  const rest = names.length - MAX_NAMES;
-  return joinWithAnd(rest > 0 ? [...names.slice(0, MAX_NAMES), `${rest} more`] : names);
+export function listNames(names: readonly string[], max = MAX_NAMES): string {
+  const rest = names.length - max;
+  return joinWithAnd(rest > 0 ? [...names.slice(0, max), `${rest} more`] : names);
 }
 
 /** The key in `snapshot.exclude` that says that the system works without it. */
 export const exclusionOf = ({ kind, name }: Need): string => `${kind}:${name}`;
 
-function titleOf({ at }: Need): string {
+function titleOf({ at, name }: Need): string {
+  if ('image' in at) return `the image ${name}`;
+  if ('compose_file' in at) return `${at.runs === '' ? '' : `the service ${at.runs} of `}${at.compose_file[0]}`;
   if ('container' in at) return `the container ${at.container}`;
   if ('host' in at) return at.host === '' ? 'another host' : `the host ${at.host}`;
   return `${'unit' in at ? at.unit : at.program || 'an unidentified program'} on the host`;
@@ -25,13 +27,15 @@ function describeUse(need: Need): string {
   if (kind === 'proxy')
     return `Users reach ${listNames(routes.map(({ url }) => url)) || 'this system'} through ${title}`;
   const source = settings.length === 0 ? '' : ` (${listNames(settings)})`;
-  if (kind === 'service') return `This system uses ${title}${source}`;
+  if (kind !== 'database') return `This system uses ${title}${source}`;
   const noun = databases.length > 1 ? 'databases' : 'database';
   const what = databases.length === 0 ? 'a database' : `the ${noun} ${listNames(databases)}`;
   return `This system uses ${what} ${'host' in need.at ? 'on' : 'in'} ${title}${source}`;
 }
 
 function describeFix({ at }: Need): string {
+  if ('image' in at) return 'Use an image that a system of this server runs.';
+  if ('compose_file' in at) return 'Add its project as a system, with a container for each service that the job uses.';
   if ('container' in at) return `Add ${at.project || at.container} as a system.`;
   if ('host' in at) return 'Add that server.';
   if ('unit' in at) return `Add ${at.unit} as a system.`;
@@ -54,6 +58,7 @@ export function describeUnprotected(need: Need): string {
   sentences.push(describeFix(need));
   if ('host' in need.at) sentences.push(orExclude(need, 'it is a managed database'));
   if (need.kind === 'service') sentences.push(orExclude(need, 'this system works without it'));
+  if (isOfJob(need)) sentences.push(orExclude(need, 'you can install it after a rebuild'));
   return sentences.join(' ');
 }
 
@@ -61,6 +66,13 @@ export const describeExcluded = (need: Need, system: string, item: string): stri
   `${describeUse(need)}, but the system ${systemName(system)} excludes ${item}. Add a backup for it there.`;
 
 export function describeUnconfirmed(need: Need, isProtected: boolean): string {
+  if (need.is_stopped === true)
+    return `Users reached this system through ${titleOf(need)}, which was not running at the last refresh. Start it, and refresh the snapshot. ${orExclude(need, 'it is no longer used')}`;
   const fix = isProtected ? 'To test the route, add a health check with the public URL.' : describeFix(need);
   return `Users may reach this system through ${titleOf(need)}, whose routes are unknown. ${fix} ${orExclude(need, 'they do not')}`;
 }
+
+export const describeOutsideRoute = ({ kind, name }: OutsideRoute): string =>
+  kind === 'tunnel'
+    ? `the route through the tunnel ${name}`
+    : `the proxy for https://${name}, which was not found on the server`;

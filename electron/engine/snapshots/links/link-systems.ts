@@ -1,6 +1,6 @@
 /** Matches what each system needs with the other systems. No side effects. */
 
-import { Need, needsOf, proxiedUrlsOf } from '../../../contract/links.ts';
+import { Need, needsOf, proxiedUrlsOf, type OutsideRoute, isOfJob } from '../../../contract/links.ts';
 import { dependsOnAll, type Dependencies } from '../../../contract/recovery-order.ts';
 import type { SnapshotCertificate } from '../../../contract/snapshot.ts';
 import {
@@ -42,8 +42,7 @@ export interface SystemLinks {
   certificates: SnapshotCertificate[];
   covered: { need: Need; system: string; text: string }[];
   unmet: UnmetNeed[];
-  /** False if its needs were not looked for, as in a snapshot of an earlier release. */
-  is_read: boolean;
+  outside_routes?: OutsideRoute[] | undefined;
 }
 
 interface Match {
@@ -56,11 +55,23 @@ type Provides = (need: Need, client: LinkedSystem, provider: LinkedSystem) => bo
 
 const providesNow: Provides = (need, client, provider) => isProvidedBy(need, client.deployment, provider.deployment);
 
-/** Without a proxy that is known to serve the system, its users would find a closed port. */
-export function isExcludedNeed(need: Need, excluded: readonly string[]): boolean {
-  if (need.kind === 'proxy' && need.found_by !== 'port') return false;
-  return excluded.includes(exclusionOf(need));
+/** Returns the keys that exclude it. Without a proxy that is known to serve the system, its users would find a closed port. */
+export function exclusionsOf(need: Need): string[] {
+  if (need.kind === 'proxy' && need.found_by !== 'port') return [];
+  const variables = need.kind === 'database' ? need.settings : [];
+  return [exclusionOf(need), ...variables.map((name) => `database:${name}`)];
 }
+
+export const isExcludedNeed = (need: Need, excluded: readonly string[]): boolean =>
+  exclusionsOf(need).some((key) => excluded.includes(key));
+
+const allNeedsOf = (deployment: Provider): Need[] => [...needsOf(deployment), ...(deployment.links?.job_needs ?? [])];
+
+/** Returns the keys of `snapshot.exclude` that settle a need or a gap. */
+export const listExclusions = (deployment: Provider): string[] => [
+  ...allNeedsOf(deployment).flatMap(exclusionsOf),
+  ...deployment.gaps.flatMap(({ exclusion }) => exclusion ?? []),
+];
 
 const countApplications = ({ deployment }: LinkedSystem): number =>
   deployment.workloads.filter(({ role }) => role === 'application').length;
@@ -69,12 +80,13 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
   // A server on the host can also be part of an application's system. Its own system is preferred.
   const candidates = systems.toSorted((a, b) => countApplications(a) - countApplications(b));
   const matches = systems.flatMap((client) =>
-    needsOf(client.deployment)
+    allNeedsOf(client.deployment)
       .filter((need) => !isExcludedNeed(need, client.excluded ?? []))
       .map((need): Match => {
         const provider = candidates.find((other) => other !== client && provides(need, client, other));
         return { client, need, provider };
-      }),
+      })
+      .filter(({ need, provider }) => provider === undefined || !isOfJob(need)),
   );
   const graph = orderSystems(systems, matches);
   return new Map(
@@ -85,7 +97,7 @@ export function linkSystems(systems: readonly LinkedSystem[], provides = provide
         depends_on: [...(graph.get(system) ?? [])],
         addresses: proxiedUrlsOf(deployment).map(({ url }) => url),
         certificates: proxies.flatMap((proxy) => proxy.deployment.certificates),
-        is_read: deployment.links !== undefined,
+        outside_routes: deployment.links?.outside_routes,
         covered: own.flatMap(toCovered),
         unmet: own.flatMap((match) => findUnmet(match) ?? []),
       };
@@ -123,7 +135,7 @@ function findUnmet({ client, need, provider }: Match): UnmetNeed | null {
     const url = URL.parse(client.healthUrl ?? '');
     // A tunnel has no port on the server that a health check could use.
     const isTested = need.ports.length === 0 || (url !== null && need.ports.includes(portOfUrl(url)));
-    if (provider !== undefined && isTested) return null;
+    if (provider !== undefined && isTested && need.is_stopped !== true) return null;
     return { ...about, outcome: 'unknown', text: describeUnconfirmed(need, provider !== undefined) };
   }
   if (provider === undefined) {

@@ -1,7 +1,7 @@
 /** Decides whether a deployment has what another one needs. No side effects. */
 
 import type { Location, Need } from '../../../contract/links.ts';
-import type { Deployment, SnapshotHost } from '../../../contract/snapshot.ts';
+import { type Deployment, imagesOf, type SnapshotHost } from '../../../contract/snapshot.ts';
 import { modelOf, runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
 
 /** A reading has no list of files in its deployment, but a snapshot does. */
@@ -24,11 +24,20 @@ export function isOnHostOf({ at }: Need, client: Deployment, { host }: Deploymen
   return [at.host, ...at.addresses].some((name) => name !== '' && known.includes(name));
 }
 
+/** Docker Hub and the tag "latest" are implied. */
+const shortImageName = (name: string): string => name.replace(/^(?:docker\.io\/)?(?:library\/)?|:latest$/gu, '');
+
 function runs(provider: Deployment, at: Location): boolean {
   const { workloads, database_servers: servers, links } = provider;
   const has = (wanted: string): boolean => workloads.some(({ name }) => name === wanted);
   if ('unit' in at) return has(at.unit);
   if ('program' in at) return false;
+  if ('image' in at)
+    return workloads.flatMap(imagesOf).some(({ name }) => shortImageName(name) === shortImageName(at.image));
+  if ('compose_file' in at) {
+    const { definitionFiles = [] } = runtimeFacts(provider);
+    return at.compose_file.some((path) => definitionFiles.includes(path)) && (at.runs === '' || has(at.runs));
+  }
   if ('container' in at) {
     const [, project] = runtimeFacts(provider).containerLookup ?? [];
     return (project === at.project && has(at.service)) || links?.containers.includes(at.container) === true;

@@ -10,7 +10,13 @@ export const gap = (
   prerequisite: SnapshotGap['prerequisite'],
   severity: SnapshotGap['severity'],
   text: string,
-): SnapshotGap => ({ prerequisite, severity, text: text.slice(0, 2000) });
+  exclusion?: string,
+): SnapshotGap => ({
+  prerequisite,
+  severity,
+  text: text.slice(0, 2000),
+  ...(exclusion !== undefined && { exclusion }),
+});
 
 export function unreadableGap(
   path: string,

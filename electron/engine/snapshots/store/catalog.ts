@@ -13,7 +13,7 @@ import type { Suspicion } from '../../../contract/suspicion.ts';
 import { iso } from '../../../contract/wording.ts';
 import { earliestStarts, findUpgrade, Software, StartTimes } from './upgrades.ts';
 import { runtimeFacts } from '../../runbooks/system-file/platforms/models.ts';
-import { compactSightings, HostSighting, listStays, sightingsOf } from './host-history.ts';
+import { compactSightings, HostSighting, listStays, sightingsOf, withBackupNames } from './host-history.ts';
 import type { HostStay } from '../../backups/names/host-stays.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 
@@ -174,7 +174,10 @@ export class SnapshotCatalog {
 
   /** Returns the hosts that the system has run on, oldest first. */
   hosts(system: string): HostStay[] {
-    return listStays(this.#sightings(system));
+    const stays = listStays(this.#sightings(system));
+    if (stays.length < 2) return stays;
+    const sightings = this.systems().flatMap((other) => this.#sightings(other));
+    return stays.map((stay) => withBackupNames(stay, sightings));
   }
 
   /** This note outlives the snapshots, because a system file can name a backup series after its first host. */

@@ -9,12 +9,20 @@ export const HostSighting = z.object({
   name: z.string().regex(/^\w[\w.-]{0,252}$/u),
   at: z.number(),
   is_rebuild: z.boolean().optional(),
+  /** The fixed host names of its scheduled backup jobs. */
+  backup_names: z.array(z.string()).optional(),
 });
 export type HostSighting = z.infer<typeof HostSighting>;
 
 /** A cluster and a local file have no host. */
-export function sightingsOf({ host, runtime }: Pick<Deployment, 'host' | 'runtime'>, at: number): HostSighting[] {
-  return host === null || modelOf({ runtime }).site !== 'server' ? [] : [{ name: host.name, at }];
+export function sightingsOf(
+  { host, runtime }: Pick<Deployment, 'host' | 'runtime'>,
+  at: number,
+  backupNames: readonly string[] = [],
+): HostSighting[] {
+  const names = [...new Set(backupNames)].filter((name) => HostSighting.shape.name.safeParse(name).success);
+  const fixed = names.length === 0 ? {} : { backup_names: names };
+  return host === null || modelOf({ runtime }).site !== 'server' ? [] : [{ name: host.name, at, ...fixed }];
 }
 
 const startsStay = (sighting: HostSighting | undefined, previous: HostSighting | undefined): boolean =>
@@ -46,4 +54,11 @@ export function listStays(sightings: readonly HostSighting[]): HostStay[] {
     stays.push({ name, isRebuilt, since: isRebuilt ? at : (previous?.at ?? -Infinity), until: Infinity });
   }
   return stays;
+}
+
+/** @param sightings Those of all systems, because the backup job belongs to another one. */
+export function withBackupNames(stay: HostStay, sightings: readonly HostSighting[]): HostStay {
+  const during = sightings.filter(({ name, at }) => name === stay.name && at >= stay.since && at < stay.until);
+  const backupNames = during.flatMap(({ backup_names: names = [] }) => names);
+  return backupNames.length === 0 ? stay : { ...stay, backupNames };
 }

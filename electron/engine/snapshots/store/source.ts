@@ -36,6 +36,10 @@ export interface Reading {
   values: PrivateValues;
   /** Missing if a local file was read. It is not part of the snapshot, because a restart changes nothing. */
   started?: StartTimes;
+  /** The names of the server's other proxies that are running. Missing if they were not listed. */
+  runningProxies?: string[];
+  /** The fixed host names under which the server's scheduled jobs write backups. */
+  backupNames?: string[];
 }
 
 /** The decrypted parts of a snapshot. */

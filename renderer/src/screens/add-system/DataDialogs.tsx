@@ -21,6 +21,8 @@ const OTHER = 'other';
 
 export function DataDialog({ question, ...props }: FormProps & DialogProps & { question: DataQuestion }) {
   const item = props.proposal.data.find(({ id }) => id === question.item);
+  if (props.proposal.exclusions?.includes(question.item) === true)
+    return <ExcludeDialog {...props} item={{ id: question.item, name: question.item }} hint={DATA.lackedHint} />;
   if (item === undefined) return null;
   const Dialog = question.action === 'select' ? SelectBackupDialog : ExcludeDialog;
   return <Dialog {...props} row={question.row} item={item} />;
@@ -68,7 +70,9 @@ function SelectBackupDialog(props: ItemProps) {
   );
 }
 
-function ExcludeDialog({ item, settings, edit, onClose }: ItemProps) {
+type ExcludeProps = FormProps & DialogProps & { item: Pick<ProposedData, 'id' | 'name'>; hint?: string };
+
+function ExcludeDialog({ item, hint = DATA.reason.hint, settings, edit, onClose }: ExcludeProps) {
   const [reason, setReason] = useState(settings.exclude[item.id] ?? '');
   const run = (): void => {
     edit(withCover(settings, item.id, { reason: reason.trim() }));
@@ -83,7 +87,7 @@ function ExcludeDialog({ item, settings, edit, onClose }: ItemProps) {
       submit={{ run, busy: false, error: null }}
       onClose={onClose}
     >
-      <TextField {...DATA.reason} required autoFocus value={reason} onChange={setReason} />
+      <TextField label={DATA.reason.label} hint={hint} required autoFocus value={reason} onChange={setReason} />
     </FormDialog>
   );
 }

@@ -22,19 +22,21 @@ export function DecisionsCard({ proposal: { decisions, rows }, onData, onSelect,
     const row = rows.find((one) => one.id === id && one.state === 'unselected');
     return row === undefined ? [] : [[DECISIONS.select(row.name), () => onSelect(row.id)]];
   };
+  const offerExclusion = (row: string, item: string | undefined): Remedy[] =>
+    item === undefined ? [] : [[DATA.exclude, () => onData({ row, item, action: 'exclude' })]];
   const remediesOf = (decision: Decision): Remedy[] => {
     switch (decision.kind) {
       case 'data':
         return [
           [DATA.select, () => onData({ ...decision, action: 'select' })],
-          [DATA.exclude, () => onData({ ...decision, action: 'exclude' })],
+          ...offerExclusion(decision.row, decision.item),
         ];
       case 'need':
-        return offerRow(decision.provider);
+        return [...offerRow(decision.provider), ...offerExclusion(decision.row, decision.exclusion)];
       case 'not-protected':
         return [...offerRow(decision.row), [UNPROTECTED.ignore, () => setIgnoring(decision)]];
       case 'problem':
-        return [];
+        return offerExclusion(decision.row, decision.exclusion);
     }
   };
   if (decisions.length === 0) return null;

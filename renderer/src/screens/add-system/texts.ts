@@ -123,6 +123,7 @@ export const DATA = {
   excludeTitle: (name: string) => `Exclude ${name}`,
   excludeLabel: 'Exclude',
   reason: { label: 'Reason', hint: 'It will be empty after a rebuild. Say why that is acceptable.' },
+  lackedHint: 'A rebuild will not restore it. Say why that is acceptable.',
   needsReason: 'Enter a reason',
   needsPath: 'Enter where the backups are',
   unusable: (name: string) => `Backup ${name} cannot be used.`,

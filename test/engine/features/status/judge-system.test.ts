@@ -83,6 +83,19 @@ describe('a system that needs others', () => {
     expect(judge(five(), [run(1)], facts)).toMatchObject({ verdict: 'not-ready', because: 'It is lost.' });
   });
 
+  it('is not ready if a declared dependency is not, also without snapshots', () => {
+    const dependencies = [{ system: 'host-jobs', verdict: 'not-ready', because: 'It is lost.' } as const];
+    expect(judge(five(), [run(1)], { dependencies, snapshot: undefined })).toMatchObject({
+      verdict: 'not-ready',
+      because: 'It depends on Host jobs, which is not ready. It is lost.',
+    });
+  });
+
+  it('says that a route from outside the server was not compared', () => {
+    const links = { covered: [], unmet: [], outside_routes: [{ kind: 'tunnel', name: 'gate' } as const] };
+    expect(judge(five(), [run(1)], { links }).because).toContain('Not compared: the route through the tunnel gate.');
+  });
+
   it.each(['not-ready', 'at-risk', 'not-checked', 'ready'] as const)('is %s if its database is', (verdict) => {
     const links = { covered: [{ need, system: 'store', text: '' }], unmet: [] };
     expect(judge(five(), [run(1)], { links, dependencies: [{ system: 'store', verdict, because: '' }] }).verdict).toBe(

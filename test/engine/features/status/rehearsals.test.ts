@@ -9,7 +9,7 @@ import { DAY_MS } from '../../../../electron/contract/wording.ts';
 import { findDueRehearsal, pruneUnneeded } from '../../../../electron/engine/features/nightly/night-snapshots.ts';
 import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { runbookForMode } from '../../../../electron/engine/runbooks/system-file/for-mode.ts';
-import { recordNightlyRehearsal } from '../../../../electron/engine/features/status/rehearsals.ts';
+import { recordNightlyRehearsal, listAttempts } from '../../../../electron/engine/features/status/rehearsals.ts';
 import { CheckedSystem, hoursAgo } from '../../../support/checked-system.ts';
 import { sampleReading, tarOf } from '../../../support/snapshots.ts';
 import { REBUILT } from '../../../support/system-row.ts';
@@ -46,6 +46,18 @@ describe('a rehearsal', () => {
     const edited = rebuildWith({}, (text) => text.replace(before, after));
     expect(edited).not.toEqual(original);
     expect(edited.system?.procedure === original.system?.procedure).toBe(counts);
+  });
+
+  it('no longer counts with other dependencies, unless an earlier release recorded none', () => {
+    const runbook = rebuildWith({ depends_on: ['store', 'edge'] });
+    const { procedure = '', definition } = runbookForMode(runbook, 'rehearsal', []).system ?? {};
+    const results = [{ depends_on: definition?.depends_on?.toReversed() ?? [] }, { depends_on: ['edge'] }, {}].flatMap(
+      (recorded) => {
+        const coverage = { ...REBUILT, procedure, ...recorded };
+        return listAttempts([], [{ system: 'shop', at: '', outcome: 'pass', seconds: 1, coverage }], true, [runbook]);
+      },
+    );
+    expect(results.map(({ result }) => result)).toEqual(['passed', 'outdated', 'passed']);
   });
 
   it.each(['live', 'rehearsal'] as const)('has the same procedure in a %s run', (mode) => {

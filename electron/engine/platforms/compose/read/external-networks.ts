@@ -45,6 +45,6 @@ export async function readExternalNetwork(
       subnets: parseSubnets(answer),
       create_options: name === DEFAULT_BRIDGE ? [] : options.filter(isNetworkOption).slice(0, 100),
     },
-    gaps: isCreated ? [] : [gap('config', 'warn', text)],
+    gaps: isCreated ? [] : [gap('config', 'warn', text, `network:${name}`)],
   };
 }

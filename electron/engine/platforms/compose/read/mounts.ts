@@ -78,7 +78,7 @@ function writtenHomeFolder({ isExcluded }: MountContext, { kind, source, is_read
   if (kind !== 'bind' || is_read_only || !['/home', '/root'].includes(source) || isExcluded(`folder:${source}`))
     return [];
   const text = `The service ${service.name} can write to ${source}, which a rebuild does not restore. Mount only the folders that hold its data, or add "folder:${source}" to "snapshot.exclude".`;
-  return [gap('backups', 'unknown', text)];
+  return [gap('backups', 'unknown', text, `folder:${source}`)];
 }
 
 /** Whether the service is a database server that keeps its files in the mount. */
@@ -192,6 +192,6 @@ function judgeFile({ config, gaps }: MountContext, file: HostEntry, isWritable: 
   }
   if (!isWritable || (!DATABASE_FILE.test(path) && size <= MAX_CONFIG.bytes)) return true;
   const text = `${path} is data that is mounted as a single file, which a rebuild cannot restore. Mount its folder instead, or add "file:${path}" to "snapshot.exclude".`;
-  gaps.push(gap('backups', 'fail', text));
+  gaps.push(gap('backups', 'fail', text, `file:${path}`));
   return false;
 }

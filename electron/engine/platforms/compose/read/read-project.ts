@@ -17,7 +17,7 @@ import type { ProjectFiles } from './project-files.ts';
 import { declaredService, roleOf, runningService, selectProfiles, type Service, volumeKeys } from './services.ts';
 import { completeEnvFile } from './shell-variables.ts';
 import { findUnappliedEdits } from './unapplied-edits.ts';
-import { readTimeZone } from '../time-zone.ts';
+import { readTimeZone, mountedZoneFiles } from '../time-zone.ts';
 import { isStandalone, labelOf } from './container-labels.ts';
 import type { Definition, RunningProject } from './definition.ts';
 import { readExternalNetwork } from './external-networks.ts';
@@ -52,7 +52,7 @@ export async function readProject(
   const [queried, networks, time_zone, edits] = await Promise.all([
     Promise.all(services.map((service) => queryDatabase(host, service))),
     Promise.all(external.map(({ name }) => readExternalNetwork(host, name, isExcluded))),
-    readTimeZone(hostFiles, services),
+    readTimeZone(hostFiles, mountedZoneFiles(services)),
     variables && findUnappliedEdits(canHash ? host : null, { files, config, shell: variables.all }, services),
   ]);
   const databases = queried.flat().map((one) => ({ ...one, server: asIfReleased(one.server, found, traces) }));

@@ -11,6 +11,7 @@ import { projectOf, standaloneNames } from './project.ts';
 import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
 import { volumesOf } from './resources.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
+import { judgeTimeZone } from '../../../rebuild/time-zone.ts';
 
 const INFO = {
   docker: '{{.ServerVersion}} {{.DockerRootDir}}',
@@ -95,15 +96,6 @@ function judgeArguments({ snapshot, facts }: Inspected): RebuildFinding[] {
   ];
 }
 
-function judgeTimeZone({ snapshot, facts }: Inspected): RebuildFinding[] {
-  const { time_zone: wanted } = projectOf(snapshot);
-  const found = facts.text('zone');
-  const plain = (zone: string): string => zone.replace(/^Etc\//u, '');
-  if (wanted === undefined || found === '' || plain(found) === plain(wanted)) return [];
-  const text = `The services use their host's time zone, which is ${found} on the target and was ${wanted} in production.`;
-  return [warning('software', text, `On the target, run: timedatectl set-timezone ${shellWord(wanted)}`)];
-}
-
 function judgeJobs({ snapshot, settings }: Inspected): RebuildFinding[] {
   return pausedServices(snapshot, settings)
     .filter((name) => settings.paused?.includes(name) !== true)
@@ -148,7 +140,7 @@ export function judgeEngine(inspected: Inspected): PlatformReport {
     findings: [
       ...judgeSoftware(inspected),
       ...judgeArguments(inspected),
-      ...judgeTimeZone(inspected),
+      ...judgeTimeZone(inspected, 'services'),
       ...judgeJobs(inspected),
     ],
     present: [

@@ -4,6 +4,7 @@ import type { StartedProgram } from '../../../runbooks/format/commands.ts';
 import { readDump, readFileCopy } from '../../../snapshots/inventory/copy-commands.ts';
 import { readArguments } from '../../../snapshots/inventory/read-arguments.ts';
 import { CONTENT_OF, UNKNOWN } from './expand-word.ts';
+import { withoutCredentials } from '../../../snapshots/sources/network-mounts.ts';
 
 /** A value that starts with `CONTENT_OF` is in a file. */
 export interface BackupCommand {
@@ -11,6 +12,8 @@ export interface BackupCommand {
   kind: 'repository' | 'copy' | 'dump';
   destination: string | undefined;
   password?: string | undefined;
+  /** The host name that it records instead of the server's. */
+  hostName?: string | undefined;
   mayPrune: boolean;
 }
 
@@ -47,11 +50,12 @@ export function readBackupCommand(
   return dump && { kind: 'dump', destination: dump.target ?? output, mayPrune: true };
 }
 
-type Access = Pick<BackupCommand, 'destination' | 'password'>;
+type Access = Pick<BackupCommand, 'destination' | 'password' | 'hostName'>;
 
 function resticAccess(args: readonly string[], variables: ReadonlyMap<string, string>): Access {
-  const { option } = readArguments(args, '-r --repo --repository-file -p --password-file --password-command');
+  const { option } = readArguments(args, '-r --repo --repository-file -p --password-file --password-command -H --host');
   return {
+    hostName: args.includes('backup') ? (option('-H', '--host') ?? variables.get('RESTIC_HOST')) : undefined,
     destination:
       option('-r', '--repo') ??
       contentOf(option('--repository-file') ?? variables.get('RESTIC_REPOSITORY_FILE')) ??
@@ -68,13 +72,6 @@ function borgAccess(target: string | undefined, variables: ReadonlyMap<string, s
     destination: target || variables.get('BORG_REPO'),
     password: variables.get('BORG_PASSPHRASE') ?? outputOf(variables.get('BORG_PASSCOMMAND')),
   };
-}
-
-/** Returns null if the address may still contain credentials, as an rclone connection string does. */
-export function withoutCredentials(address: string): string | null {
-  const scheme = /^(?:[a-z\d+]+:){0,2}\/\/|^sftp:/u.exec(address)?.[0] ?? '';
-  const rest = address.slice(Math.max(scheme.length, address.lastIndexOf('@') + 1)).replace(/\?.*/su, '');
-  return /[=\n]/u.test(rest) || !/[/:]/u.test(scheme + rest) ? null : (scheme + rest).slice(0, 200);
 }
 
 /** @param isOpaque The job also runs code that was not understood. */

@@ -18,13 +18,18 @@ import { identifyProgram, type Program } from '../../systemd/read/programs.ts';
 import { isUserCrontab, withoutPauses } from '../crontab.ts';
 import { PausedRecord, recordOf, releasedPathOf } from '../paused-state.ts';
 import { passwordSecretOf } from '../repositories.ts';
-import { describeBackup, withoutCredentials } from './backup-commands.ts';
+import { describeBackup } from './backup-commands.ts';
 import { UNKNOWN } from './expand-word.ts';
 import { JobFiles, type Surroundings } from './job-files.ts';
 import { entryOf, JobHost } from './job-host.ts';
 import { listJobs } from './list-jobs.ts';
 import type { ListedJob } from './listed-job.ts';
 import { type PathUse, ScriptWalk } from './script-walk.ts';
+import { readNetworkMounts } from '../../../snapshots/sources/network-mounts.ts';
+import { readTimeZone } from '../../compose/time-zone.ts';
+import { NO_LINKS } from '../../../../contract/links.ts';
+import { mergeNeeds } from '../../links/merge-needs.ts';
+import { findGlobalModules, moduleAt } from './global-modules.ts';
 
 type Walked = ListedJob & { walk: ScriptWalk; recorded?: Pick<HostJob, 'programs' | 'mounts'> | undefined };
 
@@ -36,10 +41,11 @@ export async function readJobs(
   { exclude = {}, include = [] }: SettingsOf<'jobs'>,
 ): Promise<{ reading: Reading; programs: Program[] }> {
   const on = new JobHost(host);
-  const [facts, listing, installed] = await Promise.all([
+  const [facts, listing, installed, zone] = await Promise.all([
     readHostFacts(host),
     listJobs(host, on),
     host.ask('packages'),
+    readTimeZone(on.files),
   ]);
   const excludedPaths = Object.keys(exclude).flatMap((key) => /^file:(\/.+)/u.exec(key)?.[1] ?? []);
   const isExcluded = (path: string): boolean => excludedPaths.some((one) => isInside(path, one));
@@ -74,22 +80,29 @@ export async function readJobs(
   const gaps = [
     ...[listing, collected, collected.config].flatMap((one) => one.gaps),
     ...identified.filter((one) => 'severity' in one),
-    ...walked.flatMap((job) => gapsOfWalk(job, Object.keys(exclude))),
+    ...walked.flatMap((job) => gapsOfWalk(job)),
+    ...jobs.flatMap(gapsOfModules),
     ...(await findUserTimers(host, isExcluded)),
   ];
+  const needs = walked.flatMap(({ name, walk }) =>
+    walk.needs.map((need) => ({ ...need, settings: [`the job ${name}`] })),
+  );
+  const backups = walked.flatMap(({ isPaused, walk }) => (isPaused ? [] : walk.backups));
   const reading: Reading = {
     deployment: {
-      runtime: { kind: 'jobs', jobs, ...accounts, package_manager: packagesAmong([]).package_manager },
+      runtime: { kind: 'jobs', jobs, ...accounts, package_manager: packagesAmong([]).package_manager, time_zone: zone },
       host: facts,
       workloads: jobs.map((job) => toWorkload(job, programs)),
       images: programs.map(({ image }) => image),
       certificates: [],
       data: [],
       database_servers: [],
-      gaps: sortGaps(gaps),
+      gaps: sortGaps(gaps.filter(({ exclusion = '' }) => !Object.hasOwn(exclude, exclusion))),
+      ...(needs.length > 0 && { links: { ...NO_LINKS, job_needs: mergeNeeds(needs) } }),
     },
     files,
     values: describeValues(walked),
+    backupNames: backups.flatMap(({ hostName }) => hostName ?? []),
   };
   return { reading, programs };
 }
@@ -102,17 +115,10 @@ const distinct = <T>(items: readonly T[], keyOf: (item: T) => string): T[] =>
   [...new Map(items.map((item) => [keyOf(item), item])).values()].sort((a, b) => compareCodeUnits(keyOf(a), keyOf(b)));
 
 async function readSurroundings(on: JobHost, jobs: readonly Walked[]): Promise<Surroundings> {
-  const { stdout } = await on.host.ask('network_mounts');
+  const mounted = await readNetworkMounts(on.host);
   const traceOf = await on.tracer.trace(jobs.flatMap(({ walk }) => [...walk.paths.keys()]));
   const usedAs = (use: PathUse): string[] =>
     jobs.flatMap(({ walk }) => walk.pathsUsedAs(use)).map((path) => entryOf(traceOf(path))?.path ?? path);
-  const mounted = [...stdout.toString().matchAll(/^(\S+) (\/\S+) (\S+)$/gmu)].map(
-    ([, source = '', path = '', type = '']) => ({
-      path: posix.resolve(path.replaceAll('\\040', ' ')),
-      type,
-      source: withoutCredentials(source) ?? type,
-    }),
-  );
   return {
     // The empty mount point of a paused job is no working folder.
     mounts: [...mounted, ...jobs.flatMap(({ recorded }) => recorded?.mounts ?? [])],
@@ -136,6 +142,7 @@ async function describeJob(
   const programs = needs.programs.filter(
     (one) => one.package === null || packages.some((listed) => listed.name === one.package),
   );
+  for (const path of await findGlobalModules(on, walk, needs.files)) programs.push({ name: path, package: null });
   if (kind !== 'timer') programs.push({ name: 'crontab', package: manager === 'rpm' ? 'cronie' : 'cron' });
   const secrets = secretsOf(job).flatMap(([, { value }]) => (value.length < SHORTEST_SECRET ? [] : value));
   return {
@@ -172,15 +179,27 @@ async function listFiles(on: JobHost, { config }: JobFiles, jobs: readonly Walke
   return distinct(files, ({ path }) => path);
 }
 
-function gapsOfWalk({ name, walk }: Walked, excluded: readonly string[]): SnapshotGap[] {
+function gapsOfModules({ name, programs }: HostJob): SnapshotGap[] {
+  const modules = programs.flatMap((program) => (program.package === null ? (moduleAt(program.name) ?? []) : []));
+  if (modules.length === 0) return [];
+  const id = `modules:${name}`;
+  const text = `The job ${name} uses globally installed modules, which are not stored: ${modules.join(', ')}. Install them in the script's own virtual environment or node_modules. If you can install them after a rebuild, add "${id}" to "snapshot.exclude".`;
+  return [gap('config', 'warn', text, id)];
+}
+
+function gapsOfWalk({ name, walk }: Walked): SnapshotGap[] {
   const id = `computed-paths:${name}`;
   const fix = `Add what it needs to "snapshot.include", then add "${id}" to "snapshot.exclude".`;
   const [file] = walk.unresolved;
-  if (excluded.includes(id)) return [];
-  if (walk.isTruncated) return [gap('config', 'warn', `The job ${name} names too many files to follow. ${fix}`)];
+  if (walk.isTruncated) return [gap('config', 'warn', `The job ${name} names too many files to follow. ${fix}`, id)];
   if (file === undefined) return [];
   return [
-    gap('config', 'warn', `The job ${name} runs a file whose path is computed in ${releasedPathOf(file)}. ${fix}`),
+    gap(
+      'config',
+      'warn',
+      `The job ${name} runs a file or an image whose name is computed in ${releasedPathOf(file)}. ${fix}`,
+      id,
+    ),
   ];
 }
 
@@ -190,7 +209,7 @@ async function findUserTimers(host: ProductionHost, isExcluded: (path: string) =
     .filter((path) => !isExcluded(path))
     .map((path) => {
       const fix = `Convert it to a system timer, or add "file:${path}" to "snapshot.exclude".`;
-      return gap('config', 'warn', `The user timer ${posix.basename(path)} is not stored. ${fix}`);
+      return gap('config', 'warn', `The user timer ${posix.basename(path)} is not stored. ${fix}`, `file:${path}`);
     });
 }
 

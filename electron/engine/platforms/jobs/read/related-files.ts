@@ -6,6 +6,7 @@ import { isInside, parseEntries } from '../../../snapshots/sources/host-files.ts
 import { applicationOf } from '../../systemd/read/classify-path.ts';
 import { entryOf, type JobHost } from './job-host.ts';
 import { INTERPRETER, type ScriptWalk } from './script-walk.ts';
+import { pythonImportsOf } from './global-modules.ts';
 
 const CODE: Readonly<Record<string, readonly string[]>> = {
   python: ['*.py'],
@@ -37,7 +38,14 @@ export async function addRelatedCode(
     const entries = parseEntries(answer.stdout).filter(({ path }) => isInside(path, root));
     if (entries.length > MAX_CODE_FILES) {
       const fix = `If another system restores it, add "file:${root}" to "snapshot.exclude".`;
-      gaps.push(gap('config', 'warn', `A job runs the application in ${root}, which is too large to store. ${fix}`));
+      gaps.push(
+        gap(
+          'config',
+          'warn',
+          `A job runs the application in ${root}, which is too large to store. ${fix}`,
+          `file:${root}`,
+        ),
+      );
       continue;
     }
     if (answer.stderr !== '')
@@ -57,6 +65,5 @@ async function findVirtualEnvironments(on: JobHost, programs: readonly string[])
 
 /** Returns where Debian's packages would have the modules that a Python script imports. */
 function modulesOf(script: string): string[] {
-  const names = script.match(/(?<=^(?:import|from) )\w+/gmu) ?? [];
-  return names.map((name) => `/usr/lib/python3/dist-packages/${name}/__init__.py`);
+  return pythonImportsOf(script).map((name) => `/usr/lib/python3/dist-packages/${name}/__init__.py`);
 }

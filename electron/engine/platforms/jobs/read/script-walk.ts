@@ -16,6 +16,8 @@ import { conventionalSettingsOf, dataOf, defaultSettingsOf, SSH_SETTINGS, writte
 import { CONTENT_OF, expandWord, UNKNOWN } from './expand-word.ts';
 import { entryOf, type JobHost } from './job-host.ts';
 import type { ListedJob } from './listed-job.ts';
+import type { Need } from '../../../../contract/links.ts';
+import { findContainerNeeds } from './container-commands.ts';
 
 /**
  * - `program` is executed, and `settings` are certainly read.
@@ -44,7 +46,12 @@ export class ScriptWalk {
   readonly assignments: { name: string; value: string; file: string }[] = [];
   /** The scripts that are not shell code, with their interpreter and working directory. */
   readonly foreignScripts = new Map<string, { language: string; folder: string }>();
+  /** Its images and Compose files. */
+  readonly needs: Need[] = [];
+  /** The Python modules that it starts by name. */
+  readonly modules = new Set<string>();
   readonly users = new Set<string>();
+  readonly homes = new Set<string>();
   /** The files that load something from a path that is only known at run time. */
   readonly unresolved = new Set<string>();
   isTruncated = false;
@@ -132,6 +139,7 @@ export class ScriptWalk {
     for (const [index, started] of all.entries()) {
       await this.#readBackup(shell, started, output ?? undefined);
       if (!started.inside.every(isLocalWrapper)) continue;
+      await this.#readContainerCommand(shell, started);
       const user = userOf(started);
       if (user !== undefined) {
         shell = subshell(shell);
@@ -143,6 +151,12 @@ export class ScriptWalk {
       const args = words.slice(started.index + 1, Math.max(started.index + 1, all[index + 1]?.index ?? Infinity));
       await this.#readProgram(shell, words[started.index] ?? '', { ...started, args });
     }
+  }
+
+  async #readContainerCommand(shell: Shell, started: StartedProgram): Promise<void> {
+    const needs = await findContainerNeeds(this.#on, started, { ...shell, pathOf: (word) => pathOf(shell, word) });
+    if (needs === null) this.unresolved.add(shell.file);
+    else this.needs.push(...needs);
   }
 
   async #readBackup(shell: Shell, started: StartedProgram, output: string | undefined): Promise<void> {
@@ -198,6 +212,7 @@ export class ScriptWalk {
     if (path === null) return;
     if (isShell(program) || INTERPRETER.test(program)) {
       const module = args.includes('-m') ? posix.join(shell.folder, first.replaceAll('.', '/')) : null;
+      if (module !== null) this.modules.add(first);
       for (const script of module === null ? [path] : [`${module}.py`, `${module}/__main__.py`])
         await this.#follow(shell, script, rest, program);
     }
@@ -229,6 +244,7 @@ export class ScriptWalk {
       return 'fault' in target ? target.fault === 'denied' : target.kind === 'file' && (target.mode & 0o111) !== 0;
     });
     if (path === undefined) return false;
+    this.homes.add(shell.variables.get('HOME') ?? '/');
     this.add(path, 'program');
     await this.#follow(shell, path, args);
     return true;

@@ -18,14 +18,6 @@ do_user_timers() {
   done
 }
 
-# Prints the source, mount point and type of each network file system. One in /etc/fstab may only be mounted by a job.
-do_network_mounts() {
-  cat /etc/fstab /proc/mounts 2>/dev/null | awk '
-    $1 !~ /^#/ && $2 != "/" && $3 ~ /^(nfs4?|cifs|smb3|ceph|davfs|(fuse\.)?(glusterfs|sshfs|rclone|s3fs|gcsfuse))$/ {
-      print $1, $2, $3
-    }'
-}
-
 # Lists the code, settings and library folders around a script. Arguments: FOLDER NAME_PATTERN...
 do_job_code() {
   allow "$1"

@@ -6,11 +6,13 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { failed, orPassed, warning } from '../../../rebuild/findings.ts';
 import type { Inspected, PlatformReport } from '../../../rebuild/platform.ts';
 import { jobsOf, pausedPathOf } from '../paused-state.ts';
+import { judgeTimeZone } from '../../../rebuild/time-zone.ts';
 
 export function inspectJobs(snapshot: Snapshot): string[] {
   return [
     'PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin:/snap/bin',
     'require useradd',
+    'if zone=$(readlink /etc/localtime || cat /etc/timezone); then echo "zone ${zone##*/zoneinfo/}"; fi',
     '[ ! -d /run/systemd/system ] || echo systemd',
     ...jobsOf(snapshot).flatMap(inspectJob),
     ...snapshot.images.map(({ names: [path = '/'] }, index) => `disk program-${index} ${shellWord(path)}`),
@@ -79,7 +81,10 @@ export function judgeJobs(inspected: Inspected): PlatformReport {
       ...(facts.isRoot ? [] : [notRoot]),
       // A rehearsal releases no job.
       ...(isLive === true
-        ? orPassed(judgeNeeds(inspected), 'software', 'The programs that the jobs run are installed.')
+        ? [
+            ...orPassed(judgeNeeds(inspected), 'software', 'The programs that the jobs run are installed.'),
+            ...judgeTimeZone(inspected, 'jobs'),
+          ]
         : []),
     ],
     present: [...new Set(present)],

@@ -15,6 +15,7 @@ import {
   releaseScriptOf,
   STATE_FOLDER,
 } from '../paused-state.ts';
+import { timeZoneOf } from '../../../rebuild/time-zone.ts';
 
 const RELEASE = scriptFile(new URL('./release.sh', import.meta.url));
 /** Holds the files that another system brings back. A release installs those that are still missing. */
@@ -75,6 +76,7 @@ function releaseScript(job: HostJob, deployment: Deployment, isShared: IsShared)
     record: recordOf(job.name),
     draft: `${STATE_FOLDER}/crontab`,
     copies: COPIES,
+    time_zone: timeZoneOf(deployment),
     files: job.files.filter((path) => !elsewhere.includes(path)),
     programs: [
       ...job.programs.map(

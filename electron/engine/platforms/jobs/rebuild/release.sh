@@ -77,6 +77,10 @@ for path in $mounts; do
   { findmnt --mountpoint "$path" || findmnt --fstab --mountpoint "$path"; } >/dev/null ||
     lacks "Nothing is mounted at $path. Mount the network storage there."
 done
+zone=$(readlink /etc/localtime || cat /etc/timezone 2>/dev/null) || zone=$time_zone
+zone=${zone##*/zoneinfo/}
+[ -z "$time_zone" ] || [ "${zone#Etc/}" = "$time_zone" ] ||
+  lacks "The schedule is for $time_zone, and the server uses $zone. Run \"timedatectl set-timezone $time_zone\", and restart cron."
 if [ "$kind" = timer ]; then
   [ -d /run/systemd/system ] || lacks 'The server does not run systemd.'
 elif [ -n "$is_complete" ]; then

@@ -7,6 +7,7 @@ import { readCaddy } from './caddy.ts';
 import { readNginx } from './nginx.ts';
 import type { ProxyFile, ProxyReader, Routing } from './route.ts';
 import { readTraefik } from './traefik.ts';
+import { isSecretVariable } from '../../../snapshots/inventory/recognise.ts';
 
 const READERS = new Map<string, (reader: ProxyReader, containers: readonly Neighbour[]) => Promise<Routing>>([
   ['nginx', readNginx],
@@ -45,7 +46,7 @@ async function openReader(
   const answers = new Map<string, string | null>();
   const ask = async (verb: string, subject: string): Promise<string | null> => {
     if (!answers.has(subject) && answers.size < MAX_REQUESTS) {
-      const answer = await host.ask(verb, [`${name}:${subject}`, String(pid), root]);
+      const answer = await host.ask(verb, [`${name}@${root}:${subject}`, String(pid)]);
       answers.set(subject, answer.status === 0 ? answer.stdout.toString() : null);
     }
     return answers.get(subject) ?? null;
@@ -53,7 +54,9 @@ async function openReader(
   return {
     folder: folder.startsWith('/') ? folder : '/',
     options: new Map(options.map(parseOption)),
-    variable: async (variable) => (await ask('proxy_variable', variable))?.trim() ?? '',
+    // Whatever is requested here, the read-only key of every application behind the proxy may read.
+    variable: async (variable) =>
+      isSecretVariable(variable) ? '' : ((await ask('proxy_variable', variable))?.trim() ?? ''),
     async files(pattern): Promise<ProxyFile[] | null> {
       const answer = await ask('proxy_files', pattern);
       if (answer === null) return null;

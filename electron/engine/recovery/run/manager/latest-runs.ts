@@ -18,6 +18,7 @@ export function selectLatestRuns(finished: Iterable<RunSummary>): RunSummary[] {
       run.coverage?.failed_step === null,
       run.coverage?.snapshot,
       run.coverage?.procedure,
+      run.coverage?.depends_on,
       JSON.stringify({ ...run.coverage?.comparison, blob: undefined }),
       run.tabletop?.outcome,
       run.tabletop?.systems,

@@ -51,7 +51,7 @@ export function measureCoverage(run: RunState): RunCoverage {
   const isHealthy = healthCheck !== undefined && hasRunAsWritten(healthCheck);
   const comparison = comparisonOf(run);
   const hasStarted = healthCheck === undefined ? comparison !== undefined : isHealthy;
-  const procedure = run.plan.snapshot.root.runbook.system?.procedure;
+  const { procedure, definition } = run.plan.snapshot.root.runbook.system ?? {};
   const isRemote = Object.values(run.plan.snapshot.root.runbook.front.scratch ?? {}).some(
     (spec) => spec.kind === 'namespace' || (spec.kind === 'host' && spec.on !== undefined),
   );
@@ -63,7 +63,7 @@ export function measureCoverage(run: RunState): RunCoverage {
     snapshot: run.order.findLast(({ captures }) => 'snapshot_id' in captures)?.captures['snapshot_id'] ?? null,
     is_content_verified: isHealthy && healthCheckOf(run, healthCheck) === 'content',
     failed_step: counted.find(showsSystemFault)?.plan.title ?? null,
-    ...(procedure === undefined ? {} : { procedure }),
+    ...(procedure === undefined ? {} : { procedure, depends_on: definition?.depends_on ?? [] }),
     ...(comparison === undefined ? {} : { comparison }),
   };
 }

@@ -57,10 +57,23 @@ do_proxy_options() {
   tr '\0' '\n' <"/proc/$1/environ" | grep -iE '^TRAEFIK_(ENTRYPOINTS|PROVIDERS_(FILE|DOCKER))'
 }
 
-# Arguments: PROGRAM:NAME PID
-do_proxy_variable() {
+# Sets $top to the root of a proxy's files. A path that a container has named must not open that path on the host.
+# Arguments: PROGRAM@host:SUBJECT or PROGRAM@container:SUBJECT, then PID
+select_routing() {
   select_proxy "$2"
-  member "$program:${1#*:}" "$routing"
+  member "$1" "$routing"
+  case $1 in
+    "$program"@host:*) top= ;;
+    "$program"@container:*)
+      top=/proc/$2/root
+      [ "$(stat -L -c %d:%i "$top")" != "$(stat -c %d:%i /)" ] || refuse "$1"
+      ;;
+    *) refuse "$1" ;;
+  esac
+}
+
+do_proxy_variable() {
+  select_routing "$1" "$2"
   case ${1#*:} in *[!A-Za-z0-9_]*) refuse "$1" ;; esac
   tr '\0' '\n' <"/proc/$2/environ" | sed -n "s/^${1#*:}=//p"
 }
@@ -89,13 +102,10 @@ resolve_below() {
   done
 }
 
-# Prints the path and the text of each file, without private keys. Arguments: PROGRAM:PATTERN PID host|container
+# Prints the path and the text of each file, without private keys.
 do_proxy_files() {
-  select_proxy "$2"
+  select_routing "$1" "$2"
   pattern=${1#*:}
-  member "$program:$pattern" "$routing"
-  top=
-  [ "$3" = host ] || top=/proc/$2/root
   [ -x "$top/" ] || return
   fixed=${pattern%%[*?[]*}
   fixed=${fixed%/*}
@@ -117,4 +127,14 @@ do_host_addresses() {
   word "$1"
   member "$1" "$routing"
   timeout 5 getent ahosts "$1"
+}
+
+# Prints the source, mount point and type of each network file system. One in /etc/fstab may only be mounted by a job.
+# Credentials in a source are left out.
+do_network_mounts() {
+  cat /etc/fstab /proc/mounts 2>/dev/null | awk '
+    $1 !~ /^#/ && $2 != "/" && $3 ~ /^(nfs4?|cifs|smb3|ceph|davfs|(fuse\.)?(glusterfs|sshfs|rclone|s3fs|gcsfuse))$/ {
+      sub(/\/\/.*@/, "//", $1)
+      print ($1 ~ /=/ ? $3 : $1), $2, $3
+    }'
 }

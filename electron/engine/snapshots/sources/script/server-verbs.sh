@@ -115,12 +115,18 @@ do_package_use() {
     shipped=$(rpm -ql "$1" | grep -E '^/(etc|var/lib)/')
     rpm -V --nodeps --noscripts --configfiles "$1" | sed -n 's/^..5[^ ]*  *c /config|/p'
   fi
-  # Other packages write to shared folders such as /etc/default, so only those named after this one count.
+  # Other packages write to shared folders such as /etc/default, so only those that are named after this one, or that only
+  # this one ships, count.
   stem=${1%%[-0-9]*}
   printf '%s\n' "$shipped" "/etc/$stem" "/var/lib/$stem" "/etc/$1" "/var/lib/$1" | grep -E '^/(etc|var/lib)/[^/]+$' |
     sort -u | while read -r folder; do
     case $folder in
       "/etc/${stem:-$1}"*) added_config "$folder" "$shipped" | sed 's/^/config|/' ;;
+      /etc/*)
+        case $folder in *.d | /etc/cron* | /etc/default | /etc/systemd) continue ;; esac
+        [ -d "$folder" ] && [ "$(do_owners "$folder")" = "$1: $folder" ] || continue
+        added_config "$folder" "$shipped" | sed 's/^/config|/'
+        ;;
       "/var/lib/${stem:-$1}"*) [ -z "$(find "$folder" -xdev -type f -size +0 | head -n 1)" ] || echo "data|$folder" ;;
     esac
   done

@@ -271,7 +271,7 @@ it('measures a site through its proxy with the read-only key, with or without cu
       restricted.ask('write_access', ['/root', '0', '0', 'plain', 'writable']),
       restricted.ask('site', [id, pid, '127.0.0.1', '22', 'localhost', 'http', 'localhost', '', '1']),
       restricted.ask('site', [':443/admin', '0', '127.0.0.1', '443', 'localhost', 'https', 'localhost', '', '1']),
-      restricted.ask('proxy_files', ['nginx:/etc/hostname', nginx, 'host']),
+      restricted.ask('proxy_files', ['nginx@host:/etc/hostname', nginx]),
       restricted.ask('proxy_variable', ['nginx:PATH', nginx]),
     ]),
   );

@@ -2,6 +2,7 @@
 import type { HostJobs } from '../../../../../contract/snapshot.ts';
 import { HOST_MODEL } from '../host-model.ts';
 import type { PlatformModel, SettingsOf } from '../platform-model.ts';
+import { describeMount } from '../../../../../contract/host-jobs.ts';
 
 export const HOST_JOBS = 'host-jobs';
 
@@ -14,12 +15,11 @@ export const JOBS_MODEL: PlatformModel<SettingsOf<'jobs'>, HostJobs> = {
   hasAliases: false,
   requiresImages: false,
   nameOf: () => HOST_JOBS,
-  requirementsOf: ({ jobs }) => ({
+  requirementsOf: ({ jobs, time_zone: zone }) => ({
     Software: jobs.some(({ kind }) => kind === 'timer') ? ['systemd'] : [],
     Packages: jobs.flatMap(({ programs }) => programs.map((program) => program.package ?? program.name)).sort(),
-    'Network storage': jobs.flatMap(({ mounts }) =>
-      mounts.map(({ source, type, path }) => `${source} (${type}) at ${path}`),
-    ),
+    'Network storage': jobs.flatMap(({ mounts }) => mounts.map(describeMount)),
+    'Time zone': zone === undefined ? [] : [zone],
   }),
   factsOf: ({ jobs, accounts, groups }) => ({
     jobs,

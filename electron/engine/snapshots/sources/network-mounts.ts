@@ -1,0 +1,38 @@
+/** Reads the network file systems of a host, which a new server must mount too. */
+import { posix } from 'node:path';
+import type { NetworkMount } from '../../../contract/host-jobs.ts';
+import type { Deployment } from '../../../contract/snapshot.ts';
+import { isInside } from './host-files.ts';
+import type { ProductionHost } from './production-host.ts';
+
+const MAX_MOUNTS = 100;
+
+/** Returns null if the address may still contain credentials, as an rclone connection string does. */
+export function withoutCredentials(address: string): string | null {
+  const scheme = /^(?:[a-z\d+]+:){0,2}\/\/|^sftp:/u.exec(address)?.[0] ?? '';
+  const rest = address.slice(Math.max(scheme.length, address.lastIndexOf('@') + 1)).replace(/\?.*/su, '');
+  return /[=\n]/u.test(rest) || !/[/:]/u.test(scheme + rest) ? null : (scheme + rest).slice(0, 200);
+}
+
+export async function readNetworkMounts(host: ProductionHost): Promise<NetworkMount[]> {
+  const { stdout } = await host.ask('network_mounts');
+  const mounts = [...stdout.toString().matchAll(/^(\S+) (\/\S+) (\S+)$/gmu)].map(
+    ([, source = '', path = '', type = '']) => ({
+      path: posix.resolve(path.replaceAll('\\040', ' ')),
+      type,
+      source: withoutCredentials(source) ?? type,
+    }),
+  );
+  // An entry of /etc/fstab is listed again while it is mounted.
+  return [...Map.groupBy(mounts, ({ path }) => path).values()].flatMap((same) => same.slice(0, 1));
+}
+
+/** The container engine mounts a network volume by itself, so only folders count. */
+export function mountsUsedBy({ workloads, data }: Deployment, mounts: readonly NetworkMount[]): NetworkMount[] {
+  const bound = workloads.flatMap((workload) => workload.mounts).filter(({ kind }) => kind === 'bind');
+  const folders = data.flatMap(({ kind, path }) => (kind === 'folder' ? (path ?? []) : []));
+  const paths = [...bound.map(({ source }) => source), ...folders];
+  const isUsed = ({ path }: NetworkMount): boolean =>
+    paths.some((own) => isInside(own, path)) || folders.some((folder) => isInside(path, folder));
+  return mounts.filter(isUsed).slice(0, MAX_MOUNTS);
+}
