@@ -9,7 +9,12 @@ import { describeComparisons } from '../contract/comparison-view.ts';
 import { isOpenDifference } from '../contract/production-comparison.ts';
 import { joinWithAnd, systemName } from '../contract/wording.ts';
 import type { DataFolder } from '../engine/data-folder/open/open-data-folder.ts';
-import { abortUnfinished, conductRehearsal, type Rehearsed } from '../engine/features/rehearsal/conduct-rehearsal.ts';
+import {
+  abortUnfinished,
+  conductRehearsal,
+  type Rehearsed,
+  selectRehearsed,
+} from '../engine/features/rehearsal/conduct-rehearsal.ts';
 import { confirmRestores } from '../engine/features/rehearsal/rehearse-systems.ts';
 import { type SelectedSystem, selectSystems } from '../engine/features/start-incident/select-systems.ts';
 import type { Answers } from '../engine/recovery/run/manager/answers.ts';
@@ -104,7 +109,7 @@ function statusOfFailure(rehearsed: readonly Rehearsed[]): ExitStatus {
 }
 
 async function attend(session: Session, folder: DataFolder, request: Request, options: RunOptions) {
-  const selected = selectSystems(folder, { ...request, mode: 'rehearsal' });
+  const selected = selectRehearsed(folder, request);
   const answersOf = readAnswers(session, options.answers, selected);
   const dependencies = selected.filter(({ isDependency }) => isDependency).map(({ system }) => system);
   if (dependencies.length > 0)

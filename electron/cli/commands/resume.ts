@@ -14,6 +14,8 @@ import { isInteractiveSession } from '../terminal.ts';
 import { rehearseWithDependencies } from '../rehearse-together.ts';
 import { abortUnfinished } from '../../engine/features/rehearsal/conduct-rehearsal.ts';
 import { findIncident } from '../../engine/recovery/incident/incidents.ts';
+import { isJointRehearsal } from '../../engine/features/start-incident/joint-rehearsals.ts';
+import type { RunbookSnapshot } from '../../contract/run/snapshot.ts';
 
 interface Options {
   answers?: string;
@@ -73,14 +75,26 @@ export function resumeCommand(): CliCommand {
 
 /** A resumed rebuild starts on an empty host anyway, and this one also needs its dependencies there. */
 async function rehearseAgain(session: Session, folder: DataFolder, run: string, options: Options): Promise<ExitStatus> {
-  const { id, created } = folder.runs.stateOf(run);
-  const { plans } = findIncident(folder.journal, created.incident?.id ?? '');
-  const { path = created.runbook.id, params = {} } = plans.get(created.runbook.id) ?? {};
+  const { id, created, plan } = folder.runs.stateOf(run);
+  const incident = created.incident && findIncident(folder.journal, created.incident.id);
+  const { path = created.runbook.id, params = chosenParams(plan.snapshot.root) } =
+    incident?.plans.get(created.runbook.id) ?? {};
+  const joined = incident?.closed === null && !isJointRehearsal(incident) ? created.incident : undefined;
+  const joining = { incident: joined?.id, by: joined?.despite?.by, despite_dependencies: joined?.despite?.reason };
   const operator = options.operator ?? created.operator?.name;
   session.terminal.progress(`The hosts of run ${id} were removed, so the rehearsal starts again as a new run.`);
   await abortUnfinished(folder, [id], operator ?? 'Blackstart');
-  const request = { id: path, mode: 'rehearsal', params, operator } as const;
+  const request = { ...joining, id: path, mode: 'rehearsal', params, operator } as const;
   return rehearseWithDependencies(session, folder, request, { ...options, simulateDown: created.dead ?? [] });
+}
+
+/** Leaves out the defaults, and the values that a rehearsal sets by itself. */
+function chosenParams({ runbook, params }: RunbookSnapshot): Record<string, string> {
+  const chosen = Object.entries(params).filter(([name, value]) => {
+    const spec = runbook.front.params?.[name];
+    return spec?.rehearsal === undefined && value !== spec?.default;
+  });
+  return Object.fromEntries(chosen);
 }
 
 /** `last` stands for an unfinished live recovery of several systems, if there is one. */

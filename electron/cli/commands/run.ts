@@ -110,7 +110,7 @@ async function runExercise(
   const isAsked = isInteractiveSession(session) && mode === 'rehearsal';
   const isScripted = options.answers !== undefined || options.jsonLines === true;
   const complete = isAsked ? await askBeforeRehearsal(session, folder, request, { isScripted }) : request;
-  if (mode === 'rehearsal' && options.incident === undefined && startsDependencies(folder, id))
+  if (mode === 'rehearsal' && startsDependencies(folder, id))
     return rehearseWithDependencies(session, folder, complete, options);
   return runInTerminal(session, folder, options, (answers, text) => {
     // Scripts pass `{}` or the null device to state explicitly that there are no answers.

@@ -13,6 +13,8 @@ import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { type RunOutcome, runWithAnswers } from '../../recovery/run/manager/run-with-answers.ts';
 import { driveIncident, type DriveOptions } from '../start-incident/drive-incident.ts';
 import { type SelectedSystem, selectSystems } from '../start-incident/select-systems.ts';
+import { RehearsalHosts } from '../start-incident/rehearsal-hosts.ts';
+import { admitRun } from '../../recovery/incident/admit-run.ts';
 
 export interface Rehearsed {
   result: SystemRehearsal;
@@ -24,23 +26,30 @@ type Request = Omit<IncidentStart, 'mode'>;
 type Options = Pick<DriveOptions<RunOutcome>, 'drive' | 'signal' | 'answersOf' | 'deadOf' | 'isTolerant'>;
 type Ended = { view: RunView; outcome: RunOutcome };
 
+const STOPPED = 'The rehearsal was stopped.';
+
 interface Ends {
   endOf: (system: SelectedSystem) => Ended | EngineError;
   /** What concerns all systems, such as a host that could not be removed. */
   faults: string[];
 }
 
+/** The dependencies are included even if the system joins an incident. */
+export const selectRehearsed = (folder: DataFolder, { systems }: Request): SelectedSystem[] =>
+  selectSystems(folder, { systems, mode: 'rehearsal' });
+
 /**
  * Returns the results in recovery order. A run that has failed or waits is left parked.
  * @throws EngineError if nothing could be started.
  */
 export async function conductRehearsal(folder: DataFolder, request: Request, options: Options): Promise<Rehearsed[]> {
-  const selected = selectSystems(folder, { ...request, mode: 'rehearsal' });
+  const selected = selectRehearsed(folder, request);
   const [first, ...others] = selected;
   if (first === undefined) return [];
+  const runSeveral = request.incident === undefined ? runTogether : runInTurn;
   const { endOf, faults } = await (others.length === 0
     ? runAlone(folder, first, request, options)
-    : runTogether(folder, request, options));
+    : runSeveral(folder, request, options));
   const hasStopped = (one: SelectedSystem): boolean => {
     const end = endOf(one);
     return end instanceof EngineError || end.view.state !== 'succeeded';
@@ -94,10 +103,55 @@ async function runTogether(folder: DataFolder, request: Request, options: Option
   if (begun === undefined || errors.length > 0) throw errors[0];
   const { plans } = findIncident(folder.journal, begun.id);
   const endOf: Ends['endOf'] = ({ system, runbook }) => {
-    const { code = 'waiting', text = 'The rehearsal was stopped.' } = plans.get(runbook.front.id)?.failure ?? {};
+    const { code = 'waiting', text = STOPPED } = plans.get(runbook.front.id)?.failure ?? {};
     return driven.find(({ view }) => view.system === system) ?? new EngineError(code, text);
   };
   return { endOf, faults };
+}
+
+/** An incident that a person has opened stays theirs: only the named system joins it, and nothing closes it. */
+async function runInTurn(folder: DataFolder, request: Request, options: Options): Promise<Ends> {
+  const { runs } = folder;
+  const systems = selectRehearsed(folder, request).map((one) => ({
+    ...one,
+    params: request.params?.[one.system] ?? {},
+  }));
+  for (const { isDependency, runbook } of systems)
+    if (isDependency !== true) requireAdmission(folder, request, runbook.front.id);
+  const ends = new Map<string, Ended | EngineError>();
+  const endOf = (runbook: string) =>
+    ends.get(runbook) ?? new EngineError('waiting', STOPPED, { hint: 'Start it again.' });
+  const findRun = (runbook: string) => {
+    const end = endOf(runbook);
+    return end instanceof EngineError ? describeError(end) : runs.stateOf(end.view.id);
+  };
+  const hosts = new RehearsalHosts(folder, systems);
+  const rehearse = async ({ system, locator: id, params, isDependency }: (typeof systems)[number]): Promise<Ended> => {
+    const fields = isDependency ? { operator: request.operator } : request;
+    const placement = await hosts.place(system, findRun);
+    const start = { ...fields, id, params, placement, dead: options.deadOf?.(system) };
+    const live = await runs.start({ ...start, mode: 'rehearsal' }, 'auto', options.answersOf?.(system));
+    const outcome = await options.drive(live);
+    return { view: runs.view(live.id), outcome };
+  };
+  try {
+    for (const one of systems)
+      if (!options.signal.aborted) ends.set(one.runbook.front.id, await rehearse(one).catch(asEngineError));
+  } finally {
+    await hosts.release();
+  }
+  return { endOf: ({ runbook }) => endOf(runbook.front.id), faults: [] };
+}
+
+/** A run that the incident would refuse must not start its dependencies first. */
+function requireAdmission({ journal, runs }: DataFolder, request: Request, runbook: string): void {
+  const { incident = '', operator, by = operator ?? null, despite_dependencies: despite } = request;
+  admitRun(journal, { incident, runbook, mode: 'rehearsal', by, despite }, runs.incidentStates());
+}
+
+function asEngineError(thrown: unknown): EngineError {
+  if (thrown instanceof EngineError) return thrown;
+  throw thrown;
 }
 
 function describeProblem({ view: { steps, rebuild }, outcome: { state, exit, why } }: Ended): string | null {

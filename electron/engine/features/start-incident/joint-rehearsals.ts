@@ -3,7 +3,7 @@ import { describeError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findIncident } from '../../recovery/incident/incidents.ts';
 import { runsOf } from '../../recovery/incident/join-incident.ts';
-import { isRecovered, listPendingPlans } from '../../recovery/incident/next-starts.ts';
+import { isRecovered, listPendingPlans, runsOfMember } from '../../recovery/incident/next-starts.ts';
 import { type IncidentRecord, readIncidents } from '../../recovery/incident/read-incidents.ts';
 import type { Placement } from '../../recovery/run/manager/shared-host.ts';
 import type { PlannedSystem } from './plan-incident.ts';
@@ -47,7 +47,10 @@ export class JointRehearsals {
   }
 
   async place(incident: IncidentRecord, system: string): Promise<Placement | undefined> {
-    return this.#running.get(incident.id)?.hosts.place(incident, system);
+    return this.#running.get(incident.id)?.hosts.place(system, (runbook) => {
+      const [run] = runsOfMember(incident, runbook, this.#folder.runs.incidentStates());
+      return run ?? incident.plans.get(runbook)?.failure?.text ?? '';
+    });
   }
 
   endIfDone(incident: IncidentRecord): void {

@@ -8,8 +8,7 @@ import { scheduleRemovalOnKill } from '../../base/tool/remove-when-killed.ts';
 import { measuredUrls } from '../../baselines/measured-urls.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { hasRecoveredSystem } from '../../recovery/incident/admit-run.ts';
-import { runsOfMember } from '../../recovery/incident/next-starts.ts';
-import type { IncidentRecord } from '../../recovery/incident/read-incidents.ts';
+import type { RunState } from '../../recovery/run/state/state.ts';
 import type { Placement } from '../../recovery/run/manager/shared-host.ts';
 import { showArgv } from '../../recovery/run/rules/template-variables.ts';
 import { defaultsOf } from '../../runbooks/system-file/health-check-address.ts';
@@ -18,13 +17,17 @@ import { Machine } from '../../sandbox/machine.ts';
 import { readGuest } from '../../sandbox/rebuild-host.ts';
 import { MissingPrerequisiteError } from '../../sandbox/throwaway-host.ts';
 import { planHosts, type SitedGuest } from './plan-hosts.ts';
-import type { PlannedSystem } from './plan-incident.ts';
-import { hostSpecOf, siteKeyOf } from './select-systems.ts';
+import { hostSpecOf, type SelectedSystem, siteKeyOf } from './select-systems.ts';
+
+type RehearsedSystem = SelectedSystem & { params: Record<string, string> };
+
+/** Returns the run of a dependency, or why it could not start. */
+type FindRun = (runbook: string) => RunState | string;
 
 export class RehearsalHosts {
   readonly #folder: DataFolder;
   /** Those that need a host, in recovery order. */
-  readonly #systems: readonly PlannedSystem[];
+  readonly #systems: readonly RehearsedSystem[];
   /** Both are keyed by system. */
   readonly #groups = new Map<string, HostGroup>();
   readonly #lacking = new Map<string, string>();
@@ -34,7 +37,7 @@ export class RehearsalHosts {
   /** The hosts are removed when this was called, and no run or rebuilt site holds them. */
   readonly release = this.#hold();
 
-  constructor(folder: DataFolder, systems: readonly PlannedSystem[]) {
+  constructor(folder: DataFolder, systems: readonly RehearsedSystem[]) {
     this.#folder = folder;
     const guests = systems.flatMap((system) => toGuest(folder.dataDir, system) ?? []);
     for (const own of Map.groupBy(guests, machineKeyOf).values()) {
@@ -50,15 +53,17 @@ export class RehearsalHosts {
    * Call it when the system's dependencies have their results. Returns undefined if it needs no host.
    * @throws EngineError for an unsuitable sandbox server, or for the problem of the system's plan.
    */
-  async place(incident: IncidentRecord, system: string): Promise<Placement | undefined> {
+  async place(system: string, findRun: FindRun): Promise<Placement | undefined> {
     const planned = this.#systems.find((one) => one.system === system);
     if (planned?.problem != null) throw planned.problem;
+    const group = this.#groups.get(system);
+    if (group === undefined) return undefined;
     try {
-      const host = await this.#groups.get(system)?.hostOf(system);
-      if (host === undefined) return undefined;
       const needed = dependsOnAll(dependenciesOf(this.#systems), system);
       const dependencies = this.#systems.filter((one) => needed.has(one.system));
-      for (const dependency of dependencies) this.#requireRunning(incident, system, dependency);
+      for (const one of dependencies) requirePassed(one.system, findRun(one.runbook.front.id));
+      const host = await group.hostOf(system);
+      for (const one of dependencies) this.#requireHosted(one.system, group);
       const rehearsedWith = dependencies.map((one) => one.system);
       const isDependency = planned?.isDependency === true;
       return { host: { ...host, system, rehearsedWith, isDependency, hold: (run) => this.#hold(run) } };
@@ -69,21 +74,14 @@ export class RehearsalHosts {
     }
   }
 
-  /** Without its dependency, a sound system would fail and take the blame. */
-  #requireRunning(incident: IncidentRecord, dependant: string, { system, runbook }: PlannedSystem): void {
-    const missing = (why: string): Error =>
-      new MissingPrerequisiteError(`Its dependency ${systemName(system)}, ${why}`);
-    if (this.#groups.get(system) !== this.#groups.get(dependant))
-      throw missing('which is rehearsed on another machine. Give both the same server under "rehearsal.places".');
-    const lacking = this.#lacking.get(system);
-    if (lacking !== undefined) throw missing(`which requires: ${lacking}`);
-    const { id } = runbook.front;
-    const [run] = runsOfMember(incident, id, this.#folder.runs.incidentStates());
-    if (run === undefined)
-      throw missing(`which could not start. ${incident.plans.get(id)?.failure?.text ?? ''}`.slice(0, 600));
-    if (hasRecoveredSystem(run)) return;
-    const failed = run.order.find(({ state, attempts }) => state === 'failed' && attempts > 0);
-    throw missing(failed === undefined ? 'whose rehearsal did not finish.' : `which failed at "${failed.plan.title}".`);
+  #requireHosted(dependency: string, group: HostGroup): void {
+    if (this.#groups.get(dependency) !== group)
+      throw missing(
+        dependency,
+        'which is rehearsed on another machine. Give both the same server under "rehearsal.places".',
+      );
+    const lacking = this.#lacking.get(dependency);
+    if (lacking !== undefined) throw missing(dependency, `which requires: ${lacking}`);
   }
 
   #hold(run?: string): () => Promise<void> {
@@ -105,10 +103,24 @@ export class RehearsalHosts {
   }
 }
 
+const missing = (dependency: string, why: string): Error =>
+  new MissingPrerequisiteError(`Its dependency ${systemName(dependency)}, ${why}`);
+
+/** Without its dependency, a sound system would fail and take the blame. */
+function requirePassed(dependency: string, run: RunState | string): void {
+  if (typeof run === 'string') throw missing(dependency, `which could not start. ${run}`.slice(0, 600));
+  if (hasRecoveredSystem(run)) return;
+  const failed = run.order.find(({ state, attempts }) => state === 'failed' && attempts > 0);
+  throw missing(
+    dependency,
+    failed === undefined ? 'whose rehearsal did not finish.' : `which failed at "${failed.plan.title}".`,
+  );
+}
+
 /** Two system files may have different names for the same sandbox server. */
 const machineKeyOf = ({ on = [] }: SitedGuest): string => on.filter((arg) => !arg.startsWith(TARGET_OPTION)).join(' ');
 
-function toGuest(dataDir: string, planned: PlannedSystem): SitedGuest | undefined {
+function toGuest(dataDir: string, planned: RehearsedSystem): SitedGuest | undefined {
   const { runbook, params, system } = planned;
   const spec = hostSpecOf(runbook);
   if (spec === undefined) return undefined;
