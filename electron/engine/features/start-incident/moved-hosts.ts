@@ -33,15 +33,25 @@ export async function withMovedHosts(folder: DataFolder, plan: IncidentPlan): Pr
   const systems = plan.systems.map((one) => {
     const given = parseHostMap(one.params['addresses'] ?? '');
     if (!moving.includes(one) || given === null) return one;
-    // An address that two servers had, such as that of a bridge, identifies neither.
-    const pairs = hosts
-      .filter(({ site }) => site !== one.site)
-      .flatMap(({ map }) => Object.entries(map))
-      .filter(([old]) => hosts.filter(({ map }) => old in map).length === 1);
-    const addresses = formatAddressMap({ ...Object.fromEntries(pairs), ...given });
+    const own = new SnapshotCatalog(folder.dataDir).latest(one.system)?.host?.ip_addresses ?? [];
+    const addresses = formatAddressMap({ ...mapOtherHosts(hosts, one.site, own), ...given });
     return addresses === '' ? one : { ...one, params: { ...one.params, addresses } };
   });
   return { ...plan, systems };
+}
+
+/**
+ * An address that two servers had, such as that of a bridge, identifies neither.
+ * @param own All addresses of the site's old server. Its map lacks the gateways of one system's networks.
+ */
+export function mapOtherHosts(
+  hosts: readonly { site: string | null; map: AddressMap }[],
+  site: string | null,
+  own: readonly string[],
+): AddressMap {
+  const pairs = hosts.filter((host) => host.site !== site).flatMap(({ map }) => Object.entries(map));
+  const isUnique = (old: string): boolean => !own.includes(old) && hosts.filter(({ map }) => old in map).length === 1;
+  return Object.fromEntries(pairs.filter(([old]) => isUnique(old)));
 }
 
 function listEarlierMoves({ library }: DataFolder, { joined }: IncidentPlan): Move[] {

@@ -9,6 +9,7 @@ import { planHosts, type SitedGuest } from '../../../../electron/engine/features
 import { mapMovedHost } from '../../../../electron/engine/rebuild/addresses.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { sampleReading, storeSnapshot } from '../../../support/snapshots.ts';
+import { mapOtherHosts } from '../../../../electron/engine/features/start-incident/moved-hosts.ts';
 
 useCheapScryptStandIn();
 
@@ -67,4 +68,12 @@ it('maps a private address to the private one of the new server', () => {
     '10.3.0.9': '10.5.0.2',
   });
   expect(mapMovedHost(['10.3.0.9'], [], '198.51.100.2')).toEqual({ '10.3.0.9': '198.51.100.2' });
+});
+
+it("does not replace a system's own gateway with the new address of another server", () => {
+  const hosts = [
+    { site: 'app', map: { '192.0.2.1': '192.0.2.11' } },
+    { site: 'db', map: { '192.0.2.2': '192.0.2.12', '172.18.0.1': '192.0.2.12' } },
+  ];
+  expect(mapOtherHosts(hosts, 'app', ['192.0.2.1', '172.18.0.1'])).toEqual({ '192.0.2.2': '192.0.2.12' });
 });
