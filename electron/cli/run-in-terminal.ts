@@ -131,7 +131,7 @@ function printOutcome(
     if (view.pace !== undefined && terminal.interactive) printStages(terminal, view);
     else {
       terminal.line(`Run ${run.id}, ${run.mode}, ${run.state}: ${run.runbook.id}`);
-      printResult(terminal, run);
+      printResult(terminal, view);
     }
     printVerdict(terminal, view);
   }

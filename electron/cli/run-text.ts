@@ -4,7 +4,7 @@ import { NOT_ISOLATED } from '../contract/isolation.ts';
 import type { RunDocument, RunStepDocument, RunView, StepStatus } from '../contract/run.ts';
 import { isLineStep, LINE_STATUS_LABELS, linesOfRun, type LineStatus, type RunLine } from '../contract/run/lines.ts';
 import { formatClock, formatDuration, formatUtcDateTime, formatUtcTime, SPELLED_OUT } from '../contract/wording.ts';
-import { judgeRun, type RunOutcome } from '../contract/run/outcome.ts';
+import { isRecoveryVerified, judgeRun, type RunOutcome } from '../contract/run/outcome.ts';
 import { formatForShell } from './own-command.ts';
 import type { Colour, Terminal } from './terminal.ts';
 import { describeOutageCorrection } from '../contract/outage-correction.ts';
@@ -62,7 +62,7 @@ function describeDeadline({ due, state }: RunStepDocument): string {
   return state === 'running' || state === 'waiting' ? `due by ${by}` : '';
 }
 
-export function printRun(terminal: Terminal, run: RunDocument): void {
+export function printRun(terminal: Terminal, run: RunView): void {
   terminal.line(`Run ${run.id}, ${run.mode}, ${run.state}: ${run.runbook.id}`);
   for (const step of run.steps) for (const line of formatStepLines(terminal, step)) terminal.line(`  ${line}`);
   printResult(terminal, run);
@@ -127,7 +127,7 @@ export function printIsolation(terminal: Terminal, { server_isolated }: Pick<Run
   if (server_isolated === false) terminal.line(terminal.paint('amber', NOT_ISOLATED.rehearsal));
 }
 
-export function printResult(terminal: Terminal, run: RunDocument): void {
+export function printResult(terminal: Terminal, run: RunView): void {
   if (run.tabletop !== undefined) return terminal.line(formatExerciseResult(terminal, run.tabletop));
   const { rto, rpo, clocks } = run;
   const span = (seconds: number | null): string => (seconds === null ? 'not measured' : formatDuration(seconds));
@@ -139,7 +139,8 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
   for (const correction of run.outage_corrections ?? [])
     terminal.line(`Incident start corrected ${describeOutageCorrection(correction)}`);
   const time = recoveryTimeOf(run);
-  const met = time === null ? null : isWithinRto(time);
+  const isInTime = time === null ? null : isWithinRto(time);
+  const met = isInTime === true && !isRecoveryVerified(run) ? null : isInTime;
   terminal.line(`Recovery time: ${formatRecoveryTime(time)}; ${compared({ ...rto, met }, SPELLED_OUT.RTO)}`);
   terminal.line(
     `Data loss:     ${rpo.has_no_data ? 'no data' : span(rpo.achieved_s)}; ${compared(rpo, SPELLED_OUT.RPO)}`,

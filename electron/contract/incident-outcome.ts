@@ -5,18 +5,12 @@ import { mergeNotes, nameSystems } from './outage-open-items.ts';
 import { isComplete } from './recovery-time.ts';
 import type { RunView } from './run.ts';
 import { judgeHealth } from './run/health.ts';
-import {
-  describeOverrides,
-  hasFailedCheck,
-  isServiceRecovered,
-  judgeRun,
-  type RunOutcome,
-} from './run/outcome.ts';
+import { describeOverrides, isRecoveryVerified, judgeRun, type RunOutcome } from './run/outcome.ts';
 
 function resultOf({ state, said }: IncidentSystem, run: RunView | undefined): Assessment['result'] {
   if (state === 'down') return 'down';
   if (run?.state === 'succeeded' && judgeRun(run)?.result === 'failure') return 'failed';
-  const isConfirmed = said === 'yes' || (run !== undefined && isServiceRecovered(run) && !hasFailedCheck(run));
+  const isConfirmed = said === 'yes' || (run !== undefined && isRecoveryVerified(run));
   return state === 'back' && isConfirmed ? 'recovered' : 'unverified';
 }
 

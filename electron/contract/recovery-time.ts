@@ -48,11 +48,11 @@ export function hasFailedComparison(coverage: RunCoverage | undefined): boolean 
   return coverage?.scope !== 'live' && coverage?.comparison?.has_failed === true;
 }
 
-/** An incomplete or failed rehearsal gives only a lower bound, so it can miss the RTO but never meet it. */
+/** An incomplete rehearsal or a failed comparison gives only a lower bound, so it can miss the RTO but never meet it. */
 export function isWithinRto(time: RecoveryTime): boolean | null {
   if (time.rto_s === null) return null;
   if (time.seconds > time.rto_s) return false;
-  return isComplete(time) && !hasFailedComparison(time) ? true : null;
+  return isComplete(time) && time.comparison?.has_failed !== true ? true : null;
 }
 
 export function describeCoverage({ scope, untested_steps: untested, is_rebuild, is_remote }: RunCoverage): string {

@@ -224,7 +224,7 @@ const ReportData = z.object({
 const Objective = z.object({ target_s: Seconds, achieved_s: Seconds, met: z.boolean().nullable() });
 const Results = z.object({
   rto: Objective,
-  rpo: Objective,
+  rpo: Objective.extend({ has_no_data: z.literal(true).optional() }),
   /** What the recovery time covers. Absent in a tabletop exercise, and in reports from earlier versions. */
   coverage: RunCoverage.optional(),
   clocks: z.object({ tool_s: z.number(), human_s: z.number(), blocked_s: z.number() }),

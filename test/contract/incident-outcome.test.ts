@@ -89,6 +89,11 @@ describe('the result', () => {
     expect(proposeStatuses(results({ steps }))).toEqual({ shop: 'yes' });
   });
 
+  it('is not verified if a health check was skipped after it had failed', () => {
+    const steps = [stepView({ ...CHECK, state: 'skipped', attempts: 1 }), health];
+    expect(judge({ steps }).title).toBe('Recovery not verified');
+  });
+
   it('is not complete while a service of the rebuild is down, although the health check passed', () => {
     const comparison = sampleComparison({ rows: [ROWS.service] });
     const summary = results({

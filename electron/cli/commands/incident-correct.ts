@@ -17,11 +17,10 @@ export function incidentCorrectCommand(): CliCommand {
         { incidentStart, reason, by }: { incidentStart: string; reason: string; by: string },
       ) => {
         const { runs } = await signing();
-        const document = toRunDocument(runs.correctOutageTime({ run, outage_at: incidentStart, reason, by }));
-        terminal.document({ run: document });
-        printResult(terminal, document);
-        if (document.incident !== undefined)
-          terminal.line('The new time also applies to the incident and its other runs.');
+        const view = runs.correctOutageTime({ run, outage_at: incidentStart, reason, by });
+        terminal.document({ run: toRunDocument(view) });
+        printResult(terminal, view);
+        if (view.incident !== undefined) terminal.line('The new time also applies to the incident and its other runs.');
       },
     );
 }

@@ -32,7 +32,7 @@ export function statusCommand(): CliCommand {
       const document = toRunDocument(view);
       if (terminal.json) terminal.document({ run: document });
       else if (view.pace !== undefined && options.steps !== true) printStages(terminal, view);
-      else printRun(terminal, document);
+      else printRun(terminal, view);
       printRunComparison(session, view);
       if (isOwn && document.finished_at === null)
         terminal.line(

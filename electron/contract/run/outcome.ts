@@ -64,9 +64,14 @@ export function isServiceRecovered({ steps, state, rto }: Pick<RunView, 'steps' 
 
 /** A live rebuild can reach its cutover although its health check or its comparison with production has failed. */
 export function hasFailedCheck({ coverage, steps }: RunView): boolean {
-  const isOverridden = steps.some(({ verb, state }) => verb === 'health-check' && state === 'overridden');
-  return isOverridden || coverage?.comparison?.has_failed === true;
+  const checks = steps.filter(({ verb }) => verb === 'health-check');
+  const isBypassed = checks.some(
+    ({ state, attempts }) => state === 'overridden' || (state === 'skipped' && attempts > 0),
+  );
+  return isBypassed || coverage?.comparison?.has_failed === true;
 }
+
+export const isRecoveryVerified = (view: RunView): boolean => isServiceRecovered(view) && !hasFailedCheck(view);
 
 export const DATA_NOT_VERIFIED =
   'The restored data was not verified: the comparison with production is incomplete, and no health check found its content.';
@@ -165,7 +170,7 @@ export function judgeRun(view: RunView): RunOutcome | null {
     const summary = `This was a demo on sample data. It does not show that ${name} or any of your systems can be recovered.`;
     return { result: 'warning', title: 'Demo complete', summary, warnings };
   }
-  if (!isRecovered || hasFailedCheck(view)) {
+  if (!isRecoveryVerified(view)) {
     const summary = `The run finished without verifying that ${name} ${isLive ? 'is recovered' : 'works'}.`;
     return { result: 'warning', title: isLive ? 'Recovery not verified' : 'Rehearsal incomplete', summary, warnings };
   }

@@ -12,7 +12,7 @@ import {
   isComplete,
   recoveryTimeOf,
 } from '../../../contract/recovery-time.ts';
-import { describeOverrides } from '../../../contract/run/outcome.ts';
+import { hasFailedCheck, describeOverrides } from '../../../contract/run/outcome.ts';
 import { describeComparisons } from '../../../contract/comparison-view.ts';
 import { isOpenDifference } from '../../../contract/production-comparison.ts';
 
@@ -49,7 +49,7 @@ function measuredTargets({ mode, rto, rpo }: RunView): Pick<Report['results'], '
     achieved_s: mode === 'tabletop' ? null : achieved_s,
     met: mode === 'tabletop' ? null : met,
   });
-  return { rto: measured(rto), rpo: measured(rpo) };
+  return { rto: measured(rto), rpo: { ...measured(rpo), ...(rpo.has_no_data && { has_no_data: true }) } };
 }
 
 function isMet({ state, left_behind, coverage }: RunView, rto: boolean | null, rpo: boolean | null): boolean | null {
@@ -108,6 +108,7 @@ function verdict(view: RunView, facts: RunFacts, notVerified: number): string {
   const time = recoveryTimeOf(view);
   if (time !== null && !isComplete(time))
     return `Recovery time: ${formatRecoveryTime(time)}. Only a full rehearsal is compared with the RTO.${rest}`;
+  if (hasFailedCheck(view)) return `The runbook completed, but the system failed a check.${rest}`;
   if (view.rto.met === null) return `${done}. The runbook does not define an RTO.${rest}`;
   return `${done} within the RTO, with ${formatDuration((view.rto.target_s ?? 0) - (view.rto.achieved_s ?? 0))} to spare.${rest}`;
 }

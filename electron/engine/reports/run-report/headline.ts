@@ -17,8 +17,9 @@ export function headlineOf({ results, identity, outage, rebuild }: Report): Repo
     return { met: false, sentence: 'The runbook completed, but the system is not operational.' };
   if (system?.state === 'restored')
     return { met: null, sentence: 'The runbook completed. The system has not been confirmed as operational.' };
+  const isRpoMet = rpo.has_no_data ?? rpo.met;
   const judged =
-    system === undefined ? [assessRto(results).met, rpo.met] : [metRto(system), system.has_no_data ?? metRpo(system)];
+    system === undefined ? [assessRto(results).met, isRpoMet] : [metRto(system), system.has_no_data ?? metRpo(system)];
   if (judged.includes(false))
     return { met: false, sentence: 'The system was recovered, but the incident exceeded its RTO or RPO.' };
   if (results.overrides !== undefined)
@@ -27,6 +28,6 @@ export function headlineOf({ results, identity, outage, rebuild }: Report): Repo
   if (isDataUnverified(results.coverage))
     return { met: null, answer: 'Partly assessed', sentence: `${sentence} ${DATA_NOT_VERIFIED}` };
   if (!judged.includes(null)) return { met, sentence };
-  const open = rpo.met !== null ? '' : rpo.target_s === null ? ' No RPO is defined.' : ' Data loss was not measured.';
+  const open = isRpoMet !== null ? '' : rpo.target_s === null ? ' No RPO is defined.' : ' Data loss was not measured.';
   return { met: null, answer: 'Partly assessed', sentence: `${sentence}${open}` };
 }
