@@ -207,9 +207,14 @@ export const PausedJob = z.object({
   /** When it runs, such as "daily at 06:00". */
   schedule: z.string().optional(),
   /** Set if it writes backups. `destination` has no password, and is null if it is not known. */
-  backup: z.object({ destination: z.string().nullable(), may_prune: z.boolean().optional() }).optional(),
+  backup: z
+    .object({ destination: z.string().nullable(), may_prune: z.boolean().optional(), is_wal: z.boolean().optional() })
+    .optional(),
 });
 export type PausedJob = z.infer<typeof PausedJob>;
+
+/** The hand-over adds the destination, which is in the encrypted part of the snapshot. */
+export const WAL_ARCHIVE: PausedJob['backup'] = { destination: null, is_wal: true };
 
 /** What remains to be done when the new site has passed its health check. */
 export const SiteHandover = z.object({

@@ -1,9 +1,9 @@
 /** Lists what remains to be done when the new site has passed its health check. */
-import { type KeptItem, SITE_HANDOVER, SiteHandover } from '../../contract/rebuild.ts';
+import { type KeptItem, type PausedJob, SITE_HANDOVER, SiteHandover } from '../../contract/rebuild.ts';
 import { listServerWarnings } from '../rebuild/database-tasks.ts';
 import { listRenewals } from '../rebuild/expired-certificates.ts';
 import { platformOf } from './registry.ts';
-import type { RebuildTask } from '../rebuild/task.ts';
+import type { RebuildTask, TaskContext } from '../rebuild/task.ts';
 import { describeHandover } from '../rebuild/describe-handover.ts';
 
 /** A capture has to fit into one event of the audit log. */
@@ -12,21 +12,41 @@ const CAPTURE_BYTES = 7_500;
 /** More than this never fit, and a replaced program folder can have thousands of files. */
 const MAX_ENTRIES = 200;
 
-/** The list "Return to normal" has all DNS records and jobs, and the step's output has all kept items. */
+/** In the order in which they are shortened. The cutover shows the DNS records, so those come last. */
+const LISTS = [
+  ['kept', 'kept items'],
+  ['paused', 'paused jobs'],
+  ['dns', 'DNS records'],
+] as const;
+
+/** The step's output has all entries, and the list "Return to normal" has all DNS records and jobs. */
 function shorten(all: SiteHandover & { kept: KeptItem[] }): SiteHandover {
-  const longest = Math.max(all.dns.length, all.paused.length, all.kept.length);
-  for (let count = Math.min(longest, MAX_ENTRIES); ; count -= 1) {
-    const kept = all.kept.slice(0, count);
-    const rest = all.kept.length - kept.length;
-    const more = rest === 0 ? [] : [`Review ${rest} more kept items in the output of the hand-over step`];
-    const handover = {
-      dns: all.dns.slice(0, count),
-      paused: all.paused.slice(0, count),
-      kept: kept.length === 0 ? undefined : kept,
-      action_items: [...all.action_items, ...more],
-    };
-    if (count <= 0 || Buffer.byteLength(JSON.stringify(JSON.stringify(handover))) <= CAPTURE_BYTES) return handover;
+  const shown = {
+    dns: all.dns.slice(0, MAX_ENTRIES),
+    paused: all.paused.slice(0, MAX_ENTRIES),
+    kept: all.kept.slice(0, MAX_ENTRIES),
+  };
+  for (;;) {
+    const more = LISTS.flatMap(([list, noun]) => {
+      const rest = all[list].length - shown[list].length;
+      return rest === 0 ? [] : `Review ${rest} more ${noun} in the output of the hand-over step`;
+    });
+    const kept = shown.kept.length === 0 ? undefined : shown.kept;
+    const handover = { ...shown, kept, action_items: [...all.action_items, ...more] };
+    const next = LISTS.map(([list]) => shown[list]).find(({ length }) => length > 0);
+    if (next === undefined || Buffer.byteLength(JSON.stringify(JSON.stringify(handover))) <= CAPTURE_BYTES)
+      return handover;
+    next.pop();
   }
+}
+
+/** With several servers, it is not known which of them a setting belongs to. */
+async function withWalDestination({ open }: TaskContext, paused: PausedJob[]): Promise<PausedJob[]> {
+  const [archiving, ...others] = paused.filter(({ backup }) => backup?.is_wal);
+  if (archiving === undefined || others.length > 0) return paused;
+  const { findWalDestination } = await import('./wal-destination.ts');
+  const backup = { ...archiving.backup, destination: findWalDestination(await open()) };
+  return paused.map((job) => (job === archiving ? { ...job, backup } : job));
 }
 
 export const handOver: RebuildTask = async (context) => {
@@ -34,7 +54,8 @@ export const handOver: RebuildTask = async (context) => {
   const ofSite = await platformOf(context.snapshot()).handOver(context);
   const kept = [...(records?.listKeptData() ?? []), ...(ofSite.kept ?? [])];
   const action_items = [...(await listRenewals(context)), ...listServerWarnings(context), ...ofSite.action_items];
-  const all = { ...ofSite, kept, action_items };
+  const paused = await withWalDestination(context, ofSite.paused);
+  const all = { ...ofSite, paused, kept, action_items };
   const handover = shorten(all);
   for (const line of describeHandover(all)) print(line);
   records?.openReturnToNormal(all);
@@ -49,8 +70,9 @@ export const moveSite: RebuildTask = async (context) => {
   context.store.recordHosts(system.system, [{ name, at: context.clock.now(), is_rebuild: true }]);
   // The hand-over may have been skipped, or have run on another laptop or with an earlier release.
   const handover = SiteHandover.safeParse(JSON.parse(values[SITE_HANDOVER] ?? 'null')).data;
-  records.openReturnToNormal(handover ?? { dns: [], paused: [] });
-  const move = await platformOf(context.snapshot()).move(context);
+  const platform = platformOf(context.snapshot());
+  records.openReturnToNormal(platform.listRemainingWork?.(context) ?? handover ?? { dns: [], paused: [] });
+  const move = await platform.move(context);
   if (typeof move === 'string') {
     print(move);
     records.recordMove(false);

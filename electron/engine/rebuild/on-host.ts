@@ -18,6 +18,10 @@ import { installPackages } from './install-packages.ts';
 import { EngineError } from '../../contract/errors.ts';
 
 export function onHost(platform: HostPlatform): PlatformRebuild {
+  const listRemainingWork = (context: TaskContext) => ({
+    dns: listDnsRecords(context),
+    paused: platform.paused(context),
+  });
   return {
     tasks: {
       ...installTasks(platform),
@@ -29,11 +33,11 @@ export function onHost(platform: HostPlatform): PlatformRebuild {
     inspect: (request, files) => inspectHost(platform, request, files),
     probeOldSite: probeOldHost,
     handOver: async (context) => ({
-      dns: listDnsRecords(context),
-      paused: platform.paused(context),
+      ...listRemainingWork(context),
       kept: await listKeptFiles(context),
       action_items: [],
     }),
+    listRemainingWork,
     move: moveHost,
   };
 }
@@ -81,8 +85,11 @@ async function usesSudo({ system, settings, args, run }: TaskContext, destinatio
 }
 
 async function moveHost(context: TaskContext): Promise<SiteMove | string> {
-  const { hosts, settings } = context;
-  if (hosts === null || JSON.stringify(hosts.old) === JSON.stringify(hosts.now)) return 'The address is unchanged.';
+  const { hosts, settings, values } = context;
+  // An empty server at the old address is a new one, which does not know the read-only key.
+  const hasLostKey = settings.identity !== undefined && values['target_occupied'] === 'false';
+  if (hosts === null || (JSON.stringify(hosts.old) === JSON.stringify(hosts.now) && !hasLostKey))
+    return 'The address is unchanged.';
   if (hosts.old.host === '') return 'The system file has no host address to update. Enter the new host under "places".';
   const { destination, port } = hosts.now;
   const sudo = await usesSudo(context, destination);

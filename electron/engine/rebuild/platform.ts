@@ -59,6 +59,8 @@ export interface PlatformRebuild {
   probeOldSite(request: ProbeRequest): Promise<OldSiteProbe | null>;
   /** `action_items` is the work that the list "Return to normal" does not cover. */
   handOver(context: TaskContext): Promise<SiteHandover>;
+  /** Absent if this part of the hand-over has to ask the target. */
+  listRemainingWork?(context: TaskContext): Pick<SiteHandover, 'dns' | 'paused'>;
   /** Returns how the system file must change, or why it stays as it is. */
   move(context: TaskContext): Promise<SiteMove | string>;
 }

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
@@ -18,11 +18,12 @@ import { projectOf } from '../../../electron/engine/platforms/compose/rebuild/pr
 import type { TaskContext } from '../../../electron/engine/rebuild/task.ts';
 import { runTask } from '../../../electron/engine/platforms/tasks.ts';
 import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
-import { SAMPLE_KEY, storeSnapshot } from '../../support/snapshots.ts';
+import { SAMPLE_KEY, sampleFile, storeSnapshot } from '../../support/snapshots.ts';
 import { sampleShop } from './sample-shop.ts';
 import { COMPOSE_PLATFORM } from '../../../electron/engine/platforms/compose/platform.ts';
 import { rebuildsAsRoot } from '../../../electron/engine/runbooks/system-file/rebuild/new-login.ts';
 import { compareSnapshots, supersedes } from '../../../electron/engine/snapshots/store/changes.ts';
+import { SITE_HANDOVER, SiteHandover } from '../../../electron/contract/rebuild.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'safeguards-'));
 afterAll(() => rmSync(home, { recursive: true }));
@@ -215,4 +216,60 @@ it('does not take the first reading of a time zone for drift', () => {
   expect(compareSnapshots(shop, inZone('Asia/Seoul'))).toEqual([]);
   expect(supersedes(inZone('Asia/Seoul'), shop)).toBe(true);
   expect(compareSnapshots(inZone('UTC'), inZone('Asia/Seoul'))).toHaveLength(1);
+});
+
+it('takes an empty server at the old address for one without the read-only key', async () => {
+  const host = { destination: 'root@old', host: 'old', port: '' };
+  const move = (target_occupied: string) =>
+    COMPOSE_PLATFORM.move(
+      contextOf(shop, {
+        settings: { ...settings, identity: '/key' },
+        hosts: { old: host, now: host },
+        values: { target_occupied },
+      }),
+    );
+  expect(await move('false')).toMatchObject({ address: 'root@old' });
+  expect(await move('true')).toBe('The address is unchanged.');
+});
+
+describe('the hand-over', () => {
+  async function handOver(context: TaskContext): Promise<SiteHandover> {
+    const { captures } = await runTask('hand-over', context);
+    return SiteHandover.parse(JSON.parse(captures?.[SITE_HANDOVER] ?? ''));
+  }
+
+  it('says how many jobs do not fit, and still has all for "Return to normal"', async () => {
+    const worker = shop.workloads.find(({ role }) => role === 'job') ?? expect.fail();
+    const workloads = Array.from({ length: 60 }, (_, index) => ({ ...worker, name: `worker-${index}` }));
+    const context = contextOf({ ...shop, workloads });
+    const { paused, action_items } = await handOver(context);
+    expect(action_items).toEqual([expect.stringContaining(`${60 - paused.length} more paused jobs`)]);
+    expect(COMPOSE_PLATFORM.listRemainingWork?.(context).paused).toHaveLength(60);
+  });
+
+  it.each([
+    ["#archive_command = ''\narchive_command = 'test ! -f /mnt/wal/%f && cp %p /mnt/wal/%f' # was /old/%f", '/mnt/wal'],
+    [JSON.stringify({ args: ['archive_command=gzip <%p >/wal/%f.gz', 'restore_command=cp /in/%f %p'] }), '/wal'],
+    ["archive_command = 'curl -T %p https://kim:hunter2@nas.example.com/wal/%f'", 'https://nas.example.com/wal'],
+    ["archive_command = 'cp %p /a/%f'\narchive_command = 'wal-g wal-push %p'", null],
+  ])('names the destination of %s', async (text, destination) => {
+    const database_servers = shop.database_servers.map((one) => ({ ...one, is_archiving: true }));
+    const open = async () => ({ ...opened, files: [sampleFile('/etc/postgresql.conf', text)] });
+    const { paused } = await handOver(contextOf({ ...shop, database_servers }, { open }));
+    expect(paused.at(-1)?.backup).toMatchObject({ destination });
+  });
+
+  it('releases a service with the current content of .env', async () => {
+    const folder = mkdtempSync(join(home, 'project '));
+    const file = join(folder, 'blackstart.env');
+    const merged = (token: string): string =>
+      `TAG='3'\n# From "${folder}/.env"\nTOKEN=${token}\n# From "${folder}/gone.env"\nZONE=eu\n`;
+    writeFileSync(file, merged('stolen'));
+    writeFileSync(join(folder, '.env'), 'TOKEN=rotated');
+    const runtime = { ...projectOf(shop), folder, files: [join(folder, 'compose.yaml')], env_files: [file] };
+    const { paused } = await handOver(contextOf({ ...shop, runtime }));
+    const dockerStandIn = 'docker() { cp blackstart.env seen; }';
+    execFileSync('sh', ['-c', `${dockerStandIn}; ${paused[0]?.release}`]);
+    expect(readFileSync(join(folder, 'seen'), 'utf8')).toBe(merged('rotated'));
+  });
 });

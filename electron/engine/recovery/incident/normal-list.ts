@@ -132,10 +132,8 @@ function describeCaution({ schedule, backup }: PausedJob): string {
   const when = schedule === undefined ? '' : `${toSentence(`Schedule: ${schedule}`)} `;
   if (backup === undefined) return `${when}It may repeat work that was done after the backup, such as sending mail.`;
   const where = backup.destination ?? 'the same location as on the old site';
-  const pruning =
-    backup.may_prune === false ? '. No command that prunes was found in it' : ', and may prune the old restore points';
   if (backup.may_prune === false) return `${when}It writes to ${where}. No command that prunes was found in it.`;
-  return `${when}It writes to ${where}${pruning}.`;
+  return `${when}It writes to ${where}, and may prune the old restore points.`;
 }
 
 /** The backup jobs come last, because releasing them can remove the way back. */

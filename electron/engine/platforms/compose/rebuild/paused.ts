@@ -1,6 +1,6 @@
 /** Keeps jobs and WAL archiving paused on a rebuilt server, and lists the commands that release them. */
 import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
-import type { PausedJob } from '../../../../contract/rebuild.ts';
+import { type PausedJob, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
 import { declaredImageOf, type Snapshot } from '../../../../contract/snapshot.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
@@ -9,7 +9,15 @@ import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target
 import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
 import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
 import { isBackupJob } from '../../../snapshots/inventory/jobs.ts';
-import { defaultOverrideOf, type Hold, HOLD_MARK, holdComment, holdLine, IMAGES_FILE } from '../own-files.ts';
+import {
+  defaultOverrideOf,
+  type Hold,
+  HOLD_MARK,
+  holdComment,
+  holdLine,
+  IMAGES_FILE,
+  VARIABLES_FILE,
+} from '../own-files.ts';
 import { serviceImages } from './images.ts';
 import { archivingServers, composeOptions, ownFilesOf, projectOf } from './project.ts';
 import { anonymousVolumes } from './resources.ts';
@@ -71,6 +79,22 @@ function removeHold(snapshot: Snapshot, hold: Hold): string {
   return `${find} && if [ -s "$f" ]; then sed -i ${shellWord(pattern)} "$f" && { [ -s "$f" ] || rm "$f"; }; fi`;
 }
 
+/** Replaces the copy under each "# From" line with that file, unless it cannot be read. */
+const COPY_AGAIN = String.raw`/^# From "\//{print; f=substr($0,9,length($0)-9); n=f==FILENAME?-1:(getline l<f); skip=n>=0; for(;n>0;n=(getline l<f))print l; close(f); next} !skip`;
+
+/** The file has copies of the project's env files, which may have been edited since, for example to rotate a secret. */
+function updateVariables(snapshot: Snapshot): string[] {
+  const { folder, env_files } = projectOf(snapshot);
+  const file = `${folder}/${VARIABLES_FILE}`;
+  if (!env_files.includes(file)) return [];
+  return [
+    `v=${shellWord(file)}`,
+    'cp -p "$v" "$v.$$"',
+    `awk ${shellWord(COPY_AGAIN)} "$v" >"$v.$$"`,
+    'mv "$v.$$" "$v"',
+  ];
+}
+
 function startService(snapshot: Snapshot, { kind, service }: Hold): string {
   const { engine } = projectOf(snapshot);
   // podman-compose 1.0 does not notice that the command has changed, and would keep the container.
@@ -91,10 +115,12 @@ export function listPaused(context: TaskContext): PausedJob[] {
     const { kind, service: name } = hold;
     const steps = [
       `cd ${shellWord(projectOf(snapshot).folder)}`,
+      ...updateVariables(snapshot),
       removeHold(snapshot, hold),
       startService(snapshot, hold),
     ];
-    if (kind === 'archiving') return { name: `WAL archiving of ${name}`, release: steps.join(' && '), backup };
+    if (kind === 'archiving')
+      return { name: `WAL archiving of ${name}`, release: steps.join(' && '), backup: WAL_ARCHIVE };
     if (marks !== undefined) steps.push(shellCommand(['rm', '-f', `${marks}/${name}.paused`]));
     const writesBackups = snapshot.workloads.some(
       (one) => one.name === name && isBackupJob(name, declaredImageOf(one)),

@@ -1,7 +1,7 @@
 /** Stops workloads, keeps back the objects that the operator releases, and says how to release each. */
 import { hash } from 'node:crypto';
 import { shellWord } from '../../../../contract/quoting.ts';
-import type { SiteHandover } from '../../../../contract/rebuild.ts';
+import { type SiteHandover, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
 import { entriesAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { APPLY, TEMPORARY_LABEL } from '../../../runbooks/system-file/platforms/kubernetes/cluster-access.ts';
 import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
@@ -125,7 +125,7 @@ export function listPaused(
       .filter(({ id, wasArchiving }) => wasArchiving || hasArchiveCommand(id))
       .map(({ id }) => ({
         name: `WAL archiving and backup sidecars of ${id}`,
-        backup: { destination: null },
+        backup: WAL_ARCHIVE,
         release: `${applyHeld(cluster, id)} && ${kubectl('rollout', 'restart', id)}`,
       })),
   ];

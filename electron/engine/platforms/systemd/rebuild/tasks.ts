@@ -1,7 +1,7 @@
 /** The tasks that rebuild systemd services. */
 import { posix } from 'node:path';
 import { shellWord } from '../../../../contract/quoting.ts';
-import type { SiteHandover } from '../../../../contract/rebuild.ts';
+import { type SiteHandover, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
 import type { SnapshotImage, Snapshot } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
@@ -149,7 +149,7 @@ function listPaused({ snapshot: get, settings, system, values }: TaskContext): S
     return [
       {
         name: `WAL archiving of ${id}`,
-        backup: { destination: null },
+        backup: WAL_ARCHIVE,
         release: `sed -i '/^archive_mode/s/off/on/' ${file} && systemctl restart ${shellWord(id)}`,
       },
     ];
